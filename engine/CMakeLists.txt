@@ -1,10 +1,23 @@
-# One static target per folder. A folder sees only what it names here.
-set(FORESHARD_ENGINE_FOLDERS base model env env/real env/zmq env/sim sqlite wire journal sharding delivery expression encoding format source broker broker/logs correlation box spill checkpoint
-    repository consensus control/log operator node sink sink/real edge replica capacity predict predict/training predict/torch archive control cluster assembly history simulation
-    capacity/forecast capacity/study predict/capacity simulation/raft etcd migration directory
-    pipeline pipeline/scalar pipeline/steps pipeline/table pipeline/operators pipeline/stage sql lookup partition/cuts partition/log)
-list(APPEND FORESHARD_ENGINE_FOLDERS partition/coordinator)
-list(APPEND FORESHARD_ENGINE_FOLDERS partition/shuffle)
+# One static target per folder, from the lowest layer up. tests/tidy/engine_folders.cpp lists what
+# each folder may include.
+set(FORESHARD_ENGINE_FOLDERS
+    common/base common/env common/env/real common/env/sim common/env/zmq common/model common/sqlite
+        common/wire
+    storage/box storage/checkpoint storage/consensus storage/control_log storage/correlation
+        storage/history storage/journal storage/spill
+    connectors/broker connectors/broker/logs connectors/encoding connectors/expression
+        connectors/format connectors/repository connectors/sink connectors/sink/real
+        connectors/source
+    query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar
+        query/pipeline/stage query/pipeline/steps query/pipeline/table query/sql query/state
+    forecast/capacity forecast/capacity/forecast forecast/capacity/study forecast/predict
+        forecast/predict/capacity forecast/predict/torch forecast/predict/training
+    dataflow/delivery dataflow/edge dataflow/node dataflow/sharding dataflow/shuffle
+    control
+    cluster/etcd cluster/membership cluster/partition/coordinator cluster/partition/cuts
+        cluster/partition/log cluster/replica
+    job/archive job/assembly job/directory job/migration
+    simulation simulation/raft)
 foreach(folder IN LISTS FORESHARD_ENGINE_FOLDERS)
     add_subdirectory(${folder})
 endforeach()

@@ -1,6 +1,6 @@
 #include "app/bench/arrival_series.h"
 
-#include "engine/source/source.h"
+#include "engine/connectors/source/source.h"
 
 #include <algorithm>
 #include <utility>

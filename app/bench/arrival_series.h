@@ -1,6 +1,6 @@
 #pragma once
 // Reads recorded streams as load series for `predict train`: records per step of event time.
-#include "engine/predict/training/predict_commands.h"
+#include "engine/forecast/predict/training/predict_commands.h"
 
 #include <string>
 #include <vector>

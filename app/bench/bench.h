@@ -2,8 +2,8 @@
 // What `foreshard bench NAME` does: measures the engine beside the limits of this machine, in one
 // run and in turns, because absolute numbers of a shared machine mean little. Every engine round is
 // checked against the plain loop's table; a number of a wrong answer is never reported.
-#include "engine/base/result.h"
-#include "engine/base/work_count.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/work_count.h"
 
 #include <cstdint>
 #include <string>

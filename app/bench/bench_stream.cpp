@@ -1,7 +1,7 @@
 #include "app/bench/bench_stream.h"
 
-#include "engine/base/split_mix.h"
-#include "engine/env/real/posix_io.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/real/posix_io.h"
 
 #include <algorithm>
 #include <array>

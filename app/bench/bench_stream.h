@@ -4,8 +4,8 @@
 // JSON lines for the engine; all are the same records. Values are multiples of 0.25, so sums are
 // exact in any order.
 #include "app/bench/meter.h"
-#include "engine/archive/results.h"
-#include "engine/base/result.h"
+#include "engine/job/archive/results.h"
+#include "engine/common/base/result.h"
 
 #include <cstdint>
 #include <string>

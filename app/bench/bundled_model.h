@@ -1,8 +1,8 @@
 #pragma once
 // The bundled load model for benchmarks on a virtual cluster.
 #include "app/bench/report.h"
-#include "engine/env/env.h"
-#include "engine/predict/forecast_model.h"
+#include "engine/common/env/env.h"
+#include "engine/forecast/predict/forecast_model.h"
 
 #include <functional>
 #include <memory>

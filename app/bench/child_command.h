@@ -1,6 +1,6 @@
 #pragma once
 // Runs `foreshard` as a child process and measures it.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <vector>
 

@@ -1,8 +1,8 @@
 #include "app/bench/cost_trial.h"
 
-#include "engine/model/record_cost.h"
-#include "engine/operator/cost_meter.h"
-#include "engine/source/source.h"
+#include "engine/common/model/record_cost.h"
+#include "engine/query/operator/cost_meter.h"
+#include "engine/connectors/source/source.h"
 
 #include <cmath>
 #include <functional>

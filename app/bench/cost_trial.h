@@ -2,9 +2,9 @@
 // How well the cost of a stream's records is known before anybody works on them: the records are
 // read as `run` reads them, cost what their value says, and are costed by what was measured of
 // those in front of them.
-#include "engine/env/env.h"
-#include "engine/model/record.h"
-#include "engine/predict/training/forecast_goals.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/record.h"
+#include "engine/forecast/predict/training/forecast_goals.h"
 
 namespace foreshard {
 

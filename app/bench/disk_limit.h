@@ -1,7 +1,7 @@
 #pragma once
 // What the disk alone can do, to hold the engine against.
 #include "app/bench/meter.h"
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <cstdint>
 #include <string>

@@ -2,9 +2,9 @@
 
 #include "app/bench/bundled_model.h"
 #include "app/report/text_line.h"
-#include "engine/base/split_mix.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/model/policy_text.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/policy_text.h"
 #include "engine/simulation/rehearsal.h"
 
 #include <algorithm>

@@ -3,11 +3,11 @@
 #include "app/host/engine_host.h"
 #include "app/host/producer.h"
 #include "app/host/run_options.h"
-#include "engine/archive/results.h"
-#include "engine/env/real/worker_pool.h"
-#include "engine/operator/operator_set.h"
-#include "engine/source/source.h"
-#include "engine/wire/codec.h"
+#include "engine/job/archive/results.h"
+#include "engine/common/env/real/worker_pool.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/connectors/source/source.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <cmath>

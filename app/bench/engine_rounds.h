@@ -4,9 +4,9 @@
 #include "app/bench/bench_stream.h"
 #include "app/bench/meter.h"
 #include "app/host/run_options.h"
-#include "engine/base/result.h"
-#include "engine/model/snapshot.h"
-#include "engine/source/source.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/snapshot.h"
+#include "engine/connectors/source/source.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,5 +1,5 @@
 #include "app/bench/source_trial.h"
-#include "engine/broker/handle.h"
+#include "engine/connectors/broker/handle.h"
 
 #include <zlib.h>
 

@@ -2,7 +2,7 @@
 
 #include "app/bench/child_command.h"
 #include "app/report/text_line.h"
-#include "engine/env/real/posix_disk.h"
+#include "engine/common/env/real/posix_disk.h"
 
 #include <algorithm>
 #include <fstream>

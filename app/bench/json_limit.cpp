@@ -1,6 +1,6 @@
 #include "app/bench/json_limit.h"
 
-#include "engine/env/real/posix_io.h"
+#include "engine/common/env/real/posix_io.h"
 
 #include <fcntl.h>
 #include <simdjson.h>

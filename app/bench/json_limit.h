@@ -1,7 +1,7 @@
 #pragma once
 // How fast simdjson reads the lines that the engine is given.
 #include "app/bench/meter.h"
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <string>
 

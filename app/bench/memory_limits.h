@@ -1,7 +1,7 @@
 #pragma once
 // What one processor and the way between two threads can do at best.
 #include "app/bench/meter.h"
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 namespace foreshard {
 

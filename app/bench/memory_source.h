@@ -1,8 +1,8 @@
 #pragma once
 // The records of a file, read and parsed beforehand and handed out from memory as often as wanted:
 // what the engine takes without any reading.
-#include "engine/base/result.h"
-#include "engine/source/source.h"
+#include "engine/common/base/result.h"
+#include "engine/connectors/source/source.h"
 
 #include <cstdint>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 // The latencies of some nodes, from one moment to another.
 #include "app/host/engine_host.h"
-#include "engine/base/latency_histogram.h"
+#include "engine/common/base/latency_histogram.h"
 
 #include <cstdint>
 #include <vector>

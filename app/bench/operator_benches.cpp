@@ -1,10 +1,10 @@
 #include "app/bench/operator_benches.h"
 
 #include "app/bench/node_latencies.h"
-#include "engine/archive/results.h"
-#include "engine/base/split_mix.h"
-#include "engine/env/real/process_stats.h"
-#include "engine/operator/operator_set.h"
+#include "engine/job/archive/results.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/real/process_stats.h"
+#include "engine/query/operator/operator_set.h"
 
 #include <algorithm>
 #include <fstream>

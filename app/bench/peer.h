@@ -1,7 +1,7 @@
 #pragma once
 // Another program that does the same job, to be measured beside the engine.
 #include "app/bench/meter.h"
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <string>
 

@@ -4,11 +4,11 @@
 #include "app/host/engine_host.h"
 #include "app/host/run_options.h"
 #include "app/report/text_line.h"
-#include "engine/base/split_mix.h"
-#include "engine/control/log/assignment_core.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/source/warped_source.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/connectors/source/warped_source.h"
 
 #include <algorithm>
 #include <array>

@@ -1,10 +1,10 @@
 #include "app/bench/raft_bench.h"
 
-#include "engine/consensus/raft_member.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/real/system_random.h"
-#include "engine/env/zmq/zmq_network.h"
+#include "engine/storage/consensus/raft_member.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/common/env/zmq/zmq_network.h"
 
 #include <algorithm>
 #include <array>

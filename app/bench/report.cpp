@@ -1,6 +1,6 @@
 #include "app/bench/report.h"
 
-#include "engine/base/check.h"
+#include "engine/common/base/check.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -2,9 +2,9 @@
 
 #include "app/bench/bundled_model.h"
 #include "app/report/text_line.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/predict/training/predict_commands.h"
-#include "engine/predict/training/tick_generator.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/forecast/predict/training/predict_commands.h"
+#include "engine/forecast/predict/training/tick_generator.h"
 #include "engine/simulation/rehearsal.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "app/bench/scratch_folder.h"
 
-#include "engine/env/real/posix_io.h"
+#include "engine/common/env/real/posix_io.h"
 
 #include <cerrno>
 #include <chrono>

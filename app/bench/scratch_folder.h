@@ -1,8 +1,8 @@
 #pragma once
 // A fresh folder that goes, with all that is in it, when its owner does. What a bench that was
 // stopped or killed has left goes when the next one makes its own.
-#include "engine/base/result.h"
-#include "engine/env/real/unique_fd.h"
+#include "engine/common/base/result.h"
+#include "engine/common/env/real/unique_fd.h"
 
 #include <cstdint>
 #include <memory>

@@ -2,9 +2,9 @@
 
 #include "app/bench/node_latencies.h"
 #include "app/host/engine_host.h"
-#include "engine/base/latency_histogram.h"
-#include "engine/base/split_mix.h"
-#include "engine/env/real/posix_io.h"
+#include "engine/common/base/latency_histogram.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/real/posix_io.h"
 
 #include <algorithm>
 #include <array>

@@ -1,12 +1,12 @@
 #include "app/bench/stream_ticks.h"
 
-#include "engine/base/check.h"
-#include "engine/base/ids.h"
-#include "engine/base/split_mix.h"
-#include "engine/model/record_cost.h"
-#include "engine/model/work_cost.h"
-#include "engine/sharding/sharder.h"
-#include "engine/source/synth.h"
+#include "engine/common/base/check.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/model/record_cost.h"
+#include "engine/common/model/work_cost.h"
+#include "engine/dataflow/sharding/sharder.h"
+#include "engine/connectors/source/synth.h"
 
 #include <algorithm>
 #include <cmath>

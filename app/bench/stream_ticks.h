@@ -4,8 +4,8 @@
 // virtual clock whose ticks come a little late and whose reader sometimes waits, as on a busy
 // machine. What only a running cluster knows (the nodes' state, half of the backlogs) is drawn at
 // random, so that a model learns not to lean on it.
-#include "engine/base/result.h"
-#include "engine/predict/training/tick_stream.h"
+#include "engine/common/base/result.h"
+#include "engine/forecast/predict/training/tick_stream.h"
 
 #include <cstdint>
 #include <string>

@@ -2,7 +2,7 @@
 // The subcommands of `foreshard`. Each adds itself to the command line and leaves its exit code in
 // `exitCode` when it was chosen.
 #include "app/cli/terminal.h"
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <functional>
 #include <memory>

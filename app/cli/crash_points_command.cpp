@@ -1,6 +1,6 @@
 // `foreshard crash-points`: the places at which FORESHARD_CRASH_AT can end this program.
 #include "app/cli/commands.h"
-#include "engine/base/crash_point.h"
+#include "engine/common/base/crash_point.h"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>

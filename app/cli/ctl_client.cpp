@@ -3,10 +3,10 @@
 #include "app/cli/commands.h"
 #include "app/cli/silence_advice.h"
 #include "engine/control/view/command_reply.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/model/endpoint_list.h"
-#include "engine/model/version_skew.h"
-#include "engine/wire/codec.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/model/endpoint_list.h"
+#include "engine/common/model/version_skew.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <chrono>

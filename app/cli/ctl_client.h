@@ -1,7 +1,7 @@
 #pragma once
 // One question or command to an engine, or to a cluster through any of its members.
-#include "engine/env/zmq/zmq_network.h"
-#include "engine/model/message.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/common/model/message.h"
 
 #include <string>
 

@@ -10,9 +10,9 @@
 #include "app/report/plan_report.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
-#include "engine/history/period_codec.h"
-#include "engine/model/event_time.h"
-#include "engine/model/policy_text.h"
+#include "engine/storage/history/period_codec.h"
+#include "engine/common/model/event_time.h"
+#include "engine/common/model/policy_text.h"
 
 #include <algorithm>
 #include <chrono>

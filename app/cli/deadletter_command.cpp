@@ -2,8 +2,8 @@
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/settings/add_option.h"
-#include "engine/control/log/single_control_log.h"
-#include "engine/env/real/posix_disk.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/common/env/real/posix_disk.h"
 
 #include <cstdio>
 #include <memory>

@@ -4,13 +4,13 @@
 #include "app/machine/machine_folder.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
-#include "engine/cluster/audit_log.h"
-#include "engine/control/log/single_control_log.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/format/nearest_name.h"
-#include "engine/history/history_reader.h"
-#include "engine/history/history_store.h"
-#include "engine/model/data_directory.h"
+#include "engine/cluster/membership/audit_log.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/connectors/format/nearest_name.h"
+#include "engine/storage/history/history_reader.h"
+#include "engine/storage/history/history_store.h"
+#include "engine/common/model/data_directory.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -4,8 +4,8 @@
 #include "app/host/model_keys.h"
 #include "app/host/wire_keys.h"
 #include "app/settings/add_option.h"
-#include "engine/env/zmq/zmq_network.h"
-#include "engine/model/endpoint.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/common/model/endpoint.h"
 
 #include <memory>
 #include <string>

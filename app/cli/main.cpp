@@ -4,12 +4,12 @@
 #include "app/host/program_paths.h"
 #include "app/settings/config_file.h"
 #include "app/settings/engine_flags.h"
-#include "engine/directory/data_format.h"
-#include "engine/directory/unused_directory.h"
-#include "engine/env/real/environment.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/zmq/last_words.h"
-#include "engine/model/plain_text.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/job/directory/unused_directory.h"
+#include "engine/common/env/real/environment.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/zmq/last_words.h"
+#include "engine/common/model/plain_text.h"
 
 #include <CLI/CLI.hpp>
 #include <csignal>

@@ -3,15 +3,15 @@
 // member is handed on to the one there as soon as it has the whole log.
 #include "app/cli/commands.h"
 #include "app/settings/add_option.h"
-#include "engine/consensus/member_door.h"
-#include "engine/consensus/role_text.h"
-#include "engine/control/log/control_member.h"
-#include "engine/directory/data_format.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/real/system_random.h"
-#include "engine/env/zmq/zmq_network.h"
-#include "engine/model/endpoint.h"
+#include "engine/storage/consensus/member_door.h"
+#include "engine/storage/consensus/role_text.h"
+#include "engine/storage/control_log/control_member.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/common/model/endpoint.h"
 
 #include <atomic>
 #include <future>

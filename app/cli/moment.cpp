@@ -1,6 +1,6 @@
 #include "app/cli/moment.h"
 
-#include "engine/format/field_values.h"
+#include "engine/connectors/format/field_values.h"
 
 #include <charconv>
 #include <ctime>

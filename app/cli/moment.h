@@ -1,7 +1,7 @@
 #pragma once
 // Moments as people write them.
-#include "engine/base/result.h"
-#include "engine/base/time.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
 
 #include <string>
 

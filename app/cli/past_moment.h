@@ -1,6 +1,6 @@
 #pragma once
 // What commands that look back begin with: the history of a data directory, and a moment in it.
-#include "engine/history/history_reader.h"
+#include "engine/storage/history/history_reader.h"
 
 #include <memory>
 #include <optional>

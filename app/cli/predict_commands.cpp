@@ -1,5 +1,5 @@
 // `foreshard predict train|eval` and `foreshard predictor`.
-#include "engine/predict/training/predict_commands.h"
+#include "engine/forecast/predict/training/predict_commands.h"
 
 #include "app/bench/arrival_series.h"
 #include "app/bench/capacity/capacity_bench.h"
@@ -11,17 +11,17 @@
 #include "app/host/predictor_model.h"
 #include "app/host/program_paths.h"
 #include "app/settings/add_option.h"
-#include "engine/directory/source_guard.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/side_thread.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/real/system_random.h"
-#include "engine/env/real/whole_file.h"
-#include "engine/env/zmq/zmq_network.h"
-#include "engine/model/endpoint.h"
-#include "engine/predict/capacity/capacity_training.h"
-#include "engine/predict/predictor_service.h"
-#include "engine/predict/torch_forecaster.h"
+#include "engine/job/directory/source_guard.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/side_thread.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/common/env/real/whole_file.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/common/model/endpoint.h"
+#include "engine/forecast/predict/capacity/capacity_training.h"
+#include "engine/forecast/predict/predictor_service.h"
+#include "engine/forecast/predict/torch_forecaster.h"
 
 #include <algorithm>
 #include <chrono>

@@ -3,11 +3,11 @@
 #include "app/cli/commands.h"
 #include "app/host/producer.h"
 #include "app/settings/add_option.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/format/decompressor.h"
-#include "engine/format/source_uri.h"
-#include "engine/format/text_check.h"
-#include "engine/source/pacer.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/connectors/format/decompressor.h"
+#include "engine/connectors/format/source_uri.h"
+#include "engine/connectors/format/text_check.h"
+#include "engine/connectors/source/pacer.h"
 
 #include <atomic>
 #include <chrono>

@@ -1,8 +1,8 @@
 #pragma once
 // ProgressLine is one line that says how far long work has come: written over itself a few times a
 // second, and gone when the work is done. Any thread.
-#include "engine/base/time.h"
-#include "engine/base/work_count.h"
+#include "engine/common/base/time.h"
+#include "engine/common/base/work_count.h"
 
 #include <cstdint>
 #include <functional>

@@ -5,7 +5,7 @@
 #include "app/report/text_line.h"
 #include "app/settings/add_option.h"
 #include "engine/control/plans/plan_commands.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 #include "engine/simulation/rehearsal.h"
 
 #include <algorithm>

@@ -4,13 +4,13 @@
 #include "app/cli/run_settings.h"
 #include "app/report/reject_keys.h"
 #include "app/settings/row_options.h"
-#include "engine/archive/proof_range.h"
-#include "engine/archive/rejects.h"
-#include "engine/format/readable.h"
-#include "engine/model/more_values.h"
-#include "engine/model/plain_text.h"
-#include "engine/pipeline/plan_codec.h"
-#include "engine/pipeline/steps/source_rows.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/job/archive/rejects.h"
+#include "engine/connectors/format/readable.h"
+#include "engine/common/model/more_values.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/steps/source_rows.h"
 
 namespace foreshard {
 namespace {

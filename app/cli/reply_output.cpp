@@ -2,7 +2,7 @@
 
 #include "app/cli/commands.h"
 #include "app/report/plan_report.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 
 #include <cstdio>
 #include <nlohmann/json.hpp>

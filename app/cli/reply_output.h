@@ -1,6 +1,6 @@
 #pragma once
 // The engine's answer to a command as `ctl` and `locate` print it.
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <string>
 

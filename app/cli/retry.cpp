@@ -2,16 +2,16 @@
 
 #include "app/cli/commands.h"
 #include "app/report/operator_report.h"
-#include "engine/archive/proof_range.h"
-#include "engine/archive/rejects.h"
-#include "engine/directory/sink_name.h"
-#include "engine/format/record_parser.h"
-#include "engine/format/text_decoder.h"
-#include "engine/model/job.h"
-#include "engine/model/more_values.h"
-#include "engine/source/source_doors.h"
-#include "engine/source/time_check.h"
-#include "engine/wire/codec.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/job/archive/rejects.h"
+#include "engine/job/directory/sink_name.h"
+#include "engine/connectors/format/record_parser.h"
+#include "engine/connectors/format/text_decoder.h"
+#include "engine/common/model/job.h"
+#include "engine/common/model/more_values.h"
+#include "engine/connectors/source/source_doors.h"
+#include "engine/connectors/source/time_check.h"
+#include "engine/common/wire/codec.h"
 
 #include <deque>
 

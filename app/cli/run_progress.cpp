@@ -1,6 +1,6 @@
 #include "app/cli/run_progress.h"
 
-#include "engine/format/source_uri.h"
+#include "engine/connectors/format/source_uri.h"
 
 #include <algorithm>
 #include <charconv>

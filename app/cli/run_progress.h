@@ -2,7 +2,7 @@
 // How far `run --until-end` has come: what the shards have applied of the source, not what was read
 // of it, because reading goes ahead. Only files and made-up streams with a count have a known end.
 #include "app/cli/progress_line.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 #include <cstdint>
 #include <optional>

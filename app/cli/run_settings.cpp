@@ -4,10 +4,10 @@
 #include "app/host/pipeline_options.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
-#include "engine/base/hex.h"
-#include "engine/directory/unused_directory.h"
-#include "engine/pipeline/table/sql_words.h"
-#include "engine/pipeline/table/stored_plan.h"
+#include "engine/common/base/hex.h"
+#include "engine/job/directory/unused_directory.h"
+#include "engine/query/pipeline/table/sql_words.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 
 #include <algorithm>
 #include <array>

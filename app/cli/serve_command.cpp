@@ -6,7 +6,7 @@
 #include "app/partition/partitioned_host.h"
 #include "app/partition/worker.h"
 #include "app/settings/add_option.h"
-#include "engine/env/real/helper_thread.h"
+#include "engine/common/env/real/helper_thread.h"
 
 #include <filesystem>
 #include <memory>

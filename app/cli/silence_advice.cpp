@@ -1,7 +1,7 @@
 #include "app/cli/silence_advice.h"
 
-#include "engine/env/zmq/endpoint_probe.h"
-#include "engine/model/endpoint_list.h"
+#include "engine/common/env/zmq/endpoint_probe.h"
+#include "engine/common/model/endpoint_list.h"
 
 #include <future>
 

@@ -1,6 +1,6 @@
 #pragma once
 // Why an engine may not answer, and what to do about it.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <string>
 

@@ -3,7 +3,7 @@
 
 #include "app/cli/commands.h"
 #include "app/settings/add_option.h"
-#include "engine/env/real/strand_thread.h"
+#include "engine/common/env/real/strand_thread.h"
 #include "engine/simulation/scale_run.h"
 
 #include <charconv>

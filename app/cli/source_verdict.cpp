@@ -1,7 +1,7 @@
 #include "app/cli/source_verdict.h"
 
 #include "app/cli/commands.h"
-#include "engine/format/field_values.h"
+#include "engine/connectors/format/field_values.h"
 
 #include <algorithm>
 

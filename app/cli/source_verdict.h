@@ -1,7 +1,7 @@
 #pragma once
 // What a run says of its source at the end, and how many rows that do not count are too many.
-#include "engine/base/result.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/snapshot.h"
 
 #include <optional>
 

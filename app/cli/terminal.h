@@ -1,7 +1,7 @@
 #pragma once
 // What a terminal is given beside plain text: colours, and a line that is written over itself.
 #include "app/cli/progress_line.h"
-#include "engine/base/log.h"
+#include "engine/common/base/log.h"
 
 #include <string>
 #include <string_view>

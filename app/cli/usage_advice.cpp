@@ -1,7 +1,7 @@
 #include "app/cli/usage_advice.h"
 
-#include "engine/format/nearest_name.h"
-#include "engine/model/password_text.h"
+#include "engine/connectors/format/nearest_name.h"
+#include "engine/common/model/password_text.h"
 
 #include <CLI/CLI.hpp>
 #include <array>

@@ -4,10 +4,10 @@
 #include "app/report/capacity_report.h"
 #include "app/report/shard_moment.h"
 #include "app/settings/add_option.h"
-#include "engine/control/log/single_control_log.h"
+#include "engine/storage/control_log/single_control_log.h"
 #include "engine/control/scaling/autoscaler.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/wire/codec.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/wire/codec.h"
 
 #include <memory>
 #include <string>

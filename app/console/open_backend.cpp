@@ -6,7 +6,7 @@
 #include "app/links/console_insight.h"
 #include "app/links/network_link.h"
 #include "app/links/recording.h"
-#include "engine/model/endpoint_list.h"
+#include "engine/common/model/endpoint_list.h"
 
 #include <filesystem>
 

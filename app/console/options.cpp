@@ -3,7 +3,7 @@
 #include "app/host/program_paths.h"
 #include "app/manual/completion.h"
 #include "app/manual/manual_page.h"
-#include "engine/source/shop_script.h"
+#include "engine/connectors/source/shop_script.h"
 #include "ui/theme/theme.h"
 #include "ui/window/main_window.h"
 

@@ -1,7 +1,7 @@
 #include "app/host/autoscale_options.h"
 
-#include "engine/format/field_values.h"
-#include "engine/model/event_time.h"
+#include "engine/common/model/event_time.h"
+#include "engine/connectors/format/field_values.h"
 
 #include <charconv>
 

@@ -1,8 +1,8 @@
 #pragma once
 // Parses the arguments of `run --autoscale`, `ctl autoscale` and `ctl expect`. An empty string is
 // an argument that was not given. Errors are kInvalid and name the argument.
-#include "engine/base/result.h"
-#include "engine/model/scaling/autoscale.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/scaling/autoscale.h"
 
 #include <string>
 

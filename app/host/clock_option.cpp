@@ -1,7 +1,7 @@
 #include "app/host/clock_option.h"
 
+#include "engine/connectors/format/field_values.h"
 #include "engine/control/memory/capacity_clock.h"
-#include "engine/format/field_values.h"
 
 #include <charconv>
 #include <string_view>

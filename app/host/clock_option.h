@@ -1,7 +1,7 @@
 #pragma once
 // The value of --capacity-clock.
-#include "engine/base/result.h"
-#include "engine/model/scaling/offered_load.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/scaling/offered_load.h"
 
 #include <string>
 

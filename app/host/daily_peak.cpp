@@ -2,8 +2,8 @@
 
 #include "app/host/load_transfer.h"
 #include "app/host/predictor_model.h"
+#include "engine/connectors/source/shop_stream.h"
 #include "engine/control/memory/capacity_clock.h"
-#include "engine/source/shop_stream.h"
 
 namespace foreshard {
 

@@ -1,7 +1,7 @@
 #pragma once
 // The settings and the load history of the daily-peak demo.
 #include "app/host/run_options.h"
-#include "engine/source/synth.h"
+#include "engine/connectors/source/synth.h"
 
 namespace foreshard {
 

@@ -1,9 +1,9 @@
 #include "app/host/engine_sink_door.h"
 
-#include "engine/base/crc32c.h"
-#include "engine/env/real/private_file.h"
-#include "engine/sink/real/targets.h"
-#include "engine/wire/codec.h"
+#include "engine/common/base/crc32c.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/connectors/sink/real/targets.h"
+#include "engine/common/wire/codec.h"
 
 namespace foreshard {
 namespace {

@@ -1,11 +1,11 @@
 #pragma once
 // How an engine and a sink in a process of its own know each other, in files: DIR/stream.secret,
 // DIR/stream.paired when a sink has the key made from it, and beside the sink's FILE FILE.identity
-// with that key (engine/sink/FORMAT.md has its name for other sinks).
-#include "engine/model/data_directory.h"
-#include "engine/sink/sink_identity.h"
-#include "engine/sink/sink_uri.h"
-#include "engine/sink/stream_description.h"
+// with that key (engine/connectors/sink/FORMAT.md has its name for other sinks).
+#include "engine/common/model/data_directory.h"
+#include "engine/connectors/sink/sink_identity.h"
+#include "engine/connectors/sink/sink_uri.h"
+#include "engine/connectors/sink/stream_description.h"
 
 #include <memory>
 #include <string>

@@ -1,7 +1,7 @@
 #pragma once
 // Creates history.sqlite for its owner alone.
-#include "engine/base/log.h"
-#include "engine/env/real/posix_io.h"
+#include "engine/common/base/log.h"
+#include "engine/common/env/real/posix_io.h"
 
 #include <fcntl.h>
 

@@ -1,9 +1,9 @@
 #include "app/host/load_transfer.h"
 
-#include "engine/capacity/load_trace.h"
+#include "engine/common/env/real/posix_disk.h"
 #include "engine/control/memory/capacity_clock.h"
 #include "engine/control/memory/load_history.h"
-#include "engine/env/real/posix_disk.h"
+#include "engine/forecast/capacity/load_trace.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,7 +1,7 @@
 #pragma once
 // Imports and exports the load history of a running engine.
-#include "engine/base/result.h"
-#include "engine/model/message.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/message.h"
 
 #include <functional>
 #include <string>

@@ -1,9 +1,9 @@
 #include "app/host/model_cage.h"
 
 #include "app/host/program_paths.h"
-#include "engine/env/real/cage.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/predict/torch_forecaster.h"
+#include "engine/common/env/real/cage.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/forecast/predict/torch_forecaster.h"
 
 #include <memory>
 #include <string>

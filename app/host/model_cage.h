@@ -1,7 +1,7 @@
 #pragma once
 // Where models run that somebody else has made: in a process of `foreshard` that can do nothing but
-// answer (engine/env/real/cage.h).
-#include "engine/predict/caged_model.h"
+// answer (engine/common/env/real/cage.h).
+#include "engine/forecast/predict/caged_model.h"
 
 namespace foreshard {
 

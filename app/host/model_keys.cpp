@@ -1,9 +1,9 @@
 #include "app/host/model_keys.h"
 
 #include "app/host/predictor_model.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/private_file.h"
-#include "engine/predict/torch_forecaster.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/forecast/predict/torch_forecaster.h"
 
 #include <filesystem>
 #include <system_error>

@@ -1,8 +1,8 @@
 #pragma once
 // Signing keys as files. A new key is a folder with `signing.key`, the secret that signs, for its
 // owner alone, and `signing.pub`, for everybody who is to trust it.
-#include "engine/base/result.h"
-#include "engine/predict/model_signature.h"
+#include "engine/common/base/result.h"
+#include "engine/forecast/predict/model_signature.h"
 
 #include <string>
 #include <vector>

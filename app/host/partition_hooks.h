@@ -1,7 +1,7 @@
 #pragma once
 // What a worker of a partitioned cluster adds to its engine. Such an engine is never closed: the
 // worker exits instead.
-#include "engine/assembly/engine_parts.h"
+#include "engine/job/assembly/engine_parts.h"
 
 namespace foreshard {
 

@@ -1,12 +1,12 @@
 #include "app/host/pipeline_options.h"
 
 #include "app/sql/flag_query.h"
-#include "engine/format/field_values.h"
-#include "engine/lookup/lookup_tables.h"
-#include "engine/model/job.h"
-#include "engine/pipeline/plan_codec.h"
-#include "engine/pipeline/table/plan_schema.h"
-#include "engine/pipeline/table/stored_plan.h"
+#include "engine/common/model/job.h"
+#include "engine/connectors/format/field_values.h"
+#include "engine/query/lookup/lookup_tables.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/plan_schema.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 
 #include <fstream>
 #include <utility>

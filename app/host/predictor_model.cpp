@@ -2,8 +2,8 @@
 
 #include "app/host/model_cage.h"
 #include "app/host/program_paths.h"
-#include "engine/predict/capacity/torch_load_network.h"
-#include "engine/predict/training/learning_forecaster.h"
+#include "engine/forecast/predict/capacity/torch_load_network.h"
+#include "engine/forecast/predict/training/learning_forecaster.h"
 
 #include <sys/resource.h>
 #include <utility>

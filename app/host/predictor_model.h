@@ -1,10 +1,10 @@
 #pragma once
 // The model as the engine and `foreshard predictor` run it.
-#include "engine/env/env.h"
-#include "engine/env/real/side_thread.h"
-#include "engine/predict/advice_service.h"
-#include "engine/predict/forecast_model.h"
-#include "engine/predict/model_signature.h"
+#include "engine/common/env/env.h"
+#include "engine/common/env/real/side_thread.h"
+#include "engine/forecast/predict/advice_service.h"
+#include "engine/forecast/predict/forecast_model.h"
+#include "engine/forecast/predict/model_signature.h"
 
 #include <memory>
 #include <string>

@@ -1,8 +1,8 @@
 #include "app/host/producer.h"
 
-#include "engine/env/real/system_random.h"
-#include "engine/model/endpoint_list.h"
-#include "engine/wire/codec.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/common/model/endpoint_list.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <optional>

@@ -2,9 +2,9 @@
 // Producer pushes records into an engine that runs with --source zmq:ENDPOINT, and knows which of
 // them are durable there. It goes on when the engine is stopped or killed and started again; every
 // record is taken once. Any thread may call.
-#include "engine/delivery/producer_core.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/zmq/zmq_network.h"
+#include "engine/dataflow/delivery/producer_core.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/zmq/zmq_network.h"
 
 #include <chrono>
 #include <condition_variable>

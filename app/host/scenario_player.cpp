@@ -1,8 +1,8 @@
 #include "app/host/scenario_player.h"
 
 #include "app/host/daily_peak.h"
-#include "engine/base/overloaded.h"
-#include "engine/format/source_uri.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/connectors/format/source_uri.h"
 
 #include <algorithm>
 #include <memory>

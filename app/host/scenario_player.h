@@ -3,9 +3,9 @@
 // faults, as commands of "scenario", and words for people, so that nobody takes them for real ones.
 // It has a thread of its own: the command line and the console do the same.
 #include "app/host/engine_host.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/source/shop_script.h"
-#include "engine/source/synth.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/connectors/source/shop_script.h"
+#include "engine/connectors/source/synth.h"
 
 #include <optional>
 #include <string>

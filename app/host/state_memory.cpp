@@ -1,10 +1,10 @@
 #include "app/host/state_memory.h"
 
-#include "engine/assembly/engine_parts.h"
-#include "engine/env/real/helper_thread.h"
-#include "engine/env/real/process_stats.h"
-#include "engine/env/real/system_random.h"
-#include "engine/spill/spill_store.h"
+#include "engine/common/env/real/helper_thread.h"
+#include "engine/common/env/real/process_stats.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/job/assembly/engine_parts.h"
+#include "engine/storage/spill/spill_store.h"
 
 #include <algorithm>
 #include <mutex>

@@ -1,8 +1,8 @@
 #include "app/host/wire_keys.h"
 
-#include "engine/base/hex.h"
-#include "engine/env/real/posix_io.h"
-#include "engine/env/real/private_file.h"
+#include "engine/common/base/hex.h"
+#include "engine/common/env/real/posix_io.h"
+#include "engine/common/env/real/private_file.h"
 
 #include <algorithm>
 #include <fcntl.h>

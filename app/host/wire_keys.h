@@ -1,7 +1,7 @@
 #pragma once
 // What `foreshard keys` does to a KeyFolder. Programs that use the folder see a change within a
 // second.
-#include "engine/env/zmq/key_folder.h"
+#include "engine/common/env/zmq/key_folder.h"
 
 #include <string>
 

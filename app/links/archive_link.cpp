@@ -1,14 +1,14 @@
 #include "app/links/archive_link.h"
 
 #include "app/links/kept_history.h"
-#include "engine/archive/locate.h"
-#include "engine/archive/stored_tail.h"
-#include "engine/directory/data_format.h"
-#include "engine/directory/sink_binding.h"
-#include "engine/env/real/lock_probe.h"
-#include "engine/env/real/write_times.h"
-#include "engine/history/history_store.h"
-#include "engine/history/read_picture.h"
+#include "engine/job/archive/locate.h"
+#include "engine/job/archive/stored_tail.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/job/directory/sink_binding.h"
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/write_times.h"
+#include "engine/storage/history/history_store.h"
+#include "engine/storage/history/read_picture.h"
 
 #include <algorithm>
 #include <utility>

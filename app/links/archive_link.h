@@ -3,10 +3,10 @@
 // changes anything. For `foreshard-console --open DIR`, also beside a running engine: then, and
 // when an engine comes or goes, the files are read again every few seconds.
 #include "app/links/history_fetcher.h"
-#include "engine/archive/directory_picture.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/model/data_directory.h"
+#include "engine/job/archive/directory_picture.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/model/data_directory.h"
 #include "ui/bridge/engine_link.h"
 
 #include <memory>

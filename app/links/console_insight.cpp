@@ -6,9 +6,9 @@
 #include "app/links/remembered_rows.h"
 #include "app/links/result_rows.h"
 #include "app/report/shard_moment.h"
-#include "engine/directory/rebuilt_stream.h"
-#include "engine/model/data_directory.h"
-#include "engine/model/plain_text.h"
+#include "engine/job/directory/rebuilt_stream.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "app/links/kept_history.h"
 
-#include "engine/history/history_reader.h"
+#include "engine/storage/history/history_reader.h"
 
 #include <functional>
 

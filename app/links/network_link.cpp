@@ -1,11 +1,11 @@
 #include "app/links/network_link.h"
 
 #include "app/links/sound_times.h"
-#include "engine/env/real/lock_probe.h"
-#include "engine/history/period_codec.h"
-#include "engine/history/read_picture.h"
-#include "engine/model/data_directory.h"
-#include "engine/wire/codec.h"
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/storage/history/period_codec.h"
+#include "engine/storage/history/read_picture.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/wire/codec.h"
 
 #include <cmath>
 #include <utility>

@@ -2,9 +2,9 @@
 // The console's link to an engine over the engine's own messages: the same code for the engine in
 // this process and for one at an endpoint, so a widget cannot tell them apart.
 #include "app/links/history_fetcher.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/zmq/zmq_network.h"
-#include "engine/model/message.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/common/model/message.h"
 #include "ui/bridge/engine_link.h"
 
 #include <condition_variable>

@@ -1,10 +1,10 @@
 #include "app/links/recording.h"
 
 #include "app/links/sound_times.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/model/snapshot_change.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/envelope.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/snapshot_change.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
 #include "ui/bridge/past_picture.h"
 
 #include <algorithm>

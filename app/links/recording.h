@@ -1,7 +1,7 @@
 #pragma once
 // What a console remembers, as one file that another console opens: FORMAT.md. A picture a second
 // of the last minutes, then the newest one with all that has happened.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 #include "ui/bridge/engine_link.h"
 #include "ui/bridge/snapshot_history.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 // What a console remembers of a shard around a moment, as rows of a history: for one that has no
 // data directory at hand.
-#include "engine/history/history_reader.h"
+#include "engine/storage/history/history_reader.h"
 #include "ui/bridge/snapshot_history.h"
 
 #include <optional>

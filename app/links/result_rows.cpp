@@ -1,12 +1,12 @@
 #include "app/links/result_rows.h"
 
-#include "engine/archive/results.h"
-#include "engine/archive/verify.h"
-#include "engine/directory/repository_binding.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/whole_file.h"
-#include "engine/model/plain_text.h"
-#include "engine/operator/operator_set.h"
+#include "engine/job/archive/results.h"
+#include "engine/job/archive/verify.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/whole_file.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/query/operator/operator_set.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #pragma once
 // The results of a data directory as the console asks for them.
-#include "engine/model/cell.h"
+#include "engine/common/model/cell.h"
 #include "ui/bridge/insight.h"
 
 #include <string>

@@ -1,14 +1,14 @@
 #include "app/links/stream_preview.h"
 
 #include "app/links/stream_trial.h"
-#include "engine/env/real/posix_input.h"
-#include "engine/format/csv_syntax.h"
-#include "engine/format/field_forms.h"
-#include "engine/format/field_values.h"
-#include "engine/format/record_parser.h"
-#include "engine/format/text_check.h"
-#include "engine/format/utf8.h"
-#include "engine/source/text_input.h"
+#include "engine/common/env/real/posix_input.h"
+#include "engine/connectors/format/csv_syntax.h"
+#include "engine/connectors/format/field_forms.h"
+#include "engine/connectors/format/field_values.h"
+#include "engine/connectors/format/record_parser.h"
+#include "engine/connectors/format/text_check.h"
+#include "engine/connectors/format/utf8.h"
+#include "engine/connectors/source/text_input.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,13 +1,13 @@
 #include "app/links/stream_trial.h"
 
 #include "app/links/result_rows.h"
-#include "engine/archive/results.h"
-#include "engine/format/field_values.h"
-#include "engine/format/form_detection.h"
-#include "engine/format/record_parser.h"
-#include "engine/model/more_values.h"
-#include "engine/operator/operator_set.h"
-#include "engine/source/time_check.h"
+#include "engine/job/archive/results.h"
+#include "engine/connectors/format/field_values.h"
+#include "engine/connectors/format/form_detection.h"
+#include "engine/connectors/format/record_parser.h"
+#include "engine/common/model/more_values.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/connectors/source/time_check.h"
 
 #include <algorithm>
 #include <utility>

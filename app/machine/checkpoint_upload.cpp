@@ -1,13 +1,13 @@
 #include "app/machine/checkpoint_upload.h"
 
-#include "engine/checkpoint/checkpoint_object.h"
-#include "engine/checkpoint/checkpoint_store.h"
-#include "engine/control/log/savepoints.h"
-#include "engine/control/log/single_control_log.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/repository.h"
-#include "engine/repository/open_repository.h"
-#include "engine/spill/spill_store.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/repository.h"
+#include "engine/connectors/repository/open_repository.h"
+#include "engine/storage/checkpoint/checkpoint_object.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
+#include "engine/storage/control_log/savepoints.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/storage/spill/spill_store.h"
 
 #include <future>
 

@@ -1,7 +1,7 @@
 #pragma once
 // Copies the checkpoints of a stopped data directory to a repository. Blocks.
-#include "engine/env/env.h"
-#include "engine/model/data_directory.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/data_directory.h"
 
 namespace foreshard {
 

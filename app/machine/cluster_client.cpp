@@ -1,15 +1,15 @@
 #include "app/machine/cluster_client.h"
 
 #include "app/host/wire_keys.h"
-#include "engine/cluster/machine_table.h"
-#include "engine/cluster/roster_core.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/private_file.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/real/system_random.h"
-#include "engine/env/zmq/zmq_network.h"
-#include "engine/model/data_directory.h"
-#include "engine/wire/cluster_codec.h"
+#include "engine/cluster/membership/machine_table.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/wire/cluster_codec.h"
 
 #include <filesystem>
 #include <future>

@@ -3,7 +3,7 @@
 // own.
 #include "app/machine/machine_folder.h"
 #include "app/machine/token.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 namespace foreshard {
 

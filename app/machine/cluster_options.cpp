@@ -2,8 +2,8 @@
 
 #include "app/machine/machine_folder.h"
 #include "app/provision/provisioner_spec.h"
-#include "engine/cluster/roster_core.h"
-#include "engine/format/source_kinds.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/connectors/format/source_kinds.h"
 
 #include <utility>
 

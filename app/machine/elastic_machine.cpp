@@ -2,11 +2,11 @@
 
 #include "app/host/wire_keys.h"
 #include "app/machine/cluster_client.h"
-#include "engine/base/hex.h"
-#include "engine/env/real/directory_owner.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/private_file.h"
-#include "engine/model/endpoint.h"
+#include "engine/common/base/hex.h"
+#include "engine/common/env/real/directory_owner.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/common/model/endpoint.h"
 
 #include <algorithm>
 #include <filesystem>

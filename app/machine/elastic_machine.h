@@ -2,7 +2,7 @@
 // An elastic machine (`serve --join`) is a node that belongs to its cluster only while it runs.
 // Every call blocks.
 #include "app/machine/machine_folder.h"
-#include "engine/base/log.h"
+#include "engine/common/base/log.h"
 
 #include <functional>
 

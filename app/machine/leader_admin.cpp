@@ -2,11 +2,11 @@
 
 #include "app/host/wire_keys.h"
 #include "app/machine/token.h"
-#include "engine/base/hex.h"
-#include "engine/cluster/roster_core.h"
-#include "engine/cluster/succession.h"
-#include "engine/env/real/crash_handler.h"
-#include "engine/env/real/private_file.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/membership/succession.h"
+#include "engine/common/base/hex.h"
+#include "engine/common/env/real/crash_handler.h"
+#include "engine/common/env/real/private_file.h"
 
 #include <thread>
 #include <unistd.h>

@@ -2,7 +2,7 @@
 // LeaderAdmin executes operators' commands about machines on the leading machine. It is used on the
 // control strand, and lives as long as the process.
 #include "app/machine/machine_folder.h"
-#include "engine/cluster/roster_keeper.h"
+#include "engine/cluster/membership/roster_keeper.h"
 #include "engine/control/machine_admin.h"
 
 #include <atomic>

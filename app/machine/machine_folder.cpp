@@ -1,14 +1,14 @@
 #include "app/machine/machine_folder.h"
 
 #include "app/host/wire_keys.h"
-#include "engine/base/hex.h"
-#include "engine/cluster/format_policy.h"
-#include "engine/cluster/roster_core.h"
-#include "engine/directory/data_format.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/private_file.h"
-#include "engine/wire/cluster_codec.h"
-#include "engine/wire/envelope.h"
+#include "engine/common/base/hex.h"
+#include "engine/cluster/membership/format_policy.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/common/wire/cluster_codec.h"
+#include "engine/common/wire/envelope.h"
 
 #include <array>
 #include <unistd.h>

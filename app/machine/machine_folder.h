@@ -1,8 +1,8 @@
 #pragma once
 // The data directory of a machine in a cluster: that of an engine, and beside it who the machine is
-// (FORMAT.md of engine/cluster). Any thread; every call reads or writes the files.
-#include "engine/env/zmq/key_folder.h"
-#include "engine/model/cluster.h"
+// (FORMAT.md of engine/cluster/membership). Any thread; every call reads or writes the files.
+#include "engine/common/env/zmq/key_folder.h"
+#include "engine/common/model/cluster.h"
 
 #include <string>
 

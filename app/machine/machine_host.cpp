@@ -4,14 +4,14 @@
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
 #include "app/machine/take_over.h"
-#include "engine/cluster/format_policy.h"
-#include "engine/directory/data_format.h"
-#include "engine/directory/sink_binding.h"
-#include "engine/directory/source_binding.h"
-#include "engine/env/real/crash_handler.h"
-#include "engine/env/real/lock_probe.h"
-#include "engine/env/real/private_file.h"
-#include "engine/format/source_kinds.h"
+#include "engine/cluster/membership/format_policy.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/job/directory/sink_binding.h"
+#include "engine/job/directory/source_binding.h"
+#include "engine/common/env/real/crash_handler.h"
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/connectors/format/source_kinds.h"
 
 #include <future>
 #include <thread>

@@ -13,11 +13,11 @@
 #include "app/machine/machine_setup.h"
 #include "app/machine/outage_watch.h"
 #include "app/monitor/engine_monitor.h"
-#include "engine/cluster/audit_log.h"
-#include "engine/cluster/roster_keeper.h"
-#include "engine/control/log/control_member.h"
-#include "engine/etcd/etcd_member.h"
-#include "engine/replica/replica_keeper.h"
+#include "engine/cluster/membership/audit_log.h"
+#include "engine/cluster/membership/roster_keeper.h"
+#include "engine/storage/control_log/control_member.h"
+#include "engine/cluster/etcd/etcd_member.h"
+#include "engine/cluster/replica/replica_keeper.h"
 
 #include <atomic>
 #include <functional>

@@ -2,15 +2,15 @@
 
 #include "app/host/engine_doors.h"
 #include "app/host/state_memory.h"
-#include "engine/directory/repository_binding.h"
-#include "engine/env/real/crash_handler.h"
-#include "engine/env/real/process_stats.h"
-#include "engine/env/repository.h"
-#include "engine/model/addresses.h"
-#include "engine/operator/operator_set.h"
-#include "engine/pipeline/stage/pipeline_operator.h"
-#include "engine/spill/spill_store.h"
-#include "engine/wire/cluster_codec.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/common/env/real/crash_handler.h"
+#include "engine/common/env/real/process_stats.h"
+#include "engine/common/env/repository.h"
+#include "engine/common/model/addresses.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/storage/spill/spill_store.h"
+#include "engine/common/wire/cluster_codec.h"
 
 namespace foreshard {
 namespace {

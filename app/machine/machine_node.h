@@ -2,14 +2,14 @@
 // MachineNode is the node of a machine with that role: a strand on which one NodeDriver follows the
 // other as the leader says, and what guards its operator. Any thread may call. It lives as long as
 // the process.
-#include "engine/base/log.h"
-#include "engine/cluster/machine_door.h"
-#include "engine/env/real/mapped_witness.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/node/node_driver.h"
-#include "engine/node/parked_shards.h"
-#include "engine/operator/hang_watch.h"
+#include "engine/common/base/log.h"
+#include "engine/cluster/membership/machine_door.h"
+#include "engine/common/env/real/mapped_witness.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/dataflow/node/node_driver.h"
+#include "engine/dataflow/node/parked_shards.h"
+#include "engine/query/operator/hang_watch.h"
 
 #include <atomic>
 #include <memory>

@@ -2,7 +2,7 @@
 
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
-#include "engine/cluster/roster_core.h"
+#include "engine/cluster/membership/roster_core.h"
 
 #include <algorithm>
 

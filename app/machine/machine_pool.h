@@ -3,8 +3,8 @@
 // construction, it is used on the control strand. It lives as long as the process.
 #include "app/machine/machine_folder.h"
 #include "app/provision/provisioner_thread.h"
-#include "engine/cluster/node_seats.h"
-#include "engine/cluster/roster_keeper.h"
+#include "engine/cluster/membership/node_seats.h"
+#include "engine/cluster/membership/roster_keeper.h"
 #include "engine/control/pool/node_provider.h"
 
 namespace foreshard {

@@ -1,9 +1,9 @@
 #include "app/machine/machine_setup.h"
 
-#include "engine/cluster/machine_door.h"
-#include "engine/cluster/roster_core.h"
-#include "engine/consensus/role_text.h"
-#include "engine/env/real/lock_probe.h"
+#include "engine/cluster/membership/machine_door.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/storage/consensus/role_text.h"
 
 #include <thread>
 #include <unistd.h>

@@ -4,8 +4,8 @@
 #include "app/host/run_options.h"
 #include "app/machine/machine_folder.h"
 #include "app/monitor/metrics_server.h"
-#include "engine/control/log/control_member.h"
-#include "engine/etcd/etcd_member.h"
+#include "engine/cluster/etcd/etcd_member.h"
+#include "engine/storage/control_log/control_member.h"
 
 #include <set>
 

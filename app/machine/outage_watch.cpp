@@ -1,6 +1,6 @@
 #include "app/machine/outage_watch.h"
 
-#include "engine/cluster/roster_core.h"
+#include "engine/cluster/membership/roster_core.h"
 
 #include <algorithm>
 

@@ -2,9 +2,9 @@
 // OutageWatch says when an edge that was elected leaves the lead to the one that led last. A long
 // time without a leader is no failover: most machines were down, and JetStream, which does not
 // sync, may have lost what only that edge's disk has. Time arrives with each call.
-#include "engine/base/time.h"
-#include "engine/model/cluster.h"
-#include "engine/model/machine_snapshot.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/cluster.h"
+#include "engine/common/model/machine_snapshot.h"
 
 #include <atomic>
 #include <cstdint>

@@ -1,9 +1,9 @@
 #pragma once
 // Turns the data directory of a stopped `foreshard run` into the first machine of a cluster
-// (engine/cluster/FORMAT.md). Writing the membership list commits the take-over. Until then `run`
-// can still use the directory, and the take-over can be repeated. All calls block.
+// (engine/cluster/membership/FORMAT.md). Writing the membership list commits the take-over. Until
+// then `run` can still use the directory, and the take-over can be repeated. All calls block.
 #include "app/machine/machine_folder.h"
-#include "engine/base/log.h"
+#include "engine/common/base/log.h"
 
 namespace foreshard {
 

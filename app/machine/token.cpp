@@ -1,10 +1,10 @@
 #include "app/machine/token.h"
 
-#include "engine/base/crc32c.h"
-#include "engine/base/hex.h"
-#include "engine/cluster/roster_core.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/model/peer_key.h"
+#include "engine/common/base/crc32c.h"
+#include "engine/common/base/hex.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/peer_key.h"
 
 #include <charconv>
 #include <iostream>

@@ -1,7 +1,7 @@
 #pragma once
 // What a machine needs to join: a secret key that the cluster lets in for that alone, and where its
 // edges are, with their keys, so that each side knows the other from the first message on.
-#include "engine/model/cluster.h"
+#include "engine/common/model/cluster.h"
 
 #include <string>
 #include <string_view>

@@ -9,7 +9,7 @@
 // *this* stands for something; four blanks begin a line that stays as it is, and "- `0`: text" is
 // an entry of a list.
 #include "app/manual/command_page.h"
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <string>
 #include <string_view>

@@ -2,8 +2,8 @@
 
 #include "app/host/program_paths.h"
 #include "app/report/report_json.h"
-#include "engine/edge/edge_probe.h"
-#include "engine/model/plain_text.h"
+#include "engine/dataflow/edge/edge_probe.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,6 +1,6 @@
 #include "app/monitor/metrics_page.h"
 
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <array>

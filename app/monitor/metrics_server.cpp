@@ -1,9 +1,9 @@
 #include "app/monitor/metrics_server.h"
 
-#include "engine/env/real/helper_thread.h"
-#include "engine/env/zmq/peer_door.h"
-#include "engine/env/zmq/zmq_receiver.h"
-#include "engine/model/endpoint.h"
+#include "engine/common/env/real/helper_thread.h"
+#include "engine/common/env/zmq/peer_door.h"
+#include "engine/common/env/zmq/zmq_receiver.h"
+#include "engine/common/model/endpoint.h"
 
 #include <array>
 #include <cerrno>

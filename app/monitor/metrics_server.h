@@ -3,9 +3,9 @@
 // no client can make work for one. One thread of its own serves all clients and waits for none:
 // each has ten seconds for one request, and the oldest makes room for a new one. (The server of
 // prometheus-cpp gives every connection a thread, so a few silent ones keep all scrapes out.)
-#include "engine/base/result.h"
-#include "engine/base/shared_bytes.h"
-#include "engine/env/real/unique_fd.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/shared_bytes.h"
+#include "engine/common/env/real/unique_fd.h"
 
 #include <atomic>
 #include <chrono>

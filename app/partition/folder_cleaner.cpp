@@ -2,7 +2,7 @@
 
 #include "app/machine/cluster_client.h"
 #include "app/partition/partition_options.h"
-#include "engine/env/real/posix_io.h"
+#include "engine/common/env/real/posix_io.h"
 
 #include <cstdio>
 #include <filesystem>

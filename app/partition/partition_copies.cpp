@@ -2,9 +2,9 @@
 
 #include "app/machine/cluster_client.h"
 #include "app/partition/partition_options.h"
-#include "engine/archive/archive.h"
-#include "engine/env/real/lock_probe.h"
-#include "engine/env/real/posix_io.h"
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/posix_io.h"
+#include "engine/job/archive/archive.h"
 
 #include <filesystem>
 #include <future>

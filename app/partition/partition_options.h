@@ -1,7 +1,7 @@
 #pragma once
 // Turns the settings of a partitioned cluster into the options of its workers.
 #include "app/host/run_options.h"
-#include "engine/partition/log/partition_log.h"
+#include "engine/cluster/partition/log/partition_log.h"
 
 namespace foreshard {
 

@@ -1,13 +1,13 @@
 #include "app/partition/partition_resink.h"
 
 #include "app/partition/partition_options.h"
-#include "engine/broker/logs/open_logs.h"
-#include "engine/directory/repository_binding.h"
-#include "engine/directory/sink_name.h"
-#include "engine/directory/unused_directory.h"
-#include "engine/env/real/lock_probe.h"
-#include "engine/sink/partition_sink.h"
-#include "engine/sink/real/targets.h"
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/connectors/broker/logs/open_logs.h"
+#include "engine/connectors/sink/partition_sink.h"
+#include "engine/connectors/sink/real/targets.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/sink_name.h"
+#include "engine/job/directory/unused_directory.h"
 
 namespace foreshard {
 namespace {

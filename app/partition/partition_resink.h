@@ -2,7 +2,7 @@
 // `foreshard resink` for a stopped partitioned cluster. Writes to neither the partition logs nor
 // the machine's directory.
 #include "app/partition/partition_copies.h"
-#include "engine/directory/resink.h"
+#include "engine/job/directory/resink.h"
 
 namespace foreshard {
 

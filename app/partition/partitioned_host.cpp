@@ -7,10 +7,10 @@
 #include "app/monitor/metrics_page.h"
 #include "app/partition/folder_cleaner.h"
 #include "app/partition/worker_processes.h"
-#include "engine/cluster/roster_core.h"
-#include "engine/directory/data_format.h"
-#include "engine/env/real/crash_handler.h"
-#include "engine/partition/coordinator/partition_machine.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/common/env/real/crash_handler.h"
+#include "engine/job/directory/data_format.h"
 
 #include <sys/wait.h>
 #include <thread>

@@ -3,12 +3,12 @@
 #include "app/host/partition_hooks.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/worker_channel.h"
-#include "engine/env/real/crash_handler.h"
-#include "engine/env/real/helper_thread.h"
-#include "engine/env/real/worker_pool.h"
-#include "engine/partition/coordinator/summary_pace.h"
-#include "engine/partition/coordinator/worker_summary.h"
-#include "engine/wire/senders.h"
+#include "engine/cluster/partition/coordinator/summary_pace.h"
+#include "engine/cluster/partition/coordinator/worker_summary.h"
+#include "engine/common/env/real/crash_handler.h"
+#include "engine/common/env/real/helper_thread.h"
+#include "engine/common/env/real/worker_pool.h"
+#include "engine/common/wire/senders.h"
 
 #include <sys/socket.h>
 #include <thread>

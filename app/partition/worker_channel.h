@@ -1,7 +1,7 @@
 #pragma once
 // Messages between `serve` and one worker, which run the same program file. The socket keeps packet
 // boundaries, so the channel stays usable when a worker restarts in the middle of a message.
-#include "engine/base/bytes.h"
+#include "engine/common/base/bytes.h"
 
 #include <cstdint>
 #include <optional>

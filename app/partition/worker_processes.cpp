@@ -1,9 +1,9 @@
 #include "app/partition/worker_processes.h"
 
 #include "app/partition/worker_channel.h"
-#include "engine/env/real/helper_thread.h"
-#include "engine/env/real/posix_io.h"
-#include "engine/wire/codec.h"
+#include "engine/common/env/real/helper_thread.h"
+#include "engine/common/env/real/posix_io.h"
+#include "engine/common/wire/codec.h"
 
 #include <charconv>
 #include <csignal>

@@ -3,7 +3,7 @@
 // exits when the channel closes, so it outlives neither this process nor a restart in place.
 // Lives as long as the process.
 #include "app/machine/machine_setup.h"
-#include "engine/partition/coordinator/agent.h"
+#include "engine/cluster/partition/coordinator/agent.h"
 
 namespace foreshard {
 

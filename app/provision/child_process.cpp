@@ -1,7 +1,7 @@
 #include "app/provision/child_process.h"
 
-#include "engine/env/real/posix_io.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/env/real/posix_io.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <array>

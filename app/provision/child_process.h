@@ -1,9 +1,9 @@
 #pragma once
 // A child in its own process group, with an empty signal mask and its output in a log file. Its
 // standard input is a pipe, which closes when this process exits or restarts in place.
-#include "engine/base/result.h"
-#include "engine/base/time.h"
-#include "engine/env/real/unique_fd.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
+#include "engine/common/env/real/unique_fd.h"
 
 #include <memory>
 #include <optional>

@@ -1,8 +1,8 @@
 // `kubernetes:`: patches the scale subresource of a StatefulSet.
 #include "app/provision/provisioner.h"
-#include "engine/env/real/environment.h"
-#include "engine/env/real/secret_source.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/env/real/environment.h"
+#include "engine/common/env/real/secret_source.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <curl/curl.h>

@@ -1,8 +1,8 @@
 #pragma once
 // A provisioner starts and stops the node machines of a cluster. Used by one thread; calls block.
 #include "app/provision/provisioner_spec.h"
-#include "engine/base/time.h"
-#include "engine/model/machine_snapshot.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/machine_snapshot.h"
 
 #include <functional>
 #include <memory>

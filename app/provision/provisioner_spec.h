@@ -1,7 +1,7 @@
 #pragma once
 // The value of --provisioner, and the names of provisioned machines.
-#include "engine/base/names.h"
-#include "engine/base/result.h"
+#include "engine/common/base/names.h"
+#include "engine/common/base/result.h"
 
 #include <cstdint>
 #include <optional>

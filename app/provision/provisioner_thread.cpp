@@ -1,6 +1,6 @@
 #include "app/provision/provisioner_thread.h"
 
-#include "engine/env/real/helper_thread.h"
+#include "engine/common/env/real/helper_thread.h"
 
 #include <utility>
 

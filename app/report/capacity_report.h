@@ -1,7 +1,7 @@
 #pragma once
 // Capacity control in `ctl status`, `ctl capacity` and `why --capacity`. Texts are escaped.
-#include "engine/history/history_reader.h"
-#include "engine/model/scaling/autoscale.h"
+#include "engine/common/model/scaling/autoscale.h"
+#include "engine/storage/history/history_reader.h"
 
 #include <nlohmann/json_fwd.hpp>
 #include <optional>

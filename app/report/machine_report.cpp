@@ -1,8 +1,8 @@
 #include "app/report/machine_report.h"
 
 #include "app/report/text_line.h"
-#include "engine/model/machine_silence.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,10 +1,10 @@
 #include "app/report/operator_report.h"
 
 #include "app/report/stage_report.h"
-#include "engine/archive/archive.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/model/job.h"
-#include "engine/model/plain_text.h"
+#include "engine/job/archive/archive.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/job.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

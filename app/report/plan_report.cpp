@@ -2,7 +2,7 @@
 
 #include "app/report/report_json.h"
 #include "app/report/text_line.h"
-#include "engine/model/plan_score.h"
+#include "engine/common/model/plan_score.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -9,9 +9,9 @@
 #include "app/report/source_report.h"
 #include "app/report/stage_report.h"
 #include "app/report/text_line.h"
-#include "engine/model/plain_text.h"
-#include "engine/model/policy_text.h"
-#include "engine/model/version_skew.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/model/policy_text.h"
+#include "engine/common/model/version_skew.h"
 
 #include <algorithm>
 #include <cstdio>

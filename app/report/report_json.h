@@ -1,7 +1,7 @@
 #pragma once
 // A snapshot as the JSON document of `--report` and `ctl status --json`. Keys are a contract: added
 // to, never renamed.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 #include <string>
 

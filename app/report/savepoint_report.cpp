@@ -2,7 +2,7 @@
 
 #include "app/report/report_json.h"
 #include "app/report/text_line.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 
 #include <nlohmann/json.hpp>
 

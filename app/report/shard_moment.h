@@ -2,7 +2,7 @@
 // How a shard was at a moment: what it had to do, what was decided for it, from what and instead of
 // what, and how it went on. `foreshard why` and the console give the same answer, from the rows of
 // a history or from what the console remembers.
-#include "engine/history/history_reader.h"
+#include "engine/storage/history/history_reader.h"
 
 #include <functional>
 #include <optional>

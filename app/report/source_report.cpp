@@ -1,7 +1,7 @@
 #include "app/report/source_report.h"
 
 #include "app/report/reject_keys.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

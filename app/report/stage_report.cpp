@@ -1,6 +1,6 @@
 #include "app/report/stage_report.h"
 
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <cmath>

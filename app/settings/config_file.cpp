@@ -1,6 +1,6 @@
 #include "app/settings/config_file.h"
 
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <cstdio>

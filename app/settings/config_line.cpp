@@ -1,6 +1,6 @@
 #include "app/settings/config_line.h"
 
-#include "engine/model/password_text.h"
+#include "engine/common/model/password_text.h"
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 #pragma once
 // The syntax of one line of a configuration file. Knows no option names. Pure.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <string>
 #include <vector>

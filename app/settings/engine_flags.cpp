@@ -2,8 +2,8 @@
 
 #include "app/settings/add_option.h"
 #include "app/settings/row_options.h"
-#include "engine/model/byte_size.h"
-#include "engine/source/shop_script.h"
+#include "engine/common/model/byte_size.h"
+#include "engine/connectors/source/shop_script.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,11 +1,11 @@
 #include "app/sql/column_inference.h"
 
-#include "engine/directory/format_detection.h"
-#include "engine/format/csv_header.h"
-#include "engine/format/csv_syntax.h"
-#include "engine/format/field_values.h"
-#include "engine/pipeline/scalar/value_text.h"
-#include "engine/pipeline/table/table_options.h"
+#include "engine/connectors/format/csv_header.h"
+#include "engine/connectors/format/csv_syntax.h"
+#include "engine/connectors/format/field_values.h"
+#include "engine/job/directory/format_detection.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/table/table_options.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 // Infers the columns of a CSV or JSON table from the first 256 KiB of its largest file.
-#include "engine/base/result.h"
-#include "engine/pipeline/plan.h"
+#include "engine/common/base/result.h"
+#include "engine/query/pipeline/plan.h"
 
 namespace foreshard {
 

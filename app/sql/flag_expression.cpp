@@ -1,6 +1,6 @@
 #include "app/sql/flag_expression.h"
 
-#include "engine/pipeline/table/sql_words.h"
+#include "engine/query/pipeline/table/sql_words.h"
 
 #include <cctype>
 

@@ -1,10 +1,10 @@
 #include "app/sql/flag_query.h"
 
 #include "app/sql/flag_expression.h"
-#include "engine/format/field_values.h"
-#include "engine/model/job.h"
-#include "engine/model/job_rules.h"
-#include "engine/pipeline/table/sql_words.h"
+#include "engine/common/model/job.h"
+#include "engine/common/model/job_rules.h"
+#include "engine/connectors/format/field_values.h"
+#include "engine/query/pipeline/table/sql_words.h"
 
 namespace foreshard {
 namespace {

@@ -1,11 +1,11 @@
 #include "app/sql/job_explanation.h"
 
-#include "engine/format/source_kinds.h"
-#include "engine/model/job.h"
-#include "engine/partition/shuffle/partitioned_job.h"
-#include "engine/pipeline/plan_codec.h"
-#include "engine/pipeline/scalar/value_text.h"
-#include "engine/sql/compile.h"
+#include "engine/common/model/job.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/sql/compile.h"
 
 #include <nlohmann/json.hpp>
 

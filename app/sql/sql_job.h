@@ -1,8 +1,8 @@
 #pragma once
 // Compiles SQL into a stream schema and sinks, for the command line and the console. To run SQL,
 // set RunWords::sql: streamSchema() and engineOptions() call this.
-#include "engine/model/record.h"
-#include "engine/sql/compile.h"
+#include "engine/common/model/record.h"
+#include "engine/query/sql/compile.h"
 
 namespace foreshard {
 

@@ -1,11 +1,11 @@
 #include "engine/control/cluster_driver.h"
 
-#include "engine/control/log/replicated_log.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/model/raft.h"
 #include "engine/control/machine_admin.h"
 #include "engine/control/memory/blob_store.h"
 #include "engine/control/view/command_reply.h"
-#include "engine/model/plain_text.h"
-#include "engine/model/raft.h"
+#include "engine/storage/control_log/replicated_log.h"
 
 #include <algorithm>
 

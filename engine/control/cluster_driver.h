@@ -2,10 +2,10 @@
 // ClusterDriver is the part of control that acts on a replicated log and its machines. It records
 // the leaders' terms, transfers leadership, runs a cluster's failover drill, and adds and removes
 // machines. It knows nothing about shards. Lives on the control strand.
+#include "engine/common/env/env.h"
 #include "engine/control/control_options.h"
-#include "engine/control/log/leader_history.h"
 #include "engine/control/view/effects.h"
-#include "engine/env/env.h"
+#include "engine/storage/control_log/leader_history.h"
 
 #include <functional>
 #include <string>

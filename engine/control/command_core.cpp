@@ -1,9 +1,9 @@
 #include "engine/control/command_core.h"
 
-#include "engine/base/overloaded.h"
+#include "engine/common/base/overloaded.h"
 #include "engine/control/view/command_reply.h"
-#include "engine/model/addresses.h"
-#include "engine/model/policy_text.h"
+#include "engine/common/model/addresses.h"
+#include "engine/common/model/policy_text.h"
 
 #include <algorithm>
 

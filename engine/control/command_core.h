@@ -2,7 +2,7 @@
 // CommandCore answers commands: it refuses what cannot be, does what is one message or one entry of
 // the log, and hands plans and restores to the parts that know them. It also knows who watches
 // and who waits for a look-up. Pure: effects say what is to be done; see effects.h.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/drill_core.h"
 #include "engine/control/plans/balancer.h"
 #include "engine/control/plans/plan_commands.h"
@@ -12,7 +12,7 @@
 #include "engine/control/view/effects.h"
 #include "engine/control/view/engine_life.h"
 #include "engine/control/view/tail_collector.h"
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <cstdint>
 #include <map>

@@ -1,10 +1,10 @@
 #include "engine/control/control_core.h"
 
-#include "engine/base/overloaded.h"
-#include "engine/base/slow_pace.h"
-#include "engine/control/log/assignment_core.h"
-#include "engine/model/addresses.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/common/base/slow_pace.h"
+#include "engine/storage/control_log/assignment_core.h"
+#include "engine/common/model/addresses.h"
+#include "engine/common/model/plain_text.h"
 
 namespace foreshard {
 namespace {

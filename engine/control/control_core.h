@@ -21,7 +21,7 @@
 //   SinkMonitor, NodeTable, EdgeTable   what is known of them
 //   SnapshotBuilder shows it
 // Pure: no clock, thread, disk or socket; time and the state of the log arrive with each call.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/command_core.h"
 #include "engine/control/control_options.h"
 #include "engine/control/drill_core.h"

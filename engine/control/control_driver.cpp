@@ -1,15 +1,15 @@
 #include "engine/control/control_driver.h"
 
-#include "engine/base/overloaded.h"
-#include "engine/base/slow_pace.h"
-#include "engine/checkpoint/checkpoint_store.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/common/base/slow_pace.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/control/cluster_driver.h"
 #include "engine/control/pool/node_provider.h"
 #include "engine/control/repository_keeper.h"
 #include "engine/control/state_file_keeper.h"
-#include "engine/model/data_directory.h"
-#include "engine/wire/cluster_codec.h"
-#include "engine/wire/senders.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/wire/cluster_codec.h"
+#include "engine/common/wire/senders.h"
 
 #include <algorithm>
 #include <map>

@@ -10,7 +10,7 @@
 #include "engine/control/message_gate.h"
 #include "engine/control/space_reserve.h"
 #include "engine/control/view/effects.h"
-#include "engine/env/env.h"
+#include "engine/common/env/env.h"
 
 #include <deque>
 #include <memory>

@@ -1,17 +1,17 @@
 #pragma once
 // What an engine is started with, apart from the doors to the world.
-#include "engine/base/ids.h"
-#include "engine/base/log.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/log.h"
 #include "engine/control/history_rings.h"
 #include "engine/control/history_watch.h"
 #include "engine/control/view/silence.h"
-#include "engine/model/assignment.h"
-#include "engine/model/command.h"
-#include "engine/model/dead_letter.h"
-#include "engine/model/output.h"
-#include "engine/model/scaling/offered_load.h"
-#include "engine/model/snapshot.h"
-#include "engine/model/standby.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/output.h"
+#include "engine/common/model/scaling/offered_load.h"
+#include "engine/common/model/snapshot.h"
+#include "engine/common/model/standby.h"
 
 #include <algorithm>
 #include <cstdint>

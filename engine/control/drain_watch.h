@@ -1,7 +1,7 @@
 #pragma once
 // DrainWatch decides, while an engine is to end, whether it still gets any further. Pure.
-#include "engine/base/ids.h"
-#include "engine/base/time.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/time.h"
 
 #include <cstdint>
 

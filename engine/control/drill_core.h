@@ -1,7 +1,7 @@
 #pragma once
 // DrillCore carries out faults on purpose, and follows each until the cluster is through it: what
 // was promised and forecast stands beside what came. Pure: effects say what is to be done.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/shards/checkpoint_core.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/recovery_forecast.h"
@@ -9,7 +9,7 @@
 #include "engine/control/view/effects.h"
 #include "engine/control/view/engine_life.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <map>
 #include <string>

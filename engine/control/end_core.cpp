@@ -1,6 +1,6 @@
 #include "engine/control/end_core.h"
 
-#include "engine/model/addresses.h"
+#include "engine/common/model/addresses.h"
 
 #include <algorithm>
 

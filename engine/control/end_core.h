@@ -2,7 +2,7 @@
 // EndCore decides when an engine that is to end has ended (every record applied, every shard
 // checkpointed there, every output with the sink), asks for what is missing, and gives up when
 // nothing gets any further. Pure: effects say what is to be done; see effects.h.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/drain_watch.h"
 #include "engine/control/shards/checkpoint_core.h"
 #include "engine/control/shards/ownership_core.h"

@@ -1,8 +1,8 @@
 #pragma once
 // The bounded recent past that a snapshot carries: events, recoveries, moves, checkpoints. Older
 // entries fall off; sequence numbers tell a reader what it has missed.
-#include "engine/base/time.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/snapshot.h"
 
 #include <atomic>
 #include <cstddef>

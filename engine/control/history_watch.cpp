@@ -1,10 +1,10 @@
 #include "engine/control/history_watch.h"
 
-#include "engine/base/overloaded.h"
+#include "engine/common/base/overloaded.h"
 #include "engine/control/plans/plan_commands.h"
-#include "engine/model/interval_change.h"
-#include "engine/model/plain_text.h"
-#include "engine/model/policy_text.h"
+#include "engine/common/model/interval_change.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/model/policy_text.h"
 
 namespace foreshard {
 namespace {

@@ -3,9 +3,9 @@
 // made from, changes of who predicts, commands with who asked, changes of the shard map. It only
 // listens. Without a sink it does nothing. Lives on the control strand.
 #include "engine/control/view/load_tracker.h"
-#include "engine/model/assignment.h"
-#include "engine/model/command.h"
-#include "engine/model/history.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/history.h"
 
 #include <cstdint>
 #include <functional>

@@ -2,10 +2,10 @@
 // LatencyFigures adds up the histograms that nodes report, of late and since the engine started. A
 // node that is started again begins its histogram anew, which does not show here. No clock, thread
 // or network.
-#include "engine/base/ids.h"
-#include "engine/base/latency_histogram.h"
-#include "engine/base/time.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/latency_histogram.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/snapshot.h"
 
 #include <cstdint>
 #include <deque>

@@ -1,6 +1,6 @@
 #include "engine/control/log_writer.h"
 
-#include "engine/control/log/replicated_log.h"
+#include "engine/storage/control_log/replicated_log.h"
 
 namespace foreshard {
 

@@ -4,11 +4,11 @@
 // suspects beside it, unless the log has several members: then it outlives control. Lives on the
 // control strand.
 #include "engine/control/control_core.h"
-#include "engine/control/log/single_control_log.h"
-#include "engine/control/log/suspect_store.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/storage/control_log/suspect_store.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/pending_appends.h"
-#include "engine/env/env.h"
+#include "engine/common/env/env.h"
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 // The operations on a cluster's machines that control offers to operators. Called on the control
 // strand of the leader; callbacks come on the same strand.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <cstdint>
 #include <functional>

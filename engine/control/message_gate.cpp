@@ -1,15 +1,15 @@
 #include "engine/control/message_gate.h"
 
-#include "engine/base/crc32c.h"
-#include "engine/base/overloaded.h"
-#include "engine/control/log/assignment_core.h"
+#include "engine/common/base/crc32c.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/view/command_reply.h"
-#include "engine/journal/segment_reader.h"
-#include "engine/model/peer_key.h"
-#include "engine/model/version_skew.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/envelope.h"
-#include "engine/wire/senders.h"
+#include "engine/storage/journal/segment_reader.h"
+#include "engine/common/model/peer_key.h"
+#include "engine/common/model/version_skew.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/senders.h"
 
 #include <algorithm>
 #include <charconv>

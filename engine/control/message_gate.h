@@ -3,12 +3,12 @@
 // may, and whether it can be so at all, by what control knows. What is refused is counted and said
 // to people now and then, for each key apart. A command that comes with a key is given in that
 // key's name. Pure: time arrives with each call.
-#include "engine/base/bytes.h"
-#include "engine/base/time.h"
+#include "engine/common/base/bytes.h"
+#include "engine/common/base/time.h"
 #include "engine/control/control_options.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
-#include "engine/model/message.h"
+#include "engine/common/model/message.h"
 
 #include <cstdint>
 #include <map>

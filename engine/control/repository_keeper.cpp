@@ -1,7 +1,7 @@
 #include "engine/control/repository_keeper.h"
 
-#include "engine/checkpoint/checkpoint_object.h"
-#include "engine/control/log/savepoints.h"
+#include "engine/storage/checkpoint/checkpoint_object.h"
+#include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
 #include <tuple>

@@ -5,9 +5,9 @@
 // Garbage is what is not listed, and what no control log that goes on from this one can ever list.
 // So it does not matter how old this log is, or whether its member still leads. An object goes when
 // it was garbage in two rounds kGrace apart: whoever has just read the log may still want it.
-#include "engine/control/log/control_state.h"
+#include "engine/storage/control_log/control_state.h"
 #include "engine/control/view/effects.h"
-#include "engine/env/repository.h"
+#include "engine/common/env/repository.h"
 
 #include <functional>
 #include <map>

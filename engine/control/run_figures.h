@@ -2,8 +2,8 @@
 // RunFigures turns what nodes report into the figures that people read: records and bytes per
 // second, of late and since this engine started. A shard that is restored counts again what it had
 // counted before, which does not show here. No clock, thread or network.
-#include "engine/base/ids.h"
-#include "engine/base/time.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/time.h"
 
 #include <cstdint>
 #include <deque>

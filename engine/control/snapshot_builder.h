@@ -2,7 +2,7 @@
 // SnapshotBuilder shows the cluster as plain values: the state in force, the recent past (bounded:
 // events, moves, recoveries, checkpoints) and the figures of the run. It decides nothing. Pure: the
 // time of day arrives with what is noted.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/control_options.h"
 #include "engine/control/history_rings.h"
 #include "engine/control/latency_figures.h"
@@ -15,7 +15,7 @@
 #include "engine/control/view/load_tracker.h"
 #include "engine/control/view/sink_monitor.h"
 #include "engine/control/view/stage_meter.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 #include <cstdint>
 #include <string>

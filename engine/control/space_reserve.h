@@ -4,7 +4,7 @@
 // truncation behind them can give space back; when there is room again it is made again. A file
 // system that compresses stores it in no space; then only the low mark of the edge protects. Lives
 // on the control strand.
-#include "engine/env/env.h"
+#include "engine/common/env/env.h"
 
 #include <cstdint>
 #include <string>

@@ -1,7 +1,7 @@
 #include "engine/control/state_file_keeper.h"
 
-#include "engine/control/log/savepoints.h"
 #include "engine/control/repository_keeper.h"
+#include "engine/storage/control_log/savepoints.h"
 
 namespace foreshard {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 // StateFileKeeper decides from the control log which state files are still needed, and has the
 // others deleted. Lives on the control strand.
-#include "engine/checkpoint/state_file_collector.h"
-#include "engine/control/log/control_state.h"
+#include "engine/storage/checkpoint/state_file_collector.h"
+#include "engine/storage/control_log/control_state.h"
 
 namespace foreshard {
 

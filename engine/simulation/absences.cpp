@@ -1,6 +1,6 @@
 #include "engine/simulation/absences.h"
 
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 
 #include <algorithm>
 

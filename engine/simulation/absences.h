@@ -1,8 +1,8 @@
 #pragma once
 // Machines that are switched off, for long or for good, drawn from a seed of their own. One node
 // always comes back; all may be off at once. Pure.
-#include "engine/base/ids.h"
-#include "engine/base/time.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/time.h"
 
 #include <cstdint>
 #include <optional>

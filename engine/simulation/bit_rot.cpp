@@ -1,8 +1,8 @@
 #include "engine/simulation/bit_rot.h"
 
-#include "engine/base/split_mix.h"
-#include "engine/control/log/single_control_log.h"
-#include "engine/wire/envelope.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/common/wire/envelope.h"
 
 #include <algorithm>
 #include <set>

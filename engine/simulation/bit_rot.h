@@ -2,8 +2,8 @@
 // Bits that flip at rest in the checkpoint files of a simulated cluster. What is damaged is
 // remembered, so that a refusal that names the file can be told from a wrong one, and so that the
 // damage can be taken back, as an operator would who restores the file from a copy.
-#include "engine/env/sim/world.h"
-#include "engine/model/data_directory.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/model/data_directory.h"
 
 #include <cstdint>
 #include <memory>

@@ -1,13 +1,13 @@
 #pragma once
 // What a simulated cluster looks like, drawn from its seed: small numbers, so that every border
 // (segments, windows, chains of deltas) is crossed within a few virtual seconds. Pure.
-#include "engine/base/split_mix.h"
-#include "engine/base/time.h"
-#include "engine/model/assignment.h"
-#include "engine/model/machine_snapshot.h"
-#include "engine/model/operator_spec.h"
-#include "engine/model/output.h"
-#include "engine/model/standby.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/machine_snapshot.h"
+#include "engine/common/model/operator_spec.h"
+#include "engine/common/model/output.h"
+#include "engine/common/model/standby.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,15 +1,15 @@
 #include "engine/simulation/cluster_watch.h"
 
-#include "engine/archive/archive.h"
-#include "engine/base/overloaded.h"
-#include "engine/model/addresses.h"
-#include "engine/operator/operator_set.h"
-#include "engine/sharding/route_changes.h"
+#include "engine/job/archive/archive.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/common/model/addresses.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/dataflow/sharding/route_changes.h"
 #include "engine/simulation/checkers/stage_checker.h"
 #include "engine/simulation/message_text.h"
 #include "engine/simulation/pipeline_stream.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/envelope.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
 
 #include <utility>
 #include <variant>

@@ -2,8 +2,8 @@
 // Watches one simulated cluster from outside: hands what its parts send, and what lies on its disk
 // after a crash and at the end, to the checkers, and says how the run went. It changes nothing in
 // the cluster.
-#include "engine/env/sim/world.h"
-#include "engine/model/data_directory.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/simulation/checkers/checkpoint_checker.h"
 #include "engine/simulation/checkers/frame_ledger.h"
 #include "engine/simulation/checkers/memory_checker.h"

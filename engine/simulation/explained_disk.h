@@ -1,7 +1,7 @@
 #pragma once
 // A disk that says what is done to it, for `simulate --explain`; what happens is the same as
 // without it.
-#include "engine/env/forwarding_disk.h"
+#include "engine/common/env/forwarding_disk.h"
 
 #include <functional>
 #include <memory>

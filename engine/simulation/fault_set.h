@@ -1,6 +1,6 @@
 #pragma once
 // The words of SimulationOptions::faultSet.
-#include "engine/env/sim/faults.h"
+#include "engine/common/env/sim/faults.h"
 #include "engine/simulation/simulation.h"
 
 #include <set>

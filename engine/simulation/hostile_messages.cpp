@@ -1,9 +1,9 @@
 #include "engine/simulation/hostile_messages.h"
 
-#include "engine/base/crc32c.h"
-#include "engine/model/data_directory.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/describe_message.h"
+#include "engine/common/base/crc32c.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/describe_message.h"
 
 #include <array>
 #include <optional>

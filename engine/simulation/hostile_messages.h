@@ -1,8 +1,8 @@
 #pragma once
 // Well-formed messages of every internal kind that nobody in the cluster would send: forged
 // senders, numbers that cannot be, paths that lead out of the data directory. Pure.
-#include "engine/base/split_mix.h"
-#include "engine/model/message.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/model/message.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "engine/simulation/hostile_sender.h"
 
 #include "engine/simulation/hostile_messages.h"
-#include "engine/wire/senders.h"
+#include "engine/common/wire/senders.h"
 
 #include <utility>
 

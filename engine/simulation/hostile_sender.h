@@ -2,8 +2,8 @@
 // Somebody who has reached the network and is no part of the cluster: it lies in every part's name,
 // says again what true parts have said, and has their messages arrive at the wrong place. What it
 // does is drawn from a seed of its own, so that clusters with and without it are alike.
-#include "engine/base/split_mix.h"
-#include "engine/env/sim/world.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/sim/world.h"
 #include "engine/simulation/cluster_shape.h"
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 #include "engine/simulation/message_text.h"
 
-#include "engine/wire/codec.h"
-#include "engine/wire/describe_message.h"
-#include "engine/wire/envelope.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/describe_message.h"
+#include "engine/common/wire/envelope.h"
 
 #include <cstdint>
 #include <iterator>

@@ -1,8 +1,8 @@
 #pragma once
-// Messages in one line for people, as their descriptions (engine/wire/describe.h) say:
+// Messages in one line for people, as their descriptions (engine/common/wire/describe.h) say:
 // "Assign shard=3 epoch=4 intervalMs=1000 cause='start'". Pure.
-#include "engine/base/bytes.h"
-#include "engine/model/message.h"
+#include "engine/common/base/bytes.h"
+#include "engine/common/model/message.h"
 
 #include <optional>
 #include <string>

@@ -1,11 +1,11 @@
 #include "engine/simulation/operator_stream.h"
 
-#include "engine/env/sim/world.h"
-#include "engine/model/job.h"
-#include "engine/model/job_rules.h"
-#include "engine/source/source.h"
-#include "engine/source/time_check.h"
-#include "engine/wire/record_codec.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/model/job.h"
+#include "engine/common/model/job_rules.h"
+#include "engine/connectors/source/source.h"
+#include "engine/connectors/source/time_check.h"
+#include "engine/common/wire/record_codec.h"
 
 #include <algorithm>
 #include <deque>

@@ -2,8 +2,8 @@
 // A stream with event times out of order, and operators, filters and sources drawn from a seed. Its
 // reference is one state that is given record after record: no frame, shard, checkpoint or crash
 // takes part in it. Whether the operators themselves are right is for other tests.
-#include "engine/archive/results.h"
-#include "engine/model/frame.h"
+#include "engine/job/archive/results.h"
+#include "engine/common/model/frame.h"
 #include "engine/simulation/random_stream.h"
 
 #include <functional>

@@ -1,13 +1,13 @@
 #include "engine/simulation/pipeline_stream.h"
 
-#include "engine/model/plain_text.h"
-#include "engine/pipeline/plan_codec.h"
-#include "engine/pipeline/stage/local_run.h"
-#include "engine/pipeline/stage/pipeline_operator.h"
-#include "engine/pipeline/table/output_rows.h"
-#include "engine/pipeline/table/plan_schema.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/stage/local_run.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/pipeline/table/plan_schema.h"
+#include "engine/query/sql/compile.h"
 #include "engine/simulation/operator_stream.h"
-#include "engine/sql/compile.h"
 
 #include <array>
 #include <cmath>

@@ -1,8 +1,8 @@
 #pragma once
 // A SQL job and its input, drawn from a seed. Its reference is a LocalRun of the rows as one block:
 // no parser, frame, shard or checkpoint takes part in it. Other tests check the operators.
-#include "engine/operator/keyed_operator.h"
-#include "engine/pipeline/steps/step_chain.h"
+#include "engine/query/pipeline/steps/step_chain.h"
+#include "engine/query/state/keyed_operator.h"
 #include "engine/simulation/cluster_shape.h"
 #include "engine/simulation/random_stream.h"
 #include "engine/simulation/simulation.h"

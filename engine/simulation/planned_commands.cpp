@@ -1,6 +1,6 @@
 #include "engine/simulation/planned_commands.h"
 
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 
 namespace foreshard::sim {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 // What operators ask of a simulated cluster for its shards and the members of its control log. Each
 // kind is drawn from a seed of its own, so that histories without it stay what they were. Pure.
-#include "engine/base/time.h"
-#include "engine/model/command.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/command.h"
 #include "engine/simulation/cluster_shape.h"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "engine/simulation/poisoned_operator.h"
 
-#include "engine/base/split_mix.h"
-#include "engine/control/log/single_control_log.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/storage/control_log/single_control_log.h"
 
 #include <set>
 #include <utility>

@@ -2,11 +2,11 @@
 // An operator that fails on records of some key, as drawn from the seed: it throws, ends the
 // process, or stands still until the watch ends the process. Plays what env/real does with the
 // witness file and the crash handler: the marks survive the engine's process.
-#include "engine/env/env.h"
-#include "engine/env/operator_watch.h"
-#include "engine/model/data_directory.h"
-#include "engine/model/dead_letter.h"
-#include "engine/model/operator_spec.h"
+#include "engine/common/env/env.h"
+#include "engine/common/env/operator_watch.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/operator_spec.h"
 #include "engine/simulation/random_stream.h"
 
 #include <cstdint>

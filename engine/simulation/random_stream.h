@@ -2,9 +2,9 @@
 // An input stream made from a seed, together with what the engine must make of it. What is expected
 // is noted while the text is made, so no code of the engine takes part in it. Values are whole
 // numbers, so that sums are exact in whatever order shards add them. Pure.
-#include "engine/base/bytes.h"
-#include "engine/base/split_mix.h"
-#include "engine/model/record.h"
+#include "engine/common/base/bytes.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/model/record.h"
 
 #include <cstdint>
 #include <map>

@@ -1,6 +1,6 @@
 #include "engine/simulation/recorded_stream.h"
 
-#include "engine/source/warped_source.h"
+#include "engine/connectors/source/warped_source.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,8 +1,8 @@
 #pragma once
 // RecordedStream turns recorded loads into a stream that causes them again: a shard that had more
 // to do gets more records, each of which costs the same. Pure.
-#include "engine/base/ids.h"
-#include "engine/source/source.h"
+#include "engine/common/base/ids.h"
+#include "engine/connectors/source/source.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,11 +1,11 @@
 #include "engine/simulation/rehearsal.h"
 
-#include "engine/base/latency_histogram.h"
-#include "engine/model/plain_text.h"
-#include "engine/sharding/sharder.h"
+#include "engine/common/base/latency_histogram.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/dataflow/sharding/sharder.h"
 #include "engine/simulation/recorded_stream.h"
 #include "engine/simulation/sim_engine.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <cmath>

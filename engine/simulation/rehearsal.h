@@ -4,13 +4,13 @@
 // it. So a plan or a drill is carried out there as it would be for real, with its checkpoints,
 // pauses and recoveries, before anybody makes it. What it does not know of the real cluster: how
 // much state a shard has, how fast the disks are, and which keys a shard has beside its busiest.
-#include "engine/base/ids.h"
-#include "engine/base/result.h"
-#include "engine/base/work_count.h"
-#include "engine/model/assignment.h"
-#include "engine/model/command.h"
-#include "engine/model/drill.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/work_count.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/drill.h"
+#include "engine/common/model/snapshot.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,6 +1,6 @@
 #include "engine/simulation/removed_segment.h"
 
-#include "engine/env/sim/sim_disk.h"
+#include "engine/common/env/sim/sim_disk.h"
 
 #include <utility>
 #include <vector>

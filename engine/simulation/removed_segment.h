@@ -2,9 +2,9 @@
 // Somebody removes a sealed segment of a buffer box while the engine runs. It must stop and name
 // the file soon; then the file is put back, as from a copy. Draws from a seed of its own, so that
 // the rest of a history stays what it was.
-#include "engine/base/split_mix.h"
-#include "engine/env/sim/world.h"
-#include "engine/model/data_directory.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/model/data_directory.h"
 
 #include <cstdint>
 #include <functional>

@@ -2,8 +2,8 @@
 // Control ends without a farewell while edge and nodes live on, and a fresh one takes over on the
 // control log alone. Draws from a seed of its own, so that histories without it stay what they
 // were.
-#include "engine/base/split_mix.h"
-#include "engine/base/time.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/base/time.h"
 
 #include <cstdint>
 #include <vector>

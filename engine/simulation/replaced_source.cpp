@@ -1,6 +1,6 @@
 #include "engine/simulation/replaced_source.h"
 
-#include "engine/control/log/single_control_log.h"
+#include "engine/storage/control_log/single_control_log.h"
 
 #include <algorithm>
 

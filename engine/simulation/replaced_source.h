@@ -1,9 +1,9 @@
 #pragma once
 // Somebody puts another file in the place of the source while or between the engine's lives, and
 // later the right one back. Nothing of the other may ever be read as part of the stream.
-#include "engine/base/split_mix.h"
-#include "engine/env/sim/world.h"
-#include "engine/model/data_directory.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/simulation/random_stream.h"
 
 #include <optional>

@@ -1,10 +1,10 @@
 #include "engine/simulation/scale_run.h"
 
-#include "engine/archive/results.h"
-#include "engine/operator/operator_set.h"
+#include "engine/job/archive/results.h"
+#include "engine/query/operator/operator_set.h"
 #include "engine/simulation/partitions/partition_scale.h"
 #include "engine/simulation/sim_edges.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <cstdio>

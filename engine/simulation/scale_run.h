@@ -5,8 +5,8 @@
 // reads at a time; see SimEdges, also for what is simpler than in a real cluster. Messages and
 // disks are fast and never full, so the limit that it finds is that of a processor. Touches nothing
 // outside; any thread.
-#include "engine/base/result.h"
-#include "engine/base/time.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
 #include "engine/simulation/cluster_shape.h"
 
 #include <cstdint>

@@ -2,9 +2,9 @@
 // A predictor of a drawn temper: sound, contrary, stale, senseless, late, failing, or a bit of
 // each. Whatever it answers may cost performance, never data (invariant I8). Lives on the
 // predictor's strand.
-#include "engine/base/split_mix.h"
-#include "engine/env/env.h"
-#include "engine/predict/forecast_model.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/env.h"
+#include "engine/forecast/predict/forecast_model.h"
 
 #include <map>
 #include <string>

@@ -1,9 +1,9 @@
 #pragma once
 // What was last said about each shard, for the report of a failure. Bounded; messages are kept as
 // they are and put into words only when somebody asks.
-#include "engine/base/bytes.h"
-#include "engine/base/ids.h"
-#include "engine/base/time.h"
+#include "engine/common/base/bytes.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/time.h"
 
 #include <cstddef>
 #include <deque>

@@ -1,6 +1,6 @@
 #pragma once
 // For tests of the checkers: decorators around the doors of the engine's process, to plant a bug.
-#include "engine/env/env.h"
+#include "engine/common/env/env.h"
 
 #include <functional>
 #include <memory>

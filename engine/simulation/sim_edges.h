@@ -7,8 +7,8 @@
 // boxes and checkpoints complete and at once, as its predecessor left them. And the nodes live in
 // the engine's process, so they end with it and begin again with the next. One thread; called from
 // no strand.
-#include "engine/control/log/control_member.h"
-#include "engine/env/sim/world.h"
+#include "engine/storage/control_log/control_member.h"
+#include "engine/common/env/sim/world.h"
 #include "engine/simulation/sim_engine.h"
 
 #include <cstdint>

@@ -1,10 +1,10 @@
 #include "engine/simulation/sim_engine.h"
 
-#include "engine/env/workers.h"
-#include "engine/journal/clean_seal.h"
+#include "engine/common/env/workers.h"
+#include "engine/storage/journal/clean_seal.h"
 #include "engine/simulation/pipeline_stream.h"
 #include "engine/simulation/scripted_forecaster.h"
-#include "engine/spill/spill_store.h"
+#include "engine/storage/spill/spill_store.h"
 
 #include <utility>
 

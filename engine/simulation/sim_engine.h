@@ -3,9 +3,9 @@
 // the program (EngineParts), on virtual strands. A node lives in the engine's process; killing it
 // drops its driver, and the next incarnation starts after a drawn delay. Destroy it from no strand,
 // after its process has crashed.
-#include "engine/assembly/engine_parts.h"
-#include "engine/base/split_mix.h"
-#include "engine/env/sim/world.h"
+#include "engine/job/assembly/engine_parts.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/sim/world.h"
 #include "engine/simulation/cluster_shape.h"
 #include "engine/simulation/poisoned_operator.h"
 #include "engine/simulation/sim_doors.h"

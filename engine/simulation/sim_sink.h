@@ -1,7 +1,7 @@
 #pragma once
 // A sink in a process of its own in the virtual world, which crashes alone and is started again.
-#include "engine/env/sim/world.h"
-#include "engine/sink/sink_driver.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/connectors/sink/sink_driver.h"
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 #include "engine/simulation/sim_source.h"
 
-#include "engine/source/source_doors.h"
-#include "engine/source/warped_source.h"
+#include "engine/connectors/source/source_doors.h"
+#include "engine/connectors/source/warped_source.h"
 
 #include <cmath>
 

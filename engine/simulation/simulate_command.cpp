@@ -1,7 +1,7 @@
 #include "engine/simulation/simulate_command.h"
 
-#include "engine/base/check.h"
-#include "engine/base/mutant.h"
+#include "engine/common/base/check.h"
+#include "engine/common/base/mutant.h"
 #include "engine/simulation/partitions/partition_run.h"
 #include "engine/simulation/raft/raft_world.h"
 

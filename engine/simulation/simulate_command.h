@@ -1,7 +1,7 @@
 #pragma once
 // What `foreshard simulate` does: runs seeds one after another and says which failed and why.
-#include "engine/base/result.h"
-#include "engine/base/time.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
 #include "engine/simulation/simulation.h"
 
 #include <cstdint>

@@ -1,10 +1,10 @@
 #include "engine/simulation/simulation.h"
 
-#include "engine/base/split_mix.h"
-#include "engine/control/log/single_control_log.h"
-#include "engine/env/sim/faults.h"
-#include "engine/env/sim/world.h"
-#include "engine/model/job.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/common/env/sim/faults.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/model/job.h"
 #include "engine/simulation/absences.h"
 #include "engine/simulation/bit_rot.h"
 #include "engine/simulation/cluster_shape.h"
@@ -23,8 +23,8 @@
 #include "engine/simulation/sim_engine.h"
 #include "engine/simulation/sim_sink.h"
 #include "engine/simulation/sim_source.h"
-#include "engine/source/time_check.h"
-#include "engine/wire/codec.h"
+#include "engine/connectors/source/time_check.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <memory>

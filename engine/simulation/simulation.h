@@ -3,8 +3,8 @@
 // seed draws the cluster's shape, its input, the faults and the operator's commands; then the
 // faults end and the stream must come to its end with every invariant intact. The same seed gives
 // the same trace hash, with every compiler.
-#include "engine/base/result.h"
-#include "engine/base/time.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
 #include "engine/simulation/sim_doors.h"
 
 #include <cstdint>

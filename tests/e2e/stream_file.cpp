@@ -1,6 +1,6 @@
 #include "tests/e2e/stream_file.h"
 
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 
 #include <QFile>

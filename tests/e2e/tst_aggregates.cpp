@@ -1,6 +1,6 @@
 // Every function of `--agg` against SQLite, on real streams and a made one: the engine reads them
 // with nodes killed and shards moved, and is itself killed three times on the way.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

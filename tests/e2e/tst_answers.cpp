@@ -1,6 +1,6 @@
 // What the real program answers when the question or the words are wrong: never something that
 // could be taken for an answer, and always with the word that was wrong.
-#include "engine/env/real/unique_fd.h"
+#include "engine/common/env/real/unique_fd.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

@@ -2,7 +2,7 @@
 // says so, answers the pointer all the while, and goes on when the engine does. With PICTURES set
 // to a folder it leaves a picture of each.
 #include "app/links/network_link.h"
-#include "engine/env/real/process_stats.h"
+#include "engine/common/env/real/process_stats.h"
 #include "tests/e2e/late_socket.h"
 #include "tests/e2e/program.h"
 #include "ui/bridge/engine_bridge.h"

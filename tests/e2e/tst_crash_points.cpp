@@ -2,7 +2,7 @@
 // and verify are exact each time. A point that is not reached fails its test, so that the table
 // stays honest. FORESHARD_E2E_FULL adds the first passing of each point to one in the middle of
 // things.
-#include "engine/base/crash_point.h"
+#include "engine/common/base/crash_point.h"
 #include "tests/e2e/folder.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"

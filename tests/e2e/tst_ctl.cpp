@@ -1,8 +1,8 @@
 // `foreshard ctl` against a running engine: what the status holds, what every command changes, what
 // is refused, and how an engine ends when it is told to.
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/zmq/zmq_network.h"
-#include "engine/wire/codec.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/common/wire/codec.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

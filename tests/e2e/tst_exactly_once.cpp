@@ -1,7 +1,7 @@
 // Results, rebuild and verify of the real program against an independent computation: undisturbed,
 // killed again and again, with nodes killed and shards moved all the time. FORESHARD_E2E_SEED sets
 // the seed of the moments of the kills and of the generated streams.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

@@ -1,10 +1,10 @@
 // Somebody reaches the endpoint of `run --listen` and says everything that the parts of an engine
 // say to each other. Nothing of it is done, and it is counted.
-#include "engine/base/split_mix.h"
-#include "engine/env/zmq/zmq_network.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/env/zmq/zmq_network.h"
 #include "engine/simulation/hostile_messages.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/envelope.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

@@ -1,6 +1,6 @@
 // Records on which the operator fails, in the real program: results against an independent
 // computation without them, the dead-letter log against the list of them, rebuild byte for byte.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

@@ -2,7 +2,7 @@
 // of a clean close; with nodes killed and shards moved all the time, on three formats of input and
 // changing shapes. After every tenth kill the stream is read to its end, and results, rebuild and
 // verify must be exact. FORESHARD_KILLS sets how many (30), FORESHARD_E2E_SEED which.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

@@ -1,6 +1,6 @@
 // Outputs of the real program in a file, with the engine and the sink killed at random moments:
 // every row must be there once, and in order. FORESHARD_E2E_SEED sets the moments.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/support/small_mount.h"
 

@@ -1,6 +1,6 @@
 // The past of a stream as the real program tells it: the state as of any offset against a
 // computation of its own, after kills and with a retention.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

@@ -1,6 +1,6 @@
 // The example script and the example plug-in in the real program, against a computation of their
 // results and rows here.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 

@@ -3,7 +3,7 @@
 // may have written. A target takes any bytes at all and must neither crash nor break one of its
 // FS_CHECKs; what may be damaged answers with an Error. The same targets run under libFuzzer
 // (preset `fuzz`, `./dev fuzz TARGET SECONDS`) and, with a few thousand made-up inputs, as a test.
-#include "engine/base/bytes.h"
+#include "engine/common/base/bytes.h"
 
 #include <string>
 #include <vector>

@@ -1,7 +1,7 @@
 #pragma once
 // A disk in memory and a strand that runs when told, so that the real stores can be opened on any
 // bytes a thousand times a second. Every write is durable at once.
-#include "engine/env/env.h"
+#include "engine/common/env/env.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,8 +1,8 @@
 #pragma once
 // Makes broken inputs out of sound ones, the same ones from the same seed. For the test; libFuzzer
 // has its own.
-#include "engine/base/bytes.h"
-#include "engine/base/split_mix.h"
+#include "engine/common/base/bytes.h"
+#include "engine/common/base/split_mix.h"
 
 #include <vector>
 

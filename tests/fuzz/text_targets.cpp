@@ -1,11 +1,11 @@
 // Streams, options, the configuration file and the model's manifest.
-#include "engine/base/check.h"
-#include "engine/base/split_mix.h"
-#include "engine/format/record_parser.h"
-#include "engine/format/source_uri.h"
-#include "engine/model/operator_spec.h"
-#include "engine/predict/model_manifest.h"
-#include "tests/engine/source/same_records.h"
+#include "engine/common/base/check.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/connectors/format/record_parser.h"
+#include "engine/connectors/format/source_uri.h"
+#include "engine/common/model/operator_spec.h"
+#include "engine/forecast/predict/model_manifest.h"
+#include "tests/engine/connectors/source/same_records.h"
 #include "tests/fuzz/fuzz_target.h"
 
 #include <CLI/CLI.hpp>

@@ -1,13 +1,13 @@
 // Envelopes, messages, frames, packed records and the records of journals, one by one. Checksums
 // would turn nearly every input away, so inputs are payloads that are sealed here first.
-#include "engine/base/check.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/column_codec.h"
-#include "engine/wire/column_frame.h"
-#include "engine/wire/envelope.h"
-#include "engine/wire/record_codec.h"
-#include "engine/wire/senders.h"
-#include "tests/engine/wire/described.h"
+#include "engine/common/base/check.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/column_codec.h"
+#include "engine/common/wire/column_frame.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/record_codec.h"
+#include "engine/common/wire/senders.h"
+#include "tests/engine/common/wire/described.h"
 #include "tests/fuzz/fuzz_target.h"
 #include "tests/support/door_rig.h"
 

@@ -1,11 +1,11 @@
 // A spilled state behaves exactly like one in memory.
-#include "engine/checkpoint/state_file_collector.h"
-#include "engine/env/sim/world.h"
-#include "engine/operator/operator_set.h"
-#include "engine/operator/state_spill.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/wire/output_codec.h"
+#include "engine/common/wire/record_codec.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/query/state/state_spill.h"
 #include "engine/simulation/operator_stream.h"
-#include "engine/wire/output_codec.h"
-#include "engine/wire/record_codec.h"
+#include "engine/storage/checkpoint/state_file_collector.h"
 
 #include <QtTest>
 

@@ -1,7 +1,7 @@
 #pragma once
 // A disk door that counts the appends and syncs of some files, notes what may shrink, and can hold
 // back what nobody waits for.
-#include "engine/env/forwarding_disk.h"
+#include "engine/common/env/forwarding_disk.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,9 +1,9 @@
 #pragma once
 // The door of a leader with three other machines, and nothing behind it: a test says what comes,
 // and reads what was let in, sent and refused. No time passes.
-#include "engine/cluster/machine_door.h"
-#include "engine/model/addresses.h"
-#include "engine/wire/cluster_codec.h"
+#include "engine/cluster/membership/machine_door.h"
+#include "engine/common/model/addresses.h"
+#include "engine/common/wire/cluster_codec.h"
 #include "tests/fuzz/memory_rig.h"
 
 #include <map>

@@ -1,8 +1,8 @@
 #pragma once
 // The frames of every test. The bytes of a record tell its offset unless a test gives others.
-#include "engine/base/check.h"
-#include "engine/model/frame.h"
-#include "engine/wire/record_codec.h"
+#include "engine/common/base/check.h"
+#include "engine/common/model/frame.h"
+#include "engine/common/wire/record_codec.h"
 
 #include <cstdint>
 #include <string>

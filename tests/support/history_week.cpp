@@ -1,7 +1,7 @@
 #include "tests/support/history_week.h"
 
-#include "engine/history/history_store.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
+#include "engine/storage/history/history_store.h"
 
 #include <QTest>
 

@@ -1,7 +1,7 @@
 #pragma once
 // A week of history, written by the engine's writer and read over the console's real path.
 #include "app/links/network_link.h"
-#include "engine/history/history_service.h"
+#include "engine/storage/history/history_service.h"
 #include "ui/bridge/engine_bridge.h"
 
 namespace foreshard {

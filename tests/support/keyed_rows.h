@@ -1,8 +1,8 @@
 #pragma once
 // The plain operator (count, sum, min and max of one value) for tests that need some operator, and
 // its results in a form that can be compared.
-#include "engine/archive/results.h"
-#include "engine/operator/operator_set.h"
+#include "engine/job/archive/results.h"
+#include "engine/query/operator/operator_set.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,6 @@
 #include "tests/support/scripted_link.h"
 
-#include "engine/base/overloaded.h"
+#include "engine/common/base/overloaded.h"
 
 #include <algorithm>
 #include <cmath>

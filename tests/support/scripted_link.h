@@ -2,7 +2,7 @@
 // A fake engine for tests and screenshots: fabricates lively, deterministic snapshots (4 nodes,
 // 16 shards) and answers commands as the engine would. Time passes only through advance(); single
 // thread. The same calls give the same snapshots.
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
 #include "ui/bridge/engine_link.h"
 
 #include <cstdint>

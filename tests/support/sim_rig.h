@@ -1,6 +1,6 @@
 #pragma once
 // One process in a virtual world, for tests of what takes an Env: run it, crash it, start it again.
-#include "engine/env/sim/world.h"
+#include "engine/common/env/sim/world.h"
 
 #include <cstdint>
 #include <deque>

@@ -1,3 +1,4 @@
+#include "tests/tidy/engine_folders.h"
 #include "tests/tidy/rules.h"
 
 #include <algorithm>
@@ -9,185 +10,7 @@
 namespace foreshard::tidy {
 namespace {
 
-using Names = std::set<std::string, std::less<>>;
-using FolderTable = std::map<std::string, Names, std::less<>>;
-
-// A folder that may see sources or control may also see their lower parts.
-void addLowerParts(FolderTable& table)
-{
-    for (auto& [folder, seen] : table) {
-        if (folder == "source" || seen.contains("source")) seen.insert({"format", "source/shares"});
-        if (folder == "model" || seen.contains("model")) seen.insert("model/scaling");
-        if (seen.contains("control"))
-            seen.insert({"control/view", "control/memory", "control/shards", "control/plans",
-                         "control/pool", "control/scaling"});
-    }
-}
-
-// Each layer of control sees the ones before it.
-void addControlLayers(FolderTable& table, Names layers)
-{
-    for (const char* layer :
-         {"control/view", "control/memory", "control/shards", "control/plans", "control"}) {
-        table[layer] = layers;
-        layers.insert(layer);
-    }
-    table["control/pool"] = layers;
-    layers.insert("control/pool");
-    table["control/scaling"] = layers;
-    table["control"].insert({"control/pool", "control/scaling"});
-}
-
-void addCapacity(FolderTable& table)
-{
-    table["capacity"] = {"base", "model", "format"};
-    table["capacity/forecast"] = {"base", "model", "capacity"};
-    table["capacity/study"] = {"base", "model", "capacity", "capacity/forecast"};
-    table["predict"].insert("capacity/forecast");
-    table["predict/capacity"] = table["capacity/study"];
-    table["predict/capacity"].insert({"env", "predict", "predict/training"});
-}
-
-void addAssemblyAndSimulation(FolderTable& table, const Names& belowArchive)
-{
-    table["assembly"] = belowArchive;
-    table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
-    table["simulation"] = table["assembly"];
-    table["simulation"].insert(
-        {"sink", "assembly", "env/sim", "simulation/checkers", "simulation/raft"});
-    table["simulation/raft"] = {"base", "model", "consensus"};
-    table["simulation/checkers"] = table["simulation"];
-    table["simulation/checkers"].insert("simulation");
-}
-
-// State files are part of checkpoints.
-void addSpill(FolderTable& table)
-{
-    for (auto& [folder, visible] : table)
-        if (folder == "checkpoint" || folder == "operator" || visible.contains("checkpoint"))
-            visible.insert("spill");
-    table["spill"] = {"base", "model", "env", "wire"};
-}
-
-// Each layer of a pipeline sees the ones before it.
-void addPipeline(FolderTable& table)
-{
-    Names layers = {"base", "model", "wire"};
-    const auto add = [&](const char* folder, Names more) {
-        layers.merge(more);
-        table[folder] = layers;
-        layers.insert(folder);
-    };
-    add("pipeline", {});
-    add("pipeline/scalar", {"expression", "format"});
-    add("pipeline/steps", {"encoding"});
-    add("pipeline/table", {});
-    table["lookup"] = layers;
-    table["lookup"].insert({"env", "env/real", "source", "sqlite", "sink", "sink/real"});
-    table["edge"].insert(layers.begin(), layers.end());
-    table["edge/stages"] = table["edge"];
-    table["edge/stages"].insert("edge");
-    table["edge"].insert("edge/stages");
-    table["partition/cuts"] = table["edge"];
-    table["partition/cuts"].insert("edge");
-    table["partition/log"] = table["partition/cuts"];
-    table["partition/log"].insert("partition/cuts");
-    add("pipeline/operators", {"operator"});
-    for (const char* user : {"edge", "edge/stages"})
-        table[user].insert("pipeline/operators");
-    table["partition/shuffle"] = layers;
-    table["partition/shuffle"].insert({"env", "source", "source/shares"});
-    for (const char* user : {"edge", "edge/stages"})
-        table[user].insert({"edge/shuffle", "partition/shuffle"});
-    table["edge/shuffle"] = table["edge"];
-    table["edge/shuffle"].insert("edge");
-    add("pipeline/stage", {});
-    add("sql", {});
-    for (const char* user :
-         {"node", "archive", "assembly", "directory", "simulation", "simulation/checkers"})
-        table[user].insert(layers.begin(), layers.end());
-    table["simulation"].insert(
-        {"simulation/partitions", "broker", "partition/coordinator", "partition/log"});
-    table["simulation/partitions"] = table["simulation"];
-    table["simulation/partitions"].insert({"simulation", "cluster", "partition/shuffle"});
-}
-
-// folder -> what it may see beside itself. See docs/internals/modules.md.
-const FolderTable& allowedFolders()
-{
-    static const Names kBelowControl = {"base",       "model",       "env",
-                                        "wire",       "journal",     "predict",
-                                        "checkpoint", "control/log", "capacity"};
-    static const Names kBelowArchive = {
-        "base",       "model",       "env", "wire",        "journal",  "sharding",  "source",
-        "checkpoint", "correlation", "box", "control/log", "operator", "expression"};
-    static const FolderTable kTable = [] {
-        FolderTable table = {
-            {"base", {}},
-            {"model", {"base"}},
-            {"model/scaling", {"base", "model"}},
-            {"env", {"base", "model"}},
-            {"env/real", {"base", "model", "env"}},
-            {"env/zmq", {"base", "model", "env", "env/real"}},
-            {"env/sim", {"base", "env"}},
-            {"wire", {"base", "model"}},
-            {"sharding", {"base", "model"}},
-            {"delivery", {"base", "model"}},
-            {"encoding", {"base", "model", "wire"}},
-            {"expression", {"base", "model"}},
-            {"format", {"base", "model", "wire", "expression"}},
-            {"source", {"base", "model", "env", "wire", "expression"}},
-            {"source/shares", {"base", "model", "env", "wire", "source"}},
-            {"broker", {"base", "model", "env", "env/real", "wire", "source", "encoding"}},
-            {"broker/logs", {"base", "model", "env", "env/real", "format", "broker"}},
-            {"repository", {"base", "model", "env", "env/real", "wire", "source", "broker"}},
-            {"sqlite", {"base"}},
-            {"history", {"base", "model", "env", "sqlite", "wire"}},
-            {"correlation", {"base", "model", "wire"}},
-            {"journal", {"base", "model", "env", "wire"}},
-            {"predict", {"base", "model", "env", "wire"}},
-            {"predict/torch", {"base", "model", "predict"}},
-            {"predict/training", {"base", "model", "env", "predict"}},
-            {"consensus", {"base", "model", "env", "wire", "journal"}},
-            {"control/log", {"base", "model", "env", "wire", "journal", "checkpoint", "consensus"}},
-            {"etcd", {"base", "model", "env", "env/real", "wire", "control/log"}},
-            {"checkpoint", {"base", "model", "env", "wire", "journal"}},
-            {"box", {"base", "model", "env", "wire", "journal", "correlation"}},
-            // The edge asks the control log where each box begins.
-            {"edge",
-             {"base", "model", "env", "wire", "journal", "source", "sharding", "delivery", "box",
-              "correlation", "checkpoint", "control/log"}},
-            {"replica",
-             {"base", "model", "env", "env/real", "wire", "journal", "source", "broker", "box",
-              "correlation", "edge"}},
-            {"operator", {"base", "model", "env", "wire"}},
-            {"node",
-             {"base", "model", "env", "wire", "journal", "delivery", "operator", "checkpoint"}},
-            {"sink", {"base", "model", "env", "wire"}},
-            {"sink/real", {"base", "model", "env", "env/real", "wire", "sink", "broker", "sqlite"}},
-            {"archive", kBelowArchive},
-        };
-        table["cluster"] = kBelowControl;
-        table["cluster"].insert({"control", "consensus"});
-        table["partition/coordinator"] = table["cluster"];
-        table["partition/coordinator"].insert("cluster");
-        addControlLayers(table, kBelowControl);
-        table["migration"] = kBelowArchive;
-        table["migration"].insert("archive");
-        table["directory"] = table["migration"];
-        table["directory"].insert({"migration", "env/real", "env/zmq", "broker", "consensus",
-                                   "node", "repository", "sink", "sink/real"});
-        addAssemblyAndSimulation(table, kBelowArchive);
-        addCapacity(table);
-        addPipeline(table);
-        addSpill(table);
-        addLowerParts(table);
-        return table;
-    }();
-    return kTable;
-}
-
-// The same for the folders of the console.
+// What the folders of the console may see. engine_folders.cpp has the tables of the engine.
 const FolderTable& allowedConsoleFolders(){
     static const FolderTable kTable = {
         {"theme", {}},
@@ -241,20 +64,24 @@ const FolderTable& allowedProgramFolders()
 // A top-level folder whose folders have an order.
 struct Tree {
     std::string root;          // "engine/"
-    std::string targetPrefix;  // "fs_engine_"
-    const FolderTable& table;
+    const FolderTable* table;  // null for the engine
 
-    // "engine/env/real/x.h" -> "env/real"; empty when it lies elsewhere.
+    // "engine/common/env/real/x.h" -> "common/env/real"; empty when it lies elsewhere.
     std::string folderOf(std::string_view path) const
     {
         if (!startsWith(path, root)) return {};
         return foreshard::tidy::folderOf(path.substr(root.size()));
     }
+    bool has(std::string_view folder) const
+    {
+        return table == nullptr ? isEngineFolder(folder) : table->contains(folder);
+    }
     bool maySee(std::string_view from, const std::string& to) const
     {
         if (from == to) return true;
-        const auto row = table.find(from);
-        return row != table.end() && row->second.contains(to);
+        if (table == nullptr) return engineFolderMaySee(from, to);
+        const auto row = table->find(from);
+        return row != table->end() && row->second.contains(to);
     }
     std::string refusal(std::string_view from, std::string_view verb, std::string_view to) const
     {
@@ -266,9 +93,9 @@ struct Tree {
 
 const std::vector<Tree>& trees()
 {
-    static const std::vector<Tree> kTrees = {{"engine/", "fs_engine_", allowedFolders()},
-                                             {"ui/", "fs_ui_", allowedConsoleFolders()},
-                                             {"app/", "fs_app_", allowedProgramFolders()}};
+    static const std::vector<Tree> kTrees = {{"engine/", nullptr},
+                                             {"ui/", &allowedConsoleFolders()},
+                                             {"app/", &allowedProgramFolders()}};
     return kTrees;
 }
 
@@ -288,36 +115,40 @@ const std::vector<LibraryHome>& libraryHomes()
 {
     static const std::vector<LibraryHome> kHomes = {
         {"Qt", {"Q"}, {"ui/", "app/console/", "tests/"}},
-        {"LibTorch", {"torch/", "ATen/", "c10/", "caffe2/"}, {"engine/predict/torch/", "tests/"}},
-        {"ZeroMQ", {"zmq"}, {"engine/env/zmq/", "app/", "tests/", "resources/examples/"}},
+        {"LibTorch",
+         {"torch/", "ATen/", "c10/", "caffe2/"},
+         {"engine/forecast/predict/torch/", "tests/"}},
+        {"ZeroMQ", {"zmq"}, {"engine/common/env/zmq/", "app/", "tests/", "resources/examples/"}},
         {"SQLite",
          {"sqlite3"},
-         {"engine/sqlite/", "engine/history/", "engine/expression/", "engine/sink/real/",
-          "engine/lookup/", "tests/engine/history/", "tests/e2e/"}},
+         {"engine/common/sqlite/", "engine/storage/history/", "engine/connectors/expression/",
+          "engine/connectors/sink/real/", "engine/query/lookup/", "tests/engine/storage/history/",
+          "tests/e2e/"}},
         {"a broker's client",
          {"librdkafka/", "nats/"},
-         {"engine/broker/", "engine/replica/", "engine/repository/", "engine/sink/real/",
-          "app/bench/", "tests/"}},
-        {"libpq", {"libpq"}, {"engine/sink/real/"}},
-        {"libpg_query", {"pg_query"}, {"engine/sql/syntax.cpp"}},
-        {"RocksDB", {"rocksdb/"}, {"engine/spill/rocksdb_tables.cpp"}},
-        {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
-        {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
+         {"engine/connectors/broker/", "engine/cluster/replica/", "engine/connectors/repository/",
+          "engine/connectors/sink/real/", "app/bench/", "tests/"}},
+        {"libpq", {"libpq"}, {"engine/connectors/sink/real/"}},
+        {"libpg_query", {"pg_query"}, {"engine/query/sql/syntax.cpp"}},
+        {"RocksDB", {"rocksdb/"}, {"engine/storage/spill/rocksdb_tables.cpp"}},
+        {"LuaJIT", {"lua", "lauxlib"}, {"engine/query/operator/lua_code.cpp"}},
+        {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/common/wire/", "tests/engine/common/wire/"}},
         {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},
-         {"engine/env/real/", "engine/env/zmq/", "engine/broker/", "engine/etcd/",
-          "engine/replica/", "engine/repository/", "engine/sink/real/",
-          "engine/directory/resink.cpp", "engine/lookup/", "app/", "tests/"}},
+         {"engine/common/env/real/", "engine/common/env/zmq/", "engine/connectors/broker/",
+          "engine/cluster/etcd/", "engine/cluster/replica/", "engine/connectors/repository/",
+          "engine/connectors/sink/real/", "engine/job/directory/resink.cpp", "engine/query/lookup/",
+          "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
-         {"engine/env/real/", "engine/env/zmq/", "engine/predict/torch/",
-          "engine/operator/plugin_code.cpp", "engine/broker/broker_address.cpp",
-          "engine/lookup/csv_table.cpp", "engine/sink/real/file_publisher.cpp",
-          "engine/repository/folder_store.cpp", "engine/migration/migration.cpp",
-          "engine/directory/", "app/", "tests/", "resources/examples/"}},
-        {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
+         {"engine/common/env/real/", "engine/common/env/zmq/", "engine/forecast/predict/torch/",
+          "engine/query/operator/plugin_code.cpp", "engine/connectors/broker/broker_address.cpp",
+          "engine/query/lookup/csv_table.cpp", "engine/connectors/sink/real/file_publisher.cpp",
+          "engine/connectors/repository/folder_store.cpp", "engine/job/migration/migration.cpp",
+          "engine/job/directory/", "app/", "tests/", "resources/examples/"}},
+        {"chance", {"random>"}, {"engine/common/env/real/", "tests/"}},
     };
     return kHomes;
 }
@@ -333,9 +164,9 @@ bool matches(const std::string& target, const std::string& prefix)
 // Pure: decides, never acts. Cores everywhere, and whole folders.
 bool isPure(std::string_view path)
 {
-    static const std::vector<std::string> kFolders = {"engine/base/",     "engine/model/",
-                                                      "engine/wire/",     "engine/sharding/",
-                                                      "engine/delivery/", "engine/correlation/"};
+    static const std::vector<std::string> kFolders = {
+        "engine/common/base/",       "engine/common/model/",      "engine/common/wire/",
+        "engine/dataflow/sharding/", "engine/dataflow/delivery/", "engine/storage/correlation/"};
     const std::string name = fileNameOf(path);
     const bool core = endsWith(name, "_core.h") || endsWith(name, "_core.cpp")
                       || endsWith(name, "_policy.h") || endsWith(name, "_policy.cpp");
@@ -360,7 +191,7 @@ void checkIncludesOf(const SourceFile& file, const Tree& tree, Found& found)
 {
     const std::string from = tree.folderOf(file.path);
     if (from.empty()) return;
-    if (!tree.table.contains(from)) {
+    if (!tree.has(from)) {
         found.push_back({file.path, 1, tree.root + from + " has no row in the folder table"});
         return;
     }
@@ -373,23 +204,32 @@ void checkIncludesOf(const SourceFile& file, const Tree& tree, Found& found)
     }
 }
 
-void checkTargetsOf(const SourceFile& file, const Tree& tree, Found& found)
+// Each library that fs_add_module() declares in the tree, with its folder.
+std::map<std::string, std::string> librariesOf(const Files& files, const Tree& tree)
+{
+    constexpr std::string_view kCall = "fs_add_module(";
+    std::map<std::string, std::string> libraries;
+    for (const auto& file : files) {
+        const std::string folder = tree.folderOf(file.path);
+        if (folder.empty() || fileNameOf(file.path) != "CMakeLists.txt") continue;
+        for (const std::string& line : file.lines) {
+            const std::size_t at = line.find(kCall);
+            if (at == std::string::npos) continue;
+            const std::string rest = line.substr(at + kCall.size());
+            libraries["fs_" + rest.substr(0, rest.find(' '))] = folder;
+        }
+    }
+    return libraries;
+}
+
+void checkTargetsOf(const SourceFile& file, const Tree& tree,
+                    const std::map<std::string, std::string>& libraries, Found& found)
 {
     const std::string from = tree.folderOf(file.path);
     if (from.empty()) return;
     for (std::size_t i = 0; i < file.lines.size(); ++i) {
-        const std::string_view line = file.lines[i];
-        for (std::size_t at = line.find(tree.targetPrefix); at != std::string_view::npos;
-             at = line.find(tree.targetPrefix, at + 1)) {
-            const std::size_t begin = at + tree.targetPrefix.size();
-            const std::size_t end = line.find_first_not_of("abcdefghijklmnopqrstuvwxyz_", begin);
-            std::string to(line.substr(begin, end - begin));
-            // A folder inside a folder: env_real, control_log. Else a second target of one.
-            if (const std::size_t bar = to.find('_'); bar != std::string::npos) {
-                to[bar] = '/';
-                if (!tree.table.contains(to)) to.resize(bar);
-            }
-            if (tree.table.contains(to) && !tree.maySee(from, to))
+        for (const auto& [library, to] : libraries) {
+            if (hasWord(file.lines[i], library) && !tree.maySee(from, to))
                 found.push_back({file.path, i + 1, tree.refusal(from, "depend on", to)});
         }
     }
@@ -409,8 +249,10 @@ void checkFolderDirections(const Files& files, Found& found)
 void checkDeclaredDependencies(const Files& files, Found& found)
 {
     for (const auto& tree : trees()) {
+        const auto libraries = librariesOf(files, tree);
         for (const auto& file : files) {
-            if (fileNameOf(file.path) == "CMakeLists.txt") checkTargetsOf(file, tree, found);
+            if (fileNameOf(file.path) == "CMakeLists.txt")
+                checkTargetsOf(file, tree, libraries, found);
         }
     }
 }
@@ -427,7 +269,8 @@ void checkLibraryHomes(const Files& files, Found& found)
 
 void checkConsoleIncludes(const Files& files, Found& found)
 {
-    static const std::vector<std::string> kSeen = {"ui/", "engine/model/", "engine/base/"};
+    static const std::vector<std::string> kSeen = {"ui/", "engine/common/model/",
+                                                   "engine/common/base/"};
     for (const auto& file : files) {
         if (!startsWith(file.path, "ui/") || !isCpp(file.path)) continue;
         for (const auto& include : includesOf(file)) {
@@ -443,7 +286,7 @@ void checkConsoleIncludes(const Files& files, Found& found)
 
 void checkPurity(const Files& files, Found& found)
 {
-    static const Names kBanned = {"engine/env/env.h", "iostream", "ctime"};
+    static const Names kBanned = {"engine/common/env/env.h", "iostream", "ctime"};
     static constexpr std::array<std::string_view, 6> kDoors = {
         "steady_clock",  "system_clock", "high_resolution_clock",
         "clock_gettime", "getenv",       "fopen"};
@@ -457,9 +300,10 @@ void checkPurity(const Files& files, Found& found)
                 }
             }
         }
-        if (inAny(file.path,
-                  {"engine/env/real/", "engine/env/zmq/", "engine/predict/torch/", "engine/broker/",
-                   "engine/replica/", "engine/repository/", "engine/sink/real/", "engine/lookup/"}))
+        if (inAny(file.path, {"engine/common/env/real/", "engine/common/env/zmq/",
+                              "engine/forecast/predict/torch/", "engine/connectors/broker/",
+                              "engine/cluster/replica/", "engine/connectors/repository/",
+                              "engine/connectors/sink/real/", "engine/query/lookup/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {

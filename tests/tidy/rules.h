@@ -18,7 +18,7 @@ void checkFolderDirections(const Files& files, Found& found);
 void checkDeclaredDependencies(const Files& files, Found& found);
 // Qt stays out of the engine; LibTorch, ZeroMQ, Cap'n Proto, threads and files have one home each.
 void checkLibraryHomes(const Files& files, Found& found);
-// The console sees engine/model, engine/base, ui/, Qt and the standard library.
+// The console sees engine/common/model, engine/common/base, ui/, Qt and the standard library.
 void checkConsoleIncludes(const Files& files, Found& found);
 // Cores and pure folders: no doors to the outside, no clock.
 void checkPurity(const Files& files, Found& found);

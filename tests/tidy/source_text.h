@@ -35,7 +35,7 @@ SourceFile makeSourceFile(std::string path, std::string_view text);
 std::vector<Include> includesOf(const SourceFile& file);
 // Does `word` stand in `text` with no letter, digit or '_' at its sides?
 bool hasWord(std::string_view text, std::string_view word);
-// "engine/env/real/x.cpp" -> "engine/env/real".
+// "engine/common/env/real/x.cpp" -> "engine/common/env/real".
 std::string folderOf(std::string_view path);
 std::string fileNameOf(std::string_view path);
 bool startsWith(std::string_view text, std::string_view prefix);

@@ -125,7 +125,8 @@ void checkDistributions(const Files& files, Found& found)
             if (at == std::string::npos || (end < file.code[i].size() && file.code[i][end] == '_'))
                 continue;
             if (hasWord(file.code[i], "std"))
-                found.push_back({file.path, i + 1, "draw from engine/base/split_mix.h instead"});
+                found.push_back(
+                    {file.path, i + 1, "draw from engine/common/base/split_mix.h instead"});
         }
     }
 }
@@ -141,8 +142,8 @@ void checkUnorderedLoops(const Files& files, Found& found)
     }
     for (const auto& file : files) {
         if (!isCpp(file.path) || !startsWith(file.path, "engine/")
-            || startsWith(file.path, "engine/env/real/")
-            || startsWith(file.path, "engine/env/zmq/"))
+            || startsWith(file.path, "engine/common/env/real/")
+            || startsWith(file.path, "engine/common/env/zmq/"))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto& name : names[stem(file.path)]) {

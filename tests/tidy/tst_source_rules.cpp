@@ -53,8 +53,8 @@ struct Exception {
     std::map<std::string, std::size_t> ceilings = {};
 };
 const std::vector<Exception> kExceptions = {
-    {"pragma once", "engine/predict/predictor_abi.h", "a C header, guarded the way C does it",
-     "2026-11-22"},
+    {"pragma once", "engine/forecast/predict/predictor_abi.h",
+     "a C header, guarded the way C does it", "2026-11-22"},
     {"class sizes",
      "EngineHost",
      "it holds every part and strand of one process; the assembly that "
@@ -185,8 +185,8 @@ void SourceRulesTest::comments_andLiterals_areNotCode()
 void SourceRulesTest::folders_whenIncludedUpwards_areReported()
 {
     const std::string up = "#include \"engine/control/cluster.h\"\n";
-    QCOMPARE(count(checkFolderDirections, "engine/node/a.cpp", up), std::size_t{1});
-    QCOMPARE(count(checkFolderDirections, "engine/simulation/a.cpp", up), std::size_t{0});
+    QCOMPARE(count(checkFolderDirections, "engine/dataflow/node/a.cpp", up), std::size_t{1});
+    QCOMPARE(count(checkFolderDirections, "engine/job/assembly/a.cpp", up), std::size_t{0});
     QCOMPARE(count(checkFolderDirections, "engine/new/a.cpp", ""), std::size_t{1});
     const std::string plans = "#include \"engine/control/plans/planner.h\"\n";
     QCOMPARE(count(checkFolderDirections, "engine/control/shards/a.h", plans), std::size_t{1});
@@ -194,9 +194,9 @@ void SourceRulesTest::folders_whenIncludedUpwards_areReported()
     const std::string machine = "#include \"app/machine/token.h\"\n";
     QCOMPARE(count(checkFolderDirections, "app/host/a.cpp", machine), std::size_t{1});
     QCOMPARE(count(checkFolderDirections, "app/cli/a.cpp", machine), std::size_t{0});
-    QCOMPARE(count(checkFolderDirections, "engine/base/a.cpp", "#include \"ui/a.h\"\n"),
+    QCOMPARE(count(checkFolderDirections, "engine/common/base/a.cpp", "#include \"ui/a.h\"\n"),
              std::size_t{1});
-    QCOMPARE(count(checkFolderDirections, "engine/base/a.cpp", "// #include \"ui/a.h\"\n"),
+    QCOMPARE(count(checkFolderDirections, "engine/common/base/a.cpp", "// #include \"ui/a.h\"\n"),
              std::size_t{0});
 }
 
@@ -213,16 +213,24 @@ void SourceRulesTest::consoleFolders_whenIncludedUpwards_areReported()
     QVERIFY(!reported("ui/views/pages.cpp", "ui/board/board_view.h"));
     QVERIFY(reported("ui/new/a.cpp", "ui/theme/theme.h"));
     const std::string list = "fs_add_module(ui_theme SOURCES a.cpp DEPENDS fs_ui_bridge)\n";
-    QCOMPARE(count(checkDeclaredDependencies, "ui/theme/CMakeLists.txt", list), std::size_t{1});
-    QCOMPARE(count(checkDeclaredDependencies, "ui/models/CMakeLists.txt", list), std::size_t{0});
+    const auto bridge = makeSourceFile("ui/bridge/CMakeLists.txt", "fs_add_module(ui_bridge\n");
+    const auto declared = [&](const char* path) {
+        return count(checkDeclaredDependencies, {bridge, makeSourceFile(path, list)});
+    };
+    QCOMPARE(declared("ui/theme/CMakeLists.txt"), std::size_t{1});
+    QCOMPARE(declared("ui/models/CMakeLists.txt"), std::size_t{0});
 }
 
 void SourceRulesTest::dependencies_whenDeclaredUpwards_areReported()
 {
-    const std::string list = "fs_add_module(engine_wire SOURCES a.cpp DEPENDS fs_engine_env)\n";
-    QCOMPARE(count(checkDeclaredDependencies, "engine/wire/CMakeLists.txt", list), std::size_t{1});
-    QCOMPARE(count(checkDeclaredDependencies, "engine/journal/CMakeLists.txt", list),
-             std::size_t{0});
+    const auto reported = [](const char* path) {
+        return count(
+            checkDeclaredDependencies,
+            {makeSourceFile("engine/common/env/CMakeLists.txt", "fs_add_module(engine_env\n"),
+             makeSourceFile(path, "fs_add_module(a SOURCES a.cpp DEPENDS fs_engine_env)\n")});
+    };
+    QCOMPARE(reported("engine/common/wire/CMakeLists.txt"), std::size_t{1});
+    QCOMPARE(reported("engine/storage/journal/CMakeLists.txt"), std::size_t{0});
 }
 
 void SourceRulesTest::libraries_awayFromHome_areReported()
@@ -230,40 +238,41 @@ void SourceRulesTest::libraries_awayFromHome_areReported()
     const auto reported = [](const char* path, const char* header) {
         return count(checkLibraryHomes, path, std::string("#include <") + header + ">\n") == 1;
     };
-    QVERIFY(reported("engine/node/a.h", "QString"));
+    QVERIFY(reported("engine/dataflow/node/a.h", "QString"));
     QVERIFY(reported("app/cli/a.cpp", "QtCore/qglobal.h"));
     QVERIFY(!reported("app/console/main.cpp", "QApplication"));
-    QVERIFY(reported("engine/predict/a.cpp", "torch/script.h"));
-    QVERIFY(reported("engine/edge/a.cpp", "zmq.hpp"));
-    QVERIFY(!reported("engine/env/zmq/a.cpp", "zmq.hpp"));
-    QVERIFY(reported("engine/journal/a.cpp", "capnp/message.h"));
-    QVERIFY(reported("engine/node/a.cpp", "mutex"));
-    QVERIFY(reported("engine/env/sim/a.cpp", "random"));
+    QVERIFY(reported("engine/forecast/predict/a.cpp", "torch/script.h"));
+    QVERIFY(reported("engine/dataflow/edge/a.cpp", "zmq.hpp"));
+    QVERIFY(!reported("engine/common/env/zmq/a.cpp", "zmq.hpp"));
+    QVERIFY(reported("engine/storage/journal/a.cpp", "capnp/message.h"));
+    QVERIFY(reported("engine/dataflow/node/a.cpp", "mutex"));
+    QVERIFY(reported("engine/common/env/sim/a.cpp", "random"));
     QVERIFY(reported("ui/board/a.cpp", "thread"));
-    QVERIFY(!reported("engine/node/a.cpp", "map"));
+    QVERIFY(!reported("engine/dataflow/node/a.cpp", "map"));
 }
 
 void SourceRulesTest::console_whenItSeesTheEngine_isReported()
 {
+    QCOMPARE(
+        count(checkConsoleIncludes, "ui/board/a.h",
+              "#include \"engine/common/model/snapshot.h\"\n#include \"engine/common/base/ids.h\"\n"
+              "#include \"ui/theme/palette.h\"\n#include <QWidget>\n#include <vector>\n"),
+        std::size_t{0});
     QCOMPARE(count(checkConsoleIncludes, "ui/board/a.h",
-                   "#include \"engine/model/snapshot.h\"\n#include \"engine/base/ids.h\"\n"
-                   "#include \"ui/theme/palette.h\"\n#include <QWidget>\n#include <vector>\n"),
-             std::size_t{0});
-    QCOMPARE(count(checkConsoleIncludes, "ui/board/a.h",
-                   "#include \"engine/env/env.h\"\n#include \"app/options.h\"\n#include "
+                   "#include \"engine/common/env/env.h\"\n#include \"app/options.h\"\n#include "
                    "<nlohmann/json.hpp>\n"),
              std::size_t{3});
 }
 
 void SourceRulesTest::core_withAClockOrADoor_isReported()
 {
-    const std::string door = "#include \"engine/env/env.h\"\n";
-    QCOMPARE(count(checkPurity, "engine/node/shard_core.h", door), std::size_t{1});
-    QCOMPARE(count(checkPurity, "engine/sharding/planner.h", door), std::size_t{1});
-    QCOMPARE(count(checkPurity, "engine/node/node_driver.h", door), std::size_t{0});
+    const std::string door = "#include \"engine/common/env/env.h\"\n";
+    QCOMPARE(count(checkPurity, "engine/dataflow/node/shard_core.h", door), std::size_t{1});
+    QCOMPARE(count(checkPurity, "engine/dataflow/sharding/planner.h", door), std::size_t{1});
+    QCOMPARE(count(checkPurity, "engine/dataflow/node/node_driver.h", door), std::size_t{0});
     const std::string clock = "auto t = std::chrono::steady_clock::now();\n";
-    QCOMPARE(count(checkPurity, "engine/node/node_driver.cpp", clock), std::size_t{1});
-    QCOMPARE(count(checkPurity, "engine/env/real/strand.cpp", clock), std::size_t{0});
+    QCOMPARE(count(checkPurity, "engine/dataflow/node/node_driver.cpp", clock), std::size_t{1});
+    QCOMPARE(count(checkPurity, "engine/common/env/real/strand.cpp", clock), std::size_t{0});
 }
 
 void SourceRulesTest::include_notFromTheRoot_isReported()

@@ -1,7 +1,7 @@
 #pragma once
 // Where columns and cards are: a column per node, the cards of a node in their order, as many
 // beside each other as fit. Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/board/board_choice.h"
 
 #include <QPointF>

@@ -1,7 +1,7 @@
 #pragma once
 // What a move would do, from one snapshot: the forecast shown while a card hovers over a node.
 // Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/plan_effect.h"
 
 #include <QString>

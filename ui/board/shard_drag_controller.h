@@ -2,7 +2,7 @@
 // The state machine of moving cards, by mouse (press, move, release) or by keyboard (choose a
 // node, commit). It knows ids and positions, no widgets, and decides nothing about the cluster:
 // a release or a commit yields the wish, which the engine may refuse. Pure.
-#include "engine/base/ids.h"
+#include "engine/common/base/ids.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,7 @@
 #pragma once
 // The gate's descriptions of restores and savepoint commands. Pure.
-#include "engine/model/command.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/change_gate.h"
 
 #include <optional>

@@ -1,6 +1,6 @@
 #include "ui/bridge/command_change.h"
 
-#include "engine/base/overloaded.h"
+#include "engine/common/base/overloaded.h"
 #include "ui/bridge/checkpoint_changes.h"
 #include "ui/bridge/cluster_changes.h"
 #include "ui/bridge/partition_texts.h"

@@ -1,8 +1,8 @@
 #pragma once
 // Describes every engine command for the gate: its target, its cost, and how its result is worse.
 // A new command does not compile until it is described here. Pure.
-#include "engine/model/command.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/change_gate.h"
 
 #include <optional>

@@ -1,7 +1,7 @@
 #pragma once
 // What was asked of the engine and what became of it: nothing stays without an outcome. Pure; the
 // bridge tells it the time. Bounded: the oldest are forgotten.
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <QString>
 

@@ -1,8 +1,8 @@
 #pragma once
 // How it stands with what the console looks at, as one word of thirteen. Pure: the state that an
 // engine reports says little alone; link, age, source and files tell the rest.
-#include "engine/model/engine_sight.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/engine_sight.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/engine_link.h"
 #include "ui/bridge/snapshot_history.h"
 

@@ -3,9 +3,9 @@
 // the history and the selection all views share, and sends commands. Wake-ups are coalesced: any
 // number of them between two turns of the event loop gives one snapshotChanged().
 // Qt thread only, but for the link's wake-up. The link must outlive the bridge.
-#include "engine/model/command.h"
-#include "engine/model/snapshot.h"
-#include "engine/model/version_skew.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/snapshot.h"
+#include "engine/common/model/version_skew.h"
 #include "ui/bridge/change_gate.h"
 #include "ui/bridge/command_ledger.h"
 #include "ui/bridge/condition.h"

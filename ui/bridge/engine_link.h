@@ -1,10 +1,10 @@
 #pragma once
 // The console's only way to an engine, embedded or remote: commands in, snapshots and replies out.
 // A widget cannot tell which it is. Implemented in app/, faked in tests.
-#include "engine/model/command.h"
-#include "engine/model/engine_sight.h"
-#include "engine/model/history_period.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/engine_sight.h"
+#include "engine/common/model/history_period.h"
+#include "engine/common/model/snapshot.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,6 +1,6 @@
 #pragma once
 // The forecast and its savings in words. Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 #include <QString>
 

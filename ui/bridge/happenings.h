@@ -1,7 +1,7 @@
 #pragma once
 // What has happened, as marks on one line of time: for the strip under the views and the drawer.
 // Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/health.h"
 #include "ui/bridge/notes.h"
 #include "ui/bridge/snapshot_history.h"

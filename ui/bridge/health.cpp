@@ -1,6 +1,6 @@
 #include "ui/bridge/health.h"
 
-#include "engine/model/machine_silence.h"
+#include "engine/common/model/machine_silence.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/theme/formatting.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 // How the cluster is, as a sentence of parts of which each leads to its cause. Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 #include <QString>
 

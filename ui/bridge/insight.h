@@ -1,10 +1,10 @@
 #pragma once
 // What the program around the console works out for it: the widgets know values, not the engine's
 // way of working with them. Implemented in app/, faked in tests.
-#include "engine/base/result.h"
-#include "engine/base/work_count.h"
-#include "engine/model/command.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/work_count.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/result_rows.h"
 #include "ui/bridge/snapshot_history.h"
 

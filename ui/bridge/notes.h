@@ -1,6 +1,6 @@
 #pragma once
 // What somebody has written down at a moment.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 
 #include <QString>
 

@@ -1,6 +1,6 @@
 #pragma once
 // Questions about the outages of a history. Lists are ordered and do not overlap. Pure.
-#include "engine/model/history_period.h"
+#include "engine/common/model/history_period.h"
 
 #include <QString>
 

@@ -1,7 +1,7 @@
 #pragma once
 // Names of partitions, and the gate's descriptions of changes to a partitioned cluster. Pure.
-#include "engine/model/command.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/change_gate.h"
 
 #include <optional>

@@ -1,6 +1,6 @@
 #include "ui/bridge/plan_effect.h"
 
-#include "engine/model/planned_load.h"
+#include "engine/common/model/planned_load.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>

@@ -1,6 +1,6 @@
 #pragma once
 // What plan steps would do to the loads of one snapshot, and whether that is worse. Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 #include <QString>
 

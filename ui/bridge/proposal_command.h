@@ -1,7 +1,7 @@
 #pragma once
 // The command that accepting a proposal would run. Pure.
-#include "engine/model/command.h"
-#include "engine/model/proposal.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/proposal.h"
 
 #include <optional>
 

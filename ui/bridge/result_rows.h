@@ -1,8 +1,8 @@
 #pragma once
 // What an operator has made of the stream, as the console asks for it and is told.
-#include "engine/base/bytes.h"
-#include "engine/base/ids.h"
-#include "engine/model/operator_figures.h"
+#include "engine/common/base/bytes.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/model/operator_figures.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #pragma once
 // Clusters that somebody has given a name, a colour and a way of handling them.
-#include "engine/base/names.h"
+#include "engine/common/base/names.h"
 #include "ui/bridge/stream_preview.h"
 
 #include <QString>

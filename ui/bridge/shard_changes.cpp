@@ -1,6 +1,6 @@
 #include "ui/bridge/shard_changes.h"
 
-#include "engine/model/key_hash.h"
+#include "engine/common/model/key_hash.h"
 #include "ui/bridge/checkpoint_changes.h"
 #include "ui/bridge/command_change.h"
 #include "ui/bridge/plan_effect.h"

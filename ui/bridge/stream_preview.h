@@ -1,8 +1,8 @@
 #pragma once
 // The beginning of a file that is to be read as a stream. Worked out by the program around the
 // console.
-#include "engine/base/result.h"
-#include "engine/model/record.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/record.h"
 #include "ui/bridge/result_rows.h"
 
 #include <functional>

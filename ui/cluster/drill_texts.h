@@ -1,6 +1,6 @@
 #pragma once
 // Describes the drills, their possible targets and their results. Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 
 #include <QStringList>
 

@@ -1,6 +1,6 @@
 #include "ui/cluster/machine_rows.h"
 
-#include "engine/model/machine_silence.h"
+#include "engine/common/model/machine_silence.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>

@@ -2,7 +2,7 @@
 // PartitionBoard shows machines as columns and partitions as cards, and lets the user aim a move
 // with the pointer or the keyboard. It sends no commands. The table's cells hold each card's text
 // for screen readers and for CSV export.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/theme/theme.h"
 
 #include <QTableWidget>

@@ -1,6 +1,6 @@
 #pragma once
 // A partition's card on the Partitions view, as a picture and as text.
-#include "engine/model/scaling/partition_snapshot.h"
+#include "engine/common/model/scaling/partition_snapshot.h"
 #include "ui/theme/theme.h"
 
 #include <QPainter>

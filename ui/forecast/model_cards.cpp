@@ -1,4 +1,4 @@
-#include "engine/model/plan_score.h"
+#include "engine/common/model/plan_score.h"
 #include "ui/bridge/capacity_time.h"
 #include "ui/bridge/policy_scores.h"
 #include "ui/forecast/forecast_cards.h"

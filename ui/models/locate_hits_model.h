@@ -1,7 +1,7 @@
 #pragma once
 // The answer to "where is this record, or this key": one row per frame that holds it for certain
 // or, by its filter, perhaps. A plain table, set whole with each answer.
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <QAbstractTableModel>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The rows of a Tail as table cells, newest first. Pure.
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <QStringList>
 

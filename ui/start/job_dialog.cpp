@@ -1,6 +1,6 @@
 #include "ui/start/job_dialog.h"
 
-#include "engine/model/data_directory.h"
+#include "engine/common/model/data_directory.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/start/job_preview.h"
 #include "ui/start/job_texts.h"

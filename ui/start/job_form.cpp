@@ -1,6 +1,6 @@
 #include "ui/start/job_form.h"
 
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 #include "ui/start/job_texts.h"
 #include "ui/theme/formatting.h"
 

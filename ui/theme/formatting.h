@@ -1,12 +1,12 @@
 #pragma once
 // Numbers, times and errors in words: the one place. A number and its unit are parted by one space
 // (the last one), so a painter can soften the unit. Thousands are parted by U+202F. Pure.
-#include "engine/base/ids.h"
-#include "engine/base/result.h"
-#include "engine/base/time.h"
-#include "engine/model/engine_sight.h"
-#include "engine/model/load.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/engine_sight.h"
+#include "engine/common/model/load.h"
+#include "engine/common/model/snapshot.h"
 
 #include <QString>
 #include <QStringList>

@@ -1,7 +1,7 @@
 #pragma once
 // Every colour and size of the console. Palette, style sheet, painters and charts read these; no
 // colour or size is written anywhere else.
-#include "engine/model/load.h"
+#include "engine/common/model/load.h"
 
 #include <QColor>
 

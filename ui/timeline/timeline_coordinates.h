@@ -3,7 +3,7 @@
 // the distance of the ticks. Pure maths: no widget, no clock. Times are wall milliseconds since
 // 1970 held in a double (exact to a microsecond until long after 2100); x is in pixels from the
 // left edge of the strip.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 #pragma once
 // Everything known of the chosen checkpoint, or of a marked area: names left, values right,
 // copyable as text, and what can be done with a checkpoint.
-#include "engine/model/checkpoint.h"
+#include "engine/common/model/checkpoint.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/theme/theme.h"
 #include "ui/timeline/timeline_rows.h"

@@ -1,7 +1,7 @@
 #pragma once
 // The Events page: what happened (filtered by text and severity) and the recoveries with the time
 // each part took. Rows never move under the pointer. The visible rows can be saved as CSV.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 

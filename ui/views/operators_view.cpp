@@ -1,6 +1,6 @@
 #include "ui/views/operators_view.h"
 
-#include "engine/model/job.h"
+#include "engine/common/model/job.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"

@@ -1,6 +1,6 @@
 #include "ui/views/save_page.h"
 
-#include "engine/model/spreadsheet_text.h"
+#include "engine/common/model/spreadsheet_text.h"
 #include "ui/board/board_view.h"
 #include "ui/heatmap/heatmap_view.h"
 #include "ui/theme/formatting.h"

@@ -1,6 +1,6 @@
 #pragma once
 // What a page shows, as a file: a picture as it is seen, or the rows of its table.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 #include <QByteArray>
 #include <QString>

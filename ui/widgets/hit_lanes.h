@@ -1,7 +1,7 @@
 #pragma once
 // The answer of a search as lanes: one per shard with a hit, filled marks where a record was read
 // and compared (verified), one hollow mark with a count for segments whose filter only says maybe.
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 #include "ui/theme/theme.h"
 
 #include <QWidget>

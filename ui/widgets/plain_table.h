@@ -1,7 +1,7 @@
 #pragma once
 // The look all tables of the timeline, charts, log and event pages share: plain rows, no grid,
 // cells in line with their headers, nothing to edit.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 
 #include <QHeaderView>
 #include <QString>

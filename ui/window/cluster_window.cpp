@@ -1,6 +1,6 @@
 #include "ui/window/cluster_window.h"
 
-#include "engine/base/check.h"
+#include "engine/common/base/check.h"
 #include "ui/theme/icons.h"
 #include "ui/window/status_message_bar.h"
 

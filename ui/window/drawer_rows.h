@@ -1,6 +1,6 @@
 #pragma once
 // What the drawer lists under each of its tabs, newest first; each row knows where it leads. Pure.
-#include "engine/model/snapshot.h"
+#include "engine/common/model/snapshot.h"
 #include "ui/bridge/alert_book.h"
 #include "ui/bridge/command_ledger.h"
 #include "ui/bridge/health.h"

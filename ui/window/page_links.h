@@ -1,6 +1,6 @@
 #pragma once
 // Connects the requests of one view, or of the inspector, to the part that serves them.
-#include "engine/base/ids.h"
+#include "engine/common/base/ids.h"
 #include "ui/window/window_parts.h"
 
 namespace foreshard::ui {

@@ -1,6 +1,6 @@
 #pragma once
 // PageStack owns all views and shows one of them, below the tabs of its page.
-#include "engine/base/check.h"
+#include "engine/common/base/check.h"
 #include "ui/views/pages.h"
 
 #include <QWidget>

@@ -3,11 +3,11 @@
 #include "app/bench/capacity/capacity_report.h"
 #include "app/host/model_cage.h"
 #include "app/host/program_paths.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/format/field_values.h"
-#include "engine/model/event_time.h"
-#include "engine/predict/capacity/capacity_training.h"
-#include "engine/predict/capacity/torch_load_network.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/event_time.h"
+#include "engine/connectors/format/field_values.h"
+#include "engine/forecast/predict/capacity/capacity_training.h"
+#include "engine/forecast/predict/capacity/torch_load_network.h"
 
 namespace foreshard {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 // `foreshard bench capacity`: what each autoscaling policy would have cost on a recorded load.
-#include "engine/base/result.h"
-#include "engine/base/work_count.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/work_count.h"
 
 #include <string>
 #include <vector>

@@ -1,6 +1,6 @@
 #pragma once
 // The output of `foreshard bench capacity`.
-#include "engine/capacity/study/capacity_study.h"
+#include "engine/forecast/capacity/study/capacity_study.h"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 #pragma once
 // Generates the events of Nexmark (Tucker, Tufte, Papadimos and Maier, 2002), with the proportions,
 // sizes and hot keys of the variant that Apache Beam and Flink use.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 
 namespace foreshard {
 

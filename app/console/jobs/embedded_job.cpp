@@ -3,8 +3,8 @@
 #include "app/console/jobs/job_log.h"
 #include "app/console/jobs/job_text.h"
 #include "app/console/jobs/quit_signals.h"
-#include "engine/directory/format_detection.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/job/directory/format_detection.h"
 
 #include <QProcess>
 

@@ -1,7 +1,7 @@
 #pragma once
 // What is tried before a job runs. Each call blocks for seconds and leaves sources, sinks and
 // results unchanged. Any thread.
-#include "engine/broker/broker_address.h"
+#include "engine/connectors/broker/broker_address.h"
 #include "ui/start/job_service.h"
 
 namespace foreshard {

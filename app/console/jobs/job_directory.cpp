@@ -1,16 +1,16 @@
 #include "app/console/jobs/job_directory.h"
 
 #include "app/settings/config_line.h"
-#include "engine/archive/proof_range.h"
-#include "engine/directory/sink_binding.h"
-#include "engine/directory/sink_name.h"
-#include "engine/directory/source_binding.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/migration/migration.h"
-#include "engine/model/job.h"
-#include "engine/model/job_rules.h"
-#include "engine/pipeline/plan_codec.h"
-#include "engine/pipeline/table/output_rows.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/job.h"
+#include "engine/common/model/job_rules.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/job/directory/sink_binding.h"
+#include "engine/job/directory/sink_name.h"
+#include "engine/job/directory/source_binding.h"
+#include "engine/job/migration/migration.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/output_rows.h"
 
 #include <QDir>
 #include <QRegularExpression>

@@ -4,9 +4,9 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/job_log.h"
 #include "app/console/jobs/job_store.h"
-#include "engine/directory/job_switch.h"
-#include "engine/env/real/lock_probe.h"
-#include "engine/env/real/private_file.h"
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/job/directory/job_switch.h"
 
 #include <QDateTime>
 #include <QDir>

@@ -1,13 +1,13 @@
 #include "app/console/jobs/job_secrets.h"
 
 #include "app/console/jobs/job_text.h"
-#include "engine/broker/broker_address.h"
-#include "engine/env/real/private_file.h"
-#include "engine/format/source_uri.h"
-#include "engine/model/job.h"
-#include "engine/model/password_text.h"
-#include "engine/pipeline/table/stored_plan.h"
-#include "engine/sink/real/postgres_connection.h"
+#include "engine/common/env/real/private_file.h"
+#include "engine/common/model/job.h"
+#include "engine/common/model/password_text.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/format/source_uri.h"
+#include "engine/connectors/sink/real/postgres_connection.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 
 #include <QUuid>
 

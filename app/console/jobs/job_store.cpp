@@ -3,7 +3,7 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
-#include "engine/env/real/private_file.h"
+#include "engine/common/env/real/private_file.h"
 
 #include <QCryptographicHash>
 #include <QDir>

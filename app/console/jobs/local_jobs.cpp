@@ -6,10 +6,10 @@
 #include "app/console/jobs/job_text.h"
 #include "app/console/jobs/sql_checks.h"
 #include "app/links/network_link.h"
-#include "engine/broker/broker_address.h"
-#include "engine/env/zmq/endpoint_probe.h"
-#include "engine/model/endpoint_list.h"
-#include "engine/model/job.h"
+#include "engine/common/env/zmq/endpoint_probe.h"
+#include "engine/common/model/endpoint_list.h"
+#include "engine/common/model/job.h"
+#include "engine/connectors/broker/broker_address.h"
 
 #include <QFileInfo>
 

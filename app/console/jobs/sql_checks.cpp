@@ -3,12 +3,12 @@
 #include "app/console/jobs/sql_preview.h"
 #include "app/links/stream_preview.h"
 #include "app/sql/column_inference.h"
-#include "engine/broker/broker_address.h"
-#include "engine/lookup/lookup_address.h"
-#include "engine/model/job.h"
-#include "engine/pipeline/scalar/value_text.h"
-#include "engine/pipeline/table/sql_words.h"
-#include "engine/pipeline/table/stored_plan.h"
+#include "engine/common/model/job.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/query/lookup/lookup_address.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/table/sql_words.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>

@@ -2,15 +2,15 @@
 
 #include "app/console/jobs/job_checks.h"
 #include "app/links/result_rows.h"
-#include "engine/broker/broker_source.h"
-#include "engine/directory/format_detection.h"
-#include "engine/env/real/posix_disk.h"
-#include "engine/env/real/posix_file_tree.h"
-#include "engine/format/source_uri.h"
-#include "engine/lookup/lookup_tables.h"
-#include "engine/pipeline/stage/local_run.h"
-#include "engine/pipeline/steps/source_rows.h"
-#include "engine/pipeline/table/output_rows.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/posix_file_tree.h"
+#include "engine/connectors/broker/broker_source.h"
+#include "engine/connectors/format/source_uri.h"
+#include "engine/job/directory/format_detection.h"
+#include "engine/query/lookup/lookup_tables.h"
+#include "engine/query/pipeline/stage/local_run.h"
+#include "engine/query/pipeline/steps/source_rows.h"
+#include "engine/query/pipeline/table/output_rows.h"
 
 #include <QDateTime>
 #include <QElapsedTimer>

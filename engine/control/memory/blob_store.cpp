@@ -1,6 +1,6 @@
 #include "engine/control/memory/blob_store.h"
 
-#include "engine/wire/cluster_codec.h"
+#include "engine/common/wire/cluster_codec.h"
 
 #include <algorithm>
 #include <set>

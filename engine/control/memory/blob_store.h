@@ -2,8 +2,8 @@
 // BlobStore keeps small values by key in the control log. A value is readable immediately after
 // put(), and durable some time after the next flush(). While a cluster still writes format 2, the
 // values stay in memory. Pure.
-#include "engine/control/log/control_state.h"
 #include "engine/control/view/effects.h"
+#include "engine/storage/control_log/control_state.h"
 
 #include <cstdint>
 #include <map>

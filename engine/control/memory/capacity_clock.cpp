@@ -1,6 +1,6 @@
 #include "engine/control/memory/capacity_clock.h"
 
-#include "engine/wire/little_endian.h"
+#include "engine/common/wire/little_endian.h"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,9 +1,9 @@
 #pragma once
 // The clock of the load history and of capacity control: the wall clock, or a faster one with its
 // own start, for replays. Pure.
+#include "engine/common/model/event_time.h"
+#include "engine/common/model/scaling/offered_load.h"
 #include "engine/control/memory/blob_store.h"
-#include "engine/model/event_time.h"
-#include "engine/model/scaling/offered_load.h"
 
 #include <optional>
 

@@ -1,7 +1,7 @@
 #include "engine/control/memory/hour_codec.h"
 
-#include "engine/model/scaling/slot_profile.h"
-#include "engine/wire/varint.h"
+#include "engine/common/model/scaling/slot_profile.h"
+#include "engine/common/wire/varint.h"
 
 #include <algorithm>
 

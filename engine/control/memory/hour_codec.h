@@ -1,7 +1,7 @@
 #pragma once
 // One hour of the load history as a blob; see FORMAT.md. Values keep three significant digits.
-#include "engine/base/bytes.h"
-#include "engine/model/scaling/offered_load.h"
+#include "engine/common/base/bytes.h"
+#include "engine/common/model/scaling/offered_load.h"
 
 #include <array>
 #include <optional>

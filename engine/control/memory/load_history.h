@@ -1,9 +1,9 @@
 #pragma once
 // LoadHistory stores the load by the minute, one blob an hour. Hours expire by count and not by
 // age, so a clock that jumps hides the history only until the clock is corrected. Pure.
+#include "engine/common/model/scaling/slot_profile.h"
 #include "engine/control/memory/blob_store.h"
 #include "engine/control/memory/hour_codec.h"
-#include "engine/model/scaling/slot_profile.h"
 
 #include <optional>
 #include <set>

@@ -1,10 +1,10 @@
 #pragma once
 // ShardOutlook forecasts each shard's load: the job's forecast or declared load, times the share
 // that the shard's slots usually have at that time. Pure.
+#include "engine/common/model/scaling/autoscale.h"
 #include "engine/control/memory/load_history.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/model/scaling/autoscale.h"
 
 #include <map>
 #include <optional>

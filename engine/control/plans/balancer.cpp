@@ -1,10 +1,10 @@
 #include "engine/control/plans/balancer.h"
 
-#include "engine/control/log/assignment_core.h"
-#include "engine/control/log/unsettled.h"
+#include "engine/storage/control_log/assignment_core.h"
+#include "engine/storage/control_log/unsettled.h"
 #include "engine/control/plans/plan_commands.h"
-#include "engine/model/hottest_key.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/hottest_key.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <cmath>

@@ -11,7 +11,7 @@
 // It decides nothing while a figure is missing or old, or while nodes or shards come back; a need
 // must last, after a plan it rests, and a shard that it has moved stays for a while. How long each
 // of that lasts was tried on recorded and generated loads: see `bench reshard`. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/plans/lookahead.h"
 #include "engine/control/plans/plan_trust.h"
 #include "engine/control/plans/planner.h"
@@ -19,7 +19,7 @@
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <cstdint>
 #include <deque>

@@ -1,7 +1,7 @@
 #include "engine/control/plans/lookahead.h"
 
-#include "engine/control/log/assignment_core.h"
 #include "engine/control/plans/balancer.h"
+#include "engine/storage/control_log/assignment_core.h"
 
 #include <algorithm>
 #include <cmath>

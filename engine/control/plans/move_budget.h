@@ -1,7 +1,7 @@
 #pragma once
 // MoveBudget bounds how much state plans bring to other nodes in a second. What was begun counts at
 // once and whole: the next begins when its time has passed. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 
 #include <algorithm>
 #include <cstddef>

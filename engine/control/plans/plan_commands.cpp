@@ -1,10 +1,10 @@
 #include "engine/control/plans/plan_commands.h"
 
-#include "engine/base/overloaded.h"
-#include "engine/control/log/assignment_core.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/plans/undo.h"
-#include "engine/model/key_hash.h"
-#include "engine/model/plain_text.h"
+#include "engine/common/model/key_hash.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <iterator>

@@ -2,13 +2,13 @@
 // PlanCommands answers the commands that change which node has or follows which keys: what would be
 // done, with what it is expected to bring, and the entry of the log that does it or begins it.
 // Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/plans/planner.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/reshard_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <cstdint>
 #include <optional>

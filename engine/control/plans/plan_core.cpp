@@ -1,6 +1,6 @@
 #include "engine/control/plans/plan_core.h"
 
-#include "engine/control/log/unsettled.h"
+#include "engine/storage/control_log/unsettled.h"
 
 #include <algorithm>
 #include <utility>

@@ -4,7 +4,7 @@
 // goes on with it. A step that has become pointless is left out; one that cannot be made ends the
 // plan. While records wait for too long there is one step at a time: a plan may be what ends the
 // wait. No state moves while the budget is spent. Pure: effects say what is to be done.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/plans/move_budget.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/reshard_core.h"

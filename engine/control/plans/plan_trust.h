@@ -1,7 +1,7 @@
 #pragma once
 // PlanTrust says whether the planner may go on acting by itself: no longer when its last plans
 // together have brought nothing, or when they are refused. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -5,8 +5,8 @@
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
 #include "engine/control/view/step_figures.h"
-#include "engine/model/assignment.h"
-#include "engine/model/command.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/command.h"
 
 #include <cstdint>
 #include <map>

@@ -1,10 +1,10 @@
 #include "engine/control/plans/preparation_log.h"
 
-#include "engine/control/log/assignment_core.h"
-#include "engine/control/log/unsettled.h"
+#include "engine/common/wire/codec.h"
 #include "engine/control/memory/capacity_clock.h"
 #include "engine/control/plans/balancer.h"
-#include "engine/wire/codec.h"
+#include "engine/storage/control_log/assignment_core.h"
+#include "engine/storage/control_log/unsettled.h"
 
 #include <algorithm>
 #include <numeric>

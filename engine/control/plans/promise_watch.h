@@ -1,7 +1,7 @@
 #pragma once
 // PromiseWatch says when a shard would be away for longer than the interval policy promises if its
 // node died now, and when that is over. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/shards/recovery_forecast.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"

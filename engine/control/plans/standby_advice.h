@@ -2,11 +2,11 @@
 // StandbyAdvice says which shard needs a standby for the promise of the interval policy to hold: it
 // would be away for longer if its node died, and no shorter interval helps. Of those that it has
 // asked for it gives up the ones that are no longer needed. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/shards/recovery_forecast.h"
 #include "engine/control/view/control_view.h"
-#include "engine/model/command.h"
-#include "engine/model/proposal.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/proposal.h"
 
 #include <map>
 #include <optional>

@@ -4,7 +4,7 @@
 // a shard that was ended gets a new number. A plan of several steps is undone from its last one on.
 // Pure.
 #include "engine/control/view/control_view.h"
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <vector>
 

@@ -3,7 +3,7 @@
 // drains a leaving one by live moves, and asks the provisioner for the wanted count. The pool is
 // level-triggered and stores nothing: a new control needs only the members, the shard map and
 // another call of want(). Pure. All times are real, not those of the capacity clock.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/control_options.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"

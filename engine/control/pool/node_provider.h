@@ -2,10 +2,10 @@
 // What NodePool needs from its surroundings: the members, and a way to change their number.
 // Provisioned nodes have ordinals, like the pods of a StatefulSet: a scale of N means that the
 // ordinals 0 to N - 1 run. Such a request is idempotent, so a new leader simply repeats it.
-#include "engine/base/ids.h"
-#include "engine/base/result.h"
-#include "engine/base/time.h"
-#include "engine/model/machine_snapshot.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/machine_snapshot.h"
 
 #include <cstdint>
 #include <map>

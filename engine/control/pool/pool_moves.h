@@ -1,6 +1,6 @@
 #pragma once
 // Chooses the moves that empty draining nodes and give new nodes their share. Pure.
-#include "engine/model/assignment.h"
+#include "engine/common/model/assignment.h"
 
 #include <set>
 #include <vector>

@@ -1,8 +1,8 @@
 #pragma once
 // ProvisionOrders tracks the requests to a provisioner: one at a time, repeated with back-off after
 // a failure or a late delivery. It also measures the lead. Pure.
-#include "engine/base/result.h"
-#include "engine/base/time.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/time.h"
 
 #include <cstdint>
 #include <deque>

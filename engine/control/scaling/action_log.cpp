@@ -1,6 +1,6 @@
 #include "engine/control/scaling/action_log.h"
 
-#include "engine/model/scaling/autoscale_text.h"
+#include "engine/common/model/scaling/autoscale_text.h"
 
 namespace foreshard {
 namespace {

@@ -1,10 +1,10 @@
 #include "engine/control/scaling/autoscaler.h"
 
+#include "engine/common/wire/codec.h"
 #include "engine/control/memory/load_memory.h"
 #include "engine/control/plans/lookahead.h"
 #include "engine/control/pool/node_pool.h"
 #include "engine/control/view/command_reply.h"
-#include "engine/wire/codec.h"
 
 namespace foreshard {
 namespace {

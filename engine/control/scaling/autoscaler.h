@@ -1,11 +1,11 @@
 #pragma once
 // Autoscaler connects CapacityCore to the load memory, the predictor and the node pool. It converts
 // between real time and the capacity clock, and stores the core's state in the control log. Pure.
-#include "engine/capacity/advice_client.h"
 #include "engine/control/control_options.h"
 #include "engine/control/scaling/capacity_core.h"
 #include "engine/control/scaling/late_counter.h"
 #include "engine/control/view/control_view.h"
+#include "engine/forecast/capacity/advice_client.h"
 
 #include <string>
 #include <utility>

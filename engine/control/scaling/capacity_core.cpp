@@ -1,10 +1,10 @@
 #include "engine/control/scaling/capacity_core.h"
 
-#include "engine/capacity/capacity_rule.h"
+#include "engine/common/model/event_time.h"
+#include "engine/common/model/scaling/autoscale_text.h"
 #include "engine/control/scaling/capacity_plan.h"
 #include "engine/control/scaling/expectations.h"
-#include "engine/model/event_time.h"
-#include "engine/model/scaling/autoscale_text.h"
+#include "engine/forecast/capacity/capacity_rule.h"
 
 #include <cstdlib>
 #include <utility>

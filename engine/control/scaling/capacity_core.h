@@ -2,13 +2,13 @@
 // CapacityCore decides how many nodes the job needs. It follows the forecast while the outcome gate
 // is open and the reactive rule otherwise. Declared load, measured load and known work can only
 // raise the count. Pure; Autoscaler connects it to the other parts of control.
-#include "engine/capacity/reactive_policy.h"
 #include "engine/control/scaling/action_log.h"
 #include "engine/control/scaling/capacity_trail.h"
 #include "engine/control/scaling/demand_window.h"
 #include "engine/control/scaling/incident_log.h"
 #include "engine/control/scaling/node_target.h"
 #include "engine/control/scaling/savings_estimate.h"
+#include "engine/forecast/capacity/reactive_policy.h"
 
 #include <optional>
 #include <string>

@@ -1,7 +1,7 @@
 #pragma once
 // What capacity control observes at one tick. Times and work are on the capacity clock, and loads
 // are in nodes.
-#include "engine/model/scaling/autoscale.h"
+#include "engine/common/model/scaling/autoscale.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,9 +1,9 @@
 #include "engine/control/scaling/capacity_plan.h"
 
-#include "engine/capacity/capacity_rule.h"
+#include "engine/common/model/event_time.h"
 #include "engine/control/scaling/expectations.h"
 #include "engine/control/scaling/node_target.h"
-#include "engine/model/event_time.h"
+#include "engine/forecast/capacity/capacity_rule.h"
 
 #include <cmath>
 

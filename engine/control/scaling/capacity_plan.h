@@ -1,7 +1,7 @@
 #pragma once
 // Projects the node count over the next day by applying the autoscaler's rules to the forecast and
 // to declared load. The projection is for display; CapacityCore decides again at each tick. Pure.
-#include "engine/model/scaling/autoscale.h"
+#include "engine/common/model/scaling/autoscale.h"
 
 #include <vector>
 

@@ -1,7 +1,7 @@
 #include "engine/control/scaling/expectations.h"
 
-#include "engine/model/event_time.h"
-#include "engine/model/scaling/autoscale_text.h"
+#include "engine/common/model/event_time.h"
+#include "engine/common/model/scaling/autoscale_text.h"
 
 namespace foreshard {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 // The periods of higher load that an operator has declared with `ctl expect`.
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 #include "engine/control/scaling/capacity_inputs.h"
 
 #include <string>

@@ -1,7 +1,7 @@
 #include "engine/control/scaling/incident_log.h"
 
-#include "engine/capacity/capacity_rule.h"
-#include "engine/model/event_time.h"
+#include "engine/common/model/event_time.h"
+#include "engine/forecast/capacity/capacity_rule.h"
 
 #include <utility>
 

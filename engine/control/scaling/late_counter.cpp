@@ -1,6 +1,6 @@
 #include "engine/control/scaling/late_counter.h"
 
-#include "engine/base/latency_histogram.h"
+#include "engine/common/base/latency_histogram.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #pragma once
 // LateCounter counts the records that waited too long, from the nodes' latency histograms.
-#include "engine/model/message.h"
+#include "engine/common/model/message.h"
 
 #include <cstdint>
 #include <map>

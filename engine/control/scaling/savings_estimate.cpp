@@ -1,6 +1,6 @@
 #include "engine/control/scaling/savings_estimate.h"
 
-#include "engine/capacity/capacity_rule.h"
+#include "engine/forecast/capacity/capacity_rule.h"
 
 namespace foreshard {
 

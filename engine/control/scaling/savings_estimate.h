@@ -2,8 +2,8 @@
 // SavingsEstimate serves the measured load with two model clusters: one is sized by the capacity
 // that was chosen, the other by the reactive rule. Both share the model's errors, so their
 // difference is zero as long as the choices agree.
-#include "engine/capacity/fluid_cluster.h"
 #include "engine/control/scaling/capacity_inputs.h"
+#include "engine/forecast/capacity/fluid_cluster.h"
 
 namespace foreshard {
 

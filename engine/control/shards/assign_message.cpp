@@ -1,6 +1,6 @@
 #include "engine/control/shards/assign_message.h"
 
-#include "engine/model/slot_cover.h"
+#include "engine/common/model/slot_cover.h"
 
 #include <algorithm>
 #include <functional>

@@ -2,7 +2,7 @@
 // What the owner of a shard, or a follower of it, is told to start from: its newest checkpoints,
 // the records that were given up since, and what is due where its slots change. Pure.
 #include "engine/control/view/control_view.h"
-#include "engine/model/message.h"
+#include "engine/common/model/message.h"
 
 #include <cstdint>
 

@@ -1,10 +1,10 @@
 #include "engine/control/shards/checkpoint_core.h"
 
-#include "engine/base/mutant.h"
-#include "engine/base/slow_pace.h"
-#include "engine/control/log/savepoints.h"
+#include "engine/common/base/mutant.h"
+#include "engine/common/base/slow_pace.h"
+#include "engine/storage/control_log/savepoints.h"
 #include "engine/control/shards/restore_points.h"
-#include "engine/model/addresses.h"
+#include "engine/common/model/addresses.h"
 
 #include <algorithm>
 #include <limits>

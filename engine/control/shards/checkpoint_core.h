@@ -7,7 +7,7 @@
 // force, its base is listed and holds, no other one of the shard is on its way into the log, and
 // the shard is not being set back: mayList() is that decision. The log checks owner and base once
 // more, by what is in front of the entry.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 

@@ -4,9 +4,9 @@
 // has, the next epoch is committed with the new owner, which goes on from there. Whatever dies on
 // the way, the assignment log says who owns the shard: before the commit the source, after it the
 // target, which then restores and replays as after a failure. Pure.
-#include "engine/base/ids.h"
-#include "engine/base/time.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/snapshot.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,8 +1,8 @@
 #include "engine/control/shards/ownership_core.h"
 
-#include "engine/control/log/unsettled.h"
+#include "engine/storage/control_log/unsettled.h"
 #include "engine/control/shards/assign_message.h"
-#include "engine/model/addresses.h"
+#include "engine/common/model/addresses.h"
 
 #include <algorithm>
 #include <set>

@@ -4,7 +4,7 @@
 // nodes when it stays away (Placement), and the target of a move. It reconciles by level: every
 // report of a node is compared with the map, and what is missing is said again, so any message may
 // be lost. Pure: effects say what is to be done; see effects.h.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/shards/move_core.h"
 #include "engine/control/shards/placement.h"
 #include "engine/control/shards/route_core.h"

@@ -3,10 +3,10 @@
 // go. It goes by level: by what the node table and the shard map say now, so it needs nothing of an
 // earlier control. Until it is given places or a time to wait, all nodes are alike and always come
 // back. It changes nothing; OwnershipCore does. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/model/machine_snapshot.h"
+#include "engine/common/model/machine_snapshot.h"
 
 #include <cstdint>
 #include <map>

@@ -1,6 +1,6 @@
 #include "engine/control/shards/quarantine_core.h"
 
-#include "engine/model/addresses.h"
+#include "engine/common/model/addresses.h"
 
 namespace foreshard {
 

@@ -1,8 +1,8 @@
 #include "engine/control/shards/reshard_core.h"
 
-#include "engine/control/log/assignment_core.h"
-#include "engine/control/log/slot_ranges.h"
-#include "engine/model/addresses.h"
+#include "engine/storage/control_log/assignment_core.h"
+#include "engine/storage/control_log/slot_ranges.h"
+#include "engine/common/model/addresses.h"
 
 #include <algorithm>
 #include <optional>

@@ -3,11 +3,11 @@
 // shards' states is done by their owners where the slots change (node/shard_seam.h). This part says
 // what the change is, tells an owner as soon as it can go on, and ends a shard whose state another
 // one has safely. Whatever dies on the way, the log says how far it has come. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <cstdint>
 #include <map>

@@ -4,11 +4,11 @@
 // again; the shard gets a new epoch; the checkpoint is listed once more as the newest. With that
 // line it is done, and until then nothing is. The rest is a recovery. Pure: effects say what is to
 // be done; see effects.h.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
-#include "engine/model/command.h"
+#include "engine/common/model/command.h"
 
 #include <cstdint>
 #include <map>

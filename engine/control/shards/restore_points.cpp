@@ -1,6 +1,6 @@
 #include "engine/control/shards/restore_points.h"
 
-#include "engine/control/log/savepoints.h"
+#include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
 #include <limits>

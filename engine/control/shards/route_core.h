@@ -2,7 +2,7 @@
 // RouteCore tells the edge the shard map: at once when it has changed, and now and then, because
 // any message may be lost. The edge gets only the changes after the version that it has reported,
 // unless that version is older than the known changes. Pure.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 

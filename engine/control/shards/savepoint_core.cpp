@@ -1,9 +1,9 @@
 #include "engine/control/shards/savepoint_core.h"
 
-#include "engine/control/log/savepoints.h"
+#include "engine/common/wire/cluster_codec.h"
 #include "engine/control/shards/restore_points.h"
 #include "engine/control/view/command_reply.h"
-#include "engine/wire/cluster_codec.h"
+#include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
 

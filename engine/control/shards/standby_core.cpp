@@ -1,9 +1,9 @@
 #include "engine/control/shards/standby_core.h"
 
-#include "engine/base/slow_pace.h"
-#include "engine/control/log/unsettled.h"
+#include "engine/common/base/slow_pace.h"
+#include "engine/storage/control_log/unsettled.h"
 #include "engine/control/shards/assign_message.h"
-#include "engine/model/addresses.h"
+#include "engine/common/model/addresses.h"
 
 #include <algorithm>
 

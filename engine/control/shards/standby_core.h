@@ -4,12 +4,12 @@
 // lets them forget the outputs that the sink has. A node that a shard is moving to follows it, too,
 // and goes first: the edge serves one follower of a shard. A standby is never on the host of its
 // owner, and in another zone where it can be. Pure: effects say what is to be done.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/shards/placement.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/model/standby.h"
+#include "engine/common/model/standby.h"
 
 #include <compare>
 #include <cstddef>

@@ -2,11 +2,11 @@
 // ClosingForecast sees the work of closing windows coming: the nodes say how many keys wait for
 // which stream time, and what a timer has cost; the edge's reports show how fast that time goes.
 // Pure.
-#include "engine/base/time.h"
-#include "engine/model/load.h"
-#include "engine/model/operator_figures.h"
-#include "engine/model/shard_table.h"
-#include "engine/model/stage_snapshot.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/load.h"
+#include "engine/common/model/operator_figures.h"
+#include "engine/common/model/shard_table.h"
+#include "engine/common/model/stage_snapshot.h"
 
 #include <deque>
 #include <map>

@@ -1,8 +1,8 @@
 #pragma once
 // Whether a command changes anything, and the two answers to it.
-#include "engine/base/result.h"
-#include "engine/model/assignment.h"
-#include "engine/model/command.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/command.h"
 
 #include <string>
 #include <utility>

@@ -2,12 +2,12 @@
 // What every part of control may look at and none may change: the state machines of the control
 // log, what is on its way into them, and what nodes and edge have said. Lives as long as the parts;
 // the driver keeps what it refers to up to date.
-#include "engine/control/log/control_state.h"
-#include "engine/control/log/suspect_core.h"
+#include "engine/storage/control_log/control_state.h"
+#include "engine/storage/control_log/suspect_core.h"
 #include "engine/control/view/edge_table.h"
 #include "engine/control/view/node_table.h"
 #include "engine/control/view/pending_appends.h"
-#include "engine/model/assignment.h"
+#include "engine/common/model/assignment.h"
 
 #include <cstdint>
 #include <set>

@@ -2,7 +2,7 @@
 // EdgeTable is what the edge last said of itself and of every shard, and says to people what of it
 // is news. Pure.
 #include "engine/control/view/effects.h"
-#include "engine/model/message.h"
+#include "engine/common/model/message.h"
 
 #include <vector>
 

@@ -3,14 +3,14 @@
 // driver performs them in their order and brings the outcome of an append back as an event with the
 // ticket that it was given. So no part has a thread, a clock, a disk or a socket, and a test reads
 // what was decided. (The shape is that of etcd-io/raft's Ready.)
-#include "engine/base/crash_point.h"
-#include "engine/base/ids.h"
-#include "engine/base/result.h"
-#include "engine/model/assignment.h"
-#include "engine/model/checkpoint.h"
-#include "engine/model/dead_letter.h"
-#include "engine/model/message.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/base/crash_point.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/checkpoint.h"
+#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/message.h"
+#include "engine/common/model/snapshot.h"
 
 #include <cstdint>
 #include <optional>

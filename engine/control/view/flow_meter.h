@@ -1,8 +1,8 @@
 #pragma once
 // FlowMeter derives rates, lag and backpressure from the reports of the edge, the nodes and the
 // sink. Its resolution is the time between two samples. Pure.
-#include "engine/base/time.h"
-#include "engine/model/message.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/message.h"
 
 #include <cstdint>
 #include <deque>

@@ -1,7 +1,7 @@
 #include "engine/control/view/load_core.h"
 
-#include "engine/base/slow_pace.h"
-#include "engine/model/addresses.h"
+#include "engine/common/base/slow_pace.h"
+#include "engine/common/model/addresses.h"
 
 #include <utility>
 

@@ -2,7 +2,7 @@
 // LoadCore turns every report of the edge into loads and forecasts (LoadTracker), asks the
 // predictor, tells owners the interval that follows, and the edge what records cost. Pure: effects
 // say what is to be done.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/load_tracker.h"

@@ -1,7 +1,7 @@
 #include "engine/control/view/load_tracker.h"
 
-#include "engine/base/slow_pace.h"
-#include "engine/model/planned_load.h"
+#include "engine/common/base/slow_pace.h"
+#include "engine/common/model/planned_load.h"
 
 #include <algorithm>
 #include <cmath>

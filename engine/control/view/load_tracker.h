@@ -3,15 +3,15 @@
 // what the edge cannot know (what the shard's own keys cost, its backlog, the node's state), scores
 // what was forecast against what came, and falls back to the reactive estimate whenever the gate
 // says so. Pure: time arrives with each call.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/view/closing_forecast.h"
 #include "engine/control/view/node_speeds.h"
-#include "engine/model/message.h"
-#include "engine/model/record_cost.h"
-#include "engine/model/shard_table.h"
-#include "engine/predict/forecast_core.h"
-#include "engine/predict/interval_policy.h"
-#include "engine/predict/load_classifier.h"
+#include "engine/common/model/message.h"
+#include "engine/common/model/record_cost.h"
+#include "engine/common/model/shard_table.h"
+#include "engine/forecast/predict/forecast_core.h"
+#include "engine/forecast/predict/interval_policy.h"
+#include "engine/forecast/predict/load_classifier.h"
 
 #include <cstdint>
 #include <deque>

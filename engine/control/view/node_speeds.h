@@ -2,8 +2,8 @@
 // NodeSpeeds says how fast each node is, from what the same classes of records have cost there and
 // on the others. Nobody configures it. A node that has had no records lately keeps its last speed.
 // Pure.
-#include "engine/base/ids.h"
-#include "engine/model/record_cost.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/model/record_cost.h"
 
 #include <map>
 #include <vector>

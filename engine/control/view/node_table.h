@@ -2,10 +2,10 @@
 // NodeTable is what control knows of every node: its newest report, whether it lives, and why the
 // life before ended. It decides when a node has said nothing for too long. Pure: time and pulses
 // arrive with each call.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/control/view/silence.h"
-#include "engine/model/assignment.h"
-#include "engine/model/message.h"
+#include "engine/common/model/assignment.h"
+#include "engine/common/model/message.h"
 
 #include <map>
 #include <optional>

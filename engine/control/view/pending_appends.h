@@ -4,8 +4,8 @@
 // epoch. Whoever must not act on a state that is about to change waits until none is left. One
 // count instead of one per kind: what is under way is settled in the order of the log, whatever it
 // is. Pure.
-#include "engine/base/check.h"
-#include "engine/base/ids.h"
+#include "engine/common/base/check.h"
+#include "engine/common/base/ids.h"
 
 #include <cstdint>
 #include <map>

@@ -4,7 +4,7 @@
 // nodes silent. A report is a sign, and so is whatever the node's supervisor sees of it without any
 // message (NodePulse). A node whose strand has work that the machine has not come to is not silent
 // either: starting it again would only queue behind that work. No clock, thread or network.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 
 #include <algorithm>
 #include <cstdint>

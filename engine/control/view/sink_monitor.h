@@ -2,9 +2,9 @@
 // SinkMonitor knows, for the control, how the sink of a run is: when to ask it, what is wrong with
 // it, and whether everything put out has reached it before the engine ends. Pure: time arrives with
 // each call; what it wants to be done it returns.
-#include "engine/base/time.h"
-#include "engine/model/message.h"
-#include "engine/model/status_codes.h"
+#include "engine/common/base/time.h"
+#include "engine/common/model/message.h"
+#include "engine/common/model/status_codes.h"
 
 #include <optional>
 #include <string>

@@ -1,6 +1,6 @@
 #include "engine/control/view/stage_meter.h"
 
-#include "engine/model/plain_text.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <bit>

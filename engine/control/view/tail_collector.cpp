@@ -1,7 +1,7 @@
 #include "engine/control/view/tail_collector.h"
 
-#include "engine/model/addresses.h"
-#include "engine/wire/tail_rows.h"
+#include "engine/common/model/addresses.h"
+#include "engine/common/wire/tail_rows.h"
 
 #include <utility>
 

@@ -1,9 +1,9 @@
 #include "engine/simulation/checkers/checkpoint_checker.h"
 
-#include "engine/archive/table_builder.h"
-#include "engine/checkpoint/checkpoint_store.h"
-#include "engine/control/log/savepoints.h"
-#include "engine/control/log/single_control_log.h"
+#include "engine/job/archive/table_builder.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
+#include "engine/storage/control_log/savepoints.h"
+#include "engine/storage/control_log/single_control_log.h"
 
 #include <algorithm>
 #include <set>

@@ -3,12 +3,12 @@
 // more than that; a checkpoint holds exactly the state its frames lead to; boxes are cut behind the
 // second-newest one at most; and after a crash the disk holds a restorable one of every shard that
 // ever had one, and every frame behind the second-newest.
-#include "engine/archive/archive.h"
-#include "engine/checkpoint/manifest_core.h"
-#include "engine/env/env.h"
-#include "engine/model/checkpoint.h"
-#include "engine/model/data_directory.h"
-#include "engine/model/message.h"
+#include "engine/job/archive/archive.h"
+#include "engine/storage/checkpoint/manifest_core.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/checkpoint.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/model/message.h"
 #include "engine/simulation/checkers/frame_ledger.h"
 #include "engine/simulation/checkers/listed_checkpoints.h"
 #include "engine/simulation/checkers/violations.h"

@@ -1,9 +1,9 @@
 #include "engine/simulation/checkers/frame_ledger.h"
 
-#include "engine/base/check.h"
-#include "engine/model/plain_text.h"
-#include "engine/wire/record_codec.h"
-#include "engine/wire/stage_mark.h"
+#include "engine/common/base/check.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/wire/record_codec.h"
+#include "engine/common/wire/stage_mark.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,8 +1,8 @@
 #pragma once
 // Which checkpoints the control log lists, as far as control's messages tell: a node announces one
 // at a time and waits for the answer, and whoever gets a shard is told the chain to restore. Pure.
-#include "engine/model/checkpoint.h"
-#include "engine/model/message.h"
+#include "engine/common/model/checkpoint.h"
+#include "engine/common/model/message.h"
 
 #include <map>
 #include <optional>

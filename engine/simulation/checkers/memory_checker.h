@@ -1,11 +1,11 @@
 #pragma once
 // Everything in memory has a bound (docs/limits.md). Looks at what the edge, where
 // the input piles up, holds now and then.
-#include "engine/edge/edge_driver.h"
+#include "engine/dataflow/edge/edge_driver.h"
 #include "engine/simulation/checkers/violations.h"
 #include "engine/simulation/cluster_shape.h"
 #include "engine/simulation/random_stream.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -38,7 +38,7 @@ public:
     }
 
 private:
-    // What a record and a frame take beside their texts (engine/wire/FORMAT.md).
+    // What a record and a frame take beside their texts (engine/common/wire/FORMAT.md).
     static constexpr std::uint64_t kRecordHead = 36;  // in format 2, or with all columns
     // Length, offset, kind, reason and key of a short row. Rows that fill more columns are longer
     // than kRowLeast, so fewer of them fit into a batch.

@@ -1,11 +1,11 @@
 #include "engine/simulation/checkers/outputs_checker.h"
 
-#include "engine/model/plain_text.h"
-#include "engine/pipeline/stage/pipeline_operator.h"
-#include "engine/sink/row_text.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/output_codec.h"
-#include "engine/wire/record_codec.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/connectors/sink/row_text.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/output_codec.h"
+#include "engine/common/wire/record_codec.h"
 
 #include <algorithm>
 #include <utility>

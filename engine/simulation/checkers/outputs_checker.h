@@ -3,10 +3,10 @@
 // confirmed is ever missing from it, and a committed output is not even sent before a checkpoint
 // that contains it is listed. The reference is made here, from the frames the edge hands out.
 // For a pipeline it is what the nodes send, which checkStages() compares with the frames.
-#include "engine/env/env.h"
-#include "engine/model/frame.h"
-#include "engine/model/message.h"
-#include "engine/operator/keyed_state.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/frame.h"
+#include "engine/common/model/message.h"
+#include "engine/query/state/keyed_state.h"
 #include "engine/simulation/checkers/violations.h"
 
 #include <map>

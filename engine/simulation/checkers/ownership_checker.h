@@ -2,7 +2,7 @@
 // Invariant I2: in one epoch of a shard only one incarnation of one node ever applies, and never
 // goes back; the shard map and its epochs only grow; once a shard has its next owner, no checkpoint
 // of an earlier one is listed. Sees messages as they are sent.
-#include "engine/model/message.h"
+#include "engine/common/model/message.h"
 #include "engine/simulation/checkers/violations.h"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 // Liveness: once the faults are over, the stream must come to its end within a bounded time.
-#include "engine/base/time.h"
+#include "engine/common/base/time.h"
 #include "engine/simulation/checkers/violations.h"
 
 #include <optional>

@@ -1,6 +1,6 @@
 #include "engine/simulation/checkers/rebuild_checker.h"
 
-#include "engine/archive/verify.h"
+#include "engine/job/archive/verify.h"
 
 #include <algorithm>
 

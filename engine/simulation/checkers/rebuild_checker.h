@@ -1,9 +1,9 @@
 #pragma once
 // Invariants I4 and I5: what the data directory gives back is the input, byte for byte, and nothing
 // in it is damaged, at the end and after every crash.
-#include "engine/archive/archive.h"
-#include "engine/env/env.h"
-#include "engine/model/data_directory.h"
+#include "engine/job/archive/archive.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/simulation/checkers/violations.h"
 
 #include <string>

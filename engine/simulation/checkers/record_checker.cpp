@@ -1,14 +1,14 @@
 #include "engine/simulation/checkers/record_checker.h"
 
-#include "engine/archive/results.h"
-#include "engine/model/plain_text.h"
-#include "engine/operator/operator_set.h"
-#include "engine/sharding/sharder.h"
+#include "engine/job/archive/results.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/dataflow/sharding/sharder.h"
 #include "engine/simulation/operator_stream.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/column_frame.h"
-#include "engine/wire/envelope.h"
-#include "engine/wire/record_codec.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/column_frame.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/record_codec.h"
 
 #include <algorithm>
 #include <map>

@@ -4,11 +4,11 @@
 // slots; a node that says "applied up to n" has applied exactly the records up to n, no fewer, no
 // more, no others; what the boxes hold is what was applied; and the final state is that of an
 // undisturbed run.
-#include "engine/archive/archive.h"
-#include "engine/env/env.h"
-#include "engine/model/data_directory.h"
-#include "engine/model/frame.h"
-#include "engine/model/message.h"
+#include "engine/job/archive/archive.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/model/frame.h"
+#include "engine/common/model/message.h"
 #include "engine/simulation/checkers/frame_ledger.h"
 #include "engine/simulation/checkers/violations.h"
 #include "engine/simulation/operator_stream.h"

@@ -3,7 +3,7 @@
 // new one may not speak of an older truncation fence than the edge has heard, or the edge would
 // ignore its every Truncate and the boxes would grow for ever; and every shard must have an owner
 // in an epoch as late as any before.
-#include "engine/model/message.h"
+#include "engine/common/model/message.h"
 #include "engine/simulation/checkers/violations.h"
 
 #include <cstdint>

@@ -1,11 +1,11 @@
 #include "engine/simulation/checkers/stage_checker.h"
 
-#include "engine/archive/results.h"
-#include "engine/model/plain_text.h"
-#include "engine/pipeline/packed_row.h"
-#include "engine/pipeline/stage/pipeline_operator.h"
-#include "engine/pipeline/stage_frame.h"
-#include "engine/pipeline/table/output_rows.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/job/archive/results.h"
+#include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/pipeline/stage_frame.h"
+#include "engine/query/pipeline/table/output_rows.h"
 #include "engine/simulation/pipeline_stream.h"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 // without faults. Every output and checkpoint must equal that replay's. Every row that a stage
 // emits must reach each consumer once, in order for its key, and not after its watermark. Views and
 // sinks must end with the rows of the stream's reference.
-#include "engine/env/env.h"
-#include "engine/model/data_directory.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/simulation/checkers/stage_ledger.h"
 #include "engine/simulation/checkers/violations.h"
 #include "engine/simulation/random_stream.h"

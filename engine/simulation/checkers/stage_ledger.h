@@ -1,8 +1,8 @@
 #pragma once
 // What the parts of a pipeline have sent during a run, kept for checkStages(). Pure.
-#include "engine/model/frame.h"
-#include "engine/model/message.h"
-#include "engine/operator/keyed_state.h"
+#include "engine/common/model/frame.h"
+#include "engine/common/model/message.h"
+#include "engine/query/state/keyed_state.h"
 
 #include <map>
 #include <set>

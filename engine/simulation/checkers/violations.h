@@ -1,7 +1,7 @@
 #pragma once
 // Where checkers say what they have seen go wrong. The first one counts: what follows is often its
 // consequence.
-#include "engine/base/ids.h"
+#include "engine/common/base/ids.h"
 
 #include <functional>
 #include <optional>

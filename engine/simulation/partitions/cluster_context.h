@@ -1,7 +1,7 @@
 #pragma once
 // What the machines and workers of a simulated partitioned cluster share.
-#include "engine/env/sim/sim_broker.h"
-#include "engine/model/cluster.h"
+#include "engine/common/env/sim/sim_broker.h"
+#include "engine/common/model/cluster.h"
 #include "engine/simulation/checkers/violations.h"
 #include "engine/simulation/partitions/shared_sink.h"
 

@@ -1,6 +1,6 @@
 #include "engine/simulation/partitions/partition_run.h"
 
-#include "engine/env/sim/faults.h"
+#include "engine/common/env/sim/faults.h"
 #include "engine/simulation/partitions/sim_cluster.h"
 
 namespace foreshard::sim {

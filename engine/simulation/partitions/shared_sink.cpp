@@ -1,8 +1,8 @@
 #include "engine/simulation/partitions/shared_sink.h"
 
-#include "engine/model/plain_text.h"
-#include "engine/pipeline/table/output_rows.h"
-#include "engine/wire/output_codec.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/wire/output_codec.h"
+#include "engine/query/pipeline/table/output_rows.h"
 
 namespace foreshard::sim {
 

@@ -1,8 +1,8 @@
 #pragma once
 // SharedSink is a table that all workers write, with the progress of each partition. It fences no
 // writer, so a zombie's outputs count like any others.
+#include "engine/connectors/sink/sink_target.h"
 #include "engine/simulation/partitions/topic_job.h"
-#include "engine/sink/sink_target.h"
 
 namespace foreshard::sim {
 

@@ -1,7 +1,7 @@
 #include "engine/simulation/partitions/sim_cluster.h"
 
-#include "engine/model/data_directory.h"
-#include "engine/partition/shuffle/partitioned_job.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/dataflow/shuffle/partitioned_job.h"
 
 namespace foreshard::sim {
 

@@ -1,9 +1,9 @@
 #include "engine/simulation/partitions/sim_machine.h"
 
-#include "engine/cluster/machine_door.h"
-#include "engine/control/log/control_member.h"
-#include "engine/partition/coordinator/partition_machine.h"
-#include "engine/wire/codec.h"
+#include "engine/cluster/membership/machine_door.h"
+#include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/common/wire/codec.h"
+#include "engine/storage/control_log/control_member.h"
 
 namespace foreshard::sim {
 

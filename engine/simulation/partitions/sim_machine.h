@@ -2,8 +2,8 @@
 // One machine of a simulated partitioned cluster: the real PartitionMachine and Raft member, and
 // its workers. Only traffic between machines uses the world's network and suffers its faults. The
 // control log and the partitions have separate disks. Call it from no strand.
-#include "engine/model/command.h"
-#include "engine/model/snapshot.h"
+#include "engine/common/model/command.h"
+#include "engine/common/model/snapshot.h"
 #include "engine/simulation/partitions/sim_worker.h"
 
 namespace foreshard::sim {

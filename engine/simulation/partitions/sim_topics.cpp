@@ -1,7 +1,7 @@
 #include "engine/simulation/partitions/sim_topics.h"
 
-#include "engine/broker/broker_source.h"
-#include "engine/broker/feed.h"
+#include "engine/connectors/broker/broker_source.h"
+#include "engine/connectors/broker/feed.h"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 #pragma once
 // Kafka topics in virtual time. The engine's own broker source reads them, and reads them again for
 // a cut.
-#include "engine/broker/cursor_core.h"
-#include "engine/env/sim/world.h"
-#include "engine/source/source_doors.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/connectors/broker/cursor_core.h"
+#include "engine/connectors/source/source_doors.h"
 
 namespace foreshard::sim {
 

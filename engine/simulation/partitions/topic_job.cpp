@@ -1,9 +1,9 @@
 #include "engine/simulation/partitions/topic_job.h"
 
-#include "engine/model/job_rules.h"
-#include "engine/model/plain_text.h"
-#include "engine/pipeline/table/plan_schema.h"
-#include "engine/sql/compile.h"
+#include "engine/common/model/job_rules.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/table/plan_schema.h"
+#include "engine/query/sql/compile.h"
 
 namespace foreshard::sim {
 namespace {

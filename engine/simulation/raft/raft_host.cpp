@@ -1,8 +1,8 @@
 #include "engine/simulation/raft/raft_host.h"
 
-#include "engine/base/check.h"
-#include "engine/base/overloaded.h"
-#include "engine/base/split_mix.h"
+#include "engine/common/base/check.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/common/base/split_mix.h"
 
 #include <algorithm>
 #include <cstring>

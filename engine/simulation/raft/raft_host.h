@@ -2,7 +2,7 @@
 // RaftHost gives a RaftCore what it asks for: a disk that finishes later, and loses what it has not
 // finished in a crash, and a state machine that can tell whether anything was lost, doubled or
 // changed its place. For simulations and scripts.
-#include "engine/consensus/raft_core.h"
+#include "engine/storage/consensus/raft_core.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "engine/simulation/raft/raft_world.h"
 
-#include "engine/base/overloaded.h"
+#include "engine/common/base/overloaded.h"
 
 #include <algorithm>
 #include <functional>

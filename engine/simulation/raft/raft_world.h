@@ -2,8 +2,8 @@
 // RaftWorld runs the members of one replicated log on a virtual clock and network, with faults and
 // clients that the seed decides, and watches what must always hold. The same seed gives the same
 // run. Much smaller than the simulation of a whole cluster, so that many more seeds can be run.
-#include "engine/base/result.h"
-#include "engine/base/split_mix.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/split_mix.h"
 #include "engine/simulation/raft/raft_host.h"
 
 #include <cstddef>

@@ -1,9 +1,9 @@
 // What the console has worked out for it, from what it remembers.
 #include "app/links/console_insight.h"
 #include "app/report/shard_moment.h"
-#include "engine/history/history_store.h"
-#include "engine/model/data_directory.h"
-#include "engine/model/interval_change.h"
+#include "engine/storage/history/history_store.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/model/interval_change.h"
 
 #include <QTemporaryDir>
 #include <QtTest>

@@ -1,6 +1,6 @@
 // The console's link, with a test in the place of control.
 #include "app/links/network_link.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
 
 #include <QtTest>
 

@@ -4,9 +4,9 @@
 //   get NAME -> "ok SIZE"           list -> "ok NAME..."
 //   remove NAME -> "ok"             trouble -> "ok TEXT"
 //   refused -> "ok" and how many so far
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/repository.h"
-#include "engine/repository/open_repository.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/repository.h"
+#include "engine/connectors/repository/open_repository.h"
 
 #include <iostream>
 #include <semaphore>

@@ -1,6 +1,6 @@
 #pragma once
 // What the parts of control look at, as plain values that a test sets, and ways to read effects.
-#include "engine/control/log/assignment_core.h"
+#include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 

@@ -1,10 +1,10 @@
 // The parts together: ControlCore, with QuarantineCore, LoadCore, SnapshotBuilder and MessageGate.
-#include "engine/base/crc32c.h"
+#include "engine/common/base/crc32c.h"
 #include "engine/control/control_core.h"
 #include "engine/control/message_gate.h"
-#include "engine/model/dead_letter.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/senders.h"
+#include "engine/common/model/dead_letter.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/senders.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

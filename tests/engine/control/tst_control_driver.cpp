@@ -1,7 +1,7 @@
-#include "engine/base/result.h"
+#include "engine/common/base/result.h"
 #include "engine/control/control_driver.h"
-#include "engine/model/addresses.h"
-#include "engine/wire/codec.h"
+#include "engine/common/model/addresses.h"
+#include "engine/common/wire/codec.h"
 #include "tests/support/sim_rig.h"
 
 #include <QtTest>

@@ -1,11 +1,11 @@
 // What nodes and control do with a repository; tests/connectors has the real ones.
-#include "engine/checkpoint/checkpoint_object.h"
-#include "engine/checkpoint/checkpoint_store.h"
+#include "engine/storage/checkpoint/checkpoint_object.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/control/repository_keeper.h"
-#include "engine/node/shard_seam.h"
-#include "engine/operator/aggregate_operator.h"
-#include "engine/operator/keyed_state.h"
-#include "tests/engine/control/log/control_values.h"
+#include "engine/dataflow/node/shard_seam.h"
+#include "engine/query/operator/aggregate_operator.h"
+#include "engine/query/state/keyed_state.h"
+#include "tests/engine/storage/control_log/control_values.h"
 #include "tests/support/sim_rig.h"
 
 #include <QtTest>

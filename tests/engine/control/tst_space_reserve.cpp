@@ -1,5 +1,5 @@
 #include "engine/control/space_reserve.h"
-#include "engine/env/sim/world.h"
+#include "engine/common/env/sim/world.h"
 
 #include <QtTest>
 

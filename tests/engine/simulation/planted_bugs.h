@@ -1,8 +1,8 @@
 #pragma once
 // Doors that break a promise on purpose, so that the checkers can show they would notice.
-#include "engine/env/forwarding_disk.h"
-#include "engine/wire/codec.h"
-#include "engine/wire/envelope.h"
+#include "engine/common/env/forwarding_disk.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
 
 #include <memory>
 #include <string>

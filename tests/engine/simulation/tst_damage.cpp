@@ -1,13 +1,13 @@
 // Every byte of every file of a small data directory flipped, every file cut at every length: never
 // a crash, never a wrong answer, and `verify` names the file.
-#include "engine/archive/archive.h"
-#include "engine/archive/results.h"
-#include "engine/archive/verify.h"
-#include "engine/base/result.h"
-#include "engine/env/sim/world.h"
-#include "engine/journal/clean_seal.h"
+#include "engine/job/archive/archive.h"
+#include "engine/job/archive/results.h"
+#include "engine/job/archive/verify.h"
+#include "engine/common/base/result.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/storage/journal/clean_seal.h"
 #include "engine/simulation/sim_engine.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
 #include "tests/support/keyed_rows.h"
 
 #include <QtTest>

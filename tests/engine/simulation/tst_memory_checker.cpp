@@ -1,7 +1,7 @@
 // What the checker allows an edge to hold, against an edge that holds as much as it can.
-#include "engine/edge/edge_driver.h"
+#include "engine/dataflow/edge/edge_driver.h"
 #include "engine/simulation/checkers/memory_checker.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
 #include "tests/support/sim_rig.h"
 
 #include <QtTest>

@@ -1,6 +1,6 @@
 #include "engine/simulation/hostile_messages.h"
 #include "engine/simulation/message_text.h"
-#include "engine/wire/codec.h"
+#include "engine/common/wire/codec.h"
 
 #include <QTest>
 

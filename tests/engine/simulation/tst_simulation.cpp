@@ -1,4 +1,4 @@
-#include "engine/base/mutant.h"
+#include "engine/common/base/mutant.h"
 #include "engine/simulation/simulate_command.h"
 #include "tests/engine/simulation/planted_bugs.h"
 

@@ -1,8 +1,8 @@
 // A period of history on its way from the engine's file into the console's memory.
 #include "app/links/recording.h"
-#include "engine/history/history_store.h"
-#include "engine/history/period_codec.h"
-#include "engine/history/read_picture.h"
+#include "engine/storage/history/history_store.h"
+#include "engine/storage/history/period_codec.h"
+#include "engine/storage/history/read_picture.h"
 #include "tests/support/history_week.h"
 #include "ui/bridge/past_picture.h"
 

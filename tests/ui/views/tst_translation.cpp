@@ -1,5 +1,5 @@
 // The console in German: each text has a translation that fits, and none is there in vain.
-#include "engine/model/drill.h"
+#include "engine/common/model/drill.h"
 #include "tests/support/console_bench.h"
 #include "tests/ui/views/source_texts.h"
 #include "ui/theme/formatting.h"
@@ -237,7 +237,7 @@ void TranslationTest::wordOfTheEngine_isTranslated()
     for (const QString& word : words)
         if (german.translate(nullptr, word.toUtf8().constData()).isNull())
             missing.append(
-                line({QStringLiteral("engine/model"), word, {}}, QStringLiteral("engine")));
+                line({QStringLiteral("engine/common/model"), word, {}}, QStringLiteral("engine")));
     QVERIFY2(sayNone(missing), "words of the engine without a translation: named above");
 }
 

@@ -1,11 +1,11 @@
 #pragma once
 // A simulated engine with two nodes and eight shards. A minute of its capacity clock is a second.
 // The load is constant, but from minute 40 to 55 of every hour all of it goes to a few shards.
-#include "engine/assembly/engine_parts.h"
+#include "engine/common/env/sim/world.h"
+#include "engine/common/wire/codec.h"
 #include "engine/control/memory/capacity_clock.h"
-#include "engine/env/sim/world.h"
-#include "engine/sharding/sharder.h"
-#include "engine/wire/codec.h"
+#include "engine/dataflow/sharding/sharder.h"
+#include "engine/job/assembly/engine_parts.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,7 +1,7 @@
-#include "engine/base/split_mix.h"
+#include "engine/common/base/split_mix.h"
+#include "engine/common/wire/cluster_codec.h"
+#include "engine/common/wire/codec.h"
 #include "engine/control/memory/load_memory.h"
-#include "engine/wire/cluster_codec.h"
-#include "engine/wire/codec.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

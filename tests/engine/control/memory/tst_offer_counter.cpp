@@ -1,4 +1,4 @@
-#include "engine/edge/offer_counter.h"
+#include "engine/dataflow/edge/offer_counter.h"
 
 #include <QtTest>
 

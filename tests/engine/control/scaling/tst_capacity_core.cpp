@@ -1,7 +1,7 @@
-#include "engine/base/latency_histogram.h"
+#include "engine/common/base/latency_histogram.h"
+#include "engine/common/wire/codec.h"
 #include "engine/control/scaling/capacity_core.h"
 #include "engine/control/scaling/late_counter.h"
-#include "engine/wire/codec.h"
 
 #include <QObject>
 #include <QTest>

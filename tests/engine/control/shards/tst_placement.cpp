@@ -1,7 +1,7 @@
 // All parts of control among nodes that have places, differ in speed, and may stay away.
 #include "engine/control/control_core.h"
-#include "engine/model/addresses.h"
-#include "engine/sharding/route_changes.h"
+#include "engine/common/model/addresses.h"
+#include "engine/dataflow/sharding/route_changes.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

@@ -1,7 +1,7 @@
-#include "engine/base/result.h"
-#include "engine/base/split_mix.h"
-#include "engine/control/log/assignment_core.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/split_mix.h"
 #include "engine/control/view/load_tracker.h"
+#include "engine/storage/control_log/assignment_core.h"
 
 #include <QTest>
 

@@ -1,5 +1,5 @@
-#include "engine/base/result.h"
-#include "engine/control/log/assignment_core.h"
+#include "engine/common/base/result.h"
+#include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/shards/move_core.h"
 #include "engine/control/view/load_tracker.h"
 

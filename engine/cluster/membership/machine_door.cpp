@@ -1,0 +1,463 @@
+#include "engine/cluster/membership/machine_door.h"
+
+#include "engine/common/base/overloaded.h"
+#include "engine/storage/consensus/raft_member.h"
+#include "engine/common/model/addresses.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/wire/cluster_codec.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/senders.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kHelloEvery = 100ms;
+constexpr Nanos kPartitionedHelloEvery = 200ms;  // agents send heartbeats of their own
+constexpr Nanos kAloneFor = 15s;
+constexpr Nanos kDrainNeedsLeaderWithin = 2s;
+constexpr Nanos kCountAgain = 1s;
+constexpr Nanos kTroubleAgain = 10s;
+constexpr std::size_t kTroubleBytesMax = 600;
+constexpr std::size_t kMarksMax = 16;
+constexpr std::size_t kClientNameBytesMax = 512;
+constexpr std::string_view kRaft = "raft/";
+constexpr std::string_view kNode = "node/";
+constexpr char kPredictor[] = "predictor";
+constexpr char kRoster[] = "roster";
+constexpr char kHere[] = "here";  // the way from a machine to itself
+// In front of "MACHINE/CLIENT": a client of that machine with a key of its own; one at its local
+// socket, who speaks with the machine's.
+constexpr std::string_view kVia = "peer:via/";
+constexpr std::string_view kAt = "peer:at/";
+
+std::string mailboxOf(NodeLife life)
+{
+    return "life/" + std::to_string(life.term) + '/' + std::to_string(life.incarnation);
+}
+
+std::uint32_t numberBehind(std::string_view prefix, const std::string& name)
+{
+    std::uint32_t number = ~0U;
+    std::from_chars(name.data() + prefix.size(), name.data() + name.size(), number);
+    return number;
+}
+
+bool isAssign(BytesView message)
+{
+    const Result<EnvelopeHead> head = peekEnvelope(message);
+    return head.ok() && static_cast<WireType>(head->type) == WireType::kAssign;
+}
+
+std::string titleOf(const std::string& from)
+{
+    const std::optional<PeerKey> key = provenKey(from);
+    return key ? describe(*key) : from;
+}
+
+std::string skewOf(std::uint32_t other, std::uint32_t own)
+{
+    return "version " + std::to_string(other) + " of the protocol, and this machine has "
+           + std::to_string(own)
+           + ": only adjacent versions are compatible: upgrade one version at a time";
+}
+
+}  // namespace
+
+Status MachineDoor::NodePort::open(const std::string&, Strand& strand, Handler handler)
+{
+    return door_.open(mailboxOf(life_), strand, std::move(handler));
+}
+
+void MachineDoor::NodePort::close(const std::string&) { door_.close(mailboxOf(life_)); }
+
+void MachineDoor::NodePort::send(const std::string& from, const std::string& to,
+                                 SharedBytes message)
+{
+    door_.env_.strand.post(door_.lifetime_.guard(
+        [&door = door_, carried = Carried{from, to, life_, std::move(message)}]() mutable {
+            if (carried.life == door.hello_.life) door.toLeader(std::move(carried));
+        }));
+}
+
+MachineDoor::MachineDoor(Env& env, Options options, Heard heard)
+    : env_(env), options_(std::move(options)), heard_(std::move(heard)), table_(options_.roster)
+{
+    hello_.process = env.random.next() | 1U;
+    hello_.version = options_.version;
+    hello_.marks = options_.marks;
+    hello_.dataFormat = kDataFormat;
+    predictorElsewhere_ = countOf(table_.roster(), MachineRole::kPredictor) > 0;
+}
+
+MachineDoor::~MachineDoor()
+{
+    for (const char* name : {kMachinesDoor, kClientsDoor, kProducersDoor})
+        env_.network.close(name);
+}
+
+Status MachineDoor::start()
+{
+    FS_TRY_STATUS(open(kMachinesDoor, env_.strand,
+                       [this](const std::string& from, const SharedBytes& m) { take(from, m); }));
+    const auto passOn = [this](const char* to) {
+        return [this, to](const std::string& from, SharedBytes message) {
+            if (lead_) return env_.network.send(from, to, std::move(message));
+            toLeader({from, to, {}, std::move(message)});
+        };
+    };
+    FS_TRY_STATUS(open(kClientsDoor, env_.strand, passOn(kOutsideDoor)));
+    FS_TRY_STATUS(open(kProducersDoor, env_.strand, passOn(kSourceDoor)));
+    tick();
+    return {};
+}
+
+void MachineDoor::tick()
+{
+    if (hello_.ends && hello_.leaving) return;  // its key may be revoked at any moment
+    const Nanos period = table_.roster().partitions == 0 ? kHelloEvery : kPartitionedHelloEvery;
+    env_.strand.postAfter(period, lifetime_.guard([this] { tick(); }));
+    const Instant now = env_.strand.now();
+    if (lead_) lead_->seats->tick(now);
+    const NodePulse pulse = heard_.pulse();
+    hello_.beat = pulse.beat;
+    hello_.behind = pulse.behind;
+    hello_.roster = table_.roster().version;
+    hello_.sentAt = now;
+    for (const Machine& machine : table_.roster().machines) {
+        if (machine.is(MachineRole::kControl) && machine.key != options_.self.key)
+            say(dialedName(machine), hello_);
+    }
+    if (leader_.heard == Instant{}) leader_.heard = now;
+    if (drained_ && now - leader_.heard > kDrainNeedsLeaderWithin)
+        std::exchange(drained_, {})(false);
+    if (now - leader_.heard > kAloneFor) {
+        leader_.heard = now;
+        heard_.alone();
+    }
+    table_.speaks(options_.self, options_.protocol);
+    if (options_.self.is(MachineRole::kControl)) say(kHere, hello_);
+    heard_.machines(table_.snapshot(lead_ ? options_.self.key : leader_.key, now));
+}
+
+void MachineDoor::drain(std::function<void(bool)> done)
+{
+    hello_.leaving = true;
+    leavingSince_ = env_.strand.now();
+    drained_ = std::move(done);
+}
+
+void MachineDoor::sayFarewell()
+{
+    hello_.ends = true;
+    hello_.life = {};
+    const Machine* leader = machineWithKey(table_.roster(), leader_.key);
+    if (leader != nullptr) say(lead_ ? kHere : dialedName(*leader), hello_);
+}
+
+void MachineDoor::adopt(const Roster& roster)
+{
+    if (!table_.adopt(roster)) return;
+    predictorElsewhere_ = countOf(roster, MachineRole::kPredictor) > 0;
+    heard_.roster(roster);
+}
+
+void MachineDoor::answer(const std::string& to, RosterAnswered answered)
+{
+    if (!to.starts_with(kVia)) return say(to, std::move(answered));
+    const MachineMessage message{options_.protocol, table_.roster().cluster, std::move(answered)};
+    carry({kRoster, to, {}, encodeMachineMessage(message)});
+}
+
+void MachineDoor::say(const std::string& way, MachineBody body)
+{
+    if (way == kHere) return take(options_.self, kHere, std::move(body));
+    if (way.empty()) return;
+    env_.network.send(
+        kMachinesDoor, way,
+        encodeMachineMessage({options_.protocol, table_.roster().cluster, std::move(body)}));
+}
+
+// --- What comes
+
+void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
+{
+    Result<MachineMessage> message = decodeMachineMessage(bytes);
+    if (!message.ok() || message->cluster != table_.roster().cluster)
+        return heard_.refused(titleOf(from)
+                              + " sent a message that is not part of this cluster's protocol");
+    const Machine* const known = table_.behind(from);
+    if (known != nullptr) table_.speaks(*known, message->protocol);
+    auto* const asked = std::get_if<RosterAsked>(&message->body);
+    if (!runTogether(message->protocol, options_.protocol)) {
+        const std::string skew = skewOf(message->protocol, options_.protocol);
+        if (asked != nullptr)
+            answer(from, {asked->id, Error{Errc::kUnsupported, "the program has " + skew}, {}});
+        return heard_.refused((known != nullptr ? known->name : titleOf(from)) + " has " + skew);
+    }
+    if (asked != nullptr) {
+        const std::optional<PeerKey> key = provenKey(from);
+        if (key) heard_.asked(from, key->key, std::move(*asked));
+        if (!key || lead_) return;
+        // A token names the edges that there were when it was made; another may lead by now.
+        for (const Machine& other : table_.roster().machines) {
+            if (mayLead(table_.roster(), other) && other.key != options_.self.key)
+                say(dialedName(other), Carried{from, kRoster, {}, bytes});
+        }
+        return;
+    }
+    if (known == nullptr || known->key == options_.self.key)
+        return heard_.refused(titleOf(from) + " claimed to be a machine of the cluster");
+    // A copy: the message may bring another roster.
+    take(Machine(*known), from, std::move(message->body));
+}
+
+void MachineDoor::take(const Machine& sender, const std::string& from, MachineBody body)
+{
+    if (const auto* hello = std::get_if<Hello>(&body)) table_.reads(sender, hello->dataFormat);
+    // All of its messages, so that it gets neither shards nor votes.
+    if (const Status reads = table_.checkFormat(sender); !reads.ok())
+        return heard_.refused(reads.error().message);
+    const bool allowed = std::visit(
+        Overloaded{[&](const Hello& hello) {
+                       onHello(sender, from, hello);
+                       return true;
+                   },
+                   [&](const Welcome& welcome) {
+                       const bool may = welcome.term == 0 ? sender.is(MachineRole::kControl)
+                                                          : mayLead(table_.roster(), sender);
+                       if (may) onWelcome(sender, welcome);
+                       return may;
+                   },
+                   [&](Carried& carried) { return onCarried(sender, std::move(carried)); },
+                   [](const auto&) { return false; }},
+        body);
+    if (allowed) return;
+    heard_.refused(describe(PeerKey{{}, sender.name, sender.key})
+                   + " sent a message that is not permitted for its roles ("
+                   + rolesText(sender.roles) + ") or its shards");
+}
+
+void MachineDoor::onHello(const Machine& sender, const std::string& from, const Hello& hello)
+{
+    const Instant now = env_.strand.now();
+    if (hello.process == 0 || !table_.heard(sender, from, hello, now)) return;
+    Welcome welcome{hello.sentAt, now, lead_ ? lead_->term : 0, hello.process};
+    if (hello.roster < table_.roster().version) welcome.roster = {seenBy(table_.roster(), &sender)};
+    if (lead_ && sender.is(MachineRole::kNode) && lead_->seats->has(sender.node))
+        seatNode(sender, hello, welcome);
+    if (welcome.term != 0 || !welcome.roster.empty()) say(from, std::move(welcome));
+}
+
+void MachineDoor::seatNode(const Machine& sender, const Hello& hello, Welcome& welcome)
+{
+    NodeSeats& seats = *lead_->seats;
+    const NodeId node = sender.node;
+    seats.setLeaving(node, hello.leaving);
+    welcome.draining = hello.leaving && seats.canDrain() && !seats.isDismissed(node);
+    if (seats.isFrozen(node, welcome.now)) return;
+    if (hello.ends) {
+        if (seats.living(node) != 0) lead_->nodeEnded(node);
+        return;
+    }
+    // A record that has ended its process is counted before the node can meet it again.
+    if (Counted& counted = counted_[node];
+        !hello.marks.empty() && counted.process != hello.process) {
+        if (counted.asked != Instant{} && welcome.now - counted.asked < kCountAgain) return;
+        counted.asked = welcome.now;
+        std::vector<OperatorMark> marks = hello.marks;
+        marks.resize(std::min(marks.size(), kMarksMax));
+        auto done = lifetime_.guard([this, node, process = hello.process] {
+            counted_[node] = {process, {}};
+        });
+        return lead_->countTries(node, std::move(marks),
+                                 [&strand = env_.strand, done] { strand.post(done); });
+    }
+    welcome.marksCounted = true;
+    const std::uint32_t before = seats.living(node);
+    welcome.life = {lead_->term, seats.seat(node, hello.process)};
+    if (welcome.life.incarnation != before) warden_.newLife(node);
+    if (hello.life == welcome.life)
+        seats.heard(node, hello, welcome.now);
+    else
+        welcome.job = {lead_->job};
+}
+
+void MachineDoor::onWelcome(const Machine& sender, const Welcome& welcome)
+{
+    if (welcome.process != hello_.process) return;
+    if (!welcome.roster.empty()) adopt(welcome.roster.front());
+    if (welcome.term == 0 || welcome.term < leader_.term) return;
+    if (welcome.term > leader_.term) leader_ = {sender.key, welcome.term};
+    if (sender.key != leader_.key) return;
+    leader_.heard = env_.strand.now();
+    if (heard_.led) heard_.led();
+    edgeAhead_ = leader_.clock.heard(welcome.sentAt, welcome.now, env_.strand.now()).count();
+    if (drained_ && welcome.sentAt > leavingSince_ && !welcome.draining)
+        std::exchange(drained_, {})(true);
+    if (welcome.marksCounted) hello_.marks.clear();
+    const NodeLife& now = hello_.life;
+    const bool later = welcome.life.term == welcome.term
+                       && (now.term != welcome.term || now.incarnation < welcome.life.incarnation);
+    if (!later || welcome.job.empty() || hello_.ends || !options_.self.is(MachineRole::kNode))
+        return;
+    hello_.life = welcome.life;
+    heard_.beginNode(welcome.life, welcome.job.front());
+}
+
+bool MachineDoor::onCarried(const Machine& sender, Carried carried)
+{
+    const Machine& self = options_.self;
+    const auto deliver = [&](const std::string& from, const std::string& to) {
+        env_.network.send(from, to, std::move(carried.message));
+        return true;
+    };
+    if (carried.to.starts_with(kRaft)) {
+        return sender.is(MachineRole::kControl) && self.is(MachineRole::kControl)
+               && deliver(RaftMember::nameOf(sender.member), RaftMember::nameOf(self.member));
+    }
+    if (carried.from.starts_with(kNode)) return fromNode(sender, std::move(carried));
+    if (isOutsider(carried.from)) return fromClient(sender, std::move(carried));
+    if (carried.from == kPredictor) {
+        return sender.is(MachineRole::kPredictor) && (!lead_ || deliver(kPredictor, "control"));
+    }
+    if (carried.to == kCoordinator) return deliver(kAgent + sender.name, kCoordinator);
+    // The rest is a leader's. One that has been deposed may not know yet.
+    if (!mayLead(table_.roster(), sender)) return false;
+    if (sender.key != leader_.key && carried.from != kRoster) return true;
+    if (carried.to.starts_with(kNode))
+        return carried.life != hello_.life || deliver(carried.from, mailboxOf(carried.life));
+    if (carried.from == kCoordinator) return deliver(kCoordinator, kAgent);
+    if (carried.to == kPredictor) return deliver("control", kPredictor);
+    return isOutsider(carried.to) && deliver(carried.from, carried.to);
+}
+
+bool MachineDoor::fromNode(const Machine& sender, Carried carried)
+{
+    const NodeId node = sender.node;
+    if (!sender.is(MachineRole::kNode) || carried.from != nodeAddress(node)) return false;
+    if (!lead_ || carried.life.term < lead_->term || !lead_->seats->has(node)) return true;
+    NodeSeats& seats = *lead_->seats;
+    const std::uint32_t incarnation = carried.life.incarnation;
+    if (carried.life.term > lead_->term || incarnation == 0
+        || incarnation > seats.newestIncarnation(node))
+        return false;
+    if (incarnation != seats.living(node) || seats.isFrozen(node, env_.strand.now())) return true;
+    if (carried.to == kTroubleDoor) {
+        if (!seats.isTroubled(node)) tellTrouble(sender, carried.message);
+        seats.noteTrouble(node, env_.strand.now());
+        return true;
+    }
+    const Result<Message> message = decode(carried.message);
+    if (!message.ok()) return false;
+    const WardenCore::Verdict verdict = warden_.judge(node, incarnation, carried.to, *message);
+    if (verdict == WardenCore::Verdict::kPass)
+        lead_->engine->send(carried.from, carried.to, std::move(carried.message));
+    return verdict != WardenCore::Verdict::kForged;
+}
+
+void MachineDoor::tellTrouble(const Machine& sender, BytesView text)
+{
+    if (sender.key == options_.self.key || !lead_->trouble) return;  // control has seen it
+    const Instant now = env_.strand.now();
+    const auto [told, first] = troubleAt_.try_emplace(sender.node, now);
+    if (!first && now - told->second < kTroubleAgain) return;
+    told->second = now;
+    lead_->trouble(nameOf(sender.node) + " (machine " + sender.name
+                   + ") can neither restore nor checkpoint: "
+                   + printable(text.substr(0, kTroubleBytesMax))
+                   + ": check the repository; if only that machine stays affected, stop it "
+                     "so that its shards move to the others");
+}
+
+bool MachineDoor::fromClient(const Machine& sender, Carried carried)
+{
+    const bool control = sender.is(MachineRole::kControl);
+    const bool keyed = carried.from.find(' ') != std::string::npos;
+    const bool door = (carried.to == kRoster && keyed) || carried.to == kOutsideDoor
+                      || (carried.to == kSourceDoor && sender.is(MachineRole::kEdge));
+    const bool proven = !keyed || (control && provenKey(carried.from));
+    if (!door || !proven || carried.from.size() > kClientNameBytesMax) return false;
+    std::string name = std::string(keyed ? kVia : kAt) + sender.name + '/' + carried.from;
+    if (carried.to == kRoster) {
+        Result<MachineMessage> message = decodeMachineMessage(carried.message);
+        auto* const asked = message.ok() ? std::get_if<RosterAsked>(&message->body) : nullptr;
+        if (asked != nullptr) heard_.asked(name, provenKey(carried.from)->key, std::move(*asked));
+        return asked != nullptr;
+    }
+    if (!lead_) return true;
+    const PeerRole role = control ? PeerRole::kOperator : PeerRole::kViewer;
+    if (!keyed) name = provenName(name, {role, sender.name, sender.key});
+    env_.network.send(name, carried.to, std::move(carried.message));
+    return true;
+}
+
+// --- What goes
+
+void MachineDoor::send(const std::string& from, const std::string& to, SharedBytes message)
+{
+    const bool elsewhere = to.starts_with(kNode) || to.starts_with(kRaft) || to.starts_with(kVia)
+                           || to.starts_with(kAt) || to == kCoordinator || from == kCoordinator
+                           || (predictorElsewhere_ && (to == kPredictor || from == kPredictor));
+    if (!elsewhere) return env_.network.send(from, to, std::move(message));
+    env_.strand.post(
+        lifetime_.guard([this, carried = Carried{from, to, {}, std::move(message)}]() mutable {
+            carry(std::move(carried));
+        }));
+}
+
+void MachineDoor::carry(Carried carried)
+{
+    const Roster& roster = table_.roster();
+    if (carried.to.starts_with(kNode)) return toNode(std::move(carried));
+    if (carried.from == kPredictor || carried.to == kCoordinator)
+        return toLeader(std::move(carried));
+    if (carried.to.starts_with(kRaft)) {
+        const MemberId id{numberBehind(kRaft, carried.to)};
+        const auto member = std::ranges::find_if(roster.machines, [id](const Machine& one) {
+            return one.is(MachineRole::kControl) && one.member == id;
+        });
+        if (member != roster.machines.end()) say(dialedName(*member), std::move(carried));
+        return;
+    }
+    const Machine* machine = nullptr;
+    if (carried.to == kPredictor) {
+        machine = table_.living(MachineRole::kPredictor, env_.strand.now());
+    } else if (carried.to.starts_with(kAgent)) {
+        machine = machineNamed(roster, carried.to.substr(std::string_view(kAgent).size()));
+    } else {
+        const bool keyed = carried.to.starts_with(kVia);
+        const std::string rest = carried.to.substr(keyed ? kVia.size() : kAt.size());
+        const std::size_t slash = rest.find('/');
+        machine = machineNamed(roster, rest.substr(0, slash));
+        carried.to = rest.substr(slash + 1, keyed ? rest.size() : rest.find(' ') - slash - 1);
+    }
+    if (machine != nullptr) say(table_.wayTo(*machine), std::move(carried));
+}
+
+void MachineDoor::toNode(Carried carried)
+{
+    const NodeId node{numberBehind(kNode, carried.to)};
+    const Machine* machine = machineOfNode(table_.roster(), node);
+    if (!lead_ || machine == nullptr || !lead_->seats->has(node)) return;
+    carried.life = {lead_->term, lead_->seats->living(node)};
+    if (carried.life.incarnation == 0) return;
+    if (isAssign(carried.message)) {
+        const Result<Message> assign = decode(carried.message);
+        if (assign.ok()) warden_.assigned(node, std::get<Assign>(*assign));
+    }
+    say(table_.wayTo(*machine), std::move(carried));
+}
+
+void MachineDoor::toLeader(Carried carried)
+{
+    const Machine* leader = machineWithKey(table_.roster(), leader_.key);
+    if (leader == nullptr) return;
+    say(leader->key == options_.self.key ? kHere : dialedName(*leader), std::move(carried));
+}
+
+}  // namespace foreshard

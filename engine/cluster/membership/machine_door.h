@@ -1,0 +1,156 @@
+#pragma once
+// MachineDoor joins the parts of an engine that run on several machines. It is the Network of those
+// that are on this one, under the same names as in one process: what is for a part elsewhere it
+// carries there, and what comes it lets in if the sender's machine has the role for it. Clients and
+// producers may come to any machine; the door passes them on to the leader.
+//
+// Every machine dials every one with kControl, and says Hello ten times a second. Frames go back
+// the way that Hello came, Raft by the sender's own connection, so that it never waits behind them.
+//
+// Lives on the strand of its Env; Network and NodePort may be called on any.
+#include "engine/cluster/membership/edge_clock.h"
+#include "engine/cluster/membership/machine_table.h"
+#include "engine/cluster/membership/node_seats.h"
+#include "engine/cluster/membership/warden_core.h"
+#include "engine/common/env/env.h"
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace foreshard {
+
+// Where the network is to deliver what comes from other machines, from ctl and consoles, and from
+// producers.
+inline constexpr char kMachinesDoor[] = "door/machines";
+inline constexpr char kClientsDoor[] = "door/clients";
+inline constexpr char kProducersDoor[] = "door/producers";
+// Where a node sends a sentence on why it cannot use the repository.
+inline constexpr char kTroubleDoor[] = "trouble";
+// In a partitioned cluster. The coordinator addresses an agent as kAgent plus the machine's name.
+inline constexpr char kCoordinator[] = "coordinator";
+inline constexpr char kAgent[] = "agent/";
+
+class MachineDoor final : public Network {
+public:
+    struct Options {
+        Machine self;
+        Roster roster;
+        std::string version;  // of the program
+        std::uint32_t protocol = kProtocol;
+        std::vector<OperatorMark> marks = {};  // that earlier processes have left here
+    };
+    // All are called on the door's strand.
+    struct Heard {
+        std::function<void(const Roster&)> roster;  // a newer one
+        // The node of this machine is to begin anew; the marks are counted.
+        std::function<void(NodeLife, const NodeJob&)> beginNode;
+        std::function<NodePulse()> pulse;  // of that node
+        std::function<void(const std::string& from, const std::string& key, RosterAsked)> asked;
+        std::function<void(std::vector<MachineSnapshot>)> machines;  // ten times a second
+        std::function<void(const std::string&)> refused;             // each time; who sent what
+        std::function<void()> alone;  // no leader was heard for long; again and again
+        std::function<void()> led = {};  // a leader is heard; each time
+    };
+    // An engine runs on this machine. All of it outlives the door.
+    struct Lead {
+        Term term = 0;
+        NodeJob job;
+        NodeSeats* seats = nullptr;
+        Network* engine = nullptr;  // as its parts have it
+        std::function<void(NodeId)> nodeEnded = {};
+        // Counts the tries, then calls `done` on any strand.
+        std::function<void(NodeId, std::vector<OperatorMark>, Strand::Task done)> countTries = {};
+        std::function<void(const std::string&)> trouble = {};  // of a node elsewhere; escaped
+    };
+    // The Network of this machine's node in one life.
+    class NodePort final : public Network {
+    public:
+        NodePort(MachineDoor& door, NodeLife life) : door_(door), life_(life) {}
+        NodeLife life() const { return life_; }
+        // Closes the mailbox of the previous life.
+        void enter(NodeLife life)
+        {
+            close({});
+            life_ = life;
+        }
+        Status open(const std::string& name, Strand& strand, Handler handler) override;
+        void close(const std::string& name) override;
+        void send(const std::string& from, const std::string& to, SharedBytes message) override;
+
+    private:
+        MachineDoor& door_;
+        NodeLife life_;
+    };
+
+    MachineDoor(Env& env, Options options, Heard heard);
+    ~MachineDoor() override;
+    MachineDoor(const MachineDoor&) = delete;
+    MachineDoor& operator=(const MachineDoor&) = delete;
+
+    Status start();
+    // Empty: this machine has stopped leading.
+    void lead(std::optional<Lead> lead) { lead_ = std::move(lead); }
+    void adopt(const Roster& roster);
+    void answer(const std::string& to, RosterAnswered answered);
+    // Asks the leader to drain this machine's node. `done` is called once, with false if no leader
+    // answers.
+    void drain(std::function<void(bool)> done);
+    // This machine is about to end: nobody has to wait for its silence.
+    void sayFarewell();
+    // See NodeOptions; any thread.
+    const std::atomic<std::int64_t>& edgeAhead() const { return edgeAhead_; }
+
+    Status open(const std::string& name, Strand& strand, Handler handler) override
+    {
+        return env_.network.open(name, strand, std::move(handler));
+    }
+    void close(const std::string& name) override { env_.network.close(name); }
+    void send(const std::string& from, const std::string& to, SharedBytes message) override;
+
+private:
+    void tick();
+    void take(const std::string& from, const SharedBytes& bytes);
+    void take(const Machine& sender, const std::string& from, MachineBody body);
+    void onHello(const Machine& sender, const std::string& from, const Hello& hello);
+    void seatNode(const Machine& sender, const Hello& hello, Welcome& welcome);
+    void onWelcome(const Machine& sender, const Welcome& welcome);
+    // False: no machine that keeps the rules sends that.
+    bool onCarried(const Machine& sender, Carried carried);
+    bool fromNode(const Machine& sender, Carried carried);
+    bool fromClient(const Machine& sender, Carried carried);
+    void tellTrouble(const Machine& sender, BytesView text);
+    void carry(Carried carried);
+    void toNode(Carried carried);
+    void toLeader(Carried carried);
+    void say(const std::string& way, MachineBody body);
+
+    Env& env_;
+    Options options_;
+    Heard heard_;
+    MachineTable table_;
+    Hello hello_;  // the next one
+    Instant leavingSince_;
+    std::function<void(bool)> drained_;
+    struct Leader {
+        std::string key;  // empty: none was heard yet
+        Term term = 0;
+        EdgeClock clock = {};
+        Instant heard = {};
+    } leader_;
+    std::atomic<std::int64_t> edgeAhead_{0};
+    std::atomic<bool> predictorElsewhere_{false};
+    std::optional<Lead> lead_;
+    WardenCore warden_;
+    struct Counted {
+        std::uint64_t process = 0;
+        Instant asked;
+    };
+    std::map<NodeId, Counted> counted_;  // whose marks
+    std::map<NodeId, Instant> troubleAt_;  // when it was last told
+    Lifetime lifetime_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,78 @@
+#pragma once
+// Agent starts and stops one machine's workers according to the last partition table it received,
+// restarts workers that exit, and reports to the coordinator. The agent needs no leader to keep its
+// workers running. Lives on the machine's strand.
+#include "engine/cluster/partition/coordinator/partition_workers.h"
+#include "engine/common/base/log.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/scaling/partition_table.h"
+
+#include <map>
+#include <optional>
+
+namespace foreshard {
+
+class Agent {
+public:
+    // How often a worker reports, from the start of its process. A silent worker is killed.
+    static constexpr Nanos kSummaryEvery = 500ms;
+    static constexpr Nanos kWorkerSilence = 10s;
+    static constexpr Nanos kStopGrace = 2s;
+
+    Agent(Env env, std::string machine, PartitionWorkers& workers, LogSink log);
+    ~Agent();
+    Agent(const Agent&) = delete;
+    Agent& operator=(const Agent&) = delete;
+
+    Status start();
+    // `summary` comes from worker_summary.h.
+    void workerReported(std::uint32_t partition, ClusterSnapshot summary);
+    // `fencedBy`: the epoch of the claim that displaced the worker, if known.
+    void workerEnded(std::uint32_t partition, const std::string& reason, Epoch fencedBy = {});
+    // The worker's engine has sent `message` to a client of PartitionWorkers::relay().
+    void workerAnswered(std::uint32_t partition, const std::string& client, SharedBytes message);
+
+    // For new settings.
+    void restartWorkers();
+    // Asks the coordinator to move the partitions away. `done` is called once they have moved, or
+    // no machine can take them, or with false if no leader answers.
+    void drain(std::function<void(bool)> done);
+    // Stops all workers permanently, tells the coordinator, and calls `done`.
+    void shutDown(Strand::Task done);
+
+private:
+    struct Worker {
+        WorkerReport report;
+        std::vector<ClusterSnapshot> summary;  // the newest, if any
+        bool unsent = false;
+        Epoch wanted;  // 0: the worker must not run
+        Instant started;
+        Instant heard;
+        Instant retryAt;
+        std::optional<Instant> killAt;  // set while the worker is being stopped
+        bool killed = false;
+    };
+
+    void tick();
+    void take(const SharedBytes& bytes);
+    void adopt(const TableUpdate& update);
+    void reconcile();
+    void reconcile(Worker& worker, Instant now);
+    void stop(Worker& worker);
+    void report();
+
+    Env env_;
+    std::string machine_;
+    PartitionWorkers& processes_;
+    LogSink log_;
+    std::map<std::uint32_t, Worker> workers_;
+    AgentReport header_;  // of the next report
+    Instant lastTick_;
+    Instant coordinatorHeard_;
+    std::function<void(bool)> drained_;
+    Strand::Task stopped_;
+    bool stopping_ = false;
+    Lifetime lifetime_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,328 @@
+#include "engine/cluster/partition/coordinator/coordinator.h"
+
+#include "engine/cluster/membership/machine_door.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/model/version_skew.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/partition_codec.h"
+#include "engine/common/wire/senders.h"
+#include "engine/control/view/command_reply.h"
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kCoordinatorTick = 100ms;
+constexpr std::uint64_t kTicksPerSnapshot = 2;
+constexpr Nanos kCommitWaitMax = 5s;
+constexpr Nanos kRefusalEventEvery = 10s;
+constexpr std::size_t kActorBytesMax = 256;
+constexpr std::size_t kEventBytesMax = 1000;
+constexpr unsigned kSeqBitsPerTerm = 32;  // sequence numbers grow across leaders
+
+std::string clusterName(const Roster& roster)
+{
+    return "cluster " + std::to_string(roster.cluster);
+}
+
+Result<PartitionTable> storedTable(const ControlOptions& options, std::uint32_t partitions)
+{
+    const auto& blobs = options.member->state().blobs;
+    PartitionTable table;
+    table.balance = options.balance;
+    if (const auto stored = blobs.find(PartitionTable::kKey); stored != blobs.end()) {
+        FS_TRY(table, decodePartitionTable(stored->second).during("read the partition table"));
+    }
+    table.rows.resize(partitions);
+    for (std::uint32_t id = 0; id < partitions; ++id)
+        table.rows[id].partition = id;
+    return table;
+}
+
+// Empty for queries and dry runs.
+std::string auditText(const Command& command)
+{
+    std::string text;
+    if (const auto* balance = std::get_if<BalanceCommand>(&command.body);
+        balance && !command.dryRun)
+        text = std::string("balance ") + nameOf(balance->mode);
+    HistoryWatch([&text](const HistoryEntry& entry) {
+        text = std::get<HistoryEvent>(entry).text;
+    }).command(command, 0);
+    if (text.empty() || command.partition == kNoPartition) return text;
+    return partitionName(command.partition) + ": " + text;
+}
+
+CommandReply replyTo(const Command& command, LogIndex version, const Result<std::string>& outcome)
+{
+    CommandReply reply = outcome.ok()
+                             ? accepted({}, command, (command.dryRun ? "dry run: " : "") + *outcome)
+                             : refused({}, command, outcome.error());
+    reply.version = version;
+    return reply;
+}
+
+}  // namespace
+
+Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options,
+                         PartitionTable table)
+    : env_(env),
+      keeper_(keeper),
+      options_(options),
+      view_(options.member->term(), std::move(table)),
+      clients_(env, view_, clusterName(keeper.roster())),
+      machines_(env.strand, options, [this](Effects effects) { perform(std::move(effects)); }),
+      running_(kCoordinatorTick),
+      began_(env.strand.now()),
+      snapshotSeq_(options.member->term() << kSeqBitsPerTerm),
+      eventSeq_(snapshotSeq_)
+{
+}
+
+Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& keeper,
+                                                        const ControlOptions& options)
+{
+    FS_TRY(PartitionTable table, storedTable(options, keeper.roster().partitions));
+    std::unique_ptr<Coordinator> made(new Coordinator(env, keeper, options, std::move(table)));
+    Coordinator* const self = made.get();
+    FS_TRY_STATUS(env.network.open(kCoordinator, env.strand,
+                                   [self](const std::string& from, const SharedBytes& bytes) {
+                                       self->fromAgent(from.substr(from.find('/') + 1), bytes);
+                                   }));
+    for (const char* door : {"control", kOutsideDoor}) {
+        FS_TRY_STATUS(env.network.open(door, env.strand,
+                                       [self, door](const std::string& from, const SharedBytes& m) {
+                                           self->fromClient(from, door, m);
+                                       }));
+    }
+    self->machines_.start();
+    self->tick();
+    return made;
+}
+
+Coordinator::~Coordinator()
+{
+    for (const char* door : {kCoordinator, "control", kOutsideDoor})
+        env_.network.close(door);
+}
+
+void Coordinator::tick()
+{
+    env_.strand.postAfter(kCoordinatorTick, lifetime_.guard([this] { tick(); }));
+    view_.tick(running_.tick(env_.strand.now()), keeper_.roster(), keeper_.machines());
+    for (const Say& event : view_.takeEvents())
+        note(event);
+    // A leader whose disk is full or hangs can move no partition, not even its own.
+    if (core_.isCommitted() || (view_.now() - settledAt_ > kCommitWaitMax && keeper_.handOver()))
+        settledAt_ = view_.now();
+    core_.decide();
+    commit();
+    if (++ticks_ % kTicksPerSnapshot == 0 && view_.isComplete())
+        clients_.publish([this] { return *snapshot(); });
+}
+
+void Coordinator::commit(const std::function<void()>& then)
+{
+    if (failed_) return;
+    std::optional<CoordinatorCore::Change> change = core_.takeChange();
+    if (!change) return then ? then() : void();
+    BlobWritten blob{PartitionTable::kKey, encodePartitionTable(change->table)};
+    auto done = [this, then, made = *std::move(change)](const Result<ControlLog::Applied>& stored) {
+        failed_ = failed_ || !stored.ok();
+        if (failed_) return;
+        view_.commit(made.table);
+        for (const Say& event : made.events)
+            note(event);
+        for (const auto& [name, host] : view_.hosts())
+            if (host.state == NodeState::kUp) sendTable(host);
+        if (then) then();
+    };
+    options_.member->propose(std::move(blob), 0, lifetime_.guard(std::move(done)));
+}
+
+void Coordinator::sendTable(const CoordinatorView::Host& host)
+{
+    TableUpdate update = view_.updateFor(host);
+    const AgentReport& has = host.report;
+    if (has.ended || (has.term == update.term && has.version == update.version && !has.leaving))
+        return;
+    update.dismissed = has.leaving && core_.isDrained(host.machine.name);
+    env_.network.send(kCoordinator, kAgent + host.machine.name,
+                      encodePartitionMessage({std::move(update)}));
+}
+
+void Coordinator::fromAgent(const std::string& machine, const SharedBytes& bytes)
+{
+    Result<PartitionMessage> message = decodePartitionMessage(bytes);
+    if (!message.ok()) return refused("machine " + machine + " sent a damaged message");
+    if (const auto* relayed = std::get_if<Relayed>(&message->body))
+        return clients_.fromWorker(machine, *relayed);
+    auto* const report = std::get_if<AgentReport>(&message->body);
+    if (report != nullptr && view_.heard(machine, std::move(*report)))
+        sendTable(view_.hosts().at(machine));
+}
+
+void Coordinator::fromClient(const std::string& from, const char* door, const SharedBytes& bytes)
+{
+    const Result<EnvelopeHead> head = peekEnvelope(bytes);
+    const bool allowed = head.ok() && maySay(from, door, static_cast<WireType>(head->type));
+    Result<Message> message = decode(allowed ? BytesView(bytes) : BytesView());
+    if (!message.ok()) return refused("a client sent a message that is not a command");
+    if (auto* const reply = std::get_if<LocateReply>(&*message))
+        return clients_.fromHistory(std::move(*reply));
+    auto* const command = std::get_if<Command>(&*message);
+    if (command == nullptr) return;
+    Status status = authorize(from, *command);
+    if (status.ok()) status = dispatch(from, *command);
+    if (!status.ok()) clients_.send(from, replyTo(*command, view_.table().version, status.error()));
+}
+
+Status Coordinator::authorize(const std::string& from, Command& command)
+{
+    const std::optional<PeerKey> peer = provenKey(from);
+    command.actor = peer ? describe(*peer) : command.actor.substr(0, kActorBytesMax);
+    if (onlyAsks(command)) return {};
+    if (peer && peer->role != PeerRole::kOperator) {
+        refused(command.actor + " sent a command that requires the operator role");
+        return Error{Errc::kReadOnly, command.actor
+                                          + " has read-only access: this key has the role viewer: "
+                                            "use a key with the role operator"};
+    }
+    if (command.protocol != kProtocol)
+        return Error{Errc::kReadOnly, skewText({.client = command.protocol})};
+    if (const std::string text = auditText(command); !text.empty()) audit(text, command.actor);
+    return {};
+}
+
+Status Coordinator::dispatch(const std::string& from, const Command& command)
+{
+    const CommandBody& body = command.body;
+    const bool relayed = command.partition != kNoPartition;
+    if (std::holds_alternative<SubscribeCommand>(body)
+        || std::holds_alternative<FollowCommand>(body)) {
+        FS_TRY_STATUS(clients_.watch(from, command));
+        // Subscriptions are repeated, and resume when the worker runs again.
+        if (relayed) static_cast<void>(clients_.toWorker(from, command));
+        return {};
+    }
+    const bool asksStatus = std::holds_alternative<StatusCommand>(body);
+    if (!view_.isComplete()) {
+        if (asksStatus) return {};  // clients ask again
+        return Error{Errc::kBusy, "the leader is still starting: try again in a moment"};
+    }
+    if (relayed && !std::holds_alternative<StopCommand>(body))
+        return clients_.toWorker(from, command);
+    if (asksStatus) {
+        clients_.send(from, *snapshot());
+        return {};
+    }
+    if (std::holds_alternative<HistoryCommand>(body) && options_.onHistory) {
+        clients_.toHistory(from, command);
+        return {};
+    }
+    // ClusterDriver compares the version with the shard map, which is empty here.
+    Command unversioned = command;
+    if (command.expectVersion == view_.table().version) unversioned.expectVersion = 0;
+    if (machines_.take(from, unversioned)) return {};
+    FS_TRY(const std::string text, core_.execute(command));
+    commit([this, from, command, text] {
+        clients_.send(from, replyTo(command, view_.table().version, text));
+    });
+    return {};
+}
+
+void Coordinator::perform(Effects effects)
+{
+    for (Effect& effect : effects.take()) {
+        if (const auto* event = std::get_if<Say>(&effect)) note(*event);
+        if (const auto* drill = std::get_if<NoteDrill>(&effect)) {
+            drills_ = {drill->drill};
+            drills_.front().wallMs = env_.strand.wallNow();
+        }
+        auto* const send = std::get_if<Send>(&effect);
+        if (send == nullptr) continue;
+        if (auto* const reply = std::get_if<CommandReply>(&send->message))
+            reply->version = view_.table().version;
+        clients_.send(send->to, send->message);
+    }
+}
+
+bool Coordinator::drain(const Machine& machine)
+{
+    view_.removing(machine.name);
+    return core_.isDrained(machine.name);
+}
+
+void Coordinator::note(const Say& event)
+{
+    record({env_.strand.wallNow(),
+            event.severity,
+            kindOf(event.code),
+            event.text,
+            {},
+            {},
+            {},
+            {},
+            event.code});
+}
+
+void Coordinator::audit(const std::string& text, const std::string& actor)
+{
+    const HistoryEvent event{env_.strand.wallNow(),
+                             EventSeverity::kInfo,
+                             EventKind::kCommand,
+                             text,
+                             {},
+                             {},
+                             actor,
+                             {},
+                             EventCode::kCommandReceived};
+    audit_.record(text, actor, event.wallMs);
+    record(event);
+}
+
+void Coordinator::record(const HistoryEvent& event)
+{
+    if (options_.onHistory) options_.onHistory(event);
+    const std::string text =
+        printable(event.text.substr(0, kEventBytesMax)
+                  + (event.actor.empty() ? "" : ", requested by " + event.actor));
+    events_.push({++eventSeq_, event.wallMs, event.severity, event.kind, text, event.code});
+    const bool info = event.severity == EventSeverity::kInfo;
+    options_.log(info ? LogLevel::kInfo : LogLevel::kWarning, nameOf(event.kind) + (": " + text));
+}
+
+void Coordinator::refused(const std::string& text)
+{
+    ++refused_;
+    if (env_.strand.now() < nextRefusalEvent_) return;
+    nextRefusalEvent_ = env_.strand.now() + kRefusalEventEvery;
+    note({EventSeverity::kWarning, EventCode::kMessageRefused, text});
+}
+
+std::optional<ClusterSnapshot> Coordinator::snapshot()
+{
+    if (!view_.isComplete()) return std::nullopt;
+    ClusterSnapshot all = view_.snapshot();
+    all.seq = ++snapshotSeq_;
+    all.wallMs = env_.strand.wallNow();
+    all.uptimeSeconds = toSeconds(env_.strand.now() - began_);
+    all.dataDirectory = clusterName(keeper_.roster());
+    all.protocol = kProtocol;
+    all.servesHistory = options_.onHistory != nullptr;
+    all.refusedMessages += refused_;
+    all.events = events_.copy();
+    all.drills = drills_;
+    all.machines = keeper_.machines();
+    all.raft = options_.member->view();
+    all.raft.terms = machines_.terms();
+    // Clients see the table's version where an engine shows that of its shard map.
+    all.raft.commit = all.raft.applied = view_.table().version;
+    for (const auto& [name, host] : view_.hosts()) {
+        for (RaftMemberSnapshot& member : all.raft.members)
+            if (host.machine.is(MachineRole::kControl) && member.id == host.machine.member.value)
+                member.match = std::min(host.report.version, all.raft.commit);
+    }
+    return all;
+}
+
+}  // namespace foreshard

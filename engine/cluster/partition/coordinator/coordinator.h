@@ -1,0 +1,67 @@
+#pragma once
+// Coordinator runs on the leader of a partitioned cluster for one term. It commits the decisions of
+// CoordinatorCore, sends the table to the agents, and answers clients. No record passes through the
+// coordinator. Lives on the machine's strand.
+#include "engine/cluster/membership/audit_log.h"
+#include "engine/cluster/membership/roster_keeper.h"
+#include "engine/cluster/partition/coordinator/client_sessions.h"
+#include "engine/cluster/partition/coordinator/coordinator_core.h"
+#include "engine/control/cluster_driver.h"
+
+namespace foreshard {
+
+class Coordinator {
+public:
+    // Uses `member`, `machines`, `machineAdmin`, `balance`, `log` and `onHistory` of the options.
+    // REQUIRES: keeper.isReady().
+    static Result<std::unique_ptr<Coordinator>> start(Env env, RosterKeeper& keeper,
+                                                      const ControlOptions& options);
+    ~Coordinator();
+    Coordinator(const Coordinator&) = delete;
+    Coordinator& operator=(const Coordinator&) = delete;
+
+    // A proposal has failed, so the draft is ahead of the log: replace this object.
+    bool hasFailed() const { return failed_; }
+    // For RosterKeeper::NodeRules.
+    bool drain(const Machine& machine);
+    void note(const Say& event);
+    void audit(const std::string& text, const std::string& actor = {});
+    void refused(const std::string& text);
+    // Empty until the agents have reported, because the totals would be too low.
+    std::optional<ClusterSnapshot> snapshot();
+
+private:
+    Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options, PartitionTable table);
+    void tick();
+    void commit(const std::function<void()>& then = {});
+    void sendTable(const CoordinatorView::Host& host);
+    void fromAgent(const std::string& machine, const SharedBytes& bytes);
+    void fromClient(const std::string& from, const char* door, const SharedBytes& bytes);
+    Status authorize(const std::string& from, Command& command);
+    Status dispatch(const std::string& from, const Command& command);
+    void perform(Effects effects);
+    void record(const HistoryEvent& event);
+
+    Env env_;
+    RosterKeeper& keeper_;
+    const ControlOptions& options_;
+    CoordinatorView view_;
+    CoordinatorCore core_{view_};
+    ClientSessions clients_;
+    ClusterDriver machines_;
+    AuditLog audit_{*options_.member};
+    BoundedRing<EventSnapshot> events_{256};
+    std::vector<DrillSnapshot> drills_;
+    RunningTime running_;
+    Instant began_;
+    Nanos settledAt_{0};  // when no version of the table was waiting for its commit
+    std::uint64_t ticks_ = 0;
+    std::uint64_t snapshotSeq_;
+    std::uint64_t eventSeq_;
+    std::uint64_t refused_ = 0;
+    Instant nextRefusalEvent_;
+    bool failed_ = false;
+    Lifetime lifetime_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,62 @@
+#pragma once
+// CoordinatorCore decides which machine owns each partition. The core edits a draft of the table;
+// agents see a draft only after the driver has committed it to the view. Every rule compares the
+// draft with the view, so a new leader continues from the table alone. Pure.
+#include "engine/cluster/partition/coordinator/partition_placement.h"
+
+namespace foreshard {
+
+class CoordinatorCore {
+public:
+    struct Change {
+        PartitionTable table;
+        std::vector<Say> events;  // to report once the table is committed
+    };
+
+    explicit CoordinatorCore(CoordinatorView& view);
+
+    void decide();
+    // Returns the text of the reply. A dry run or a refusal leaves the draft unchanged.
+    Result<std::string> execute(const Command& command);
+    // The next version of the table, if the draft has changed or there are events.
+    std::optional<Change> takeChange();
+    bool isCommitted() const { return view_.table().version == draft_.version; }
+    // A leaving machine owns no partition, or no other machine could take one.
+    bool isDrained(const std::string& machine) const;
+
+private:
+    using Fitness = PartitionPlacement::Fitness;
+    struct Timers {
+        Nanos moveBegan{0};
+        Nanos relocated{0};
+        Nanos backOff{0};  // between relocations of a failing partition
+    };
+
+    PartitionPlacement placement() const { return {view_, draft_}; }
+    Fitness fitness(const std::string& machine) const;
+    void forgetAbsentMachines();
+    void overtakeEpochs();
+    void failOver(PartitionAssignment& row);
+    void continueMove(PartitionAssignment& row);
+    void evacuate(PartitionAssignment& row);
+    void relocateIfFailing(PartitionAssignment& row);
+    void fillNewMachines();
+    void balance();
+    void beginMove(PartitionAssignment& row, const std::string& to, const std::string& reason);
+    void assign(PartitionAssignment& row, std::string owner);
+    std::string moveText(std::uint32_t partition, const std::string& to) const;
+    Result<std::string> move(const MovePartitionCommand& command);
+    Result<std::string> cordon(NodeId node, bool lift, bool drain);
+    std::string rebalance();
+
+    CoordinatorView& view_;
+    PartitionTable draft_;
+    PartitionTable proposed_;
+    std::vector<Say> events_;
+    std::vector<Timers> timers_;  // by partition
+    Nanos balancedAt_{0};         // when the load was last even, or a partition last moved
+    Nanos nextBalance_{0};
+    bool advised_ = false;
+};
+
+}  // namespace foreshard

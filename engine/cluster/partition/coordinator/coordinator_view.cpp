@@ -1,0 +1,275 @@
+#include "engine/cluster/partition/coordinator/coordinator_view.h"
+
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/partition/coordinator/worker_summary.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kRemovalRepeatedWithin = 3s;
+constexpr Nanos kProbationAfterLoss = 10s;
+constexpr Nanos kProbationAfterFailure = 5s;
+constexpr double kForecastSmoothing = 0.1;  // per summary: about five seconds
+
+void markReplaced(CoordinatorView::Partition& partition)
+{
+    markStopped(partition.summary);
+    partition.replaced = true;
+}
+
+}  // namespace
+
+CoordinatorView::CoordinatorView(Term term, PartitionTable table)
+    : term_(term), table_(std::move(table)), partitions_(table_.rows.size())
+{
+    for (Partition& partition : partitions_)
+        partition.summary = startingSummary();
+}
+
+void CoordinatorView::tick(Nanos ran, const Roster& roster,
+                           const std::vector<MachineSnapshot>& seen)
+{
+    now_ += ran;
+    std::erase_if(hosts_, [&roster](const auto& one) {
+        return machineWithKey(roster, one.second.machine.key) == nullptr;
+    });
+    std::size_t voters = 0;
+    for (const Machine& machine : roster.machines) {
+        const auto [entry, joined] = hosts_.try_emplace(machine.name);
+        Host& one = entry->second;
+        if (joined) one = {machine, {}, NodeState::kStarting, now_};
+        const auto hello = std::ranges::find(seen, machine.name, &MachineSnapshot::name);
+        const Nanos quiet = (hello == seen.end() ? -1 : hello->lastHeardMs) * 1ms;
+        if (now_ - one.heard >= (quiet >= kLostAfter ? kLostAfter : kGivenUpAfter))
+            setState(one, NodeState::kDead);
+        if (machine.is(MachineRole::kControl) && quiet >= 0ms && quiet < kLostAfter / 2) ++voters;
+    }
+    // Machines that have joined but never started do not vote yet.
+    const auto known = std::ranges::count_if(
+        seen, [](const MachineSnapshot& one) { return one.member >= 0 && one.lastHeardMs >= 0; });
+    hearsQuorum_ = !roster.etcd.empty() || 2 * voters > static_cast<std::size_t>(known);
+    for (const PartitionAssignment& row : table_.rows) {
+        Partition& partition = partitions_[row.partition];
+        if (isLost(row.owner)) markStopped(partition.summary);
+        if (describe(row.partition).state != PartitionState::kFailing) {
+            partition.failingSince.reset();
+            continue;
+        }
+        if (!partition.failingSince) partition.failingSince = now_;
+        suspect(row.owner, kProbationAfterFailure);
+    }
+}
+
+void CoordinatorView::setState(Host& host, NodeState state)
+{
+    const NodeState before = std::exchange(host.state, state);
+    if (before == state || host.report.ended) return;
+    const std::string name = "machine " + host.machine.name;
+    if (state == NodeState::kDead)
+        events_.push_back(
+            {EventSeverity::kWarning, EventCode::kNodeFailed, name + " is unreachable"});
+    if (before != NodeState::kDead) return;
+    events_.push_back({EventSeverity::kInfo, EventCode::kNodeJoined, name + " is reachable"});
+}
+
+bool CoordinatorView::heard(const std::string& machine, AgentReport report)
+{
+    const auto found = hosts_.find(machine);
+    if (found == hosts_.end()) return false;
+    Host& one = found->second;
+    if (report.process == one.report.process && report.seq <= one.report.seq) return false;
+    // A machine that keeps dropping out must not attract partitions each time it returns.
+    if (one.state == NodeState::kDead && one.report.term == term_ && !one.report.leaving)
+        suspect(machine, kProbationAfterLoss);
+    if (report.process != one.report.process) {
+        for (const PartitionAssignment& row : table_.rows)
+            if (row.owner == machine) markReplaced(partitions_[row.partition]);
+    }
+    for (WorkerReport& worker : report.workers)
+        takeWorker(machine, worker);
+    one.report = std::move(report);
+    if (one.report.ended) {
+        setState(one, NodeState::kDead);
+    } else if (one.report.term == term_ && one.report.version == table_.version) {
+        one.heard = now_;
+        setState(one, NodeState::kUp);
+    }
+    return true;
+}
+
+void CoordinatorView::takeWorker(const std::string& machine, WorkerReport& report)
+{
+    std::vector<ClusterSnapshot> summary = std::exchange(report.summary, {});
+    const std::uint32_t id = report.partition;
+    if (id >= partitions_.size()) return;
+    if (table_.rows[id].owner != machine || table_.rows[id].epoch != report.epoch) return;
+    Partition& partition = partitions_[id];
+    if (!report.problem.empty() && report.problem != partition.worker.problem)
+        events_.push_back({EventSeverity::kWarning, EventCode::kWorkerFailed,
+                           partitionName(id) + " failed on " + machine + ": " + report.problem});
+    if (!report.alive || report.restarts != partition.worker.restarts) markReplaced(partition);
+    if (partition.worker.alive && report.failures > partition.worker.failures) ++workerFailures_;
+    partition.worker = report;
+    if (!summary.empty() && summary.front().partitions.size() == 1)
+        takeSummary(id, std::move(summary.front()));
+}
+
+void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
+{
+    Partition& partition = partitions_[id];
+    PartitionSnapshot& before = partition.summary.partitions.front();
+    PartitionSnapshot& row = summary.partitions.front();
+    if (summary.state == EngineState::kStarting) {
+        // The previous worker's counters stay until this one has its own.
+        markReplaced(partition);
+        before.state = row.state;
+        before.problem = row.problem;
+        return;
+    }
+    if (std::exchange(partition.replaced, false)) {
+        addCounters(retired_, partition.summary);
+        partition.lastEvent = 0;
+    }
+    for (const EventSnapshot& event : std::exchange(summary.events, {})) {
+        if (event.seq <= partition.lastEvent) continue;
+        partition.lastEvent = event.seq;
+        events_.push_back({event.severity, event.code, partitionName(id) + ": " + event.text});
+    }
+    row.recordsApplied = summary.recordsApplied =
+        std::max(summary.recordsApplied, before.recordsApplied);
+    if (row.state == PartitionState::kRunning) {
+        const double forecast = clampPpm(row.forecast);
+        const double old = partition.forecast.value_or(forecast);
+        partition.forecast = old + kForecastSmoothing * (forecast - old);
+        if (const auto since = std::exchange(partition.assignedAt, {}))
+            events_.push_back({EventSeverity::kInfo, EventCode::kPartitionRunning,
+                               partitionName(id) + " is running on " + table_.rows[id].owner
+                                   + " after " + std::to_string((now_ - *since) / 1ms) + " ms"});
+    }
+    partition.summary = std::move(summary);
+}
+
+void CoordinatorView::commit(PartitionTable table)
+{
+    for (const PartitionAssignment& row : table.rows) {
+        if (row.epoch == table_.rows[row.partition].epoch) continue;
+        Partition& partition = partitions_[row.partition];
+        markReplaced(partition);
+        partition.worker = {};
+        partition.failingSince.reset();
+        partition.assignedAt = now_;
+    }
+    table_ = std::move(table);
+}
+
+void CoordinatorView::removing(const std::string& machine)
+{
+    if (hosts_.contains(machine)) hosts_[machine].removingUntil = now_ + kRemovalRepeatedWithin;
+}
+
+void CoordinatorView::suspect(const std::string& machine, Nanos span)
+{
+    const auto found = hosts_.find(machine);
+    if (found != hosts_.end())
+        found->second.suspectUntil = std::max(found->second.suspectUntil, now_ + span);
+}
+
+const CoordinatorView::Host* CoordinatorView::host(const std::string& name) const
+{
+    const auto found = hosts_.find(name);
+    return found == hosts_.end() ? nullptr : &found->second;
+}
+
+bool CoordinatorView::isLost(const std::string& name) const
+{
+    const Host* const found = host(name);
+    return found == nullptr || found->state == NodeState::kDead
+           || !found->machine.is(MachineRole::kNode);
+}
+
+bool CoordinatorView::isLeaving(const Host& host) const
+{
+    return host.report.leaving || now_ < host.removingUntil;
+}
+
+bool CoordinatorView::isComplete() const
+{
+    return now_ >= kLostAfter || std::ranges::none_of(hosts_, [](const auto& one) {
+               return one.second.state == NodeState::kStarting;
+           });
+}
+
+TableUpdate CoordinatorView::updateFor(const Host& host) const
+{
+    const LogIndex base = host.report.term == term_ ? host.report.version : 0;
+    TableUpdate update{host.report.process, term_, base, table_.version};
+    for (const PartitionAssignment& row : table_.rows)
+        if (row.version > base) update.rows.push_back(row);
+    return update;
+}
+
+PartitionSnapshot CoordinatorView::describe(std::uint32_t partition) const
+{
+    const PartitionAssignment& assigned = table_.rows[partition];
+    const WorkerReport& worker = partitions_[partition].worker;
+    PartitionSnapshot row = partitions_[partition].summary.partitions.front();
+    row.id = partition;
+    row.owner = assigned.owner;
+    row.target = assigned.target;
+    row.epoch = assigned.epoch;
+    row.restarts = worker.restarts;
+    if (isLost(row.owner)) {
+        row.state = PartitionState::kUnassigned;
+        row.problem = "no machine is available: start or add a machine with the role node";
+    } else if (!row.target.empty()) {
+        row.state = PartitionState::kMoving;
+    } else if (!worker.problem.empty() && row.problem.empty()) {
+        row.problem = worker.problem;
+        // One exit and a long restore are not a reason to move.
+        if (!worker.alive || worker.failures > 1) row.state = PartitionState::kFailing;
+    }
+    return row;
+}
+
+ClusterSnapshot CoordinatorView::snapshot() const
+{
+    std::vector<const ClusterSnapshot*> summaries;
+    summaries.reserve(partitions_.size());
+    for (const Partition& partition : partitions_)
+        summaries.push_back(&partition.summary);
+    ClusterSnapshot all = mergeSummaries(summaries);
+    addCounters(all, retired_);
+    // A worker cannot tell a move from a failure.
+    all.recoveriesDone = table_.failovers + workerFailures_;
+    all.balance = table_.balance;
+    all.movesDone += table_.moves;
+    for (const PartitionAssignment& row : table_.rows)
+        all.partitions.push_back(describe(row.partition));
+    const auto add = [](Ppm& sum, double more) { sum = clampPpm(sum + more); };
+    for (const auto& [name, one] : hosts_) {
+        if (!one.machine.is(MachineRole::kNode)) continue;
+        NodeSnapshot& node = all.nodes.emplace_back(NodeSnapshot{one.machine.node, one.state});
+        node.lastHeardMs = (now_ - one.heard) / 1ms;
+        node.cordoned = std::ranges::count(table_.cordoned, name) > 0;
+        node.place = one.machine.place;
+        for (const PartitionSnapshot& row : all.partitions) {
+            if (row.owner != name) continue;
+            node.shards += row.shards;
+            add(node.load, row.load);
+            add(node.predicted, row.forecast);
+            for (const NodeSnapshot& process : partitions_[row.id].summary.nodes) {
+                add(node.cpu, process.cpu);
+                node.rssBytes += process.rssBytes;
+                node.residentBytes += process.residentBytes;
+                node.spilledBytes += process.spilledBytes;
+                node.netBytes += process.netBytes;
+            }
+        }
+    }
+    std::ranges::sort(all.nodes, {}, &NodeSnapshot::id);
+    return all;
+}
+
+}  // namespace foreshard

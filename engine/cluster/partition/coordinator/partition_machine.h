@@ -1,0 +1,63 @@
+#pragma once
+// PartitionMachine is the cluster logic of one machine of a partitioned cluster: the transport, the
+// membership list, the agent and, while the machine leads, the coordinator. Everything runs on the
+// strand of its Env, including the control log and all callbacks.
+//
+// The host delivers traffic to kMachinesDoor and kClientsDoor and dials dialedName() of every
+// control machine, as for MachineDoor. On a machine with the role control, the host then opens the
+// control log on env(), forwards the log's leadership changes to lead(), and calls attach().
+#include "engine/cluster/membership/roster_keeper.h"
+#include "engine/cluster/partition/coordinator/agent.h"
+#include "engine/common/model/history.h"
+
+namespace foreshard {
+
+class MachineAdmin;
+
+class PartitionMachine {
+public:
+    // Every callback may be empty.
+    struct Options {
+        Machine self;
+        Roster roster;
+        std::string version = {};  // of the program
+        std::uint32_t protocol = kProtocol;
+        BalanceMode balance = BalanceMode::kOff;  // until `ctl balance` sets another mode
+        LogSink log = {};
+        std::function<void(const Roster&)> onRoster = {};  // a newer one, to store and to dial
+        std::function<void()> onNoLeader = {};             // every 15 s without a leader
+        // The coordinator's events. If set, HistoryCommand is forwarded from "control" to
+        // "history".
+        std::function<void(HistoryEntry)> onHistory = {};
+        std::function<void()> onLeaderHeard = {};  // several times a second
+    };
+
+    PartitionMachine(Env& env, Options options, PartitionWorkers& workers);
+    ~PartitionMachine();
+    PartitionMachine(const PartitionMachine&) = delete;
+    PartitionMachine& operator=(const PartitionMachine&) = delete;
+
+    Status start();
+    // Its network reaches the other members of the control log.
+    Env& env();
+    // `raft` is null with etcd, which needs `resign` instead. Destroy the log just before this
+    // object.
+    RosterKeeper& attach(ReplicatedLog& log, RaftMember* raft, std::function<void()> resign = {});
+    // Enables join-token, remove-machine and the failover drill. Call right after attach().
+    void setAdmin(MachineAdmin& admin);
+    // May be called before attach().
+    void lead(bool leads);
+    // Counts and logs a peer that the network has refused.
+    void refused(const std::string& text);
+
+    // To stop a machine: agent().drain(), agent().shutDown(), then RosterKeeper::handOver().
+    Agent& agent();
+    // The status of the whole cluster; empty unless the coordinator runs on this machine.
+    std::optional<ClusterSnapshot> snapshot();
+
+private:
+    struct Parts;
+    std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,104 @@
+#include "engine/cluster/partition/coordinator/partition_placement.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace foreshard {
+namespace {
+
+// Added to each forecast, so that nearly idle partitions are spread by their number.
+constexpr double kWorkerOverhead = kOneNode * 0.02;
+// Of the moved load. Without this margin, noise would move a partition back and forth.
+constexpr double kGainMin = 0.25;
+
+}  // namespace
+
+PartitionPlacement::PartitionPlacement(const CoordinatorView& view, const PartitionTable& table)
+{
+    double sum = 0;
+    double known = 0;
+    for (const CoordinatorView::Partition& partition : view.partitions()) {
+        sum += partition.forecast.value_or(0);
+        known += partition.forecast ? 1 : 0;
+    }
+    for (const auto& [name, host] : view.hosts())
+        machines_[name].fitness = fitness(view, table, name);
+    const double mean = sum / std::max(known, 1.0);
+    for (const PartitionAssignment& row : table.rows) {
+        weights_.push_back(kWorkerOverhead
+                           + view.partitions()[row.partition].forecast.value_or(mean));
+        Candidate& machine = machines_[destinationOf(row)];
+        machine.load += weights_.back();
+        machine.partitions.push_back(row.partition);
+    }
+}
+
+PartitionPlacement::Fitness PartitionPlacement::fitness(const CoordinatorView& view,
+                                                        const PartitionTable& table,
+                                                        const std::string& machine)
+{
+    if (view.isLost(machine)) return Fitness::kUnavailable;
+    const CoordinatorView::Host& host = view.hosts().at(machine);
+    if (host.state != NodeState::kUp || view.isLeaving(host)) return Fitness::kUnavailable;
+    if (std::ranges::count(table.cordoned, machine) > 0) return Fitness::kCordoned;
+    return view.now() < host.suspectUntil ? Fitness::kSuspect : Fitness::kHealthy;
+}
+
+std::string PartitionPlacement::leastLoaded(Fitness worst, const std::string& except) const
+{
+    std::string chosen;
+    const Candidate* best = nullptr;
+    for (const auto& [name, one] : machines_) {
+        if (one.fitness > worst || name == except) continue;
+        if (best != nullptr
+            && std::tie(best->fitness, best->load) <= std::tie(one.fitness, one.load))
+            continue;
+        best = &one;
+        chosen = name;
+    }
+    return chosen;
+}
+
+double PartitionPlacement::gain(std::uint32_t partition, const Candidate& from,
+                                const Candidate& to) const
+{
+    return std::min(weights_[partition], from.load - to.load - weights_[partition]);
+}
+
+std::optional<PartitionPlacement::Move> PartitionPlacement::shareFor(
+    const std::string& machine) const
+{
+    const Candidate& to = machines_.at(machine);
+    const Candidate* from = &to;
+    for (const auto& [name, one] : machines_) {
+        const bool fuller = std::pair(one.partitions.size(), one.load)
+                            > std::pair(from->partitions.size(), from->load);
+        if (one.fitness <= Fitness::kSuspect && fuller) from = &one;
+    }
+    if (from->partitions.size() <= to.partitions.size() + 1) return std::nullopt;
+    const auto gainOf = [&](std::uint32_t id) { return gain(id, *from, to); };
+    return Move{std::ranges::max(from->partitions, {}, gainOf), machine};
+}
+
+std::optional<PartitionPlacement::Move> PartitionPlacement::bestMove(Fitness worst) const
+{
+    const auto lightest = std::ranges::min_element(machines_, {}, [worst](const auto& one) {
+        return std::pair(one.second.fitness > worst, one.second.load);
+    });
+    if (lightest == machines_.end() || lightest->second.fitness > worst) return std::nullopt;
+    const Candidate& to = lightest->second;
+    std::optional<Move> best;
+    std::pair<double, double> rank;  // the busiest machine first
+    for (const auto& [name, from] : machines_) {
+        if (from.fitness > Fitness::kSuspect) continue;
+        for (const std::uint32_t id : from.partitions) {
+            const std::pair next(from.load, gain(id, from, to));
+            if (next.second < kGainMin * weights_[id] || next <= rank) continue;
+            rank = next;
+            best = Move{id, lightest->first, 1 - to.load / from.load};
+        }
+    }
+    return best;
+}
+
+}  // namespace foreshard

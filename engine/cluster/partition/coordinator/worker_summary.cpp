@@ -1,0 +1,271 @@
+#include "engine/cluster/partition/coordinator/worker_summary.h"
+
+#include <algorithm>
+#include <map>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kInputsNamed = 4;
+constexpr std::size_t kPartsKept = 16;
+constexpr std::size_t kEventsKept = 4;
+constexpr WallMillis kEventsKeptMs = 5000;
+
+// Another machine might not have this problem.
+bool isBlocked(const SourceSnapshot& source)
+{
+    const bool awaitsFile =
+        source.problemCode == ProblemCode::kSourceWaiting && source.sight.unit != "messages";
+    return !source.problem.empty() && !awaitsFile
+           && source.problemCode != ProblemCode::kRowUnterminated;
+}
+
+PartitionState partitionStateOf(const ClusterSnapshot& engine)
+{
+    if (engine.state == EngineState::kDone) return PartitionState::kDone;
+    if (engine.state == EngineState::kFailed || isBlocked(engine.source))
+        return PartitionState::kFailing;
+    const bool live = std::ranges::all_of(engine.shards, [](const ShardSnapshot& shard) {
+        return shard.state == ShardState::kLive || shard.state == ShardState::kMoving;
+    });
+    return live && engine.state != EngineState::kStarting ? PartitionState::kRunning
+                                                          : PartitionState::kStarting;
+}
+
+PartitionSnapshot partitionRowOf(const ClusterSnapshot& engine)
+{
+    PartitionSnapshot row;
+    row.state = partitionStateOf(engine);
+    const SourceSight& sight = engine.source.sight;
+    for (std::size_t i = 0; i < std::min(kInputsNamed, sight.parts.size()); ++i)
+        row.inputs.append(i == 0 ? "" : ", ").append(sight.parts[i].name);
+    row.inputCount = std::max<std::uint64_t>(sight.partCount, sight.parts.size());
+    if (row.inputCount > kInputsNamed) row.inputs += ", ...";
+    row.recordsPerSecond = engine.recordsPerSecond;
+    row.lagRecords = engine.flow.unreadRecords + engine.flow.unappliedRecords;
+    row.lagMs = engine.flow.lagMs;
+    row.p99Micros = engine.latency.p99;
+    for (const ShardSnapshot& shard : engine.shards) {
+        const Ppm ahead = shard.ahead.empty() ? shard.predicted : shard.ahead.back().p50;
+        row.load = std::min(kLoadMax, row.load + shard.actual);
+        row.forecast = std::min(kLoadMax, row.forecast + ahead);
+    }
+    row.shards = static_cast<std::uint32_t>(engine.shards.size());
+    for (const OperatorSnapshot& one : engine.operators)
+        row.stateBytes += one.figures.bytes;
+    for (const StageSnapshot& stage : engine.stages)
+        row.stateBytes += stage.figures.stateBytes;
+    row.recordsApplied = engine.recordsApplied;
+    row.restores = engine.recoveriesDone + engine.restoresDone;
+    row.uptimeSeconds = engine.uptimeSeconds;
+    for (const std::string* text : {&engine.failure, &engine.source.problem, &engine.sink.problem})
+        if (row.problem.empty()) row.problem = *text;
+    return row;
+}
+
+template <class T, class... Member>
+void addMembers(T& total, const T& one, Member... member)
+{
+    ((total.*member += one.*member), ...);
+}
+
+template <class T, class... Member>
+void maxMembers(T& total, const T& one, Member... member)
+{
+    ((total.*member = std::max(total.*member, one.*member)), ...);
+}
+
+// A partition without input has no event time, and must not hide that of the others.
+void keepEarlier(std::int64_t& total, std::int64_t one)
+{
+    if (one != kNoTime && (total == kNoTime || one < total)) total = one;
+}
+
+void keepMostLagging(std::vector<SourcePart>& parts, std::size_t count)
+{
+    std::ranges::stable_sort(parts, std::greater<>(),
+                             [](const SourcePart& part) { return part.end - part.position; });
+    parts.resize(std::min(parts.size(), count));
+    // Shorter names first, so that 10 follows 9.
+    std::ranges::stable_sort(parts, {}, [](const SourcePart& part) {
+        return std::pair(part.name.size(), std::string_view(part.name));
+    });
+}
+
+// The partition that most workers wait for; see ShuffleSight::slowest.
+std::uint32_t mostAwaited(const std::vector<const ClusterSnapshot*>& summaries)
+{
+    std::map<std::uint32_t, std::size_t> votes;
+    std::uint32_t most = 0;
+    for (const ClusterSnapshot* one : summaries) {
+        const std::uint32_t slowest = one->source.sight.shuffle.slowest;
+        if (slowest == 0) continue;
+        const std::size_t count = ++votes[slowest];
+        if (count > votes[most]) most = slowest;
+    }
+    return most;
+}
+
+void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
+{
+    using S = SourceSnapshot;
+    addMembers(total, one, &S::nextOffset, &S::startOffset);
+    maxMembers(total, one, &S::blockedNanos);
+    total.end = total.end && one.end;
+    keepEarlier(total.streamTimeMs, one.streamTimeMs);
+    if (total.lastReject.empty()) {
+        total.lastReject = one.lastReject;
+        total.firstReject = one.firstReject;
+        total.newestReject = one.newestReject;
+    }
+    if (total.problem.empty()) {
+        total.problem = one.problem;
+        total.problemCode = one.problemCode;
+    }
+    SourceSight& sight = total.sight;
+    addMembers(sight, one.sight, &SourceSight::partCount, &SourceSight::lag);
+    if (sight.unit.empty()) sight.unit = one.sight.unit;
+    if (sight.waitingFor.empty()) sight.waitingFor = one.sight.waitingFor;
+    sight.parts.insert(sight.parts.end(), one.sight.parts.begin(), one.sight.parts.end());
+    using H = ShuffleSight;
+    addMembers(sight.shuffle, one.sight.shuffle, &H::rowsSent, &H::rowsReceived);
+    maxMembers(sight.shuffle, one.sight.shuffle, &H::busy);
+}
+
+void mergeJob(ClusterSnapshot& total, const ClusterSnapshot& one)
+{
+    for (std::size_t i = 0; i < std::min(total.operators.size(), one.operators.size()); ++i) {
+        total.operators[i].figures.add(one.operators[i].figures);
+        keepEarlier(total.operators[i].watermarkMs, one.operators[i].watermarkMs);
+        maxMembers(total.operators[i], one.operators[i], &OperatorSnapshot::lagMs);
+    }
+    for (std::size_t i = 0; i < std::min(total.stages.size(), one.stages.size()); ++i) {
+        using S = StageSample;
+        S& stage = total.stages[i];
+        const S& more = one.stages[i];
+        stage.figures.add(more.figures);
+        addMembers(stage, more, &S::rowsInPerSecond, &S::rowsOutPerSecond, &S::shards);
+        maxMembers(stage, more, &S::latencyMicros, &S::backpressure);
+        keepEarlier(stage.watermarkMs, more.watermarkMs);
+        stage.load = clampPpm(static_cast<double>(stage.load) + more.load);
+    }
+}
+
+void mergeInto(ClusterSnapshot& total, const ClusterSnapshot& one)
+{
+    using C = ClusterSnapshot;
+    addMembers(total, one, &C::recordsApplied, &C::recordsPerSecond, &C::bytesPerSecond,
+               &C::recordsPerSecondOfRun, &C::boxBytes, &C::deadLetters);
+    addCounters(total, one);
+    maxMembers(total, one, &C::checkpointOverhead);
+    if (one.diskFreeBytes != 0
+        && (total.diskFreeBytes == 0 || one.diskFreeBytes < total.diskFreeBytes))
+        total.diskFreeBytes = one.diskFreeBytes;
+    using L = LatencySnapshot;
+    for (const auto of : {&C::latency, &C::latencyOfRun, &C::outputLatency, &C::outputLatencyOfRun})
+        maxMembers(total.*of, one.*of, &L::p50, &L::p90, &L::p99, &L::p999, &L::max);
+    using F = FlowSnapshot;
+    addMembers(total.flow, one.flow, &F::readPerSecond, &F::writtenPerSecond, &F::unreadRecords,
+               &F::unappliedRecords, &F::shardsBlocked);
+    maxMembers(total.flow, one.flow, &F::measured, &F::lagMs, &F::sourceBlocked);
+    total.sink.pendingBytes += one.sink.pendingBytes;
+    if (total.sink.problem.empty()) {
+        total.sink.problem = one.sink.problem;
+        total.sink.problemCode = one.sink.problemCode;
+    }
+    mergeSource(total.source, one.source);
+    mergeJob(total, one);
+}
+
+}  // namespace
+
+ClusterSnapshot summarizeWorker(ClusterSnapshot engine)
+{
+    engine.partitions = {partitionRowOf(engine)};
+    NodeSnapshot process;
+    for (const NodeSnapshot& node : engine.nodes) {
+        addMembers(process, node, &NodeSnapshot::cpu, &NodeSnapshot::netBytes,
+                   &NodeSnapshot::residentBytes, &NodeSnapshot::spilledBytes);
+        maxMembers(process, node, &NodeSnapshot::rssBytes);
+    }
+    engine.nodes = {process};
+    std::erase_if(engine.events, [&engine](const EventSnapshot& event) {
+        return event.severity == EventSeverity::kInfo
+               || engine.wallMs - event.wallMs > kEventsKeptMs;
+    });
+    if (engine.events.size() > kEventsKept)
+        engine.events.erase(engine.events.begin(), engine.events.end() - kEventsKept);
+    keepMostLagging(engine.source.sight.parts, kPartsKept);
+    const auto drop = [](auto&... lists) { ((lists = std::decay_t<decltype(lists)>()), ...); };
+    drop(engine.shards, engine.raft, engine.checkpoints, engine.recoveries, engine.moves,
+         engine.plans, engine.proposals, engine.drills, engine.capacity, engine.savepoints,
+         engine.source.rejectSamples, engine.source.replicaNews);
+    return engine;
+}
+
+ClusterSnapshot startingSummary(const std::string& problem)
+{
+    ClusterSnapshot engine;
+    engine.source.problem = problem;
+    return summarizeWorker(std::move(engine));
+}
+
+void markStopped(ClusterSnapshot& summary)
+{
+    summary.recordsPerSecond = summary.bytesPerSecond = 0;
+    summary.flow.readPerSecond = summary.flow.writtenPerSecond = 0;
+    summary.latency = summary.outputLatency = {};
+    summary.diskFreeBytes = 0;
+    summary.source.end = false;
+    summary.source.problem.clear();
+    summary.source.problemCode = ProblemCode::kUnknown;
+    summary.source.sight.waitingFor.clear();
+    summary.source.sight.shuffle.slowest = 0;
+    summary.sink.problem.clear();
+    summary.nodes.clear();
+    for (StageSnapshot& stage : summary.stages)
+        stage.rowsInPerSecond = stage.rowsOutPerSecond = 0;
+    for (PartitionSnapshot& row : summary.partitions) {
+        row.state = PartitionState::kStarting;
+        row.recordsPerSecond = row.uptimeSeconds = 0;
+        row.p99Micros = row.load = 0;
+        row.problem.clear();
+    }
+}
+
+void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one)
+{
+    using C = ClusterSnapshot;
+    addMembers(total, one, &C::checkpointCount, &C::checkpointBytes, &C::restoresDone,
+               &C::movesDone, &C::refusedMessages);
+    addMembers(total.sink, one.sink, &SinkSnapshot::rows, &SinkSnapshot::bytes);
+    using S = SourceSnapshot;
+    addMembers(total.source, one.source, &S::bytesIn, &S::recordsIn, &S::recordsRejected,
+               &S::bytesInvalidUtf8, &S::rejectedLines, &S::blankLines, &S::timesUnreadable,
+               &S::recordsFiltered, &S::slowRows);
+    total.source.sight.shuffle.bytesSent += one.source.sight.shuffle.bytesSent;
+    std::vector<std::uint64_t>& rejects = total.source.rejectsByReason;
+    rejects.resize(std::max(rejects.size(), one.source.rejectsByReason.size()));
+    for (std::size_t i = 0; i < one.source.rejectsByReason.size(); ++i)
+        rejects[i] += one.source.rejectsByReason[i];
+}
+
+ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summaries)
+{
+    // Only an engine that has started describes the job.
+    const auto first = std::ranges::find_if(
+        summaries, [](const ClusterSnapshot* one) { return one->state != EngineState::kStarting; });
+    if (first == summaries.end()) return {};
+    ClusterSnapshot total = **first;
+    for (const ClusterSnapshot* one : summaries)
+        if (one != *first) mergeInto(total, *one);
+    keepMostLagging(total.source.sight.parts, SourceSight::kPartsMax);
+    total.source.sight.shuffle.slowest = mostAwaited(summaries);
+    total.state = EngineState::kRunning;
+    total.failure.clear();
+    total.partitions.clear();
+    total.nodes.clear();
+    return total;
+}
+
+}  // namespace foreshard

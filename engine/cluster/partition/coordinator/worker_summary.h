@@ -1,0 +1,21 @@
+#pragma once
+// What a worker reports, and how the reports add up to the cluster's status. A summary is a
+// snapshot without its long lists and with one entry in `partitions`, so encode() and decode()
+// carry it between processes. Pure.
+#include "engine/common/model/snapshot.h"
+
+namespace foreshard {
+
+ClusterSnapshot summarizeWorker(ClusterSnapshot engine);
+// For a worker whose engine has not started. `problem`: the error that the worker is retrying, such
+// as an unreachable broker; empty while the worker makes progress.
+ClusterSnapshot startingSummary(const std::string& problem = {});
+
+// Keeps the counters of a worker that has stopped, and clears its rates and problems.
+void markStopped(ClusterSnapshot& summary);
+// Adds the counters that restart with each worker.
+void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one);
+// Counters and rates are sums. Latencies, lag in time and watermarks are the worst partition's.
+ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summaries);
+
+}  // namespace foreshard

@@ -1,0 +1,190 @@
+#include "engine/cluster/partition/log/fenced_log.h"
+
+#include "engine/common/wire/varint.h"
+#include "engine/connectors/source/source_file.h"
+
+#include <algorithm>
+
+namespace foreshard::partition_log {
+namespace {
+
+constexpr std::uint32_t kMessageMagic = 0x4C505346;  // "FSPL"
+constexpr std::size_t kPieceBytes = BrokerLog::kMessageBytesMax - 256;
+constexpr std::size_t kPiecesPerCall = 16;
+constexpr Nanos kReadWait = 1s;
+constexpr const char* kNextStep = ": restore the broker's data, or create a new cluster";
+
+struct Piece {
+    Cursor writer;  // what the writer had read; for a claim, with the claimant's epoch
+    Cursor anchor;
+    std::uint64_t claimant = 0;  // 0: not a claim
+    std::uint64_t index = 0;
+    std::uint64_t count = 0;
+    BytesView bytes = {};
+};
+
+Bytes encodePiece(const Piece& piece)
+{
+    Bytes body;
+    appendCursor(body, piece.writer);
+    appendCursor(body, piece.anchor);
+    for (const std::uint64_t number : {piece.claimant, piece.index, piece.count})
+        appendVarint(body, number);
+    body += piece.bytes;
+    return sealSourceFile(kMessageMagic, body);
+}
+
+Result<Piece> decodePiece(BytesView bytes, std::uint64_t position)
+{
+    const std::string name = "message " + std::to_string(position);
+    const Result<BytesView> body = openSourceFile(kMessageMagic, bytes, name);
+    if (!body.ok()) return body.error().code == Errc::kCorrupt ? invalid(name) : body.error();
+    NumberReader in(*body);
+    const Piece piece{takeCursor(in), takeCursor(in), takeVarint(in),
+                      takeVarint(in), takeVarint(in), in.rest()};
+    const bool hasData =
+        piece.index < piece.count && !piece.bytes.empty() && piece.writer.owner != 0;
+    if (!in.ok() || piece.anchor.position > piece.writer.position
+        || (piece.claimant == 0 && !hasData))
+        return invalid(name);
+    if (piece.writer.position > position)
+        return lostMessages(name + " was written after message "
+                            + std::to_string(piece.writer.position - 1));
+    return piece;
+}
+
+Result<std::vector<LogMessage>> readStored(BrokerLog& log, std::uint64_t from, std::size_t bytes)
+{
+    FS_TRY(std::vector<LogMessage> messages, log.read(from, bytes, kReadWait));
+    if (!messages.empty() && messages.front().position == from) return messages;
+    FS_TRY(const LogExtent extent, log.extent());
+    const std::string name = "message " + std::to_string(from);
+    if (!messages.empty() || extent.end <= from) return lostMessages(name + " is missing");
+    return Error{Errc::kUnavailable, "the broker did not deliver " + name + " in time"};
+}
+
+}  // namespace
+
+void appendCursor(Bytes& out, const Cursor& cursor)
+{
+    for (const std::uint64_t number : {cursor.position, cursor.entry, cursor.owner, cursor.epoch})
+        appendVarint(out, number);
+}
+
+Cursor takeCursor(NumberReader& in)
+{
+    return {takeVarint(in), takeVarint(in), takeVarint(in), takeVarint(in)};
+}
+
+Error invalid(const std::string& what)
+{
+    return {Errc::kCorrupt, what + " is invalid: the log is damaged" + kNextStep};
+}
+
+Error lostMessages(const std::string& evidence)
+{
+    return {Errc::kCorrupt,
+            evidence + ": the log was deleted or has lost acknowledged messages" + kNextStep};
+}
+
+Error fenced(std::uint64_t epoch)
+{
+    return {Errc::kStale, "another worker has claimed the partition, with epoch "
+                              + std::to_string(epoch) + " or later: this worker stops"};
+}
+
+Result<Cursor> FencedLog::findAnchor(BrokerLog& log, LogExtent extent)
+{
+    // The last messages may be those of a fenced writer, whose anchor is valid but old.
+    for (std::uint64_t position = extent.end; position-- > extent.first;) {
+        FS_TRY(const auto messages, readStored(log, position, 1));
+        FS_TRY(const Piece piece, decodePiece(messages.front().bytes, position));
+        if (piece.anchor.position >= extent.first) return piece.anchor;
+    }
+    if (extent.end == 0) return Cursor{};
+    FS_TRY(const LogExtent again, log.extent());
+    if (again.end > extent.end) return Error{Errc::kUnavailable, "the log is being trimmed"};
+    return lostMessages("no snapshot is left");
+}
+
+Status FencedLog::take(BytesView bytes, const Visit& visit)
+{
+    FS_TRY(const Piece piece, decodePiece(bytes, cursor_.position));
+    if (piece.writer.entry > cursor_.entry)
+        return lostMessages("entry " + std::to_string(cursor_.entry) + " is missing");
+    ++cursor_.position;
+    if (piece.writer.owner != cursor_.owner || piece.writer.epoch < cursor_.epoch) return {};
+    if (piece.claimant != 0) {
+        cursor_.owner = piece.claimant;
+        cursor_.epoch = piece.writer.epoch;
+        unfinished_.clear();
+    } else {
+        if (piece.writer.entry != cursor_.entry || piece.index != piece_) return {};
+        if (visit) unfinished_ += piece.bytes;
+        if (++piece_ < piece.count) return {};
+    }
+    piece_ = 0;
+    ++cursor_.entry;
+    return visit ? visit(std::exchange(unfinished_, {})) : Status{};
+}
+
+Status FencedLog::step(BrokerLog& log, const Visit& visit)
+{
+    while (!readAhead_.empty() && readAhead_.front().position != cursor_.position)
+        readAhead_.pop_front();
+    if (readAhead_.empty()) {
+        FS_TRY(auto messages, readStored(log, cursor_.position, kPiecesPerCall * kPieceBytes));
+        std::ranges::move(messages, std::back_inserter(readAhead_));
+    }
+    const Bytes bytes = std::move(readAhead_.front().bytes);
+    readAhead_.pop_front();
+    return take(bytes, visit);
+}
+
+Status FencedLog::readUntil(BrokerLog& log, std::uint64_t end, const Visit& visit)
+{
+    while (cursor_.position < end)
+        FS_TRY_STATUS(step(log, visit));
+    return {};
+}
+
+Result<std::uint64_t> FencedLog::claim(BrokerLog& log, std::uint64_t owner, std::uint64_t epoch,
+                                       const Cursor& anchor) const
+{
+    Piece piece{cursor_, anchor, owner};
+    piece.writer.epoch = epoch;
+    FS_TRY(const auto positions, log.append({encodePiece(piece)}));
+    if (positions.front() < cursor_.position) return lostMessages("the log has become shorter");
+    return positions.front() + 1;
+}
+
+Status FencedLog::appendPieces(BrokerLog& log, BytesView entry, const Cursor& anchor)
+{
+    const Cursor start = cursor_;
+    const std::uint64_t count = (entry.size() + kPieceBytes - 1) / kPieceBytes;
+    std::vector<Bytes> messages;
+    for (std::uint64_t i = piece_; i < count && messages.size() < kPiecesPerCall; ++i)
+        messages.push_back(
+            encodePiece({start, anchor, 0, i, count, entry.substr(i * kPieceBytes, kPieceBytes)}));
+    FS_TRY(const auto positions, log.append(messages));
+    if (positions.front() < start.position) return lostMessages("the log has become shorter");
+    // An earlier attempt may complete the entry. The next append then reads past the repeats.
+    for (std::size_t i = 0; i < messages.size() && cursor_.entry == start.entry;) {
+        const Status taken =
+            cursor_.position == positions[i] ? take(messages[i++], {}) : step(log, {});
+        if (taken.ok()) continue;
+        // Only a successor trims beyond this writer's cursor.
+        return taken.error().code == Errc::kGap ? fenced(cursor_.epoch) : taken.error();
+    }
+    return cursor_.owner == start.owner ? Status{} : fenced(cursor_.epoch);
+}
+
+Status FencedLog::append(BrokerLog& log, BytesView entry, const Cursor& anchor)
+{
+    FS_CHECK(!entry.empty());
+    for (const std::uint64_t number = cursor_.entry; cursor_.entry == number;)
+        FS_TRY_STATUS(appendPieces(log, entry, anchor));
+    return {};
+}
+
+}  // namespace foreshard::partition_log

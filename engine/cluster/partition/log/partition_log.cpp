@@ -1,0 +1,147 @@
+#include "engine/cluster/partition/log/partition_log.h"
+
+#include "engine/cluster/partition/log/partition_restore.h"
+#include "engine/cluster/partition/log/partition_writer.h"
+
+#include <atomic>
+
+namespace foreshard {
+namespace partition_log {
+
+// Carries the edge's calls to the writer's strand, and the writer's events back.
+class EdgePort final : public BoxReplica, public std::enable_shared_from_this<EdgePort> {
+public:
+    EdgePort(std::string broker, LogSink log) : broker_(std::move(broker)), log_(std::move(log)) {}
+
+    void connect(Strand& strand, const std::shared_ptr<PartitionWriter>& writer)
+    {
+        strand_ = &strand;
+        writer_ = writer;
+    }
+    void report(const Result<std::uint64_t>& committed) const
+    {
+        if (heard_ && !ended_) heard_(committed);
+    }
+    void setTrouble(const std::string& cause) { trouble_ = std::make_shared<std::string>(cause); }
+
+    void begin(Heard heard, bool /*pushed*/) override
+    {
+        strand_->post(
+            [self = shared_from_this(), heard = std::move(heard)] { self->heard_ = heard; });
+    }
+    void end() override { ended_ = true; }
+    void publish(ReplicaBatch batch) override
+    {
+        strand_->post([weak = writer_, batch = std::move(batch)]() mutable {
+            if (const auto writer = weak.lock()) writer->publish(std::move(batch));
+        });
+    }
+    // The log has its own retention: a new owner's boxes begin late, but the history stays.
+    void retain(Retention /*retention*/) override {}
+    void say(const std::string& text) override
+    {
+        if (log_) log_(LogLevel::kWarning, text);
+    }
+    Sight sight() const override { return {broker_, {}, *trouble_.load(), {}}; }
+
+private:
+    std::string broker_;
+    LogSink log_;
+    Strand* strand_ = nullptr;
+    std::weak_ptr<PartitionWriter> writer_;
+    Heard heard_;
+    std::atomic<bool> ended_{false};
+    std::atomic<std::shared_ptr<std::string>> trouble_{std::make_shared<std::string>()};
+};
+
+namespace {
+
+std::unique_ptr<BrokerLog> openLog(BrokerLogs& logs, std::uint32_t partition)
+{
+    return logs.open("p-" + std::to_string(partition));
+}
+
+std::string describeLog(const BrokerLogs& logs, std::uint32_t partition)
+{
+    return "the log of partition " + std::to_string(partition) + " in " + logs.describe();
+}
+
+}  // namespace
+}  // namespace partition_log
+
+struct PartitionLog::Parts {
+    Parts(Disk& disk, Random& random, BrokerLogs& logs, PartitionLogOptions given)
+        : options(std::move(given)),
+          name(partition_log::describeLog(logs, options.partition)),
+          log(partition_log::openLog(logs, options.partition)),
+          restore({disk, random, *log, options}),
+          port(std::make_shared<partition_log::EdgePort>(logs.describe(), options.log)),
+          writer(std::make_shared<partition_log::PartitionWriter>(*log, options))
+    {
+    }
+
+    PartitionLogOptions options;
+    std::string name;
+    std::unique_ptr<BrokerLog> log;
+    partition_log::PartitionRestore restore;
+    std::shared_ptr<partition_log::EdgePort> port;
+    std::shared_ptr<partition_log::PartitionWriter> writer;
+};
+
+PartitionLog::PartitionLog(Disk& disk, Random& random, BrokerLogs& logs,
+                           PartitionLogOptions options)
+    : parts_(std::make_unique<Parts>(disk, random, logs, std::move(options)))
+{
+}
+
+PartitionLog::~PartitionLog() = default;
+
+Status PartitionLog::restore()
+{
+    return parts_->restore.run().during("restore from " + parts_->name);
+}
+
+Status PartitionLog::start(Env& control, std::function<void(const Error&)> failed)
+{
+    Parts& parts = *parts_;
+    parts.port->connect(control.strand, parts.writer);
+    partition_log::PartitionWriter::Events events;
+    events.committed = [&parts](std::uint64_t batch) { parts.port->report(batch); };
+    events.unavailable = [&parts](const std::string& cause) { parts.port->setTrouble(cause); };
+    events.failed = [&parts, failed = std::move(failed)](const Error& cause) {
+        const Error error = cause.during("append to " + parts.name);
+        parts.port->report(error);
+        failed(error);
+    };
+    return parts.writer->start(control, parts.restore.cursor(), parts.restore.takeSummary(),
+                               std::move(events));
+}
+
+std::shared_ptr<BoxReplica> PartitionLog::replica() { return parts_->port; }
+
+ReplicatedLog& PartitionLog::member() { return *parts_->writer; }
+
+std::uint64_t PartitionLog::fencedBy() const
+{
+    return std::max(parts_->restore.cursor().epoch, parts_->writer->newestEpoch());
+}
+
+Status copyPartition(Disk& disk, Random& random, BrokerLogs& logs,
+                     const PartitionLogOptions& options, RestoreDepth depth)
+{
+    // The caller's next attempt starts from nothing, so a copy that is advancing continues here.
+    constexpr int kStallsMax = 3;
+    const std::unique_ptr<BrokerLog> log = partition_log::openLog(logs, options.partition);
+    partition_log::PartitionRestore restore({disk, random, *log, options, depth});
+    std::uint64_t reached = 0;
+    for (int stalls = 0;;) {
+        const Status status = restore.run();
+        stalls = restore.progress() > reached ? 0 : stalls + 1;
+        reached = std::max(reached, restore.progress());
+        if (status.ok() || status.error().code != Errc::kUnavailable || reached == 0
+            || stalls == kStallsMax)
+            return status.during("read " + partition_log::describeLog(logs, options.partition));
+    }
+}
+
+}  // namespace foreshard

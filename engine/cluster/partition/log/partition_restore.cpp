@@ -1,0 +1,205 @@
+#include "engine/cluster/partition/log/partition_restore.h"
+
+#include "engine/common/wire/envelope.h"
+#include "engine/connectors/source/source_file.h"
+#include "engine/storage/box/box_segments.h"
+#include "engine/storage/control_log/control_reader.h"
+
+#include <algorithm>
+
+namespace foreshard::partition_log {
+namespace {
+
+constexpr std::uint32_t kClaimMagic = 0x4F505346;  // "FSPO"
+constexpr const char* kClaimFile = "partition.owner";
+
+Result<ControlState> controlStateOf(BytesView journal)
+{
+    ControlReader reader(DataDirectory::names().controlLog());
+    for (std::uint64_t position = 0; position < journal.size();) {
+        const Result<EnvelopeView> envelope = openEnvelope(journal.substr(position));
+        if (!envelope.ok()) return invalid("a control log entry");
+        FS_TRY_STATUS(reader.take({1, position}, journal.substr(position, envelope->size)));
+        position += envelope->size;
+    }
+    return reader.state();
+}
+
+Status removeFiles(Disk& disk, const DataDirectory& folder)
+{
+    FS_TRY(const auto names, disk.list(folder.path()));
+    for (const std::string& name : names)
+        FS_TRY_STATUS(disk.remove(folder.at(name)));
+    return names.empty() ? Status{} : disk.syncDirectory(folder.path());
+}
+
+}  // namespace
+
+Cursor PartitionRestore::localClaim() const
+{
+    const Result<Bytes> bytes = context_.disk.readWhole(context_.data.at(kClaimFile));
+    if (!bytes.ok()) return {};
+    const Result<BytesView> body = openSourceFile(kClaimMagic, *bytes, kClaimFile);
+    NumberReader in(body.ok() ? *body : BytesView{});
+    return takeCursor(in);
+}
+
+Status PartitionRestore::writeLocalClaim(const Cursor& claim) const
+{
+    Bytes body;
+    appendCursor(body, claim);
+    return context_.disk.writeWhole(context_.data.at(kClaimFile),
+                                    sealSourceFile(kClaimMagic, body));
+}
+
+Status PartitionRestore::findEnd()
+{
+    const Result<LogExtent> found = context_.log.extent();
+    if (!found.ok() && found.error().code != Errc::kNotFound) return found.error();
+    const LogExtent extent = found.ok() ? *found : LogExtent{};
+    if (extent.end == 0) {
+        if (context_.options.mustExist || localClaim().entry > 0)
+            return lostMessages("the partition has run before, but its log is missing or empty");
+        if (context_.copy)
+            return Error{Errc::kNotFound,
+                         "the partition has not started yet: see `foreshard cluster status`"};
+        FS_TRY_STATUS(context_.log.create());
+    }
+    FS_TRY(const Cursor anchor, FencedLog::findAnchor(context_.log, extent));
+    reader_ = FencedLog(anchor);
+    summary_ = {};
+    extent_ = extent;
+    return {};
+}
+
+Status PartitionRestore::readToEnd()
+{
+    return reader_.readUntil(context_.log, extent_->end, [this](BytesView bytes) -> Status {
+        if (bytes.empty()) {
+            summary_.claimed(cursor().owner);
+            return {};
+        }
+        FS_TRY(const Entry entry, decodeLogEntry(bytes));
+        return summary_.apply(entry, bytes.size());
+    });
+}
+
+// The directory has only claims and control entries that the broker has acknowledged.
+Status PartitionRestore::checkNothingIsLost() const
+{
+    FS_TRY(const ControlState logged, controlStateOf(summary_.control));
+    const Result<ControlState> local = SingleControlLog::read(context_.disk, context_.data);
+    if (localClaim().entry > cursor().entry || (local.ok() && local->index > logged.index))
+        return lostMessages(context_.data.path() + " is ahead of the log");
+    return {};
+}
+
+Status PartitionRestore::claim()
+{
+    const std::uint64_t epoch = context_.options.epoch;
+    if (owner_ == 0) {
+        FS_TRY_STATUS(checkNothingIsLost());
+        owner_ = context_.random.next() | 1U;
+    }
+    // Repeats only if another claim arrived first.
+    while (cursor().owner != owner_) {
+        if (cursor().epoch > epoch
+            || std::ranges::count(summary_.owners, owner_, &Ownership::owner) > 0)
+            return fenced(cursor().epoch);
+        FS_TRY(extent_->end,
+               reader_.claim(context_.log, owner_, epoch, summary_.marks.back().cursor));
+        FS_TRY_STATUS(readToEnd());
+    }
+    return {};
+}
+
+Status PartitionRestore::prepareBoxes()
+{
+    Disk& disk = context_.disk;
+    const DataDirectory& data = context_.data;
+    // An operator or the broker may have deleted history.
+    while (summary_.marks.size() > 1 && summary_.marks.front().cursor.position < extent_->first)
+        summary_.marks.erase(summary_.marks.begin());
+    FS_TRY(const ControlState state, controlStateOf(summary_.control));
+    FS_TRY_STATUS(disk.createDirectories(data.path()));
+    if (disk.open(data.seal(), OpenMode::kRead).ok()) {
+        FS_TRY_STATUS(disk.remove(data.seal()));
+        FS_TRY_STATUS(disk.syncDirectory(data.path()));
+    }
+    auto boxes = std::make_unique<BoxRestore>(context_, summary_, state);
+    Cursor local = localClaim();
+    const auto known = std::ranges::find(summary_.owners, local.owner, &Ownership::owner);
+    FS_TRY(const bool reused, boxes->reuse(known == summary_.owners.end() ? 0 : known->lastBatch));
+    if (!reused) {
+        if (summary_.startFor(Floors(state).required) == nullptr) {
+            return Error{Errc::kCorrupt,
+                         "recovery needs records that were trimmed: checkpoints are damaged, or "
+                         "another program trimmed the log: restore the broker's data, or create a "
+                         "new cluster"};
+        }
+        if (std::exchange(local.owner, 0) != 0) FS_TRY_STATUS(writeLocalClaim(local));
+        FS_TRY(const std::uint32_t count, BoxSegments(disk, data).count());
+        for (BoxId box; box.value < count; ++box.value)
+            FS_TRY_STATUS(removeFiles(disk, data.box(box)));
+    }
+    boxes_ = std::move(boxes);
+    return {};
+}
+
+Status PartitionRestore::writeControlLog() const
+{
+    const std::string directory = context_.data.controlLog();
+    FS_TRY_STATUS(removeFiles(context_.disk, directory));
+    return summary_.control.empty() ? Status{}
+                                    : writeSegment(context_, directory, 1, {summary_.control});
+}
+
+Status PartitionRestore::writeSourceFiles() const
+{
+    Disk& disk = context_.disk;
+    FS_TRY(const auto names, disk.list(context_.data.path()));
+    for (const std::string& name : names) {
+        if (SourceAid::isOne(name)
+            && std::ranges::count(summary_.files, name, &SourceAid::name) == 0)
+            FS_TRY_STATUS(disk.remove(context_.data.at(name)));
+    }
+    for (const SourceAid& file : summary_.files) {
+        const std::string path = context_.data.at(file.name);
+        const Result<Bytes> local = disk.readWhole(path);
+        if (!local.ok() || *local != BytesView(file.bytes))
+            FS_TRY_STATUS(disk.writeWhole(path, file.bytes));
+    }
+    return {};
+}
+
+Status PartitionRestore::advance()
+{
+    if (!extent_) FS_TRY_STATUS(findEnd());
+    FS_TRY_STATUS(readToEnd());
+    if (!context_.copy) FS_TRY_STATUS(claim());
+    if (!boxes_) FS_TRY_STATUS(prepareBoxes());
+    FS_TRY_STATUS(boxes_->run());
+    FS_TRY_STATUS(writeControlLog());
+    FS_TRY_STATUS(writeSourceFiles());
+    if (context_.copy) return {};
+    if (const PartitionLogOptions& options = context_.options; options.log) {
+        options.log(LogLevel::kInfo, "partition=" + std::to_string(options.partition)
+                                         + " epoch=" + std::to_string(options.epoch)
+                                         + " restored batch=" + std::to_string(summary_.end.batch)
+                                         + " offset=" + std::to_string(summary_.end.nextOffset)
+                                         + " local_batch=" + std::to_string(boxes_->reusedBatch()));
+    }
+    return writeLocalClaim(cursor());
+}
+
+Status PartitionRestore::run()
+{
+    Status status = advance();
+    if (!status.ok() && status.error().code == Errc::kUnavailable) return status;
+    boxes_.reset();
+    extent_.reset();
+    if (status.ok() || status.error().code != Errc::kGap) return status;
+    return Error{Errc::kUnavailable, "the log was trimmed while it was being read: try again"};
+}
+
+}  // namespace foreshard::partition_log

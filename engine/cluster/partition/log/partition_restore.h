@@ -1,0 +1,40 @@
+#pragma once
+// PartitionRestore reads a partition log, claims it unless it makes a copy, and writes the
+// directory. Its calls block; one thread at a time.
+#include "engine/cluster/partition/log/box_restore.h"
+
+namespace foreshard::partition_log {
+
+class PartitionRestore {
+public:
+    explicit PartitionRestore(RestoreContext context) : context_(std::move(context)) {}
+
+    // As PartitionLog::restore().
+    Status run();
+    // Changes whenever run() gets further.
+    std::uint64_t progress() const { return cursor().position + (boxes_ ? boxes_->progress() : 0); }
+    const Cursor& cursor() const { return reader_.cursor(); }
+    Summary takeSummary() { return std::move(summary_); }
+
+private:
+    Status advance();
+    Status findEnd();
+    Status readToEnd();
+    Status checkNothingIsLost() const;
+    Status claim();
+    Status prepareBoxes();
+    Status writeControlLog() const;
+    Status writeSourceFiles() const;
+    // The claim under which the local boxes were written; all zero if unknown.
+    Cursor localClaim() const;
+    Status writeLocalClaim(const Cursor& claim) const;
+
+    RestoreContext context_;
+    std::optional<LogExtent> extent_;
+    FencedLog reader_;
+    Summary summary_;
+    std::uint64_t owner_ = 0;  // 0: no claim was sent
+    std::unique_ptr<BoxRestore> boxes_;
+};
+
+}  // namespace foreshard::partition_log

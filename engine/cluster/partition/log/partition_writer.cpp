@@ -1,0 +1,224 @@
+#include "engine/cluster/partition/log/partition_writer.h"
+
+#include "engine/storage/box/whole_batches.h"
+
+#include <algorithm>
+
+namespace foreshard::partition_log {
+namespace {
+
+// Small groups are this far apart on average, but a short burst does not wait.
+constexpr Nanos kGroupSpacing = 5ms;
+constexpr Nanos kGroupBurst = 8 * kGroupSpacing;
+constexpr Nanos kRetryStep = 20ms;
+constexpr int kRetryStepsMax = 16;
+constexpr int kQuietFailures = 2;
+constexpr std::uint64_t kSnapshotMessages = 256;
+constexpr WallMillis kSnapshotMs = 600'000;
+constexpr std::uint64_t kDefaultHistoryBytes = 256U << 20U;
+
+bool isFinal(Errc code)
+{
+    return code == Errc::kStale || code == Errc::kCorrupt || code == Errc::kUnsupported;
+}
+
+// The old checkpoint that `change` makes recovery depend on; null if there is none.
+const CheckpointInfo* revivedBy(const ControlChange& change, const ControlState& state)
+{
+    if (const auto* savepoint = std::get_if<SavepointChanged>(&change))
+        return state.checkpoints.find(savepoint->shard, savepoint->checkpoint);
+    const auto* listed = std::get_if<CheckpointListed>(&change);
+    return listed != nullptr && listed->info.setsBack ? &listed->info : nullptr;
+}
+
+}  // namespace
+
+// Belongs to the log's thread from send() until sent().
+struct PartitionWriter::Group {
+    FencedLog writer;
+    Cursor anchor;
+    Entry entry;
+    std::vector<ReplicaBatch> batches;
+    Bytes encoded = {};
+    int failures = 0;
+
+    Status appendTo(BrokerLog& log)
+    {
+        if (encoded.empty()) {
+            for (const ReplicaBatch& batch : batches) {
+                FS_TRY(entry.batches.emplace_back(), toLogged(batch));
+            }
+            FS_TRY(encoded, encodeLogEntry(entry));
+        }
+        Status status = writer.append(log, encoded, anchor);
+        if (status.ok() || status.error().code != Errc::kNotFound) return status;
+        return lostMessages("the log does not exist");
+    }
+};
+
+Status PartitionWriter::start(Env& env, const Cursor& claimed, Summary summary, Events events)
+{
+    strand_ = &env.strand;
+    cursor_ = claimed;
+    summary_ = std::move(summary);
+    events_ = std::move(events);
+    lastBatch_ = summary_.end.batch;
+    FS_TRY(journal_, SingleControlLog::open(env, options_.dataDirectory, options_.keepCheckpoints,
+                                            options_.logSnapshotBytesMin));
+    const auto replicate = [this](const SharedBytes& entries) {
+        control_ += BytesView(entries);
+        flushWhenDue();
+        return Status{};
+    };
+    journal_->replicateBy(replicate, [this] { return term(); });
+    return {};
+}
+
+void PartitionWriter::publish(ReplicaBatch batch)
+{
+    if (batch.batch != ++lastBatch_) {
+        return fail({Errc::kCorrupt,
+                     "the buffer boxes do not end where the log ends: their files changed after "
+                     "the restore: delete "
+                         + options_.dataDirectory});
+    }
+    batches_.push_back(std::move(batch));
+    flushWhenDue();
+}
+
+void PartitionWriter::propose(ControlChange change, LogIndex expectVersion, Done done)
+{
+    const CheckpointInfo* old = revivedBy(change, state());
+    if (old == nullptr) return journal_->propose(std::move(change), expectVersion, std::move(done));
+    // The local boxes may reach further back than the log, but a successor has only the log.
+    if (old->n < frameOf(summary_.marks.front().frames, old->shard)) {
+        return done(Error{Errc::kStale,
+                          "retention has deleted the records after this checkpoint from the "
+                          "partition log: choose a newer checkpoint"});
+    }
+    ++holds_;
+    journal_->propose(std::move(change), expectVersion,
+                      [this, done = std::move(done)](const Result<Applied>& applied) {
+                          --holds_;
+                          done(applied);
+                      });
+}
+
+RaftSnapshot PartitionWriter::view() const
+{
+    RaftSnapshot view = journal_->view();
+    view.term = term();
+    return view;
+}
+
+Status PartitionWriter::transferLeadership(std::uint32_t /*member*/)
+{
+    return Error{Errc::kInvalid, "a partition has no leader election: move the partition instead"};
+}
+
+void PartitionWriter::flushWhenDue()
+{
+    if (sending_ || failed_ || (control_.empty() && batches_.empty())) return;
+    const Instant now = strand_->now();
+    if (now < nextGroup_ && batches_.size() < kBatchesInFlightMax / 2) {
+        if (std::exchange(timerSet_, true)) return;
+        return strand_->postAfter(nextGroup_ - now, lifetime_.guard([this] {
+            timerSet_ = false;
+            flushWhenDue();
+        }));
+    }
+    nextGroup_ = std::clamp(nextGroup_, now - kGroupBurst, now) + kGroupSpacing;
+    sending_ = true;
+    const Cursor anchor = summary_.marks.back().cursor;
+    Entry entry{snapshotIfDue(), std::exchange(control_, {}), {}};
+    send(std::make_shared<Group>(
+        Group{FencedLog(cursor_), anchor, std::move(entry), std::exchange(batches_, {})}));
+}
+
+Bytes PartitionWriter::snapshotIfDue()
+{
+    const Mark& last = summary_.marks.back();
+    const WallMillis now = strand_->wallNow();
+    const std::uint64_t bytes = summary_.end.bytes - last.bytes;
+    const bool far = bytes >= options_.snapshotBytes
+                     || cursor_.position - last.cursor.position >= kSnapshotMessages;
+    const bool due = (far && bytes >= 2 * snapshotBytes_) || last.wallMs <= now - kSnapshotMs;
+    if (!due || state().index == 0) return {};
+    // Fails while committed entries are being written locally; a later group tries again.
+    Result<Bytes> control = journal_->snapshot();
+    if (!control.ok()) return {};
+    summary_.control = std::move(*control);
+    for (const auto& [shard, owner] : state().assignment.ended)
+        summary_.end.frames.erase(shard);
+    summary_.addMark(cursor_, now);
+    const bool limited = options_.retainBytes > 0 || options_.retainAge.count() > 0;
+    if (holds_ == 0)
+        summary_.expire(Floors(state()).kept, limited ? options_.retainBytes : kDefaultHistoryBytes,
+                        options_.retainAge);
+    Bytes snapshot = encodeSummary(summary_);
+    snapshotBytes_ = snapshot.size();
+    return snapshot;
+}
+
+void PartitionWriter::send(const std::shared_ptr<Group>& group)
+{
+    auto back = lifetime_.guard([this, group](const Status& status) { sent(group, status); });
+    log_.workLater(
+        [group, back](BrokerLog& log) mutable -> Disk::Then {
+            return [back, status = group->appendTo(log)]() mutable { back(status); };
+        },
+        *strand_);
+}
+
+void PartitionWriter::sent(const std::shared_ptr<Group>& group, const Status& status)
+{
+    cursor_ = group->writer.cursor();
+    if (failed_) return;
+    if (!status.ok()) {
+        if (isFinal(status.error().code)) return fail(status.error());
+        if (++group->failures >= kQuietFailures) events_.unavailable(status.error().message);
+        return strand_->postAfter(kRetryStep * std::min(group->failures, kRetryStepsMax),
+                                  lifetime_.guard([this, group] { send(group); }));
+    }
+    if (group->failures >= kQuietFailures) events_.unavailable({});
+    const Entry& entry = group->entry;
+    if (const Status applied = summary_.apply(entry, group->encoded.size()); !applied.ok())
+        return fail(applied.error());
+    if (!entry.batches.empty()) events_.committed(summary_.end.batch);
+    if (!entry.control.empty()) {
+        journal_->takeCommitted(entry.control, [this](const Status& stored) {
+            if (!stored.ok()) fail(stored.error());
+        });
+    }
+    if (!entry.snapshot.empty()) trim();
+    sending_ = false;
+    flushWhenDue();
+}
+
+// Trims only what a committed snapshot has released, which is safe even for a fenced writer.
+void PartitionWriter::trim()
+{
+    const std::uint64_t before = summary_.marks.front().cursor.position;
+    if (before <= trimmed_) return;
+    auto back = lifetime_.guard([this, before](const Status& status) {
+        trimFailures_ = status.ok() ? 0 : trimFailures_ + 1;
+        if (status.ok()) trimmed_ = before;
+        // A missing permission looks like an outage, except that it lasts while appends succeed.
+        if (trimFailures_ == kQuietFailures && options_.log)
+            options_.log(LogLevel::kWarning,
+                         "the partition log keeps growing because trimming fails: "
+                             + status.error().message);
+    });
+    log_.workLater(
+        [before, back](BrokerLog& log) mutable -> Disk::Then {
+            return [back, status = log.trim(before)]() mutable { back(status); };
+        },
+        *strand_);
+}
+
+void PartitionWriter::fail(const Error& error)
+{
+    if (!std::exchange(failed_, true)) events_.failed(error);
+}
+
+}  // namespace foreshard::partition_log

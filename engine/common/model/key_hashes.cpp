@@ -1,0 +1,25 @@
+#include "engine/common/model/key_hashes.h"
+
+#include "engine/common/model/key_hash.h"
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+namespace foreshard {
+
+[[gnu::flatten]] void hashKeys(const SparseColumn<BytesView>& keys, std::size_t rows,
+                               std::vector<std::uint64_t>& hashes)
+{
+    hashes.resize(rows);
+    std::uint64_t* const to = hashes.data();
+    keys.withReader(rows, [=](auto keyOf) {
+        constexpr std::size_t kRowsAhead = 24;
+        for (std::size_t row = 0; row < rows; ++row) {
+            if (row + kRowsAhead < rows) __builtin_prefetch(keyOf(row + kRowsAhead).data());
+            const BytesView key = keyOf(row);
+            to[row] = keyHashOf(key, XXH3_64bits(key.data(), key.size()));
+        }
+    });
+}
+
+}  // namespace foreshard

@@ -1,0 +1,14 @@
+#pragma once
+// keyHash() of a whole column, without a call for each row. Pure.
+#include "engine/common/model/key_hash.h"
+#include "engine/common/model/sparse_column.h"
+
+#include <vector>
+
+namespace foreshard {
+
+// Resizes `hashes` to `rows`.
+void hashKeys(const SparseColumn<BytesView>& keys, std::size_t rows,
+              std::vector<std::uint64_t>& hashes);
+
+}  // namespace foreshard

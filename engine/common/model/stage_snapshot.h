@@ -1,0 +1,85 @@
+#pragma once
+// The status of a pipeline's stages. Stage numbers are those of stage_slots.h: lists of stages omit
+// stage 0, so stage n is at index n - 1.
+#include "engine/common/model/event_time.h"
+#include "engine/common/model/load.h"
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+// Of one shard or of a whole stage. A shard's counts are in its checkpoints; a split leaves them
+// with the old shard, and a merge adds them up.
+struct StageFigures {
+    std::uint64_t rowsIn = 0;  // insertions and retractions
+    std::uint64_t rowsOut = 0;
+    std::uint64_t late = 0;         // rows that were dropped
+    std::uint64_t unmatched = 0;    // retractions of unknown rows, which were ignored
+    std::uint64_t valueErrors = 0;  // values that could not be computed and became NULL
+    std::string firstError = {};
+    std::uint64_t stateEntries = 0;
+    std::uint64_t stateBytes = 0;
+
+    void add(const StageFigures& other)
+    {
+        rowsIn += other.rowsIn;
+        rowsOut += other.rowsOut;
+        late += other.late;
+        unmatched += other.unmatched;
+        valueErrors += other.valueErrors;
+        if (firstError.empty()) firstError = other.firstError;
+        stateEntries += other.stateEntries;
+        stateBytes += other.stateBytes;
+    }
+    friend bool operator==(const StageFigures&, const StageFigures&) = default;
+};
+
+// What the edge knows of a stage's inputs.
+struct EdgeStageReport {
+    std::int64_t watermarkMs = kNoTime;
+    std::uint64_t valueErrors = 0;  // in the inputs' steps
+    std::string firstError = {};
+};
+
+struct StageInputSnapshot {
+    std::string name;         // of the source table or the stage
+    std::uint32_t stage = 0;  // 0: a source table
+    friend bool operator==(const StageInputSnapshot&, const StageInputSnapshot&) = default;
+};
+
+// The part of a stage's status that changes. The history stores it.
+struct StageSample {
+    StageFigures figures = {};
+    double rowsInPerSecond = 0;
+    double rowsOutPerSecond = 0;
+    std::int64_t watermarkMs = kNoTime;  // kNoTime: none yet, or the stage has no clock
+    // From the arrival of the newest rows until the slowest shard had applied them; 0: idle.
+    std::int64_t latencyMicros = 0;
+    // The share of the last seconds in which a shard waited for the next stage or the sink.
+    Ppm backpressure = 0;
+    Ppm load = 0;  // of all its shards
+    std::uint32_t shards = 0;
+    friend bool operator==(const StageSample&, const StageSample&) = default;
+};
+
+struct StageSnapshot : StageSample {
+    std::uint32_t number = 0;
+    std::string name = {};
+    std::string summary = {};
+    std::vector<StageInputSnapshot> inputs = {};
+    std::string output = {};    // a view or sink table; empty: the stage feeds later stages
+    bool materialized = false;  // the output is a view
+    bool timed = false;         // the stage has a watermark
+    friend bool operator==(const StageSnapshot&, const StageSnapshot&) = default;
+};
+
+// The outputs of this stage go to the edge, not to a sink.
+inline bool feedsStages(std::span<const StageSnapshot> stages, std::uint32_t stage)
+{
+    return stage > 0 && stage <= stages.size() && stages[stage - 1].output.empty();
+}
+
+}  // namespace foreshard

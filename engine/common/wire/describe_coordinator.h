@@ -1,0 +1,78 @@
+#pragma once
+// Describes the partition table and the coordinator's messages: see describe.h.
+#include "engine/common/model/scaling/partition_table.h"
+#include "engine/common/wire/describe_snapshot.h"
+
+namespace foreshard {
+
+FS_DESCRIBE(PartitionAssignment)
+{
+    FS_DETAIL(partition, Partition);
+    FS_DETAIL(owner, Owner);
+    FS_DETAIL(target, Target);
+    FS_DETAIL(epoch, Epoch);
+    FS_DETAIL(version, Version);
+}
+
+FS_MESSAGE(PartitionTable)
+{
+    FS_DETAIL(version, Version);
+    FS_DETAIL(rows, Rows);
+    FS_DETAIL(cordoned, Cordoned);
+    FS_DETAIL(draining, Draining);
+    FS_DETAIL(filled, Filled);
+    FS_DETAIL(balance, Balance);
+    FS_DETAIL(moves, Moves);
+    FS_DETAIL(failovers, Failovers);
+}
+
+FS_DESCRIBE(WorkerReport)
+{
+    FS_DETAIL(partition, Partition);
+    FS_DETAIL(epoch, Epoch);
+    FS_DETAIL(alive, Alive);
+    FS_DETAIL(restarts, Restarts);
+    FS_DETAIL(failures, Failures);
+    FS_DETAIL(problem, Problem);
+    FS_DETAIL(fencedBy, FencedBy);
+    FS_DETAIL(summary, Summary);
+}
+
+FS_DESCRIBE(AgentReport)
+{
+    FS_DETAIL(process, Process);
+    FS_DETAIL(seq, Seq);
+    FS_DETAIL(term, Term);
+    FS_DETAIL(version, Version);
+    FS_DETAIL(leaving, Leaving);
+    FS_DETAIL(ended, Ended);
+    FS_DETAIL(workers, Workers);
+}
+
+FS_DESCRIBE(TableUpdate)
+{
+    FS_DETAIL(process, Process);
+    FS_DETAIL(term, Term);
+    FS_DETAIL(base, Base);
+    FS_DETAIL(version, Version);
+    FS_DETAIL(rows, Rows);
+    FS_DETAIL(dismissed, Dismissed);
+}
+
+FS_DESCRIBE(Relayed)
+{
+    FS_DETAIL(partition, Partition);
+    FS_DETAIL(client, Client);
+    FS_DETAIL(message, Message);
+}
+
+FS_DESCRIBE(PartitionBody)
+{
+    FS_CHOICE(AgentReport, Report, one);
+    FS_CHOICE(TableUpdate, Update, one);
+    FS_CHOICE(Relayed, Relayed, one);
+}
+
+FS_MESSAGE(PartitionMessage) { FS_DETAIL(body, Body); }
+
+}  // namespace foreshard

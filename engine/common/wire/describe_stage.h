@@ -1,0 +1,63 @@
+#pragma once
+// The status of stages and timers, described: describe.h.
+#include "engine/common/model/operator_figures.h"
+#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/wire/describe.h"
+
+namespace foreshard {
+
+FS_DESCRIBE(TimerReport)
+{
+    FS_DETAIL(streamTimeMs, StreamTimeMs);
+    FS_DETAIL(nextMs, NextMs);
+    FS_DETAIL(waiting, Waiting);
+    FS_DETAIL(sample, Sample);
+    FS_DETAIL(fired, Fired);
+    FS_DETAIL(firedNanos, FiredNanos);
+}
+
+FS_DESCRIBE(StageFigures)
+{
+    FS_DETAIL(rowsIn, RowsIn);
+    FS_DETAIL(rowsOut, RowsOut);
+    FS_DETAIL(late, Late);
+    FS_DETAIL(unmatched, Unmatched);
+    FS_DETAIL(valueErrors, ValueErrors);
+    FS_DETAIL(firstError, FirstError);
+    FS_DETAIL(stateEntries, StateEntries);
+    FS_DETAIL(stateBytes, StateBytes);
+}
+
+FS_DESCRIBE(EdgeStageReport)
+{
+    FS_DETAIL(watermarkMs, WatermarkMs);
+    FS_DETAIL(valueErrors, ValueErrors);
+    FS_DETAIL(firstError, FirstError);
+}
+
+FS_DESCRIBE(StageInputSnapshot)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(stage, Stage);
+}
+
+FS_DESCRIBE(StageSnapshot)
+{
+    FS_DETAIL(number, Number);
+    FS_DETAIL(name, Name);
+    FS_DETAIL(summary, Summary);
+    FS_DETAIL(inputs, Inputs);
+    FS_DETAIL(output, Output);
+    FS_DETAIL(materialized, Materialized);
+    FS_DETAIL(timed, Timed);
+    FS_DETAIL(figures, Figures);
+    FS_DETAIL(rowsInPerSecond, RowsInPerSecond);
+    FS_DETAIL(rowsOutPerSecond, RowsOutPerSecond);
+    FS_DETAIL(watermarkMs, WatermarkMs);
+    FS_DETAIL(latencyMicros, LatencyMicros);
+    FS_DETAIL(backpressure, Backpressure);
+    FS_DETAIL(load, Load);
+    FS_DETAIL(shards, Shards);
+}
+
+}  // namespace foreshard

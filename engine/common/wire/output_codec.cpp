@@ -1,0 +1,172 @@
+#include "engine/common/wire/output_codec.h"
+
+#include "engine/common/wire/little_endian.h"
+
+#include <algorithm>
+#include <limits>
+#include <string>
+#include <utility>
+
+namespace foreshard {
+
+namespace {
+
+enum class Tag : std::uint8_t {
+    kNothing = 0,
+    kWhole = 1,
+    kNumber = 2,
+    kText = 3,
+    kTime = 4,
+    kExact = 5,
+    kBoolean = 6,
+    kJson = 7
+};
+
+struct CellSize {
+    std::size_t operator()(std::monostate) const { return 1; }
+    std::size_t operator()(BytesView text) const { return 1 + sizeof(std::uint32_t) + text.size(); }
+    std::size_t operator()(JsonText json) const { return (*this)(json.text); }
+    std::size_t operator()(ExactNumber) const { return 2 + sizeof(std::int64_t); }
+    std::size_t operator()(Boolean) const { return 2; }
+    template <class Word>
+    std::size_t operator()(const Word&) const
+    {
+        return 1 + sizeof(std::uint64_t);
+    }
+};
+
+// Writes where CellSize has made room.
+struct CellPacker {
+    char*& to;
+
+    void operator()(std::monostate) { *to++ = static_cast<char>(Tag::kNothing); }
+    void operator()(std::uint64_t whole) { put(Tag::kWhole, whole); }
+    void operator()(const Number& number) { put(Tag::kNumber, number.value); }
+    void operator()(BytesView text, Tag tag = Tag::kText)
+    {
+        FS_CHECK(text.size() <= std::numeric_limits<std::uint32_t>::max());
+        put(tag, static_cast<std::uint32_t>(text.size()));
+        to = std::copy(text.begin(), text.end(), to);
+    }
+    void operator()(EventTime time) { put(Tag::kTime, time.ms); }
+    void operator()(ExactNumber number)
+    {
+        put(Tag::kExact, number.digits);
+        *to++ = static_cast<char>(number.scale);
+    }
+    void operator()(Boolean truth) { put(Tag::kBoolean, static_cast<std::uint8_t>(truth.value)); }
+    void operator()(JsonText json) { (*this)(json.text, Tag::kJson); }
+
+    template <class Plain>
+    void put(Tag tag, Plain value)
+    {
+        *to = static_cast<char>(tag);
+        storeNumber(to + 1, value);
+        to += 1 + sizeof value;
+    }
+};
+
+Cell takeCell(NumberReader& reader, bool& known)
+{
+    switch (static_cast<Tag>(reader.take<std::uint8_t>())) {
+        case Tag::kNothing:
+            return {};
+        case Tag::kWhole:
+            return reader.take<std::uint64_t>();
+        case Tag::kNumber:
+            return Number{reader.take<double>()};
+        case Tag::kTime:
+            return EventTime{reader.take<std::int64_t>()};
+        case Tag::kText:
+            return reader.takeBytes(reader.take<std::uint32_t>());
+        case Tag::kBoolean:
+            return Boolean{reader.take<std::uint8_t>() != 0};
+        case Tag::kJson:
+            return JsonText{reader.takeBytes(reader.take<std::uint32_t>())};
+        case Tag::kExact: {
+            const ExactNumber number{reader.take<std::int64_t>(), reader.take<std::uint8_t>()};
+            if (number.scale <= ExactNumber::kScaleMax) return number;
+        }
+    }
+    known = false;
+    return {};
+}
+
+}  // namespace
+
+void packCells(Bytes& out, const std::vector<Cell>& cells)
+{
+    std::size_t bytes = 0;
+    for (const Cell& cell : cells)
+        bytes += std::visit(CellSize{}, cell);
+    out.append(bytes, '\0');
+    char* to = out.data() + out.size() - bytes;
+    for (const Cell& cell : cells)
+        std::visit(CellPacker{to}, cell);
+}
+
+bool unpackCells(BytesView packed, std::vector<Cell>& cells)
+{
+    NumberReader reader(packed);
+    bool known = true;
+    while (!reader.rest().empty() && reader.ok() && known)
+        cells.push_back(takeCell(reader, known));
+    return reader.ok() && known;
+}
+
+std::optional<std::int64_t> leadingTime(BytesView packed)
+{
+    NumberReader reader(packed);
+    if (static_cast<Tag>(reader.take<std::uint8_t>()) != Tag::kTime) return std::nullopt;
+    return reader.take<std::int64_t>();
+}
+
+void OutputPacker::add(Offset offset, BytesView key, const std::vector<Cell>& cells)
+{
+    FS_CHECK(key.size() <= std::numeric_limits<std::uint32_t>::max());
+    FS_CHECK(cells.size() <= std::numeric_limits<std::uint16_t>::max());
+    appendNumber(packed_, offset);
+    appendNumber(packed_, static_cast<std::uint32_t>(key.size()));
+    appendNumber(packed_, static_cast<std::uint16_t>(cells.size()));
+    packed_.append(key);
+    packCells(packed_, cells);
+    ++count_;
+}
+
+Bytes OutputPacker::take()
+{
+    count_ = 0;
+    return std::exchange(packed_, {});
+}
+
+void OutputPacker::clear()
+{
+    packed_.clear();
+    count_ = 0;
+}
+
+bool OutputUnpacker::next(OutputRow& out)
+{
+    if (!status_.ok() || position_ == packed_.size()) return false;
+    NumberReader reader(packed_.substr(position_));
+    out.offset = reader.take<std::uint64_t>();
+    const auto keyLength = reader.take<std::uint32_t>();
+    const auto cells = reader.take<std::uint16_t>();
+    out.key = reader.takeBytes(keyLength);
+    out.cells.clear();
+    bool known = true;
+    while (out.cells.size() < cells && reader.ok() && known)
+        out.cells.push_back(takeCell(reader, known));
+    if (!reader.ok() || !known) {
+        status_ = Error{Errc::kCorrupt, "unpack output at byte " + std::to_string(position_) + ": "
+                                            + (known ? "it is truncated"
+                                                     : "it has a cell of an unknown kind")
+                                            + ": the checkpoint or message is damaged: "
+                                             "`foreshard verify` lists all damaged files"};
+        return false;
+    }
+    position_ = packed_.size() - reader.rest().size();
+    return true;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,26 @@
+#pragma once
+// Tells a stage frame (pipeline/stage_frame.h) from a frame of records, without the job's plan. To
+// decodeRecords() and RecordUnpacker, a stage frame is a columnar frame without records.
+#include "engine/common/wire/little_endian.h"
+
+namespace foreshard {
+
+inline constexpr std::uint64_t kStageMagic = 0xFF00'3347'5453'5346;  // "FSSTG3", 00, FF
+inline constexpr std::size_t kStageHeadBytes = 16;                   // magic, rows, inputs
+inline constexpr std::size_t kStageTailBytes = 16;                   // watermark, stream time
+
+// These take Frame::records.
+inline bool isStageFrame(BytesView payload)
+{
+    return payload.size() >= kStageHeadBytes + kStageTailBytes
+           && loadNumber<std::uint64_t>(payload.data()) == kStageMagic;
+}
+
+// Of all inputs; 0 for any other frame.
+inline std::uint32_t stageRowsOf(BytesView payload)
+{
+    if (!isStageFrame(payload)) return 0;
+    return loadNumber<std::uint32_t>(payload.data() + sizeof kStageMagic);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,329 @@
+#include "engine/connectors/broker/broker_source.h"
+
+#include "engine/connectors/broker/feed_runner.h"
+#include "engine/connectors/format/row_reader.h"
+#include "engine/connectors/source/pacer.h"
+#include "engine/connectors/source/time_check.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kSightEvery = 100ms;
+constexpr Nanos kReleaseAfter = 500ms;
+
+// Checks each run of one partition's rows. A broker's rows are never held back for later ones.
+class PartitionTimeChecks {
+public:
+    PartitionTimeChecks(const TimeCheck& first, std::function<WallMillis()> wallNow)
+        : first_(first), wallNow_(std::move(wallNow))
+    {
+    }
+
+    void check(std::span<const FeedChunk::Entry> entries, std::size_t row, ParsedBatch& out)
+    {
+        const TimeCheck::Outlook outlook{{}, true, wallNow_()};
+        for (auto entry = entries.begin(); entry != entries.end();) {
+            const std::size_t partition = entry->partition;
+            const std::size_t first = row;
+            for (; entry != entries.end() && entry->partition == partition; ++entry)
+                row += entry->rowBytes > 0 ? 1U : 0U;
+            checks_.try_emplace(partition, first_).first->second.check(out, first, row, outlook);
+        }
+    }
+
+private:
+    TimeCheck first_;
+    std::function<WallMillis()> wallNow_;
+    std::map<std::size_t, TimeCheck> checks_;
+};
+
+bool hasMore(const LogPartition& one) { return one.waits || one.place.next < one.end; }
+
+class BrokerSource final : public Source {
+public:
+    BrokerSource(const SourceRequest& request, std::unique_ptr<RecordFormat> format,
+                 const TimeCheck& check)
+        : uri_(request.schema.source),
+          reader_(std::move(format)),
+          times_(check, request.help.wallNow),
+          pacer_(request.ratePerSecond),
+          position_(request.resumeAt),
+          newestMs_(position_.latestMs),
+          streamTimeMs_(position_.streamTimeMs)
+    {
+    }
+    Status start(FeedSetup setup);
+
+    Result<Batch> read(std::size_t bytesMax, Instant now) override;
+    void durable(const SourcePosition& position) override;
+    std::string describe() const override { return uri_; }
+    std::uint64_t openRowLine() const override { return 0; }
+    bool replayable() const override { return true; }
+    bool comparable() const override { return false; }
+    bool continues() const override { return false; }
+
+private:
+    using Entries = std::span<const FeedChunk::Entry>;
+    struct Traits {
+        bool rowsAreJson = false;
+        bool isShare = false;
+        std::uint64_t firstOffset = 0;  // sequence numbers begin at 1
+    };
+
+    bool hasEntries();
+    void takeEntries(std::size_t rowsMax, ParsedBatch& out);
+    void trace(Entries entries, ParsedBatch& out) const;
+    void addHeader(ParsedBatch& out);
+    void releaseTime(ParsedBatch& out);
+    void follow(Entries entries, std::size_t firstRow, ParsedBatch& out);
+    std::int64_t heldBackAt(std::size_t reading) const;
+    SourceSight sight() const;
+
+    std::string uri_;
+    RowReader reader_;
+    PartitionTimeChecks times_;
+    Pacer pacer_;
+    SourcePosition position_;
+    std::int64_t newestMs_;      // of all records
+    std::int64_t streamTimeMs_;  // that they were given
+    Instant nextRelease_;
+    Offset releases_ = 0;  // bookmarks that the feed has not counted
+    Bytes headerLine_;
+    Traits traits_;
+    FeedState state_;                     // with the places of what was handed to the edge
+    std::vector<std::int64_t> latestMs_;  // of each partition
+    FeedChunk chunk_;
+    Entries entriesLeft_;  // of chunk_
+    BytesView rowsLeft_;   // likewise
+    std::vector<RowCut> cuts_;
+    Instant nextSight_;
+    FeedRunner feed_;
+};
+
+Status BrokerSource::start(FeedSetup setup)
+{
+    headerLine_ = setup.rows.headerLine();
+    traits_.rowsAreJson = setup.rowsAreJson();
+    traits_.isShare = setup.options.share.isPartitioned();
+    traits_.firstOffset = setup.options.address.kind == BrokerKind::kNats ? 1 : 0;
+    if (position_.nextOffset > 0) {
+        FS_TRY(state_.partitions, decodeCursor(position_.cursor));
+        durable(position_);
+    }
+    return feed_.start(std::move(setup), state_.partitions, position_.nextOffset);
+}
+
+Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
+{
+    Batch batch;
+    feed_.poll();
+    const std::size_t rowsMax = pacer_.allowed(now);
+    batch.due = pacer_.due(now);
+    const RecordColumns& records = batch.parsed.records;
+    const std::uint64_t begin = position_.byte;
+    const std::int64_t beginMs = streamTimeMs_;
+    while (hasEntries() && records.size() < rowsMax && position_.byte - begin < bytesMax)
+        takeEntries(rowsMax - records.size(), batch.parsed);
+    pacer_.take(records.size());
+    if (streamTimeMs_ > beginMs) nextRelease_ = now + kReleaseAfter;
+    if (now >= nextRelease_ && !state_.outcome && latestMs_.size() > 1) {
+        nextRelease_ = now + kReleaseAfter;
+        releaseTime(batch.parsed);
+    }
+    if (entriesLeft_.empty() && state_.outcome) {
+        batch.end = state_.outcome->ok();
+        if (!batch.end && records.empty()) return state_.outcome->error();
+    }
+    if (!records.empty()) position_.cursor = encodeCursor(state_.partitions);
+    batch.after = position_;
+    if (traits_.isShare && state_.waitingFor.empty() && !batch.end) {
+        // A partition that seems idle adopts the stream time of the others.
+        batch.hasBacklog = !state_.surveyed || std::ranges::any_of(state_.partitions, hasMore);
+        batch.noInput = state_.surveyed && state_.partitions.empty();
+    }
+    batch.timesChecked = true;
+    batch.parsed.absentField = reader_.format().absentField();
+    if (now >= nextSight_ || batch.end) {
+        nextSight_ = now + kSightEvery;
+        batch.sight = sight();
+    }
+    return batch;
+}
+
+void BrokerSource::durable(const SourcePosition& position)
+{
+    SourcePosition ofFeed = position;
+    ofFeed.nextOffset -= std::min(releases_, position.nextOffset);
+    feed_.queue().setDurable(ofFeed);
+}
+
+bool BrokerSource::hasEntries()
+{
+    FeedQueue::Taken taken = feed_.queue().take(entriesLeft_.empty());
+    if (taken.state) {
+        std::vector<LogPartition>& theirs = taken.state->partitions;
+        state_.partitions.resize(theirs.size());
+        for (std::size_t i = 0; i < theirs.size(); ++i)
+            theirs[i].place = state_.partitions[i].place;
+        latestMs_.resize(theirs.size(), kNoTime);
+        state_ = std::move(*taken.state);
+    }
+    if (taken.chunk) {
+        chunk_ = std::move(*taken.chunk);
+        entriesLeft_ = chunk_.entries;
+        rowsLeft_ = chunk_.rows;
+    }
+    return !entriesLeft_.empty();
+}
+
+void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
+{
+    cuts_.clear();
+    std::size_t count = 0;
+    std::size_t bytes = 0;
+    for (; count < entriesLeft_.size() && cuts_.size() < rowsMax; ++count) {
+        const FeedChunk::Entry& entry = entriesLeft_[count];
+        if (entry.rowBytes > 0)
+            cuts_.push_back({entry.rowBytes, entry.reason, true, traits_.rowsAreJson});
+        bytes += entry.rowBytes;
+    }
+    if (bytes > 0 && position_.nextOffset == 0 && !headerLine_.empty()) addHeader(out);
+    const bool whole = bytes == chunk_.rows.size() && bytes >= ByteArena::kAdoptedMin;
+    const BytesView block = whole ? out.arena.adopt(std::exchange(chunk_.rows, {}))
+                                  : out.arena.store(rowsLeft_.substr(0, bytes));
+    const std::size_t firstRow = out.records.size();
+    trace(entriesLeft_.first(count), out);
+    reader_.read(block, cuts_, position_, out);
+    times_.check(entriesLeft_.first(count), firstRow, out);
+    follow(entriesLeft_.first(count), firstRow, out);
+    entriesLeft_ = entriesLeft_.subspan(count);
+    rowsLeft_.remove_prefix(bytes);
+}
+
+// Notes the rows that are parsed next. A batch with the header, a loss or a message that may become
+// decodable later gets no trace.
+void BrokerSource::trace(Entries entries, ParsedBatch& out) const
+{
+    if (!state_.replayable) return out.trace.reset();
+    if (out.records.empty()) out.trace = std::make_shared<InputTrace>();
+    if (!out.trace) return;
+    std::vector<InputRun>& runs = out.trace->runs;
+    std::optional<std::uint32_t> previous;
+    for (const FeedChunk::Entry& entry : entries) {
+        if (entry.rowBytes == 0) continue;
+        if (entry.reason == RejectReason::kLostInput || entry.reason == RejectReason::kUndecodable)
+            return out.trace.reset();
+        if (entry.partition == FeedChunk::kNoPartition) {
+            runs.push_back({{}, 0, 0, 0, 0, previous.has_value(), "\n", entry.reason});
+        } else if (previous != entry.partition) {
+            const PartitionId& id = state_.partitions[entry.partition].id;
+            runs.push_back({id.topic, id.number, entry.after.next - 1, 0, 0, previous.has_value()});
+        }
+        previous = entry.partition;
+        runs.back().end = entry.after.next;
+        ++runs.back().rows;
+        out.trace->bytes += entry.rowBytes;
+    }
+}
+
+void BrokerSource::addHeader(ParsedBatch& out)
+{
+    out.trace.reset();
+    RecordView header;
+    header.kind = RecordKind::kHeader;
+    header.raw = out.arena.store(headerLine_);
+    out.records.append(header);
+    out.lines.push_back(1);
+    pass(position_, header.raw, {});
+}
+
+// When what held the stream time back is over and no message moves it, a bookmark does.
+void BrokerSource::releaseTime(ParsedBatch& out)
+{
+    const std::int64_t ms = std::min(newestMs_, heldBackAt(FeedChunk::kNoPartition));
+    if (ms <= streamTimeMs_) return;
+    trace(std::array{FeedChunk::Entry{{}, FeedChunk::kNoPartition, 1, RejectReason::kBlankLine}},
+          out);
+    cuts_.assign(1, {1, RejectReason::kBlankLine, true, traits_.rowsAreJson});
+    reader_.read(out.arena.store("\n"), cuts_, position_, out);
+    out.records.streamTimes.set(out.records.size() - 1, streamTimeMs_ = ms);
+    ++releases_;
+}
+
+// Moves the partitions on, and gives each record what depends on its partition.
+void BrokerSource::follow(Entries entries, std::size_t firstRow, ParsedBatch& out)
+{
+    RecordColumns& records = out.records;
+    std::size_t next = firstRow;
+    std::size_t heldFor = FeedChunk::kNoPartition;
+    std::int64_t heldAtMs = kNoTime;
+    for (const FeedChunk::Entry& entry : entries) {
+        if (entry.partition == FeedChunk::kNoPartition) {
+            ++next;
+            continue;
+        }
+        LogPartition& partition = state_.partitions[entry.partition];
+        partition.place = entry.after;
+        if (entry.rowBytes == 0) continue;
+        const std::size_t row = next++;
+        if (traits_.rowsAreJson && isFault(records.reasons[row])) {
+            position_.byte -= records.raw[row].size();
+            nameFaultyRow(out, row, partition.id, entry.after.next - 1);
+            position_.byte += records.raw[row].size();
+        }
+        const std::int64_t ms = records.streamTimes[row];
+        if (ms == kNoTime) continue;
+        if (std::exchange(heldFor, entry.partition) != entry.partition)
+            heldAtMs = heldBackAt(heldFor);
+        latestMs_[heldFor] = std::max(latestMs_[heldFor], ms);
+        newestMs_ = std::max(newestMs_, ms);
+        records.streamTimes.set(row, std::min(ms, heldAtMs));
+        streamTimeMs_ = std::max(streamTimeMs_, records.streamTimes[row]);
+    }
+}
+
+// A backlog comes in long runs of one partition, which must not make the others' records late.
+std::int64_t BrokerSource::heldBackAt(std::size_t reading) const
+{
+    std::int64_t ms = INT64_MAX;
+    for (std::size_t i = 0; i < state_.partitions.size(); ++i) {
+        const LogPartition& other = state_.partitions[i];
+        if (i != reading && (other.active || hasMore(other))) ms = std::min(ms, latestMs_[i]);
+    }
+    return ms;
+}
+
+SourceSight BrokerSource::sight() const
+{
+    SourceSight sight{{}, "messages", state_.waitingFor};
+    for (const LogPartition& one : state_.partitions) {
+        const std::uint64_t next = one.place.next;
+        const char* state = next < one.end ? "reading" : "at its end";
+        const std::uint64_t first = traits_.firstOffset;
+        sight.parts.push_back({one.id.name(), std::max(next, first) - first,
+                               std::max({next, one.end, first}) - first,
+                               one.waits ? "waiting" : state});
+    }
+    return sight;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
+                                                 const SourceRequest& request,
+                                                 const FeedMaker& simulated)
+{
+    FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, simulated));
+    FS_TRY(std::unique_ptr<RecordFormat> format, setup.makeFormat(request));
+    FS_TRY(TimeCheck check, TimeCheck::of(request.schema, request.help.only.value_or(0)));
+    check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));
+    auto source = std::make_unique<BrokerSource>(request, std::move(format), check);
+    FS_TRY_STATUS(source->start(std::move(setup)));
+    return std::unique_ptr<Source>(std::move(source));
+}
+
+}  // namespace foreshard

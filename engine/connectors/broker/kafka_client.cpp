@@ -1,0 +1,129 @@
+#include "engine/connectors/broker/kafka_client.h"
+
+#include "engine/connectors/format/readable.h"
+
+#include <array>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kReasonBytesMax = 300;
+
+Result<BrokerSettings> settingsFor(const BrokerAddress& address, const KafkaRole& role)
+{
+    BrokerSettings all = address.settings;
+    std::erase_if(all, [](const auto& setting) { return isRegistrySetting(setting.first); });
+    for (const auto& fixed : role.fixed) {
+        if (all.insert(fixed).first->second == fixed.second) continue;
+        return Error{Errc::kInvalid,
+                     "the Kafka setting " + fixed.first
+                         + " cannot be changed: exactly-once processing depends on it: remove it"};
+    }
+    all.insert(role.usual.begin(), role.usual.end());
+    all.emplace("client.id", "foreshard");
+    all.emplace("reconnect.backoff.max.ms", "1000");
+    all.emplace("socket.keepalive.enable", "true");
+    // A file that is shared with other programs may name servers, too: those of the URI count.
+    all.erase("metadata.broker.list");
+    all["bootstrap.servers"] = serverList(address);
+    return all;
+}
+
+// The library's own words would quote the value.
+Status set(rd_kafka_conf_t* conf, const BrokerSettings::value_type& setting)
+{
+    std::array<char, kReasonBytesMax> unused{};
+    const rd_kafka_conf_res_t result = rd_kafka_conf_set(
+        conf, setting.first.c_str(), setting.second.c_str(), unused.data(), unused.size());
+    if (result == RD_KAFKA_CONF_OK) return {};
+    return Error{
+        Errc::kInvalid,
+        "the Kafka setting " + readable(setting.first) + " is refused: "
+            + (result == RD_KAFKA_CONF_UNKNOWN ? "no such setting exists" : "the value is invalid")
+            + ": see CONFIGURATION.md of librdkafka " + rd_kafka_version_str()};
+}
+
+struct Kafka4Login {
+    const char* mechanism;
+    int fixedIn;  // in the form of rd_kafka_version()
+    const char* fixedInText;
+};
+// Older versions repeat the SCRAM nonce (librdkafka #4895), and offer GSSAPI only to brokers with
+// JoinGroup v0 (#5131).
+constexpr std::array<Kafka4Login, 2> kKafka4Logins = {
+    {{"SCRAM", 0x02060100, "2.6.1"}, {"GSSAPI", 0x020b0000, "2.11.0"}}};
+
+std::string effectiveSetting(rd_kafka_t* client, const char* name)
+{
+    std::array<char, 64> value{};
+    std::size_t size = value.size() - 1;
+    rd_kafka_conf_get(rd_kafka_conf(client), name, value.data(), &size);
+    return value.data();
+}
+
+}  // namespace
+
+Result<std::unique_ptr<KafkaClient>> KafkaClient::open(const BrokerAddress& address,
+                                                       const KafkaRole& role)
+{
+    FS_TRY(const BrokerSettings settings, settingsFor(address, role));
+    Handle<rd_kafka_conf_t, rd_kafka_conf_destroy> conf(rd_kafka_conf_new());
+    for (const auto& setting : settings)
+        FS_TRY_STATUS(set(conf.get(), setting));
+    std::unique_ptr<KafkaClient> client(new KafkaClient);
+    rd_kafka_conf_set_opaque(conf.get(), client.get());
+    rd_kafka_conf_set_error_cb(conf.get(), onError);
+    rd_kafka_conf_set_log_cb(conf.get(), nullptr);
+    std::array<char, kReasonBytesMax> reason{};
+    rd_kafka_conf_t* given = conf.release();
+    client->client_ = rd_kafka_new(role.type, given, reason.data(), reason.size());
+    if (client->client_ != nullptr) return client;
+    conf.reset(given);
+    return Error{Errc::kInvalid,
+                 "the Kafka client cannot start: " + readable(reason.data(), kReasonBytesMax)
+                     + ": check its settings"};
+}
+
+KafkaClient::~KafkaClient()
+{
+    // Closing a consumer would wait for its group's coordinator.
+    if (client_ != nullptr) rd_kafka_destroy_flags(client_, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+}
+
+std::optional<Error> KafkaClient::takeTrouble()
+{
+    const std::lock_guard lock(mutex_);
+    return std::exchange(trouble_, std::nullopt);
+}
+
+std::string KafkaClient::loginAdvice() const
+{
+    if (!effectiveSetting(client_, "security.protocol").starts_with("sasl")) return {};
+    const std::string mechanism = effectiveSetting(client_, "sasl.mechanisms");
+    for (const Kafka4Login& login : kKafka4Logins) {
+        if (!mechanism.starts_with(login.mechanism) || rd_kafka_version() >= login.fixedIn)
+            continue;
+        return std::string("; with Kafka 4, ") + login.mechanism + " needs librdkafka "
+               + login.fixedInText + " or later, and this is " + rd_kafka_version_str()
+               + ": install a newer one (`micromamba create -p DIR -c conda-forge librdkafka`) "
+                 "and start foreshard with LD_PRELOAD=DIR/lib/librdkafka.so.1";
+    }
+    return {};
+}
+
+void KafkaClient::onError(rd_kafka_t* /*client*/, int code, const char* reason, void* self)
+{
+    auto& client = *static_cast<KafkaClient*>(self);
+    const std::lock_guard lock(client.mutex_);
+    // What follows from a cause must not take its place.
+    if (client.trouble_
+        && (code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN || client.trouble_->code == Errc::kInvalid))
+        return;
+    const bool refused =
+        code == RD_KAFKA_RESP_ERR__AUTHENTICATION || code == RD_KAFKA_RESP_ERR__SSL;
+    client.trouble_ =
+        Error{refused ? Errc::kInvalid : Errc::kUnavailable, readable(reason, kReasonBytesMax)};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,32 @@
+#pragma once
+// KafkaRetention finds out whether topics keep their messages, so that a successor can read them
+// again. On the feed's thread.
+#include "engine/connectors/broker/feed.h"
+#include "engine/connectors/broker/kafka_client.h"
+
+#include <set>
+
+namespace foreshard {
+
+class KafkaRetention {
+public:
+    // `client` outlives this object.
+    explicit KafkaRetention(rd_kafka_t* client)
+        : client_(client), answers_(rd_kafka_queue_new(client))
+    {
+    }
+
+    // False also until the brokers have described every topic. Waits briefly for new topics.
+    bool keepsMessages(const std::set<PartitionId>& partitions);
+
+private:
+    void ask();
+    void hear(rd_kafka_event_t* answer);
+
+    rd_kafka_t* client_;
+    KafkaQueue answers_;
+    std::map<std::string, bool> keeps_;
+    FeedClock::time_point nextQuestion_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,31 @@
+#include "engine/connectors/broker/kafka_topics.h"
+
+#include <array>
+
+namespace foreshard {
+
+rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name, int partitions,
+                                     int replicas, const BrokerSettings& settings)
+{
+    std::array<char, 256> unused{};
+    const Handle<rd_kafka_NewTopic_t, rd_kafka_NewTopic_destroy> wanted(
+        rd_kafka_NewTopic_new(name.c_str(), partitions, replicas, unused.data(), unused.size()));
+    if (!wanted) return RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
+    rd_kafka_NewTopic_t* one = wanted.get();
+    for (const auto& [key, value] : settings)
+        if (const auto code = rd_kafka_NewTopic_set_config(one, key.c_str(), value.c_str()))
+            return code;
+    const KafkaQueue answers(rd_kafka_queue_new(client));
+    rd_kafka_CreateTopics(client, &one, 1, nullptr, answers.get());
+    const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
+    if (!answer) return RD_KAFKA_RESP_ERR__TIMED_OUT;
+    if (const auto code = rd_kafka_event_error(answer.get())) return code;
+    std::size_t count = 0;
+    const auto* const results = rd_kafka_CreateTopics_result_topics(
+        rd_kafka_event_CreateTopics_result(answer.get()), &count);
+    const auto code =
+        count == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_topic_result_error(*results);
+    return code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
+}
+
+}  // namespace foreshard

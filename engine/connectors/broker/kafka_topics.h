@@ -1,0 +1,12 @@
+#pragma once
+// Creation of Kafka topics. Any thread.
+#include "engine/connectors/broker/kafka_client.h"
+
+namespace foreshard {
+
+// Blocks for socket.timeout.ms at most. An existing topic is no error. -1 stands for the brokers'
+// default number of partitions or replicas.
+rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name, int partitions,
+                                     int replicas, const BrokerSettings& settings);
+
+}  // namespace foreshard

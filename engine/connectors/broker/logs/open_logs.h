@@ -1,0 +1,11 @@
+#pragma once
+// BrokerLogs on a real broker.
+#include "engine/common/env/broker_log.h"
+
+namespace foreshard {
+
+// `uri` is jetstream:SERVERS or kafka:SERVERS, each with the settings of a source. Waits for
+// nothing. kInvalid: the URI or a setting.
+Result<std::shared_ptr<BrokerLogs>> openBrokerLogs(const std::string& uri, std::uint64_t cluster);
+
+}  // namespace foreshard

@@ -1,0 +1,131 @@
+#include "engine/connectors/broker/registry_client.h"
+
+#include "engine/common/base/hex.h"
+#include "engine/common/env/real/environment.h"
+
+#include <curl/curl.h>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kRegistryReplyBytesMax = 1U << 20U;
+constexpr std::size_t kSchemaReferencesMax = 100;
+constexpr char kRegistryLogin[] = "basic.auth.user.info";
+constexpr std::pair<const char*, CURLoption> kRegistrySettings[] = {
+    {kRegistryLogin, CURLOPT_USERPWD},
+    {"schema.registry.basic.auth.user.info", CURLOPT_USERPWD},
+    {"schema.registry.ssl.ca.location", CURLOPT_CAINFO},
+    {"schema.registry.ssl.certificate.location", CURLOPT_SSLCERT},
+    {"schema.registry.ssl.key.location", CURLOPT_SSLKEY}};
+
+std::size_t collectRegistryReply(char* data, std::size_t /*one*/, std::size_t size, void* body)
+{
+    const std::size_t total = static_cast<std::string*>(body)->append(data, size).size();
+    return total > kRegistryReplyBytesMax ? 0 : size;
+}
+
+int abandonIfClosed(void* isClosed, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
+{
+    return (*static_cast<std::function<bool()>*>(isClosed))() ? 1 : 0;
+}
+
+std::string pathSegment(BytesView text)
+{
+    std::string out;
+    for (const char c : text) {
+        const bool plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_';
+        out += plain ? std::string(1, c) : '%' + toHex({&c, 1});
+    }
+    return out;
+}
+
+}  // namespace
+
+RegistryClient::RegistryClient(const FeedOptions& options, std::function<bool()> isClosed)
+    : url_(options.registry), settings_(options.address.settings), isClosed_(std::move(isClosed))
+{
+    if (url_.ends_with('/')) url_.pop_back();
+    const std::string_view login = environmentValue("FORESHARD_REGISTRY_AUTH");
+    if (!login.empty()) settings_.emplace(kRegistryLogin, login);
+}
+
+Result<RegistryClient::Reply> RegistryClient::request(const std::string& path)
+{
+    const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), curl_easy_cleanup);
+    if (!handle) return Error{Errc::kUnavailable, "libcurl cannot start a request: waiting"};
+    CURL* const easy = handle.get();
+    Reply reply;
+    curl_easy_setopt(easy, CURLOPT_URL, (url_ + path).c_str());
+    curl_easy_setopt(easy, CURLOPT_USERAGENT, "foreshard");
+    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(easy, CURLOPT_PROXY, "");
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT, 10L);
+    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, collectRegistryReply);
+    curl_easy_setopt(easy, CURLOPT_WRITEDATA, &reply.body);
+    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, abandonIfClosed);
+    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &isClosed_);
+    for (const auto& [name, option] : kRegistrySettings) {
+        if (!settings_.contains(name)) continue;
+        curl_easy_setopt(easy, option, settings_.at(name).c_str());
+        if (option == CURLOPT_CAINFO) curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);
+    }
+    const CURLcode code = curl_easy_perform(easy);
+    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &reply.status);
+    if (code == CURLE_OK) return reply;
+    if (code == CURLE_WRITE_ERROR) return Error{Errc::kUnsupported, "it is larger than 1 MiB"};
+    const std::string what =
+        "the schema registry " + url_ + " cannot be reached: " + curl_easy_strerror(code);
+    if (code == CURLE_URL_MALFORMAT || code == CURLE_PEER_FAILED_VERIFICATION
+        || code == CURLE_SSL_CACERT_BADFILE || code == CURLE_SSL_CERTPROBLEM)
+        return Error{Errc::kInvalid,
+                     what + ": check its URL and the settings schema.registry.ssl.*"};
+    return Error{Errc::kUnavailable, what + ": waiting"};
+}
+
+Result<JsonDocument> RegistryClient::get(const std::string& path)
+{
+    FS_TRY(const Reply reply, request(path));
+    JsonDocument body = JsonDocument::parse(reply.body).value_or(JsonDocument{});
+    if (reply.status == 200 && !body["schema"].text.empty()) return body;
+    const std::string what =
+        "the schema registry " + url_ + " answered HTTP " + std::to_string(reply.status);
+    if (reply.status >= 500 || reply.status == 408 || reply.status == 429)
+        return Error{Errc::kUnavailable, what + ": waiting"};
+    if (reply.status == 401 || reply.status == 403)
+        return Error{Errc::kInvalid,
+                     what + ": the login is missing or wrong: set FORESHARD_REGISTRY_AUTH, or "
+                            "basic.auth.user.info in the settings file, to USER:PASSWORD"};
+    if (body["error_code"].integer().value_or(0) / 100 == 404)
+        return Error{Errc::kNotFound, url_ + path + " does not exist"};
+    return Error{Errc::kInvalid, what + " without a schema: the URL may be wrong: check registry="};
+}
+
+Status RegistryClient::addReferences(const JsonDocument& schema, std::set<std::string>& seen,
+                                     RegisteredSchema& out)
+{
+    for (const JsonDocument& reference : schema["references"].items) {
+        if (!seen.insert(reference["name"].text).second) continue;
+        if (seen.size() > kSchemaReferencesMax)
+            return Error{Errc::kUnsupported, "it refers to more than 100 other schemas"};
+        FS_TRY(const JsonDocument other,
+               get("/subjects/" + pathSegment(reference["subject"].text) + "/versions/"
+                   + pathSegment(reference["version"].text) + "?deleted=true"));
+        FS_TRY_STATUS(addReferences(other, seen, out));
+        out.texts.push_back({reference["name"].text, other["schema"].text});
+    }
+    return {};
+}
+
+Result<RegisteredSchema> RegistryClient::fetch(std::uint32_t id)
+{
+    FS_TRY(const JsonDocument schema, get("/schemas/ids/" + std::to_string(id)));
+    RegisteredSchema out{schema["schemaType"].text, {}};
+    if (out.type.empty()) out.type = "AVRO";
+    std::set<std::string> seen;
+    FS_TRY_STATUS(addReferences(schema, seen, out));
+    out.texts.push_back({"schema " + std::to_string(id), schema["schema"].text});
+    return out;
+}
+
+}  // namespace foreshard

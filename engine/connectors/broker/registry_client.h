@@ -1,0 +1,42 @@
+#pragma once
+// RegistryClient fetches schemas from a Confluent-compatible schema registry. A request blocks for
+// up to ten seconds. For one thread at a time.
+#include "engine/connectors/broker/feed_options.h"
+#include "engine/connectors/encoding/json_document.h"
+#include "engine/connectors/encoding/message_reader.h"
+
+#include <functional>
+#include <set>
+
+namespace foreshard {
+
+struct RegisteredSchema {
+    std::string type;               // AVRO, PROTOBUF or JSON
+    std::vector<SchemaText> texts;  // its references, then the schema itself
+};
+
+class RegistryClient {
+public:
+    // A request is abandoned when `isClosed` returns true.
+    RegistryClient(const FeedOptions& options, std::function<bool()> isClosed);
+
+    // kUnavailable: try again. kNotFound: there is no such schema. kUnsupported: it exceeds a
+    // limit. kInvalid: the address, certificate or login is wrong.
+    Result<RegisteredSchema> fetch(std::uint32_t id);
+
+private:
+    struct Reply {
+        long status = 0;
+        std::string body;
+    };
+    Result<Reply> request(const std::string& path);
+    Result<JsonDocument> get(const std::string& path);
+    Status addReferences(const JsonDocument& schema, std::set<std::string>& seen,
+                         RegisteredSchema& out);
+
+    std::string url_;
+    BrokerSettings settings_;
+    std::function<bool()> isClosed_;
+};
+
+}  // namespace foreshard

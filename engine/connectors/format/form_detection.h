@@ -1,0 +1,22 @@
+#pragma once
+// Works out from the first rows of a CSV file how its numbers and dates are written, and from
+// those of a JSON file how its dates are. Pure.
+#include "engine/common/base/result.h"
+#include "engine/common/model/record.h"
+
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+struct DetectedForms {
+    std::vector<std::string> words;     // of the dialect, such as "decimal=,"
+    std::vector<std::string> findings;  // for the user: "the delimiter ';'"
+    std::vector<std::string> doubts;    // whole messages, each with a value and a flag
+};
+
+// `text`: the start of the file; `complete`: all of it. Options that the job has are not detected.
+Result<DetectedForms> detectForms(const StreamSchema& schema, std::size_t source, BytesView text,
+                                  bool complete);
+
+}  // namespace foreshard

@@ -1,0 +1,43 @@
+#include "engine/connectors/format/table_fields.h"
+
+#include "engine/common/model/job.h"
+
+#include <algorithm>
+
+namespace foreshard {
+
+std::optional<TableFields> TableFields::of(const StreamSchema& schema, std::size_t source)
+{
+    if (!isPipeline(schema)) return std::nullopt;
+    TableFields table;
+    const std::string prefix = std::to_string(source) + ':';
+    for (const std::string& field : schema.operators.front().texts) {
+        if (!field.starts_with(prefix) || field.size() < prefix.size() + 2) continue;
+        table.kinds.push_back(static_cast<Kind>(field[prefix.size()]));
+        table.names.push_back(field.substr(prefix.size() + 2));
+    }
+    return table;
+}
+
+std::string TableFields::stored(std::size_t source, Kind kind, const std::string& name)
+{
+    return std::to_string(source) + ':' + static_cast<char>(kind) + ':' + name;
+}
+
+bool TableFields::has(const std::string& name, Kind kind) const
+{
+    for (std::size_t i = 0; i < names.size(); ++i)
+        if (kinds[i] == kind && names[i] == name) return true;
+    return false;
+}
+
+bool mayHaveEventTime(const StreamSchema& schema, std::size_t source)
+{
+    const std::optional<TableFields> table = TableFields::of(schema, source);
+    if (!table) return true;
+    const Result<StreamSchema> own = schemaOfSource(schema, source);
+    return own.ok() && !own->timeField.empty()
+           && std::ranges::count(table->kinds, TableFields::Kind::kEnvelope) == 0;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,37 @@
+#pragma once
+// The fields that a pipeline reads from one of its tables. Field i is the record's text i, so all
+// tables share the same text columns. They are stored in OperatorText::texts as "TABLE:KIND:NAME".
+// Pure.
+#include "engine/common/model/record.h"
+
+#include <optional>
+
+namespace foreshard {
+
+// The message fields that an upsert table reads.
+inline constexpr char kMessageKeyField[] = "_key";
+inline constexpr char kTombstoneField[] = "_tombstone";
+
+struct TableFields {
+    enum class Kind : char {
+        kText = 't',
+        kNumber = 'n',
+        kJson = 'j',     // a JSON string keeps its quotes
+        kEnvelope = 'e'  // part of a change event; the source may lack it
+    };
+
+    // Nothing: the job is not a pipeline.
+    static std::optional<TableFields> of(const StreamSchema& schema, std::size_t source);
+    static std::string stored(std::size_t source, Kind kind, const std::string& name);
+
+    bool has(const std::string& name, Kind kind) const;
+
+    std::vector<std::string> names;
+    std::vector<Kind> kinds;
+};
+
+// False for a table without a time column and for a changelog. Such a source neither advances nor
+// holds back the stream time.
+bool mayHaveEventTime(const StreamSchema& schema, std::size_t source);
+
+}  // namespace foreshard

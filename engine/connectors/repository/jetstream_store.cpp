@@ -1,0 +1,239 @@
+#include "engine/connectors/repository/jetstream_store.h"
+
+#include "engine/common/base/sha256.h"
+#include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/repository/piece_reader.h"
+#include "engine/common/wire/little_endian.h"
+
+#include <optional>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+// Half of what a server takes unless it is told otherwise.
+constexpr std::uint64_t kChunkBytesMax = 512U << 10U;
+// For the head of a manifest and its message headers.
+constexpr std::uint64_t kChunkHeadroom = 256;
+constexpr std::size_t kManifestHeadBytes = 8 + kSha256Bytes;
+
+using jetstream::payloadOf;
+
+Error damaged(const std::string& name)
+{
+    return {Errc::kCorrupt, "the object " + name
+                                + " differs from what was written: the servers have lost or "
+                                  "changed a part of it: check their disks"};
+}
+
+class JetStreamStore final : public ObjectStore {
+public:
+    JetStreamStore(BrokerAddress address, const std::string& cluster,
+                   const std::atomic<bool>& ending)
+        : address_(std::move(address)),
+          stream_("FORESHARD_CK_" + cluster),
+          prefix_("foreshard.ck." + cluster + "."),
+          ending_(ending)
+    {
+    }
+
+    Status put(const std::string& name, const Pieces& data) override
+    {
+        const bool again = std::exchange(lastPut_, name) == name;
+        const std::uint64_t size = sizeOf(data);
+        Bytes manifest;
+        appendNumber(manifest, size);
+        manifest += Sha256().addAll(data).digest();
+        // A refused compare-and-swap is where the replicas of old servers begin to differ.
+        if (again) {
+            FS_TRY(const NatsMessage there, last(manifestOf(name)));
+            if (there && payloadOf(there).starts_with(manifest)) return {};
+        }
+        FS_TRY(const std::uint64_t chunkBytes, chunkSize());
+        PieceReader reader(data);
+        Bytes chunk(size < chunkBytes ? 0 : chunkBytes, '\0');
+        for (std::uint64_t k = 0; k < size / chunkBytes; ++k) {
+            reader.read(chunk.data(), chunk.size());
+            FS_TRY_STATUS(publish(chunkOf(name, k), chunk, false));
+        }
+        manifest.resize(kManifestHeadBytes + size % chunkBytes);
+        reader.read(manifest.data() + kManifestHeadBytes, size % chunkBytes);
+        FS_TRY(const bool first, publish(manifestOf(name), manifest, true));
+        if (first) return {};
+        FS_TRY(const NatsMessage there, last(manifestOf(name)));
+        if (there && payloadOf(there) == manifest) return {};
+        // The name is this content's alone, so what is there is damaged.
+        if (there) FS_TRY_STATUS(erase(there));
+        return damaged(name);
+    }
+
+    Result<Bytes> get(const std::string& name) override
+    {
+        FS_TRY(const NatsMessage manifest, surelyLast(manifestOf(name)));
+        if (!manifest) return noSuchObject(name + " in the stream " + stream_);
+        NumberReader head(payloadOf(manifest));
+        const auto size = head.take<std::uint64_t>();
+        const BytesView hash = head.takeBytes(kSha256Bytes);
+        if (!head.ok()) return damaged(name);
+        Bytes data;
+        const BytesView tail = payloadOf(manifest).substr(kManifestHeadBytes);
+        for (std::uint64_t k = 0; data.size() + tail.size() < size; ++k) {
+            FS_TRY(const NatsMessage chunk, surelyLast(chunkOf(name, k)));
+            if (!chunk) return damaged(name);
+            data += payloadOf(chunk);
+        }
+        data += tail;
+        if (data.size() != size || Sha256().add(data).digest() != hash) return damaged(name);
+        return data;
+    }
+
+    Result<std::vector<std::string>> list() override
+    {
+        FS_TRY_STATUS(connect());
+        const std::string filter = prefix_ + "*.>";
+        jsOptions options;
+        jsOptions_Init(&options);
+        options.Stream.Info.SubjectsFilter = filter.c_str();
+        JetStreamInfo info;
+        const natsStatus status = leaderStreamInfo(info, js(), stream_, &options, &code_);
+        if (status != NATS_OK) return failed("list", status);
+        std::vector<std::string> names;
+        const jsStreamStateSubjects* subjects = info->State.Subjects;
+        for (int i = 0; subjects != nullptr && i < subjects->Count; ++i) {
+            const std::string_view subject = subjects->List[i].Subject;
+            const std::size_t end = subject.rfind('.');
+            if (subject.starts_with(prefix_) && end > prefix_.size())
+                names.emplace_back(subject.substr(prefix_.size(), end - prefix_.size()));
+        }
+        return names;
+    }
+
+    // The manifest first: what is left in between is no object.
+    Status remove(const std::string& name) override
+    {
+        FS_TRY(const NatsMessage manifest, last(manifestOf(name)));
+        if (manifest) {
+            FS_TRY_STATUS(erase(manifest));
+            const auto size = NumberReader(payloadOf(manifest)).take<std::uint64_t>();
+            if (kManifestHeadBytes + size == payloadOf(manifest).size()) return {};  // no chunks
+        }
+        for (;;) {
+            FS_TRY(const NatsMessage chunk, last(prefix_ + name + ".*"));
+            if (!chunk) return {};
+            FS_TRY_STATUS(erase(chunk));
+        }
+    }
+
+private:
+    std::string manifestOf(const std::string& name) const { return prefix_ + name + ".m"; }
+    std::string chunkOf(const std::string& name, std::uint64_t k) const
+    {
+        return prefix_ + name + "." + std::to_string(k);
+    }
+    jsCtx* js() const { return client_->jetStream.get(); }
+
+    // The next call connects anew, perhaps to another server.
+    Error failed(const std::string& what, natsStatus status)
+    {
+        const std::string reason = natsReason(status);
+        client_.reset();
+        streamKnown_ = false;
+        elections_.failed();
+        return {
+            Errc::kUnavailable,
+            what + " the stream " + stream_ + ": " + reason
+                + ": check that most of the servers are running, with JetStream and free space"};
+    }
+
+    Status connect()
+    {
+        if (ending_) return Error{Errc::kUnavailable, "the program is exiting"};
+        code_ = {};
+        if (!client_) {
+            FS_TRY(NatsClient client, connectNats(address_));
+            client_.emplace(std::move(client));
+        }
+        if (streamKnown_) return {};
+        JetStreamInfo info;
+        const natsStatus status = jetstream::ensureStream(
+            info, js(), {.name = stream_, .subjects = prefix_ + ">", .keepPerSubject = 1},
+            elections_);
+        if (status != NATS_OK) return failed("open", status);
+        streamKnown_ = true;
+        return {};
+    }
+
+    Result<std::uint64_t> chunkSize()
+    {
+        FS_TRY_STATUS(connect());
+        const auto payloadMax =
+            static_cast<std::uint64_t>(natsConnection_GetMaxPayload(client_->connection.get()));
+        return std::min(kChunkBytesMax, std::max(payloadMax, 2 * kChunkHeadroom) - kChunkHeadroom);
+    }
+
+    // False: it was to be the first of its subject, and is not.
+    Result<bool> publish(const std::string& subject, BytesView payload, bool asFirst)
+    {
+        FS_TRY_STATUS(connect());
+        jsPubOptions options;
+        jsPubOptions_Init(&options);
+        options.ExpectNoMessage = asFirst;
+        const natsStatus status = js_Publish(nullptr, js(), subject.c_str(), payload.data(),
+                                             static_cast<int>(payload.size()), &options, &code_);
+        if (status == NATS_OK || code_ == JSStreamWrongLastSequenceErr) return status == NATS_OK;
+        return failed("write to", status);
+    }
+
+    // Only the stream's leader answers. Null: it has none.
+    Result<NatsMessage> last(const std::string& subject)
+    {
+        FS_TRY_STATUS(connect());
+        NatsMessage message;
+        const natsStatus status =
+            js_GetLastMsg(Into(message), js(), stream_.c_str(), subject.c_str(), nullptr, &code_);
+        if (status == NATS_OK || code_ == JSNoMessageFoundErr) return message;
+        return failed("read", status);
+    }
+
+    // A new leader may not have applied all that its predecessor has acknowledged. Once it has
+    // acknowledged something itself, it has.
+    Result<NatsMessage> surelyLast(const std::string& subject)
+    {
+        FS_TRY(NatsMessage message, last(subject));
+        if (message) return message;
+        FS_TRY_STATUS(publish(prefix_ + "probe", "?", false));
+        return last(subject);
+    }
+
+    // By the sequence that a reader sees: that of an acknowledgement may be another message's. Not
+    // by a purge of the subject: servers before 2.9.18 replay that wrongly when they start.
+    Status erase(const NatsMessage& message)
+    {
+        const natsStatus status = js_DeleteMsg(js(), stream_.c_str(),
+                                               natsMsg_GetSequence(message.get()), nullptr, &code_);
+        return status == NATS_OK ? Status{} : failed("remove from", status);
+    }
+
+    const BrokerAddress address_;
+    const std::string stream_;
+    const std::string prefix_;  // of all subjects
+    const std::atomic<bool>& ending_;
+    std::optional<NatsClient> client_;
+    bool streamKnown_ = false;  // and had a leader
+    ElectionWatch elections_;
+    jsErrCode code_{};  // of the last request
+    std::string lastPut_;
+};
+
+}  // namespace
+
+Result<MakeStore> jetStreamStore(BrokerAddress address, const std::string& cluster)
+{
+    FS_TRY(address, withSettingsFile(std::move(address)));
+    FS_TRY_STATUS(natsOptionsFor(address));
+    return MakeStore([address, cluster](const std::atomic<bool>& ending) {
+        return std::make_unique<JetStreamStore>(address, cluster, ending);
+    });
+}
+
+}  // namespace foreshard

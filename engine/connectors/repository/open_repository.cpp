@@ -1,0 +1,106 @@
+#include "engine/connectors/repository/open_repository.h"
+
+#include "engine/common/base/hex.h"
+#include "engine/common/base/overloaded.h"
+#include "engine/connectors/format/readable.h"
+#include "engine/connectors/repository/folder_store.h"
+#include "engine/connectors/repository/jetstream_store.h"
+#include "engine/connectors/repository/s3_store.h"
+#include "engine/connectors/repository/store_pool.h"
+
+#include <algorithm>
+#include <variant>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kUriBytesMax = 4096;
+
+struct Folder {
+    std::string path;
+};
+using Place = std::variant<Folder, BrokerAddress, S3Address>;
+
+Result<Place> parseServers(std::string_view text)
+{
+    const std::size_t question = std::min(text.find('?'), text.size());
+    // A broker's address names something behind its servers.
+    const Result<BrokerAddress> address =
+        parseBrokerAddress("nats:" + std::string(text.substr(0, question)) + "/-"
+                           + std::string(text.substr(question)));
+    // Other programs read the same URI in other folders.
+    if (address.ok() && address->target == "-" && address->options.empty()
+        && (address->settingsFile.empty() || address->settingsFile.starts_with('/')))
+        return Place{*address};
+    return Error{Errc::kInvalid,
+                 "the jetstream: URI is invalid: it may contain only servers and settings: write "
+                 "jetstream:nats://HOST:PORT,nats://HOST:PORT?settings=/FULL/PATH, with %XX for "
+                 "each of / ? & , @ % inside a password"};
+}
+
+Result<Place> parse(std::string_view uri)
+{
+    const auto control = [](unsigned char c) { return c < ' ' || c == 0x7F; };
+    const bool plain = uri.size() <= kUriBytesMax && std::none_of(uri.begin(), uri.end(), control);
+    const std::string_view scheme = plain ? uri.substr(0, uri.find(':') + 1) : "";
+    const std::string_view rest = uri.substr(scheme.size());
+    if (scheme == "dir:" && !rest.empty()) return Place{Folder{std::string(rest)}};
+    if (scheme == "jetstream:") return parseServers(rest);
+    if (scheme == "s3:") {
+        FS_TRY(S3Address address, parseS3Address(rest));
+        return Place{std::move(address)};
+    }
+    return Error{Errc::kInvalid,
+                 "the repository is invalid: write dir:PATH, jetstream:nats://HOST:PORT or "
+                 "s3:https://HOST/BUCKET/PREFIX?region=REGION"};
+}
+
+std::string hexOf(std::uint64_t cluster)
+{
+    FS_CHECK(cluster != 0);
+    std::string hex;
+    for (int shift = 60; shift >= 0; shift -= 4)
+        hex += kHexDigits[(cluster >> shift) & 15U];
+    return hex;
+}
+
+}  // namespace
+
+Status checkRepositoryUri(const std::string& uri)
+{
+    FS_TRY_STATUS(parse(uri));
+    return {};
+}
+
+std::string publicRepositoryUri(const std::string& uri)
+{
+    const Result<Place> place = parse(uri);
+    if (!place.ok()) return "an invalid repository";
+    const auto* servers = std::get_if<BrokerAddress>(&*place);
+    return readable(servers == nullptr ? uri : "jetstream:" + serverList(*servers), kUriBytesMax);
+}
+
+Result<std::shared_ptr<Repository>> openRepository(const std::string& uri, std::uint64_t cluster)
+{
+    FS_TRY(const Place place, parse(uri));
+    if (const auto* folder = std::get_if<Folder>(&place))
+        FS_TRY_STATUS(makeStoreFolder(folder->path + "/" + hexOf(cluster)));
+    return reopenRepository(uri, cluster);
+}
+
+Result<std::shared_ptr<Repository>> reopenRepository(const std::string& uri, std::uint64_t cluster)
+{
+    FS_TRY(const Place place, parse(uri));
+    const std::string hex = hexOf(cluster);
+    const auto open = Overloaded{
+        [&](const Folder& folder) -> Result<MakeStore> {
+            return folderStore(folder.path + "/" + hex);
+        },
+        [&](const BrokerAddress& address) { return jetStreamStore(address, hex); },
+        [&](const S3Address& address) { return s3Store(address, hex); },
+    };
+    FS_TRY(MakeStore make, std::visit(open, place));
+    return poolOf(publicRepositoryUri(uri), std::move(make));
+}
+
+}  // namespace foreshard

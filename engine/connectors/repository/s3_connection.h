@@ -1,0 +1,44 @@
+#pragma once
+// S3Connection signs and sends one request at a time over a persistent connection. It knows nothing
+// of buckets and objects. One thread at a time; internal to this folder.
+#include "engine/common/base/shared_bytes.h"
+#include "engine/connectors/broker/handle.h"
+#include "engine/connectors/repository/s3_address.h"
+#include "engine/connectors/repository/s3_credentials.h"
+#include "engine/connectors/repository/s3_reply.h"
+
+#include <atomic>
+#include <curl/curl.h>
+#include <memory>
+#include <string>
+
+namespace foreshard {
+
+struct S3Call {
+    std::string method;
+    std::string path;
+    std::string query = {};  // encoded, and sorted by name
+    Pieces payload = {};
+};
+
+class S3Connection {
+public:
+    S3Connection(S3Address address, std::shared_ptr<S3CredentialSource> credentials,
+                 const std::atomic<bool>& ending);
+
+    // Succeeds if a complete reply arrived, whatever its status.
+    Result<S3Reply> send(const S3Call& call);
+    static Error refusal(const std::string& request, const S3Reply& reply);
+
+private:
+    Result<S3Reply> perform(const S3Call& call, curl_slist* headers);
+    void adaptStallLimit(CURLcode outcome);
+
+    const S3Address address_;
+    const std::shared_ptr<S3CredentialSource> credentials_;
+    const std::atomic<bool>& ending_;
+    Handle<CURL, curl_easy_cleanup> curl_;
+    long writeStallSeconds_;
+};
+
+}  // namespace foreshard

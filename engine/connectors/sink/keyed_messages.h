@@ -1,0 +1,23 @@
+#pragma once
+// The Kafka messages for a batch of outputs; see FORMAT.md. Pure.
+#include "engine/common/model/output.h"
+#include "engine/common/model/output_layout.h"
+
+namespace foreshard {
+
+struct KeyedMessage {
+    std::optional<Bytes> key;
+    std::optional<Bytes> value;  // nothing: a tombstone
+};
+
+// REQUIRES: the batch is sound.
+Result<std::vector<KeyedMessage>> keyedMessagesOf(const OutputLayout& layout,
+                                                  const OutputBatch& batch);
+
+inline bool isRetraction(RowEffect effect, const OutputRow& row)
+{
+    const auto* const word = std::get_if<BytesView>(&row.cells.front());
+    return effect == RowEffect::kChanges && word != nullptr && *word == kDeleteWord;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,268 @@
+#include "engine/connectors/sink/real/postgres_connection.h"
+
+#include "engine/common/base/overloaded.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/broker/handle.h"
+#include "engine/common/model/password_text.h"
+#include "engine/common/model/plain_text.h"
+
+#include <algorithm>
+#include <bit>
+#include <libpq-fe.h>
+
+namespace foreshard {
+namespace {
+
+// A value in the binary form of the protocol: exact, whatever the session's settings are.
+struct Binary {
+    Oid type = 0;  // 0: null
+    std::string bytes = {};
+};
+
+Binary bigEndian(Oid type, std::int64_t value)
+{
+    Binary binary{type};
+    for (int shift = 56; shift >= 0; shift -= 8)
+        binary.bytes.push_back(static_cast<char>(value >> shift));
+    return binary;
+}
+
+Binary binaryOf(const SqlValue& value)
+{
+    static constexpr Oid kInt8 = 20;
+    static constexpr Oid kText = 25;
+    static constexpr Oid kFloat8 = 701;
+    static constexpr Oid kTimestampTz = 1184;
+    static constexpr std::int64_t kYear2000Ms = 946'684'800'000;
+    return std::visit(
+        Overloaded{
+            [](std::monostate) { return Binary{}; },
+            [](const std::string& text) {
+                return Binary{kText, text};
+            },
+            [](std::int64_t whole) { return bigEndian(kInt8, whole); },
+            [](double number) { return bigEndian(kFloat8, std::bit_cast<std::int64_t>(number)); },
+            [](std::chrono::milliseconds time) {
+                return bigEndian(kTimestampTz, (time.count() - kYear2000Ms) * 1000);
+            }},
+        value);
+}
+
+class PostgresConnection final : public SqlConnection {
+public:
+    explicit PostgresConnection(PostgresSettings settings) : settings_(std::move(settings))
+    {
+        // A host that vanishes without a word is given up within half a minute.
+        settings_.insert({{"connect_timeout", "5"},
+                          {"keepalives_idle", "10"},
+                          {"keepalives_interval", "5"},
+                          {"tcp_user_timeout", "30000"},
+                          {"fallback_application_name", "foreshard"}});
+        settings_["client_encoding"] = "UTF8";
+    }
+
+    SqlDialect dialect() const override
+    {
+        return {{"bigint", "double precision", "text", "timestamptz", "numeric", "boolean", "date",
+                 "text"},
+                true,
+                2000,
+                63,
+                {"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"},
+                "ctid",
+                true};
+    }
+
+    Status connect() override
+    {
+        FS_TRY_STATUS(logIn());
+        PQsetNoticeProcessor(
+            connection_.get(), [](void*, const char*) {}, nullptr);
+        FS_TRY(const std::string encoding, run({"SHOW server_encoding"}));
+        if (encoding != "UTF8" && encoding != "SQL_ASCII")
+            return Error{Errc::kInvalid,
+                         "the database cannot store all text: its encoding is "
+                             + printable(encoding)
+                             + ": use one created with `createdb -E UTF8 -T template0`"};
+        return {};
+    }
+
+    // The settings are local because a pooler may give each transaction another session. The
+    // timeout releases the locks of a writer that freezes.
+    Status beginTransaction() override
+    {
+        const Handle<PGresult, PQclear> result(
+            PQexec(connection_.get(),
+                   "BEGIN; SET LOCAL idle_in_transaction_session_timeout='10s'; "
+                   "SELECT set_config('synchronous_commit','on',true) "
+                   "WHERE current_setting('synchronous_commit')='off'"));
+        if (PQresultStatus(result.get()) != PGRES_TUPLES_OK) return errorOf(result.get());
+        return {};
+    }
+
+    Result<std::string> run(const SqlStatement& statement) override
+    {
+        std::vector<Binary> binaries(statement.values.size());
+        std::transform(statement.values.begin(), statement.values.end(), binaries.begin(),
+                       binaryOf);
+        std::vector<Oid> types;
+        std::vector<const char*> values;
+        std::vector<int> lengths;
+        for (const Binary& binary : binaries) {
+            types.push_back(binary.type);
+            values.push_back(binary.type == 0 ? nullptr : binary.bytes.data());
+            lengths.push_back(static_cast<int>(binary.bytes.size()));
+        }
+        const std::vector<int> areBinary(values.size(), 1);
+        const Handle<PGresult, PQclear> result(
+            PQexecParams(connection_.get(), statement.text.c_str(), static_cast<int>(values.size()),
+                         types.data(), values.data(), lengths.data(), areBinary.data(), 0));
+        const ExecStatusType status = PQresultStatus(result.get());
+        if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) return errorOf(result.get());
+        return std::string(PQntuples(result.get()) > 0 ? PQgetvalue(result.get(), 0, 0) : "");
+    }
+
+private:
+    Status logIn()
+    {
+        std::vector<const char*> names;
+        std::vector<const char*> values;
+        for (const auto& [name, value] : settings_) {
+            names.push_back(name.c_str());
+            values.push_back(value.c_str());
+        }
+        names.push_back(nullptr);
+        values.push_back(nullptr);
+        // libpq gives no code for a failed login. It is a refusal if the server takes connections
+        // before it and after it.
+        for (int tries = 0; tries < 3; ++tries) {
+            connection_.reset(PQconnectdbParams(names.data(), values.data(), 0));
+            if (PQstatus(connection_.get()) == CONNECTION_OK) return {};
+            const PGPing ping = PQpingParams(names.data(), values.data(), 0);
+            if (ping == PQPING_REJECT || ping == PQPING_NO_RESPONSE) return away();
+        }
+        return Error{Errc::kInvalid,
+                     reason() + ": check database, user, password and the other settings"};
+    }
+
+    std::string reason() const
+    {
+        const std::string_view text = PQerrorMessage(connection_.get());
+        return printable(text.substr(0, text.find('\n')));
+    }
+
+    Error away() const
+    {
+        return {
+            Errc::kUnavailable,
+            reason()
+                + ": check that PostgreSQL is running there, accepts writes, and supports "
+                  "sslmode="};
+    }
+
+    // By SQLSTATE: appendix A of PostgreSQL's manual.
+    Error errorOf(const PGresult* result) const
+    {
+        const char* const state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+        if (state == nullptr || PQstatus(connection_.get()) != CONNECTION_OK) return away();
+        const auto isOf =
+            [code = std::string_view(state)](std::initializer_list<const char*> classes) {
+                return std::any_of(classes.begin(), classes.end(),
+                                   [code](const char* one) { return code.starts_with(one); });
+            };
+        // Connection, a standby, deadlock, resources, locks, shutdown, the server's files.
+        if (isOf({"08", "25", "40", "53", "55P03", "57", "58"})) return away();
+        // Two sessions have made the same table at once.
+        const char* const schema = PQresultErrorField(result, PG_DIAG_SCHEMA_NAME);
+        if (isOf({"42P07", "42710"})
+            || (schema != nullptr && std::string_view(schema) == "pg_catalog"))
+            return away();
+        if (isOf({"23", "42P01", "42703", "42804", "42P10"})) return tableChanged(reason());
+        return {Errc::kInvalid,
+                reason() + ": PostgreSQL refused the statement: fix the cause, and restart"};
+    }
+
+    PostgresSettings settings_;
+    Handle<PGconn, PQfinish> connection_;
+};
+
+bool isPostgresHost(std::string_view host)
+{
+    if (host.starts_with('/') || host.starts_with('@'))  // a socket
+        return host.find_first_of("=;&?") == std::string_view::npos;
+    return host.find_first_of("=;&?@ ") == std::string_view::npos
+           && std::ranges::count(host, ':') != 1;
+}
+
+// After a wrong separator, libpq takes a password for a part of another value. Values appear in
+// the sink's name and in the messages of libpq and the server.
+bool isMistyped(const std::string& name, const std::string& value)
+{
+    const auto contains = [&value](const char* characters) {
+        return value.find_first_of(characters) != std::string::npos;
+    };
+    if (name == "password" || name == "sslpassword") return false;
+    if (name.ends_with("application_name")) return mayContainPassword(value) && contains("=");
+    if (mayContainPassword(value)) return true;
+    if (name == "port") return value.find_first_not_of("0123456789, ") != std::string::npos;
+    if (name.starts_with("host")) return !std::ranges::all_of(splitAt(value, ','), isPostgresHost);
+    if (name == "user") return contains("=;&?:,");
+    return contains(name == "options" || value.starts_with('/') ? ";&?" : "=;&?:");
+}
+
+Error mistypedSetting(const std::string& name)
+{
+    return {Errc::kInvalid,
+            "the postgres: address is invalid: the value of " + name
+                + " contains a separator, and is not shown as it may include a password: write "
+                  "'postgres:host=H dbname=D user=U password=P?table=T' or "
+                  "postgres://U:P@H/D?table=T; if the value is correct, set it in libpq's "
+                  "environment instead (PGUSER, PGDATABASE and so on)"};
+}
+
+}  // namespace
+
+Result<PostgresSettings> parsePostgres(const std::string& conninfo, const std::string& query)
+{
+    const Error wrong{Errc::kInvalid,
+                      "the postgres: address is invalid: a name is unknown, or a value is not "
+                      "quoted: write 'postgres:host=H dbname=D user=U?table=T', or "
+                      "postgres://U@H/D?table=T with %XX for each of / ? & @ % in a password"};
+    // Else libpq would take a part of a password for the host or the database.
+    if (const std::size_t url = conninfo.find("//"); url < conninfo.find('=')) {
+        const std::size_t at = conninfo.rfind('@');
+        if (at != std::string::npos && conninfo.find_first_of("@/", url + 2) != at) return wrong;
+    }
+    PostgresSettings settings;
+    for (const std::string& text :
+         {(conninfo.starts_with("//") ? "postgres:" : "") + conninfo, "postgres://?" + query}) {
+        const Handle<PQconninfoOption, PQconninfoFree> options(
+            PQconninfoParse(text.c_str(), nullptr));
+        if (!options) return wrong;
+        for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option)
+            if (option->val != nullptr) settings[option->keyword] = option->val;
+    }
+    for (const auto& [name, value] : settings)
+        if (isMistyped(name, value)) return mistypedSetting(name);
+    return settings;
+}
+
+std::string publicConninfo(const PostgresSettings& settings)
+{
+    std::string text;
+    for (const char* name : {"service", "host", "hostaddr", "port", "dbname", "user", "options"}) {
+        const auto found = settings.find(name);
+        if (found == settings.end() || found->second.empty()) continue;
+        text.append(text.empty() ? "" : " ").append(name).append("=");
+        for (const char c : found->second)
+            text.append(c == ' ' || c == '\'' || c == '\\' ? "\\" : "").push_back(c);
+    }
+    return text;
+}
+
+std::unique_ptr<SqlConnection> postgresConnection(PostgresSettings settings)
+{
+    return std::make_unique<PostgresConnection>(std::move(settings));
+}
+
+}  // namespace foreshard

@@ -1,0 +1,98 @@
+#include "engine/connectors/sink/real/sqlite_connection.h"
+
+#include "engine/common/base/overloaded.h"
+#include "engine/common/model/event_time.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/sqlite/sqlite.h"
+
+#include <sqlite3.h>
+
+namespace foreshard {
+namespace {
+
+constexpr int kLockPatienceMs = 500;
+
+void bindValue(SqliteStatement& statement, const SqlValue& value)
+{
+    std::visit(
+        Overloaded{[&](std::monostate) { statement.bindNull(); },
+                   [&](std::chrono::milliseconds time) { statement.bind(isoMoment(time.count())); },
+                   [&](const auto& plain) { statement.bind(plain); }},
+        value);
+}
+
+class SqliteConnection final : public SqlConnection {
+public:
+    explicit SqliteConnection(std::string path) : path_(std::move(path)) {}
+
+    SqlDialect dialect() const override
+    {
+        return {{"INTEGER", "REAL", "TEXT", "TEXT", "NUMERIC", "INTEGER", "TEXT", "TEXT"}};
+    }
+
+    Status connect() override
+    {
+        prepared_.reset();
+        database_.reset();
+        FS_TRY(database_, Sqlite::open(path_, {false, kLockPatienceMs, explain}));
+        FS_TRY_STATUS(run({"PRAGMA journal_mode=WAL"}));
+        FS_TRY_STATUS(run({"PRAGMA synchronous=FULL"}));
+        // A long reader makes the WAL grow. This is twice its size at an automatic checkpoint.
+        FS_TRY_STATUS(run({"PRAGMA journal_size_limit=8388608"}));
+        return {};
+    }
+
+    Result<std::string> run(const SqlStatement& statement) override
+    {
+        if (!database_) return Error{Errc::kUnavailable, "the database is not open"};
+        if (database_->hasMoved())
+            return Error{
+                Errc::kCorrupt,
+                std::string("the file is missing: it was deleted or renamed: restore it, or ")
+                    + kResinkAdvice};
+        if (!prepared_ || statement.text != preparedText_) {
+            prepared_.reset();
+            FS_TRY(SqliteStatement made, database_->prepare(statement.text));
+            prepared_.emplace(std::move(made));
+            preparedText_ = statement.text;
+        }
+        prepared_->reset();
+        for (const SqlValue& value : statement.values)
+            bindValue(*prepared_, value);
+        FS_TRY(const bool hasRow, prepared_->step());
+        if (!hasRow) return std::string();
+        std::string first = prepared_->text(0);
+        FS_TRY_STATUS(prepared_->run());
+        return first;
+    }
+
+private:
+    static Error explain(int code, const std::string& message)
+    {
+        const std::string why = printable(message);
+        if (code == SQLITE_BUSY || code == SQLITE_LOCKED || code == SQLITE_PROTOCOL)
+            return Error{Errc::kUnavailable,
+                         why + ": another program is writing to the database: end its transaction"};
+        if (code == SQLITE_FULL) return Error{Errc::kUnavailable, why + ": free some space"};
+        if (code == SQLITE_ERROR || code == SQLITE_CONSTRAINT) return tableChanged(why);
+        if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB)
+            return Error{Errc::kCorrupt,
+                         why + ": use another file, or delete it and " + kResinkAdvice};
+        return Error{Errc::kIo, why + ": check its folder, its permissions and the disk"};
+    }
+
+    std::string path_;
+    std::unique_ptr<Sqlite> database_;
+    std::string preparedText_;
+    std::optional<SqliteStatement> prepared_;  // the last one: long ones come in runs
+};
+
+}  // namespace
+
+std::unique_ptr<SqlConnection> sqliteConnection(const std::string& path)
+{
+    // So that neither ":memory:" nor "file:" means anything but a file.
+    return std::make_unique<SqliteConnection>(path.starts_with('/') ? path : "./" + path);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,37 @@
+#pragma once
+// Where outputs go, in the words of `--sink`. Pure.
+#include "engine/common/base/result.h"
+#include "engine/common/model/output.h"
+
+#include <map>
+#include <string>
+
+namespace foreshard {
+
+struct SinkUri {
+    enum class Kind : std::uint8_t {
+        kNull,  // nowhere: no outputs are made
+        kFile,
+        kZmq,
+        kSqlite,
+        kPostgres,
+        kKafka,
+        kNats
+    };
+    Kind kind = Kind::kNull;
+    SinkFormat format = SinkFormat::kJsonl;  // of kFile
+    std::string target;                      // file, endpoint or address; may hold a password
+    SinkMode mode = SinkMode::kCommitted;
+    std::string uri = "null:";                           // without mode and secrets
+    std::map<std::string, std::string> parameters = {};  // beside the mode
+    std::string output = {};  // the view or table of a pipeline whose rows it receives
+    // Of a table or topic that the partitions of a cluster share; see sinkOfPartition().
+    std::uint32_t partition = 0;
+    std::uint64_t firstStream = 0;  // of partition 0
+};
+
+// Any kind of `--sink`. Of a server `uri` is only the scheme: resolveSinkUri() in real/targets.h
+// knows the rest. kInvalid names what is wrong.
+Result<SinkUri> parseSinkUri(const std::string& text);
+
+}  // namespace foreshard

@@ -1,0 +1,45 @@
+#pragma once
+// StoreSession brings each output into a Store once. It believes nothing but the progress that the
+// store holds, and reads that again after every doubt. Of two sessions the later one writes; the
+// earlier one ends with kStale. Calls block, and are of one thread; errors are as of Store.
+#include "engine/connectors/sink/store.h"
+
+#include <memory>
+#include <vector>
+
+namespace foreshard {
+
+class StoreSession {
+public:
+    // `writer`: a number that no other session has.
+    StoreSession(std::unique_ptr<Store> store, const StreamDescription& description,
+                 std::uint64_t writer);
+
+    // Opens the store if need be, and commits those of the batches that it has not. Without any, it
+    // looks whether the store is as it was left. After kUnavailable the same may be asked again.
+    // REQUIRES: the batches are sound, and each is the next one of its shard.
+    Status write(std::vector<OutputBatch>& batches);
+
+    // Opens the store without its rows. `force`: also if they are not known to be this stream's.
+    Status openAnew(bool force);
+    // Commits the batches, whatever their frames are. REQUIRES: it is open.
+    Status commit(std::span<const OutputBatch> batches);
+
+    // What is committed.
+    const ShardFrames& frames() const { return progress_.frames; }
+
+private:
+    Status open();
+    // The store's progress, if this session may go on from it; without a stream if there is none.
+    Result<StoreProgress> readOwn();
+    Status look();
+    Status claim(StoreProgress found);
+
+    std::unique_ptr<Store> store_;
+    StoreProgress progress_;         // the least that the store must hold
+    std::uint64_t predecessor_ = 0;  // the writer before this one
+    bool claimed_ = false;
+    bool open_ = false;
+};
+
+}  // namespace foreshard

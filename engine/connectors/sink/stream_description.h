@@ -1,0 +1,32 @@
+#pragma once
+// What an engine tells its sink ahead of any row. Packed form: FORMAT.md. Pure.
+#include "engine/common/model/output.h"
+#include "engine/common/model/output_layout.h"
+
+#include <map>
+#include <optional>
+
+namespace foreshard {
+
+// A frame of each shard; a shard that is missing has 0.
+using ShardFrames = std::map<ShardId, FrameNo>;
+FrameNo frameOf(const ShardFrames& frames, ShardId shard);
+
+struct StreamDescription {
+    std::uint64_t stream = 0;
+    OutputLayout layout;
+    ShardFrames confirmed;  // by the sink, as the checkpoints knew when the engine began
+};
+
+Bytes packDescription(const StreamDescription& description);
+// Nothing: it is another message, or makes no sense.
+std::optional<StreamDescription> unpackDescription(BytesView message);
+
+// The next step of an error about a target that is not as it was left.
+inline constexpr const char* kResinkAdvice =
+    "rewrite it from the data directory with `foreshard resink`";
+
+// kGap when the target has less of the shard than it had confirmed.
+Status checkHolds(ShardId shard, FrameNo has, FrameNo confirmed);
+
+}  // namespace foreshard

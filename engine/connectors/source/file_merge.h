@@ -1,0 +1,40 @@
+#pragma once
+// FileMerge merges the files of a set by event time, and records in their marks which rows have
+// entered the stream. One thread at a time uses it.
+#include "engine/connectors/source/file_reader.h"
+#include "engine/connectors/source/time_merge.h"
+
+namespace foreshard {
+
+class FileMerge final : private MergeInputs {
+public:
+    // Reads a file and moves its mark. The rows' `firstByte` need not be set.
+    using ReadFile = std::function<Result<Rows>(FileLedger::Number, std::size_t bytesMax)>;
+
+    // `ledger` and `shelf` outlive it.
+    FileMerge(const SourceRequest& request, const TimeCheck& check, FileLedger& ledger,
+              FileShelf& shelf);
+
+    // The file may have unread rows.
+    void wake(FileLedger::Number number);
+    bool isDrained() const { return merge_.isDrained(); }
+    // The next rows. If there are any, `position` gets their cursor.
+    Result<ParsedBatch> read(const ReadFile& readFile, std::size_t bytesMax, std::size_t recordsMax,
+                             SourcePosition& position);
+
+private:
+    Result<Rows> readInput(std::uint64_t input, std::size_t bytesMax) override;
+    bool rewindInput(std::uint64_t input) override;
+    void updateMark(FileLedger::Number number);
+
+    SourceHelp help_;
+    TimeCheck check_;
+    FileLedger& ledger_;
+    FileShelf& shelf_;
+    std::int64_t latestMs_;  // of the stream
+    TimeMerge merge_;
+    const ReadFile* readFile_ = nullptr;    // during read()
+    std::set<FileLedger::Number> touched_;  // by this read()
+};
+
+}  // namespace foreshard

@@ -1,0 +1,231 @@
+#include "engine/connectors/source/interleaved_source.h"
+
+#include "engine/common/model/job_rules.h"
+#include "engine/connectors/format/row_reader.h"
+#include "engine/connectors/source/file_set_source.h"
+#include "engine/connectors/source/pacer.h"
+#include "engine/connectors/source/push_queue.h"
+#include "engine/connectors/source/source_lane.h"
+
+#include <deque>
+
+namespace foreshard {
+namespace {
+
+class InterleavedSource final : public Source {
+public:
+    explicit InterleavedSource(const SourceRequest& request)
+        : help_(request.help),
+          finishAtEnd_(request.finishAtEnd),
+          pacer_(request.ratePerSecond),
+          position_(request.resumeAt),
+          streamTimeMs_(position_.streamTimeMs)
+    {
+    }
+    Status open(const SourceRequest& request, Disk& disk);
+
+    Result<Batch> read(std::size_t bytesMax, Instant now) override;
+    void durable(const SourcePosition& position) override;
+    std::string describe() const override { return lanes_.front().source().describe(); }
+    std::uint64_t openRowLine() const override
+    {
+        for (const SourceLane& lane : lanes_)
+            if (const std::uint64_t line = lane.source().openRowLine()) return line;
+        return 0;
+    }
+    bool replayable() const override
+    {
+        return std::ranges::all_of(lanes_, &Source::replayable, &SourceLane::source);
+    }
+    bool comparable() const override { return false; }  // each lane compares its own bytes
+    bool continues() const override { return false; }
+
+private:
+    bool mustWait(const SourceLane& lane, Instant now) const;
+    std::int64_t heldBackAtMs(const SourceLane* except, Instant now) const;
+    Result<ParsedBatch> readLane(SourceLane& lane, std::size_t bytesMax, Instant now);
+    void releaseTime(ParsedBatch& out, Instant now);
+    void append(RecordColumns& records, const RowOrigins& origins);
+    SourceSight sight() const;
+
+    std::deque<SourceLane> lanes_;
+    SourceHelp help_;
+    bool finishAtEnd_;
+    Pacer pacer_;
+    SourcePosition position_;
+    std::int64_t streamTimeMs_;  // the latest that a record was given
+    std::size_t turn_ = 0;
+    Instant nextSight_;
+};
+
+Status InterleavedSource::open(const SourceRequest& request, Disk& disk)
+{
+    std::vector<SourceCursor> cursors(request.schema.sources.size());
+    if (position_.nextOffset > 0) {
+        FS_TRY(cursors, readSourceCursors(position_.cursor, cursors.size()));
+    }
+    for (std::size_t i = 0; i < cursors.size(); ++i) {
+        FS_TRY_STATUS(lanes_.emplace_back(disk, i).open(request, cursors[i]));
+        if (lanes_[i].kind() == SourceKind::kPushed)
+            help_.pushed->mapByte(position_.byte, cursors[i].position.byte);
+    }
+    return {};
+}
+
+// A source does not run ahead of one that can catch up, so that windows and joins stay small.
+bool InterleavedSource::mustWait(const SourceLane& lane, Instant now) const
+{
+    return lane.isTimed() && std::ranges::any_of(lanes_, [&](const SourceLane& other) {
+               const bool hasMore =
+                   other.hasBacklog() || (finishAtEnd_ && other.source().replayable());
+               return hasMore && other.holdsTime(now) && other.timeMs() < lane.timeMs();
+           });
+}
+
+std::int64_t InterleavedSource::heldBackAtMs(const SourceLane* except, Instant now) const
+{
+    std::int64_t ms = kNeverMs;
+    for (const SourceLane& lane : lanes_)
+        if (&lane != except && lane.holdsTime(now)) ms = std::min(ms, lane.timeMs());
+    return ms;
+}
+
+Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
+{
+    constexpr std::size_t kPacedRowBytes = 256;
+    Batch batch;
+    const std::size_t rowsMax = pacer_.allowed(now);
+    if (rowsMax < bytesMax / kPacedRowBytes) bytesMax = rowsMax * kPacedRowBytes;
+    batch.due = pacer_.due(now);
+    releaseTime(batch.parsed, now);
+    for (std::size_t i = 0; i < lanes_.size() && rowsMax > 0 && batch.parsed.records.empty(); ++i) {
+        FS_TRY(batch.parsed, readLane(lanes_[turn_++ % lanes_.size()], bytesMax, now));
+    }
+    batch.after = position_;
+    batch.timesChecked = true;
+    batch.end = std::ranges::all_of(lanes_, &SourceLane::hasEnded);
+    batch.noInput = std::ranges::all_of(lanes_, &SourceLane::hasNoInput);
+    batch.hasBacklog = std::ranges::any_of(
+        lanes_, [](const SourceLane& lane) { return lane.hasBacklog() && !lane.hasEnded(); });
+    if (now >= nextSight_ || batch.end) {
+        nextSight_ = now + 100ms;
+        batch.sight = sight();
+    }
+    return batch;
+}
+
+Result<ParsedBatch> InterleavedSource::readLane(SourceLane& lane, std::size_t bytesMax, Instant now)
+{
+    if (lane.hasEnded() || mustWait(lane, now)) {
+        lane.pause();
+        return ParsedBatch{};
+    }
+    const SourcePosition& own = lane.cursor().position;
+    const std::uint64_t byte = own.byte;
+    const std::uint64_t line = own.line;
+    FS_TRY(ParsedBatch parsed, lane.read(bytesMax, now, help_.wallNow(), heldBackAtMs(&lane, now)));
+    RecordColumns& records = parsed.records;
+    if (records.empty()) return parsed;
+    position_.byte += own.byte - byte;
+    position_.line += own.line - line;
+    if (lane.kind() == SourceKind::kPushed) help_.pushed->mapByte(position_.byte, own.byte);
+    // The edge ignores the stream time of a rejected row; releaseTime() then repeats it.
+    if (const std::size_t last = records.size() - 1; records.timeOf(last) != kNoTime)
+        streamTimeMs_ = std::max(streamTimeMs_, records.streamTimes[last]);
+    pacer_.take(records.size());
+    append(records, lane.origins());
+    return parsed;
+}
+
+// When a source ends or becomes idle, a record without bytes carries the time that it held back.
+void InterleavedSource::releaseTime(ParsedBatch& out, Instant now)
+{
+    const std::int64_t latestMs =
+        std::ranges::max_element(lanes_, {}, &SourceLane::timeMs)->timeMs();
+    const std::int64_t ms = std::min(latestMs, heldBackAtMs(nullptr, now));
+    if (ms <= streamTimeMs_) return;
+    RecordView bookmark;
+    reject(bookmark, RejectReason::kBlankLine);
+    bookmark.streamTimeMs = streamTimeMs_ = ms;
+    out.records.append(bookmark);
+    out.lines = {position_.line};
+    append(out.records, {{RowOrigin{}}, {0}});
+}
+
+void InterleavedSource::append(RecordColumns& records, const RowOrigins& origins)
+{
+    Bytes cursor(kInterleavedMagic);
+    for (const SourceLane& lane : lanes_)
+        appendSourceCursor(cursor, lane.cursor());
+    position_.cursor = withRowOrigins(cursor, origins, position_.nextOffset);
+    records.renumber(position_.nextOffset);
+    position_.nextOffset += records.size();
+}
+
+void InterleavedSource::durable(const SourcePosition& position)
+{
+    const auto cursors = readSourceCursors(position.cursor, lanes_.size());
+    for (std::size_t i = 0; cursors.ok() && i < lanes_.size(); ++i)
+        lanes_[i].source().durable((*cursors)[i].position);
+}
+
+// Positions of different units cannot be added up, so the first unit with a lag is shown.
+SourceSight InterleavedSource::sight() const
+{
+    const auto lagging = std::ranges::find_if(lanes_, [](const SourceLane& lane) {
+        return std::ranges::any_of(lane.sight().parts,
+                                   [](const SourcePart& part) { return part.position < part.end; });
+    });
+    SourceSight all;
+    all.unit = (lagging == lanes_.end() ? lanes_.front() : *lagging).sight().unit;
+    for (const SourceLane& lane : lanes_) {
+        if (all.waitingFor.empty()) all.waitingFor = lane.sight().waitingFor;
+        for (SourcePart part : lane.sight().parts) {
+            if (lane.sight().unit != all.unit) part.end = part.position;
+            all.parts.push_back(std::move(part));
+        }
+    }
+    return all;
+}
+
+}  // namespace
+
+bool needsInterleaving(const SourceRequest& request)
+{
+    if (isInterleaved(request.resumeAt.cursor)) return true;
+    const SourceDoors* const doors = request.help.doors;
+    return std::ranges::any_of(request.schema.sources, [&](const NamedSource& source) {
+        const Result<SourceUri> uri = parseSourceUri(source.uri);
+        if (!uri.ok() || uri->kind != SourceKind::kFile || uri->path == "-") return true;
+        return doors != nullptr && doors->files
+               && (doors->files->kindOf(uri->path) == FileTree::Kind::kOther
+                   || isFileSet({request.schema, {}, 0, false, request.help}, *uri));
+    });
+}
+
+Result<std::unique_ptr<Source>> openInterleaved(const SourceRequest& request, Disk& disk)
+{
+    std::size_t inputs = 0;
+    std::size_t endpoints = 0;
+    for (const NamedSource& source : request.schema.sources) {
+        FS_TRY(const SourceUri uri, parseSourceUri(source.uri));
+        const auto refuse = [&source](const char* why) {
+            return Error{Errc::kUnsupported, "source " + source.name + " cannot be read: " + why};
+        };
+        if (uri.kind == SourceKind::kSynth)
+            return refuse("a generator must be the only source: write its records to a file");
+        if (uri.path == "-" && ++inputs > 1)
+            return refuse("another source reads standard input: use a file or a named pipe");
+        if (uri.kind == SourceKind::kPushed && ++endpoints > 1)
+            return refuse("a job has one endpoint for producers: send both kinds of record to it");
+    }
+    if (!hasCurrentRules(request.schema))
+        return Error{Errc::kUnsupported,
+                     "these sources cannot be combined: in a data directory of an older version, "
+                     "each must be a single file without --follow: use another --data"};
+    auto source = std::make_unique<InterleavedSource>(request);
+    FS_TRY_STATUS(source->open(request, disk));
+    return {std::move(source)};
+}
+
+}  // namespace foreshard

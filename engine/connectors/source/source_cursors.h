@@ -1,0 +1,35 @@
+#pragma once
+// The positions of several sources in one cursor; see FORMAT.md. Pure.
+#include "engine/common/base/result.h"
+#include "engine/common/model/record.h"
+
+namespace foreshard {
+
+inline constexpr BytesView kInterleavedMagic = "FSINTL1\xff";
+
+struct SourceCursor {
+    SourcePosition position = {};
+    bool insideLongLine = false;
+};
+
+bool isInterleaved(BytesView cursor);
+// In the interleaved form if `cursor` begins with its magic.
+void appendSourceCursor(Bytes& cursor, const SourceCursor& source);
+// Of the first `count` sources, in either form. kCorrupt.
+Result<std::vector<SourceCursor>> readSourceCursors(BytesView cursor, std::size_t count);
+
+// RowOrigin::number for a file of one of several sources. A single file has mark 1.
+constexpr std::uint64_t originNumber(std::size_t source, std::uint64_t mark)
+{
+    return (mark - 1) << 8U | source;
+}
+constexpr std::size_t sourceOfOrigin(std::uint64_t number) { return number & UINT8_MAX; }
+constexpr std::uint64_t markOfOrigin(std::uint64_t number) { return (number >> 8U) + 1; }
+
+// The path of source.prefix or source.skipped for one of several sources.
+inline std::string pathForSource(const std::string& path, std::size_t source)
+{
+    return source == 0 ? path : path + '.' + std::to_string(source);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,53 @@
+#pragma once
+// What sources reach beyond one file of the Disk. The program opens these doors; a simulation has
+// none.
+#include "engine/common/base/names.h"
+#include "engine/common/base/partition_share.h"
+#include "engine/common/env/file_tree.h"
+#include "engine/connectors/source/shares/input_trace.h"
+#include "engine/connectors/source/source.h"
+
+#include <functional>
+#include <memory>
+
+namespace foreshard {
+
+// As the arguments of openSource().
+struct SourceRequest {
+    const StreamSchema& schema;
+    const SourcePosition& resumeAt;
+    double ratePerSecond = 0;
+    bool finishAtEnd = false;
+    SourceHelp help;
+};
+
+enum class FileOrder : std::uint8_t {
+    kName,
+    kTime,
+    kFound,
+    kEventTime
+};
+template <>
+inline constexpr std::array kNames<FileOrder> = {"name", "time", "found", "event-time"};
+
+struct SourceDoors {
+    // kafka: and nats:.
+    std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openBroker;
+    // In place of the stream's own source, which stays where it is; may be empty.
+    std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openInstead = {};
+
+    // See file_set_source.h.
+    std::shared_ptr<FileTree> files = {};
+    std::string dataDirectory = {};
+    std::optional<FileOrder> order = {};  // see mergesFiles()
+    bool follow = false;
+    bool adopt = false;  // the files may lie elsewhere than before
+
+    PartitionShare partition = {};  // only its input partitions and files are read
+    // Reads batches of the source `help.only` again (shares/input_trace.h). Waits for nothing.
+    std::function<Result<std::unique_ptr<SourceReplay>>(const SourceRequest&,
+                                                        std::vector<InputTrace>)>
+        openReplay = {};
+};
+
+}  // namespace foreshard

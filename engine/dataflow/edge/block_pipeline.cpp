@@ -1,0 +1,163 @@
+#include "engine/dataflow/edge/block_pipeline.h"
+
+#include "engine/common/base/crash_point.h"
+#include "engine/dataflow/edge/block_recipe.h"
+#include "engine/dataflow/edge/stages/stage_cutter.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard {
+
+BlockPipeline::BlockPipeline(Env& env, const EdgeOptions& options, Heard heard)
+    : strand_(env.strand),
+      options_(options),
+      heard_(std::move(heard)),
+      reader_(env, options),
+      workers_(options.makeWorkers ? options.makeWorkers(env)
+                                   : std::make_unique<StrandWorkers>(env.strand))
+{
+}
+
+BlockPipeline::~BlockPipeline() { workers_->cancel(); }
+
+Status BlockPipeline::open(BoxStore& boxes, PushQueue* pushed)
+{
+    FS_TRY_STATUS(reader_.open(boxes, pushed, [this] { return strand_.wallNow(); }));
+    FS_TRY(placement_, PlacementCheck::of(options_.schema, options_.partition));
+    FS_TRY(TimeCheck check, TimeCheck::of(options_.schema));
+    check.setLatest(boxes.sourcePosition().latestMs);
+    times_ = BlockTimeCheck(check, options_.finishAtEnd && reader_.replayable());
+    return {};
+}
+
+void BlockPipeline::betweenReads(Strand::Task task)
+{
+    if (!reading_) return task();
+    betweenReads_.push_back(std::move(task));
+}
+
+void BlockPipeline::read(Routing routing)
+{
+    FS_CHECK(!reading_);
+    reading_ = true;
+    readArrivalMs_ = routing.arrivalMs;
+    workers_->run([this, routing = std::move(routing)] { readBlock(routing); });
+}
+
+std::int64_t BlockPipeline::oldestArrivalMs() const
+{
+    if (!blocks_.empty()) return blocks_.front().arrivalMs;
+    return reading_ ? readArrivalMs_ : kNeverMs;
+}
+
+void BlockPipeline::readBlock(const Routing& routing)
+{
+    SourceReader::Read read = reader_.read(strand_.now());
+    const std::size_t records = read.status.ok() ? read.batch.parsed.records.size() : 0;
+    ReadNews news{records,
+                  read.bytes,
+                  read.batch.end || !read.status.ok(),
+                  std::move(read.heldFor),
+                  read.openRowLine,
+                  read.continues,
+                  std::move(read.batch.sight),
+                  read.batch.hasBacklog,
+                  read.batch.due};
+    std::shared_ptr<Block> block;
+    if (records > 0 || news.last)
+        block = std::make_shared<Block>(Block{std::move(read.batch), std::move(read.status)});
+    if (records > 0) crashPoint("source.taken");
+    strand_.post(lifetime_.guard([this, news = std::move(news), block]() mutable {
+        onRead(std::move(news), std::move(block));
+    }));
+    if (records > 0) workers_->continueWith([this, block, routing] { cut(block, routing); });
+}
+
+void BlockPipeline::cut(const std::shared_ptr<Block>& block, const Routing& routing)
+{
+    ParsedBatch& parsed = block->batch.parsed;
+    parsed.readFields();
+    placement_.check(parsed);
+    block->cut = routing.stages != nullptr ? routing.stages->cutSource(parsed, routing)
+                                           : cutBlock(parsed.records, routing);
+    block->recipe = BlockRecipe::take(parsed, block->cut, routing);
+    strand_.post(lifetime_.guard([this, done = block.get()] { onCut(done); }));
+}
+
+void BlockPipeline::onRead(ReadNews news, std::shared_ptr<Block> block)
+{
+    const bool empty = news.records == 0;
+    if (block) blocks_.push_back({std::move(block), empty, empty, readArrivalMs_});
+    times_.noteRead(empty);
+    reading_ = false;
+    for (const Strand::Task& task : std::exchange(betweenReads_, {}))
+        betweenReads(task);
+    heard_.read(std::move(news));
+}
+
+void BlockPipeline::onCut(const Block* block)
+{
+    const auto isIt = [block](const Entry& entry) { return entry.block.get() == block; };
+    const auto found = std::ranges::find_if(blocks_, isIt);
+    FS_CHECK(found != blocks_.end());
+    found->finished = true;
+    heard_.cut();
+}
+
+bool BlockPipeline::checkFront(bool over)
+{
+    Block* const block = front();
+    if (block == nullptr) return false;
+    bool& checked = blocks_.front().checked;
+    if (checked || block->batch.timesChecked) return true;
+    std::vector<const RecordColumns*> following;
+    for (std::size_t i = 1; i < blocks_.size() && blocks_[i].finished; ++i)
+        following.push_back(&blocks_[i].block->batch.parsed.records);
+    const bool complete = over && !reading_ && following.size() + 1 == blocks_.size();
+    // After a failed read, the next run decides with the rows that this one lacks.
+    const bool failed = complete && !blocks_.back().block->status.ok() && reader_.replayable();
+    checked = times_.check(block->batch.parsed, block->cut,
+                           {following, complete && !failed, strand_.wallNow()}, strand_.now());
+    if (checked || !failed) return checked;
+    blocks_.erase(blocks_.begin(), blocks_.end() - 1);
+    return true;
+}
+
+bool BlockPipeline::needsLookahead() const
+{
+    return times_.isWaiting() && !reading_ && std::ranges::all_of(blocks_, &Entry::finished);
+}
+
+BlockPipeline::Block* BlockPipeline::front()
+{
+    return !blocks_.empty() && blocks_.front().finished ? blocks_.front().block.get() : nullptr;
+}
+
+std::shared_ptr<BlockPipeline::Block> BlockPipeline::take()
+{
+    FS_CHECK(front() != nullptr);
+    std::shared_ptr<Block> block = std::move(blocks_.front().block);
+    blocks_.pop_front();
+    return block;
+}
+
+void BlockPipeline::cutAgain(Routing routing)
+{
+    FS_CHECK(front() != nullptr);
+    blocks_.front().finished = false;
+    routing.arrivalMs = blocks_.front().arrivalMs;
+    workers_->run([this, block = blocks_.front().block, routing = std::move(routing)] {
+        cut(block, routing);
+    });
+}
+
+bool BlockPipeline::discard()
+{
+    if (reading_ || !reader_.replayable() || !std::ranges::all_of(blocks_, &Entry::finished))
+        return false;
+    blocks_.clear();
+    return true;
+}
+
+}  // namespace foreshard

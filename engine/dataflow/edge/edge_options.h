@@ -1,0 +1,70 @@
+#pragma once
+// What an edge is told at its start.
+#include "engine/common/base/partition_share.h"
+#include "engine/storage/box/box_store.h"
+#include "engine/common/model/output.h"
+#include "engine/common/model/record.h"
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace foreshard {
+
+class BoxReplica;
+class BrokerLogs;
+class Source;
+class Workers;
+struct SourceDoors;
+namespace sql {
+class LookupTable;
+struct LookupStep;
+}  // namespace sql
+
+// When the source hears that a record is safe, where the boxes have a second copy.
+enum class AckMode {
+    kLocal,      // once the disk here has it
+    kReplicated  // once both have it
+};
+
+struct EdgeOptions {
+    std::string dataDirectory;
+    StreamSchema schema;
+    double ratePerSecond = 0;               // 0: as fast as the boxes take it
+    bool finishAtEnd = false;               // the end of the source is the end of the stream
+    bool keepOpen = false;                  // the end of the stream does not close windows
+    std::int64_t idleMs = 0;                // see OperatorPlan
+    BoxStore::Options boxes;                // `directory` is set by the edge
+    std::uint64_t batchBytes = 1U << 20U;   // of input, about, in one batch over all boxes
+    std::uint64_t frameBytes = 64U << 10U;  // of packed records; one frame holds little more
+    std::uint64_t backlogBytesMax = 128ULL
+                                    << 20U;  // durable but not yet applied; the source waits beyond
+    std::uint64_t lowSpaceBytes = 0;         // the source waits while fewer are free on the disk
+    // While so many batches wait for the disk, the disk is the bottleneck, and workers compress new
+    // frames. 0: always.
+    std::uint64_t compressFromBatches = 3;
+    // Makes the workers that parse and cut blocks. Empty: they are tasks of the edge's strand.
+    std::function<std::unique_ptr<Workers>(Env&)> makeWorkers = {};
+    // Puts something between the source and the edge; may be empty.
+    std::function<std::unique_ptr<Source>(std::unique_ptr<Source>)> wrapSource = {};
+    std::shared_ptr<SourceDoors> doors = {};  // may be empty
+    // The second copy (box_replica.h), which has all that the boxes have; may be empty.
+    std::shared_ptr<BoxReplica> replica = {};
+    AckMode ack = AckMode::kReplicated;
+    // Asked on the edge's strand before each batch. False: frames are written in format 2, because
+    // a machine of the cluster may not read format 3. Empty: always format 3.
+    std::function<bool()> mayWriteColumns = {};
+    // Opens the lookup tables of a pipeline (sql::OpenLookup); may be empty.
+    std::function<Result<std::shared_ptr<sql::LookupTable>>(const sql::LookupStep&)> openLookup =
+        {};
+    // Of a partitioned job.
+    PartitionShare partition = {};
+    std::shared_ptr<BrokerLogs> logs = {};
+    // Called on the edge's strand before the first record is read. An error ends the start.
+    std::function<Status(const BoxEnds&)> opened = {};
+
+    bool acknowledgesEarly() const { return replica && ack == AckMode::kLocal; }
+};
+
+}  // namespace foreshard

@@ -1,0 +1,26 @@
+#pragma once
+// EventCounter counts records by the minute of their event time. Streams are mostly ordered, so it
+// searches for the ends of minutes instead of reading every row; disordered or sparse blocks are
+// sampled. Pure and bounded.
+#include "engine/common/model/record_columns.h"
+#include "engine/common/model/scaling/offered_load.h"
+
+#include <array>
+#include <map>
+
+namespace foreshard {
+
+class EventCounter {
+public:
+    // `dataRecords`: the rows that are neither filtered nor rejected.
+    void add(const RecordColumns& rows, std::uint64_t dataRecords);
+    // The newest six weeks, without the incomplete first and last minutes. Resets the counter.
+    EventCounts take();
+
+private:
+    static constexpr Minute kHour = 60;
+
+    std::map<Minute, std::array<float, kHour>> hours_;
+};
+
+}  // namespace foreshard

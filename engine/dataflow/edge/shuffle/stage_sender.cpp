@@ -1,0 +1,125 @@
+#include "engine/dataflow/edge/shuffle/stage_sender.h"
+
+#include "engine/common/wire/varint.h"
+#include "engine/query/pipeline/batch_codec.h"
+#include "engine/query/pipeline/packed_row.h"
+
+#include <algorithm>
+
+namespace foreshard {
+
+Result<std::vector<Bytes>> divideOutputs(const sql::Stage& stage,
+                                         const std::vector<StageOutput>& outputs,
+                                         const SenderMark& mark, std::size_t partitions)
+{
+    std::vector<Bytes> payloads(partitions);
+    std::vector<std::vector<std::uint32_t>> lists(partitions);
+    sql::RowBatch rows(stage.columns);
+    sql::BatchEncoder encoder;
+    for (const StageOutput& output : outputs) {
+        rows.clear();
+        for (BytesView rest = output.packed; !rest.empty();)
+            FS_TRY_STATUS(sql::decodeBatch(rest, rows));
+        std::uint32_t row = 0;
+        for (const std::uint64_t hash : sql::hashRows(rows, *stage.shuffle))
+            lists[partitionOfHash(hash, partitions)].push_back(row++);
+        for (std::size_t to = 0; to < partitions; ++to) {
+            if (lists[to].empty()) continue;
+            Bytes& out = payloads[to];
+            if (out.empty()) mark.write(out);
+            const std::size_t bytes = encoder.prepare(rows, lists[to]);
+            appendNumber(out, output.shard.value);
+            appendNumber(out, static_cast<std::uint32_t>(lists[to].size()));
+            appendVarint(out, output.n);
+            appendVarint(out, bytes);
+            out.resize(out.size() + bytes);
+            encoder.write(out.data() + out.size() - bytes);
+            lists[to].clear();
+        }
+    }
+    return payloads;
+}
+
+Status receiveOutputs(const Parcel& parcel, ShuffleProgress& progress,
+                      std::vector<StageOutput>& outputs)
+{
+    NumberReader in(parcel.payload);
+    SenderProgress& sender = progress.senders.at(parcel.sender);
+    const SenderMark mark = SenderMark::read(in);
+    while (in.ok() && !in.rest().empty()) {
+        const ShardId shard{in.take<std::uint32_t>()};
+        const auto rows = in.take<std::uint32_t>();
+        const FrameNo n = takeVarint(in);
+        const BytesView packed = in.takeBytes(takeVarint(in));
+        if (n <= sender.received[shard.value]) continue;
+        sender.received[shard.value] = n;
+        sender.mark.ended = false;
+        progress.rowsReceived += rows;
+        outputs.push_back({shard, n, rows, Bytes(packed)});
+    }
+    sender.mark.raise(mark);
+    progress.inbox = parcel.after;
+    return in.ok() ? Status{} : damagedParcel();
+}
+
+StageSender::StageSender(const ShuffleLink& link, const sql::Stage& stage, Workers& workers,
+                         std::uint64_t writer, bool isNew)
+    : link_(link),
+      stage_(stage),
+      workers_(workers),
+      outbox_(link, writer, isNew),
+      marks_(link.partition.count)
+{
+}
+
+Result<std::vector<StageOutput>> StageSender::poll()
+{
+    FS_TRY_STATUS(status_);
+    FS_TRY_STATUS(outbox_.poll());
+    return isIdle() ? std::exchange(outputs_, {}) : std::vector<StageOutput>();
+}
+
+bool StageSender::wantsRound(bool isFull) const
+{
+    return isIdle() && (isFull || link_.strand.now() >= roundAt_);
+}
+
+bool StageSender::hasSent(const SenderMark& mark) const
+{
+    return isIdle() && std::ranges::all_of(marks_, [&](const auto& one) { return one == mark; });
+}
+
+void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
+{
+    if (outputs.empty()) {
+        if (link_.strand.now() >= marksAt_ && !hasSent(mark))
+            append(std::vector<Bytes>(marks_.size()), mark);
+        return;
+    }
+    outputs_ = std::move(outputs);
+    dividing_ = true;
+    roundAt_ = link_.strand.now() + Outbox::kRoundEvery;
+    link_.strand.postAfter(Outbox::kRoundEvery, link_.wake);
+    workers_.run([this, mark] {
+        auto payloads = std::make_shared<Result<std::vector<Bytes>>>(
+            divideOutputs(stage_, outputs_, mark, link_.partition.count));
+        link_.strand.post(lifetime_.guard([this, mark, payloads] {
+            dividing_ = false;
+            if (payloads->ok()) return append(std::move(**payloads), mark);
+            status_ = payloads->error();
+        }));
+    });
+}
+
+void StageSender::append(std::vector<Bytes> payloads, const SenderMark& mark)
+{
+    const bool marksAreDue = link_.strand.now() >= marksAt_;
+    if (marksAreDue) marksAt_ = link_.strand.now() + Outbox::kMarkEvery;
+    for (std::size_t to = 0; to < payloads.size(); ++to) {
+        if (payloads[to].empty() && marksAreDue && marks_[to] != mark) mark.write(payloads[to]);
+        if (!payloads[to].empty()) marks_[to] = mark;
+    }
+    outbox_.send(std::move(payloads));
+}
+
+}  // namespace foreshard

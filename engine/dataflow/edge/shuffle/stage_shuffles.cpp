@@ -1,0 +1,215 @@
+#include "engine/dataflow/edge/shuffle/stage_shuffles.h"
+
+#include "engine/dataflow/shuffle/partition_plan.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+// Progress without rows waits this long for a batch that has some.
+constexpr Nanos kLogProgressAfter = 50ms;
+constexpr std::int64_t kArrivalStepMs = 500;
+
+}  // namespace
+
+Status StageShuffles::bind(const sql::Plan& plan, const EdgeOptions& options,
+                           StageProgress& progress)
+{
+    const PartitionShare partition = options.partition;
+    const bool shuffles = sql::hasShuffle(plan);
+    if (shuffles && (!partition.isPartitioned() || !options.logs))
+        return Error{Errc::kUnsupported,
+                     "the job cannot run alone: it is one partition of a cluster: start it with "
+                     "`foreshard serve`"};
+    const std::uint64_t hash = shuffles ? sql::hashOfPlan(plan, partition.count) : 0;
+    if (std::exchange(progress.planHash, hash) != hash && !progress.shards.empty())
+        return Error{Errc::kUnsupported,
+                     "the partition's state belongs to another plan: this machine has another job "
+                     "or version of Foreshard: use the same on all machines"};
+    for (std::size_t stage = 0; stage < plan.stages.size(); ++stage)
+        if (plan.stages[stage].shuffle) progress.shuffles[stage].senders.resize(partition.count);
+    return {};
+}
+
+StageShuffles::Shuffle::Shuffle(const Context& context, const ShuffleLink& link)
+    : progress(context.progress.shuffles.at(link.stage - 1)),
+      sender(link, context.plan.stages[link.stage - 1], context.workers, context.env.random.next(),
+             progress.rowsSent == 0),
+      inbox(link, progress.inbox, context.options.batchBytes)
+{
+}
+
+StageShuffles::StageShuffles(Context context) : context_(std::move(context))
+{
+    for (std::size_t stage = 0; stage < context_.plan.stages.size(); ++stage) {
+        for (const sql::StageInput& input : context_.plan.stages[stage].inputs)
+            usesArrival_ = usesArrival_ || input.clock == sql::Clock::kArrival;
+        if (!context_.plan.stages[stage].shuffle) continue;
+        const ShuffleLink link{*context_.options.logs,     context_.env.strand,
+                               context_.options.partition, stage + 1,
+                               context_.progress.planHash, context_.wake};
+        shuffles_.try_emplace(stage, context_, link).first->second.batches = {loggedOf(stage)};
+        noteSenders(stage);
+    }
+}
+
+StageShuffles::Logged StageShuffles::loggedOf(std::size_t stage) const
+{
+    const ShuffleProgress& progress = context_.progress.shuffles.at(stage);
+    return {progress.inbox, progress.rowsSent, progress.rowsReceived,
+            context_.watermarks.watermarkMs(stage)};
+}
+
+void StageShuffles::noteSenders(std::size_t stage)
+{
+    const SenderMark all = shuffles_.at(stage).progress.combined();
+    context_.watermarks.received(stage, all.watermarkMs, all.ended);
+    others_.raise(all);
+}
+
+Status StageShuffles::poll()
+{
+    const std::uint64_t batchBytes = context_.options.batchBytes;
+    for (auto& [stage, shuffle] : shuffles_) {
+        FS_TRY_STATUS(shuffle.inbox.poll());
+        FS_TRY(const std::vector<StageOutput> stored, shuffle.sender.poll());
+        for (const StageOutput& output : stored) {
+            stored_[output.shard] = output.n;
+            storedBytes_ += output.packed.size();
+            shuffle.progress.rowsSent += output.rows;
+        }
+        if (!shuffle.sender.wantsRound(context_.exchange.queue(stage).bytes >= batchBytes / 2))
+            continue;
+        shuffle.taken = context_.exchange.take(stage, 2 * batchBytes);
+        // No later mark can overtake these rows.
+        for (const StageOutput& output : shuffle.taken)
+            context_.watermarks.appended(output.shard, output.n);
+    }
+    return {};
+}
+
+void StageShuffles::send(std::int64_t streamMs, bool inputEnded)
+{
+    trailsOthers_ = !inputEnded && streamMs < others_.streamMs;
+    for (auto& [stage, shuffle] : shuffles_) {
+        // The next owner resumes at the durable watermark, and its rows must not be late.
+        const std::int64_t durableMs = shuffle.batches.front().watermarkMs;
+        const std::int64_t completeMs = context_.watermarks.completeMs(stage);
+        shuffle.mark.raise(
+            {std::min(completeMs, durableMs), streamMs,
+             usesArrival_ ? context_.progress.arrivalMs : kNoTime,
+             inputEnded && context_.watermarks.isFinal(stage) && durableMs >= completeMs});
+        if (shuffle.sender.isIdle())
+            shuffle.sender.send(std::exchange(shuffle.taken, {}), shuffle.mark);
+    }
+}
+
+Result<std::vector<StageOutput>> StageShuffles::receive(std::size_t stage, bool onlyFull)
+{
+    Shuffle& shuffle = shuffles_.at(stage);
+    std::vector<StageOutput> outputs;
+    if (shuffle.inbox.isEmpty() || (onlyFull && !shuffle.inbox.hasBacklog())) return outputs;
+    ShuffleProgress next = shuffle.blocks.empty() ? shuffle.progress : shuffle.blocks.back();
+    for (std::uint64_t bytes = 0;
+         !shuffle.inbox.isEmpty() && bytes < context_.options.batchBytes;) {
+        const Parcel parcel = shuffle.inbox.take();
+        bytes += parcel.payload.size();
+        FS_TRY_STATUS(receiveOutputs(parcel, next, outputs));
+    }
+    for (StageOutput& output : outputs)
+        output.dueAt = context_.env.strand.now();
+    // Marks without rows count as soon as the rows before them do.
+    const bool countsNow = outputs.empty() && shuffle.blocks.empty();
+    if (!outputs.empty() || countsNow) shuffle.blocks.emplace_back();
+    shuffle.blocks.back() = std::move(next);
+    if (countsNow) appended(stage);
+    context_.wake();
+    return outputs;
+}
+
+void StageShuffles::appended(std::size_t stage)
+{
+    Shuffle& shuffle = shuffles_.at(stage);
+    shuffle.blocks.front().rowsSent = shuffle.progress.rowsSent;
+    shuffle.progress = std::move(shuffle.blocks.front());
+    shuffle.blocks.pop_front();
+    noteSenders(stage);
+}
+
+bool StageShuffles::hasUnloggedProgress() const
+{
+    for (const auto& [stage, shuffle] : shuffles_)
+        if (shuffle.batches.back().watermarkMs < context_.watermarks.watermarkMs(stage)
+            || shuffle.inbox.needsRelease(shuffle.progress.inbox))
+            return true;
+    return !stored_.empty();
+}
+
+bool StageShuffles::wantsBatch() const
+{
+    return storedBytes_ > context_.options.batchBytes / 2
+           || (context_.env.strand.now() - batchAt_ >= kLogProgressAfter && hasUnloggedProgress());
+}
+
+void StageShuffles::addStored(std::map<ShardId, FrameNo>& outputs)
+{
+    for (const auto& [shard, n] : std::exchange(stored_, {}))
+        context_.progress.shards[shard].outputN = outputs[shard] = n;
+    storedBytes_ = 0;
+}
+
+void StageShuffles::closeBatch()
+{
+    batchAt_ = context_.env.strand.now();
+    for (auto& [stage, shuffle] : shuffles_)
+        shuffle.batches.push_back(loggedOf(stage));
+}
+
+void StageShuffles::onDurable()
+{
+    for (auto& [stage, shuffle] : shuffles_) {
+        shuffle.batches.pop_front();
+        shuffle.inbox.release(shuffle.batches.front().inbox);
+    }
+}
+
+std::int64_t StageShuffles::arrivalClock(std::int64_t ms) const
+{
+    const std::int64_t newestMs = std::max(others_.arrivalMs, context_.progress.arrivalMs);
+    if (newestMs == kNoTime) return kNoTime;
+    return std::min(floorTo(ms, kArrivalStepMs), newestMs + context_.plan.reachMs);
+}
+
+bool StageShuffles::isDrained(bool stopped) const
+{
+    return stored_.empty() && std::ranges::all_of(shuffles_, [stopped](const auto& one) {
+               const Shuffle& shuffle = one.second;
+               return shuffle.blocks.empty() && shuffle.sender.isIdle()
+                      && (stopped || (shuffle.mark.ended && shuffle.sender.hasSent(shuffle.mark)));
+           });
+}
+
+void StageShuffles::describe(SourceSnapshot& source, bool finished) const
+{
+    ShuffleSight& sight = source.sight.shuffle;
+    sight.busy = !isDrained(true) || !context_.watermarks.settled() || trailsOthers_
+                 || hasUnloggedProgress();
+    for (const auto& [stage, shuffle] : shuffles_) {
+        sight.rowsSent += shuffle.batches.front().rowsSent;
+        sight.rowsReceived += shuffle.batches.front().rowsReceived;
+        sight.bytesSent += shuffle.sender.outbox().bytesSent();
+        sight.busy = sight.busy || shuffle.batches.size() > 1 || !shuffle.inbox.isCaughtUp()
+                     || !shuffle.sender.hasSent(shuffle.mark);
+        if (sight.slowest == 0) sight.slowest = shuffle.progress.slowest();
+        for (const std::string& text :
+             {shuffle.sender.outbox().problem(), shuffle.inbox.problem()}) {
+            if (text.empty() || !source.problem.empty()) continue;
+            source.problemCode = ProblemCode::kSourceWaiting;
+            source.problem = text;
+        }
+    }
+    sight.busy = sight.busy && !finished;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,69 @@
+#include "engine/dataflow/edge/source_reader.h"
+
+#include "engine/dataflow/edge/shuffle/shuffled_source.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard {
+
+SourceReader::SourceReader(const Env& env, const EdgeOptions& options)
+    : env_(env), options_(options), memory_(env.disk, options.dataDirectory)
+{
+}
+
+Status SourceReader::open(BoxStore& boxes, PushQueue* pushed, std::function<WallMillis()> wallNow)
+{
+    // The fields of a smaller block are not worth a copy of the parser.
+    constexpr std::size_t kDeferredShare = 16;
+    const SourcePosition& position = boxes.sourcePosition();
+    byte_ = position.byte;
+    FS_TRY_STATUS(memory_.load(boxes, options_.schema.recordBytesMax));
+    const SourceHelp help{
+        pushed, options_.batchBytes / kDeferredShare, {}, options_.doors.get(), std::move(wallNow)};
+    FS_TRY(source_, needsShuffledSource(options_)
+                        ? openShuffledSource(env_, options_, position, help)
+                        : openSource(options_.schema, env_.disk, position, options_.ratePerSecond,
+                                     &memory_.stored(), options_.finishAtEnd, help));
+    if (options_.wrapSource) source_ = options_.wrapSource(std::move(source_));
+    return {};
+}
+
+Result<Source::Batch> SourceReader::next(Instant now)
+{
+    if (held_) return *std::exchange(held_, std::nullopt);
+    Result<Source::Batch> batch = source_->read(options_.batchBytes, now);
+    if (batch.ok()) return batch;
+    const Error& error = batch.error();
+    const auto names = [&error](const auto& one) { return error.message.starts_with(one.uri); };
+    const bool named = error.message.starts_with(options_.schema.source)
+                       || std::ranges::any_of(options_.schema.sources, names);
+    if (named) return Error{error.code, "read " + error.message};
+    return error.during("read " + options_.schema.source);
+}
+
+SourceReader::Read SourceReader::read(Instant now)
+{
+    Read read;
+    Result<Source::Batch> batch = next(now);
+    if (!batch.ok()) {
+        read.status = batch.error();
+        return read;
+    }
+    read.openRowLine = source_->openRowLine();
+    read.continues = source_->continues();
+    if (!batch->parsed.records.empty()) {
+        const Status taken = memory_.take(*batch, byte_, *source_);
+        if (!taken.ok() && taken.error().code == Errc::kNoSpace) {
+            read.heldFor = taken.error().message;
+            held_ = std::move(*batch);
+            return read;
+        }
+        if (!taken.ok()) read.status = taken.error().during("take a batch");
+        read.bytes = batch->after.byte - std::exchange(byte_, batch->after.byte);
+    }
+    read.batch = std::move(*batch);
+    return read;
+}
+
+}  // namespace foreshard

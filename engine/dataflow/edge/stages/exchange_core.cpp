@@ -1,0 +1,95 @@
+#include "engine/dataflow/edge/stages/exchange_core.h"
+
+#include <utility>
+
+namespace foreshard {
+
+ExchangeCore::ExchangeCore(const sql::Plan& plan) : queues_(plan.stages.size())
+{
+    for (std::size_t stage = 0; stage < queues_.size(); ++stage)
+        queues_[stage].feedsStages = !plan.stages[stage].output;
+}
+
+std::vector<ShardId> ExchangeCore::assign(const RouteTable& routes, const ProgressByShard& progress)
+{
+    std::map<ShardId, Shard> before = std::exchange(shards_, {});
+    for (const ShardAssignment& owner : routes.shards) {
+        if (owner.stage == 0) continue;
+        Shard& shard = shards_[owner.shard];
+        if (const auto known = before.extract(owner.shard))
+            shard = known.mapped();
+        else if (const auto stored = progress.find(owner.shard); stored != progress.end())
+            shard.accepted = shard.durable = stored->second.outputN;
+        shard.stage = owner.stage - 1;
+        shard.node = owner.node;
+        shard.epoch = owner.epoch;
+    }
+    std::vector<ShardId> ended;
+    ended.reserve(before.size());
+    for (const auto& [id, shard] : before)
+        ended.push_back(id);
+    return ended;
+}
+
+bool ExchangeCore::isOwner(const Tenure& tenure, NodeId node) const
+{
+    const auto found = shards_.find(tenure.shard);
+    if (found == shards_.end()) return false;
+    return node == found->second.node || tenure.epoch > found->second.epoch;
+}
+
+Result<ExchangeCore::Verdict> ExchangeCore::judge(const OutputBatch& batch) const
+{
+    if (!isOwner(batch, batch.node)) return Verdict::kIgnore;
+    const Shard& shard = shards_.at(batch.shard);
+    if (!queues_[shard.stage].feedsStages) return Verdict::kIgnore;
+    if (batch.n <= shard.durable) return Verdict::kConfirm;
+    if (batch.n <= shard.accepted) return Verdict::kIgnore;
+    if (batch.previous == shard.accepted) return Verdict::kAccept;
+    if (batch.previous > shard.accepted && batch.floor <= shard.accepted) return Verdict::kIgnore;
+    return Error{Errc::kCorrupt,
+                 "the outputs of " + nameOf(batch.shard) + " resume after frame "
+                     + std::to_string(batch.previous) + ", but the next stage has them up to frame "
+                     + std::to_string(shard.accepted)
+                     + ": a checkpoint does not match the buffer boxes: run `foreshard verify`, "
+                       "and restore the data directory from a backup"};
+}
+
+void ExchangeCore::accept(StageOutput output)
+{
+    Shard& shard = shards_.at(output.shard);
+    FS_CHECK(output.n > shard.accepted);
+    shard.accepted = output.n;
+    Queue& queue = queues_[shard.stage];
+    queue.bytes += output.packed.size();
+    queue.outputs.push_back(std::move(output));
+}
+
+std::vector<StageOutput> ExchangeCore::take(std::size_t stage, std::uint64_t bytes)
+{
+    Queue& queue = queues_[stage];
+    std::vector<StageOutput> taken;
+    for (std::uint64_t size = 0; !queue.outputs.empty() && (taken.empty() || size < bytes);) {
+        const StageOutput& output = taken.emplace_back(std::move(queue.outputs.front()));
+        queue.outputs.pop_front();
+        queue.bytes -= output.packed.size();
+        // Equal values take no bytes until they are decoded.
+        size += output.packed.size() + output.rows * sizeof(Offset);
+    }
+    return taken;
+}
+
+void ExchangeCore::durable(ShardId id, FrameNo n)
+{
+    if (const auto found = shards_.find(id); found != shards_.end()) found->second.durable = n;
+}
+
+std::optional<OutputTaken> ExchangeCore::confirmation(ShardId id) const
+{
+    const auto found = shards_.find(id);
+    if (found == shards_.end() || found->second.durable == 0) return std::nullopt;
+    const Shard& shard = found->second;
+    return OutputTaken{{id, shard.epoch}, shard.node, shard.durable, std::nullopt};
+}
+
+}  // namespace foreshard

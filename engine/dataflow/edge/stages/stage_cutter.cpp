@@ -1,0 +1,147 @@
+#include "engine/dataflow/edge/stages/stage_cutter.h"
+
+#include "engine/common/base/split_mix.h"
+#include "engine/common/model/stage_slots.h"
+#include "engine/dataflow/edge/stages/stage_framer.h"
+#include "engine/query/pipeline/batch_codec.h"
+#include "engine/query/pipeline/operators/top_candidates.h"
+#include "engine/query/pipeline/packed_row.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+// Long runs keep the frames few and the copies sequential.
+void assignSlotsInRuns(sql::RowBatch& batch, SlotRange range)
+{
+    constexpr std::size_t kRunRows = 4096;
+    std::uint32_t* const slots = batch.slots.materialize(batch.size());
+    for (std::size_t first = 0; first < batch.size(); first += kRunRows) {
+        const auto drawn = SplitMix64(batch.origins[first] + first).below(range.last - range.first);
+        std::fill_n(slots + first, std::min(kRunRows, batch.size() - first),
+                    range.first + static_cast<std::uint32_t>(drawn));
+    }
+}
+
+void routeInput(sql::RowBatch& batch, const sql::Stage& stage, const sql::StageInput& input,
+                SlotRange range)
+{
+    if (!input.key.empty() || stage.shuffle
+        || !std::holds_alternative<sql::PassOperator>(stage.operation))
+        return sql::assignSlots(batch, input.key, range.first, range.last);
+    if (!input.retracts) return assignSlotsInRuns(batch, range);
+    // A retraction must reach the shard that has the row.
+    sql::assignSlots(batch, sql::allColumns(batch.columns.size()), range.first, range.last);
+}
+
+bool isPartial(const sql::Stage& stage)
+{
+    const auto* const group = std::get_if<sql::GroupOperator>(&stage.operation);
+    return group != nullptr && group->partial;
+}
+
+void setStreamTimes(sql::RowBatch& batch, const RecordColumns& records)
+{
+    std::int64_t* to = batch.watermarks.materialize(batch.size());
+    for (const Offset origin : batch.origins)
+        *to++ = records.streamTimes[origin - records.firstOffset];
+}
+
+Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows)
+{
+    std::size_t count = 0;
+    for (const StageOutput& output : outputs)
+        count += std::min<std::size_t>(output.rows, output.packed.size());
+    rows.origins.reserve(count);
+    for (sql::Column& column : rows.columns)
+        column.type.isText() ? column.texts.reserve(count) : column.cells.reserve(count);
+    for (const StageOutput& output : outputs)
+        for (BytesView rest = output.packed; !rest.empty();)
+            FS_TRY_STATUS(sql::decodeBatch(rest, rows));
+    rows.slots.clear();
+    rows.watermarks.clear();
+    return {};
+}
+
+}  // namespace
+
+Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
+                                      const StreamSchema& schema, const sql::OpenLookup& open)
+{
+    StageCutter cutter;
+    FS_TRY(cutter.sourceRows_, sql::SourceRows::make(*plan, schema));
+    std::map<std::pair<bool, std::size_t>, Input*> lastReaders;
+    cutter.inputs_.reserve(plan->stages.size());
+    for (const sql::Stage& stage : plan->stages) {
+        std::vector<Input>& inputs = cutter.inputs_.emplace_back(stage.inputs.size());
+        for (std::size_t i = 0; i < inputs.size(); ++i) {
+            const sql::StageInput& input = stage.inputs[i];
+            FS_TRY(inputs[i].steps, sql::StepChain::compile(input.steps, open));
+            lastReaders[{input.fromSource, input.from}] = &inputs[i];
+        }
+    }
+    for (const auto& [from, input] : lastReaders)
+        input->lastReader = true;
+    cutter.plan_ = std::move(plan);
+    return cutter;
+}
+
+CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing) const
+{
+    CutBlock out;
+    std::vector<sql::RowBatch> tables = sourceRows_.read(block);
+    if (routing.timed) out.times = accumulateStreamTimes(block.records);
+    addSourceFrames(block.records, routing, out);
+    out.status = feed(std::move(tables), &block.records, routing, out);
+    return out;
+}
+
+CutBlock StageCutter::cutOutputs(std::size_t stage, std::span<const StageOutput> outputs,
+                                 const Routing& routing) const
+{
+    CutBlock out;
+    std::vector<sql::RowBatch> rows(plan_->stages.size());
+    rows[stage] = sql::RowBatch(plan_->stages[stage].columns);
+    out.status = decodeOutputs(outputs, rows[stage]);
+    if (out.status.ok()) out.status = feed(std::move(rows), nullptr, routing, out);
+    return out;
+}
+
+Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* records,
+                         const Routing& routing, CutBlock& out) const
+{
+    const bool fromSource = records != nullptr;
+    const auto stages = static_cast<std::uint32_t>(plan_->stages.size());
+    out.sharder = routing.sharder;
+    out.arrivalMs = routing.arrivalMs;
+    for (std::uint32_t index = 0; index < stages; ++index) {
+        const sql::Stage& stage = plan_->stages[index];
+        // A stage that only sends drops the rows that its receiver would drop.
+        const bool sends =
+            stage.shuffle && std::holds_alternative<sql::PassOperator>(stage.operation);
+        const sql::Stage* const receiver = sends ? sql::soleConsumer(*plan_, index) : nullptr;
+        sql::ValueContext values;
+        std::vector<sql::RowBatch> batches;
+        for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
+            const sql::StageInput& input = stage.inputs[i];
+            if (input.fromSource != fromSource || rows[input.from].origins.empty()) continue;
+            const Input& compiled = inputs_[index][i];
+            batches.resize(stage.inputs.size());
+            sql::RowBatch& batch = batches[i];
+            batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
+            FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
+            sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
+            routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
+            if (fromSource && routing.timed && input.timeColumn && !sends && !isPartial(stage)
+                && input.clock == sql::Clock::kEvent)
+                setStreamTimes(batch, *records);
+        }
+        if (!batches.empty()) addStageFrames(batches, fromSource, routing, out);
+        out.valueErrors.push_back(std::move(values.errors));
+    }
+    return {};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,371 @@
+#include "engine/dataflow/edge/stages/stage_driver.h"
+
+#include "engine/common/model/addresses.h"
+#include "engine/common/model/stage_slots.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/stage_mark.h"
+#include "engine/dataflow/edge/stages/stage_framer.h"
+#include "engine/query/pipeline/plan_codec.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+// Outputs wait this long for those of the stage's other shards. Otherwise every stage would
+// multiply the number of frames and syncs. With a backlog, throughput matters more than latency.
+constexpr Nanos kGatherOutputs = 1ms;
+constexpr Nanos kGatherOutputsInBulk = 10ms;
+
+// A frame fires about as many timers as it could hold rows, and enough for those that its own rows
+// set. More would delay the frames after it.
+std::uint32_t timersFor(std::uint32_t rows, const EdgeOptions& options)
+{
+    constexpr std::uint64_t kBytesPerTimer = 8;
+    constexpr std::uint32_t kTimersPerRow = 8;
+    return static_cast<std::uint32_t>(options.frameBytes / kBytesPerTimer) + 1
+           + kTimersPerRow * rows;
+}
+
+// The end of an earlier run has closed arrival windows ahead of the wall clock. New rows must not
+// be late for them.
+std::int64_t resumedClockMs(const sql::Plan& plan, const StageProgress& progress)
+{
+    std::int64_t ms = progress.arrivalMs;
+    for (std::size_t i = 0; i < plan.stages.size(); ++i)
+        for (const sql::StageInput& input : plan.stages[i].inputs)
+            if (input.clock == sql::Clock::kArrival)
+                ms = std::max(ms, progress.stages[i].watermarkMs + input.delayMs);
+    return ms;
+}
+
+bool fitsStages(const RouteTable& routes, std::size_t stages)
+{
+    const auto fits = [stages](const ShardAssignment& owner) {
+        const SlotRange own = slotsOfStage(owner.stage, static_cast<std::uint32_t>(stages));
+        return owner.stage <= stages && std::ranges::all_of(owner.slots, [own](SlotRange range) {
+                   return range.first >= own.first && range.last <= own.last;
+               });
+    };
+    return routes.routing == RoutingMode::kKeyed && std::ranges::all_of(routes.shards, fits);
+}
+
+void appendCut(BatchCore::Cut& batch, BatchCore::Cut more)
+{
+    std::ranges::move(more.frames, std::back_inserter(batch.frames));
+    batch.nanos.insert(batch.nanos.end(), more.nanos.begin(), more.nanos.end());
+}
+
+}  // namespace
+
+StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress progress)
+    : context_(std::move(context)),
+      cutter_(std::move(cutter)),
+      progress_(std::move(progress)),
+      exchange_(cutter_.plan()),
+      watermarks_(cutter_.plan(), progress_),
+      clockMs_(resumedClockMs(cutter_.plan(), progress_))
+{
+    for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
+        pipelines_.emplace_back(context_.env.strand, context_.workers, stage, context_.poll);
+    if (progress_.shuffles.empty()) return;
+    shuffles_ = std::make_unique<StageShuffles>(StageShuffles::Context{
+        context_.env, context_.options, cutter_.plan(), context_.workers, exchange_, watermarks_,
+        progress_, lifetime_.guard([this] { pollSoon(); })});
+}
+
+Result<std::unique_ptr<StageDriver>> StageDriver::open(Context context,
+                                                       const SourcePosition& position)
+{
+    const EdgeOptions& options = context.options;
+    FS_TRY(const auto plan, sql::planOf(options.schema));
+    if (!plan) return std::unique_ptr<StageDriver>();
+    FS_TRY(StageCutter cutter, StageCutter::make(plan, options.schema, options.openLookup));
+    FS_TRY(StageProgress progress, decodeProgress(position.stageProgress, plan->stages.size()));
+    FS_TRY_STATUS(StageShuffles::bind(*plan, options, progress));
+    return std::make_unique<StageDriver>(std::move(context), std::move(cutter),
+                                         std::move(progress));
+}
+
+Status StageDriver::assign(const RouteTable& routes)
+{
+    if (!fitsStages(routes, pipelines_.size())) {
+        return Error{Errc::kCorrupt,
+                     "the shards do not match the job's stages: the control log belongs to another "
+                     "job: restore the data directory from a backup"};
+    }
+    for (const ShardAssignment& owner : routes.shards) {
+        if (owner.stage == 0) continue;
+        // Stage frames use up no offsets, so the check at the start cannot see that some are lost.
+        const FrameNo stored = progress_.shards[owner.shard].lastN;
+        if (stored == context_.boxes.lastAppended(owner.shard)) continue;
+        return Error{Errc::kCorrupt,
+                     "the buffer boxes end at frame " + std::to_string(stored) + " of "
+                         + nameOf(owner.shard)
+                         + ", which does not match its checkpoint: the end of a buffer box is "
+                           "damaged or lost: run `foreshard verify`, and restore the file from a "
+                           "backup"};
+    }
+    watermarks_.assign(routes, progress_.shards);
+    for (const ShardId ended : exchange_.assign(routes, progress_.shards)) {
+        progress_.shards.erase(ended);
+        buffered_.erase(ended);
+    }
+    pollSoon();
+    return {};
+}
+
+Status StageDriver::onOutput(OutputBatch batch)
+{
+    FS_TRY(const ExchangeCore::Verdict verdict, exchange_.judge(batch));
+    if (verdict == ExchangeCore::Verdict::kConfirm) confirm(batch.shard);
+    if (verdict != ExchangeCore::Verdict::kAccept) return {};
+    const Instant now = context_.env.strand.now();
+    const Instant dueAt = watermarks_.dueAt(batch.shard, batch.n).value_or(now);
+    exchange_.accept({batch.shard, batch.n, batch.rows, std::move(batch.packed), dueAt, now});
+    pollSoon();
+    return {};
+}
+
+void StageDriver::onApplied(const Applied& applied)
+{
+    if (!exchange_.isOwner(applied, applied.node)) return;
+    watermarks_.heard(applied);
+    pollSoon();
+}
+
+void StageDriver::onTruncate(const Truncate& truncate)
+{
+    const auto found = buffered_.find(truncate.shard);
+    if (found != buffered_.end()) found->second.saved(std::max(truncate.n, truncate.savedN));
+}
+
+void StageDriver::confirm(ShardId shard)
+{
+    if (const std::optional<OutputTaken> taken = exchange_.confirmation(shard))
+        context_.env.network.send("edge", nodeAddress(taken->node), encode(*taken));
+}
+
+std::int64_t StageDriver::arrivalMs()
+{
+    return clockMs_ = std::max(clockMs_, context_.env.strand.wallNow());
+}
+
+void StageDriver::noteBlock(const CutBlock& block)
+{
+    progress_.arrivalMs = std::max(progress_.arrivalMs, block.arrivalMs);
+    for (std::size_t i = 0; i < block.valueErrors.size(); ++i) {
+        EdgeStageReport& stage = progress_.stages[i];
+        if (stage.valueErrors == 0) stage.firstError = block.valueErrors[i].first;
+        stage.valueErrors += block.valueErrors[i].count;
+    }
+}
+
+void StageDriver::pollSoon()
+{
+    if (std::exchange(pollPosted_, true)) return;
+    context_.env.strand.post(lifetime_.guard([this] {
+        pollPosted_ = false;
+        context_.poll();
+    }));
+}
+
+// Only later stages may hold outputs back: the backlog of this one waits for their confirmation.
+bool StageDriver::hasRoomAfter(std::size_t stage) const
+{
+    return !pipelines_[stage].isFull() && !watermarks_.overflowsFrom(stage + 1)
+           && watermarks_.backlogAfter(stage) <= context_.options.backlogBytesMax / 2;
+}
+
+bool StageDriver::isWriting(std::size_t stage) const
+{
+    const auto hasStage = [stage](const Appended& one) { return (one.stages >> stage & 1U) != 0; };
+    return pipelines_[stage].blocks() > 0 || std::ranges::any_of(inFlight_, hasStage);
+}
+
+Status StageDriver::cutOutputs(std::size_t stage, const Input& input, const Routing& routing)
+{
+    OutputPipeline& pipeline = pipelines_[stage];
+    FS_TRY_STATUS(pipeline.repairFront(routing));
+    if (!cutter_.plan().stages[stage].shuffle) {
+        while (mayCut(stage))
+            pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
+    } else if (!input.stopped && hasRoomAfter(stage)) {
+        FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage)));
+        if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
+    }
+    return {};
+}
+
+bool StageDriver::mayCut(std::size_t stage)
+{
+    const ExchangeCore::Queue& queue = exchange_.queue(stage);
+    const EdgeOptions& options = context_.options;
+    if (queue.outputs.empty() || !hasRoomAfter(stage)) return false;
+    if (queue.bytes >= options.batchBytes / 4) return true;
+    if (isWriting(stage)) return false;
+    const bool bulk = context_.backlog.bytes() > options.batchBytes;
+    const Nanos left = (bulk ? kGatherOutputsInBulk : kGatherOutputs)
+                       - (context_.env.strand.now() - queue.outputs.front().receivedAt);
+    if (watermarks_.backlogOf(stage) == 0 || left <= Nanos{0}) return true;
+    if (std::exchange(gathering_, true)) return false;
+    context_.env.strand.postAfter(left, lifetime_.guard([this] {
+        gathering_ = false;
+        context_.poll();
+    }));
+    return false;
+}
+
+void StageDriver::advanceWatermarks(const Input& input)
+{
+    WatermarkCore::Clocks clocks{input.streamMs, std::min(arrivalMs(), input.oldestArrivalMs)};
+    for (const OutputPipeline& pipeline : pipelines_)
+        clocks.arrivalMs = std::min(clocks.arrivalMs, pipeline.oldestArrivalMs());
+    if (input.closesWindows && !(shuffles_ && input.stopped))
+        clocks.finalArrivalMs = progress_.arrivalMs + cutter_.plan().reachMs;
+    if (shuffles_) clocks.arrivalMs = shuffles_->arrivalClock(clocks.arrivalMs);
+    clocks.awaitsSenders = (input.over || input.closesWindows) && !input.stopped;
+    watermarks_.advance(clocks);
+    for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
+        progress_.stages[stage].watermarkMs = watermarks_.watermarkMs(stage);
+}
+
+Status StageDriver::advance(const Input& input, const Routing& routing)
+{
+    // After the end, no split or merge brings a row or a due timer.
+    if (finished_) return {};
+    if (shuffles_) FS_TRY_STATUS(shuffles_->poll());
+    advanceWatermarks(input);
+    if (shuffles_)
+        shuffles_->send(std::min(input.streamMs, input.latestMs), input.over && !input.stopped);
+    Routing stamped = routing;
+    stamped.arrivalMs = clockMs_;
+    for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
+        FS_TRY_STATUS(cutOutputs(stage, input, stamped));
+    finished_ = input.over
+                && (shuffles_ ? watermarks_.settled() && shuffles_->isDrained(input.stopped)
+                              : watermarks_.settled() || progress_.arrivalMs == kNoTime);
+    return {};
+}
+
+bool StageDriver::wantsBatch(const Routing& routing, bool diskIsIdle) const
+{
+    // A frame names the stream's newest record, so only a shuffle has any before the first record.
+    if (finished_ || (!shuffles_ && progress_.arrivalMs == kNoTime)) return false;
+    if (shuffles_ && shuffles_->wantsBatch()) return true;
+    const auto isReady = [&](const OutputPipeline& one) { return one.isReady(routing); };
+    return std::ranges::any_of(pipelines_, isReady)
+           || (diskIsIdle && !watermarks_.waiting().empty());
+}
+
+void StageDriver::track(std::span<BoxFrame> frames, Instant dueAt, const SourcePosition& position)
+{
+    for (BoxFrame& frame : frames) {
+        FrameHeader& header = frame.frame.header;
+        if (header.records > 0) continue;
+        const BytesView payload = frame.unsealed.records();
+        const std::uint32_t rows = stageRowsOf(payload);
+        header.n = ++progress_.shards[header.shard].lastN;
+        header.firstOffset = header.lastOffset = position.nextOffset - 1;
+        header.dueAt = dueAt;
+        header.timers = timersFor(rows, context_.options);
+        header.eventTimeMs = watermarks_.watermarkOf(header.shard);
+        frame.unsealed.setWatermark(header.eventTimeMs);
+        watermarks_.sent(header.shard, {header.n, rows, payload.size(), dueAt});
+        buffered_[header.shard].add(header.n, rows);
+    }
+}
+
+StageDriver::Appended StageDriver::addOutputs(BatchCore::Cut& batch, const SourcePosition& position)
+{
+    Appended appended;
+    const Routing routing = context_.batches.routing(false);
+    for (std::size_t stage = 0; stage < pipelines_.size(); ++stage) {
+        while (pipelines_[stage].isReady(routing)) {
+            const std::shared_ptr<OutputPipeline::Block> block = pipelines_[stage].take();
+            const bool received = cutter_.plan().stages[stage].shuffle.has_value();
+            if (received) shuffles_->appended(stage);
+            Instant dueAt = block->outputs.front().dueAt;
+            for (const StageOutput& output : block->outputs) {
+                dueAt = std::min(dueAt, output.dueAt);
+                if (!received) appended.outputs[output.shard] = output.n;
+            }
+            appended.stages |= std::uint64_t{1} << stage;
+            noteBlock(block->cut);
+            BatchCore::Cut cut = context_.batches.take(std::move(block->cut), kNoTime);
+            track(cut.frames, dueAt, position);
+            appendCut(batch, std::move(cut));
+        }
+    }
+    for (const auto& [shard, n] : appended.outputs) {
+        progress_.shards[shard].outputN = n;
+        watermarks_.appended(shard, n);
+    }
+    if (shuffles_) shuffles_->addStored(appended.outputs);
+    return appended;
+}
+
+void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
+                       SourcePosition& position)
+{
+    track(batch.frames, dueAt, position);
+    inFlight_.push_back(addOutputs(batch, position));
+    advanceWatermarks(input);
+    // Only a shard's last frame follows all the rows that the new watermark accounts for.
+    for (BoxFrame& frame : batch.frames) {
+        FrameHeader& header = frame.frame.header;
+        if (header.records == 0 && header.n == progress_.shards[header.shard].lastN)
+            header.eventTimeMs = watermarks_.watermarkOf(header.shard);
+    }
+    std::vector<ShardId> waiting = watermarks_.waiting();
+    // The steps have dropped every row, but the progress needs a frame.
+    if (waiting.empty() && batch.frames.empty())
+        waiting.push_back(context_.batches.routing(false).sharder->owners().back());
+    BatchCore::Cut times = context_.batches.cutTime(waiting, position);
+    for (BoxFrame& frame : times.frames)
+        frame.unsealed = emptyStageFrame();
+    track(times.frames, dueAt, position);
+    appendCut(batch, std::move(times));
+    position.stageProgress = encodeProgress(progress_);
+    if (shuffles_) shuffles_->closeBatch();
+    pollSoon();
+}
+
+void StageDriver::onDurable()
+{
+    for (const auto& [shard, n] : inFlight_.front().outputs) {
+        exchange_.durable(shard, n);
+        confirm(shard);
+    }
+    inFlight_.pop_front();
+    if (shuffles_) shuffles_->onDurable();
+    pollSoon();
+}
+
+void StageDriver::closeTick(EdgeReport& report)
+{
+    watermarks_.probeSilent([this](ShardId shard) { return context_.backlog.settledN(shard); });
+    report.stages = progress_.stages;
+    if (shuffles_) shuffles_->describe(report.source, finished_);
+    for (EdgeShardReport& shard : report.shards)
+        if (const auto found = buffered_.find(shard.tick.shard); found != buffered_.end())
+            shard.bufferedRecords = found->second.rows();
+    const auto reportProblem = [&source = report.source](ProblemCode code,
+                                                         const std::string& text) {
+        if (text.empty() || !source.problem.empty()) return;
+        source.problemCode = code;
+        source.problem = text;
+    };
+    reportProblem(ProblemCode::kLookupUnavailable, sourceRetry_.problem());
+    for (const OutputPipeline& pipeline : pipelines_)
+        reportProblem(ProblemCode::kLookupUnavailable, pipeline.problem());
+    if (context_.options.mayWriteColumns && !context_.options.mayWriteColumns()) {
+        reportProblem(ProblemCode::kSourceWaiting,
+                      "a SQL job needs data format 3: the cluster writes format 2: upgrade and "
+                      "start every machine");
+    }
+}
+
+}  // namespace foreshard

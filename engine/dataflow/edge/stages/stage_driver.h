@@ -1,0 +1,107 @@
+#pragma once
+// StageDriver connects the stages of a pipeline. It receives their outputs, has workers cut them,
+// and adds the frames, the watermarks and its progress to the batches that Ingest writes. Lives on
+// the edge's strand.
+#include "engine/dataflow/edge/backlog_core.h"
+#include "engine/dataflow/edge/batch_core.h"
+#include "engine/dataflow/edge/edge_options.h"
+#include "engine/dataflow/edge/shuffle/stage_shuffles.h"
+#include "engine/dataflow/edge/stages/buffered_rows.h"
+#include "engine/dataflow/edge/stages/output_pipeline.h"
+#include "engine/dataflow/edge/stages/watermark_core.h"
+
+namespace foreshard {
+
+class StageDriver {
+public:
+    struct Context {
+        Env& env;
+        const EdgeOptions& options;
+        const BoxCore& boxes;
+        const BacklogCore& backlog;
+        BatchCore& batches;
+        Workers& workers;
+        Strand::Task poll;  // runs when advance() may have work
+    };
+    // How far the source's rows are appended.
+    struct Input {
+        std::int64_t streamMs = kNoTime;
+        std::int64_t oldestArrivalMs = kNeverMs;  // of the blocks that are not
+        bool closesWindows = false;
+        bool over = false;  // no block will follow
+        bool stopped = false;
+        std::int64_t latestMs = kNoTime;  // event time
+    };
+
+    StageDriver(Context context, StageCutter cutter, StageProgress progress);
+    // Null for a job that is not a pipeline. `position` is that of the newest batch.
+    static Result<std::unique_ptr<StageDriver>> open(Context context,
+                                                     const SourcePosition& position);
+
+    Status assign(const RouteTable& routes);
+    Status onOutput(OutputBatch batch);
+    void onApplied(const Applied& applied);
+    void onTruncate(const Truncate& truncate);
+    // Tells the shard's owner which of its outputs are durable.
+    void confirm(ShardId shard);
+
+    const StageCutter& cutter() const { return cutter_; }
+    // Null unless the plan has a shuffle.
+    StageShuffles* shuffles() const { return shuffles_.get(); }
+    // The wall clock, but never earlier than before.
+    std::int64_t arrivalMs();
+    // For the source's oldest block.
+    LookupRetry& sourceRetry() { return sourceRetry_; }
+    // Notes the value errors and the arrival time of a block that is about to be appended.
+    void noteBlock(const CutBlock& block);
+
+    // Advances the watermarks and gives the workers what has gathered.
+    Status advance(const Input& input, const Routing& routing);
+    // True if fill() has something to add. Frames of time can wait unless the disk is idle.
+    bool wantsBatch(const Routing& routing, bool diskIsIdle) const;
+    // Completes every batch, which is empty or has the frames of a block that was due at `dueAt`.
+    void fill(BatchCore::Cut& batch, Instant dueAt, const Input& input, SourcePosition& position);
+    // The oldest of those batches is durable.
+    void onDurable();
+    // A shard holds outputs in its state, so the source has to wait.
+    bool overflows() const { return watermarks_.overflowsFrom(0); }
+    // The input is over, and every stage has applied and passed on all its rows.
+    bool finished() const { return finished_; }
+
+    void closeTick(EdgeReport& report);
+
+private:
+    // The outputs in one batch.
+    struct Appended {
+        std::map<ShardId, FrameNo> outputs;
+        std::uint64_t stages = 0;  // one bit for each that they come from
+    };
+
+    void pollSoon();
+    bool hasRoomAfter(std::size_t stage) const;
+    bool isWriting(std::size_t stage) const;
+    bool mayCut(std::size_t stage);
+    Status cutOutputs(std::size_t stage, const Input& input, const Routing& routing);
+    void advanceWatermarks(const Input& input);
+    Appended addOutputs(BatchCore::Cut& batch, const SourcePosition& position);
+    // Tracks and stamps the stage frames among these.
+    void track(std::span<BoxFrame> frames, Instant dueAt, const SourcePosition& position);
+
+    Context context_;
+    StageCutter cutter_;
+    StageProgress progress_;
+    ExchangeCore exchange_;
+    WatermarkCore watermarks_;
+    std::deque<OutputPipeline> pipelines_;  // by stage
+    std::deque<Appended> inFlight_;
+    std::map<ShardId, BufferedRows> buffered_;
+    LookupRetry sourceRetry_;
+    Lifetime lifetime_;
+    std::unique_ptr<StageShuffles> shuffles_;
+    std::int64_t clockMs_;
+    bool pollPosted_ = false;
+    bool gathering_ = false;
+    bool finished_ = false;
+};
+
+}  // namespace foreshard

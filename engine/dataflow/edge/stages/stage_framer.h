@@ -1,0 +1,19 @@
+#pragma once
+// Encodes the frames of a pipeline. Runs on a worker. Pure.
+#include "engine/dataflow/edge/block_cutter.h"
+#include "engine/query/pipeline/row_batch.h"
+
+namespace foreshard {
+
+// Adds the frames of stage 0, which hold the records without their fields.
+void addSourceFrames(RecordColumns& records, const Routing& routing, CutBlock& out);
+
+// Adds the frames of one stage, given the rows of each input with their slots. `byOrigin`: the
+// origins ascend, and a shard's frames must keep that order across the inputs.
+void addStageFrames(std::span<const sql::RowBatch> inputs, bool byOrigin, const Routing& routing,
+                    CutBlock& out);
+
+// A stage frame without rows.
+UnsealedFrame emptyStageFrame();
+
+}  // namespace foreshard

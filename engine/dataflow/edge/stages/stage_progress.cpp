@@ -1,0 +1,74 @@
+#include "engine/dataflow/edge/stages/stage_progress.h"
+
+#include "engine/common/wire/varint.h"
+
+namespace foreshard {
+namespace {
+
+constexpr std::uint64_t kProgressVersion = 1;
+
+}  // namespace
+
+Bytes encodeProgress(const StageProgress& progress)
+{
+    Bytes out;
+    appendVarint(out, kProgressVersion);
+    appendNumber(out, progress.arrivalMs);
+    appendVarint(out, progress.stages.size());
+    for (const EdgeStageReport& stage : progress.stages) {
+        appendNumber(out, stage.watermarkMs);
+        appendVarint(out, stage.valueErrors);
+        appendVarint(out, stage.firstError.size());
+        out += stage.firstError;
+    }
+    appendVarint(out, progress.shards.size());
+    for (const auto& [id, shard] : progress.shards) {
+        appendVarint(out, id.value);
+        appendVarint(out, shard.lastN);
+        appendVarint(out, shard.outputN);
+    }
+    if (progress.shuffles.empty()) return out;
+    appendNumber(out, progress.planHash);
+    appendVarint(out, progress.shuffles.size());
+    for (const auto& [stage, shuffle] : progress.shuffles) {
+        appendVarint(out, stage);
+        shuffle.write(out);
+    }
+    return out;
+}
+
+Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages)
+{
+    StageProgress progress{std::vector<EdgeStageReport>(stages)};
+    if (bytes.empty()) return progress;
+    NumberReader reader(bytes);
+    if (takeVarint(reader) != kProgressVersion) {
+        return Error{
+            Errc::kUnsupported,
+            "read the progress of the stages: a newer version wrote it: upgrade foreshard"};
+    }
+    progress.arrivalMs = reader.take<std::int64_t>();
+    const bool matches = takeVarint(reader) == stages;
+    for (EdgeStageReport& stage : progress.stages) {
+        stage.watermarkMs = reader.take<std::int64_t>();
+        stage.valueErrors = takeVarint(reader);
+        stage.firstError = reader.takeBytes(takeVarint(reader));
+    }
+    for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
+        const ShardId id{static_cast<std::uint32_t>(takeVarint(reader))};
+        progress.shards[id] = {takeVarint(reader), takeVarint(reader)};
+    }
+    if (!reader.rest().empty()) {
+        progress.planHash = reader.take<std::uint64_t>();
+        for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
+            const std::size_t stage = takeVarint(reader);
+            progress.shuffles[stage] = ShuffleProgress::read(reader);
+        }
+    }
+    if (matches && reader.ok() && reader.rest().empty()) return progress;
+    return Error{Errc::kCorrupt,
+                 "the buffer boxes do not match the job's stages: files from different jobs are "
+                 "mixed: restore the data directory from a backup"};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,33 @@
+#pragma once
+// What the edge must know of a pipeline after a restart. Every write batch stores it, so it is
+// exactly as durable as the rows. engine/common/wire/FORMAT.md gives the bytes. Pure.
+#include "engine/common/base/bytes.h"
+#include "engine/common/base/ids.h"
+#include "engine/common/base/result.h"
+#include "engine/common/model/stage_snapshot.h"
+#include "engine/dataflow/shuffle/shuffle_progress.h"
+
+#include <map>
+
+namespace foreshard {
+
+struct ShardProgress {
+    FrameNo lastN = 0;    // the shard's newest frame
+    FrameNo outputN = 0;  // its newest frame whose outputs are in the buffer boxes
+};
+using ProgressByShard = std::map<ShardId, ShardProgress>;
+
+struct StageProgress {
+    std::vector<EdgeStageReport> stages;  // as Plan::stages
+    ProgressByShard shards = {};
+    std::int64_t arrivalMs = kNoTime;  // of the newest rows
+    // Of a plan with shuffles.
+    std::uint64_t planHash = 0;
+    std::map<std::size_t, ShuffleProgress> shuffles = {};  // by the stage that sends
+};
+
+Bytes encodeProgress(const StageProgress& progress);
+// No bytes are the start of a job. kCorrupt; kUnsupported for a newer version.
+Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages);
+
+}  // namespace foreshard

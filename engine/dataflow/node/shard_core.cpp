@@ -1,0 +1,122 @@
+#include "engine/dataflow/node/shard_core.h"
+
+#include "engine/common/base/check.h"
+
+#include <algorithm>
+
+namespace foreshard {
+
+ShardCore::ShardCore(FrameNo restoredN, CheckpointId newest, Nanos interval, Instant now)
+    : applied_(restoredN),
+      checkpointed_(restoredN),
+      newest_(newest),
+      interval_(interval),
+      last_{now, {}}
+{
+    // The restored chain may be long already. The first checkpoint of this owner is full, so that
+    // chains stay bounded.
+    needFull_ = true;
+}
+
+ShardCore::Verdict ShardCore::judge(FrameNo n) const
+{
+    if (n <= applied_) return Verdict::kDuplicate;
+    if (n > applied_ + 1) return Verdict::kAhead;
+    return Verdict::kApply;
+}
+
+void ShardCore::applied(FrameNo n)
+{
+    FS_CHECK(judge(n) == Verdict::kApply);
+    applied_ = n;
+    if (target_) subscribed(*target_);
+}
+
+void ShardCore::subscribed(FrameNo lastN)
+{
+    if (state_ != ShardState::kReplaying) return;
+    if (!target_) target_ = lastN;
+    if (applied_ < *target_) return;
+    state_ = ShardState::kLive;
+    caughtUp_ = true;
+}
+
+bool ShardCore::takeCaughtUp()
+{
+    const bool caughtUp = caughtUp_;
+    caughtUp_ = false;
+    return caughtUp;
+}
+
+std::optional<ShardCore::Due> ShardCore::due(Instant now) const
+{
+    const bool idle = applied_ == checkpointed_ && !rebase_;
+    const bool repeats = newest_.value != 0 && state_ == ShardState::kLive
+                         && now - last_.start > (repeated_ ? kIdleAgain : kIdle);
+    if (inFlight_ || (idle && !repeats)) return std::nullopt;
+    if (now < pausedUntil_) return std::nullopt;
+    if (!requested_ && !beatOver(now)) return std::nullopt;
+    Due due;
+    due.reason = requested_.value_or(CheckpointReason::kInterval);
+    const bool full = needFull_ || (idle && repeated_) || newest_.value == 0 || hasLongChain();
+    due.kind = full ? CheckpointKind::kFull : CheckpointKind::kDelta;
+    due.base = full ? CheckpointId{} : newest_;
+    return due;
+}
+
+bool ShardCore::beatOver(Instant now) const
+{
+    const std::int64_t beat = std::max<std::int64_t>(1, interval_.count());
+    return now.nanos / beat != last_.start.nanos / beat;
+}
+
+bool ShardCore::hasLongChain() const
+{
+    if (deltas_ < kDeltasMax) return false;
+    return fullBytes_ < kLarge || 2 * deltaBytes_ >= fullBytes_ || deltas_ >= kDeltasMaxOfLarge;
+}
+
+void ShardCore::started(Instant now, CheckpointKind kind)
+{
+    FS_CHECK(!inFlight_);
+    inFlight_ = true;
+    repeated_ = applied_ == checkpointed_ && !rebase_;
+    startedN_ = applied_;
+    last_.start = now;
+    last_.packDeadline = requested_ ? now : now + interval_ / 2;
+    requested_.reset();
+    deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;
+    if (kind == CheckpointKind::kFull) needFull_ = rebase_ = false;
+}
+
+void ShardCore::committed(CheckpointId id, std::uint64_t bytes)
+{
+    if (!inFlight_) return;
+    inFlight_ = false;
+    if (deltas_ == 0) fullBytes_ = bytes;
+    deltaBytes_ = deltas_ == 0 ? 0 : deltaBytes_ + bytes;
+    checkpointed_ = startedN_;
+    newest_ = id;
+}
+
+void ShardCore::rebase(Instant now)
+{
+    if (applied_ == 0 && newest_.value == 0 && !reshaped_) return;  // it has no state
+    // Control says the same damage several times. It is new damage only when a checkpoint was tried
+    // in between.
+    if (!rebase_ && !inFlight_) {
+        const bool again = pause_.count() > 0 && now - pausedUntil_ < kQuiet;
+        pause_ = again ? std::min(pause_ * 2, kPauseMax) : kPauseMin;
+        pausedUntil_ = now + pause_;
+    }
+    needFull_ = rebase_ = true;
+    if (!requested_) requested_ = CheckpointReason::kDamage;
+}
+
+void ShardCore::failed()
+{
+    inFlight_ = false;
+    needFull_ = true;
+}
+
+}  // namespace foreshard

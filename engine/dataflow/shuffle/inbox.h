@@ -1,0 +1,55 @@
+#pragma once
+// Inbox reads the parcels for this partition ahead, in order, and trims the log. Parcels may
+// repeat.
+#include "engine/dataflow/shuffle/parcel.h"
+#include "engine/dataflow/shuffle/shuffle_link.h"
+
+#include <deque>
+
+namespace foreshard {
+
+class Inbox {
+public:
+    Inbox(const ShuffleLink& link, InboxPosition from, std::size_t readAheadBytes);
+
+    Status poll();
+    bool isEmpty() const { return parcels_.empty(); }
+    bool hasBacklog() const { return bytes_ > readAheadBytes_ / 4; }
+    // REQUIRES: !isEmpty().
+    Parcel take();
+    // No owner of the partition will resume before this position.
+    void release(InboxPosition position) { released_ = position.next; }
+    // So many messages lie before `position` that it is worth a batch of its own.
+    bool needsRelease(InboxPosition position) const { return position.next > released_ + 1024; }
+    // The last read found nothing, and all parcels were taken.
+    bool isCaughtUp() const { return caughtUp_ && isEmpty(); }
+    const std::string& problem() const { return call_.problem(); }
+
+private:
+    // Belongs to the running call.
+    struct Reader {
+        Status open(BrokerLog& log);
+        Status maintain(BrokerLog& log, std::uint64_t released);
+        Status read(BrokerLog& log, std::size_t bytesMax);
+        Status add(const LogMessage& message);
+
+        ParcelAssembler assembler;
+        bool isOpen = false;
+        bool foundNothing = false;
+        std::vector<Parcel> parcels = {};
+    };
+
+    ShuffleLink link_;
+    std::size_t readAheadBytes_;
+    std::deque<Parcel> parcels_;
+    std::size_t bytes_ = 0;
+    std::uint64_t released_;
+    bool caughtUp_ = false;
+    bool wakePosted_ = false;
+    Instant readAt_;
+    Instant maintainAt_;
+    Reader reader_;
+    InboxCall call_;
+};
+
+}  // namespace foreshard

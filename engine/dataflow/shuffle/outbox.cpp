@@ -1,0 +1,69 @@
+#include "engine/dataflow/shuffle/outbox.h"
+
+namespace foreshard {
+
+Outbox::Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew)
+{
+    for (std::size_t i = 0; i < link.partition.count; ++i) {
+        Destination& to = destinations_.emplace_back(link, i);
+        to.label = {link.job, link.partition.index, writer};
+        to.creates = isNew;
+    }
+}
+
+void Outbox::Destination::start()
+{
+    call.start([this](BrokerLog& log) { return append(log); });
+}
+
+Status Outbox::Destination::append(BrokerLog& log)
+{
+    if (creates) FS_TRY_STATUS(log.create());
+    creates = false;
+    ++label.attempt;
+    const std::vector<Bytes> messages = encodeParcel(label, payload);
+    FS_TRY(const auto positions, log.append(messages));
+    if (positions.back() - positions.front() > parcelSpanMax(messages.size()))
+        return Error{Errc::kUnavailable,
+                     "appends are too slow: this machine's link is overloaded: check the network"};
+    for (const Bytes& message : messages)
+        storedBytes += message.size();
+    return {};
+}
+
+void Outbox::send(std::vector<Bytes> payloads)
+{
+    FS_CHECK(isIdle() && payloads.size() == destinations_.size());
+    for (std::size_t i = 0; i < payloads.size(); ++i) {
+        if (payloads[i].empty()) continue;
+        ++unstored_;
+        destinations_[i].payload = std::move(payloads[i]);
+        destinations_[i].start();
+    }
+}
+
+Status Outbox::poll()
+{
+    if (isIdle()) return {};
+    for (Destination& to : destinations_) {
+        if (to.payload.empty() || to.call.isRunning()) continue;
+        FS_TRY(const bool stored, to.call.outcome());
+        if (!stored) {
+            to.start();
+            continue;
+        }
+        --unstored_;
+        bytesSent_ += std::exchange(to.storedBytes, 0);
+        to.payload.clear();
+    }
+    return {};
+}
+
+std::string Outbox::problem() const
+{
+    for (const Destination& to : destinations_)
+        if (!to.call.problem().empty()) return to.call.problem();
+    return {};
+}
+
+}  // namespace foreshard

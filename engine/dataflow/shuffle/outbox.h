@@ -1,0 +1,45 @@
+#pragma once
+// Outbox appends one round of parcels at a time to the inboxes of all partitions, and retries until
+// they are stored. So every parcel in an inbox follows a copy of each of its predecessors.
+#include "engine/dataflow/shuffle/parcel.h"
+#include "engine/dataflow/shuffle/shuffle_link.h"
+
+#include <deque>
+
+namespace foreshard {
+
+class Outbox {
+public:
+    // The least time between two small rounds, and between two parcels that bring only a watermark.
+    static constexpr Nanos kRoundEvery = 20ms;
+    static constexpr Nanos kMarkEvery = 100ms;
+
+    // `isNew`: no rows were ever sent, so a missing inbox is created instead of being an error.
+    Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew);
+
+    // One payload for each partition; an empty one is not sent. REQUIRES: isIdle().
+    void send(std::vector<Bytes> payloads);
+    Status poll();
+    bool isIdle() const { return unstored_ == 0; }
+    std::uint64_t bytesSent() const { return bytesSent_; }
+    std::string problem() const;
+
+private:
+    struct Destination {
+        Destination(const ShuffleLink& link, std::size_t partition) : call(link, partition) {}
+        void start();
+        Status append(BrokerLog& log);
+
+        ParcelLabel label;
+        Bytes payload;
+        std::uint64_t storedBytes = 0;
+        bool creates = false;
+        InboxCall call;
+    };
+
+    std::deque<Destination> destinations_;
+    std::size_t unstored_ = 0;
+    std::uint64_t bytesSent_ = 0;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,269 @@
+#include "engine/dataflow/shuffle/partition_plan.h"
+
+#include "engine/common/model/key_hash.h"
+#include "engine/query/pipeline/operators/partial_groups.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/stored_plan.h"
+
+#include <algorithm>
+
+namespace foreshard::sql {
+namespace {
+
+constexpr const char* kShuffleScheme = "shuffle";
+
+// A row's partition is a function, the scheme, of some values. Each part lists the columns that
+// hold one of these values. Without parts, all rows are in one partition.
+struct Distribution {
+    std::string scheme = {};  // empty: unknown
+    std::vector<ColumnList> parts = {};
+
+    static Distribution by(std::string scheme, const ColumnList& columns)
+    {
+        Distribution made{std::move(scheme)};
+        for (const std::size_t column : columns)
+            made.parts.push_back({column});
+        return made;
+    }
+
+    bool isKnown() const { return !scheme.empty() && std::ranges::count(parts, ColumnList{}) == 0; }
+
+    // Of rows that consist of these columns.
+    Distribution select(const ColumnList& columns) const
+    {
+        Distribution made{scheme, std::vector<ColumnList>(parts.size())};
+        for (std::size_t part = 0; part < parts.size(); ++part)
+            for (std::size_t i = 0; i < columns.size(); ++i)
+                if (std::ranges::count(parts[part], columns[i]) > 0) made.parts[part].push_back(i);
+        return made;
+    }
+
+    // Of the rows of both.
+    Distribution unite(Distribution other) const
+    {
+        if (scheme != other.scheme || parts.size() != other.parts.size()) return {};
+        for (std::size_t part = 0; part < parts.size(); ++part)
+            std::erase_if(other.parts[part], [&](std::size_t column) {
+                return std::ranges::count(parts[part], column) == 0;
+            });
+        return other;
+    }
+
+    // Only a projection moves columns; the other steps append theirs.
+    Distribution after(const std::vector<Step>& steps) const
+    {
+        Distribution made = *this;
+        for (const Step& step : steps) {
+            const auto* const project = std::get_if<ProjectStep>(&step);
+            if (project == nullptr) continue;
+            ColumnList copied;
+            for (const Scalar& value : project->columns)
+                copied.push_back(value.kind == Scalar::Kind::kColumn
+                                     ? static_cast<std::size_t>(value.cell)
+                                     : SIZE_MAX);
+            made = made.select(copied);
+        }
+        return made;
+    }
+};
+
+// The inputs of one side of a stage.
+using Side = std::vector<StageInput>;
+
+std::string shuffleSummary(const Stage& sender, const ColumnList& key)
+{
+    std::string text = key.empty() ? "shuffle to partition 0" : "shuffle";
+    for (const std::size_t& column : key)
+        text += (&column == key.data() ? " by " : ", ") + sender.columns[column].name;
+    return text;
+}
+
+class PlanPartitioner {
+public:
+    PlanPartitioner(const Plan& plan, std::span<const TablePartitioning> tables)
+        : plan_(plan), tables_(tables)
+    {
+    }
+
+    std::vector<Stage> stages() &&
+    {
+        for (const Stage& stage : plan_.stages)
+            add(stage);
+        return std::move(stages_);
+    }
+
+private:
+    Distribution distributionOf(const StageInput& input) const
+    {
+        if (!input.fromSource) return distributions_[input.from].after(input.steps);
+        if (input.from >= tables_.size() || tables_[input.from].columns.empty()) return {};
+        const TablePartitioning& table = tables_[input.from];
+        return Distribution::by("table " + table.scheme, table.columns).after(input.steps);
+    }
+
+    Distribution distributionOf(const Side& side) const
+    {
+        Distribution all = distributionOf(side.front());
+        for (const StageInput& input : side)
+            all = all.unite(distributionOf(input));
+        return all;
+    }
+
+    // In positions within the key. Known if the rows of each key are in one partition.
+    Distribution byKey(const Side& side) const
+    {
+        return distributionOf(side).select(side.front().key);
+    }
+
+    bool needsWholeKeys(const Stage& stage) const
+    {
+        if (!std::holds_alternative<PassOperator>(stage.operation)) return true;
+        if (stage.output && !plan_.outputs[*stage.output].primaryKey.empty()) return true;
+        // A stage retracts a row in the partition that has inserted it. A source may not.
+        return std::ranges::any_of(stage.inputs,
+                                   [](const auto& one) { return one.fromSource && one.retracts; });
+    }
+
+    void add(Stage stage)
+    {
+        const bool keyed = needsWholeKeys(stage);
+        std::vector<Side> sides(std::holds_alternative<JoinOperator>(stage.operation) ? 2 : 1);
+        for (StageInput& input : std::exchange(stage.inputs, {})) {
+            if (!input.fromSource) input.from = places_[input.from];
+            sides[input.side].push_back(std::move(input));
+        }
+        if (keyed && !byKey(sides.front()).unite(byKey(sides.back())).isKnown())
+            shuffleSides(stage, sides);
+        for (const Side& side : sides)
+            stage.inputs.insert(stage.inputs.end(), side.begin(), side.end());
+        distributions_.push_back(emittedBy(stage, sides).after(stage.steps));
+        places_.push_back(stages_.size());
+        stages_.push_back(std::move(stage));
+    }
+
+    // If an earlier shuffle has placed one side of a join, only the other side moves.
+    void shuffleSides(Stage& stage, std::vector<Side>& sides)
+    {
+        for (std::size_t i = 0; sides.size() == 2 && i < 2; ++i) {
+            const Distribution placed = byKey(sides[i]);
+            if (!placed.isKnown() || placed.scheme != kShuffleScheme) continue;
+            if (placed.parts.empty() && !sides[i].front().key.empty()) continue;
+            ColumnList key;
+            for (const ColumnList& part : placed.parts)
+                key.push_back(sides[1 - i].front().key[part.front()]);
+            return shuffle(stage, sides[1 - i], key);
+        }
+        for (Side& side : sides)
+            shuffle(stage, side, side.front().key);
+    }
+
+    // The upstream stage sends its own rows if nothing else reads or changes them.
+    bool sendsItself(const Side& side) const
+    {
+        const StageInput& input = side.front();
+        if (side.size() > 1 || input.fromSource || !input.steps.empty()
+            || input.clock != Clock::kEvent)
+            return false;
+        const auto from =
+            static_cast<std::size_t>(std::ranges::find(places_, input.from) - places_.begin());
+        std::size_t readers = 0;
+        for (const Stage& stage : plan_.stages)
+            for (const StageInput& one : stage.inputs)
+                readers += !one.fromSource && one.from == from ? 1 : 0;
+        return readers == 1;
+    }
+
+    void shuffle(Stage& stage, Side& side, ColumnList key)
+    {
+        auto* const group = std::get_if<GroupOperator>(&stage.operation);
+        const bool splits = group != nullptr && canPreaggregate(*group, side);
+        if (splits || !sendsItself(side)) addSender(stage, side);
+        StageInput& input = side.front();
+        Stage& sender = stages_[input.from];
+        if (splits) {
+            splitAggregate(sender, input, *group);
+            sender.summary = "pre-aggregate";
+            key = input.key;
+        }
+        sender.summary += (sender.summary.empty() ? "" : ", then ") + shuffleSummary(sender, key);
+        distributions_[input.from] = Distribution::by(kShuffleScheme, key);
+        sender.shuffle = std::move(key);
+    }
+
+    // The sender keeps the key, so that the rows of a key pass one shard and stay in order.
+    void addSender(const Stage& stage, Side& side)
+    {
+        Stage& sender = stages_.emplace_back();
+        distributions_.emplace_back();
+        const StageInput& first = side.front();
+        const bool joins = std::holds_alternative<JoinOperator>(stage.operation);
+        sender.name = stage.name + (!joins ? "-send" : first.side == 0 ? "-left" : "-right");
+        sender.emitted = sender.columns = first.columns;
+        sender.retracts = std::ranges::any_of(side, &StageInput::retracts);
+        const StageInput received{.from = stages_.size() - 1,
+                                  .columns = first.columns,
+                                  .key = first.key,
+                                  .timeColumn = first.timeColumn,
+                                  .retracts = sender.retracts,
+                                  .side = first.side};
+        sender.inputs = std::exchange(side, {received});
+        for (StageInput& input : sender.inputs)
+            input.side = 0;
+    }
+
+    Distribution emittedBy(const Stage& stage, const std::vector<Side>& sides) const
+    {
+        if (std::holds_alternative<GroupOperator>(stage.operation)) return byKey(sides.front());
+        Distribution all = distributionOf(sides.front());
+        const auto* const join = std::get_if<JoinOperator>(&stage.operation);
+        if (join == nullptr) return all;
+        // The columns of a side that may be padded with NULL do not tell the partition.
+        const Distribution right = distributionOf(sides.back());
+        const JoinKind kind = join->kind;
+        for (std::size_t part = 0; part < all.parts.size(); ++part) {
+            if (kind == JoinKind::kRight || kind == JoinKind::kFull) all.parts[part].clear();
+            if (kind != JoinKind::kInner && kind != JoinKind::kRight) continue;
+            for (const std::size_t column : right.parts[part])
+                all.parts[part].push_back(stage.inputs.front().columns.size() + column);
+        }
+        return all;
+    }
+
+    const Plan& plan_;
+    std::span<const TablePartitioning> tables_;
+    std::vector<Stage> stages_;
+    std::vector<Distribution> distributions_;  // of the rows that leave each of stages_
+    std::vector<std::size_t> places_;          // of the plan's stages in stages_
+};
+
+}  // namespace
+
+Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables)
+{
+    if (hasShuffle(plan)) return plan;
+    plan.stages = PlanPartitioner(plan, tables).stages();
+    if (plan.stages.size() <= Plan::kStagesMax) return plan;
+    return Error{Errc::kUnsupported,
+                 "the job cannot run in partitions: with its shuffles it has "
+                     + std::to_string(plan.stages.size()) + " stages, and the limit is "
+                     + std::to_string(Plan::kStagesMax)
+                     + ": declare partitioned-by for its tables, or divide the job"};
+}
+
+bool hasShuffle(const Plan& plan)
+{
+    return std::ranges::any_of(plan.stages,
+                               [](const Stage& one) { return one.shuffle.has_value(); });
+}
+
+std::uint64_t hashOfPlan(Plan plan, std::uint32_t partitions)
+{
+    plan.text = std::to_string(partitions);
+    for (Options* options : tableOptionsOf(plan))
+        options->clear();
+    for (Stage& stage : plan.stages)
+        stage.name = stage.summary = "";
+    return textHash(encodePlan(plan)) | 1U;
+}
+
+}  // namespace foreshard::sql

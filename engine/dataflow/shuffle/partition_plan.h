@@ -1,0 +1,24 @@
+#pragma once
+// Rewrites a plan so that each partition can run it on its share of the input. Pure.
+#include "engine/common/base/result.h"
+#include "engine/query/pipeline/plan.h"
+
+#include <span>
+
+namespace foreshard::sql {
+
+// Rows of a source table with equal values in these columns are in the same partition.
+struct TablePartitioning {
+    ColumnList columns = {};  // empty: unknown
+    std::string scheme = {};  // tables with the same scheme put equal values in the same partition
+};
+
+// Adds a shuffle before each stage whose rows of one key may be in several partitions. `tables`
+// may be shorter than Plan::sources. kUnsupported: the result has too many stages.
+Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables = {});
+
+bool hasShuffle(const Plan& plan);
+// Equal for plans whose partitions can exchange rows and state. Never 0.
+std::uint64_t hashOfPlan(Plan plan, std::uint32_t partitions);
+
+}  // namespace foreshard::sql

@@ -1,0 +1,53 @@
+#include "engine/dataflow/shuffle/shuffle_link.h"
+
+namespace foreshard {
+
+InboxCall::InboxCall(const ShuffleLink& link, std::size_t partition)
+    : link_(link),
+      task_("shuffle through " + link.inboxName(partition) + " in " + link.logs.describe()),
+      log_(link.logs.open(link.inboxName(partition)))
+{
+}
+
+void InboxCall::start(std::function<Status(BrokerLog&)> work)
+{
+    *running_ = true;
+    log_->workLater(
+        [this, work = std::move(work)](BrokerLog& log) -> Disk::Then {
+            constexpr Nanos kRetryAfter = 100ms;
+            status_ = work(log);
+            auto finish = [running = running_, wake = link_.wake] {
+                *running = false;
+                wake();
+            };
+            if (status_.ok()) return finish;
+            return [&strand = link_.strand, finish, kRetryAfter] {
+                strand.postAfter(kRetryAfter, finish);
+            };
+        },
+        link_.strand);
+}
+
+Result<bool> InboxCall::outcome()
+{
+    constexpr Nanos kReportAfter = 2s;
+    problem_.clear();
+    if (status_.ok()) {
+        failingSince_.reset();
+        return true;
+    }
+    const Error error = status_.error().during(task_);
+    if (error.code == Errc::kCorrupt || error.code == Errc::kUnsupported) return error;
+    if (error.code == Errc::kNotFound || error.code == Errc::kGap)
+        return Error{Errc::kGap,
+                     task_
+                         + ": rows are missing: the stream was deleted, purged or shortened by a "
+                           "retention limit: restore the stream, or create a new cluster that "
+                           "reads the source again"};
+    const Instant now = link_.strand.now();
+    if (!failingSince_) failingSince_ = now;
+    if (now - *failingSince_ >= kReportAfter) problem_ = error.message;
+    return false;
+}
+
+}  // namespace foreshard

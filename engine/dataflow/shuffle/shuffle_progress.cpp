@@ -1,0 +1,97 @@
+#include "engine/dataflow/shuffle/shuffle_progress.h"
+
+#include "engine/common/wire/varint.h"
+
+namespace foreshard {
+
+void SenderMark::raise(const SenderMark& other)
+{
+    watermarkMs = std::max(watermarkMs, other.watermarkMs);
+    streamMs = std::max(streamMs, other.streamMs);
+    arrivalMs = std::max(arrivalMs, other.arrivalMs);
+    ended = ended || other.ended;
+}
+
+void SenderMark::write(Bytes& out) const
+{
+    for (const std::int64_t ms : {watermarkMs, streamMs, arrivalMs})
+        appendNumber(out, ms);
+    appendNumber(out, std::uint8_t{ended});
+}
+
+SenderMark SenderMark::read(NumberReader& in)
+{
+    return {in.take<std::int64_t>(), in.take<std::int64_t>(), in.take<std::int64_t>(),
+            in.take<std::uint8_t>() != 0};
+}
+
+SenderMark ShuffleProgress::combined() const
+{
+    SenderMark all;
+    std::int64_t leastMs = kNeverMs;
+    for (const SenderProgress& sender : senders) {
+        all.raise(sender.mark);
+        if (!sender.mark.ended) leastMs = std::min(leastMs, sender.mark.watermarkMs);
+    }
+    all.watermarkMs = std::min(all.watermarkMs, leastMs);
+    all.ended = leastMs == kNeverMs;
+    return all;
+}
+
+std::uint32_t ShuffleProgress::slowest() const
+{
+    const std::int64_t leastMs = combined().watermarkMs;
+    std::uint32_t found = 0;
+    bool holdsBack = false;
+    for (std::uint32_t i = 0; i < senders.size(); ++i) {
+        const SenderMark& mark = senders[i].mark;
+        holdsBack = holdsBack || mark.watermarkMs > leastMs;
+        if (found == 0 && !mark.ended && mark.watermarkMs == leastMs) found = i + 1;
+    }
+    return holdsBack ? found : 0;
+}
+
+void ShuffleProgress::write(Bytes& out) const
+{
+    appendNumber(out, inbox.previousCrc);
+    for (const std::uint64_t number : {inbox.next, rowsReceived, rowsSent, senders.size()})
+        appendVarint(out, number);
+    for (const SenderProgress& sender : senders) {
+        sender.mark.write(out);
+        appendVarint(out, sender.received.size());
+        for (const auto& [of, newest] : sender.received) {
+            appendVarint(out, of);
+            appendVarint(out, newest);
+        }
+    }
+}
+
+ShuffleProgress ShuffleProgress::read(NumberReader& in)
+{
+    ShuffleProgress progress;
+    progress.inbox.previousCrc = in.take<std::uint32_t>();
+    for (std::uint64_t* number : {&progress.inbox.next, &progress.rowsReceived, &progress.rowsSent})
+        *number = takeVarint(in);
+    for (std::uint64_t count = takeVarint(in); count > 0 && in.ok(); --count) {
+        SenderProgress& sender = progress.senders.emplace_back();
+        sender.mark = SenderMark::read(in);
+        for (std::uint64_t left = takeVarint(in); left > 0 && in.ok(); --left) {
+            const std::uint64_t of = takeVarint(in);
+            sender.received[of] = takeVarint(in);
+        }
+    }
+    return progress;
+}
+
+std::int64_t TimeFollower::follow(std::int64_t othersMs, std::int64_t quietMs)
+{
+    if (std::exchange(quietMs_, quietMs) > quietMs) heard_.clear();
+    if (heard_.empty() || (heard_.back().first < quietMs && heard_.back().second < othersMs))
+        heard_.emplace_back(quietMs, othersMs);
+    std::int64_t ms = kNoTime;
+    for (; !heard_.empty() && heard_.front().first + kGraceMs <= quietMs; heard_.pop_front())
+        ms = heard_.front().second;
+    return ms;
+}
+
+}  // namespace foreshard

@@ -1,9 +1,0 @@
-#pragma once
-// Opens a history file. A damaged or foreign file is reported as kCorrupt, a full disk as kNoSpace.
-#include "engine/sqlite/sqlite.h"
-
-namespace foreshard {
-
-Result<std::unique_ptr<Sqlite>> openHistory(const std::string& path, bool readOnly);
-
-}  // namespace foreshard

@@ -1,0 +1,320 @@
+#include "engine/job/archive/output_replay.h"
+
+#include "engine/job/archive/stage_replay.h"
+#include "engine/job/archive/table_builder.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/query/state/keyed_state.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/query/pipeline/stage/compiled_stage.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/pipeline/stage/view_rows.h"
+#include "engine/query/pipeline/table/output_rows.h"
+#include "engine/common/wire/output_codec.h"
+#include "engine/common/wire/record_codec.h"
+
+#include <bitset>
+#include <limits>
+
+namespace foreshard {
+namespace {
+
+// The states of all shards, cut and united at their seams as their owners did it. The shard map has
+// only the newest slots, and who came from and went into whom: the earlier ones follow backwards.
+class Lineage {
+public:
+    Lineage(const KeyedOperator& keyed, const AssignmentState& assignment) : keyed_(keyed)
+    {
+        for (const auto* all : {&assignment.shards, &assignment.ended}) {
+            for (const auto& [id, shard] : *all) {
+                shards_[id].now = shard;
+                if (shard.parent.there())
+                    shards_[shard.parent.shard].seams.emplace(shard.parent.since, Change{id, true});
+                if (shard.into.there())
+                    shards_[shard.into.shard].seams.emplace(shard.into.since, Change{id, false});
+            }
+        }
+        // A shard has a higher number than its parent.
+        for (auto one = shards_.rbegin(); one != shards_.rend(); ++one) {
+            Shard& shard = one->second;
+            shard.first = lastSlotsOf(shard.now);
+            for (auto seam = shard.seams.rbegin(); seam != shard.seams.rend(); ++seam) {
+                const Shard& other = shards_.at(seam->second.other);
+                if (seam->second.splits)
+                    shard.first |= other.first;
+                else
+                    shard.first &= ~lastSlotsOf(other.now);
+            }
+        }
+    }
+
+    // For a frame of that epoch. REQUIRES: all frames of earlier batches are applied.
+    KeyedState& stateAt(ShardId id, Epoch epoch)
+    {
+        Shard& shard = shards_[id];
+        if (!shard.state && shard.now.parent.there())
+            stateAt(shard.now.parent.shard, shard.now.parent.since);
+        if (!shard.state) shard.state = std::make_unique<KeyedState>(keyed_);
+        while (!shard.seams.empty() && shard.seams.begin()->first <= epoch)
+            pass(*shard.state, shard.seams.extract(shard.seams.begin()).mapped());
+        return *shard.state;
+    }
+
+private:
+    using Slots = std::bitset<kSlotCount>;
+    struct Change {
+        ShardId other;
+        bool splits = false;  // that one begins; else it ends
+    };
+    struct Shard {
+        ShardAssignment now;
+        std::multimap<Epoch, Change> seams;  // that are ahead
+        Slots first;
+        std::unique_ptr<KeyedState> state;  // null: it has not begun
+    };
+
+    static Slots lastSlotsOf(const ShardAssignment& shard)
+    {
+        Slots slots;
+        for (const SlotRange& range : shard.into.there() ? shard.shared : shard.slots)
+            for (std::uint32_t slot = range.first; slot < range.last; ++slot)
+                slots.set(slot);
+        return slots;
+    }
+
+    void pass(KeyedState& state, Change change)
+    {
+        Shard& other = shards_.at(change.other);
+        if (!change.splits) state.unite(stateAt(change.other, other.now.epoch));
+        other.state = std::make_unique<KeyedState>(keyed_);
+        if (!change.splits) return;
+        const SlotFilter leaves{[&other](std::uint32_t slot) { return other.first.test(slot); }};
+        for (const Bytes& piece : cutOut(state, leaves)) {
+            const Status loaded = other.state->load(piece);
+            FS_CHECK(loaded.ok());
+        }
+    }
+
+    const KeyedOperator& keyed_;
+    std::map<ShardId, Shard> shards_;
+};
+
+class Rows final : public RowTaker {
+public:
+    void take(Offset offset, BytesView key, const std::vector<Cell>& row) override
+    {
+        packer_.add(offset, key, row);
+    }
+    OutputPacker& packer() { return packer_; }
+    OutputBatch batch(ShardId shard, FrameNo n)
+    {
+        OutputBatch batch;
+        batch.shard = shard;
+        batch.n = n;
+        batch.rows = packer_.count();
+        batch.packed = packer_.take();
+        return batch;
+    }
+
+private:
+    OutputPacker packer_;
+};
+
+Result<OutputBatch> applyFrame(KeyedState& state, const Frame& frame, const Archive& archive)
+{
+    Rows rows;
+    RecordUnpacker records(frame.records);
+    RecordView record;
+    state.beginFrame();
+    try {
+        while (records.next(record))
+            if (archive.applies(record)) state.apply(record, &rows);
+    } catch (const std::bad_alloc&) {
+        throw;
+    } catch (const std::exception& exception) {
+        return Error{Errc::kBusy, "the operator fails on the record at offset "
+                                      + std::to_string(record.offset) + " ("
+                                      + printable(exception.what())
+                                      + "): it is not deterministic: use --from-checkpoints"};
+    }
+    FS_TRY_STATUS(records.status());
+    const FrameHeader& header = frame.header;
+    if (header.timers > 0)
+        state.passTime(header.eventTimeMs, header.lastOffset, &rows, header.timers);
+    return rows.batch(header.shard, header.n);
+}
+
+Result<OutputBatch> outputsOfStageFrame(KeyedState& state, std::uint32_t stage, const Frame& frame)
+{
+    const sql::PipelineOperator& pipeline = *sql::pipelineOf(state.keyed());
+    FS_TRY(sql::FrameOutput output,
+           pipeline.applyStageFrame(state, stage, frame.header, frame.records));
+    OutputBatch batch = Rows().batch(frame.header.shard, frame.header.n);
+    batch.rows = output.rows;
+    batch.packed = std::move(output.packed);
+    return batch;
+}
+
+Result<OutputBatch> outputsOfView(KeyedState& state, std::uint32_t stage,
+                                  const CheckpointInfo& saved)
+{
+    const sql::Output& output = *sql::pipelineOf(state.keyed())->compiled(stage).output();
+    const std::string task = "write " + printable(output.name) + " from checkpoints: ";
+    if (!output.materialized)
+        return Error{Errc::kUnsupported,
+                     task + "INSERT INTO keeps no rows: omit --from-checkpoints"};
+    if (EntryStore(state).nextDue(kNoTime) != nullptr)
+        return Error{Errc::kBusy, task + "the engine stopped during a large output, whose rest "
+                                         "would be written twice: omit --from-checkpoints"};
+    Rows rows;
+    sql::readView(state, output.columns, [&](const sql::RowBatch& some) {
+        sql::packSinkRows(output, some, rows.packer());
+    });
+    return rows.batch(saved.shard, saved.n);
+}
+
+// Makes outputs of the results of one key and operator.
+class ResultEmitter final : public Emitter {
+public:
+    ResultEmitter(Rows& rows, const OutputLayout& layout, std::size_t member, BytesView key,
+                  Offset offset)
+        : rows_(rows),
+          layout_(layout),
+          own_(layout.operators.at(member)),
+          key_(key),
+          offset_(offset)
+    {
+    }
+    void emit(const std::vector<Cell>& row) override { put({}, row); }
+    void put(const RowMark& mark, const std::vector<Cell>& row) override
+    {
+        std::vector<Cell> wide(layout_.cells.size());
+        if (layout_.operators.size() > 1) wide.front() = BytesView(own_.name);
+        if (layout_.timed) wide[layout_.kindPlace()] = BytesView(nameOf(mark.kind));
+        for (std::size_t i = 0; i < std::min(row.size(), own_.columns.size()); ++i)
+            wide[own_.columns[i].place] = row[i];
+        rows_.take(offset_, key_, wide);
+    }
+
+private:
+    Rows& rows_;
+    const OutputLayout& layout_;
+    const OperatorLayout& own_;
+    BytesView key_;
+    Offset offset_;
+};
+
+OutputBatch resultsOf(const KeyedState& state, const OutputLayout& layout,
+                      const CheckpointInfo& saved)
+{
+    Rows rows;
+    const Offset offset = std::max<Offset>(saved.offset, 1) - 1;
+    const auto* const set = dynamic_cast<const OperatorSet*>(&state.keyed());
+    state.forEach([&](BytesView key, const KeyStateView& all) {
+        for (std::size_t i = 0; i < layout.operators.size(); ++i) {
+            ResultEmitter out(rows, layout, i, key, offset);
+            if (set == nullptr)
+                state.keyed().results(all, out);
+            else if (!set->job().operators[i].timed() || set->job().operators[i].earlyMs > 0)
+                set->member(i).results(set->stateOf(all, i), out);
+        }
+    });
+    state.finalRows().forEach([&](const FinalRows::Row& row) {
+        std::vector<Cell> cells;
+        unpackCells(row.cells, cells);
+        ResultEmitter(rows, layout, row.member, row.key, offset).put({RowKind::kFinal}, cells);
+    });
+    return rows.batch(saved.shard, saved.n);
+}
+
+}  // namespace
+
+FrameNo OutputReplay::lastOf(ShardId shard) const
+{
+    if (known_.assignment.ended.contains(shard)) return std::numeric_limits<FrameNo>::max();
+    const CheckpointInfo* const newest = known_.checkpoints.newest(shard);
+    return newest == nullptr ? 0 : newest->n;
+}
+
+Status OutputReplay::checkFrames(const Archive& archive) const
+{
+    bool whole = archive.begin() == 0 && archive.endHolds().ok();
+    std::map<ShardId, FrameNo> last;
+    FS_TRY_STATUS(archive.catalog().forEachInOrder({}, [&](const FrameEntry& frame) {
+        whole = whole && frame.n == ++last[frame.shard];
+        return Status{};
+    }));
+    for (const auto& [id, shard] : known_.assignment.shards)
+        whole = whole && last[id] >= lastOf(id);
+    if (whole) return {};
+    return Error{Errc::kGap,
+                 "not all outputs can be regenerated: records were deleted by retention or lost: "
+                 "--from-checkpoints writes the results to sqlite: or postgres: tables"};
+}
+
+Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& work) const
+{
+    const std::set<ShardId> ofStage = shardsOfStage(known_.assignment, stage_);
+    const auto isNeeded = [&](const FrameEntry& frame) {
+        if (keyed_.isPipeline() && !ofStage.contains(frame.shard)) return false;
+        const auto owner = known_.assignment.shards.find(frame.shard);
+        // Another shard may have saved what this one had at its seam.
+        const bool passedOn =
+            owner != known_.assignment.shards.end() && frame.epoch < owner->second.slotsSince;
+        return frame.n <= lastOf(frame.shard) || passedOn;
+    };
+    std::uint64_t bytes = 0;
+    FS_TRY_STATUS(archive.catalog().forEachFrame({}, [&](const FrameEntry& frame) {
+        if (isNeeded(frame)) bytes += frame.place.size;
+    }));
+    work.expect(bytes);
+    Lineage lineage(keyed_, known_.assignment);
+    return archive.catalog().forEachInOrder({}, [&](const FrameEntry& entry) -> Status {
+        if (!isNeeded(entry)) return {};
+        FS_TRY(const Frame frame, archive.read(entry));
+        KeyedState& state = lineage.stateAt(entry.shard, entry.epoch);
+        FS_TRY(OutputBatch batch, keyed_.isPipeline() ? outputsOfStageFrame(state, stage_, frame)
+                                                      : applyFrame(state, frame, archive));
+        if (batch.rows > 0 && batch.n <= lastOf(batch.shard)) FS_TRY_STATUS(take(std::move(batch)));
+        work.did(entry.place.size);
+        return {};
+    });
+}
+
+Status OutputReplay::checkSettled() const
+{
+    for (const auto& [id, shard] : known_.assignment.shards)
+        if (!isThroughSeam(known_, shard) || !isBorn(known_, shard))
+            return Error{Errc::kBusy,
+                         "the checkpoints do not contain each key exactly once: the engine stopped "
+                         "during a split or merge of "
+                             + nameOf(id)
+                             + ": omit --from-checkpoints, or restore the sink from a backup"};
+    return {};
+}
+
+Status OutputReplay::results(Disk& disk, const DataDirectory& dataDirectory,
+                             const OutputLayout& layout, const Take& take) const
+{
+    for (const auto& [id, shard] : known_.assignment.shards) {
+        const CheckpointInfo* const newest = known_.checkpoints.newest(id);
+        if (newest == nullptr || shard.stage != stage_) continue;
+        KeyedState state(keyed_);
+        const auto load = [&state](const CheckpointData& data) { return state.load(data.state); };
+        // The keys of a shard that ends are in the other one's checkpoint.
+        if (!shard.into.there())
+            for (const CheckpointInfo& info : known_.checkpoints.chain(id, newest->id))
+                FS_TRY_STATUS(CheckpointStore::read(disk, dataDirectory, info, load));
+        KeyedState all(keyed_);
+        for (const SpilledRows& rows : state.finalRows().spilled())
+            FS_TRY_STATUS(loadSpilledRows(disk, dataDirectory, rows, all));
+        all.finalRows().unite(state.finalRows());
+        state.finalRows() = std::move(all.finalRows());
+        FS_TRY(OutputBatch batch, stage_ > 0 ? outputsOfView(state, stage_, *newest)
+                                             : resultsOf(state, layout, *newest));
+        FS_TRY_STATUS(take(std::move(batch)));
+    }
+    return {};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,84 @@
+#include "engine/job/archive/query_driver.h"
+
+#include "engine/job/archive/locate.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
+#include "engine/storage/checkpoint/state_files.h"
+#include "engine/query/state/keyed_state.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/senders.h"
+
+namespace foreshard {
+namespace {
+
+// Control waits a little longer, and would then ask for the same again and again.
+constexpr Nanos kFetchingMax = 3s;
+
+}  // namespace
+
+Status QueryDriver::start()
+{
+    stateFiles_ = std::make_shared<StateFileChecker>();
+    return env_.network.open(
+        "query", env_.strand,
+        [this](const std::string& from, const Bytes& message) { onMessage(from, message); });
+}
+
+void QueryDriver::onMessage(const std::string& from, const Bytes& message)
+{
+    if (ended_) return;
+    const Result<EnvelopeHead> head = peekEnvelope(message);
+    if (!head.ok() || !maySay(from, "query", static_cast<WireType>(head->type))) return;
+    const Result<Message> decoded = decode(message);
+    if (!decoded.ok()) return;
+    if (const auto* request = std::get_if<LocateRequest>(&*decoded)) onLocate(*request);
+    if (const auto* request = std::get_if<ScrubRequest>(&*decoded)) onScrub(from, *request);
+}
+
+void QueryDriver::onLocate(const LocateRequest& request)
+{
+    LocateReply answer;
+    answer.id = request.id;
+    const Result<CommandReply> found = locate(env_.disk, dataDirectory_, request.what);
+    if (found.ok()) {
+        answer.reply = *found;
+    } else {
+        answer.reply.ok = false;
+        answer.reply.code = found.error().code;
+        answer.reply.message = found.error().message;
+    }
+    env_.network.send("query", request.replyTo, encode(answer));
+}
+
+void QueryDriver::onScrub(const std::string& from, const ScrubRequest& request)
+{
+    ScrubReply answer;
+    answer.id = request.id;
+    const Instant began = env_.strand.now();
+    for (const CheckpointInfo& info : request.chain) {
+        if (env_.disk.repository() != nullptr && env_.strand.now() - began > kFetchingMax) {
+            answer.bad = info.id;
+            answer.code = Errc::kUnavailable;
+            answer.text =
+                "not all checkpoints were read in time: the repository is slow: try again";
+            break;
+        }
+        // Each checkpoint is loaded alone: whether its bytes are a state does not depend on its
+        // base.
+        Status status = CheckpointStore::readKept(
+            env_.disk, dataDirectory_, info, [this](const CheckpointData& data) {
+                return StateManifest::isOne(data.state) ? Status{}
+                                                        : KeyedState(operator_).load(data.state);
+            });
+        const bool again = info.state == CheckpointState::kVerified;
+        if (status.ok()) status = stateFiles_->check(env_.disk, dataDirectory_, info, again);
+        if (status.ok()) continue;
+        answer.bad = info.id;
+        answer.code = status.error().code;
+        answer.text = status.error().message;
+        break;
+    }
+    env_.network.send("query", from, encode(answer));
+}
+
+}  // namespace foreshard

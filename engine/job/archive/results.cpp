@@ -1,0 +1,493 @@
+#include "engine/job/archive/results.h"
+
+#include "engine/job/archive/archive.h"
+#include "engine/job/archive/output_replay.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/job/archive/query_scope.h"
+#include "engine/job/archive/shard_replay.h"
+#include "engine/job/archive/stage_replay.h"
+#include "engine/job/archive/table_builder.h"
+#include "engine/job/archive/view_query.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/query/operator/operator_set.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/common/wire/record_codec.h"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+// Every shard that the boxes or the control log know, with its frames.
+std::map<ShardId, ShardReplay> replays(const ShardReplay::Sources& sources, const KeyFilter& wanted,
+                                       const std::vector<FrameEntry>& loaded)
+{
+    std::map<ShardId, std::vector<const FrameEntry*>> frames;
+    for (const CheckpointInfo& info : sources.manifest.all())
+        frames[info.shard];
+    for (const FrameEntry& frame : loaded)
+        frames[frame.shard].push_back(&frame);
+    std::map<ShardId, ShardReplay> replays;
+    for (auto& [shard, list] : frames)
+        replays.try_emplace(shard, sources, wanted, shard, std::move(list));
+    return replays;
+}
+
+// A merge makes one state of two shards, of which one may be ahead of the other; a split hands that
+// on.
+void noteMerges(std::map<ShardId, ShardReplay>& replays, const AssignmentState& assignment)
+{
+    std::map<ShardId, ShardAssignment> all = assignment.ended;
+    all.insert(assignment.shards.begin(), assignment.shards.end());
+    std::map<ShardId, std::map<Epoch, Offset>> taken;  // up to where, by when
+    // Whoever is merged has all that was merged into it: as often as there may be one in another.
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        bool more = false;
+        const auto note = [&](ShardId shard, Epoch since, Offset end) {
+            Offset& known = taken[shard][since];
+            more = more || end > known;
+            known = std::max(known, end);
+        };
+        for (const auto& [id, shard] : all) {
+            const auto own = replays.find(id);
+            Offset end = own == replays.end() ? 0 : own->second.end();
+            for (const auto& [since, other] : taken[id])
+                end = std::max(end, other);
+            if (shard.into.there()) note(shard.into.shard, shard.into.since, end);
+            if (!shard.parent.there()) continue;
+            for (const auto& [since, other] : std::map(taken[shard.parent.shard]))
+                if (since <= shard.parent.since) note(id, Epoch{}, other);
+        }
+        if (!more) break;
+    }
+    for (const auto& [id, ends] : taken) {
+        const auto replay = replays.find(id);
+        if (replay == replays.end()) continue;
+        for (const auto& [since, end] : ends)
+            replay->second.noteTaken(since, end);
+    }
+}
+
+// "the first offset that can be had is 4000", over all shards.
+std::string firstThatCanBeHad(Disk& disk, const DataDirectory& dataDirectory,
+                              const std::map<ShardId, ShardReplay>& shards, Offset end)
+{
+    Offset first = 0;
+    for (const auto& [id, shard] : shards) {
+        const std::optional<Offset> own = shard.first(disk, dataDirectory);
+        if (!own || *own > end)
+            return "no offset is available: restore the data directory from a backup";
+        first = std::max(first, *own);
+    }
+    return "the first available offset is " + std::to_string(first)
+           + ": use --as-of with that offset or a later one";
+}
+
+// Of every split but a shard's newest: StatesAt works on that one.
+void noteSplits(std::map<ShardId, ShardReplay>& replays, const AssignmentState& assignment)
+{
+    for (const auto* all : {&assignment.shards, &assignment.ended}) {
+        for (const auto& [id, shard] : *all) {
+            const auto own = replays.find(id);
+            const auto parent = replays.find(shard.parent.shard);
+            if (!shard.parent.there()) continue;
+            const Offset begin = own == replays.end() ? 0 : own->second.noteSplitOff();
+            const auto owner = assignment.shards.find(shard.parent.shard);
+            const bool newest =
+                owner != assignment.shards.end() && owner->second.slotsSince == shard.parent.since;
+            if (!newest && parent != replays.end())
+                parent->second.noteGiven(shard.parent.since, begin);
+        }
+    }
+}
+
+using ApplyFrames = std::function<Status(KeyedState&, std::span<const ShardReplay::Pending>)>;
+
+// The states of all shards at one offset, each key in one of them; see ShardSeam.
+class StatesAt {
+public:
+    StatesAt(const std::map<ShardId, ShardReplay>& shards, const AssignmentState& assignment,
+             Offset to)
+        : shards_(shards), assignment_(assignment), to_(to)
+    {
+        noteGivers(assignment.shards, false);
+        noteGivers(assignment.ended, true);
+    }
+
+    Result<std::vector<std::unique_ptr<KeyedState>>> read(Disk& disk,
+                                                          const DataDirectory& dataDirectory,
+                                                          const ApplyFrames& apply)
+    {
+        for (const auto& [id, shard] : shards_) {
+            FS_TRY(const bool taken, isTaken(disk, dataDirectory, id));
+            if (taken) continue;
+            FS_TRY([[maybe_unused]] const ShardReplay::Replayed* own,
+                   replay(disk, dataDirectory, id));
+        }
+        std::vector<std::unique_ptr<KeyedState>> states;
+        std::vector<ShardReplay::Pending> frames;
+        for (auto& [id, replayed] : replayed_) {
+            states.push_back(std::move(replayed.state));
+            frames.insert(frames.end(), replayed.pending.begin(), replayed.pending.end());
+        }
+        if (frames.empty()) return states;
+        // A key may have gone from one shard to another behind their checkpoints: in one state its
+        // records find what they follow.
+        for (; states.size() > 1; states.pop_back())
+            states.front()->unite(*states.back());
+        std::sort(frames.begin(), frames.end(),
+                  [](const auto& a, const auto& b) { return a.frame < b.frame; });
+        FS_TRY_STATUS(apply(*states.front(), frames));
+        return states;
+    }
+
+private:
+    const ShardAssignment* find(ShardId shard) const
+    {
+        for (const auto* all : {&assignment_.shards, &assignment_.ended}) {
+            const auto found = all->find(shard);
+            if (found != all->end()) return &found->second;
+        }
+        return nullptr;
+    }
+    Result<const ShardReplay::Replayed*> replay(Disk& disk, const DataDirectory& dataDirectory,
+                                                ShardId id)
+    {
+        const auto known = replayed_.find(id);
+        if (known != replayed_.end()) return &known->second;
+        const ShardAssignment* owner = find(id);
+        std::optional<ShardReplay::Cut> cut;
+        if (owner != nullptr && hasGivenAway(*owner))
+            cut = {owner->slotsSince, leaving(owner->slots, owner->shared)};
+        FS_TRY(ShardReplay::Replayed replayed, shards_.at(id).at(disk, dataDirectory, to_, cut));
+        return &replayed_.emplace(id, std::move(replayed)).first->second;
+    }
+    // Another shard has its state in what that one is read from.
+    Result<bool> isTaken(Disk& disk, const DataDirectory& dataDirectory, ShardId id)
+    {
+        const ShardAssignment* shard = find(id);
+        if (shard == nullptr || !shard->into.there()) return false;
+        // That one may be gone in turn, without a trace of its own.
+        FS_TRY(const bool further, isTaken(disk, dataDirectory, shard->into.shard));
+        if (further) return true;
+        if (!shards_.contains(shard->into.shard)) return false;
+        FS_TRY(const ShardReplay::Replayed* by, replay(disk, dataDirectory, shard->into.shard));
+        return by->start.slotsSince >= shard->into.since;
+    }
+    // A new shard has begun with what it had lost in its last split.
+    bool hasGivenAway(const ShardAssignment& owner) const
+    {
+        return givers_.contains({owner.shard, owner.slotsSince});
+    }
+    void noteGivers(const std::map<ShardId, ShardAssignment>& shards, bool ended)
+    {
+        for (const auto& [id, shard] : shards) {
+            if (!shard.parent.there()) continue;
+            const auto own = shards_.find(id);
+            // Of one that has ended, and left no trace, another has the state.
+            const bool began = own == shards_.end()
+                                   ? ended && to_ == std::numeric_limits<Offset>::max()
+                                   : own->second.beganBefore(to_);
+            if (began) givers_.emplace(shard.parent.shard, shard.parent.since);
+        }
+    }
+
+    const std::map<ShardId, ShardReplay>& shards_;
+    const AssignmentState& assignment_;
+    Offset to_;
+    std::set<std::pair<ShardId, Epoch>> givers_;
+    std::map<ShardId, ShardReplay::Replayed> replayed_;
+};
+
+// Every record in front of `to` from the first one on, in the order of the stream and in one state.
+// This needs no checkpoint, and no shard's history: right behind a split or merge nothing else
+// leads to the offset.
+Result<std::vector<std::unique_ptr<KeyedState>>> replayAll(const KeyedOperator& keyed,
+                                                           const Archive& archive,
+                                                           const KeyFilter& wanted, Offset to,
+                                                           WorkCount& work)
+{
+    constexpr std::uint64_t kAtOnce = 4096;  // whose undoing is kept
+    std::vector<std::unique_ptr<KeyedState>> states;
+    states.push_back(std::make_unique<KeyedState>(keyed));
+    KeyedState& state = *states.front();
+    std::uint64_t records = 0;
+    const auto apply = [&](const RecordView& record) -> Status {
+        if (records++ % kAtOnce == 0) state.beginFrame();
+        const bool counts = (!wanted || wanted(record.key)) && archive.applies(record);
+        return counts ? replayRecord(state, record) : Status{};
+    };
+    FS_TRY_STATUS(archive.rebuild(0, to, apply, &work));
+    return states;
+}
+
+std::uint64_t bytesFor(const std::map<ShardId, ShardReplay>& shards, Offset to)
+{
+    std::uint64_t bytes = 0;
+    for (const auto& [id, shard] : shards)
+        bytes += shard.bytesFor(to);
+    return bytes;
+}
+
+// The stream time in front of `to`.
+Result<std::int64_t> streamTimeAt(const Archive& archive, Offset to)
+{
+    std::int64_t ms = kNoTime;
+    FS_TRY(const auto frames, lastBatchBefore(archive.catalog(), to));
+    for (const FrameEntry& entry : frames) {
+        if (entry.firstOffset >= to) continue;
+        FS_TRY(const Frame frame, archive.read(entry));
+        if (entry.lastOffset < to) ms = std::max(ms, frame.header.eventTimeMs);
+        RecordUnpacker records(frame.records);
+        for (RecordView record; records.next(record) && record.offset < to;)
+            ms = std::max(ms, record.streamTimeMs);
+    }
+    return ms;
+}
+
+Result<std::size_t> memberOf(const KeyedOperator& keyed, const std::string& name)
+{
+    const std::vector<OperatorSnapshot> all = operatorsIn(keyed);
+    std::string names;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (name.empty() || all[i].name == name) return i;
+        names += (i == 0 ? "" : ", ") + all[i].name;
+    }
+    return Error{Errc::kInvalid,
+                 "--operator " + printable(name) + ": unknown operator: use " + names};
+}
+
+// Tries the cheapest way to answer a query first. After damage, a more expensive one may succeed.
+class QueryRun {
+public:
+    QueryRun(const TableBuilder::Request& request, const Archive& archive,
+             const ControlState& known, const WorkWatch& watch)
+        : request_(request), archive_(archive), known_(known), work_(watch)
+    {
+        if (stage() > 0) ofStage_ = shardsOfStage(known.assignment, stage());
+    }
+
+    Result<ResultTable> run()
+    {
+        const auto isFinal = [](const auto& result) {
+            return result.ok() || result.error().code == Errc::kInvalid;
+        };
+        if (const ShardGroups groups = groupsToRead(); !groups.empty()) {
+            if (Result<ResultTable> table = byGroups(groups); isFinal(table)) return table;
+        }
+        Result<ShardStates> states =
+            statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to(), ofStage_));
+        if (!states.ok()) states = statesOfAll(archive_.allFrames());
+        const bool mayReplay = states.ok() || request_.query.asOf;
+        Result<ResultTable> table = build(std::move(states));
+        if (isFinal(table)) return table;
+        if (mayReplay) {
+            Result<ResultTable> replayed = build(fromFirstFrame());
+            if (isFinal(replayed)) return replayed;
+        }
+        if (table.error().code != Errc::kGap) return table;
+        if (stage() > 0)
+            return Error{Errc::kGap,
+                         table.error().message + ": restore the data directory from a backup"};
+        return Error{Errc::kGap, table.error().message + ": "
+                                     + firstThatCanBeHad(request_.disk, request_.data, shards_,
+                                                         archive_.end())};
+    }
+
+private:
+    // 0 for a job made of flags.
+    std::uint32_t stage() const
+    {
+        return request_.keyed.isPipeline() ? static_cast<std::uint32_t>(request_.member) : 0;
+    }
+
+    Status apply(KeyedState& state, std::span<const ShardReplay::Pending> frames)
+    {
+        if (stage() > 0) return replayStage(state, stage(), frames, archive_, work_);
+        for (const ShardReplay::Pending& one : frames)
+            FS_TRY_STATUS(shards_.at(one.frame->shard).apply(state, one, request_.to()));
+        return {};
+    }
+
+    Result<ShardStates> fromFirstFrame()
+    {
+        if (stage() == 0)
+            return replayAll(request_.keyed, archive_, request_.wantedKeys(), request_.to(), work_);
+        FS_TRY_STATUS(OutputReplay(request_.keyed, known_).checkFrames(archive_));
+        FS_TRY_STATUS(use(archive_.allFrames()));
+        std::vector<ShardReplay::Pending> frames;
+        for (const FrameEntry& frame : frames_)
+            if (ofStage_.contains(frame.shard)) frames.push_back({&frame});
+        ShardStates states;
+        states.push_back(std::make_unique<KeyedState>(request_.keyed));
+        FS_TRY_STATUS(apply(*states.front(), frames));
+        return states;
+    }
+
+    ShardGroups groupsToRead() const
+    {
+        if (request_.query.asOf || (!request_.wantedKeys() && !request_.isLimited())) return {};
+        return independentShards(known_, request_.query.key);
+    }
+
+    Status use(Result<std::vector<FrameEntry>> frames)
+    {
+        FS_TRY(frames_, std::move(frames));
+        shards_ = replays({request_.keyed, archive_, known_.checkpoints, work_},
+                          request_.wantedKeys(), frames_);
+        if (stage() > 0)
+            std::erase_if(shards_,
+                          [this](const auto& one) { return !ofStage_.contains(one.first); });
+        return {};
+    }
+
+    Result<ResultTable> byGroups(const ShardGroups& groups)
+    {
+        std::set<ShardId> needed;
+        for (const std::set<ShardId>& group : groups)
+            needed.insert(group.begin(), group.end());
+        FS_TRY_STATUS(use(framesToReplay(archive_, known_.checkpoints, request_.to(), needed)));
+        std::erase_if(shards_, [&needed](const auto& one) { return !needed.contains(one.first); });
+        if (work_.watched()) work_.expect(bytesFor(shards_, request_.to()));
+        TableBuilder builder(request_);
+        for (const std::set<ShardId>& group : groups) {
+            ShardStates states;
+            for (const ShardId id : group) {
+                if (!shards_.contains(id)) continue;
+                FS_TRY(states.emplace_back(), stateOf(known_.assignment.shards.at(id)));
+            }
+            FS_TRY_STATUS(builder.add(std::move(states)));
+        }
+        return builder.finish();
+    }
+
+    Result<std::unique_ptr<KeyedState>> stateOf(const ShardAssignment& owner)
+    {
+        const ShardReplay& shard = shards_.at(owner.shard);
+        FS_TRY(ShardReplay::Replayed replayed,
+               shard.at(request_.disk, request_.data, request_.to()));
+        if (replayed.start.slotsSince < owner.slotsSince
+            || (owner.parent.there() && replayed.start.id.value == 0))
+            return Error{Errc::kGap, "no checkpoint follows the last split or merge"};
+        FS_TRY_STATUS(apply(*replayed.state, replayed.pending));
+        return std::move(replayed.state);
+    }
+
+    Result<ShardStates> statesOfAll(Result<std::vector<FrameEntry>> frames)
+    {
+        FS_TRY_STATUS(use(std::move(frames)));
+        if (request_.query.asOf) {
+            noteMerges(shards_, known_.assignment);
+            noteSplits(shards_, known_.assignment);
+        }
+        if (work_.watched()) work_.expect(bytesFor(shards_, request_.to()));
+        return StatesAt(shards_, known_.assignment, request_.to())
+            .read(request_.disk, request_.data, std::bind_front(&QueryRun::apply, this));
+    }
+
+    Result<ResultTable> build(Result<ShardStates> states) const
+    {
+        if (!states.ok()) return states.error();
+        TableBuilder builder(request_);
+        FS_TRY_STATUS(builder.add(std::move(*states)));
+        return builder.finish();
+    }
+
+    const TableBuilder::Request& request_;
+    const Archive& archive_;
+    const ControlState& known_;
+    WorkCount work_;
+    std::set<ShardId> ofStage_;
+    std::vector<FrameEntry> frames_;
+    std::map<ShardId, ShardReplay> shards_;  // point into frames_
+};
+
+Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
+                            const KeyedOperator& keyed, const Archive& archive,
+                            const ControlState& known, const ResultQuery& query,
+                            const WorkWatch& watch = {})
+{
+    TableBuilder::Request request{disk, dataDirectory, keyed, query};
+    FS_TRY(request.member,
+           keyed.isPipeline() ? stageOfView(keyed, query) : memberOf(keyed, query.name));
+    if (!query.asOf) FS_TRY_STATUS(archive.endHolds());
+    if (!mergesKeys(keyed) && !keyed.isPipeline()) {
+        FS_TRY(request.streamTimeMs, streamTimeAt(archive, request.to()));
+        request.streamTimeMs = std::max(request.streamTimeMs, query.streamTimeMs);
+    }
+    return QueryRun(request, archive, known, watch).run();
+}
+
+}  // namespace
+
+Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory)
+{
+    FS_TRY(const StreamSchema schema, schemaOf(disk, dataDirectory));
+    return makeJobOperator(schema);
+}
+
+Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
+                                const KeyedOperator& keyed, const ResultQuery& query,
+                                const WorkWatch& watch)
+{
+    const std::optional<Offset> asOf = query.asOf;
+    // The control log is read last: for a checkpoint that a running engine lists meanwhile, the
+    // frames lead to the same state.
+    FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
+    FS_TRY(const ControlState known, SingleControlLog::readHistory(disk, dataDirectory));
+    for (const CatalogSegment& segment : archive.catalog().segments()) {
+        for (const FrameRun& run : segment.summary.runs) {
+            const FrameEntry first{
+                .shard = run.shard, .epoch = run.epoch, .n = run.first, .place = {}};
+            FS_TRY_STATUS(checkReaches(known, first, dataDirectory.controlLog()));
+        }
+    }
+    if (asOf && *asOf > archive.end() && !keyed.isPipeline()) {
+        return Error{Errc::kGap, "state as of offset " + std::to_string(*asOf) + ": the stream in "
+                                     + dataDirectory.path() + " ends at "
+                                     + std::to_string(archive.end())
+                                     + ": use --as-of with that offset or an earlier one"};
+    }
+    return tableOf(disk, dataDirectory, keyed, archive, known, query, watch);
+}
+
+Result<ResultTable> readMergedResults(const std::vector<ResultSource>& sources,
+                                      const KeyedOperator& keyed, const ResultQuery& query)
+{
+    FS_TRY(const std::size_t member,
+           keyed.isPipeline() ? stageOfView(keyed, query) : memberOf(keyed, query.name));
+    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
+    const bool ranks = set != nullptr && set->job().operators[member].top > 0;
+    // A top list is ranked before rows are selected from it.
+    ResultQuery each = ranks ? ResultQuery{{}, {}, query.name} : query;
+    for (const auto& [disk, directory] : sources) {
+        if (mergesKeys(keyed) || keyed.isPipeline()) break;
+        FS_TRY(const Archive archive, Archive::open(disk, directory));
+        FS_TRY(const std::int64_t ms, streamTimeAt(archive, UINT64_MAX));
+        each.streamTimeMs = std::max(each.streamTimeMs, ms);
+    }
+    ResultTable table(keyed, {}, member, each.streamTimeMs);
+    for (const auto& [disk, directory] : sources) {
+        FS_TRY(const ResultTable part, readResults(disk, directory, keyed, each));
+        table.append(part);
+    }
+    table.sortByKey();
+    if (ranks) table.keepTop(set->job().operators[member]);
+    if (query.key) table.keepKey(*query.key);
+    FS_TRY_STATUS(selectRows(table, query.rows));
+    return table;
+}
+
+Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,
+                                   const KeyedOperator& keyed)
+{
+    FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
+    return tableOf(disk, dataDirectory, keyed, archive, ControlState(), {});
+}
+
+}  // namespace foreshard

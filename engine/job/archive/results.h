@@ -1,0 +1,149 @@
+#pragma once
+// What a data directory has made of its stream: per shard a checkpoint plus the replay of its box
+// behind it. The same answer whether the engine ended well or was killed.
+#include "engine/common/base/work_count.h"
+#include "engine/common/env/env.h"
+#include "engine/connectors/format/parsed_batch.h"
+#include "engine/common/model/data_directory.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/model/record.h"
+#include "engine/query/state/keyed_state.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+namespace sql {
+struct Output;
+}
+class OperatorSet;
+struct OperatorPlan;
+
+// The results of one operator, sorted by key in byte order, and the rows of a key by time; a top
+// list by rank. A pipeline's view is sorted by all its columns. Borrows its operator.
+class ResultTable {
+public:
+    // `member`: which of an OperatorSet, or the stage of a view. Final rows that have expired by
+    // `streamTimeMs` are left out.
+    ResultTable(const KeyedOperator& keyed, std::vector<std::unique_ptr<KeyedState>> shards,
+                std::size_t member = 0, std::int64_t streamTimeMs = kNoTime);
+
+    // "key", or the fields of a key that has several; then columns(). A view has no key.
+    const std::vector<std::string>& header() const { return header_; }
+    const std::vector<std::string>& columns() const
+    {
+        return isView() ? header_ : operator_->columns();
+    }
+    bool isView() const { return view_ != nullptr; }
+    const sql::Output& view() const { return *view_; }  // REQUIRES: isView()
+    std::size_t size() const { return rows_.size(); }
+    // Of a view: a binary sort key.
+    BytesView key(std::size_t row) const { return rows_[row].key; }
+    // Of columns(). Texts live as long as the table.
+    void cells(std::size_t row, std::vector<Cell>& out) const;
+    // A row as header() names it.
+    struct Line {
+        std::vector<Cell> cells;
+        std::vector<std::string> keyParts;  // that the first cells point to
+    };
+    void line(std::size_t row, Line& out) const;
+    // From now on the table has these rows, in this order. REQUIRES: each is below size().
+    void choose(const std::vector<std::size_t>& rows);
+    // Copies the rows of a table of the same operator, and adds its figures. REQUIRES: this table
+    // was created without states.
+    void append(const ResultTable& other);
+    void sortByKey();
+    void keepKey(BytesView key);
+    // Reduces the rows to the top list, if the operator has one. REQUIRES: sorted by key.
+    void keepTop(const OperatorPlan& plan);
+    // Of all operators of the stream.
+    const std::vector<OperatorSnapshot>& operators() const { return operators_; }
+
+private:
+    void addRows(const OperatorSet& set, std::size_t member, std::int64_t streamTimeMs);
+    void addViewRows(std::size_t stage);
+
+    const KeyedOperator* operator_;
+    std::vector<std::unique_ptr<KeyedState>> shards_;
+    MergedKeys keys_;
+    std::vector<std::string> header_;
+    std::vector<OperatorSnapshot> operators_;
+    std::vector<MergedKeys::Row> rows_;  // without a fixed part, the rest is packed cells
+    ByteArena packed_;
+    bool timed_ = false;
+    const sql::Output* view_ = nullptr;
+};
+
+// "count desc", "key", "max(price)": a column as the header names it, lowest first unless `desc`
+// follows. What is missing comes last either way. kInvalid names the columns that there are.
+struct ResultOrder {
+    std::size_t column = 0;  // of the header
+    bool descending = false;
+};
+Result<ResultOrder> parseOrder(const std::string& text, const std::vector<std::string>& header);
+// The first `most` rows in that order; rows that are equal keep their order.
+void arrange(ResultTable& table, const ResultOrder& order, std::size_t most);
+
+// Leaves the rows for which an SQL expression over the header's columns holds. kInvalid.
+Status keepWhere(ResultTable& table, const std::string& expression);
+
+struct RowSelection {
+    std::string where;
+    std::string orderBy;
+    std::optional<std::uint64_t> limit;
+};
+// kInvalid: see keepWhere() and parseOrder().
+Status selectRows(ResultTable& table, const RowSelection& selection);
+
+// The operator that the data directory was made with.
+Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory);
+
+// The views of a pipeline, in the order of the SQL; empty for other jobs.
+std::vector<std::string> viewNamesOf(const KeyedOperator& keyed);
+
+struct ResultQuery {
+    std::optional<Offset> asOf;
+    std::optional<Bytes> key;  // the rows of this key only, if there are any
+    std::string name = {};     // of the operator or view; empty: the first one
+    RowSelection rows = {};
+    std::int64_t streamTimeMs = kNoTime;  // used if later than that of the directory
+};
+
+// With `asOf`: the state after exactly the records with an offset
+// below it, from the newest checkpoint of each shard that contains nothing later; one that cannot
+// be read is passed over when an older one and the frames behind it still give the same state.
+// kGap when frames are gone that are needed, or when the stream does not reach `asOf`: it names
+// what is missing and the first offset that can be had. kCorrupt names file and offset, or a
+// control log that does not reach as far as the frames: it would not say which records were given
+// up. `watch` is told in bytes.
+Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
+                                const KeyedOperator& keyed, const ResultQuery& query = {},
+                                const WorkWatch& watch = {});
+
+struct ResultSource {
+    Disk& disk;
+    DataDirectory directory;
+};
+// The results of a job whose keys are divided among several directories, as one process has them.
+Result<ResultTable> readMergedResults(const std::vector<ResultSource>& sources,
+                                      const KeyedOperator& keyed, const ResultQuery& query);
+
+// Of boxes that an edge has filled alone: no control, so no checkpoints and no dead letters.
+Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,
+                                   const KeyedOperator& keyed);
+
+// The header, then the rows; fields are quoted where CSV asks for it.
+enum class For {
+    kFile,
+    kSpreadsheet,  // formulas are escaped
+    kTerminal  // keys and texts as printable() shows them
+};
+std::string formatCsv(const ResultTable& table, For reader = For::kFile);
+// Whether a spreadsheet would run one of its cells.
+bool hasFormula(const ResultTable& table);
+std::string formatJsonl(const ResultTable& table);
+
+}  // namespace foreshard

@@ -1,0 +1,141 @@
+#include "engine/job/archive/row_trail.h"
+
+#include "engine/query/pipeline/packed_row.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+// Operators merge the changes of a key within a frame, under the origin of the key's last row.
+std::uint64_t lastOriginOfKey(const sql::Stage& stage, const sql::StageFrame& frame,
+                              std::size_t input, std::size_t row)
+{
+    const sql::ColumnList& key = stage.inputs[input].key;
+    const bool inStreamOrder = std::ranges::all_of(stage.inputs, &sql::StageInput::fromSource);
+    const std::uint64_t hash = sql::hashRows(frame.inputs[input], key)[row];
+    std::uint64_t origin = 0;
+    for (const sql::RowBatch& rows : frame.inputs) {
+        const std::vector<std::uint64_t> hashes = sql::hashRows(rows, key);
+        for (std::size_t i = 0; i < hashes.size(); ++i)
+            if (hashes[i] == hash) origin = std::max(inStreamOrder ? origin : 0, rows.origins[i]);
+    }
+    return origin;
+}
+
+bool emitsInputOnTimers(const sql::Stage& stage)
+{
+    if (const auto* top = std::get_if<sql::TopOperator>(&stage.operation)) return top->perWindow;
+    return std::holds_alternative<sql::OverOperator>(stage.operation)
+           && stage.inputs.front().timeColumn;
+}
+
+}  // namespace
+
+RowTrail::RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::size_t input,
+                   std::size_t row)
+{
+    const sql::StageInput& from = stage.inputs[input];
+    const sql::RowBatch& rows = frame.inputs[input];
+    if (const auto* group = std::get_if<sql::GroupOperator>(&stage.operation)) {
+        for (const std::size_t column : from.key)
+            expectValue(tests_.size(), rows.columns[column], row);
+        if (!group->window) {
+            origins_ = {lastOriginOfKey(stage, frame, input, row)};
+            return;
+        }
+        std::int64_t watermarkMs = frame.watermarkMs;
+        if (from.fromSource && from.clock == sql::Clock::kEvent)
+            watermarkMs = std::max({watermarkMs, frame.streamTimeMs - from.delayMs,
+                                    rows.watermarks[row] - from.delayMs});
+        expectWindow(*group->window, rows.columns[from.timeColumn.value()].cells[row], watermarkMs);
+        return;
+    }
+    origins_ = {rows.origins[row]};
+    if (std::holds_alternative<sql::JoinOperator>(stage.operation)) {
+        expectJoined(stage, from, rows, row);
+        return;
+    }
+    const bool upserts = std::holds_alternative<sql::UpsertOperator>(stage.operation);
+    for (const std::size_t column : upserts ? from.key : sql::allColumns(rows.columns.size())) {
+        expectValue(column, rows.columns[column], row);
+        tests_.back().identifies =
+            column == from.timeColumn || std::ranges::count(from.key, column) > 0;
+    }
+    if (emitsInputOnTimers(stage))
+        origins_.clear();
+    else if (!std::holds_alternative<sql::PassOperator>(stage.operation))
+        origins_.push_back(lastOriginOfKey(stage, frame, input, row));
+}
+
+void RowTrail::expectValue(std::size_t column, const sql::Column& values, std::size_t row)
+{
+    ColumnTest test{column};
+    if (!values.type.isText())
+        test.least = test.most = values.cells[row];
+    else if (!values.isNullAt(row))
+        test.text = values.texts[row];
+    tests_.push_back(std::move(test));
+}
+
+// The origin is not enough: all rows that timers emit in one frame share it.
+void RowTrail::expectJoined(const sql::Stage& stage, const sql::StageInput& from,
+                            const sql::RowBatch& rows, std::size_t row)
+{
+    const sql::StageInput& left = *std::ranges::find(stage.inputs, 0, &sql::StageInput::side);
+    const std::size_t first = from.side == 0 ? 0 : left.columns.size();
+    if (first == stage.emitted.size()) {  // the right side of a semi or anti join
+        for (std::size_t i = 0; i < from.key.size(); ++i)
+            expectValue(left.key[i], rows.columns[from.key[i]], row);
+        return;
+    }
+    for (std::size_t i = 0; i < rows.columns.size(); ++i)
+        expectValue(first + i, rows.columns[i], row);
+}
+
+void RowTrail::expectWindow(const sql::WindowSpec& window, std::int64_t timeMs,
+                            std::int64_t watermarkMs)
+{
+    ColumnTest start{.column = tests_.size(), .most = timeMs};
+    ColumnTest end{.column = start.column + 1, .least = std::max(timeMs, watermarkMs) + 1};
+    if (window.everyMs > 0) {
+        // Either bound identifies a window of fixed size.
+        start.least = end.least - window.sizeMs;
+        end.most = timeMs + window.sizeMs;
+        start.identifies = end.identifies = false;
+        testsNeeded_ = tests_.size() + 1;
+    }
+    tests_.insert(tests_.end(), {start, end});
+}
+
+bool RowTrail::passThrough(const std::vector<sql::Step>& steps)
+{
+    for (const sql::Step& step : steps) {
+        const auto* const project = std::get_if<sql::ProjectStep>(&step);
+        if (project == nullptr) continue;  // other steps only append columns
+        for (ColumnTest& test : std::exchange(tests_, {})) {
+            const auto copy = std::ranges::find_if(project->columns, [&](const sql::Scalar& value) {
+                return value == sql::Scalar::column(test.column, value.type);
+            });
+            test.column = static_cast<std::size_t>(copy - project->columns.begin());
+            if (copy != project->columns.end())
+                tests_.push_back(std::move(test));
+            else if (test.identifies && origins_.empty())
+                return false;
+        }
+    }
+    return tests_.size() >= testsNeeded_;
+}
+
+bool RowTrail::matches(const sql::RowBatch& rows, std::size_t row) const
+{
+    if (!origins_.empty() && std::ranges::count(origins_, rows.origins[row]) == 0) return false;
+    return std::ranges::all_of(tests_, [&](const ColumnTest& test) {
+        const sql::Column& column = rows.columns[test.column];
+        if (!column.type.isText())
+            return test.least <= column.cells[row] && column.cells[row] <= test.most;
+        return column.isNullAt(row) ? !test.text : test.text == column.texts[row];
+    });
+}
+
+}  // namespace foreshard

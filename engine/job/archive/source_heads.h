@@ -1,0 +1,22 @@
+#pragma once
+// SourceHeads reads the beginning of a source's files, for headers that retention has deleted from
+// the buffer boxes. A file that differs from its mark or stored fingerprint is refused.
+#include "engine/connectors/source/file_ledger.h"
+#include "engine/connectors/source/row_origins.h"
+#include "engine/job/archive/replay_source.h"
+
+namespace foreshard {
+
+class SourceHeads {
+public:
+    // kGap: the beginning no longer exists.
+    Result<Bytes> read(const ReplayRequest& request, const RowOrigin& origin, std::size_t source);
+
+private:
+    // Empty for a single file.
+    Result<const FileLedger*> ledgerOf(const ReplayRequest& request, std::size_t source);
+
+    std::map<std::size_t, FileLedger> ledgers_;
+};
+
+}  // namespace foreshard

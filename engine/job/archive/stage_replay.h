@@ -1,0 +1,18 @@
+#pragma once
+// Replays the frames of a pipeline's stage to read its view.
+#include "engine/job/archive/shard_replay.h"
+
+#include <set>
+
+namespace foreshard {
+
+// With those that have ended.
+std::set<ShardId> shardsOfStage(const AssignmentState& assignment, std::uint32_t stage);
+
+// Applies frames of any shards of the stage, in stream order, to their united state. Timers fire
+// after each write batch, because only then have all shards reached the watermark.
+Status replayStage(KeyedState& state, std::uint32_t stage,
+                   std::span<const ShardReplay::Pending> frames, const Archive& archive,
+                   WorkCount& work);
+
+}  // namespace foreshard

@@ -1,0 +1,123 @@
+#include "engine/job/archive/stage_search.h"
+
+#include "engine/common/model/plain_text.h"
+#include "engine/job/archive/stage_replay.h"
+#include "engine/query/pipeline/table/output_rows.h"
+
+namespace foreshard {
+namespace {
+
+void addRowToHit(LocateHit& hit, const sql::Fields& fields, const sql::RowBatch& rows,
+                 std::size_t row)
+{
+    const Offset origin = rows.origins[row];
+    hit.verified = true;
+    hit.firstOffset = hit.records == 0 ? origin : std::min(hit.firstOffset, origin);
+    hit.lastOffset = std::max(hit.lastOffset, origin);
+    if (hit.records++ > 0) hit.line += '\n';
+    hit.line += rows.retracts[row] != 0 ? kDeleteWord : kInsertWord;
+    ByteArena texts;
+    for (std::size_t i = 0; i < fields.size() && hit.line.size() < LocateHit::kLineBytes; ++i)
+        hit.line += (i == 0 ? " " : ", ") + fields[i].name + '='
+                    + jsonCell(sql::cellOf(rows.columns[i], row, texts));
+    hit.line.resize(std::min(hit.line.size(), LocateHit::kLineBytes));
+}
+
+}  // namespace
+
+LocateHit hitOfFrame(const FrameEntry& frame, const Archive& archive, const ManifestCore& manifest)
+{
+    LocateHit hit;
+    hit.shard = frame.shard;
+    hit.box = frame.place.box;
+    hit.file = archive.pathOf(frame.place);
+    hit.position = frame.place.position;
+    hit.n = frame.n;
+    const CheckpointInfo* covering = manifest.covering(hit.shard, hit.n);
+    if (covering != nullptr) hit.checkpoint = covering->id;
+    return hit;
+}
+
+Status StageSearch::follow(Offset offset, std::uint64_t batch, CommandReply& reply)
+{
+    BoxCatalog catalog = archive_.catalog();
+    catalog.skipDeletedSegments();
+    std::string reached;
+    for (const sql::Stage& stage : plan_.stages) {
+        std::vector<Trails> wanted;
+        std::uint64_t lastBatch = batch;
+        for (const sql::StageInput& input : stage.inputs) {
+            wanted.push_back(input.fromSource ? Trails{RowTrail(offset)}
+                                              : trailsInto(input, stage));
+            if (!input.fromSource && !wanted.back().empty()) lastBatch = UINT64_MAX;
+        }
+        emitted_.emplace_back();
+        const std::set<ShardId> shards =
+            shardsOfStage(known_.assignment, static_cast<std::uint32_t>(emitted_.size()));
+        const auto search = [&](std::span<const FrameEntry> frames) {
+            for (const FrameEntry& frame : frames)
+                if (frame.batch >= batch && shards.contains(frame.shard))
+                    searchFrame(frame, wanted, reply.hits);
+            return frames.front().batch < lastBatch && emitted_.back().size() < kRowsFollowedMax;
+        };
+        FS_TRY_STATUS(catalog.forEachBatch(BoxCatalog::withBatches(batch, lastBatch), search));
+        if (emitted_.back().size() == kRowsFollowedMax)
+            note("only the first rows in stage " + stage.name + " were followed");
+        if (!emitted_.back().empty()) reached += (reached.empty() ? "" : ", ") + stage.name;
+    }
+    if (batch < archive_.firstBatch()) note("retention may have deleted frames of stages");
+    reply.message += reached.empty()
+                         ? "; no stage has the record: it is a header, rejected or filtered out"
+                         : "; stages reached: " + printable(reached);
+    reply.message += printable(notes_);
+    return {};
+}
+
+StageSearch::Trails StageSearch::trailsInto(const sql::StageInput& input, const sql::Stage& stage)
+{
+    const sql::Stage& from = plan_.stages[input.from];
+    Trails trails = emitted_[input.from];
+    if (from.shuffle && !trails.empty()) {
+        note("not followed through the shuffle after stage " + from.name);
+        return {};
+    }
+    for (RowTrail& trail : trails) {
+        if (trail.passThrough(from.steps) && trail.passThrough(input.steps)) continue;
+        note("not followed from stage " + from.name + " to " + stage.name
+             + ", whose rows lack the window's key or time");
+        return {};
+    }
+    return trails;
+}
+
+void StageSearch::searchFrame(const FrameEntry& entry, const std::vector<Trails>& wanted,
+                              std::vector<LocateHit>& hits)
+{
+    const sql::Stage& stage = plan_.stages[emitted_.size() - 1];
+    const Result<Frame> read = archive_.read(entry);
+    work_.did(entry.place.size);
+    sql::StageFrame frame;
+    if (!read.ok() || !sql::decodeStageFrame(read->records, stage, frame).ok())
+        return note("some frames of stage " + stage.name + " are unreadable");
+    LocateHit hit = hitOfFrame(entry, archive_, known_.checkpoints);
+    hit.stage = static_cast<std::uint32_t>(emitted_.size());
+    hit.stageName = stage.name;
+    for (std::size_t input = 0; input < wanted.size(); ++input) {
+        const sql::RowBatch& rows = frame.inputs[input];
+        for (std::size_t row = 0; row < rows.size(); ++row) {
+            const auto matches = [&](const RowTrail& trail) { return trail.matches(rows, row); };
+            if (std::ranges::none_of(wanted[input], matches)) continue;
+            addRowToHit(hit, stage.inputs[input].columns, rows, row);
+            if (emitted_.back().size() < kRowsFollowedMax)
+                emitted_.back().emplace_back(stage, frame, input, row);
+        }
+    }
+    if (hit.verified) hits.push_back(std::move(hit));
+}
+
+void StageSearch::note(const std::string& text)
+{
+    if (!notes_.ends_with(text)) notes_ += "; " + text;
+}
+
+}  // namespace foreshard

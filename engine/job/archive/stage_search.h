@@ -1,0 +1,43 @@
+#pragma once
+// Follows a source record through the frames of a pipeline's stages, for `locate`.
+#include "engine/common/model/command.h"
+#include "engine/job/archive/archive.h"
+#include "engine/job/archive/row_trail.h"
+#include "engine/storage/control_log/control_state.h"
+
+namespace foreshard {
+
+// A hit without records.
+LocateHit hitOfFrame(const FrameEntry& frame, const Archive& archive, const ManifestCore& manifest);
+
+class StageSearch {
+public:
+    static constexpr std::size_t kRowsFollowedMax = 64;  // of each stage
+
+    // Borrows all of them.
+    StageSearch(const sql::Plan& plan, const Archive& archive, const ControlState& known,
+                WorkCount& work)
+        : plan_(plan), archive_(archive), known_(known), work_(work)
+    {
+    }
+
+    // Appends the hits in order of stages, and the outcome to the message. `batch` has the record.
+    Status follow(Offset offset, std::uint64_t batch, CommandReply& reply);
+
+private:
+    using Trails = std::vector<RowTrail>;
+
+    Trails trailsInto(const sql::StageInput& input, const sql::Stage& stage);
+    void searchFrame(const FrameEntry& entry, const std::vector<Trails>& wanted,
+                     std::vector<LocateHit>& hits);
+    void note(const std::string& text);
+
+    const sql::Plan& plan_;
+    const Archive& archive_;
+    const ControlState& known_;
+    WorkCount& work_;
+    std::vector<Trails> emitted_;  // by stage; the last is being searched
+    std::string notes_;
+};
+
+}  // namespace foreshard

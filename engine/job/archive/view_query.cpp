@@ -1,0 +1,158 @@
+#include "engine/job/archive/view_query.h"
+
+#include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/pipeline/steps/step_chain.h"
+#include "engine/query/sql/compile.h"
+
+#include <algorithm>
+#include <cctype>
+
+namespace foreshard {
+namespace {
+
+// The inverse of sql::cellOf().
+void appendTypedCell(sql::Column& column, const Cell& cell)
+{
+    if (const auto* exact = std::get_if<ExactNumber>(&cell))
+        return column.cells.push_back(exact->digits);
+    if (const auto* number = std::get_if<Number>(&cell))
+        return column.cells.push_back(sql::cellOfDouble(number->value));
+    if (const auto* truth = std::get_if<Boolean>(&cell))
+        return column.cells.push_back(truth->value ? 1 : 0);
+    if (const auto* time = std::get_if<EventTime>(&cell)) return column.cells.push_back(time->ms);
+    if (const auto* json = std::get_if<JsonText>(&cell)) return column.texts.push_back(json->text);
+    const auto* const text = std::get_if<BytesView>(&cell);
+    if (text == nullptr) return column.appendNull();
+    if (column.type.isText()) return column.texts.push_back(*text);
+    column.cells.push_back(sql::parseCell(*text, column.type).value_or(sql::kNullCell));
+}
+
+// The origins are the row numbers.
+sql::RowBatch typedColumnsOf(const ResultTable& table, const sql::Fields& fields,
+                             const sql::ColumnList& places)
+{
+    sql::RowBatch batch(fields);
+    std::vector<Cell> cells;
+    for (std::size_t row = 0; row < table.size(); ++row) {
+        table.cells(row, cells);
+        for (std::size_t i = 0; i < places.size(); ++i)
+            appendTypedCell(batch.columns[i], cells.at(places[i]));
+        batch.endRow(false, row, 0);
+    }
+    return batch;
+}
+
+std::string quotedIdentifier(const std::string& name)
+{
+    std::string quoted = "\"";
+    for (const char c : name)
+        quoted.append(c == '"' ? 2 : 1, c);
+    return quoted + '"';
+}
+
+Result<sql::Plan> planOfCondition(const sql::Output& view, const std::string& condition)
+{
+    std::string columns;
+    for (const sql::Field& field : view.columns) {
+        columns += (columns.empty() ? "" : ", ") + quotedIdentifier(field.name) + ' ';
+        columns += field.type.kind == sql::TypeKind::kNull ? "TEXT" : sql::typeText(field.type);
+    }
+    Result<sql::Plan> plan = sql::compileSql("CREATE TABLE view_rows (" + columns
+                                             + ") WITH (connector = 'stdin', format = 'csv');"
+                                             + "SELECT 1 FROM view_rows WHERE\n" + condition);
+    if (!plan.ok()) {
+        // The position refers to the statement above, which the user has not seen.
+        const std::string& message = plan.error().message;
+        return Error{Errc::kInvalid, message.substr(message.find(' ') + 1)};
+    }
+    if (plan->stages.size() != 1 || plan->stages[0].inputs.size() != 1
+        || !std::holds_alternative<sql::PassOperator>(plan->stages[0].operation))
+        return Error{Errc::kInvalid, "this is not a condition on one row: put the query in a view"};
+    return plan;
+}
+
+}  // namespace
+
+bool equalIgnoringCase(std::string_view a, std::string_view b)
+{
+    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
+    return std::ranges::equal(a, b, {}, lower, lower);
+}
+
+std::vector<std::string> viewNamesOf(const KeyedOperator& keyed)
+{
+    std::vector<std::string> names;
+    if (const sql::PipelineOperator* const pipeline = sql::pipelineOf(keyed))
+        for (const sql::Output& output : pipeline->plan().outputs)
+            if (output.materialized) names.push_back(output.name);
+    return names;
+}
+
+Result<std::size_t> stageOfView(const KeyedOperator& pipeline, const ResultQuery& query)
+{
+    const std::vector<std::string> names = viewNamesOf(pipeline);
+    if (names.empty())
+        return Error{
+            Errc::kInvalid,
+            "the job keeps no results: INSERT INTO only writes to its sink: read the sink, "
+            "or add a CREATE MATERIALIZED VIEW and run with --reprocess"};
+    if (query.key)
+        return Error{Errc::kInvalid, "--key " + printable(*query.key)
+                                         + ": the views of a SQL job have no key: use --where "
+                                           "\"COLUMN = VALUE\""};
+    if (query.asOf)
+        return Error{
+            Errc::kInvalid,
+            "--as-of is not available for a SQL job: its stages advance independently, so "
+            "no stored state matches one offset: run the query on the output of `foreshard "
+            "rebuild --to "
+                + std::to_string(*query.asOf) + "`"};
+    const sql::Plan& plan = sql::pipelineOf(pipeline)->plan();
+    const std::string& wanted = query.name.empty() ? names.front() : query.name;
+    for (std::size_t i = 0; i < plan.stages.size(); ++i) {
+        if (!plan.stages[i].output) continue;
+        const sql::Output& output = plan.outputs[*plan.stages[i].output];
+        if (output.materialized && equalIgnoringCase(output.name, wanted)) return i + 1;
+    }
+    return Error{Errc::kInvalid, "--view " + printable(wanted)
+                                     + ": there is no such materialized view: the job "
+                                     + nameAdvice(wanted, names)};
+}
+
+Status filterView(ResultTable& table, const std::string& condition)
+{
+    FS_TRY(const sql::Plan plan, planOfCondition(table.view(), condition));
+    const sql::Stage& stage = plan.stages.front();
+    const sql::Fields& fields = plan.sources.at(stage.inputs.front().from).columns;
+    const std::vector<std::string>& header = table.header();
+    sql::ColumnList places;
+    for (const sql::Field& field : fields)
+        places.push_back(
+            static_cast<std::size_t>(std::ranges::find(header, field.name) - header.begin()));
+    sql::RowBatch rows = typedColumnsOf(table, fields, places);
+    sql::ValueContext values;
+    for (const auto* steps : {&stage.inputs.front().steps, &stage.steps}) {
+        FS_TRY(const sql::StepChain chain, sql::StepChain::compile(*steps));
+        FS_TRY_STATUS(chain.run(rows, values));
+    }
+    if (values.errors.count > 0)
+        return Error{Errc::kInvalid,
+                     printable(values.errors.first) + ": exclude such rows with nullif() or CASE"};
+    table.choose({rows.origins.begin(), rows.origins.end()});
+    return {};
+}
+
+std::vector<Bytes> viewSortKeys(const ResultTable& table, std::size_t column)
+{
+    const sql::RowBatch values = typedColumnsOf(table, {table.view().columns.at(column)}, {column});
+    const sql::SortKey by;
+    std::vector<Bytes> keys(values.size());
+    for (std::size_t row = 0; row < keys.size(); ++row)
+        if (!values.columns[0].isNullAt(row)) sql::appendSortKey(values, row, {&by, 1}, keys[row]);
+    return keys;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,19 @@
+#pragma once
+// The parts of a query for results that are specific to the views of a pipeline. Conditions and
+// orders use the view's column types and the job's SQL dialect.
+#include "engine/job/archive/results.h"
+
+namespace foreshard {
+
+// The stage that keeps the view. kInvalid: there is no such view, or a view cannot answer the
+// query.
+Result<std::size_t> stageOfView(const KeyedOperator& pipeline, const ResultQuery& query);
+
+// As keepWhere(). REQUIRES, of both: table.isView().
+Status filterView(ResultTable& table, const std::string& condition);
+// For each row, bytes that compare as the values of the column do; empty for NULL.
+std::vector<Bytes> viewSortKeys(const ResultTable& table, std::size_t column);
+
+bool equalIgnoringCase(std::string_view a, std::string_view b);
+
+}  // namespace foreshard

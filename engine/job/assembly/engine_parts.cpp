@@ -1,0 +1,159 @@
+#include "engine/job/assembly/engine_parts.h"
+
+#include "engine/query/operator/operator_set.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/pipeline/stage_snapshots.h"
+
+#include <algorithm>
+
+namespace foreshard {
+
+EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
+    : options_(std::move(options)), seats_(std::move(seats)), nodes_(seats_.nodes.size())
+{
+    FS_CHECK(nodes_.size() == (seats_.nodesElsewhere != nullptr ? 0 : nodeSeats(options_.control)));
+    options_.control.boxes = std::max({options_.edge.boxes.boxes, options_.control.nodes,
+                                       static_cast<std::uint32_t>(nodes_.size())});
+    options_.control.recordPatience = options_.operatorTimeout;
+}
+
+EngineParts::~EngineParts() { close(); }
+
+EdgeOptions EngineParts::edgeOptions() const
+{
+    EdgeOptions edge = options_.edge;
+    edge.dataDirectory = options_.control.dataDirectory;
+    edge.boxes.boxes = options_.control.boxes;
+    return edge;
+}
+
+NodeOptions EngineParts::nodeOptions(NodeId id)
+{
+    Node& node = nodes_.at(id.value);
+    NodeOptions options = options_.node;
+    options.node = id;
+    options.incarnation = ++node.incarnation;
+    options.dataDirectory = options_.control.dataDirectory;
+    options.operatorSpec = options_.operatorSpec;
+    options.keyed = operator_.get();
+    if (seats_.watchOf) options.watch = seats_.watchOf(id);
+    options.beat = &node.beat;
+    return options;
+}
+
+Status EngineParts::start()
+{
+    FS_TRY(operator_, makeJobOperator(options_.edge.schema));
+    options_.control.operators = operatorsIn(*operator_);
+    options_.control.mergesKeys = mergesKeys(*operator_);
+    FS_TRY(const auto plan, sql::planOf(options_.edge.schema));
+    if (plan) {
+        if (options_.control.routing != RoutingMode::kKeyed) {
+            return Error{Errc::kInvalid,
+                         "a SQL job cannot route by class: each stage needs all "
+                         "rows of a key in one shard: omit --routing"};
+        }
+        options_.control.operators.clear();
+        options_.control.stages = sql::stageSnapshots(*plan);
+        if (options_.frameOutputBytes != 0) {
+            FS_TRY(operator_, sql::PipelineOperator::make(*plan, options_.frameOutputBytes));
+        }
+    }
+    // The edge reads the control log before control appends to it, so it goes first.
+    FS_TRY_STATUS(seats_.run(*seats_.edge, [this] {
+        edge_ = std::make_unique<EdgeDriver>(*seats_.edge, edgeOptions());
+        const Status started = edge_->start();
+        return started.ok() ? edge_->checkLog() : started;
+    }));
+    began_ = true;
+    NodeSupervisor& supervisor = seats_.nodesElsewhere != nullptr ? *seats_.nodesElsewhere : *this;
+    control_ = std::make_unique<ControlSeats>(seats_.control, supervisor, options_.control,
+                                              seats_.nodeFailed);
+    FS_TRY_STATUS(control_->start(seats_.run));
+    if (seats_.controlRuns) seats_.controlRuns();
+    FS_TRY_STATUS(seats_.run(*seats_.query, [this] {
+        query_ = std::make_unique<QueryDriver>(*seats_.query, *operator_,
+                                               options_.control.dataDirectory);
+        return query_->start();
+    }));
+    // NodePool starts the others when they are needed.
+    for (std::uint32_t i = 0; i < nodes_.size() && i < options_.control.nodes; ++i) {
+        FS_TRY_STATUS(seats_.run(*seats_.nodes[i], [this, i] { return tryStartNode(NodeId{i}); }));
+    }
+    return {};
+}
+
+Status EngineParts::tryStartNode(NodeId id)
+{
+    Node& node = nodes_.at(id.value);
+    node.driver = std::make_unique<NodeDriver>(*seats_.nodes[id.value], nodeOptions(id));
+    return node.driver->start().during("start " + nameOf(id));
+}
+
+void EngineParts::startNode(NodeId id)
+{
+    if (const Status status = tryStartNode(id); !status.ok()) seats_.nodeFailed(status.error());
+}
+
+void EngineParts::restart(NodeId id)
+{
+    seats_.nodes.at(id.value)->strand.post(lifetime_.guard([this, id] {
+        dropNode(id);
+        seats_.startAgain(id);
+    }));
+}
+
+void EngineParts::killNode(NodeId id)
+{
+    seats_.nodes.at(id.value)->strand.post(lifetime_.guard([this, id] {
+        dropNode(id);
+        control_->post([id](ControlDriver& control) { control.nodeGone(id); });
+    }));
+}
+
+void EngineParts::drill(DrillKind kind, std::uint32_t member, const StandStill& still)
+{
+    if (kind == DrillKind::kFreezeNode) {
+        Strand& strand = seats_.nodes.at(still.node->value)->strand;
+        return strand.post([&strand, span = still.span] { strand.spend(span, false); });
+    }
+    if (kind != DrillKind::kDelayBox) return control_->drill(kind, member);
+    seats_.edge->strand.post(lifetime_.guard([this, still] {
+        if (edge_) edge_->holdBack(still.shards, still.span);
+    }));
+}
+
+void EngineParts::startPredictor(Env& env, std::unique_ptr<ForecastModel> model, Nanos loadDelay,
+                                 AdviceOptions advice)
+{
+    PredictorService::Options service;
+    service.name = options_.control.predictorName;
+    service.log = options_.control.log;
+    service.loadDelay = loadDelay;
+    service.advice = std::move(advice);
+    predictor_ = std::make_unique<PredictorService>(env, std::move(model), service);
+    // An error does not end the engine: measured load decides, and the status says so.
+    static_cast<void>(predictor_->start());
+}
+
+void EngineParts::watchHangs(Env& env, std::vector<WitnessSlot*> slots,
+                             std::function<void(WitnessSlot&)> hung)
+{
+    hangs_ = std::make_unique<HangWatch>(env, std::move(slots), options_.operatorTimeout,
+                                         std::move(hung));
+    hangs_->start();
+}
+
+void EngineParts::close()
+{
+    hangs_.reset();
+    for (Node& node : nodes_)
+        node.driver.reset();
+    predictor_.reset();
+    query_.reset();
+    edge_.reset();
+    if (control_) control_->close();
+}
+
+}  // namespace foreshard

@@ -1,0 +1,26 @@
+#pragma once
+// The format of a data directory: its stamp, and what a program does before it opens one
+// (engine/job/migration/FORMAT.md).
+#include "engine/common/base/log.h"
+#include "engine/common/env/env.h"
+#include "engine/common/model/data_directory.h"
+
+namespace foreshard {
+
+// kUnsupported names a format that is newer than this program. kCorrupt: the stamp is unreadable.
+// A directory without a stamp, or a missing one, is accepted.
+Status checkDataFormat(Disk& disk, const DataDirectory& data);
+
+// checkDataFormat(), then migrates a directory of format 1 and tells `log`, which may be empty.
+// Writes to no other directory. REQUIRES: this process does not hold the directory's lock.
+Status prepareDataFormat(const DataDirectory& data, const LogSink& log = {});
+
+// To be called before the first record is written. REQUIRES: this process holds the lock.
+Status stampDataFormat(Disk& disk, const DataDirectory& data);
+
+// Marks the directory of a partition, or of its machine. Only the cluster may write there.
+Status markPartitioned(Disk& disk, const DataDirectory& data);
+// kReadOnly for a marked directory.
+Status refusePartitioned(Disk& disk, const DataDirectory& data);
+
+}  // namespace foreshard

@@ -1,0 +1,335 @@
+#include "engine/job/directory/resink.h"
+
+#include "engine/job/archive/output_replay.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/sink_binding.h"
+#include "engine/job/directory/sink_name.h"
+#include "engine/job/directory/sink_output.h"
+#include "engine/job/directory/source_guard.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/posix_io.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/common/env/zmq/zmq_network.h"
+#include "engine/job/migration/sink_frames.h"
+#include "engine/common/model/job.h"
+#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/connectors/sink/closed_files.h"
+#include "engine/connectors/sink/real/file_publisher.h"
+#include "engine/connectors/sink/real/targets.h"
+#include "engine/connectors/sink/sink_file.h"
+#include "engine/connectors/sink/store_session.h"
+#include "engine/common/wire/codec.h"
+
+#include <fcntl.h>
+#include <filesystem>
+#include <future>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kBytesAtOnce = 1U << 20U;
+
+// Returns when the batches are durable.
+using Write = std::function<Status(const std::vector<OutputBatch>&)>;
+
+// The target of a file, for a thread that waits for it.
+class FileWriter {
+public:
+    ~FileWriter()
+    {
+        strand_.stop();
+        target_.reset();
+    }
+
+    Status open(const TargetOptions& options, const StreamDescription& description)
+    {
+        return await([&]() -> Status {
+            const auto failed = [this](const Error& error) { settle(error); };
+            FS_TRY(target_, openTarget(options, env_, {[this] { settle({}); }, failed}));
+            return target_->bind(description.stream, description.layout.cellLines());
+        });
+    }
+
+    Status write(const std::vector<OutputBatch>& batches)
+    {
+        return await([&]() -> Status {
+            for (const OutputBatch& batch : batches) {
+                target_->append(batch);
+                FS_TRY_STATUS(checkHolds(batch.shard, target_->has(batch.shard), batch.n));
+            }
+            return {};
+        });
+    }
+
+private:
+    Status await(const std::function<Status()>& work)
+    {
+        const auto promise = std::make_shared<std::promise<Status>>();
+        std::future<Status> outcome = promise->get_future();
+        strand_.post([this, promise, &work] {
+            const Status begun = work();
+            waiter_ = promise;
+            settle(begun);
+        });
+        while (outcome.wait_for(1s) != std::future_status::ready)
+            strand_.post([this] { settle({}); });
+        return outcome.get();
+    }
+
+    void settle(const Status& status)
+    {
+        if (status_.ok()) status_ = status;
+        if (!waiter_) return;
+        if (status_.ok() && !target_->status().problem.empty())
+            status_ = Error{Errc::kNoSpace, "its disk is full: free some space, and try again"};
+        if (!status_.ok() || (target_->bytesUnderWay() == 0 && target_->whole()))
+            std::exchange(waiter_, nullptr)->set_value(status_);
+    }
+
+    StrandThread strand_{"fs-sink"};
+    PosixDisk disk_;
+    ZmqNetwork network_;
+    SystemRandom random_;
+    Env env_{strand_, disk_, network_, random_};
+    std::unique_ptr<SinkTarget> target_;  // on the strand, as all below
+    std::shared_ptr<std::promise<Status>> waiter_;
+    Status status_;
+};
+
+// Nothing: it is lost, damaged, or of another stream.
+std::optional<SinkProgress> ownProgress(Disk& disk, const std::string& path, std::uint64_t stream)
+{
+    const Result<Bytes> bytes = disk.readWhole(sinkProgressPath(path));
+    if (!bytes.ok()) return std::nullopt;
+    const Result<SinkProgress> progress = decodeSinkProgress(*bytes);
+    if (!progress.ok() || progress->stream != stream) return std::nullopt;
+    return *progress;
+}
+
+// Those that the progress counts. A published one may have been taken away, and its name used
+// again.
+Result<std::vector<std::string>> ownClosedFiles(Disk& disk, const SinkUri& uri,
+                                                const std::optional<SinkProgress>& own)
+{
+    const ClosedFiles closed(uri.target);
+    FS_TRY(const std::vector<std::string> names, disk.list(closed.folder()));
+    std::vector<std::string> paths;
+    for (const std::string& name : names) {
+        const std::optional<ClosedFile> file = closed.parse(name);
+        if (!file) continue;
+        const std::string path = closed.pathOf(*file);
+        const bool counted = own && file->number <= own->rotations;
+        const bool beingClosed = own && file->hidden && file->number == own->rotations + 1;
+        if ((counted && file->hidden) || ((counted || beingClosed) && beginsAsSinkFile(path)))
+            paths.push_back(path);
+        else if (uri.parameters.contains("rotate"))
+            return nameIsTaken(name);
+    }
+    return paths;
+}
+
+// A symbolic link stays, and what it leads to is emptied.
+Status removeRows(Disk& disk, const std::string& path)
+{
+    std::error_code unknown;
+    if (!std::filesystem::is_symlink(path, unknown)) return disk.remove(path);
+    FS_TRY(const UniqueFd file, openRegular(path, O_WRONLY | O_TRUNC, "empty"));
+    return syncData(file.get(), path);
+}
+
+// With its closed files. The progress goes last: it says whose they are.
+Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool force)
+{
+    const std::string& path = uri.target;
+    const Result<std::unique_ptr<File>> file = disk.open(path, OpenMode::kAppend);
+    if (!file.ok() && file.error().code != Errc::kNotFound) return file.error();
+    FS_TRY(const std::shared_ptr<void> lock, disk.lock(path + ".lock"));
+    const bool filled = file.ok() && (*file)->size() > 0;
+    const std::optional<SinkProgress> own = ownProgress(disk, path, stream);
+    // Just behind a rotation the file of another stream is empty.
+    const Result<std::uint64_t> owner = sinkStreamOf(disk, path);
+    if (!force && !own && (filled || (file.ok() && owner.ok() && *owner != 0)))
+        return Error{Errc::kInvalid,
+            path
+            + " may not belong to this data directory: it has other contents, or its .progress "
+              "file is lost: use another --sink, or overwrite it with --force"};
+    FS_TRY(const std::vector<std::string> closed, ownClosedFiles(disk, uri, own));
+    if (filled) FS_TRY_STATUS(removeRows(disk, path));
+    for (const std::string& one : closed)
+        FS_TRY_STATUS(disk.remove(one));
+    FS_TRY_STATUS(disk.remove(sinkProgressPath(path)));
+    return disk.syncDirectory(folderOf(path));
+}
+
+Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& description,
+                       const ResinkOptions& options, const SinkFilling& filling)
+{
+    if (uri.kind == SinkUri::Kind::kFile) {
+        FS_TRY_STATUS(removeSinkFile(disk, uri, filling.owner, options.force));
+        const auto file = std::make_shared<FileWriter>();
+        FS_TRY_STATUS(file->open({uri, {}, options.log, std::chrono::days(1)}, description));
+        return Write([file](const auto& batches) { return file->write(batches); });
+    }
+    FS_TRY(std::unique_ptr<Store> store, makeStore(uri, description.layout));
+    const auto session =
+        std::make_shared<StoreSession>(std::move(store), description, SystemRandom().next() | 1U);
+    if (filling.resumes) {
+        return Write(
+            [session](std::vector<OutputBatch> batches) { return session->write(batches); });
+    }
+    // The tables of an earlier job have other columns.
+    FS_TRY_STATUS(session->openAnew(options.force || filling.owner != filling.stream));
+    return Write([session](const auto& batches) { return session->commit(batches); });
+}
+
+Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& binding)
+{
+    FS_TRY(const std::string words, options.sink.empty() ? boundSinkWords(binding) : options.sink);
+    FS_TRY(SinkUri uri, resolveSinkUri(words));
+    if (uri.kind == SinkUri::Kind::kNull || uri.kind == SinkUri::Kind::kZmq)
+        return Error{Errc::kInvalid,
+            uri.uri
+            + " cannot be rewritten: it does not store rows itself: pass the --out of "
+              "`foreshard sink` as --sink"};
+    if (options.fromCheckpoints && !holdsResults(uri))
+        return Error{Errc::kInvalid,
+            "--from-checkpoints cannot fill " + uri.uri
+            + ": checkpoints contain results, not every output: use --sink sqlite: or "
+              "postgres:, without form=log"};
+    return uri;
+}
+
+// Gives the number of rows.
+Result<std::uint64_t> pour(const std::function<Status(const OutputReplay::Take&)>& from,
+                           const OutputLayout& layout, const Write& write)
+{
+    std::vector<OutputBatch> batches;
+    std::size_t bytes = 0;
+    std::uint64_t rows = 0;
+    FS_TRY_STATUS(from([&](OutputBatch batch) -> Status {
+        batch.columns = layout.cellLines();
+        rows += batch.rows;
+        bytes += batch.packed.size();
+        batches.push_back(std::move(batch));
+        if (bytes < kBytesAtOnce) return {};
+        bytes = 0;
+        return write(std::exchange(batches, {}));
+    }));
+    FS_TRY_STATUS(write(batches));
+    return rows;
+}
+
+// Gives the sink the progress of the newest checkpoints, without any rows.
+Status skipToCheckpoints(Disk& disk, const SinkUri& uri, const ControlState& known, Write write)
+{
+    std::vector<OutputBatch> empty;
+    for (const auto& [id, shard] : known.assignment.shards) {
+        const CheckpointInfo* const newest = known.checkpoints.newest(id);
+        if (newest == nullptr) continue;
+        empty.emplace_back().shard = id;
+        empty.back().n = newest->n;
+    }
+    if (uri.kind != SinkUri::Kind::kFile) return write(empty);
+    write = nullptr;  // closes the file, which notes progress only with rows
+    FS_TRY(const Bytes bytes, disk.readWhole(sinkProgressPath(uri.target)));
+    FS_TRY(SinkProgress progress, decodeSinkProgress(bytes));
+    for (const OutputBatch& batch : empty)
+        progress.shards.push_back({batch.shard, {}, batch.n});
+    return disk.writeWhole(sinkProgressPath(uri.target), encodeSinkProgress(progress));
+}
+
+}  // namespace
+
+Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
+                               const SinkFilling& filling)
+{
+    const DataDirectory data = options.data;
+    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
+    FS_TRY_STATUS(refuseTheSource(schema, uri));
+    FS_TRY(const SinkOutput rows, sinkOutputOf(schema, uri.output));
+    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeJobOperator(schema));
+    FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
+    OutputLayout layout = rows.layout;
+    layout.byShard = known.assignment.routing == RoutingMode::kClass;
+    const OutputReplay replay(*keyed, known, rows.stage);
+    std::optional<Archive> archive;
+    // A start that its sink has refused has left neither shards nor boxes.
+    if (filling.content == SinkFilling::Content::kOutputs && !known.assignment.shards.empty()) {
+        FS_TRY(archive, Archive::open(disk, data));
+    }
+    FS_TRY_STATUS(archive ? replay.checkFrames(*archive) : replay.checkSettled());
+    std::map<ShardId, RaisedFrame> raised;
+    if (archive) {
+        FS_TRY(raised, framesToRaise(disk, data, known, replay, *archive));
+    }
+    // The sink may be the last good copy: read everything once before emptying it.
+    if (filling.inUse && filling.content != SinkFilling::Content::kNothing) {
+        const auto discard = [](const auto&) { return Status{}; };
+        FS_TRY_STATUS(archive ? archive->rebuild(0, archive->end(), discard)
+                              : replay.results(disk, data, layout, discard));
+    }
+    if (filling.lastStep == SinkFilling::Step::kCheck) return std::uint64_t{0};
+    FS_TRY(Write write, openAnew(disk, uri, {filling.stream, layout, {}}, options, filling));
+    if (filling.lastStep == SinkFilling::Step::kClear) return std::uint64_t{0};
+    if (filling.inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
+    if (filling.content == SinkFilling::Content::kNothing) {
+        FS_TRY_STATUS(skipToCheckpoints(disk, uri, known, std::move(write)));
+        return std::uint64_t{0};
+    }
+    WorkCount work(options.watch);
+    const auto outputs = [&](const OutputReplay::Take& take) {
+        const auto renumbered = [&](OutputBatch batch) {
+            const auto last = raised.find(batch.shard);
+            if (last != raised.end() && last->second.from == batch.n) batch.n = last->second.to;
+            return take(std::move(batch));
+        };
+        return archive ? replay.all(*archive, renumbered, work)
+                       : replay.results(disk, data, layout, take);
+    };
+    return pour(outputs, layout, write);
+}
+
+Result<ResinkReport> resink(const ResinkOptions& options)
+{
+    const DataDirectory data = options.data;
+    PosixDisk disk;
+    disk.keepPrivate(options.data);
+    FS_TRY_STATUS(refusePartitioned(disk, data));
+    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
+    FS_TRY(const std::shared_ptr<void> lock,
+           disk.lock(data.lock()).during("use data directory " + options.data));
+    // Only then are checkpoints read.
+    if (options.fromCheckpoints) FS_TRY_STATUS(attachRepository(disk, options.data));
+    FS_TRY(const auto bound, boundSinks(disk, data));
+    if (bound.empty())
+        return Error{Errc::kInvalid, data.path()
+            + " has no outputs: it was created without --sink: add one with "
+                     "`foreshard run --sink`"};
+    FS_TRY(SinkUri uri, targetOf(options, bound.at(0)));
+    FS_TRY_STATUS(chooseOutput(schema, uri));
+    const auto named =
+        std::ranges::find_if(bound, [&](auto& one) { return isSameSink(one.second.uri, uri.uri); });
+    if (named == bound.end() && bound.size() > 1 && isPipeline(schema))
+        return Error{Errc::kInvalid, uri.uri + " is not one of the job's sinks: "
+                     "it is unclear which one to replace: change the table "
+                     "or --sink, and `foreshard run` fills the new sink"};
+    auto [slot, binding] = *(named == bound.end() ? bound.begin() : named);
+    const bool apart = binding.uri.starts_with("zmq:");
+    SinkFilling filling{binding.stream, binding.stream};
+    if (options.fromCheckpoints) filling.content = SinkFilling::Content::kResults;
+    filling.inUse = apart || named != bound.end();
+    FS_TRY(const std::uint64_t rows,
+           fillSink(disk, options, uri, filling).during("resink " + uri.uri));
+    binding.uri = storedSinkName(uri.uri);
+    if (!apart) FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(slot), encodeSinkBinding(binding)));
+    FS_TRY_STATUS(disk.remove(data.at(kResinkMarker)));
+    FS_TRY_STATUS(disk.syncDirectory(options.data));
+    return ResinkReport{uri.uri, rows};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,59 @@
+#pragma once
+// Writes the sink of a data directory anew, so that an engine can go on with it. It holds the
+// directory's lock; what it leaves unfinished, an engine refuses.
+#include "engine/common/base/log.h"
+#include "engine/common/base/result.h"
+#include "engine/common/base/work_count.h"
+#include "engine/common/env/env.h"
+#include "engine/connectors/sink/sink_uri.h"
+
+#include <string>
+
+namespace foreshard {
+
+// In the data directory, while its sink is being written.
+inline constexpr const char* kResinkMarker = "stream.resink";
+
+struct ResinkOptions {
+    std::string data;
+    std::string sink;  // the directory keeps to it from now on, unless it has zmq:; empty: its own
+    bool force = false;  // also over what is not known to be this directory's
+    bool fromCheckpoints = false;
+    LogSink log = {};      // any thread
+    WorkWatch watch = {};  // in bytes
+};
+
+struct ResinkReport {
+    std::string sink;  // without secrets
+    std::uint64_t rows = 0;
+};
+
+// Blocks; a server that is away is kUnavailable. kBusy: an engine runs. kGap: records are gone, and
+// the sink was not touched.
+Result<ResinkReport> resink(const ResinkOptions& options);
+
+struct SinkFilling {
+    enum class Content : std::uint8_t {
+        kOutputs,  // all of them
+        kResults,  // of the newest checkpoints
+        kNothing   // the sink starts at the newest checkpoints
+    };
+    enum class Step : std::uint8_t {
+        kCheck,  // that the content is available
+        kClear,
+        kFill
+    };
+
+    std::uint64_t stream = 0;
+    std::uint64_t owner = 0;  // the stream whose rows may be replaced
+    Content content = Content::kOutputs;
+    bool inUse = false;    // the next engine would write to the sink, whether this ends or not
+    bool resumes = false;  // a broker keeps what it has of the stream
+    Step lastStep = Step::kFill;
+};
+
+// The part of resink() that writes; returns the number of rows. REQUIRES: the directory is locked.
+Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
+                               const SinkFilling& filling);
+
+}  // namespace foreshard

@@ -1,0 +1,32 @@
+#pragma once
+// The columnar encoding of rows that travel between stages; FORMAT.md gives the bytes.
+#include "engine/common/base/result.h"
+#include "engine/query/pipeline/row_batch.h"
+
+namespace foreshard::sql {
+
+// Measures first, so that the rows are copied only once, into their final place.
+class BatchEncoder {
+public:
+    // Returns the encoded size. The batch and `rows` must outlive write().
+    std::size_t prepare(const RowBatch& batch, RowList rows);
+    void write(char* to) const;
+
+private:
+    template <class CellAt>
+    void addCells(CellAt cellAt);
+    template <class T>
+    void addSparse(const SparseColumn<T>& column);
+
+    const RowBatch* batch_ = nullptr;
+    RowList rows_;
+    Bytes head_;  // everything except the texts
+    std::vector<std::int64_t> cells_;
+};
+
+Bytes encodeBatch(const RowBatch& batch);
+// Takes one encoded batch from the front of `bytes` and appends its rows to `out`, whose texts then
+// point into those bytes. kCorrupt, also if `out` has other column types.
+Status decodeBatch(BytesView& bytes, RowBatch& out);
+
+}  // namespace foreshard::sql

@@ -1,0 +1,91 @@
+#pragma once
+// Accumulator is the running value of one aggregate call. Sums are exact, so they depend neither on
+// the order of the rows nor on rows that were retracted. See FORMAT.md for the stored form.
+#include "engine/common/wire/little_endian.h"
+#include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/value_context.h"
+#include "engine/query/state/exact_sum.h"
+
+namespace foreshard::sql {
+
+class Accumulator {
+public:
+    // The call must outlive it. REQUIRES: aggregateType() accepts the call.
+    Accumulator(const Aggregation& call, const Fields& input);
+
+    const Aggregation& call() const { return *call_; }
+    Reduction reduction() const { return reduction_; }
+    bool isExtreme() const
+    {
+        return reduction_ == Reduction::kMin || reduction_ == Reduction::kMax;
+    }
+
+    // Whether the row passes the filter and has an argument.
+    bool accepts(const RowBatch& batch, std::size_t row) const
+    {
+        return (!call_->filter || batch.columns[*call_->filter].cells[row] == 1)
+               && (call_->arguments.empty() || !batch.columns[call_->arguments[0]].isNullAt(row));
+    }
+    void reset();
+    // Adds or retracts the rows that it accepts. Only counts and sums can be retracted.
+    void add(const RowBatch& batch, RowList rows);
+    // One argument, as packRow() writes it.
+    void addPacked(BytesView value);
+    // Adds the stored accumulator of later rows.
+    void merge(NumberReader& stored);
+    void store(Bytes& out) const;
+    void appendResult(Column& out, ValueContext& values) const;
+
+private:
+    __extension__ using WideSum = __int128;
+    enum class Storage : std::uint8_t {
+        kCount,
+        kCell,
+        kText,
+        kIntegerSum,
+        kDoubleSums
+    };
+
+    void addCell(std::int64_t cell, std::int64_t weight);
+    void addText(BytesView text);
+    void addDouble(double value, double weight);
+    // `order`: how the new value compares with the kept one.
+    bool prefers(std::partial_ordering order) const;
+    double statistic() const;
+
+    const Aggregation* call_;
+    Reduction reduction_;
+    DataType type_;  // of the argument
+    Storage storage_ = Storage::kCount;
+    std::int64_t count_ = 0;
+    std::int64_t cell_ = 0;
+    WideSum integers_ = 0;
+    ExactSum doubles_;
+    ExactSum squares_;
+    Bytes text_;
+};
+
+// The calls of one operator. Each frame works on a copy.
+class Accumulators {
+public:
+    // `calls` must outlive it.
+    Accumulators(const std::vector<Aggregation>& calls, const Fields& input);
+    static Status check(const std::vector<Aggregation>& calls, const Fields& input,
+                        AggregateUse use);
+
+    std::size_t size() const { return all_.size(); }
+    Accumulator& operator[](std::size_t call) { return all_[call]; }
+
+    // Empty bytes stand for no rows.
+    void load(BytesView stored);
+    void merge(BytesView stored);
+    void store(Bytes& out) const;
+    // To the last columns of the batch.
+    void appendResults(RowBatch& out, ValueContext& values) const;
+
+private:
+    std::vector<Accumulator> all_;
+};
+
+}  // namespace foreshard::sql

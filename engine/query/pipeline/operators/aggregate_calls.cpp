@@ -1,0 +1,88 @@
+#include "engine/query/pipeline/operators/aggregate_calls.h"
+
+namespace foreshard::sql {
+namespace {
+
+const std::map<std::string, Reduction>& reductions()
+{
+    using enum Reduction;
+    static const std::map<std::string, Reduction> kAll = {{"count", kCount},
+                                                          {"sum", kSum},
+                                                          {"avg", kAvg},
+                                                          {"min", kMin},
+                                                          {"max", kMax},
+                                                          {"bool_and", kMin},
+                                                          {"every", kMin},
+                                                          {"bool_or", kMax},
+                                                          {"first_value", kFirst},
+                                                          {"last_value", kLast},
+                                                          {"var_pop", kVarPop},
+                                                          {"var_samp", kVarSamp},
+                                                          {"variance", kVarSamp},
+                                                          {"stddev_pop", kStddevPop},
+                                                          {"stddev_samp", kStddevSamp},
+                                                          {"stddev", kStddevSamp},
+                                                          {"lag", kLag},
+                                                          {"row_number", kRowNumber},
+                                                          {"rank", kRank},
+                                                          {"dense_rank", kDenseRank}};
+    return kAll;
+}
+
+// Null: the use is supported.
+const char* problemOfUse(Reduction reduction, std::size_t arguments, bool distinct,
+                         AggregateUse use)
+{
+    const bool ordered = reduction == Reduction::kFirst || reduction == Reduction::kLast;
+    if (reduction >= Reduction::kLag && !use.over) return " is a window function: add OVER (...)";
+    if (distinct && use.over) return "(DISTINCT ...) with OVER is not supported: use GROUP BY";
+    if (distinct && ordered) return " does not support DISTINCT: remove it";
+    if (ordered && use.retracts && !use.over)
+        return " is not supported on rows that can change: use row_number() with an ORDER BY";
+    if (reduction > Reduction::kLag)
+        return arguments == 0 ? nullptr : " takes no argument: remove it";
+    if (arguments == 1 || (arguments == 0 && reduction == Reduction::kCount)) return nullptr;
+    return " is supported with exactly one argument: correct the call";
+}
+
+}  // namespace
+
+std::optional<Reduction> reductionOf(const std::string& function)
+{
+    const auto found = reductions().find(function);
+    return found == reductions().end() ? std::nullopt : std::optional(found->second);
+}
+
+Result<DataType> aggregateType(const std::string& function, const std::vector<DataType>& arguments,
+                               bool distinct, AggregateUse use)
+{
+    using enum Reduction;
+    const std::optional<Reduction> reduction = reductionOf(function);
+    if (!reduction) return Error{Errc::kNotFound, "there is no aggregate function " + function};
+    if (const char* problem = problemOfUse(*reduction, arguments.size(), distinct, use))
+        return Error{Errc::kInvalid, function + problem};
+    if (reduction == kCount || reduction > kLag) return DataType{TypeKind::kBigint};
+    const DataType type = arguments.front();
+    const auto takes = [&](const char* what) {
+        return Error{Errc::kInvalid,
+                     function + " takes " + what + ", not " + nameOf(type.kind) + ": add a CAST"};
+    };
+    if ((function.starts_with("bool_") || function == "every") && type.kind != TypeKind::kBoolean)
+        return takes("a BOOLEAN");
+    if ((reduction == kMin || reduction == kMax) && type.kind == TypeKind::kJson)
+        return takes("a value that can be ordered");
+    if (reduction == kLag || (reduction >= kMin && reduction <= kLast)) return type;
+    if (type.kind == TypeKind::kInterval && reduction <= kAvg) return type;
+    if (type.kind < TypeKind::kBigint || type.kind > TypeKind::kDouble) return takes("a number");
+    return reduction == kSum ? type : DataType{TypeKind::kDouble};
+}
+
+std::vector<std::string> aggregateNames()
+{
+    std::vector<std::string> names;
+    for (const auto& [name, reduction] : reductions())
+        names.push_back(name);
+    return names;
+}
+
+}  // namespace foreshard::sql

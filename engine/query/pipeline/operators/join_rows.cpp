@@ -1,0 +1,137 @@
+#include "engine/query/pipeline/operators/join_rows.h"
+
+namespace foreshard::sql {
+namespace {
+
+constexpr std::size_t kJoinPageBytes = 8U << 10U;
+constexpr std::size_t kBucketRowsMax = 64;
+
+// Valid until this thread asks again.
+BytesView joinPageKey(BytesView headKey, std::uint32_t number)
+{
+    thread_local Bytes key;
+    key.assign(headKey)[kSlotPrefixBytes] += JoinRows::kPageTag;
+    appendNumber(key, number);
+    return key;
+}
+
+}  // namespace
+
+std::size_t JoinRow::begin(Bytes& out, std::int64_t timeMs, std::int64_t matches)
+{
+    const std::size_t at = out.size();
+    out.resize(at + kHeadBytes);
+    const JoinRow row(out.data() + at);
+    row.setCopies(1);
+    storeNumber(out.data() + at + 8, timeMs);
+    row.setMatches(matches);
+    return at;
+}
+
+Bytes JoinRows::headKeyOf(const KeyEntry& entry)
+{
+    Bytes key(entry.key());
+    if (tagOfKey(key) < kPageTag) return key;
+    key[kSlotPrefixBytes] -= kPageTag;
+    key.resize(key.size() - sizeof(std::uint32_t));
+    return key;
+}
+
+void JoinRows::openHead()
+{
+    if (head_ == nullptr)
+        head_ = &state_.open(headKey_, hash_);
+    else
+        state_.open(*head_);
+}
+
+KeyEntry* JoinRows::findPage(std::uint32_t number) const
+{
+    const BytesView key = joinPageKey(headKey_, number);
+    return state_.find(key, keyHash(key));
+}
+
+KeyEntry& JoinRows::openPage(std::uint32_t number)
+{
+    const BytesView key = joinPageKey(headKey_, number);
+    return state_.open(key, keyHash(key));
+}
+
+void JoinRows::listEntries(std::vector<KeyEntry*>& out) const
+{
+    out.clear();
+    if (head_ == nullptr) return;
+    for (std::uint32_t number = hashed_ ? 0 : pages().mark; number != pages().end; ++number)
+        if (KeyEntry* const page = findPage(number)) out.push_back(page);
+    out.push_back(head_);
+}
+
+KeyEntry& JoinRows::newest()
+{
+    openHead();
+    if (EntryStore::bytes(*head_).size() < kJoinPageBytes) return *head_;
+    KeyEntry& page = openPage(pages().end);
+    EntryStore::bytesToWrite(page) = EntryStore::bytes(*head_);
+    EntryStore::bytesToWrite(*head_).clear();
+    state_.setTimer(page, EntryStore::timer(*head_));
+    setPages({pages().end + 1, pages().mark});
+    return *head_;
+}
+
+KeyEntry& JoinRows::bucketOf(BytesView packed)
+{
+    if (pages().end == 0) return *head_;
+    KeyEntry& page = openPage(static_cast<std::uint32_t>(textHash(packed) % pages().end));
+    if (EntryStore::bytes(page).empty()) setPages({pages().end, pages().mark + 1});
+    return page;
+}
+
+KeyEntry& JoinRows::entryFor(BytesView packed)
+{
+    openHead();
+    KeyEntry& entry = bucketOf(packed);
+    std::size_t rows = 0;
+    JoinRow::forEach(EntryStore::bytes(entry), [&rows](JoinRow /*row*/) { ++rows; });
+    // Mostly empty pages mean colliding hashes, which more pages would not separate.
+    if (rows < kBucketRowsMax || pages().mark < pages().end / 2) return entry;
+    rehash();
+    return bucketOf(packed);
+}
+
+void JoinRows::rehash()
+{
+    std::vector<KeyEntry*> entries;
+    listEntries(entries);
+    Bytes rows;
+    std::int64_t timerMs = kNeverMs;
+    for (KeyEntry* const entry : entries) {
+        state_.open(*entry);
+        rows += std::exchange(EntryStore::bytesToWrite(*entry), {});
+        timerMs = std::min(timerMs, EntryStore::timer(*entry));
+        if (entry != head_) state_.erase(*entry);
+    }
+    setPages({4 * std::max(1U, pages().end), 0});
+    JoinRow::forEach(rows, [&](JoinRow row) {
+        KeyEntry& page = bucketOf(row.packed());
+        EntryStore::bytesToWrite(page) += row.all();
+        state_.setTimer(page, timerMs);
+    });
+}
+
+void JoinRows::dropIfEmpty(KeyEntry& entry)
+{
+    if (!EntryStore::bytes(entry).empty()) return;
+    openHead();
+    Pages left = pages();
+    if (&entry != head_) {
+        state_.erase(entry);
+        if (hashed_) --left.mark;
+        while (!hashed_ && left.mark != left.end && findPage(left.mark) == nullptr)
+            ++left.mark;
+        setPages(left);
+    }
+    if (left.mark == (hashed_ ? 0 : left.end) && EntryStore::bytes(*head_).empty())
+        state_.erase(*std::exchange(head_, nullptr));
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,40 @@
+#pragma once
+// OverFrames computes the calls of an OVER clause for consecutive rows of one key.
+#include "engine/query/pipeline/operators/accumulator.h"
+
+namespace foreshard::sql {
+
+class OverFrames {
+public:
+    // `over` must outlive it.
+    OverFrames(const OverOperator& over, const Fields& input);
+
+    // How many earlier rows a row's results need, besides the running state.
+    std::uint64_t lookBack() const
+    {
+        return std::max<std::uint64_t>(1, over_.preceding.value_or(0));
+    }
+    // A change affects all later rows, and not only lookBack() of them.
+    bool isRunning() const { return running_; }
+
+    // Continues after the row that has this running state; empty bytes: at the key's first row.
+    void resume(BytesView state);
+    // Appends the results of the next row to `results`, and its running state to `state`. `rows`
+    // has the lookBack() rows before it, and all its peers.
+    void next(const RowBatch& rows, std::uint32_t row, RowBatch& results, Bytes& state,
+              ValueContext& values);
+
+private:
+    bool arePeers(const RowBatch& rows, std::size_t a, std::size_t b) const;
+    void accumulate(const RowBatch& rows, std::uint32_t row, bool firstPeer);
+
+    const OverOperator& over_;
+    Accumulators calls_;
+    bool running_;
+    std::int64_t number_ = 0;
+    std::int64_t rank_ = 0;
+    std::int64_t denseRank_ = 0;
+    std::vector<std::uint32_t> added_;  // the rows that were accumulated last
+};
+
+}  // namespace foreshard::sql

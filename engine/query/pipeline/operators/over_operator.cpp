@@ -1,0 +1,276 @@
+// OVER. A key's rows are in a SortedMap, each with the results that were emitted for it. After a
+// change, the rows that it can affect are computed again.
+#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/operators/over_frames.h"
+#include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/operators/sorted_map.h"
+
+#include <algorithm>
+
+namespace foreshard::sql {
+namespace {
+
+constexpr char kWaitingTag = 2;
+
+struct OverSettings {
+    OverOperator over;
+    StageInput input;
+    Fields results;
+
+    // Rows only ever join the end, so old ones can be dropped.
+    bool appendsOnly() const { return !input.retracts && (input.timeColumn || over.order.empty()); }
+    bool waits() const { return appendsOnly() && !over.order.empty(); }
+    // The row's hash follows its sort key, so that a retraction finds it among many equal ones.
+    bool hashesRows() const { return input.retracts && !over.order.empty(); }
+};
+
+// A value of the map: the sizes of the row and of the output row, which begins with the row; then
+// the output row and the running state.
+struct OverRow {
+    static constexpr std::size_t kHeadBytes = 2 * sizeof(std::uint32_t);
+
+    BytesView key;
+    BytesView value;
+
+    BytesView packed() const
+    {
+        return value.substr(kHeadBytes, loadNumber<std::uint32_t>(value.data()));
+    }
+    // Empty: the row was not emitted yet.
+    BytesView emitted() const
+    {
+        return value.substr(kHeadBytes, loadNumber<std::uint32_t>(value.data() + 4));
+    }
+    BytesView state() const { return value.substr(kHeadBytes + emitted().size()); }
+
+    static void begin(Bytes& out, BytesView packed)
+    {
+        out.clear();
+        appendNumber(out, std::uint64_t{packed.size()});
+        out += packed;
+    }
+};
+
+// The work of one frame or timer.
+class OverRun {
+public:
+    OverRun(const OverSettings& settings, StageWork& work)
+        : settings_(settings),
+          work_(work),
+          frames_(settings.over, settings.input.columns),
+          rows_(settings.input.columns),
+          results_(settings.results),
+          rowColumns_(allColumns(rows_.columns.size())),
+          resultColumns_(allColumns(results_.columns.size()))
+    {
+    }
+
+    void apply(const RowBatch& input)
+    {
+        const KeyGroups groups(input, settings_.input.key, settings_.waits() ? kWaitingTag : 0);
+        for (std::size_t group = 0; group < groups.size(); ++group) {
+            groups.prefetchAfter(group, work_.state.table());
+            SortedMap map(work_.state, groups.key(group), groups.hash(group));
+            slot_ = slotOfPrefix(groups.key(group));
+            origin_ = input.origins[groups.rows(group).back()];
+            for (const std::uint32_t row : groups.rows(group)) {
+                packed_.clear();
+                packRow(input, row, rowColumns_, packed_);
+                settings_.waits() ? hold(map, input, row) : change(map, input, row);
+            }
+            recomputeChanged(map);
+        }
+    }
+
+    // Moves the waiting rows before the watermark to the end of the key's rows.
+    void release(const Bytes& waitingKey, std::int64_t watermarkMs)
+    {
+        Bytes rowsKey = waitingKey;
+        rowsKey[kSlotPrefixBytes] = 0;
+        SortedMap waiting(work_.state, waitingKey, keyHash(waitingKey));
+        SortedMap map(work_.state, rowsKey, keyHash(rowsKey));
+        slot_ = slotOfPrefix(waitingKey);
+        origin_ = work_.lastOrigin;
+        std::int64_t nextMs = kNoTime;
+        waiting.scan({}, [&](BytesView key, BytesView value) {
+            nextMs = timeOfSortable(key);
+            if (nextMs >= watermarkMs) return false;
+            map.put(changed_.emplace_back(key), value);
+            return true;
+        });
+        for (const Bytes& key : changed_)
+            waiting.erase(key);
+        if (waiting.root() != nullptr) work_.state.setTimer(*waiting.root(), nextMs + 1);
+        recomputeChanged(map);
+    }
+
+private:
+    void insert(SortedMap& map, Bytes& key)
+    {
+        appendSortable(map.nextNumber(), key);
+        OverRow::begin(value_, packed_);
+        map.put(key, value_);
+    }
+
+    void hold(SortedMap& waiting, const RowBatch& input, std::uint32_t row)
+    {
+        const std::int64_t ms = input.columns[*settings_.input.timeColumn].cells[row];
+        if (ms < work_.watermarkAt(input, row)) {
+            ++work_.late;
+            return;
+        }
+        Bytes key = sortableTime(ms);
+        appendSortKey(input, row, std::span(settings_.over.order).subspan(1), key);
+        insert(waiting, key);
+        KeyEntry& root = *waiting.root();
+        work_.state.setTimer(root, std::min(ms + 1, EntryStore::timer(root)));
+    }
+
+    void change(SortedMap& map, const RowBatch& input, std::uint32_t row)
+    {
+        Bytes key;
+        appendSortKey(input, row, settings_.over.order, key);
+        if (settings_.over.withPeers && !key.empty()) changed_.push_back(key);
+        if (settings_.hashesRows()) appendSortable(textHash(packed_), key);
+        if (input.retracts[row] == 0) return insert(map, changed_.emplace_back(std::move(key)));
+        std::optional<OverRow> found;
+        map.scan(key, [&](BytesView other, BytesView value) {
+            if (OverRow{other, value}.packed() == packed_) found = {other, value};
+            return !found && other.starts_with(key);
+        });
+        if (!found) {
+            ++work_.unmatched;
+            return;
+        }
+        emit(found->emitted(), true);
+        map.erase(changed_.emplace_back(found->key));
+    }
+
+    void recomputeChanged(SortedMap& map)
+    {
+        std::sort(changed_.begin(), changed_.end(), std::greater<>());
+        while (!changed_.empty())
+            recompute(map, readAffected(map));
+        for (BytesView row : std::exchange(inserted_, {})) {
+            unpackRow(row, work_.out.columns);
+            work_.out.endRow(false, origin_, slot_);
+        }
+    }
+
+    // Reads the rows that the first change affects, with further changes among them, after the
+    // rows that they look back at. Returns the number of the latter.
+    std::uint32_t readAffected(const SortedMap& map)
+    {
+        read_.clear();
+        copies_ = {};
+        const auto read = [this](BytesView key, BytesView value) {
+            read_.push_back({copies_.store(key), copies_.store(value)});
+        };
+        const Bytes from = changed_.back();
+        map.scanBack(from, [&](BytesView key, BytesView value) {
+            read(key, value);
+            return read_.size() < frames_.lookBack();
+        });
+        std::reverse(read_.begin(), read_.end());
+        const auto before = static_cast<std::uint32_t>(read_.size());
+        std::uint64_t distance = 0;
+        bool continues = true;
+        map.scan(from, [&](BytesView key, BytesView value) {
+            for (; !changed_.empty() && changed_.back() <= key; changed_.pop_back())
+                distance = 0;
+            read(key, value);
+            continues = frames_.isRunning() || distance++ < frames_.lookBack();
+            return continues;
+        });
+        if (continues) changed_.clear();
+        return before;
+    }
+
+    void recompute(SortedMap& map, std::uint32_t first)
+    {
+        rows_.clear();
+        for (const OverRow& row : read_) {
+            BytesView packed = row.packed();
+            unpackRow(packed, rows_.columns);
+        }
+        rows_.origins.resize(read_.size());
+        frames_.resume(first == 0 ? BytesView() : read_[first - 1].state());
+        for (std::uint32_t row = first; row < read_.size(); ++row) {
+            const OverRow& old = read_[row];
+            results_.clear();
+            packed_.clear();
+            frames_.next(rows_, row, results_, packed_, work_.values);
+            OverRow::begin(value_, old.packed());
+            packRow(results_, 0, resultColumns_, value_);
+            const BytesView output = BytesView(value_).substr(OverRow::kHeadBytes);
+            storeNumber(value_.data() + 4, static_cast<std::uint32_t>(output.size()));
+            if (output != old.emitted()) {
+                emit(old.emitted(), true);
+                emit(output, false);
+            }
+            if ((value_ += packed_) != old.value) map.put(old.key, value_);
+        }
+        for (std::size_t row = 0;
+             settings_.appendsOnly() && row + frames_.lookBack() < read_.size(); ++row)
+            map.erase(read_[row].key);
+    }
+
+    // A key's insertions follow all its retractions.
+    void emit(BytesView row, bool retraction)
+    {
+        if (row.empty()) return;
+        row = work_.values.keep(row);
+        if (!retraction) return inserted_.push_back(row);
+        unpackRow(row, work_.out.columns);
+        work_.out.endRow(true, origin_, slot_);
+    }
+
+    const OverSettings& settings_;
+    StageWork& work_;
+    OverFrames frames_;
+    RowBatch rows_;
+    RowBatch results_;
+    const ColumnList rowColumns_;
+    const ColumnList resultColumns_;
+    // Of the current key.
+    std::uint32_t slot_ = 0;
+    std::uint64_t origin_ = 0;
+    std::vector<Bytes> changed_;  // places in the map
+    std::vector<OverRow> read_;
+    ByteArena copies_;
+    std::vector<BytesView> inserted_;
+    Bytes packed_;
+    Bytes value_;
+};
+
+class OverRows final : public StageOperator {
+public:
+    explicit OverRows(OverSettings settings) : settings_(std::move(settings)) {}
+
+    void apply(std::span<RowBatch> sides, StageWork& work) const override
+    {
+        OverRun(settings_, work).apply(sides.front());
+    }
+    void onTimer(KeyEntry& entry, std::int64_t timerMs, StageWork& work) const override
+    {
+        work.state.open(entry);
+        OverRun(settings_, work).release(Bytes(entry.key()), std::max(timerMs, work.watermarkMs));
+    }
+
+private:
+    OverSettings settings_;
+};
+
+}  // namespace
+
+MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation)
+{
+    OverSettings settings{operation, unitedInput(stage), {}};
+    FS_TRY_STATUS(Accumulators::check(operation.calls, settings.input.columns, {.over = true}));
+    for (const Aggregation& call : operation.calls)
+        settings.results.push_back({call.function, call.type});
+    return std::unique_ptr<StageOperator>(std::make_unique<OverRows>(std::move(settings)));
+}
+
+}  // namespace foreshard::sql

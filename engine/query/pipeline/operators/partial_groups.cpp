@@ -1,0 +1,118 @@
+#include "engine/query/pipeline/operators/partial_groups.h"
+
+#include "engine/query/pipeline/operators/accumulator.h"
+#include "engine/query/pipeline/operators/key_groups.h"
+
+#include <algorithm>
+#include <numeric>
+
+namespace foreshard::sql {
+namespace {
+
+// Has no state: it combines the rows of one frame.
+class PartialGroups final : public StageOperator {
+public:
+    PartialGroups(GroupOperator group, StageInput input)
+        : group_(std::move(group)), input_(std::move(input)), empty_(group_.calls, input_.columns)
+    {
+    }
+
+    void apply(std::span<RowBatch> sides, StageWork& work) const override
+    {
+        RowBatch& input = sides.front();
+        ColumnList key = input_.key;
+        if (group_.window || !input.retracts.empty()) {
+            key.push_back(input.columns.size());
+            input.columns.push_back(subgroupsOf(input));
+        }
+        const KeyGroups groups(input, key, 0);
+        Accumulators calls = empty_;
+        Bytes stored;
+        // Insertions come first, so that no count falls below zero.
+        for (const bool retractions : {false, true}) {
+            for (std::size_t group = 0; group < groups.size(); ++group) {
+                const RowList rows = groups.rows(group);
+                if ((input.retracts[rows.front()] != 0) != retractions) continue;
+                stored.clear();
+                for (std::size_t call = 0; call < calls.size(); ++call) {
+                    calls[call].reset();
+                    calls[call].add(input, rows);
+                    calls[call].store(stored);
+                }
+                emit(input, rows, work.values.keep(stored), work.out);
+            }
+        }
+    }
+
+private:
+    // Keeps panes apart, or else retractions from insertions.
+    Column subgroupsOf(const RowBatch& input) const
+    {
+        Column column{{TypeKind::kBigint}};
+        if (!group_.window) {
+            for (std::size_t row = 0; row < input.size(); ++row)
+                column.cells.push_back(input.retracts[row]);
+            return column;
+        }
+        const WindowSpec window = *group_.window;
+        const std::int64_t paneMs = std::gcd(window.sizeMs, window.everyMs);
+        column.cells = input.columns[*input_.timeColumn].cells;
+        for (std::int64_t& ms : column.cells)
+            ms = isEventTime(ms) ? floorTo(ms - window.offsetMs, paneMs) : kNullCell;
+        return column;
+    }
+
+    void emit(const RowBatch& input, RowList rows, BytesView calls, RowBatch& out) const
+    {
+        const std::uint32_t last = rows.back();
+        Column* to = out.columns.data();
+        for (const std::size_t i : input_.key)
+            (to++)->append(input.columns[i], last);
+        if (group_.window) (to++)->append(input.columns[*input_.timeColumn], last);
+        (to++)->cells.push_back(input.retracts[last] != 0 ? -std::ssize(rows) : std::ssize(rows));
+        to->texts.push_back(calls);
+        out.endRow(false, input.origins[last], input.slots[last]);
+    }
+
+    GroupOperator group_;
+    StageInput input_;
+    Accumulators empty_;
+};
+
+}  // namespace
+
+bool canPreaggregate(const GroupOperator& group, const std::vector<StageInput>& inputs)
+{
+    if (group.window && group.window->everyMs == 0) return false;
+    // A source may retract rows that it has never inserted, which only the whole group can tell.
+    for (const StageInput& input : inputs)
+        if (input.retracts && input.fromSource) return false;
+    const bool retracts = std::ranges::any_of(inputs, &StageInput::retracts);
+    return std::ranges::none_of(group.calls, [&](const Aggregation& call) {
+        return call.distinct || (retracts && Accumulator(call, inputs[0].columns).isExtreme());
+    });
+}
+
+void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group)
+{
+    Fields partial;
+    for (const std::size_t i : received.key)
+        partial.push_back(received.columns[i]);
+    received.key = allColumns(partial.size());
+    if (group.window) partial.push_back(received.columns[*received.timeColumn]);
+    received.timeColumn = group.window ? std::optional(received.key.size()) : std::nullopt;
+    partial.push_back({"rows", {TypeKind::kBigint}});
+    partial.push_back({"partials", {TypeKind::kText}});
+    sender.operation = GroupOperator{group.calls, group.window, true};
+    sender.emitted = sender.columns = partial;
+    sender.retracts = received.retracts = false;
+    group.merges = std::exchange(received.columns, partial);
+}
+
+MadeOperator makePartialGroups(const Stage& stage, const GroupOperator& operation)
+{
+    return std::unique_ptr<StageOperator>(
+        std::make_unique<PartialGroups>(operation, unitedInput(stage)));
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,50 @@
+#pragma once
+// The interface of a stage's stateful operator. Its rows and its state must depend only on the
+// calls that it gets: never on addresses, on the order of a hash table, or on whether it was
+// restored.
+#include "engine/common/base/result.h"
+#include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/value_context.h"
+#include "engine/query/state/entry_store.h"
+
+#include <memory>
+
+namespace foreshard::sql {
+
+// One frame's work.
+struct StageWork {
+    EntryStore& state;  // keys begin as packed_row.h says
+    // Stage::emitted. A row has the slot of its key, and is retracted only after it was inserted.
+    // Texts from the state are copied into `values`; those of the input need no copy.
+    RowBatch& out;
+    ValueContext& values;
+    // Timers up to this time may have fired before the frame.
+    std::int64_t watermarkMs = kNoTime;
+    std::uint64_t lastOrigin = 0;  // for rows that a timer emits
+    std::uint64_t late = 0;        // rows that were dropped as late
+    std::uint64_t unmatched = 0;   // retractions of unknown rows, which were ignored
+
+    // The watermark that decides whether this row is late.
+    std::int64_t watermarkAt(const RowBatch& batch, std::size_t row) const
+    {
+        return std::max(watermarkMs, batch.watermarks[row]);
+    }
+};
+
+// All shards and threads share one operator.
+class StageOperator {
+public:
+    virtual ~StageOperator() = default;
+    // One batch for each side, which the operator may consume. Timers that are due may still be
+    // pending, because a frame fires a limited number of them.
+    virtual void apply(std::span<RowBatch> sides, StageWork& work) const = 0;
+    // The watermark has reached the entry's timer, which is cleared by now.
+    virtual void onTimer(KeyEntry& /*entry*/, std::int64_t /*timerMs*/, StageWork& /*work*/) const
+    {
+    }
+};
+
+Result<std::unique_ptr<StageOperator>> makeStageOperator(const Stage& stage);
+
+}  // namespace foreshard::sql

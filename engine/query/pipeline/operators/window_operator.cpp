@@ -1,0 +1,349 @@
+// GROUP BY with a window. A key's rows are aggregated in panes, which no window boundary divides; a
+// session is one pane that grows. The key's timer is the end of its next window.
+#include "engine/query/pipeline/operators/accumulator.h"
+#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/operators/partial_groups.h"
+#include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/operators/sorted_map.h"
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+
+namespace foreshard::sql {
+namespace {
+
+constexpr char kWindowValuesTag = 2;
+
+struct WindowSettings {
+    WindowSettings(const Stage& stage, const GroupOperator& group)
+        : calls(group.calls),
+          input(unitedInput(stage)),
+          window(group.window.value_or(WindowSpec{})),
+          empty(calls, group.argumentsIn(input.columns)),
+          paneMs(std::gcd(window.sizeMs, window.everyMs)),
+          hasDistinct(std::ranges::any_of(calls, &Aggregation::distinct)),
+          isUnion(stage.inputs.size() > 1),
+          merges(group.merges.has_value())
+    {
+    }
+
+    bool isSession() const { return window.everyMs == 0; }
+    // The end of the first window that ends after this time.
+    std::int64_t endAfter(std::int64_t ms) const
+    {
+        const std::int64_t phase = window.offsetMs + window.sizeMs;
+        return floorTo(ms - phase, window.everyMs) + window.everyMs + phase;
+    }
+
+    std::vector<Aggregation> calls;
+    StageInput input;
+    WindowSpec window;
+    Accumulators empty;
+    std::int64_t paneMs;
+    bool hasDistinct;
+    bool isUnion;  // one input's watermark may not close the windows of the others
+    bool merges;
+};
+
+struct WindowScratch {
+    Accumulators calls;
+    Bytes value = {};
+};
+
+// The windows of one key. A pane is stored under its start, as its end and its accumulators.
+class KeyWindows {
+public:
+    KeyWindows(const WindowSettings& settings, WindowScratch& scratch, StageWork& work,
+               BytesView key, std::uint64_t hash)
+        : settings_(settings),
+          calls_(scratch.calls),
+          value_(scratch.value),
+          work_(work),
+          key_(key),
+          panes_(work.state, key, hash),
+          dueMs_(panes_.root() == nullptr ? kNeverMs : EntryStore::timer(*panes_.root()))
+    {
+    }
+
+    void apply(const RowBatch& input, RowList rows)
+    {
+        const std::vector<std::int64_t>& times = input.columns[*settings_.input.timeColumn].cells;
+        std::size_t first = 0;  // rows from here on belong to the loaded pane
+        const auto addUpTo = [&](std::size_t end) {
+            if (first < end) add(input, rows.subspan(first, end - first));
+            first = end;
+        };
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            const std::int64_t ms = times[rows[i]];
+            const std::int64_t watermarkMs = work_.watermarkAt(input, rows[i]);
+            if (ms >= watermarkMs && watermarkMs < dueMs_ && extendsLoaded(ms)) continue;
+            addUpTo(i);
+            storeLoaded();
+            origin_ = input.origins[rows[i]];
+            const std::int64_t closedMs = settings_.isUnion ? work_.watermarkMs : watermarkMs;
+            while (dueMs_ <= closedMs)
+                closeNext();
+            if (!admits(ms, watermarkMs, settings_.merges ? rowsOfPartial(input, rows[i]) : 1))
+                ++first;
+            else
+                settings_.isSession() ? loadSession(ms) : loadPane(ms, closedMs);
+        }
+        addUpTo(rows.size());
+        storeLoaded();
+        setTimer();
+    }
+
+    void onTimer(std::int64_t timerMs)
+    {
+        dueMs_ = timerMs;
+        origin_ = work_.lastOrigin;
+        closeNext();
+        setTimer();
+    }
+
+private:
+    struct Pane {
+        std::int64_t startMs = 0;
+        std::int64_t endMs = 0;
+        BytesView calls = {};
+
+        static Pane of(BytesView key, BytesView value)
+        {
+            return {timeOfSortable(key), loadNumber<std::int64_t>(value.data()),
+                    value.substr(sizeof(endMs))};
+        }
+    };
+
+    std::optional<Pane> firstPane() const
+    {
+        std::optional<Pane> pane;
+        panes_.scan({}, [&pane](BytesView key, BytesView value) {
+            pane = Pane::of(key, value);
+            return false;
+        });
+        return pane;
+    }
+
+    bool admits(std::int64_t ms, std::int64_t watermarkMs, std::int64_t rows)
+    {
+        const auto isInWindowAfter = [&](std::int64_t afterMs) {
+            return settings_.endAfter(afterMs) - settings_.window.sizeMs <= ms;
+        };
+        // Windows that are shorter than their step leave gaps.
+        if (!isEventTime(ms) || (!settings_.isSession() && !isInWindowAfter(ms))) return false;
+        if (ms >= watermarkMs || (!settings_.isSession() && isInWindowAfter(watermarkMs)))
+            return true;
+        work_.late += static_cast<std::uint64_t>(rows);
+        return false;
+    }
+
+    bool extendsLoaded(std::int64_t ms)
+    {
+        if (!loaded_ || ms < loaded_->startMs || ms >= loaded_->endMs) return false;
+        if (!settings_.isSession()) return true;
+        if (ms + settings_.window.sizeMs >= nextSessionMs_) return false;
+        loaded_->endMs = std::max(loaded_->endMs, ms + settings_.window.sizeMs);
+        return true;
+    }
+
+    void loadPane(std::int64_t ms, std::int64_t closedMs)
+    {
+        const std::int64_t offsetMs = settings_.window.offsetMs;
+        const std::int64_t startMs = floorTo(ms - offsetMs, settings_.paneMs) + offsetMs;
+        const Bytes key = sortableTime(startMs);
+        const std::optional<BytesView> found = panes_.find(key);
+        calls_.load(found ? Pane::of(key, *found).calls : BytesView());
+        loaded_ = {startMs, startMs + settings_.paneMs};
+        dueMs_ = std::min(dueMs_, settings_.endAfter(std::max(ms, closedMs)));
+    }
+
+    // Merges the sessions that the row touches.
+    void loadSession(std::int64_t ms)
+    {
+        Pane session{ms, ms + settings_.window.sizeMs};
+        panes_.scanBack(sortableTime(ms), [&session](BytesView key, BytesView value) {
+            const Pane before = Pane::of(key, value);
+            if (before.endMs >= session.startMs) session.startMs = before.startMs;
+            return false;
+        });
+        calls_.load({});
+        nextSessionMs_ = kNeverMs;
+        std::vector<Bytes> absorbed;
+        const auto absorb = [&](BytesView key, BytesView value) {
+            const Pane pane = Pane::of(key, value);
+            if (pane.startMs > session.endMs) {
+                nextSessionMs_ = pane.startMs;
+                return false;
+            }
+            calls_.merge(pane.calls);
+            session.endMs = std::max(session.endMs, pane.endMs);
+            if (pane.startMs != session.startMs) absorbed.emplace_back(key);
+            return true;
+        };
+        panes_.scan(sortableTime(session.startMs), std::cref(absorb));
+        for (const Bytes& key : absorbed)
+            panes_.erase(key);
+        loaded_ = session;
+        dueMs_ = std::min(dueMs_, session.endMs + 1);
+    }
+
+    // The arguments of DISTINCT calls, under their pane's start and their call.
+    SortedMap distinctValues()
+    {
+        valuesKey_.assign(key_)[kSlotPrefixBytes] = kWindowValuesTag;
+        return {work_.state, valuesKey_, keyHash(valuesKey_)};
+    }
+
+    void add(const RowBatch& input, RowList rows)
+    {
+        if (settings_.merges) {
+            for (const std::uint32_t row : rows)
+                calls_.merge(callsOfPartial(input, row));
+            return;
+        }
+        for (std::size_t call = 0; call < calls_.size(); ++call) {
+            Accumulator& one = calls_[call];
+            if (!one.call().distinct) {
+                one.add(input, rows);
+                continue;
+            }
+            SortedMap values = distinctValues();
+            for (const std::uint32_t row : rows) {
+                if (!one.accepts(input, row)) continue;
+                appendNumber(value_.assign(sortableTime(loaded_->startMs)),
+                             static_cast<std::uint16_t>(call));
+                packRow(input, row, one.call().arguments, value_);
+                if (!values.find(value_)) values.put(value_, {});
+            }
+        }
+    }
+
+    void storeLoaded()
+    {
+        if (!loaded_) return;
+        value_.clear();
+        appendNumber(value_, loaded_->endMs);
+        calls_.store(value_);
+        panes_.put(sortableTime(loaded_->startMs), value_);
+        loaded_.reset();
+    }
+
+    void closeNext()
+    {
+        const WindowSpec& window = settings_.window;
+        if (!settings_.isSession()) {
+            emit({dueMs_ - window.sizeMs, dueMs_}, dueMs_ - window.sizeMs + window.everyMs);
+        } else if (const std::optional<Pane> session = firstPane();
+                   session && session->endMs < dueMs_) {
+            emit(*session, session->endMs);
+        }
+        const std::optional<Pane> next = firstPane();
+        dueMs_ = !next                   ? kNeverMs
+                 : settings_.isSession() ? next->endMs + 1
+                                         : settings_.endAfter(std::max(dueMs_, next->startMs));
+    }
+
+    // Panes before `keptFromMs` are in no later window.
+    void emit(const Pane& window, std::int64_t keptFromMs)
+    {
+        calls_.load({});
+        panes_.scan({}, [this, &window](BytesView key, BytesView value) {
+            const Pane pane = Pane::of(key, value);
+            if (pane.startMs < window.endMs) calls_.merge(pane.calls);
+            return pane.startMs < window.endMs;
+        });
+        if (settings_.hasDistinct) addDistinct(window.endMs, keptFromMs);
+        RowBatch& out = work_.out;
+        const std::size_t keyColumns = settings_.input.key.size();
+        BytesView key = work_.values.keep(key_.substr(kKeyHeadBytes));
+        unpackRow(key, std::span(out.columns).first(keyColumns));
+        out.columns[keyColumns].cells.push_back(window.startMs);
+        out.columns[keyColumns + 1].cells.push_back(window.endMs);
+        calls_.appendResults(out, work_.values);
+        out.endRow(false, origin_, slotOfPrefix(key_));
+        for (auto pane = firstPane(); pane && pane->startMs < keptFromMs; pane = firstPane())
+            panes_.erase(sortableTime(pane->startMs));
+    }
+
+    void addDistinct(std::int64_t endMs, std::int64_t keptFromMs)
+    {
+        SortedMap values = distinctValues();
+        std::set<BytesView> seen;
+        std::vector<Bytes> expired;
+        values.scan({}, [&](BytesView key, BytesView /*value*/) {
+            if (timeOfSortable(key) >= endMs) return false;
+            if (timeOfSortable(key) < keptFromMs) expired.emplace_back(key);
+            key.remove_prefix(sizeof(endMs));
+            if (seen.insert(key).second)
+                calls_[loadNumber<std::uint16_t>(key.data())].addPacked(
+                    key.substr(sizeof(std::uint16_t)));
+            return true;
+        });
+        for (const Bytes& key : expired)
+            values.erase(key);
+    }
+
+    void setTimer()
+    {
+        if (panes_.root() == nullptr) return;
+        work_.state.open(*panes_.root());
+        work_.state.setTimer(*panes_.root(), dueMs_);
+    }
+
+    const WindowSettings& settings_;
+    Accumulators& calls_;
+    Bytes& value_;
+    StageWork& work_;
+    BytesView key_;
+    SortedMap panes_;
+    std::int64_t dueMs_;
+    std::optional<Pane> loaded_;             // the pane that calls_ holds
+    std::int64_t nextSessionMs_ = kNeverMs;  // the start of the session after it
+    std::uint64_t origin_ = 0;
+    Bytes valuesKey_;
+};
+
+class WindowGroups final : public StageOperator {
+public:
+    WindowGroups(const Stage& stage, const GroupOperator& group) : settings_(stage, group) {}
+
+    void apply(std::span<RowBatch> sides, StageWork& work) const override
+    {
+        const KeyGroups groups(sides.front(), settings_.input.key, 0);
+        WindowScratch scratch{settings_.empty};
+        for (std::size_t group = 0; group < groups.size(); ++group) {
+            groups.prefetchAfter(group, work.state.table());
+            KeyWindows(settings_, scratch, work, groups.key(group), groups.hash(group))
+                .apply(sides.front(), groups.rows(group));
+        }
+    }
+
+    void onTimer(KeyEntry& entry, std::int64_t timerMs, StageWork& work) const override
+    {
+        const Bytes key(entry.key());
+        WindowScratch scratch{settings_.empty};
+        KeyWindows(settings_, scratch, work, key, keyHash(key)).onTimer(timerMs);
+    }
+
+private:
+    WindowSettings settings_;
+};
+
+}  // namespace
+
+MadeOperator makeWindowGroups(const Stage& stage, const GroupOperator& operation)
+{
+    const StageInput input = unitedInput(stage);
+    if (!input.timeColumn) return missingTimeColumn(stage);
+    if (input.retracts)
+        return Error{
+            Errc::kUnsupported,
+            "stage " + stage.name
+                + " cannot close windows: its input rows can change: group by date_trunc() "
+                  "instead"};
+    return std::unique_ptr<StageOperator>(std::make_unique<WindowGroups>(stage, operation));
+}
+
+}  // namespace foreshard::sql

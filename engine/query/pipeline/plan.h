@@ -1,0 +1,229 @@
+#pragma once
+// The plan of a pipeline: sources, a graph of keyed stages, and outputs. Columns are referred to by
+// position. A data directory stores its plan, so a later planner cannot change a running job.
+#include "engine/query/pipeline/data_type.h"
+
+#include <map>
+#include <optional>
+#include <variant>
+
+namespace foreshard::sql {
+
+// A typed expression. Calls are made by scalar/functions.h, which inserts the implicit casts.
+struct Scalar {
+    enum class Kind : std::uint8_t {
+        kColumn,
+        kLiteral,
+        kCall
+    };
+    Kind kind = Kind::kLiteral;
+    DataType type = {};
+    std::int64_t cell = kNullCell;  // a column's position, or a literal's value (0 for a text)
+    std::string text = {};          // a literal's text, or a call's function
+    std::vector<Scalar> arguments = {};
+
+    static Scalar column(std::size_t position, DataType of)
+    {
+        return {Kind::kColumn, of, static_cast<std::int64_t>(position)};
+    }
+    friend bool operator==(const Scalar&, const Scalar&) = default;
+};
+
+// Windows begin at offsetMs plus a multiple of everyMs. They tumble if everyMs equals sizeMs.
+struct WindowSpec {
+    std::int64_t sizeMs = 0;   // of a session: the gap
+    std::int64_t everyMs = 0;  // 0: sessions
+    std::int64_t offsetMs = 0;
+};
+
+// The options of CREATE TABLE ... WITH, with names in lower case.
+using Options = std::map<std::string, std::string>;
+
+struct FilterStep {
+    Scalar condition;
+};
+struct ProjectStep {
+    std::vector<Scalar> columns;
+};
+// Repeats a row for each element of an array, and appends the element as JSON.
+struct UnnestStep {
+    Scalar array;
+    bool outer = false;    // a row without elements is kept, with NULL
+    bool ordinal = false;  // also appends the element's number, from 1
+};
+// Repeats a row for each of its windows, and appends their start and end. Not for sessions.
+struct WindowStep {
+    std::size_t timeColumn = 0;
+    WindowSpec window;
+};
+// Appends the time of arrival at the edge. Only in a StageInput without retractions.
+struct ArrivalStep {};
+// Appends the columns of each matching row of an external table. Only in a StageInput without
+// retractions, so that the buffer box logs the values.
+struct LookupStep {
+    std::string table;
+    Options options;
+    Fields columns;
+    ColumnList keyColumns;     // of `columns`
+    std::vector<Scalar> keys;  // with the types of keyColumns
+    bool outer = false;
+    std::optional<Scalar> condition = {};  // on the combined row
+};
+using Step = std::variant<FilterStep, ProjectStep, UnnestStep, WindowStep, ArrivalStep, LookupStep>;
+
+// Made by operators/aggregate_calls.h. Arguments are columns: an input's steps compute them.
+struct Aggregation {
+    std::string function;
+    ColumnList arguments = {};               // none: count(*)
+    std::optional<std::size_t> filter = {};  // a boolean column
+    bool distinct = false;
+    DataType type = {};
+};
+
+struct SortKey {
+    std::size_t column = 0;
+    bool descending = false;
+    bool nullsFirst = false;
+};
+
+// Emits its inputs, which all have the same columns.
+struct PassOperator {};
+// Emits the key, the start and end of the window if there is one, and the calls. A window is
+// emitted once, when it closes; other groups retract their previous row.
+struct GroupOperator {
+    std::vector<Aggregation> calls;
+    std::optional<WindowSpec> window = {};
+    // Around a shuffle (operators/partial_groups.h): the operator emits partial rows, or its input
+    // is the partial rows of rows with these columns.
+    bool partial = false;
+    std::optional<Fields> merges = {};
+
+    // The columns that the calls refer to.
+    const Fields& argumentsIn(const Fields& input) const { return merges ? *merges : input; }
+};
+enum class JoinKind : std::uint8_t {
+    kInner,
+    kLeft,
+    kRight,
+    kFull,
+    kSemi,
+    kAnti
+};
+// Emits the columns of side 0 and then, except in semi and anti joins, those of side 1. The keys
+// of both sides have the same types. A key with a NULL matches nothing.
+struct JoinOperator {
+    JoinKind kind = JoinKind::kInner;
+    std::optional<Scalar> condition = {};  // on the combined row
+    // Inclusive bounds of side 1's time minus side 0's, for inputs without retractions. With both
+    // bounds the join never retracts: an unmatched row is emitted when it expires.
+    std::optional<std::int64_t> lowerMs = {};
+    std::optional<std::int64_t> upperMs = {};
+    std::int64_t ttlMs = 0;  // rows are forgotten this long after their time; 0: never
+};
+enum class RankKind : std::uint8_t {
+    kRowNumber,
+    kRank,
+    kDenseRank
+};
+// Emits the first rows of each key. Equal rows keep the order of their arrival, unless the input
+// retracts and there are sort keys.
+struct TopOperator {
+    RankKind kind = RankKind::kRowNumber;
+    std::vector<SortKey> order;
+    std::uint64_t limit = 1;
+    bool emitsRank = false;    // appended as a BIGINT
+    bool newestFirst = false;  // reverses the order of arrival
+    // The time column is a window's end, and the same for all rows of a key. The key is emitted
+    // once, when the watermark has passed that time. Otherwise displaced rows are retracted.
+    bool perWindow = false;
+};
+// Appends the calls over each row and its predecessors. If the input has a time column, that is
+// the first sort key, and rows are emitted once, when the watermark has passed them. Without sort
+// keys, rows are emitted on arrival. Otherwise changed rows are retracted.
+struct OverOperator {
+    std::vector<SortKey> order;
+    std::optional<std::uint64_t> preceding = {};  // rows; nothing: all
+    bool withPeers = false;                       // later rows with equal sort keys count too
+    std::vector<Aggregation> calls = {};
+};
+// Keeps the newest row of each key and retracts the one that it replaces. A retraction deletes
+// the key's row, whatever its other columns hold.
+struct UpsertOperator {};
+using Operator = std::variant<PassOperator, GroupOperator, JoinOperator, TopOperator, OverOperator,
+                              UpsertOperator>;
+
+enum class Envelope : std::uint8_t {
+    kNone,
+    kDebezium,  // retracts `before` and inserts `after`
+    kUpsert     // a tombstone is a retraction that has only the primary key
+};
+
+struct SourceTable {
+    std::string name;
+    Options options;
+    Fields columns;            // only those that the job uses; a name may be a JSON path
+    ColumnList required = {};  // NOT NULL
+    ColumnList primaryKey = {};
+    std::optional<std::size_t> timeColumn = {};
+    Envelope envelope = Envelope::kNone;
+};
+
+enum class Clock : std::uint8_t {
+    kEvent,
+    kArrival
+};
+
+// Rows on their way into a stage. The edge runs the steps and routes their result by the key.
+struct StageInput {
+    bool fromSource = false;
+    std::size_t from = 0;  // index into Plan::sources or Plan::stages
+    std::vector<Step> steps = {};
+    Fields columns = {};  // after the steps
+    // Empty: all rows have one key. A PassOperator instead spreads them over its shards.
+    ColumnList key = {};
+    std::optional<std::size_t> timeColumn = {};
+    // The input's watermark is this much below that of `from`: the stream time of a source, or the
+    // watermark up to which a stage has emitted everything. No row that is on time is earlier.
+    std::int64_t delayMs = 0;
+    Clock clock = Clock::kEvent;  // kArrival: the edge's clock replaces the watermark of `from`
+    bool retracts = false;
+    std::uint8_t side = 0;  // of a join. Inputs of one side are a union: same columns, key and time
+};
+
+// A stage feeds either later stages or one output.
+struct Stage {
+    std::string name;     // short and unique
+    std::string summary;  // one line for people
+    std::vector<StageInput> inputs;
+    Operator operation;
+    Fields emitted;           // by the operator
+    std::vector<Step> steps;  // the node runs them on the emitted rows
+    Fields columns;           // after the steps
+    bool retracts = false;
+    std::optional<std::size_t> output = {};  // index into Plan::outputs
+    // Each row goes to the partition that owns the hash of these columns.
+    std::optional<ColumnList> shuffle = {};
+};
+
+struct Output {
+    std::string name;
+    Fields columns;
+    // May be empty. Rows with an equal primary key come from the same key of the stage, and the
+    // old one is retracted before the new one is inserted.
+    ColumnList primaryKey = {};
+    bool retracts = false;
+    bool materialized = false;  // a view: its stage keeps the rows for `foreshard results`
+    Options options = {};       // of a sink table
+};
+
+struct Plan {
+    static constexpr std::size_t kStagesMax = 32;
+    std::string text;  // the SQL
+    std::vector<SourceTable> sources;
+    std::vector<Stage> stages;  // each after those that feed it
+    std::vector<Output> outputs;
+    // Once the clocks are this far past the last row, every window has closed. 0: no stage has one.
+    std::int64_t reachMs = 0;
+};
+
+}  // namespace foreshard::sql

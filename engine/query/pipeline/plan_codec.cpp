@@ -1,0 +1,297 @@
+#include "engine/query/pipeline/plan_codec.h"
+
+#include "engine/common/model/cell.h"
+#include "engine/common/model/job.h"
+#include "engine/query/pipeline/plan_check.h"
+
+#include <charconv>
+
+namespace foreshard::sql {
+namespace {
+
+constexpr std::string_view kPlanMagic = "foreshard-plan ";
+constexpr std::int64_t kPlanVersion = 2;  // a plan without shuffles has version 1
+constexpr std::size_t kStoredDepthMax = 2000;
+
+// One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
+struct PlanStream {
+    bool reads = false;
+    std::string_view rest = {};
+    std::string written = {};
+    bool ok = true;
+    std::size_t depth = 0;
+    bool hasShuffles = false;
+
+    std::int64_t number(std::int64_t value)
+    {
+        if (!reads) {
+            written += std::to_string(value) + ' ';
+            return value;
+        }
+        const std::string_view digits = rest.substr(0, rest.find(' '));
+        const auto [end, error] = std::from_chars(digits.begin(), digits.end(), value);
+        ok = ok && digits.size() < rest.size() && error == std::errc{} && end == digits.end();
+        if (ok) rest.remove_prefix(digits.size() + 1);
+        return ok ? value : 0;
+    }
+    std::size_t upTo(std::size_t value, std::size_t most)
+    {
+        value = static_cast<std::size_t>(number(static_cast<std::int64_t>(value)));
+        ok = ok && (!reads || value <= most);
+        return ok ? value : 0;
+    }
+};
+
+template <class T>
+constexpr T kLastValue = std::numeric_limits<T>::max();
+template <>
+constexpr auto kLastValue<TypeKind> = TypeKind::kJson;
+template <>
+constexpr auto kLastValue<Scalar::Kind> = Scalar::Kind::kCall;
+template <>
+constexpr auto kLastValue<JoinKind> = JoinKind::kAnti;
+template <>
+constexpr auto kLastValue<RankKind> = RankKind::kDenseRank;
+template <>
+constexpr auto kLastValue<Envelope> = Envelope::kUpsert;
+template <>
+constexpr auto kLastValue<Clock> = Clock::kArrival;
+
+template <class T>
+void transfer(PlanStream& stream, T& value)
+{
+    if constexpr (std::is_same_v<T, std::int64_t>)
+        value = stream.number(value);
+    else if constexpr (!std::is_empty_v<T>)
+        value = static_cast<T>(
+            stream.upTo(static_cast<std::size_t>(value), static_cast<std::size_t>(kLastValue<T>)));
+}
+
+void transfer(PlanStream& stream, std::string& text)
+{
+    const std::size_t size = stream.upTo(text.size(), SIZE_MAX);
+    if (!stream.reads) {
+        stream.written += text;
+        return;
+    }
+    text = stream.rest.substr(0, size);
+    stream.rest.remove_prefix(text.size());
+    stream.ok = stream.ok && text.size() == size;
+}
+
+template <class T>
+void transfer(PlanStream& stream, std::vector<T>& list)
+{
+    const std::size_t size = stream.upTo(list.size(), SIZE_MAX);
+    for (std::size_t i = 0; i < size && stream.ok; ++i)
+        transfer(stream, stream.reads ? list.emplace_back() : list[i]);
+}
+
+template <class T>
+void transfer(PlanStream& stream, std::optional<T>& value)
+{
+    if (stream.upTo(value ? 1 : 0, 1) == 1) transfer(stream, value ? *value : value.emplace());
+}
+
+template <class... T>
+void transfer(PlanStream& stream, std::variant<T...>& value)
+{
+    const std::size_t index = stream.upTo(value.index(), sizeof...(T) - 1);
+    std::size_t at = 0;
+    if (stream.reads) ((at++ == index ? void(value.template emplace<T>()) : void()), ...);
+    std::visit([&stream](auto& one) { transfer(stream, one); }, value);
+}
+
+template <class... T>
+void transferAll(PlanStream& stream, T&... values)
+{
+    (transfer(stream, values), ...);
+}
+
+void transfer(PlanStream& stream, Options& options)
+{
+    std::vector<std::string> flat;
+    for (const auto& [name, value] : options)
+        flat.insert(flat.end(), {name, value});
+    transfer(stream, flat);
+    for (std::size_t i = 0; i + 1 < flat.size(); i += 2)
+        options[flat[i]] = flat[i + 1];
+}
+
+// The structured bindings stop compiling when a struct gains a member that is not stored.
+void transfer(PlanStream& stream, DataType& value)
+{
+    auto& [kind, scale] = value;
+    transferAll(stream, kind, scale);
+    stream.ok = stream.ok && (!stream.reads || scale <= ExactNumber::kScaleMax);
+}
+
+void transfer(PlanStream& stream, Field& value)
+{
+    auto& [name, type] = value;
+    transferAll(stream, name, type);
+}
+
+void transfer(PlanStream& stream, Scalar& value)
+{
+    auto& [kind, type, cell, text, arguments] = value;
+    if (++stream.depth > kStoredDepthMax && stream.reads) stream.ok = false;
+    transferAll(stream, kind, type, cell, text, arguments);
+    --stream.depth;
+}
+
+void transfer(PlanStream& stream, WindowSpec& value)
+{
+    auto& [size, every, offset] = value;
+    transferAll(stream, size, every, offset);
+}
+
+void transfer(PlanStream& stream, FilterStep& value)
+{
+    auto& [condition] = value;
+    transferAll(stream, condition);
+}
+
+void transfer(PlanStream& stream, ProjectStep& value)
+{
+    auto& [columns] = value;
+    transferAll(stream, columns);
+}
+
+void transfer(PlanStream& stream, UnnestStep& value)
+{
+    auto& [array, outer, ordinal] = value;
+    transferAll(stream, array, outer, ordinal);
+}
+
+void transfer(PlanStream& stream, WindowStep& value)
+{
+    auto& [time, window] = value;
+    transferAll(stream, time, window);
+}
+
+void transfer(PlanStream& stream, LookupStep& value)
+{
+    auto& [table, options, columns, keyColumns, keys, outer, condition] = value;
+    transferAll(stream, table, options, columns, keyColumns, keys, outer, condition);
+}
+
+void transfer(PlanStream& stream, Aggregation& value)
+{
+    auto& [function, arguments, filter, distinct, type] = value;
+    transferAll(stream, function, arguments, filter, distinct, type);
+}
+
+void transfer(PlanStream& stream, SortKey& value)
+{
+    auto& [column, descending, nullsFirst] = value;
+    transferAll(stream, column, descending, nullsFirst);
+}
+
+void transfer(PlanStream& stream, GroupOperator& value)
+{
+    auto& [calls, window, partial, merges] = value;
+    transferAll(stream, calls, window);
+    if (stream.hasShuffles) transferAll(stream, partial, merges);
+}
+
+void transfer(PlanStream& stream, JoinOperator& value)
+{
+    auto& [kind, condition, lower, upper, ttl] = value;
+    transferAll(stream, kind, condition, lower, upper, ttl);
+}
+
+void transfer(PlanStream& stream, TopOperator& value)
+{
+    auto& [kind, order, limit, emitsRank, newestFirst, perWindow] = value;
+    transferAll(stream, kind, order, limit, emitsRank, newestFirst, perWindow);
+}
+
+void transfer(PlanStream& stream, OverOperator& value)
+{
+    auto& [order, preceding, withPeers, calls] = value;
+    transferAll(stream, order, preceding, withPeers, calls);
+}
+
+void transfer(PlanStream& stream, SourceTable& value)
+{
+    auto& [name, options, columns, required, primaryKey, time, envelope] = value;
+    transferAll(stream, name, options, columns, required, primaryKey, time, envelope);
+}
+
+void transfer(PlanStream& stream, StageInput& value)
+{
+    auto& [fromSource, from, steps, columns, key, time, delay, clock, retracts, side] = value;
+    transferAll(stream, fromSource, from, steps, columns, key, time, delay, clock, retracts, side);
+}
+
+void transfer(PlanStream& stream, Stage& value)
+{
+    auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output, shuffle] =
+        value;
+    transferAll(stream, name, summary, inputs, operation, emitted, steps, columns, retracts,
+                output);
+    if (stream.hasShuffles) transfer(stream, shuffle);
+}
+
+void transfer(PlanStream& stream, Output& value)
+{
+    auto& [name, columns, primaryKey, retracts, materialized, options] = value;
+    transferAll(stream, name, columns, primaryKey, retracts, materialized, options);
+}
+
+void transfer(PlanStream& stream, Plan& value)
+{
+    auto& [text, sources, stages, outputs, reach] = value;
+    transferAll(stream, text, sources, stages, outputs, reach);
+}
+
+Error damagedPlan(const std::string& cause)
+{
+    return {Errc::kCorrupt, "the job's plan is invalid: " + cause
+                                + ": restore stream.schema from a backup, or use another --data"};
+}
+
+}  // namespace
+
+std::string encodePlan(const Plan& plan)
+{
+    PlanStream stream{.written = std::string(kPlanMagic)};
+    for (const Stage& stage : plan.stages)
+        stream.hasShuffles = stream.hasShuffles || stage.shuffle;
+    stream.number(stream.hasShuffles ? kPlanVersion : 1);
+    Plan copy = plan;
+    transfer(stream, copy);
+    return std::move(stream.written);
+}
+
+Result<Plan> decodePlan(std::string_view text)
+{
+    if (!text.starts_with(kPlanMagic)) return damagedPlan("its header is missing");
+    PlanStream stream{true, text.substr(kPlanMagic.size())};
+    const std::int64_t version = stream.number(0);
+    if (version > kPlanVersion)
+        return Error{Errc::kUnsupported,
+                     "the job's plan has version " + std::to_string(version)
+                         + ": a newer Foreshard wrote it: upgrade this program"};
+    Plan plan;
+    stream.hasShuffles = version > 1;
+    transfer(stream, plan);
+    if (version < 1 || !stream.ok || !stream.rest.empty())
+        return damagedPlan("it is truncated or damaged");
+    if (const std::string problem = problemOfPlan(plan); !problem.empty())
+        return damagedPlan(problem);
+    return plan;
+}
+
+Result<std::shared_ptr<const Plan>> planOf(const StreamSchema& schema)
+{
+    if (!isPipeline(schema)) return std::shared_ptr<const Plan>();
+    FS_TRY(Plan plan, decodePlan(schema.operators.front().code));
+    if (plan.stages.size() != stageCountOf(schema)
+        || plan.sources.size() != std::max<std::size_t>(1, schema.sources.size()))
+        return damagedPlan("it has other stages or sources than the job");
+    return std::make_shared<const Plan>(std::move(plan));
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,17 @@
+#pragma once
+// The stored form of a plan; see FORMAT.md. It is the code of a stream's operator `pipeline`.
+#include "engine/common/base/result.h"
+#include "engine/common/model/record.h"
+#include "engine/query/pipeline/plan.h"
+
+#include <memory>
+
+namespace foreshard::sql {
+
+std::string encodePlan(const Plan& plan);
+// kCorrupt; kUnsupported for a newer version.
+Result<Plan> decodePlan(std::string_view text);
+// Null for a job that is not a pipeline.
+Result<std::shared_ptr<const Plan>> planOf(const StreamSchema& schema);
+
+}  // namespace foreshard::sql

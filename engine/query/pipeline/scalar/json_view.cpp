@@ -1,0 +1,131 @@
+#include "engine/query/pipeline/scalar/json_view.h"
+
+#include "engine/common/model/plain_text.h"
+#include "engine/connectors/format/utf8.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+
+namespace foreshard::sql::json {
+namespace {
+
+bool isWhiteSpace(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
+
+void skipWhiteSpace(BytesView& text)
+{
+    while (!text.empty() && isWhiteSpace(text[0]))
+        text.remove_prefix(1);
+}
+
+// Removes the first value and the white space around it.
+BytesView takeValue(BytesView& text)
+{
+    skipWhiteSpace(text);
+    std::size_t end = 0;
+    for (std::size_t depth = 0; end < text.size(); ++end) {
+        const char c = text[end];
+        if (c == '"') {
+            for (++end; end < text.size() && text[end] != '"'; ++end)
+                if (text[end] == '\\') ++end;
+        } else if (c == '[' || c == '{') {
+            ++depth;
+        } else if (c == ']' || c == '}') {
+            if (depth-- == 0) break;
+        } else if (depth == 0 && (c == ',' || c == ':' || isWhiteSpace(c))) {
+            break;
+        }
+    }
+    const BytesView value = text.substr(0, end);
+    text.remove_prefix(value.size());
+    skipWhiteSpace(text);
+    return value;
+}
+
+// JsonScan reads only objects.
+BytesView asMemberV(Bytes& line, BytesView value)
+{
+    return line.assign("{\"v\":").append(value).append("}");
+}
+
+}  // namespace
+
+Items::Items(BytesView container) : rest_(container)
+{
+    skipWhiteSpace(rest_);
+    if (rest_.starts_with('[') || rest_.starts_with('{')) opening_ = rest_[0];
+}
+
+bool Items::next()
+{
+    if (opening_ == 0 || !rest_.starts_with(isNull(value_) ? opening_ : ',')) return false;
+    rest_.remove_prefix(1);
+    if (isObject()) {
+        name_ = takeValue(rest_);
+        if (!rest_.starts_with(':')) return false;
+        rest_.remove_prefix(1);
+    }
+    value_ = takeValue(rest_);
+    return !value_.empty();
+}
+
+BytesView member(BytesView object, BytesView name, ValueContext& context)
+{
+    for (Items items(object); items.isObject() && items.next();)
+        if (textOf(items.name(), context) == name) return items.value();
+    return kNullText;
+}
+
+BytesView element(BytesView array, std::int64_t index)
+{
+    if (index < 0) index += itemCount(array);
+    for (Items items(array); items.isArray() && index >= 0 && items.next(); --index)
+        if (index == 0) return items.value();
+    return kNullText;
+}
+
+std::int64_t itemCount(BytesView container)
+{
+    std::int64_t count = 0;
+    for (Items items(container); items.next();)
+        ++count;
+    return count;
+}
+
+BytesView textOf(BytesView value, ValueContext& context)
+{
+    if (value == "null") return kNullText;
+    if (value.size() < 2 || value.front() != '"' || value.back() != '"') return value;
+    if (value.find('\\') == BytesView::npos) return value.substr(1, value.size() - 2);
+    JsonScan scan({"v"});
+    Bytes line;
+    if (scan.read(asMemberV(line, value))) {
+        const BytesView text = scan.at(0).text;
+        if (isUtf8(text) && text.find('\0') == BytesView::npos) return context.keep(text);
+    }
+    context.errors.add("a JSON string has an escape that is not a valid character");
+    return kNullText;
+}
+
+void appendValue(Bytes& out, const Operand& values, std::size_t row)
+{
+    const TypeKind kind = values.type.kind;
+    if (values.isNullAt(row)) {
+        out += "null";
+    } else if (kind == TypeKind::kJson) {
+        out += values.text(row);
+    } else if (kind == TypeKind::kText) {
+        out += jsonString(values.text(row));
+    } else if (kind == TypeKind::kTimestamp) {
+        out += jsonString(isoMoment(values.cell(row)));
+    } else {
+        const char* const quote = kind > TypeKind::kDouble ? "\"" : "";
+        appendCellText(out += quote, values.cell(row), values.type);
+        out += quote;
+    }
+}
+
+BytesView Validator::valueOf(BytesView text)
+{
+    const BytesView value = takeValue(text);
+    return text.empty() && scan_.read(asMemberV(line_, value)) ? value : kNullText;
+}
+
+}  // namespace foreshard::sql::json

@@ -1,0 +1,45 @@
+#pragma once
+// TimeFormat writes and reads times by a pattern of PostgreSQL (YYYY-MM-DD HH24:MI) or of Java
+// (yyyy-MM-dd HH:mm), in UTC and English.
+#include "engine/common/base/result.h"
+#include "engine/query/pipeline/scalar/time_fields.h"
+#include "engine/query/pipeline/scalar/unicode_text.h"
+
+namespace foreshard::sql {
+
+class TimeFormat {
+public:
+    struct Part {
+        enum class Style : std::uint8_t {
+            kLiteral,
+            kNumber,
+            kName,
+            kShortName,
+            kOffset  // from UTC; written as `text`
+        };
+        Style style = Style::kLiteral;
+        TimeField field = TimeField::kYear;
+        std::size_t width = 0;
+        std::string text = {};
+        unicode::LetterCase letters = unicode::LetterCase::kTitle;
+    };
+
+    static Result<TimeFormat> ofPostgres(BytesView pattern);
+    static Result<TimeFormat> ofJava(BytesView pattern);
+    // For functions that both PostgreSQL and Flink have.
+    static Result<TimeFormat> ofEither(BytesView pattern);
+
+    // The text changes only at multiples of this many milliseconds.
+    std::int64_t resolution() const;
+    void append(Bytes& out, std::int64_t ms) const;
+    // False if the pattern has weeks or quarters.
+    bool canParse() const;
+    std::optional<std::int64_t> parse(BytesView text) const;
+
+private:
+    void addLiteral(BytesView text);
+
+    std::vector<Part> parts_;
+};
+
+}  // namespace foreshard::sql

@@ -1,0 +1,47 @@
+#pragma once
+// CompiledStage applies decoded frames of one stage to the state of a shard: the operator, its
+// timers, the stage's steps, the view and the overflow queue. Pure; threads may share it.
+#include "engine/common/model/frame.h"
+#include "engine/query/pipeline/operators/stage_operator.h"
+#include "engine/query/pipeline/stage_frame.h"
+#include "engine/query/pipeline/steps/step_chain.h"
+
+namespace foreshard::sql {
+
+class CompiledStage {
+public:
+    struct Outcome {
+        // Stage::columns, without slots. Texts point into `values` or the frame's payload.
+        RowBatch rows;
+        ValueContext values = {};
+        std::uint64_t rowsIn = 0;
+        std::uint64_t timersFired = 0;
+    };
+
+    // Borrows the stage and its output, which may be null. SIZE_MAX: no output ever waits.
+    CompiledStage(const Stage& stage, const Output* output, std::size_t frameOutputBytes)
+        : stage_(stage), output_(output), frameOutputBytes_(frameOutputBytes)
+    {
+    }
+    // `consumer`: see soleConsumer().
+    Status compile(const Stage* consumer);
+
+    const Stage& stage() const { return stage_; }
+    const Output* output() const { return output_; }
+    // Uses the header's eventTimeMs, timers and lastOffset. A frame of time needs no inputs.
+    // REQUIRES: compile() has succeeded.
+    Outcome run(KeyedState& state, StageFrame frame, const FrameHeader& header) const;
+
+private:
+    std::vector<RowBatch> sidesOf(StageFrame& frame) const;
+    std::uint64_t fireTimers(const FrameHeader& header, StageWork& work) const;
+
+    const Stage& stage_;
+    const Output* output_;
+    const Stage* consumer_ = nullptr;
+    std::size_t frameOutputBytes_;
+    std::unique_ptr<StageOperator> operator_;
+    StepChain steps_;
+};
+
+}  // namespace foreshard::sql

@@ -1,0 +1,107 @@
+#include "engine/query/pipeline/stage_frame.h"
+
+#include <algorithm>
+
+namespace foreshard::sql {
+namespace {
+
+constexpr std::size_t kStageWord = sizeof(std::int64_t);
+
+Error damagedStageFrame()
+{
+    return {Errc::kCorrupt,
+            "a stage frame does not match the job's plan: the data is damaged: run `foreshard "
+            "verify`"};
+}
+
+void resetInputs(const Stage& stage, std::vector<RowBatch>& inputs)
+{
+    inputs.resize(stage.inputs.size());
+    for (std::size_t i = 0; i < inputs.size(); ++i) {
+        const Fields& fields = stage.inputs[i].columns;
+        inputs[i].columns.resize(fields.size());
+        inputs[i].clear();
+        for (std::size_t column = 0; column < fields.size(); ++column)
+            inputs[i].columns[column].type = fields[column].type;
+    }
+}
+
+}  // namespace
+
+Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out)
+{
+    if (!isStageFrame(payload)) return damagedStageFrame();
+    resetInputs(stage, out.inputs);
+    NumberReader tail(payload.substr(payload.size() - kStageTailBytes));
+    out.watermarkMs = tail.take<std::int64_t>();
+    out.streamTimeMs = tail.take<std::int64_t>();
+    NumberReader reader(payload.substr(kStageWord, payload.size() - kStageWord - kStageTailBytes));
+    auto rowsLeft = reader.take<std::uint32_t>();
+    if (rowsLeft > kStageFrameRowsMax) return damagedStageFrame();
+    for (auto parts = reader.take<std::uint32_t>(); parts > 0; --parts) {
+        const auto input = reader.take<std::uint32_t>();
+        BytesView rest = reader.rest();
+        const auto rows = reader.take<std::uint32_t>();
+        if (!reader.ok() || input >= out.inputs.size() || rows > rowsLeft)
+            return damagedStageFrame();
+        FS_TRY_STATUS(decodeBatch(rest, out.inputs[input]));
+        rowsLeft -= rows;
+        reader = NumberReader(rest);
+    }
+    if (rowsLeft > 0 || reader.rest().size() >= kStageWord) return damagedStageFrame();
+    return {};
+}
+
+Bytes encodeStageFrame(const StageFrame& frame)
+{
+    std::vector<std::vector<std::uint32_t>> rows;
+    rows.reserve(frame.inputs.size());
+    for (const RowBatch& input : frame.inputs)
+        rows.push_back(allRows(input.size()));
+    const std::vector<RowList> lists(rows.begin(), rows.end());
+    StageFrameEncoder encoder;
+    Bytes payload(encoder.prepare(frame.inputs, lists), '\0');
+    encoder.write(payload.data());
+    payload.resize(payload.size() - kStageTailBytes);
+    appendNumber(payload, frame.watermarkMs);
+    appendNumber(payload, frame.streamTimeMs);
+    return payload;
+}
+
+std::size_t StageFrameEncoder::prepare(std::span<const RowBatch> inputs,
+                                       std::span<const RowList> rows)
+{
+    if (parts_.size() < inputs.size()) parts_.resize(inputs.size());
+    used_ = rows_ = 0;
+    bytes_ = kStageHeadBytes + kStageTailBytes;
+    for (std::uint32_t input = 0; input < inputs.size(); ++input) {
+        if (rows[input].empty()) continue;
+        Part& part = parts_[used_++];
+        part.input = input;
+        part.bytes = part.encoder.prepare(inputs[input], rows[input]);
+        bytes_ += sizeof part.input + part.bytes;
+        rows_ += static_cast<std::uint32_t>(rows[input].size());
+    }
+    FS_CHECK(rows_ <= kStageFrameRowsMax);
+    bytes_ = (bytes_ + kStageWord - 1) / kStageWord * kStageWord;
+    return bytes_;
+}
+
+void StageFrameEncoder::write(char* to) const
+{
+    char* const tail = to + bytes_ - kStageTailBytes;
+    storeNumber(to, kStageMagic);
+    storeNumber(to + kStageWord, rows_);
+    storeNumber(to + kStageWord + sizeof rows_, used_);
+    to += kStageHeadBytes;
+    for (const Part& part : std::span(parts_).first(used_)) {
+        storeNumber(to, part.input);
+        part.encoder.write(to + sizeof part.input);
+        to += sizeof part.input + part.bytes;
+    }
+    std::fill(to, tail, '\0');
+    storeNumber(tail, kNoTime);
+    storeNumber(tail + kStageWord, kNoTime);
+}
+
+}  // namespace foreshard::sql

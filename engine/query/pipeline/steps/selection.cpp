@@ -1,0 +1,156 @@
+#include "engine/query/pipeline/steps/selection.h"
+
+#include <algorithm>
+
+namespace foreshard::sql {
+namespace {
+
+constexpr std::size_t kSharedExpressionsMax = 32;
+
+std::size_t occurrencesOf(const Scalar& wanted, std::span<const Scalar> scalars)
+{
+    std::size_t count = 0;
+    for (const Scalar& scalar : scalars)
+        count += scalar == wanted ? 1 : occurrencesOf(wanted, scalar.arguments);
+    return count;
+}
+
+// A call that `candidates` compute for every row, and that occurs more than once in `all`.
+const Scalar* findRepeatedCall(std::span<const Scalar> candidates, std::span<const Scalar> all)
+{
+    for (const Scalar& scalar : candidates) {
+        if (scalar.kind != Scalar::Kind::kCall) continue;
+        if (occurrencesOf(scalar, all) > 1) return &scalar;
+        const std::span arguments(scalar.arguments);
+        if (const Scalar* found =
+                findRepeatedCall(isConditional(scalar) ? arguments.first(1) : arguments, all))
+            return found;
+    }
+    return nullptr;
+}
+
+void readFromFirstColumn(const Scalar& shared, std::vector<Scalar>& scalars)
+{
+    for (Scalar& scalar : scalars) {
+        if (scalar == shared)
+            scalar = Scalar::column(0, shared.type);
+        else if (scalar.kind == Scalar::Kind::kColumn)
+            ++scalar.cell;
+        else
+            readFromFirstColumn(shared, scalar.arguments);
+    }
+}
+
+// Takes the repeated calls of the first `count` expressions out of all of them.
+Result<std::vector<Evaluator>> extractShared(std::vector<Scalar>& scalars, std::size_t count)
+{
+    std::vector<Evaluator> shared;
+    while (shared.size() < kSharedExpressionsMax) {
+        const Scalar* repeated = findRepeatedCall(std::span(scalars).first(count), scalars);
+        if (repeated == nullptr) break;
+        FS_TRY(Evaluator evaluator, Evaluator::compile(*repeated));
+        shared.push_back(std::move(evaluator));
+        readFromFirstColumn(Scalar(*repeated), scalars);
+    }
+    return shared;
+}
+
+void prependShared(const std::vector<Evaluator>& shared, RowBatch& batch, ValueContext& context)
+{
+    for (const Evaluator& evaluator : shared)
+        batch.columns.insert(batch.columns.begin(), evaluator.evaluate(batch, context));
+}
+
+void markReadColumns(const std::vector<Scalar>& scalars, std::vector<bool>& reads)
+{
+    for (const Scalar& scalar : scalars) {
+        markReadColumns(scalar.arguments, reads);
+        if (scalar.kind != Scalar::Kind::kColumn) continue;
+        const auto position = static_cast<std::size_t>(scalar.cell);
+        reads.resize(std::max(reads.size(), position + 1));
+        reads[position] = true;
+    }
+}
+
+template <class T>
+void compactValues(std::vector<T>& values, RowList rows)
+{
+    for (std::size_t i = 0; i < rows.size(); ++i)
+        values[i] = values[rows[i]];
+    values.resize(rows.size());
+}
+
+}  // namespace
+
+Result<Selection> Selection::compile(const FilterStep* filter, const ProjectStep* project)
+{
+    Selection selection;
+    std::vector<Scalar> scalars;
+    if (project != nullptr) scalars = project->columns;
+    if (filter != nullptr) {
+        scalars.insert(scalars.begin(), filter->condition);
+        FS_TRY(selection.sharedByFilter_, extractShared(scalars, 1));
+        FS_TRY(selection.condition_, Evaluator::compile(scalars.front()));
+        scalars.erase(scalars.begin());
+    }
+    if (project != nullptr) FS_TRY_STATUS(selection.compileProjection(std::move(scalars)));
+    return selection;
+}
+
+Status Selection::compileProjection(std::vector<Scalar> columns)
+{
+    projects_ = true;
+    markReadColumns(columns, projectionReads_);
+    FS_TRY(sharedByProjection_, extractShared(columns, columns.size()));
+    for (auto column = columns.begin(); column != columns.end(); ++column) {
+        FS_TRY(Evaluator value, Evaluator::compile(*column));
+        projected_.push_back({std::move(value), std::nullopt});
+        const auto isSameColumn = [column](const Scalar& other) {
+            return other.kind == column->kind && other.cell == column->cell;
+        };
+        if (column->kind == Scalar::Kind::kColumn
+            && std::none_of(column + 1, columns.end(), isSameColumn))
+            projected_.back().movedFrom = static_cast<std::size_t>(column->cell);
+    }
+    return {};
+}
+
+void Selection::run(RowBatch& batch, ValueContext& context) const
+{
+    if (condition_) filterRows(batch, context);
+    if (projects_) projectRows(batch, context);
+}
+
+void Selection::filterRows(RowBatch& batch, ValueContext& context) const
+{
+    prependShared(sharedByFilter_, batch, context);
+    const std::vector<std::uint32_t> rows = condition_->matches(batch, context);
+    if (projects_)
+        batch.columns.resize(projectionReads_.size());
+    else
+        batch.columns.erase(batch.columns.begin(),
+                            batch.columns.begin() + std::ssize(sharedByFilter_));
+    if (rows.size() == batch.size()) return;
+
+    std::vector<Column> columns = std::exchange(batch.columns, {});
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+        if (projects_ && !projectionReads_[i]) continue;
+        columns[i].type.isText() ? compactValues(columns[i].texts, rows)
+                                 : compactValues(columns[i].cells, rows);
+    }
+    batch = batch.select(rows);
+    batch.columns = std::move(columns);
+}
+
+void Selection::projectRows(RowBatch& batch, ValueContext& context) const
+{
+    prependShared(sharedByProjection_, batch, context);
+    std::vector<Column> columns(projected_.size());
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (!projected_[i].movedFrom) columns[i] = projected_[i].value.evaluate(batch, context);
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (const auto from = projected_[i].movedFrom) columns[i] = std::move(batch.columns[*from]);
+    batch.columns = std::move(columns);
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,229 @@
+#include "engine/query/pipeline/steps/source_rows.h"
+
+#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/readable.h"
+#include "engine/connectors/format/record_parser.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/format/table_fields.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/steps/cell_reader.h"
+#include "engine/query/pipeline/steps/change_events.h"
+
+namespace foreshard::sql {
+namespace {
+
+bool isKeyColumn(const SourceTable& table, std::size_t column)
+{
+    return std::ranges::count(table.primaryKey, column) > 0;
+}
+
+TableFields::Kind fieldKindOf(const SourceTable& table, std::size_t column)
+{
+    using Kind = TableFields::Kind;
+    if (table.envelope == Envelope::kUpsert && isKeyColumn(table, column)) return Kind::kEnvelope;
+    const TypeKind type = table.columns[column].type.kind;
+    if (type == TypeKind::kJson) return Kind::kJson;
+    return type >= TypeKind::kBigint && type <= TypeKind::kDouble ? Kind::kNumber : Kind::kText;
+}
+
+void gatherField(const SparseColumn<BytesView>& from, RowList rows, TextColumn& to)
+{
+    to.resize(rows.size());
+    from.withReader(rows.back() + std::size_t{1},
+                    [&](auto text) { std::ranges::transform(rows, to.begin(), text); });
+}
+
+// Makes empty texts NULL, and returns the rows that are not one JSON value.
+std::vector<std::size_t> checkJsonTexts(TextColumn& texts)
+{
+    JsonScan scan({"v"}, {false, {true}});
+    std::vector<std::size_t> invalid;
+    Bytes wrapped;
+    for (std::size_t row = 0; row < texts.size(); ++row) {
+        BytesView& text = texts[row];
+        const std::size_t first = text.find_first_not_of(" \t\r\n");
+        text = first == BytesView::npos
+                   ? kNullText
+                   : text.substr(first, text.find_last_not_of(" \t\r\n") + 1 - first);
+        if (isNull(text)) continue;
+        if (!scan.read(wrapped.assign("{\"v\":").append(text) += '}') || scan.at(0).text != text)
+            invalid.push_back(row);
+    }
+    return invalid;
+}
+
+// The record keeps its time, which has already ordered the merge and advanced the stream time.
+void rejectInBlock(std::size_t row, RejectReason reason, ParsedBatch& block)
+{
+    RecordView record;
+    record.raw = block.records.raw[row];
+    record.reason = reason;
+    if (!record.raw.empty()) countRejected(record, true, block);
+    block.records.kinds.set(row, RecordKind::kRejected);
+    block.records.reasons.set(row, reason);
+}
+
+}  // namespace
+
+struct SourceRows::Tables {
+    struct Table : SourceTable {
+        bool isJson() const
+        {
+            return format == RecordFormatKind::kJsonl || format == RecordFormatKind::kJson;
+        }
+        // Of `texts.records`. Rows with a fault are still in the result.
+        RowBatch read(ParsedBatch& block, TableTexts& texts) const;
+        void checkNotNull(const RowBatch& rows, std::size_t column, TableTexts& texts) const;
+
+        RecordFormatKind format = RecordFormatKind::kCsv;
+        Dialect dialect = {};
+        CellReader cells = {};
+    };
+
+    StreamSchema schema;
+    std::vector<Table> all;
+};
+
+RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) const
+{
+    RowBatch rows(columns);
+    if (texts.records.empty()) return rows;
+    const RecordColumns& records = block.records;
+    texts.columns.resize(columns.size());
+    if (envelope == Envelope::kDebezium) readDebezium(*this, dialect, block, texts);
+    if (envelope == Envelope::kUpsert) {
+        for (std::size_t i = 0; i < columns.size(); ++i)
+            gatherField(records.texts[i], texts.records, texts.columns[i]);
+        readUpserts(*this, block, texts);
+    }
+    rows.retracts = texts.retracts;
+    rows.origins.resize(texts.records.size());
+    std::ranges::transform(texts.records, rows.origins.begin(),
+                           [&records](std::uint32_t row) { return records.offset(row); });
+    TextColumn scratch;
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+        Column& column = rows.columns[i];
+        TextColumn& from = column.type.isText() ? column.texts : scratch;
+        if (envelope == Envelope::kNone)
+            gatherField(records.texts[i], texts.records, from);
+        else
+            from.swap(texts.columns[i]);
+        std::vector<std::size_t> invalid;
+        if (!column.type.isText())
+            invalid = cells.read(from, records, texts.records, timeColumn == i, column);
+        if (column.type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
+            invalid = checkJsonTexts(from);
+        for (const std::size_t row : invalid)
+            texts.reject(texts.records[row], RejectReason::kColumnType,
+                         "column " + columns[i].name + ": '" + readable(from[row])
+                             + "' is not a valid " + typeText(column.type));
+        checkNotNull(rows, i, texts);
+    }
+    return rows;
+}
+
+void SourceRows::Tables::Table::checkNotNull(const RowBatch& rows, std::size_t column,
+                                             TableTexts& texts) const
+{
+    const bool isKey = isKeyColumn(*this, column);
+    if (!isKey && std::ranges::count(required, column) == 0) return;
+    const bool retractionsNeedIt = isKey || primaryKey.empty();
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+        if (rows.columns[column].isNullAt(row) && (retractionsNeedIt || rows.retracts[row] == 0))
+            texts.reject(texts.records[row], RejectReason::kColumnNull,
+                         "column " + columns[column].name + " has no value, but is "
+                             + (isKey ? "part of the primary key" : "NOT NULL"));
+    }
+}
+
+std::vector<std::string> sourceFields(const Plan& plan)
+{
+    std::vector<std::string> fields;
+    for (std::size_t source = 0; source < plan.sources.size(); ++source) {
+        const SourceTable& table = plan.sources[source];
+        if (table.envelope == Envelope::kDebezium) {
+            for (const char* name : kDebeziumFields)
+                fields.push_back(TableFields::stored(source, TableFields::Kind::kEnvelope, name));
+            continue;
+        }
+        for (std::size_t i = 0; i < table.columns.size(); ++i)
+            fields.push_back(
+                TableFields::stored(source, fieldKindOf(table, i), table.columns[i].name));
+        if (table.envelope != Envelope::kUpsert) continue;
+        for (const char* name : {kMessageKeyField, kTombstoneField})
+            fields.push_back(TableFields::stored(source, TableFields::Kind::kEnvelope, name));
+    }
+    return fields;
+}
+
+Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema)
+{
+    if (plan.sources.size() != std::max<std::size_t>(1, schema.sources.size())
+        || !TableFields::of(schema, 0) || schema.operators.front().texts != sourceFields(plan))
+        return Error{Errc::kCorrupt,
+                     "the job's sources do not match its plan: stream.schema is damaged: restore "
+                     "the data directory from a backup"};
+    auto tables = std::make_shared<Tables>();
+    tables->schema = schema;
+    for (std::size_t i = 0; i < plan.sources.size(); ++i) {
+        FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, i)));
+        Tables::Table table{plan.sources[i], uri.format};
+        FS_TRY(table.dialect, dialectOf(schema, i));
+        FS_TRY(table.cells, CellReader::of(table.dialect));
+        if (table.envelope == Envelope::kDebezium && !table.isJson())
+            return Error{Errc::kInvalid, "table " + table.name
+                                             + " cannot be read: Debezium events are nested: use "
+                                               "the format json, avro or protobuf"};
+        tables->all.push_back(std::move(table));
+    }
+    SourceRows rows;
+    rows.tables_ = std::move(tables);
+    return rows;
+}
+
+std::vector<RowBatch> SourceRows::read(ParsedBatch& block) const
+{
+    const RecordColumns& records = block.records;
+    std::vector<TableTexts> texts(tables_->all.size());
+    if (records.kinds.empty() && records.sources.empty()) {
+        texts.front().records = allRows(records.size());
+    } else {
+        for (std::size_t row = 0; row < records.size(); ++row)
+            if (records.isData(row))
+                texts[records.sources[row]].records.push_back(static_cast<std::uint32_t>(row));
+    }
+    std::vector<RowBatch> batches;
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+        RowBatch& rows = batches.emplace_back(tables_->all[i].read(block, texts[i]));
+        if (texts[i].faults.empty()) continue;
+        for (const auto& [record, fault] : texts[i].faults)
+            rejectInBlock(record, fault.reason, block);
+        std::vector<std::uint32_t> kept = allRows(rows.size());
+        std::erase_if(kept, [&](auto row) { return !records.isData(texts[i].records[row]); });
+        rows = rows.select(kept);
+    }
+    return batches;
+}
+
+std::string SourceRows::explain(const RecordView& rejected, BytesView header) const
+{
+    const Tables::Table& table = tables_->all.at(rejected.source);
+    const RejectReason reason = rejected.reason;
+    if (reason == RejectReason::kTimeNotATime && table.timeColumn)
+        return "column " + table.columns[*table.timeColumn].name
+               + " is the event time, but is missing or not a valid TIMESTAMP";
+    if (reason < RejectReason::kColumnType || reason > RejectReason::kInvalidChange) return {};
+    StreamSchema schema = tables_->schema;
+    schema.dialect.emplace_back("union-by-name=true");
+    const auto parser = makeParser(schema, table.format, rejected.source);
+    ParsedBatch block;
+    if (!parser.ok() || !(*parser)->resumeAt({}, header, Before::kOtherLines).ok()
+        || !(*parser)->feed(rejected.raw, true, block).ok() || block.records.empty()
+        || !block.records.isData(0))
+        return {};
+    TableTexts texts{{0}};
+    table.read(block, texts);
+    return texts.faults.empty() ? "" : texts.faults.begin()->second.detail;
+}
+
+}  // namespace foreshard::sql

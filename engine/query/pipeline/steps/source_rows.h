@@ -1,0 +1,31 @@
+#pragma once
+// SourceRows turns a block's parsed records into typed rows. Threads may share it.
+#include "engine/common/base/result.h"
+#include "engine/connectors/format/parsed_batch.h"
+#include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/row_batch.h"
+
+#include <memory>
+
+namespace foreshard::sql {
+
+// The fields that the parsers must extract as texts, in the form of format/table_fields.h.
+std::vector<std::string> sourceFields(const Plan& plan);
+
+class SourceRows {
+public:
+    static Result<SourceRows> make(const Plan& plan, const StreamSchema& schema);
+
+    // One batch for each source table, with origins; the texts live as long as `block`. A record
+    // with an unusable value is rejected in `block`. REQUIRES: block.readFields() has run.
+    std::vector<RowBatch> read(ParsedBatch& block) const;
+    // Names the column and value for which a stored record was rejected. `header` is the header
+    // line of its CSV file. Empty: the reject reason says all that is known.
+    std::string explain(const RecordView& rejected, BytesView header) const;
+
+private:
+    struct Tables;
+    std::shared_ptr<const Tables> tables_;
+};
+
+}  // namespace foreshard::sql

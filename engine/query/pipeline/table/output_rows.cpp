@@ -1,0 +1,105 @@
+#include "engine/query/pipeline/table/output_rows.h"
+
+#include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+
+#include <algorithm>
+
+namespace foreshard::sql {
+namespace {
+
+CellType cellTypeOf(DataType type)
+{
+    switch (type.kind) {
+        case TypeKind::kBoolean:
+            return CellType::kBoolean;
+        case TypeKind::kBigint:
+            return CellType::kWhole;
+        case TypeKind::kDecimal:
+            return CellType::kDecimal;
+        case TypeKind::kDouble:
+            return CellType::kNumber;
+        case TypeKind::kTimestamp:
+            return CellType::kTime;
+        case TypeKind::kDate:
+            return CellType::kDate;
+        case TypeKind::kJson:
+            return CellType::kJson;
+        case TypeKind::kNull:
+        case TypeKind::kInterval:
+        case TypeKind::kText:
+            break;
+    }
+    return CellType::kText;
+}
+
+}  // namespace
+
+Cell cellOf(const Column& column, std::size_t row, ByteArena& texts)
+{
+    if (column.isNullAt(row)) return {};
+    switch (column.type.kind) {
+        case TypeKind::kNull:
+            return {};
+        case TypeKind::kBoolean:
+            return Boolean{column.cells[row] != 0};
+        case TypeKind::kBigint:
+            return ExactNumber{column.cells[row]};
+        case TypeKind::kDecimal:
+            return ExactNumber{column.cells[row], column.type.scale};
+        case TypeKind::kDouble:
+            return Number{doubleOfCell(column.cells[row])};
+        case TypeKind::kTimestamp:
+            return EventTime{column.cells[row]};
+        case TypeKind::kText:
+            return column.texts[row];
+        case TypeKind::kJson:
+            return JsonText{column.texts[row]};
+        case TypeKind::kDate:
+        case TypeKind::kInterval:
+            break;
+    }
+    Bytes text;
+    appendCellText(text, column.cells[row], column.type);
+    return texts.store(text);
+}
+
+OutputLayout layoutOfOutput(const Output& output)
+{
+    OutputLayout layout;
+    layout.output = printable(output.name);
+    OperatorLayout rows{layout.output, output.retracts ? RowEffect::kChanges : RowEffect::kAppends};
+    if (output.retracts) layout.cells.emplace_back(kChangeColumn);
+    for (const Field& field : output.columns) {
+        const bool primary = std::ranges::count(output.primaryKey, rows.columns.size()) > 0;
+        rows.columns.push_back(
+            {printable(field.name), cellTypeOf(field.type), layout.cells.size(), primary});
+        layout.cells.push_back(rows.columns.back().name);
+    }
+    layout.operators.push_back(std::move(rows));
+    return layout;
+}
+
+bool goesToSink(const Output& output)
+{
+    return std::ranges::none_of(output.options, [](const auto& option) {
+        return (option.first == "connector" && option.second == "blackhole")
+               || (option.first == "uri" && option.second == "null:");
+    });
+}
+
+void packSinkRows(const Output& output, const RowBatch& rows, OutputPacker& packer)
+{
+    ByteArena texts;
+    std::vector<Cell> cells;
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+        cells.clear();
+        if (output.retracts)
+            cells.emplace_back(rows.retracts[row] != 0 ? kDeleteWord : kInsertWord);
+        for (const Column& column : rows.columns)
+            cells.push_back(cellOf(column, row, texts));
+        packer.add(rows.origins[row], {}, cells);
+    }
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,20 @@
+#pragma once
+// What a data directory stores of a plan, and when another plan may resume it. Pure.
+#include "engine/query/pipeline/plan.h"
+
+namespace foreshard::sql {
+
+std::vector<LookupStep*> lookupsOf(Plan& plan);
+// Of sources, lookups and outputs.
+std::vector<Options*> tableOptionsOf(Plan& plan);
+
+// Removes comments, and hides the value of every table option that could contain a secret.
+Plan redactedPlan(Plan plan);
+// The first table option of `text` that spells out a password; empty if there is none.
+std::string optionWithPassword(const std::string& text);
+
+// They have the same statements apart from comments and layout, or the same stages. Where tables
+// are read and written does not count.
+bool isSameQuery(const Plan& one, const Plan& other);
+
+}  // namespace foreshard::sql

@@ -1,0 +1,30 @@
+#pragma once
+// What evaluating expressions and aggregates needs besides the rows.
+#include "engine/common/base/byte_arena.h"
+#include "engine/common/model/text_column.h"
+
+#include <string>
+
+namespace foreshard::sql {
+
+// A value that cannot be computed (overflow, a failed cast, division by zero) is NULL, and counted.
+struct ValueErrors {
+    std::uint64_t count = 0;
+    std::string first = {};
+
+    void add(std::string_view what)
+    {
+        if (count++ == 0) first = what;
+    }
+};
+
+// Lives as long as the batches that were computed with it.
+struct ValueContext {
+    ByteArena texts = {};
+    ValueErrors errors = {};
+
+    // Unlike ByteArena::store(), this keeps an empty text apart from NULL.
+    BytesView keep(BytesView text) { return text.empty() ? kZeroLengthText : texts.store(text); }
+};
+
+}  // namespace foreshard::sql

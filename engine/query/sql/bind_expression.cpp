@@ -1,0 +1,285 @@
+#include "engine/query/sql/bind_expression.h"
+
+#include "engine/common/model/event_time.h"
+#include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/bind_type.h"
+
+namespace foreshard::sql::planner {
+namespace {
+
+Result<Scalar> negatedIf(bool negates, TextPosition at, Result<Scalar> test)
+{
+    if (!negates || !test.ok()) return test;
+    return callAt(at, "not", {std::move(test).value()});
+}
+
+Result<Scalar> betweenOf(TextPosition at, const Scalars& operands)
+{
+    FS_TRY(const Scalar low, callAt(at, ">=", {operands[0], operands[1]}));
+    FS_TRY(const Scalar high, callAt(at, "<=", {operands[0], operands[2]}));
+    return callAt(at, "and", {low, high});
+}
+
+Error expressionTooLarge(TextPosition at)
+{
+    return tooLargeAt(at, "the expression", kExpressionTermsMax, "terms");
+}
+
+}  // namespace
+
+std::vector<std::string> allFunctionNames()
+{
+    std::vector<std::string> names = functionNames();
+    for (std::string& name : aggregateNames())
+        names.push_back(std::move(name));
+    names.emplace_back("proctime");
+    return names;
+}
+
+Error unknownFunction(TextPosition at, const std::string& name)
+{
+    const std::string stem = name.substr(0, name.find('_'));
+    const std::string near = nearestName(name, allFunctionNames());
+    std::string advice =
+        near.empty() ? "see docs/reference/sql/functions.md" : "did you mean '" + near + "'?";
+    if (stem == "tumble" || stem == "hop" || stem == "session")
+        advice = "write FROM " + stem
+                 + "(table, column, INTERVAL ...) and use window_start and window_end";
+    if (name == "unnest") advice = "write FROM table, UNNEST(column) AS name";
+    if (name == "now") advice = "use proctime() for a row's time of arrival";
+    if (name == "lead") advice = "use lag() with the opposite order";
+    return refusedAt(at, "the function '" + name + "'", advice);
+}
+
+Result<Scalar> callAt(TextPosition at, const std::string& name, Scalars arguments)
+{
+    Result<Scalar> call = makeCall(name, std::move(arguments));
+    if (!call.ok() && call.error().code == Errc::kNotFound) return unknownFunction(at, name);
+    return located(at, std::move(call));
+}
+
+Result<Scalar> ExpressionBinder::bind(const Syntax& node)
+{
+    FS_TRY(Scalar value, bindNode(node));
+    if (termCount(value) > kExpressionTermsMax) return expressionTooLarge(node.at);
+    return value;
+}
+
+Result<Scalars> ExpressionBinder::bindAll(const Syntax& list)
+{
+    Scalars values;
+    for (const Syntax& item : list.items) {
+        FS_TRY(values.emplace_back(), bind(item));
+    }
+    return values;
+}
+
+Result<Scalars> ExpressionBinder::bindRow(const Syntax& node)
+{
+    if (node.type == "RowExpr") return bindAll(node["args"]);
+    FS_TRY(const Scalar value, bind(node));
+    return Scalars{value};
+}
+
+Result<Scalar> ExpressionBinder::bindCondition(const Syntax& node)
+{
+    FS_TRY(Scalar value, bind(node));
+    const TypeKind kind = value.type.kind;
+    if (kind != TypeKind::kBoolean && kind != TypeKind::kNull && kind != TypeKind::kJson)
+        return invalidAt(node.at, std::string("the condition is ") + nameOf(kind)
+                                      + ", not BOOLEAN: compare it with a value");
+    return located(node.at, makeCast(std::move(value), {TypeKind::kBoolean}));
+}
+
+Result<std::int64_t> ExpressionBinder::bindCount(const Syntax& node)
+{
+    FS_TRY(const Scalar value, bind(node));
+    if (isConstantOf(value, TypeKind::kBigint) && value.cell >= 0 && value.cell <= INT32_MAX)
+        return value.cell;
+    return invalidAt(node.at,
+                     "this is not a number of rows: write a constant from 0 to 2147483647");
+}
+
+Result<std::int64_t> ExpressionBinder::bindSpan(const Syntax& node)
+{
+    FS_TRY(Scalar value, bind(node));
+    if (isConstantOf(value, TypeKind::kText)) {
+        if (const auto ms = parseSpanMs(value.text)) return *ms;
+        FS_TRY(value, located(node.at, makeCast(value, {TypeKind::kInterval})));
+    }
+    if (isConstantOf(value, TypeKind::kInterval) && std::abs(value.cell) <= kSpanMaxMs)
+        return value.cell;
+    return invalidAt(node.at,
+                     "this is not a constant interval of at most 100 years: write INTERVAL '10' "
+                     "SECOND, for example");
+}
+
+Result<Scalar> ExpressionBinder::callOn(const std::string& name, const Syntax& list,
+                                        TextPosition at)
+{
+    FS_TRY(Scalars arguments, bindAll(list));
+    return callAt(at, name, std::move(arguments));
+}
+
+Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
+{
+    const std::string& type = node.type;
+    if (type == "A_Const") return bindLiteral(node);
+    if (type == "ColumnRef") return bindColumn(node);
+    if (type == "A_Expr") return bindOperator(node);
+    if (type == "FuncCall") return bindFunction(node);
+    if (type == "CaseExpr") return bindCase(node);
+    if (type == "A_Indirection") return bindElement(node);
+    if (type == "NullTest" || type == "BooleanTest") return bindTest(node);
+    if (type == "CoalesceExpr") return callOn("coalesce", node["args"], node.at);
+    if (type == "A_ArrayExpr") return callOn("json_array", node["elements"], node.at);
+    if (type == "MinMaxExpr")
+        return callOn(node["op"].text == "IS_LEAST" ? "least" : "greatest", node["args"], node.at);
+    if (type == "BoolExpr") {
+        const std::string& name = node["boolop"].text;
+        return callOn(lowerCase(name.substr(0, name.find('_'))), node["args"], node.at);
+    }
+    if (type == "TypeCast") {
+        FS_TRY(Scalar value, bind(node["arg"]));
+        return bindCast(std::move(value), node["typeName"]);
+    }
+    if (type == "SubLink")
+        return refusedAt(
+            node.at, "a subquery in this place",
+            "LEFT JOIN it ON true, or use IN or EXISTS in WHERE, combined only by AND");
+    return refusedAt(node.at, "a row value", "list or compare the columns one by one");
+}
+
+Result<Scalar> ExpressionBinder::bindColumn(const Syntax& node)
+{
+    if (node["fields"].items.back().type == "A_Star")
+        return invalidAt(node.at, "* is not a value: name a column");
+    const std::vector<std::string> parts = node["fields"].texts();
+    for (const Relation* const scope : {static_cast<const Relation*>(&rows_), outer_}) {
+        if (scope == nullptr) break;
+        const bool qualified = parts.size() > 1 && scope->hasTable(parts[0]);
+        std::size_t next = qualified ? 1 : 0;
+        FS_TRY(const auto id, scope->find(qualified ? parts[0] : "", parts[next], node.at));
+        if (!id && qualified) return scope->missing(parts[0], parts[1], node.at);
+        if (!id) continue;
+        Scalar value = catalog_.graph.column(*id);
+        if (!qualified && parts.size() > 1 && value.type.kind != TypeKind::kJson) continue;
+        while (++next < parts.size()) {
+            FS_TRY(value, callAt(node.at, "element_at", {value, textLiteral(parts[next])}));
+        }
+        return value;
+    }
+    return rows_.missing(parts.size() > 1 ? parts[0] : "", parts.back(), node.at);
+}
+
+Result<Scalar> ExpressionBinder::bindOperand(const Syntax& node, const std::string& symbol)
+{
+    // Months have no fixed length, so + and - take them as text.
+    Result<Scalar> value = bind(node);
+    const bool isInterval = node.type == "TypeCast" && node["arg"].has("sval")
+                            && !node["typeName"].has("typmods")
+                            && sameName(node["typeName"]["names"].items.back().text, "interval");
+    if (!value.ok() && isInterval && (symbol == "+" || symbol == "-"))
+        return bindLiteral(node["arg"]);
+    return value;
+}
+
+Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
+{
+    const std::string& kind = node["kind"].text;
+    const std::string& symbol = node["name"].items.back().text;
+    const TextPosition at = node.at;
+    FS_TRY(Scalars operands, bindAll(node["rexpr"]["items"]));
+    for (const char* side : {"rexpr", "lexpr"}) {
+        if (!node.has(side) || node[side].type == "List") continue;
+        FS_TRY(Scalar operand, bindOperand(node[side], symbol));
+        operands.insert(operands.begin(), std::move(operand));
+    }
+    if (operands.size() == 1 && symbol == "+") return operands[0];
+    if (operands.size() == 1 && symbol == "-") return callAt(at, "negate", operands);
+    if (kind == "AEXPR_OP" || kind == "AEXPR_SIMILAR" || kind.ends_with("LIKE"))
+        return callAt(at, symbol, operands);
+    if (kind == "AEXPR_NULLIF") return callAt(at, "nullif", operands);
+    if (kind == "AEXPR_IN") return negatedIf(symbol != "=", at, callAt(at, "in", operands));
+    const bool negates = kind.starts_with("AEXPR_NOT_");
+    if (kind.ends_with("DISTINCT"))
+        return negatedIf(negates, at, callAt(at, "is_distinct", operands));
+    if (kind.ends_with("BETWEEN")) return negatedIf(negates, at, betweenOf(at, operands));
+    if (kind == "AEXPR_OP_ANY" && symbol == "=")
+        return callAt(at, "array_contains", {operands[1], operands[0]});
+    if (kind.ends_with("_SYM")) return refusedAt(at, symbol, "use least() and greatest()");
+    return refusedAt(at, symbol + (kind == "AEXPR_OP_ANY" ? " ANY" : " ALL"),
+                     "use = ANY or UNNEST");
+}
+
+Result<Scalar> ExpressionBinder::bindTest(const Syntax& node)
+{
+    const std::string test = node["nulltesttype"].text + node["booltesttype"].text;
+    const bool ofNull = test.ends_with("NULL") || test.ends_with("UNKNOWN");
+    FS_TRY(const Scalar value, negatedIf(test.ends_with("FALSE"), node.at, bind(node["arg"])));
+    return negatedIf(test.starts_with("IS_NOT_"), node.at,
+                     callAt(node.at, ofNull ? "is_null" : "is_true", {value}));
+}
+
+Result<Scalar> ExpressionBinder::bindCase(const Syntax& node)
+{
+    const bool compares = node.has("arg");
+    FS_TRY(const Scalar subject, compares ? bind(node["arg"]) : Scalar{});
+    if (termCount(subject) * node["args"].items.size() > kExpressionTermsMax)
+        return expressionTooLarge(node.at);
+    Scalars arguments;
+    for (const Syntax& when : node["args"].items) {
+        FS_TRY(const Scalar test, compares ? bind(when["expr"]) : bindCondition(when["expr"]));
+        FS_TRY(arguments.emplace_back(), compares ? callAt(when.at, "=", {subject, test}) : test);
+        FS_TRY(arguments.emplace_back(), bind(when["result"]));
+    }
+    FS_TRY(arguments.emplace_back(), node.has("defresult") ? bind(node["defresult"]) : Scalar{});
+    return callAt(node.at, "case", std::move(arguments));
+}
+
+Result<Scalar> ExpressionBinder::bindElement(const Syntax& node)
+{
+    FS_TRY(Scalar value, bind(node["arg"]));
+    for (const Syntax& part : node["indirection"].items) {
+        if (part.type == "A_Star") return refusedAt(node.at, ".* of a value", "name its fields");
+        FS_TRY(const Scalar index, part.has("uidx") ? bind(part["uidx"]) : textLiteral(part.text));
+        FS_TRY(Scalar element, callAt(node.at, "element_at", {value, index}));
+        FS_TRY(value, catalog_.typedElement(value, std::move(element), node.at));
+    }
+    return value;
+}
+
+Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
+{
+    const std::string name = calledName(node);
+    if (reductionOf(name)) {
+        if (onCall_) return onCall_(node);
+        return invalidAt(node.at, name + "() is not allowed here: compute it in a subquery"
+                                      + (node.has("over") ? "" : ", or filter groups with HAVING"));
+    }
+    if (node.has("over") || node.has("agg_star") || node.has("agg_distinct")
+        || node.has("agg_filter")) {
+        if (nearestName(name, functionNames()) != name) return unknownFunction(node.at, name);
+        return invalidAt(node.at,
+                         name + "() is not an aggregate: remove OVER, FILTER, DISTINCT or *");
+    }
+    return name == "proctime" ? bindArrival(node) : callOn(name, node["args"], node.at);
+}
+
+Result<Scalar> ExpressionBinder::bindArrival(const Syntax& node)
+{
+    if (node.has("args")) return invalidAt(node.at, "proctime() takes no argument: remove it");
+    if (rows_.node == nullptr)
+        return refusedAt(node.at, "proctime() in this place", "select it in a subquery");
+    Graph& graph = catalog_.graph;
+    if (!rows_.arrival) {
+        rows_.arrival = graph.addColumn({"proctime", {TypeKind::kTimestamp}});
+        rows_.node = graph.add(ArrivalNode{*rows_.arrival}, {rows_.node}, node.at);
+        catalog_.arrivals.insert(*rows_.arrival);
+    }
+    return graph.column(*rows_.arrival);
+}
+
+}  // namespace foreshard::sql::planner

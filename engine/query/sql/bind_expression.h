@@ -1,0 +1,51 @@
+#pragma once
+// Resolves the names of an expression and checks its types.
+#include "engine/query/sql/catalog.h"
+
+namespace foreshard::sql::planner {
+
+class ExpressionBinder {
+public:
+    // Gets the calls of aggregate and window functions, and returns a column for each.
+    using CallHandler = std::function<Result<Scalar>(const Syntax&)>;
+
+    // proctime() adds a node to `rows`.
+    ExpressionBinder(Catalog& catalog, Relation& rows, const Relation* outer = nullptr,
+                     CallHandler onCall = {})
+        : catalog_(catalog), rows_(rows), outer_(outer), onCall_(std::move(onCall))
+    {
+    }
+
+    Result<Scalar> bind(const Syntax& node);
+    Result<Scalars> bindAll(const Syntax& list);
+    // The values of (a, b), or a single one.
+    Result<Scalars> bindRow(const Syntax& node);
+    Result<Scalar> bindCondition(const Syntax& node);
+    // A constant integer that is not negative.
+    Result<std::int64_t> bindCount(const Syntax& node);
+    // A constant interval, in milliseconds.
+    Result<std::int64_t> bindSpan(const Syntax& node);
+
+private:
+    Result<Scalar> bindNode(const Syntax& node);
+    Result<Scalar> bindColumn(const Syntax& node);
+    Result<Scalar> bindOperator(const Syntax& node);
+    Result<Scalar> bindOperand(const Syntax& node, const std::string& symbol);
+    Result<Scalar> bindTest(const Syntax& node);
+    Result<Scalar> bindCase(const Syntax& node);
+    Result<Scalar> bindElement(const Syntax& node);
+    Result<Scalar> bindFunction(const Syntax& node);
+    Result<Scalar> bindArrival(const Syntax& node);
+    Result<Scalar> callOn(const std::string& name, const Syntax& list, TextPosition at);
+
+    Catalog& catalog_;
+    Relation& rows_;
+    const Relation* outer_;
+    CallHandler onCall_;
+};
+
+Result<Scalar> callAt(TextPosition at, const std::string& name, Scalars arguments);
+Error unknownFunction(TextPosition at, const std::string& name);
+std::vector<std::string> allFunctionNames();
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,252 @@
+// FROM: tables, subqueries, joins, lookups and UNNEST.
+#include "engine/connectors/format/nearest_name.h"
+#include "engine/query/sql/bind_expression.h"
+#include "engine/query/sql/bind_query.h"
+
+namespace foreshard::sql::planner {
+namespace {
+
+// The call of a table function; absent for other items.
+const Syntax& tableCallOf(const Syntax& item)
+{
+    return item.has("functions") ? item["functions"].items[0]["items"].items[0] : item["functions"];
+}
+
+Status checkTableCall(const Syntax& item)
+{
+    const Syntax& call = tableCallOf(item);
+    if (call.has("agg_distinct"))
+        return refusedAt(item.at, "DISTINCT in a table function", "remove it");
+    if (item.has("ordinality") && calledName(call) != "unnest")
+        return refusedAt(item.at, "WITH ORDINALITY without UNNEST", "use row_number()");
+    return {};
+}
+
+JoinKind joinKindOf(const Syntax& join)
+{
+    const std::string& type = join["jointype"].text;
+    if (type == "JOIN_LEFT") return JoinKind::kLeft;
+    if (type == "JOIN_RIGHT") return JoinKind::kRight;
+    return type == "JOIN_FULL" ? JoinKind::kFull : JoinKind::kInner;
+}
+
+Status applyAlias(Relation& rows, const Syntax& item)
+{
+    if (!item.has("alias")) return {};
+    const std::string& alias = item["alias"]["aliasname"].text;
+    std::erase_if(rows.columns, [](const NamedColumn& column) { return column.merged; });
+    for (NamedColumn& column : rows.columns)
+        column.table = alias.starts_with('$') ? "" : alias;
+    return rows.rename(item["alias"]["colnames"]);
+}
+
+std::vector<Syntax> sharedNames(const Syntax& join, const Relation& left, const Relation& right)
+{
+    std::vector<Syntax> names = join["usingClause"].items;
+    if (!join.has("isNatural")) return names;
+    for (const NamedColumn& one : left.columns)
+        for (const NamedColumn& other : right.columns)
+            if (sameName(one.name, other.name) && !one.merged && !other.merged && !one.hidden
+                && !other.hidden)
+                names.push_back({.text = one.name});
+    return names;
+}
+
+// Two relations side by side, before the node that joins them.
+struct Pairing {
+    Relation rows;
+    Scalars conjuncts;
+    Definitions merged;  // the columns of USING that must be computed
+};
+
+class FromBinder {
+public:
+    explicit FromBinder(Catalog& catalog) : catalog_(catalog), graph_(catalog.graph) {}
+
+    Result<Relation> bindItem(const Syntax& item)
+    {
+        FS_TRY_STATUS(checkTableCall(item));
+        FS_TRY(Relation rows, rowsOf(item));
+        FS_TRY_STATUS(applyAlias(rows, item));
+        return rows;
+    }
+
+    // `join` is empty for a comma.
+    Result<Relation> bindJoin(Relation left, const Syntax& item, const Syntax& join)
+    {
+        FS_TRY_STATUS(graph_.checkSize(item.at));
+        FS_TRY_STATUS(checkTableCall(item));
+        const JoinKind kind = joinKindOf(join);
+        const bool unnests = calledName(tableCallOf(item)) == "unnest";
+        FS_TRY(const CatalogEntry* const table, lookupTableOf(item, left));
+        if ((unnests || table != nullptr) && kind > JoinKind::kLeft)
+            return refusedAt(item.at, "a RIGHT or FULL join with UNNEST or a lookup table",
+                             "use JOIN or LEFT JOIN");
+        if (unnests) return joinElements(std::move(left), item, join);
+        if (table != nullptr) return joinLookup(left, *table, item, join);
+        // In `a, UNNEST(a.x) JOIN b`, the join binds more tightly than the comma.
+        if (join.type.empty() && beginsWithUnnest(item)) {
+            FS_TRY(Relation first, bindJoin(std::move(left), item["larg"], join));
+            return bindJoin(std::move(first), item["rarg"], item);
+        }
+        FS_TRY(const Relation right, bindItem(item));
+        FS_TRY(Pairing pairing, pair(left, right, join, item.at));
+        JoinNode operation{{.kind = kind, .ttlMs = catalog_.joinTtlMs}, pairing.conjuncts};
+        return finish(std::move(pairing),
+                      graph_.add(std::move(operation), {left.node, right.node}, item.at));
+    }
+
+private:
+    static bool beginsWithUnnest(const Syntax& item)
+    {
+        if (item.type != "JoinExpr") return calledName(tableCallOf(item)) == "unnest";
+        return !item.has("alias") && joinKindOf(item) <= JoinKind::kLeft
+               && beginsWithUnnest(item["larg"]);
+    }
+
+    Result<Relation> rowsOf(const Syntax& item)
+    {
+        if (item.type == "RangeSubselect") return bindQuery(item["subquery"], catalog_);
+        if (item.type == "RangeVar") {
+            FS_TRY(CatalogEntry* const entry, catalog_.find(item["relname"].text, item.at));
+            return catalog_.read(*entry, item.at);
+        }
+        if (item.type == "JoinExpr") {
+            FS_TRY(Relation left, bindItem(item["larg"]));
+            return bindJoin(std::move(left), item["rarg"], item);
+        }
+        const std::string name = calledName(tableCallOf(item));
+        if (name == "tumble" || name == "hop" || name == "session")
+            return bindWindows(tableCallOf(item), catalog_);
+        if (name == "unnest" || name == "$lookup")
+            return refusedAt(item.at, "UNNEST or FOR SYSTEM_TIME at the start of FROM",
+                             "put it on the right of a JOIN");
+        return refusedAt(item.at, "the table function '" + name + "'",
+                         "Foreshard " + nameAdvice(name, {"tumble", "hop", "session", "unnest"}));
+    }
+
+    // Null if the item is a stream.
+    Result<const CatalogEntry*> lookupTableOf(const Syntax& item, Relation left)
+    {
+        if (item.type == "RangeVar") {
+            FS_TRY(const CatalogEntry* const entry, catalog_.find(item["relname"].text, item.at));
+            return entry->table && entry->table->isDatabase() ? entry : nullptr;
+        }
+        const std::vector<Syntax>& arguments = tableCallOf(item)["args"].items;
+        if (calledName(tableCallOf(item)) != "$lookup" || arguments.size() != 2
+            || !arguments[0].has("fields"))
+            return nullptr;
+        FS_TRY(const Scalar time, ExpressionBinder(catalog_, left).bind(arguments[1]));
+        if (!isColumn(time) || !catalog_.arrivals.contains(idOf(time)))
+            return refusedAt(arguments[1].at, "a temporal join by event time",
+                             "write FOR SYSTEM_TIME AS OF proctime() to look up the current row");
+        FS_TRY(const CatalogEntry* const entry,
+               catalog_.find(arguments[0]["fields"].items[0].text, item.at));
+        if (!entry->table)
+            return refusedAt(item.at, "a lookup in a view", "join it without FOR SYSTEM_TIME");
+        return entry;
+    }
+
+    Result<Relation> joinLookup(const Relation& left, const CatalogEntry& entry, const Syntax& item,
+                                const Syntax& join)
+    {
+        FS_TRY(const SourceTable table, entry.table->open(TableUse::kLookup, catalog_.options));
+        Relation right;
+        for (const Field& field : table.columns)
+            right.columns.push_back({field.name, graph_.addColumn(field), table.name});
+        FS_TRY_STATUS(applyAlias(right, item));
+        FS_TRY(Pairing pairing, pair(left, right, join, item.at));
+        LookupNode lookup{
+            {table.name, table.options, {}, {}, {}, joinKindOf(join) == JoinKind::kLeft},
+            right.ids(),
+            pairing.conjuncts};
+        return finish(std::move(pairing), graph_.add(std::move(lookup), {left.node}, item.at));
+    }
+
+    Result<Relation> joinElements(Relation left, const Syntax& item, const Syntax& join)
+    {
+        FS_TRY(const Scalars arrays,
+               ExpressionBinder(catalog_, left).bindAll(tableCallOf(item)["args"]));
+        if (arrays.size() != 1 || arrays[0].type.kind != TypeKind::kJson)
+            return invalidAt(
+                item.at,
+                "UNNEST takes one array: declare the column as an array, or cast it to JSON");
+        UnnestNode unnest{arrays[0], joinKindOf(join) == JoinKind::kLeft};
+        const std::string name = item.has("alias") ? item["alias"]["aliasname"].text : "unnest";
+        unnest.added.push_back(graph_.addColumn({name, {TypeKind::kJson}}));
+        FS_TRY(const Scalar element,
+               catalog_.typedElement(arrays[0], graph_.column(unnest.added[0]), item.at));
+        Definitions typed;
+        Relation right{nullptr, {{name, graph_.columnFor(element, name, typed)}}};
+        if (item.has("ordinality")) {
+            unnest.added.push_back(graph_.addColumn({"ordinality", {TypeKind::kBigint}}));
+            right.columns.push_back({"ordinality", unnest.added[1]});
+        }
+        FS_TRY_STATUS(applyAlias(right, item));
+        // Without a table of the same name, `item.price` reads a field of the element.
+        if (!item["alias"].has("colnames") && element.type.kind == TypeKind::kJson)
+            for (NamedColumn& column : right.columns)
+                column.table.clear();
+        FS_TRY(Pairing pairing, pair(left, right, join, item.at));
+        if (unnest.outer && !pairing.conjuncts.empty())
+            return refusedAt(item.at, "LEFT JOIN UNNEST with a condition", "write ON TRUE");
+        Node* node = graph_.add(std::move(unnest), {left.node}, item.at);
+        node = graph_.filter(graph_.extend(node, std::move(typed)), pairing.conjuncts);
+        return finish(std::move(pairing), node);
+    }
+
+    Result<Pairing> pair(Relation left, Relation right, const Syntax& join, TextPosition at)
+    {
+        if (left.columns.size() + right.columns.size() > kRowColumnsMax)
+            return tooLargeAt(at, "the join", kRowColumnsMax, "columns");
+        for (const NamedColumn& column : right.columns)
+            if (!column.table.empty() && left.hasTable(column.table))
+                return invalidAt(at, "FROM has '" + column.table + "' twice: rename one with AS");
+        Pairing pairing;
+        std::vector<NamedColumn>& columns = pairing.rows.columns;
+        const JoinKind kind = joinKindOf(join);
+        for (Syntax& name : sharedNames(join, left, right)) {
+            name.at = at;
+            FS_TRY(const std::size_t i, left.placeOf(name, "the left side"));
+            FS_TRY(const std::size_t j, right.placeOf(name, "the right side"));
+            left.columns[i].merged = right.columns[j].merged = true;
+            const Scalars both{graph_.column(left.columns[i].id),
+                               graph_.column(right.columns[j].id)};
+            FS_TRY(pairing.conjuncts.emplace_back(), callAt(at, "=", both));
+            FS_TRY(const Scalar value, kind == JoinKind::kFull
+                                           ? callAt(at, "coalesce", both)
+                                           : both[kind == JoinKind::kRight ? 1 : 0]);
+            columns.push_back(
+                {left.columns[i].name, graph_.columnFor(value, name.text, pairing.merged)});
+        }
+        for (const Relation* const side : {&left, &right})
+            columns.insert(columns.end(), side->columns.begin(), side->columns.end());
+        if (!join.has("quals")) return pairing;
+        FS_TRY(const Scalar condition,
+               ExpressionBinder(catalog_, pairing.rows).bindCondition(join["quals"]));
+        addConjuncts(condition, pairing.conjuncts);
+        return pairing;
+    }
+
+    Relation finish(Pairing pairing, Node* node)
+    {
+        return {graph_.extend(node, std::move(pairing.merged)), std::move(pairing.rows.columns)};
+    }
+
+    Catalog& catalog_;
+    Graph& graph_;
+};
+
+}  // namespace
+
+Result<Relation> bindFrom(const Syntax& items, Catalog& catalog)
+{
+    FromBinder binder(catalog);
+    FS_TRY(Relation rows, binder.bindItem(items.items[0]));
+    for (std::size_t i = 1; i < items.items.size(); ++i) {
+        FS_TRY(rows, binder.bindJoin(rows, items.items[i], {}));
+    }
+    return rows;
+}
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,162 @@
+#include "engine/query/sql/bind_statement.h"
+
+#include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/bind_expression.h"
+#include "engine/query/sql/bind_query.h"
+
+namespace foreshard::sql::planner {
+namespace {
+
+Fields outputFields(const Relation& rows, const Graph& graph)
+{
+    Fields fields;
+    for (const NamedColumn& column : rows.columns) {
+        const DataType type = graph.field(column.id).type;
+        fields.push_back(
+            {column.name, type.kind == TypeKind::kNull ? DataType{TypeKind::kText} : type});
+    }
+    return fields;
+}
+
+Root* rootNamed(Graph& graph, const std::string& name)
+{
+    for (Root& root : graph.roots)
+        if (sameName(root.output.name, name)) return &root;
+    return nullptr;
+}
+
+// Several inserts into one table are a union.
+Status addRoot(Output output, const Relation& rows, TextPosition at, Catalog& catalog)
+{
+    Graph& graph = catalog.graph;
+    if (Root* const root = rootNamed(graph, output.name)) {
+        if (output.materialized || root->output.materialized)
+            return invalidAt(at, "two outputs are named '" + output.name
+                                     + "': name each SELECT with CREATE MATERIALIZED VIEW");
+        FS_TRY(Node* const more, catalog.convert(rows, root->columns, at));
+        root->node = graph.add(UnionNode{}, {root->node, more}, at);
+        return {};
+    }
+    ColumnList ids;
+    for (const Field& field : output.columns)
+        ids.push_back(graph.addColumn(field));
+    FS_TRY(Node* const node, catalog.convert(rows, ids, at));
+    graph.roots.push_back({std::move(output), node, std::move(ids), at});
+    return {};
+}
+
+Status addViewRoot(const std::string& name, const Relation& rows, TextPosition at, Catalog& catalog)
+{
+    FS_TRY_STATUS(rows.checkUniqueNames(at));
+    return addRoot(
+        {.name = name, .columns = outputFields(rows, catalog.graph), .materialized = true}, rows,
+        at, catalog);
+}
+
+Status bindCreate(const Syntax& statement, Catalog& catalog)
+{
+    const bool isTable = statement.type == "CreateStmt";
+    const bool materialized = statement.has("into");
+    const Syntax& name = (materialized ? statement["into"]["rel"]
+                                       : statement[isTable ? "relation" : "view"])["relname"];
+    if (catalog.find(name.text, name.at).ok()) {
+        if (statement.has("if_not_exists")) return {};
+        return invalidAt(name.at, "'" + name.text + "' is declared twice: rename or remove one");
+    }
+    if (catalog.entries.size() == kOperationsMax)
+        return tooLargeAt(name.at, "the job", kOperationsMax, "tables and views");
+    CatalogEntry entry{name.text};
+    if (isTable) {
+        FS_TRY(entry.table, TableDefinition::declare(statement, catalog));
+    } else {
+        FS_TRY(entry.rows, bindQuery(statement["query"], catalog));
+        FS_TRY_STATUS(
+            entry.rows.rename(materialized ? statement["into"]["colNames"] : statement["aliases"]));
+    }
+    if (materialized) FS_TRY_STATUS(addViewRoot(name.text, entry.rows, name.at, catalog));
+    catalog.entries.push_back(std::move(entry));
+    return {};
+}
+
+// The query's columns in the order of the table's, with NULL for those that INSERT does not list.
+Result<Relation> arrangeColumns(const Syntax& insert, const Relation& rows,
+                                const SourceTable& table, Graph& graph)
+{
+    const TextPosition at = insert["relation"].at;
+    const std::vector<Syntax>& listed = insert["cols"].items;
+    const std::size_t count = listed.empty() ? table.columns.size() : listed.size();
+    if (rows.columns.size() != count)
+        return invalidAt(at, "the query has " + std::to_string(rows.columns.size())
+                                 + " columns, but INSERT fills " + std::to_string(count)
+                                 + ": select one for each");
+    Relation arranged;
+    Definitions nulls;
+    for (const Field& field : table.columns)
+        arranged.columns.push_back(
+            {field.name, graph.columnFor({.type = field.type}, field.name, nulls)});
+    for (std::size_t i = 0; i < count; ++i) {
+        FS_TRY(const std::size_t place,
+               listed.empty() ? i : arranged.placeOf(listed[i]["name"], table.name));
+        const Field& field = table.columns[place];
+        const DataType type = graph.field(rows.columns[i].id).type;
+        if (!commonType(type, field.type))
+            return invalidAt(at, "column '" + field.name + "' is " + nameOf(field.type.kind)
+                                     + ", but the query gives " + nameOf(type.kind)
+                                     + ": add a CAST");
+        if (nulls.erase(arranged.columns[place].id) == 0)
+            return invalidAt(at, "INSERT lists '" + field.name + "' twice: remove one");
+        arranged.columns[place].id = rows.columns[i].id;
+    }
+    FS_TRY_STATUS(arranged.checkUniqueNames(at));
+    arranged.node = graph.extend(rows.node, std::move(nulls));
+    return arranged;
+}
+
+Status bindInsert(const Syntax& insert, Catalog& catalog)
+{
+    const Syntax& name = insert["relation"]["relname"];
+    FS_TRY(const CatalogEntry* const entry, catalog.find(name.text, name.at));
+    if (!entry->table)
+        return invalidAt(name.at, "'" + name.text + "' is a view: insert into a table");
+    if (!insert.has("selectStmt")) return refusedAt(name.at, "DEFAULT VALUES", "insert a SELECT");
+    const std::size_t declared = catalog.entries.size();
+    FS_TRY_STATUS(bindWith(insert["withClause"], catalog));
+    FS_TRY(const Relation rows, bindQuery(insert["selectStmt"], catalog));
+    catalog.entries.resize(declared);
+    const Root* const earlier = rootNamed(catalog.graph, name.text);
+    FS_TRY(const SourceTable table,
+           entry->table->open(
+               TableUse::kSink, catalog.options,
+               earlier != nullptr ? earlier->output.columns : outputFields(rows, catalog.graph)));
+    FS_TRY(const Relation arranged, arrangeColumns(insert, rows, table, catalog.graph));
+    return addRoot({.name = table.name,
+                    .columns = table.columns,
+                    .primaryKey = table.primaryKey,
+                    .options = table.options},
+                   arranged, name.at, catalog);
+}
+
+Status bindSetting(const Syntax& setting, Catalog& catalog)
+{
+    const std::vector<Syntax>& values = setting["args"].items;
+    if (!sameName(setting["name"].text, "join_ttl") || values.size() != 1)
+        return refusedAt(setting.at, "the setting '" + setting["name"].text + "'",
+                         "the only setting is SET join_ttl = 'INTERVAL'");
+    Relation none;
+    FS_TRY(catalog.joinTtlMs, ExpressionBinder(catalog, none).bindSpan(values[0]));
+    if (catalog.joinTtlMs >= 0) return {};
+    return invalidAt(values[0].at, "join_ttl is negative: use '0' to keep all rows");
+}
+
+}  // namespace
+
+Status bindStatement(const Syntax& statement, Catalog& catalog)
+{
+    if (statement.type == "InsertStmt") return bindInsert(statement, catalog);
+    if (statement.type == "VariableSetStmt") return bindSetting(statement, catalog);
+    if (statement.type != "SelectStmt") return bindCreate(statement, catalog);
+    FS_TRY(const Relation rows, bindQuery(statement, catalog));
+    return addViewRoot("result", rows, statement.at, catalog);
+}
+
+}  // namespace foreshard::sql::planner

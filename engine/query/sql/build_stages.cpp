@@ -1,0 +1,356 @@
+#include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/branch.h"
+#include "engine/query/sql/explain.h"
+#include "engine/query/sql/fuse_stages.h"
+
+namespace foreshard::sql::planner {
+namespace {
+
+// The rows of a node: the union of its branches.
+using Flow = std::vector<Branch>;
+using Flows = std::map<const Node*, Flow>;
+
+// What one side of a stage reads.
+struct InputRow {
+    Scalars values = {};
+    ColumnList key = {};
+
+    void addKey(const Scalars& columns)
+    {
+        for (const Scalar& column : columns)
+            key.push_back(placeIn(values, column));
+    }
+
+    std::vector<SortKey> addFrame(const Frame& frame)
+    {
+        addKey(frame.partition);
+        std::vector<SortKey> order;
+        for (const BoundOrder& one : frame.order)
+            order.push_back({placeIn(values, one.value), one.descending, one.nullsFirst});
+        return order;
+    }
+
+    std::vector<Aggregation> addCalls(const std::vector<BoundCall>& calls, const Graph& graph)
+    {
+        std::vector<Aggregation> all;
+        for (const BoundCall& call : calls) {
+            Aggregation one{.function = call.function,
+                            .distinct = call.distinct,
+                            .type = graph.field(call.result).type};
+            for (const Scalar& argument : call.arguments)
+                one.arguments.push_back(placeIn(values, argument));
+            if (call.filter) one.filter = placeIn(values, *call.filter);
+            all.push_back(std::move(one));
+        }
+        return all;
+    }
+};
+
+Definitions positionsIn(const Scalars& row)
+{
+    Definitions positions;
+    for (std::size_t i = 0; i < row.size(); ++i)
+        if (isColumn(row[i])) positions[idOf(row[i])] = Scalar::column(i, row[i].type);
+    return positions;
+}
+
+// Visits one node, and makes its flow from those of its inputs.
+class Lowering {
+public:
+    Lowering(const Node& node, const Graph& graph, Flows& flows, Plan& plan)
+        : node_(node), graph_(graph), flows_(flows), plan_(plan), flow_(flows[&node])
+    {
+    }
+
+    Status lower()
+    {
+        if (!node_.inputs.empty()) flow_ = flows_.at(node_.inputs[0]);
+        FS_TRY_STATUS(std::visit(*this, node_.operation));
+        for (Branch& branch : flow_)
+            branch.keep(node_.needed);
+        return {};
+    }
+
+    void addOutput(const Root& root)
+    {
+        InputRow row;
+        for (const ColumnId id : root.columns)
+            row.values.push_back(graph_.column(id));
+        row.key = root.output.primaryKey;
+        // A retraction must reach the shard that has its row.
+        if (row.key.empty() && root.output.retracts) row.key = allColumns(row.values.size());
+        addSide(node_, row, std::nullopt);
+        stage_.emitted = stage_.columns = root.output.columns;
+        stage_.retracts = root.output.retracts;
+        stage_.output = plan_.outputs.size();
+        plan_.outputs.push_back(root.output);
+        plan_.stages.push_back(std::move(stage_));
+    }
+
+    Status operator()(const ScanNode& scan)
+    {
+        SourceTable table = scan.table;
+        Scalars row = neededOf(node_, node_.needed).values;
+        const auto place = [&](std::size_t& i) {
+            i = placeIn(row, graph_.column(scan.columns[i]));
+        };
+        for (ColumnList* const list : {&table.required, &table.primaryKey})
+            for (std::size_t& i : *list)
+                place(i);
+        if (table.timeColumn) place(*table.timeColumn);
+        table.columns = fieldsOf(row);
+        flow_ = {Branch(true, plan_.sources.size(), row.size(), positionsIn(row))};
+        plan_.sources.push_back(std::move(table));
+        return {};
+    }
+
+    Status operator()(const FilterNode& filter)
+    {
+        for (Branch& branch : flow_)
+            branch.filter(*conjunctionOf(filter.conjuncts));
+        return {};
+    }
+
+    Status operator()(const ProjectNode& project)
+    {
+        for (Branch& branch : flow_)
+            branch.define(project.values);
+        return {};
+    }
+
+    Status operator()(const UnionNode& /*all*/)
+    {
+        for (const Branch& branch : flows_.at(node_.inputs[1]))
+            flow_.push_back(branch);
+        if (flow_.size() <= kUnionInputsMax) return {};
+        return tooLargeAt(node_.at, "the union", kUnionInputsMax, "inputs");
+    }
+
+    Status operator()(const UnnestNode& unnest)
+    {
+        for (Branch& branch : flow_) {
+            branch.materialize();
+            branch.append(unnest.added, graph_);
+            branch.addStep(
+                UnnestStep{branch.positioned(unnest.array), unnest.outer, unnest.added.size() > 1});
+        }
+        return {};
+    }
+
+    Status operator()(const WindowNode& window)
+    {
+        if (window.spec.everyMs == 0)
+            return refusedAt(node_.at, "session() without its own GROUP BY",
+                             "group by window_start and window_end in the same SELECT, and use "
+                             "them only in the select list and HAVING");
+        for (Branch& branch : flow_) {
+            branch.materialize();
+            branch.append({window.bounds[0], window.bounds[1]}, graph_);
+            branch.addStep(
+                WindowStep{idOf(branch.positioned(graph_.column(window.time))), window.spec});
+        }
+        return defineWindowTime(window);
+    }
+
+    Status operator()(const ArrivalNode& arrival)
+    {
+        if (!node_.needed.contains(arrival.column)) return {};
+        if (node_.traits.retracts)
+            return refusedAt(node_.at, "proctime() on rows that are updated",
+                             "call it on a table without an envelope, before any aggregate, top-N "
+                             "or outer join");
+        for (Branch& branch : flow_) {
+            branch.append({arrival.column}, graph_);
+            branch.addStep(ArrivalStep{});
+        }
+        return {};
+    }
+
+    Status operator()(const LookupNode& lookup)
+    {
+        LookupStep pruned = lookup.step;
+        Scalars row;
+        for (std::size_t& key : pruned.keyColumns)
+            key = placeIn(row, graph_.column(key));
+        const ColumnSet tested = columnsOf(lookup.conjuncts);
+        for (const ColumnId id : lookup.columns)
+            if (node_.needed.contains(id) || tested.contains(id)) placeIn(row, graph_.column(id));
+        pruned.columns = fieldsOf(row);
+        for (Branch& branch : flow_) {
+            branch.materialize();
+            for (const Scalar& column : row)
+                branch.append({idOf(column)}, graph_);
+            LookupStep step = pruned;
+            for (Scalar& key : step.keys)
+                key = branch.positioned(key);
+            if (const auto condition = conjunctionOf(lookup.conjuncts))
+                step.condition = branch.positioned(*condition);
+            branch.addStep(std::move(step));
+        }
+        return {};
+    }
+
+    Status operator()(const JoinNode& join)
+    {
+        ColumnSet needed = node_.needed;
+        needed.merge(columnsOf(join.conjuncts));
+        Scalars combined;
+        for (const std::size_t side : {0U, 1U}) {
+            InputRow row = neededOf(*node_.inputs[side], needed);
+            row.addKey(join.keys[side]);
+            addSide(*node_.inputs[side], row, join.times[side]);
+            combined.insert(combined.end(), row.values.begin(), row.values.end());
+        }
+        JoinOperator operation = join.join;
+        if (const auto condition = conjunctionOf(join.conjuncts))
+            operation.condition = substituted(*condition, positionsIn(combined));
+        if (operation.kind >= JoinKind::kSemi) combined.resize(stage_.inputs[0].columns.size());
+        return addStage(std::move(operation), combined);
+    }
+
+    Status operator()(const GroupNode& group)
+    {
+        InputRow row;
+        Scalars emitted;
+        for (const auto& [id, value] : group.keys) {
+            row.addKey({value});
+            emitted.push_back(graph_.column(id));
+        }
+        GroupOperator operation{row.addCalls(group.calls, graph_)};
+        const bool hasBounds = group.window && !group.window->bounds.empty();
+        if (group.window) {
+            operation.window = group.window->spec;
+            for (const std::size_t i : {0U, 1U})
+                emitted.push_back(hasBounds ? graph_.column(group.window->bounds[i])
+                                            : literalOf(TypeKind::kTimestamp, kNullCell));
+        }
+        addSide(*node_.inputs[0], row,
+                group.window ? std::optional(group.window->time) : std::nullopt);
+        for (const BoundCall& call : group.calls)
+            emitted.push_back(graph_.column(call.result));
+        FS_TRY_STATUS(addStage(std::move(operation), emitted));
+        return hasBounds ? defineWindowTime(*group.window) : Status{};
+    }
+
+    Status operator()(const OverNode& over)
+    {
+        InputRow row = neededOf(*node_.inputs[0], node_.needed);
+        OverOperator operation{row.addFrame(over.frame), over.frame.preceding, over.frame.withPeers,
+                               row.addCalls(over.calls, graph_)};
+        addSide(*node_.inputs[0], row, over.time);
+        for (const BoundCall& call : over.calls)
+            row.values.push_back(graph_.column(call.result));
+        return addStage(std::move(operation), row.values);
+    }
+
+    Status operator()(const TopNode& top)
+    {
+        InputRow row = neededOf(*node_.inputs[0], node_.needed);
+        TopOperator operation = top.top;
+        operation.order = row.addFrame(top.frame);
+        operation.emitsRank = operation.limit > 1 && node_.needed.contains(top.rank);
+        addSide(*node_.inputs[0], row, top.time);
+        if (operation.emitsRank) row.values.push_back(graph_.column(top.rank));
+        FS_TRY_STATUS(addStage(operation, row.values));
+        if (operation.limit == 1) flow_[0].define({{top.rank, literalOf(TypeKind::kBigint, 1)}});
+        return {};
+    }
+
+    Status operator()(const UpsertNode& upsert)
+    {
+        InputRow row = neededOf(*node_.inputs[0], node_.needed);
+        row.addKey(upsert.key);
+        addSide(*node_.inputs[0], row, std::nullopt);
+        return addStage(UpsertOperator{}, row.values);
+    }
+
+private:
+    InputRow neededOf(const Node& input, const ColumnSet& needed) const
+    {
+        InputRow row;
+        for (const ColumnId id : needed)
+            if (input.columns.contains(id)) row.values.push_back(graph_.column(id));
+        return row;
+    }
+
+    Fields fieldsOf(const Scalars& row) const
+    {
+        Fields fields;
+        for (const Scalar& value : row)
+            fields.push_back(isColumn(value) ? graph_.field(idOf(value))
+                                             : Field{graph_.describe(value), value.type});
+        return fields;
+    }
+
+    Status defineWindowTime(const WindowNode& window)
+    {
+        FS_TRY(const Scalar last,
+               located(node_.at, makeCall("-", {graph_.column(window.bounds[1]),
+                                                literalOf(TypeKind::kInterval, 1)})));
+        return (*this)(ProjectNode{{{window.bounds[2], last}}});
+    }
+
+    void addSide(const Node& from, InputRow& row, std::optional<ColumnId> time)
+    {
+        const std::uint8_t side = stage_.inputs.empty() ? 0 : 1;
+        const std::size_t timeColumn = time ? placeIn(row.values, graph_.column(*time)) : 0;
+        for (Branch branch : flows_.at(&from)) {
+            StageInput& input = stage_.inputs.emplace_back(branch.finish(row.values));
+            input.columns = fieldsOf(row.values);
+            input.key = row.key;
+            input.retracts = input.fromSource
+                                 ? plan_.sources[input.from].envelope != Envelope::kNone
+                                 : plan_.stages[input.from].retracts;
+            input.side = side;
+            if (!time) continue;
+            input.timeColumn = timeColumn;
+            input.delayMs = from.traits.times.at(*time).delayMs;
+            input.clock = from.traits.times.at(*time).clock;
+        }
+    }
+
+    Status addStage(Operator operation, const Scalars& emitted)
+    {
+        if (plan_.stages.size() == Plan::kStagesMax)
+            return tooLargeAt(node_.at, "the job", Plan::kStagesMax, "stages");
+        stage_.operation = std::move(operation);
+        stage_.emitted = stage_.columns = fieldsOf(emitted);
+        stage_.retracts = node_.traits.retracts;
+        flow_ = {Branch(false, plan_.stages.size(), emitted.size(), positionsIn(emitted))};
+        plan_.stages.push_back(std::move(stage_));
+        return {};
+    }
+
+    const Node& node_;
+    const Graph& graph_;
+    const Flows& flows_;
+    Plan& plan_;
+    Flow& flow_;
+    Stage stage_;
+};
+
+}  // namespace
+
+Result<Plan> buildStages(Graph& graph, std::int64_t reachMs)
+{
+    Plan plan;
+    plan.reachMs = reachMs;
+    Flows flows;
+    // Sources come in the order of their declarations, which a change of the query does not affect.
+    std::map<std::pair<std::size_t, std::size_t>, const Node*> order;
+    for (const Node* const node : graph.sorted())
+        order[node->inputs.empty() ? std::pair(node->at.line, node->at.column)
+                                   : std::pair(SIZE_MAX, order.size())] = node;
+    for (const auto& [place, node] : order)
+        FS_TRY_STATUS(Lowering(*node, graph, flows, plan).lower());
+    for (const Root& root : graph.roots)
+        Lowering(*root.node, graph, flows, plan).addOutput(root);
+    fuseStages(plan);
+    if (plan.stages.size() > Plan::kStagesMax)
+        return tooLargeAt(graph.roots.back().at, "the job", Plan::kStagesMax, "stages");
+    nameStages(plan);
+    return plan;
+}
+
+}  // namespace foreshard::sql::planner

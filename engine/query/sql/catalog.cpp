@@ -1,0 +1,57 @@
+#include "engine/query/sql/catalog.h"
+
+#include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/scalar/functions.h"
+
+namespace foreshard::sql::planner {
+
+Result<CatalogEntry*> Catalog::find(const std::string& name, TextPosition at)
+{
+    std::vector<std::string> names;
+    CatalogEntry* found = nullptr;
+    for (CatalogEntry& entry : entries) {
+        if (sameName(entry.name, name)) found = &entry;
+        names.push_back(entry.name);
+    }
+    if (found != nullptr) return found;
+    return invalidAt(at, "unknown table '" + name + "': "
+                             + (names.empty() ? "declare it with CREATE TABLE"
+                                              : "the job " + nameAdvice(name, names)));
+}
+
+Result<Relation> Catalog::read(CatalogEntry& entry, TextPosition at)
+{
+    if (entry.rows.node == nullptr) {
+        if (entry.table->isDatabase())
+            return refusedAt(at, "reading the database table '" + entry.name + "' as a stream",
+                             "put it on the right of a JOIN, as a lookup table");
+        FS_TRY(entry.rows, entry.table->scan(*this));
+    }
+    Relation rows;
+    for (const NamedColumn& column : entry.rows.columns)
+        rows.columns.push_back(
+            {column.name, graph.addColumn({column.name, graph.field(column.id).type}), entry.name});
+    FS_TRY(rows.node, convert(entry.rows, rows.ids(), at));
+    return rows;
+}
+
+Result<Node*> Catalog::convert(const Relation& rows, const ColumnList& ids, TextPosition at)
+{
+    FS_TRY_STATUS(graph.checkSize(at));
+    Definitions values;
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+        const ColumnId from = rows.columns[i].id;
+        FS_TRY(values[ids[i]], located(at, makeCast(graph.column(from), graph.field(ids[i]).type)));
+        if (elementTypes.contains(from)) elementTypes[ids[i]] = elementTypes[from];
+        if (arrivals.contains(from)) arrivals.insert(ids[i]);
+    }
+    return graph.add(ProjectNode{std::move(values), true}, {rows.node}, at);
+}
+
+Result<Scalar> Catalog::typedElement(const Scalar& array, Scalar element, TextPosition at) const
+{
+    if (!isColumn(array) || !elementTypes.contains(idOf(array))) return element;
+    return located(at, makeCast(std::move(element), elementTypes.at(idOf(array))));
+}
+
+}  // namespace foreshard::sql::planner

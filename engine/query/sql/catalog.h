@@ -1,0 +1,31 @@
+#pragma once
+// What the statements so far have declared, and the graph that their queries share.
+#include "engine/query/sql/table_definition.h"
+
+namespace foreshard::sql::planner {
+
+// A table, a view or a query of WITH.
+struct CatalogEntry {
+    std::string name;
+    Relation rows = {};  // of a table: made when it is first read
+    std::optional<TableDefinition> table = {};
+};
+
+struct Catalog {
+    const CompileOptions& options;
+    Graph graph = {};
+    std::deque<CatalogEntry> entries = {};  // a later one hides an earlier one
+    std::int64_t joinTtlMs = 0;
+    std::map<ColumnId, DataType> elementTypes = {};  // of columns that are declared as arrays
+    ColumnSet arrivals = {};                         // the columns that hold proctime()
+
+    Result<CatalogEntry*> find(const std::string& name, TextPosition at);
+    // The entry's rows as new columns, so that two uses of it can be joined.
+    Result<Relation> read(CatalogEntry& entry, TextPosition at);
+    // A node with only the columns `ids`: those of `rows`, cast to their types.
+    Result<Node*> convert(const Relation& rows, const ColumnList& ids, TextPosition at);
+    // Casts an element of `array` to its declared type, if there is one.
+    Result<Scalar> typedElement(const Scalar& array, Scalar element, TextPosition at) const;
+};
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,208 @@
+#include "engine/query/sql/choose_join.h"
+
+#include "engine/query/pipeline/scalar/functions.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard::sql::planner {
+namespace {
+
+constexpr std::size_t kJoinKeysMax = 8;
+
+// right - left `name` limitMs
+struct TimeBound {
+    std::string name;
+    ColumnId left = 0;
+    ColumnId right = 0;
+    std::int64_t limitMs = 0;
+};
+
+std::optional<TimeBound> timeBoundOf(const Node& node, const Scalar& conjunct)
+{
+    const auto test = comparisonOf(conjunct, node.inputs[1]->columns);
+    if (!test) return std::nullopt;
+    const auto right = shiftOf(test->left);
+    const auto left = shiftOf(test->right);
+    if (!left || !right || !node.inputs[0]->traits.times.contains(left->column)
+        || !node.inputs[1]->traits.times.contains(right->column))
+        return std::nullopt;
+    return TimeBound{test->name, left->column, right->column, left->byMs - right->byMs};
+}
+
+// The join with all bounds that can be stated on the two columns of `pair`.
+JoinNode withTimeBounds(const Node& node, JoinNode join, const TimeBound& pair)
+{
+    const Times& left = node.inputs[0]->traits.times;
+    const Times& right = node.inputs[1]->traits.times;
+    join.times = {pair.left, pair.right};
+    for (const Scalar& conjunct : std::exchange(join.conjuncts, {})) {
+        const auto bound = timeBoundOf(node, conjunct);
+        const bool fits = bound && left.at(bound->left).family == left.at(pair.left).family
+                          && right.at(bound->right).family == right.at(pair.right).family;
+        // An equality also becomes a key.
+        if (!fits || bound->name == "=") join.conjuncts.push_back(conjunct);
+        if (!fits) continue;
+        const std::int64_t limitMs = bound->limitMs + left.at(bound->left).offsetMs
+                                     - left.at(pair.left).offsetMs - right.at(bound->right).offsetMs
+                                     + right.at(pair.right).offsetMs;
+        const std::int64_t strict = bound->name.back() == '=' ? 0 : 1;
+        if (bound->name[0] != '>')
+            join.join.upperMs = std::min(join.join.upperMs.value_or(INT64_MAX), limitMs - strict);
+        if (bound->name[0] != '<')
+            join.join.lowerMs = std::max(join.join.lowerMs.value_or(INT64_MIN), limitMs + strict);
+    }
+    return join;
+}
+
+int boundCount(const JoinNode& join)
+{
+    return (join.join.lowerMs ? 1 : 0) + (join.join.upperMs ? 1 : 0);
+}
+
+void findTimeBounds(const Node& node, JoinNode& join)
+{
+    const JoinNode plain = join;
+    for (const Scalar& conjunct : plain.conjuncts) {
+        const auto pair = timeBoundOf(node, conjunct);
+        if (!pair || boundCount(join) == 2) continue;
+        JoinNode bounded = withTimeBounds(node, plain, *pair);
+        if (boundCount(bounded) > boundCount(join)) join = std::move(bounded);
+    }
+}
+
+// An equality whose operands have one type.
+std::optional<Comparison> keyEqualityOf(const Scalar& conjunct, const ColumnSet& columns)
+{
+    const auto test = comparisonOf(conjunct, columns);
+    if (!test || test->name != "=") return std::nullopt;
+    const auto type = commonType(test->left.type, test->right.type);
+    if (!type) return std::nullopt;
+    const Result<Scalar> left = makeCast(test->left, *type);
+    const Result<Scalar> right = makeCast(test->right, *type);
+    if (!left.ok() || !right.ok()) return std::nullopt;
+    return Comparison{"=", *left, *right};
+}
+
+Status findTimesToLive(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
+{
+    if (boundCount(join) == 2) join.join.ttlMs = 0;
+    if (join.join.ttlMs == 0 || boundCount(join) == 1) return {};
+    if (node.traits.retracts)
+        return refusedAt(node.at, "join_ttl on a join of rows that are updated",
+                         "SET join_ttl = '0' before this statement");
+    for (const std::size_t side : {0U, 1U})
+        for (const auto& [id, time] : node.inputs[side]->traits.times)
+            if (!join.times[side] && time.isEventTime) join.times[side] = id;
+    if (join.times[0] && join.times[1]) return {};
+    for (const std::size_t side : {0U, 1U}) {
+        const ColumnId id = graph.addColumn({"proctime", {TypeKind::kTimestamp}});
+        Node* const stamped = graph.add(ArrivalNode{id}, {node.inputs[side]}, node.at);
+        stamped->traits = node.inputs[side]->traits;
+        stamped->traits.times[id] = timeline.start(Clock::kArrival, 0);
+        node.inputs[side] = stamped;
+        join.times[side] = id;
+    }
+    return {};
+}
+
+// Whether every emitted row has a row of this side.
+bool alwaysHas(JoinKind kind, std::size_t side)
+{
+    return kind == JoinKind::kInner
+           || (kind != JoinKind::kFull && (kind == JoinKind::kRight) == (side == 1));
+}
+
+void deriveJoinKeys(Node& node, const JoinNode& join, std::size_t side)
+{
+    const Scalars& routing = join.keys[side];
+    const Traits& other = node.inputs[1 - side]->traits;
+    const bool onePartner =
+        join.join.kind >= JoinKind::kSemi || other.hasKeyWithin(plainColumns(join.keys[1 - side]));
+    const std::vector<ColumnSet> partnerKeys = onePartner ? std::vector<ColumnSet>(1) : other.keys;
+    for (const ColumnSet& own : node.inputs[side]->traits.keys) {
+        for (ColumnSet key : partnerKeys) {
+            key.insert(own.begin(), own.end());
+            // A row that changes its join key is retracted by one shard and inserted by another.
+            if (node.inputs[side]->traits.retracts) key.merge(columnsOf(routing));
+            if (node.traits.keys.size() < kJoinKeysMax) node.traits.keys.push_back(std::move(key));
+        }
+    }
+}
+
+void deriveJoinTimes(Node& node, const JoinNode& join, Timeline& timeline)
+{
+    if (boundCount(join) == 0) return;
+    const std::int64_t lagMs =
+        std::max(inputLagMs(node.inputs[0]->traits.times.at(*join.times[0])),
+                 inputLagMs(node.inputs[1]->traits.times.at(*join.times[1])));
+    for (const std::size_t side : {0U, 1U}) {
+        const auto& bound = side == 0 ? join.join.upperMs : join.join.lowerMs;
+        if (!bound) continue;
+        const std::int64_t heldMs = std::max<std::int64_t>(0, side == 0 ? *bound : -*bound);
+        Times times =
+            timeline.hold(node.inputs[side]->traits.times, *join.times[side], heldMs, lagMs);
+        if (alwaysHas(join.join.kind, side)) node.traits.times.merge(times);
+    }
+}
+
+}  // namespace
+
+Status chooseJoin(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
+{
+    for (const std::size_t side : {0U, 1U})
+        for (const Scalar& operand : join.notIn[side])
+            if (!isColumn(operand) || !node.inputs[side]->traits.notNull.contains(idOf(operand)))
+                return refusedAt(
+                    node.at, "NOT IN on '" + graph.describe(operand) + "', which may be NULL,",
+                    "use NOT EXISTS, or compare columns that are declared or filtered as NOT NULL");
+    node.traits = {node.inputs[0]->traits.retracts || node.inputs[1]->traits.retracts};
+    findTimeBounds(node, join);
+    for (const Scalar& conjunct : std::exchange(join.conjuncts, {})) {
+        if (const auto equality = keyEqualityOf(conjunct, node.inputs[0]->columns)) {
+            join.keys[0].push_back(equality->left);
+            join.keys[1].push_back(equality->right);
+        } else {
+            join.conjuncts.push_back(conjunct);
+        }
+    }
+    FS_TRY_STATUS(findTimesToLive(node, join, graph, timeline));
+    const JoinKind kind = join.join.kind;
+    if (kind != JoinKind::kInner && kind != JoinKind::kSemi && boundCount(join) < 2)
+        node.traits.retracts = true;
+    deriveJoinTimes(node, join, timeline);
+    for (const std::size_t side : {0U, 1U}) {
+        if (join.times[side])
+            timeline.require(node.inputs[side]->traits.times.at(*join.times[side]));
+        if (!alwaysHas(kind, side)) continue;
+        node.traits.notNull.merge(ColumnSet(node.inputs[side]->traits.notNull));
+        deriveJoinKeys(node, join, side);
+    }
+    return {};
+}
+
+Status chooseLookup(Node& node, LookupNode& lookup)
+{
+    LookupStep& step = lookup.step;
+    if (node.traits.retracts)
+        return refusedAt(node.at, "a lookup for rows that are updated",
+                         "join '" + step.table + "' before the aggregate, top-N or outer join");
+    node.traits.keys.clear();
+    ColumnSet free(lookup.columns.begin(), lookup.columns.end());
+    const ColumnSet all = free;
+    for (const Scalar& conjunct : std::exchange(lookup.conjuncts, {})) {
+        const auto equality = keyEqualityOf(conjunct, all);
+        if (equality && isColumn(equality->left) && free.erase(idOf(equality->left)) > 0) {
+            step.keyColumns.push_back(idOf(equality->left));
+            step.keys.push_back(equality->right);
+        } else {
+            lookup.conjuncts.push_back(conjunct);
+        }
+    }
+    if (!step.keys.empty()) return {};
+    return refusedAt(
+        node.at, "a lookup without a key",
+        "compare a column of '" + step.table + "' with a value of the same type, using =");
+}
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,87 @@
+#include "engine/query/sql/compile.h"
+
+#include "engine/query/sql/bind_expression.h"
+#include "engine/query/sql/bind_statement.h"
+
+namespace foreshard::sql {
+namespace planner {
+namespace {
+
+Result<Plan> planStatements(const std::string& text, const CompileOptions& options)
+{
+    std::vector<Tokens> statements;
+    FS_TRY_STATUS(splitStatements(text, statements));
+    Catalog catalog{options};
+    TextPosition end{1, 1};
+    for (Tokens& tokens : statements) {
+        end = tokens.back().at;
+        FS_TRY(const Syntax statement, parseStatement(std::move(tokens)));
+        FS_TRY_STATUS(bindStatement(statement, catalog));
+    }
+    Graph& graph = catalog.graph;
+    if (graph.roots.empty())
+        return invalidAt(
+            end, "the job has no output: add SELECT, CREATE MATERIALIZED VIEW or INSERT INTO");
+    for (const Root& root : graph.roots)
+        for (const CatalogEntry& entry : catalog.entries)
+            if (!root.output.materialized && entry.name == root.output.name
+                && entry.rows.node != nullptr)
+                return refusedAt(root.at, "reading and writing '" + entry.name + "' in one job",
+                                 "share the query with CREATE VIEW");
+    pushFilters(graph);
+    FS_TRY(const ClockUse clocks, chooseOperators(graph));
+    markNeededColumns(graph, clocks.eventTime);
+    FS_TRY(Plan plan, buildStages(graph, clocks.reachMs));
+    plan.text = text;
+    return plan;
+}
+
+// Tables, views, columns and aliases.
+void addDeclaredNames(const Tokens& tokens, std::vector<std::string>& names)
+{
+    const bool isTable = tokens.size() > 2 && tokens[0].is("create")
+                         && (tokens[1].is("table") || tokens[2].is("table"));
+    for (std::size_t i = 1; i < tokens.size(); ++i) {
+        const Token& before = tokens[i - 1];
+        if (isTable && before.depth == 0 && before.is("with")) return;
+        const bool column = isTable && tokens[i].depth == 1 && (before.is("(") || before.is(","));
+        if (tokens[i].isName()
+            && (column || before.is("table") || before.is("view") || before.is("exists")
+                || before.is("with") || before.is("as")))
+            names.push_back(tokens[i].sql);
+    }
+}
+
+}  // namespace
+}  // namespace planner
+
+Result<Plan> compileSql(const std::string& text, const CompileOptions& options,
+                        TextPosition* errorAt)
+{
+    Result<Plan> plan = planner::planStatements(text, options);
+    if (errorAt != nullptr)
+        *errorAt = plan.ok() ? TextPosition{} : planner::positionOf(plan.error());
+    if (plan.ok()) return plan;
+    return Error{plan.error().code, options.origin + ":" + plan.error().message};
+}
+
+std::vector<std::string> completionWords(const std::string& text)
+{
+    std::vector<std::string> words = planner::sqlKeywords();
+    for (std::string& name : planner::allFunctionNames())
+        words.push_back(std::move(name));
+    words.insert(words.end(),
+                 {"tumble", "hop", "session", "window_start", "window_end", "window_time"});
+    std::vector<planner::Tokens> statements;
+    // Unfinished text still has the names before its error.
+    static_cast<void>(planner::splitStatements(text, statements));
+    for (const planner::Tokens& tokens : statements)
+        planner::addDeclaredNames(tokens, words);
+    std::set<std::string> seen;
+    std::erase_if(words, [&](const std::string& word) {
+        return !seen.insert(planner::lowerCase(word)).second;
+    });
+    return words;
+}
+
+}  // namespace foreshard::sql

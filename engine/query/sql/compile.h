@@ -1,0 +1,37 @@
+#pragma once
+// Compiles SQL statements into a plan.
+#include "engine/common/base/result.h"
+#include "engine/query/pipeline/plan.h"
+
+#include <functional>
+
+namespace foreshard::sql {
+
+struct TextPosition {
+    std::size_t line = 0;  // from 1; 0: the error has no position
+    std::size_t column = 0;
+};
+
+enum class TableUse : std::uint8_t {
+    kSource,
+    kLookup,
+    kSink
+};
+
+struct CompileOptions {
+    std::string origin = "SQL";  // the file, for messages
+    // Checks a table's options, so that the error gets the table's position. May be empty.
+    std::function<Status(const Options&, TableUse)> checkTable = {};
+    // The columns of a table that declares none. May be empty.
+    std::function<Result<Fields>(const Options&)> inferColumns = {};
+};
+
+// kInvalid or kUnsupported, as "ORIGIN:LINE:COLUMN: problem: suggestion".
+Result<Plan> compileSql(const std::string& text, const CompileOptions& options = {},
+                        TextPosition* errorAt = nullptr);
+// The sources, stages and outputs, for people.
+std::string explainPlan(const Plan& plan);
+// Keywords, functions, and the tables and columns declared in `text`, which may be incomplete.
+std::vector<std::string> completionWords(const std::string& text);
+
+}  // namespace foreshard::sql

@@ -1,0 +1,271 @@
+#include "engine/query/sql/explain.h"
+
+#include "engine/common/base/overloaded.h"
+#include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/sql/branch.h"
+
+namespace foreshard::sql::planner {
+namespace {
+
+std::string spanText(std::int64_t ms)
+{
+    using Unit = std::pair<std::int64_t, const char*>;
+    for (const auto& [size, name] :
+         {Unit{kDayMs, "d"}, {3'600'000, "h"}, {60'000, "m"}, {1000, "s"}})
+        if (ms != 0 && ms % size == 0) return std::to_string(ms / size) + name;
+    return ms == 0 ? "0s" : std::to_string(ms) + "ms";
+}
+
+// Nothing if `text` is empty.
+std::string clause(const std::string& lead, const std::string& text)
+{
+    return text.empty() ? text : lead + text;
+}
+
+std::string namesText(const Fields& fields, const ColumnList& columns)
+{
+    std::vector<std::string> names;
+    for (const std::size_t i : columns)
+        names.push_back(fields[i].name);
+    return listText(names);
+}
+
+std::string typedText(const Fields& fields)
+{
+    std::vector<std::string> names;
+    for (const Field& field : fields)
+        names.push_back(field.name + " " + typeText(field.type));
+    return "(" + listText(names) + ")";
+}
+
+std::string windowText(const WindowSpec& window)
+{
+    if (window.everyMs == 0) return "sessions with a gap of " + spanText(window.sizeMs);
+    return "windows of " + spanText(window.sizeMs)
+           + (window.everyMs == window.sizeMs ? "" : " every " + spanText(window.everyMs))
+           + (window.offsetMs == 0 ? "" : " offset by " + spanText(window.offsetMs));
+}
+
+struct Description {
+    std::string kind;
+    std::string summary;
+    std::string state = {};
+    std::string computes = {};
+};
+
+struct Describer {
+    const Stage& stage;
+    const StageInput& input = stage.inputs.front();
+    std::string key = namesText(input.columns, input.key);
+
+    bool getsRetractions() const
+    {
+        for (const StageInput& one : stage.inputs)
+            if (one.retracts) return true;
+        return false;
+    }
+
+    std::string orderText(const std::vector<SortKey>& order) const
+    {
+        std::vector<std::string> keys;
+        keys.reserve(order.size());
+        for (const SortKey& one : order)
+            keys.push_back(input.columns[one.column].name + (one.descending ? " DESC" : ""));
+        return clause(" per ", key) + " by " + (keys.empty() ? "arrival" : listText(keys));
+    }
+
+    std::string callsText(const std::vector<Aggregation>& calls) const
+    {
+        std::vector<std::string> texts;
+        for (const Aggregation& call : calls) {
+            const bool star = call.function == "count" && call.arguments.empty();
+            texts.push_back(call.function + (call.distinct ? "(DISTINCT " : "(")
+                            + (star ? "*" : namesText(input.columns, call.arguments)) + ")");
+            if (call.filter) texts.back() += " FILTER (" + input.columns[*call.filter].name + ")";
+        }
+        return listText(texts);
+    }
+
+    Description operator()(const PassOperator& /*pass*/) const
+    {
+        return {"select", "pass rows through"};
+    }
+    Description operator()(const UpsertOperator& /*upsert*/) const
+    {
+        return {"upsert", "latest row per " + key, "one row per key, until it is deleted"};
+    }
+
+    Description operator()(const GroupOperator& group) const
+    {
+        if (group.partial) return {"group", stage.summary, {}, callsText(group.calls)};
+        const std::string calls = group.merges ? "merged partial results" : callsText(group.calls);
+        const std::string summary =
+            (group.calls.empty() ? "distinct" : "aggregate") + clause(" by ", key);
+        if (!group.window) return {"group", summary, "every group, without expiry", calls};
+        return {"window",
+                group.window->sizeMs == 1 ? summary : summary + " in " + windowText(*group.window),
+                "until the watermark closes the window", calls};
+    }
+
+    Description operator()(const JoinOperator& join) const
+    {
+        constexpr std::array kJoinNames = {"inner", "left", "right", "full", "semi", "anti"};
+        const StageInput& right = stage.inputs.back();
+        const auto life = [&](bool bounded) {
+            return bounded          ? "until the watermark passes the bound"
+                   : join.ttlMs > 0 ? "for " + spanText(join.ttlMs)
+                                    : "without expiry";
+        };
+        const std::string leftLife = life(join.upperMs.has_value());
+        const std::string rightLife = life(join.lowerMs.has_value());
+        std::vector<std::string> tests;
+        if (join.lowerMs) tests.push_back("right time - left time >= " + spanText(*join.lowerMs));
+        if (join.upperMs) tests.push_back("right time - left time <= " + spanText(*join.upperMs));
+        const std::string name = std::string(kJoinNames.at(static_cast<std::size_t>(join.kind)))
+                                 + (tests.empty() ? " join" : " interval join");
+        Fields combined;
+        for (const StageInput* const side : {&input, &right})
+            for (const Field& field : side->columns)
+                combined.push_back(
+                    {(side == &input ? "left." : "right.") + field.name, field.type});
+        if (join.condition) tests.push_back(scalarText(*join.condition, combined));
+        return {"join", name + (key.empty() ? " without a key" : " on " + key),
+                leftLife == rightLife ? "all rows, " + leftLife
+                                      : "left rows " + leftLife + "; right rows " + rightLife,
+                listText(tests)};
+    }
+
+    Description operator()(const TopOperator& top) const
+    {
+        return {"top",
+                "top " + std::to_string(top.limit)
+                    + (top.kind == RankKind::kRowNumber ? "" : " with ties") + orderText(top.order)
+                    + (top.newestFirst ? ", newest first" : ""),
+                top.perWindow       ? "until the watermark closes the window"
+                : getsRetractions() ? "all rows, without expiry"
+                                    : "the top rows of every key, without expiry"};
+    }
+
+    Description operator()(const OverOperator& over) const
+    {
+        return {"over",
+                "over " + (over.preceding ? std::to_string(*over.preceding) : "all")
+                    + " preceding rows" + orderText(over.order),
+                stage.retracts ? "all rows, without expiry"
+                               : "the current frame of every key, without expiry",
+                callsText(over.calls)};
+    }
+};
+
+std::string stepText(const Step& step, const Fields& before, const Fields& after)
+{
+    return std::visit(
+        Overloaded{
+            [&](const FilterStep& filter) {
+                return "filter " + scalarText(filter.condition, before);
+            },
+            [&](const ProjectStep& project) {
+                std::vector<std::string> values;
+                for (const Scalar& value : project.columns) {
+                    const std::string& name = after[values.size()].name;
+                    values.push_back(isColumn(value) ? before[idOf(value)].name
+                                                     : scalarText(value, before));
+                    if (values.back() != name) values.back() += " AS " + name;
+                }
+                return "select " + (values.empty() ? "no columns" : listText(values));
+            },
+            [&](const UnnestStep& unnest) { return "unnest " + scalarText(unnest.array, before); },
+            [&](const WindowStep& window) {
+                return "assign " + windowText(window.window) + " by "
+                       + before[window.timeColumn].name;
+            },
+            [](const ArrivalStep&) { return std::string("add proctime"); },
+            [&](const LookupStep& lookup) {
+                return "look up " + lookup.table + " by "
+                       + namesText(lookup.columns, lookup.keyColumns)
+                       + (lookup.condition ? " where " + scalarText(*lookup.condition, after) : "");
+            }},
+        step);
+}
+
+std::string stepsText(const std::vector<Step>& steps, Fields fields, const Fields& last,
+                      const char* indent)
+{
+    std::string text;
+    for (const Step& step : steps) {
+        Fields after = &step == &steps.back() ? last : fieldsAfter(step, fields);
+        text += indent + stepText(step, fields, after) + "\n";
+        fields = std::move(after);
+    }
+    return text;
+}
+
+std::string inputText(const Plan& plan, const Stage& stage, const StageInput& input)
+{
+    const bool joins = std::holds_alternative<JoinOperator>(stage.operation);
+    std::string text = !joins ? "  input: " : input.side == 0 ? "  left: " : "  right: ";
+    text += input.fromSource ? plan.sources[input.from].name : plan.stages[input.from].name;
+    text += clause("; key ", namesText(input.columns, input.key));
+    if (input.timeColumn)
+        text += (input.clock == Clock::kArrival ? "; processing time " : "; time ")
+                + input.columns[*input.timeColumn].name;
+    if (input.fromSource && input.delayMs > 0)
+        text += "; watermark delay " + spanText(input.delayMs);
+    return text + "\n"
+           + stepsText(input.steps,
+                       input.fromSource ? plan.sources[input.from].columns
+                                        : plan.stages[input.from].columns,
+                       input.columns, "    ");
+}
+
+std::string stageText(const Plan& plan, const Stage& stage)
+{
+    const Description description = std::visit(Describer{stage}, stage.operation);
+    std::string text = "\nStage " + stage.name + ": " + stage.summary + "\n";
+    for (const StageInput& input : stage.inputs)
+        text += inputText(plan, stage, input);
+    if (!description.computes.empty())
+        text += (description.kind == "join" ? "  condition: " : "  computes: ")
+                + description.computes + "\n";
+    if (!description.state.empty()) text += "  state: " + description.state + "\n";
+    text += stepsText(stage.steps, stage.emitted, stage.columns, "  then: ");
+    text += stage.retracts ? "  emits: inserts and retractions\n" : "  emits: inserts only\n";
+    if (!stage.output) return text;
+    const Output& output = plan.outputs[*stage.output];
+    return text + (output.materialized ? "  view: " : "  sink: ") + output.name + " "
+           + typedText(output.columns)
+           + clause("; primary key ", namesText(output.columns, output.primaryKey)) + "\n";
+}
+
+}  // namespace
+
+void nameStages(Plan& plan)
+{
+    std::size_t number = 0;
+    for (Stage& stage : plan.stages) {
+        const Description description = std::visit(Describer{stage}, stage.operation);
+        stage.name = description.kind + "-" + std::to_string(++number);
+        stage.summary = description.summary;
+    }
+}
+
+}  // namespace foreshard::sql::planner
+
+namespace foreshard::sql {
+
+std::string explainPlan(const Plan& plan)
+{
+    std::string text;
+    for (const SourceTable& source : plan.sources) {
+        text += "Source " + source.name + " " + planner::typedText(source.columns);
+        if (source.timeColumn) text += "; event time " + source.columns[*source.timeColumn].name;
+        text += source.envelope == Envelope::kNone ? "\n" : "; changelog\n";
+    }
+    for (const Stage& stage : plan.stages)
+        text += planner::stageText(plan, stage);
+    return text;
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,178 @@
+#pragma once
+// The logical plan: a graph of relational operations. The binder builds it, pushFilters() and
+// chooseOperators() refine it, and buildStages() turns it into a Plan.
+#include "engine/query/sql/problem.h"
+#include "engine/query/sql/terms.h"
+
+#include <deque>
+
+namespace foreshard::sql::planner {
+
+// What is known of a time column, relative to the source or stage that its rows last came from.
+struct TimeTrait {
+    Clock clock = Clock::kEvent;
+    std::int64_t delayMs = 0;  // no row on time is further below the watermark
+    std::int64_t lagMs = 0;    // the watermark is at most this far behind the clock
+    std::int64_t aheadMs = 0;  // no value is further ahead of the clock at the last source row
+    // The columns of one family differ only by their offsets.
+    std::size_t family = 0;
+    std::int64_t offsetMs = 0;
+    bool isWindowBound = false;
+    bool isEventTime = false;  // it derives from a WATERMARK column
+};
+
+struct Traits {
+    bool retracts = false;
+    std::map<ColumnId, TimeTrait> times = {};  // empty if it retracts
+    std::vector<ColumnSet> keys = {};          // each meets the rules of Output::primaryKey
+    ColumnSet notNull = {};
+
+    bool hasKeyWithin(const ColumnSet& columns) const;
+};
+
+struct BoundCall {
+    std::string function;
+    Scalars arguments = {};
+    std::optional<Scalar> filter = {};
+    bool distinct = false;
+    ColumnId result = 0;
+    TextPosition at = {};
+};
+
+struct BoundOrder {
+    Scalar value;
+    bool descending = false;
+    bool nullsFirst = false;
+    friend bool operator==(const BoundOrder&, const BoundOrder&) = default;
+};
+
+// The window of OVER.
+struct Frame {
+    Scalars partition = {};
+    std::vector<BoundOrder> order = {};
+    std::optional<std::uint64_t> preceding = {};
+    bool withPeers = false;
+    friend bool operator==(const Frame&, const Frame&) = default;
+};
+
+struct ScanNode {
+    SourceTable table;  // with all its stored columns
+    ColumnList columns;
+    std::int64_t delayMs = 0;
+};
+struct FilterNode {
+    Scalars conjuncts;
+};
+struct ProjectNode {
+    Definitions values;
+    bool hidesInput = false;  // otherwise the values are appended
+};
+// Its inputs define the same columns.
+struct UnionNode {};
+struct UnnestNode {
+    Scalar array;
+    bool outer = false;
+    ColumnList added = {};  // the element, and its number if that was asked for
+};
+struct WindowNode {
+    ColumnId time = 0;
+    WindowSpec spec = {};
+    ColumnList bounds = {};  // window_start, window_end, window_time
+    std::optional<Scalars> partition = {};
+};
+struct ArrivalNode {
+    ColumnId column = 0;
+};
+struct LookupNode {
+    LookupStep step;  // without columns and condition; its key columns are ColumnIds
+    ColumnList columns;
+    Scalars conjuncts = {};
+};
+struct JoinNode {
+    JoinOperator join;
+    Scalars conjuncts;  // after chooseOperators(), those that are neither keys nor time bounds
+    std::array<Scalars, 2> keys = {};
+    std::array<std::optional<ColumnId>, 2> times = {};
+    std::array<Scalars, 2> notIn = {};  // the operands of NOT IN
+};
+struct GroupNode {
+    Definitions keys;
+    std::vector<BoundCall> calls = {};
+    std::optional<WindowNode> window = {};
+};
+struct OverNode {
+    Frame frame;
+    std::vector<BoundCall> calls;
+    std::optional<ColumnId> time = {};
+};
+struct TopNode {
+    Frame frame;
+    TopOperator top;
+    ColumnId rank = 0;
+    std::optional<ColumnId> time = {};
+};
+struct UpsertNode {
+    Scalars key;
+};
+using Operation =
+    std::variant<ScanNode, FilterNode, ProjectNode, UnionNode, UnnestNode, WindowNode, ArrivalNode,
+                 LookupNode, JoinNode, GroupNode, OverNode, TopNode, UpsertNode>;
+
+struct Node {
+    Operation operation;
+    std::vector<Node*> inputs;
+    TextPosition at;
+    ColumnSet columns = {};
+    std::size_t consumers = 0;       // set by Graph::sorted()
+    ColumnSet filteredNotNull = {};  // by conditions that pushFilters() moved below this node
+    Traits traits = {};              // set by chooseOperators()
+    ColumnSet needed = {};           // set by markNeededColumns()
+};
+
+struct ClockUse {
+    std::int64_t reachMs = 0;  // as in Plan
+    bool eventTime = false;
+};
+
+struct Root {
+    Output output;  // with the declared primary key
+    Node* node = nullptr;
+    ColumnList columns;
+    TextPosition at;
+};
+
+class Graph {
+public:
+    Node* add(Operation operation, std::vector<Node*> inputs, TextPosition at);
+    // These two return `input` if there is nothing to do.
+    Node* filter(Node* input, Scalars conjuncts);
+    Node* extend(Node* input, Definitions values);
+    // The nodes that the roots use, each after its inputs.
+    std::vector<Node*> sorted();
+    Status checkSize(TextPosition at) const;
+
+    ColumnId addColumn(Field field);
+    // The column that has this value. A new one is added to `definitions`.
+    ColumnId columnFor(const Scalar& value, const std::string& name, Definitions& definitions);
+    void rename(ColumnId id, const std::string& name) { fields_[id].name = name; }
+    const Field& field(ColumnId id) const { return fields_[id]; }
+    Scalar column(ColumnId id) const { return Scalar::column(id, fields_[id].type); }
+    // A short name for a computed column.
+    std::string describe(const Scalar& value) const;
+
+    std::vector<Root> roots;
+
+private:
+    std::deque<Node> nodes_;
+    Fields fields_;
+};
+
+// Moves conditions towards the sources and into joins, and turns a limit on a rank into a top-N.
+void pushFilters(Graph& graph);
+// Derives the traits of each node, and from them how the node runs.
+Result<ClockUse> chooseOperators(Graph& graph);
+// `timed`: sources keep their time columns.
+void markNeededColumns(Graph& graph, bool timed);
+Result<Plan> buildStages(Graph& graph, std::int64_t reachMs);
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,73 @@
+#include "engine/query/sql/problem.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace foreshard::sql::planner {
+namespace {
+
+char lowerLetter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+}  // namespace
+
+Error located(TextPosition at, const Error& error)
+{
+    return {error.code == Errc::kUnsupported ? error.code : Errc::kInvalid,
+            std::to_string(at.line) + ":" + std::to_string(at.column) + ": " + error.message};
+}
+
+Error invalidAt(TextPosition at, const std::string& problem)
+{
+    return located(at, Error{Errc::kInvalid, problem});
+}
+
+Error refusedAt(TextPosition at, const std::string& what, const std::string& advice)
+{
+    return located(at, Error{Errc::kUnsupported, what + " is not supported: " + advice});
+}
+
+Error tooLargeAt(TextPosition at, const std::string& what, std::size_t limit,
+                 const std::string& units)
+{
+    return invalidAt(at, what + " has more than " + std::to_string(limit) + " " + units
+                             + ": shorten it or split it");
+}
+
+TextPosition positionOf(const Error& error)
+{
+    TextPosition at;
+    const char* const end = error.message.data() + error.message.size();
+    const char* const colon = std::from_chars(error.message.data(), end, at.line).ptr;
+    if (at.line > 0 && colon != end) std::from_chars(colon + 1, end, at.column);
+    return at;
+}
+
+std::string lowerCase(std::string text)
+{
+    for (char& c : text)
+        c = lowerLetter(c);
+    return text;
+}
+
+std::string upperCase(std::string text)
+{
+    for (char& c : text)
+        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+    return text;
+}
+
+bool sameName(std::string_view a, std::string_view b)
+{
+    return std::equal(a.begin(), a.end(), b.begin(), b.end(),
+                      [](char x, char y) { return lowerLetter(x) == lowerLetter(y); });
+}
+
+std::string listText(const std::vector<std::string>& items)
+{
+    std::string text;
+    for (const std::string& item : items)
+        text.append(text.empty() ? "" : ", ").append(item);
+    return text;
+}
+
+}  // namespace foreshard::sql::planner

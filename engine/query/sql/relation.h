@@ -1,0 +1,36 @@
+#pragma once
+// A node of the graph with the names by which a query sees its columns.
+#include "engine/query/sql/graph.h"
+#include "engine/query/sql/syntax.h"
+
+namespace foreshard::sql::planner {
+
+struct NamedColumn {
+    std::string name;
+    ColumnId id = 0;
+    std::string table = {};
+    bool hidden = false;  // * does not list it
+    bool merged = false;  // by USING: only found with its table's name
+};
+
+struct Relation {
+    Node* node = nullptr;
+    std::vector<NamedColumn> columns = {};
+    std::optional<ColumnId> arrival = {};  // of proctime(), once it was called
+
+    // `table` may be empty. Nothing: there is no such column. Fails if there are several.
+    Result<std::optional<ColumnId>> find(const std::string& table, const std::string& name,
+                                         TextPosition at) const;
+    // The position of a column that must exist. `owner` is for the message.
+    Result<std::size_t> placeOf(const Syntax& name, const std::string& owner) const;
+    bool hasTable(const std::string& table) const;
+    // The error for a name that find() does not know.
+    Error missing(const std::string& table, const std::string& name, TextPosition at) const;
+    // Gives the names of a list to the first columns.
+    Status rename(const Syntax& names);
+    Status checkUniqueNames(TextPosition at) const;
+    std::vector<std::string> names() const;
+    ColumnList ids() const;
+};
+
+}  // namespace foreshard::sql::planner

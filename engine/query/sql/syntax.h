@@ -1,0 +1,28 @@
+#pragma once
+// The parse tree of a statement, with the node and field names of PostgreSQL 15 (parsenodes.h).
+#include "engine/query/sql/tokens.h"
+
+namespace foreshard::sql::planner {
+
+// A node, a list or a value. Fields that are false, zero or empty are absent.
+struct Syntax {
+    std::string type = {};   // of a node
+    std::string field = {};  // in its parent; empty in a list
+    std::string text = {};   // of a value. Names have the user's spelling.
+    TextPosition at = {};
+    std::vector<Syntax> items = {};
+
+    // An empty value if the field is absent.
+    const Syntax& operator[](std::string_view name) const;
+    bool has(std::string_view name) const { return !(*this)[name].field.empty(); }
+    // Of a list of names.
+    std::vector<std::string> texts() const;
+};
+
+// The tree has only what supported_syntax.h allows.
+Result<Syntax> parseStatement(Tokens tokens);
+// In lower case; empty unless `node` is a call.
+std::string calledName(const Syntax& node);
+std::vector<std::string> sqlKeywords();
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,38 @@
+#pragma once
+// A CREATE TABLE statement. Queries decide whether the table is a source, a lookup table or a sink.
+#include "engine/query/sql/relation.h"
+
+namespace foreshard::sql::planner {
+
+struct Catalog;
+
+class TableDefinition {
+public:
+    static Result<TableDefinition> declare(const Syntax& statement, Catalog& catalog);
+
+    bool isDatabase() const;
+    // With the stored columns. If none are declared, a sink gets `queried`, and others are
+    // inferred.
+    Result<SourceTable> open(TableUse use, const CompileOptions& options,
+                             const Fields& queried = {}) const;
+    // The rows of the table as a source, with its computed columns.
+    Result<Relation> scan(Catalog& catalog) const;
+
+private:
+    Status addOption(const Syntax& option);
+    Status chooseEnvelope();
+    Status addColumn(const Syntax& column);
+    Status addConstraint(const Syntax& constraint, const Syntax& column);
+    Result<Relation> scanOf(SourceTable table, Catalog& catalog) const;
+    Status bindWatermark(ScanNode& scan, Relation& rows, Catalog& catalog) const;
+    std::string option(const std::string& name) const;
+
+    SourceTable table_;
+    TextPosition at_;
+    std::vector<Syntax> key_;
+    std::vector<Syntax> watermark_;                 // the column and the expression
+    std::map<std::size_t, Syntax> computed_;        // by position among all columns
+    std::map<std::size_t, DataType> elementTypes_;  // by position among the stored ones
+};
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,76 @@
+// An open entry is marked `touched`, and its bytes are not counted in the state's size.
+#include "engine/query/state/entry_store.h"
+
+#include "engine/query/state/key_changes.h"
+#include "engine/query/state/state_spill.h"
+
+namespace foreshard {
+
+EntryStore::EntryStore(KeyedState& state)
+    : state_(state), table_(state.table()), spilled_(state.spilled_)
+{
+    state.beginFrame();
+}
+
+EntryStore::~EntryStore()
+{
+    // An entry that was erased and reused is listed twice.
+    for (KeyEntry* const entry : opened_)
+        if (entry->touched) close(*entry);
+}
+
+KeyEntry* EntryStore::findSpilled(BytesView key, std::uint64_t hash) const
+{
+    KeyEntry* const entry = KeyedState::Changes(state_).find(key, hash);
+    // Operators rely on finding the entries that others refer to.
+    if (!state_.spill_->status().ok()) throw StateUnreadable();
+    return entry;
+}
+
+KeyEntry& EntryStore::open(BytesView key, std::uint64_t hash)
+{
+    KeyEntry* const found = find(key, hash);
+    KeyEntry& entry = found != nullptr ? *found : state_.add(key, hash);
+    open(entry);
+    return entry;
+}
+
+void EntryStore::beginChange(KeyEntry& entry)
+{
+    if (entry.changedIn != state_.packNumber_) KeyedState::Changes(state_).markChanged(entry);
+    entry.touched = 1;
+    state_.keyBytes_ -= bytes(entry).size();
+    opened_.push_back(&entry);
+}
+
+void EntryStore::close(KeyEntry& entry)
+{
+    const std::size_t size = bytes(entry).size();
+    entry.touched = 0;
+    state_.keyBytes_ += size;
+    if (size == 0 && word(entry) == 0) KeyedState::Changes(state_).forgetIfSpent(entry);
+}
+
+void EntryStore::erase(KeyEntry& entry)
+{
+    open(entry);
+    storeNumber(entry.fixed(), kNeverMs);
+    setWord(entry, 0);
+    if (entry.rest) entry.rest->clear();
+    close(entry);
+}
+
+void EntryStore::changeTimer(KeyEntry& entry, std::int64_t ms)
+{
+    open(entry);
+    storeNumber(entry.fixed(), ms);
+    if (ms != kNeverMs) state_.timers().add(entry, ms, keyHash(entry.key()));
+}
+
+KeyEntry* EntryStore::nextDue(std::int64_t ms)
+{
+    const TimerQueue::Timer* const next = state_.timers().next();
+    return next != nullptr && next->ms <= ms ? next->entry : nullptr;
+}
+
+}  // namespace foreshard

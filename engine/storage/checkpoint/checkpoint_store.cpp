@@ -1,0 +1,308 @@
+#include "engine/storage/checkpoint/checkpoint_store.h"
+
+#include "engine/common/base/crc32c.h"
+#include "engine/storage/checkpoint/checkpoint_object.h"
+#include "engine/storage/checkpoint/state_file_collector.h"
+#include "engine/common/env/repository.h"
+#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/little_endian.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+using Take = std::function<Status(const CheckpointData&)>;
+
+constexpr std::uint64_t kReadAtOnce = kPayloadMax + kEnvelopeHeadBytes;
+
+// Of one record its own checksum; of several, that of their checksums in a row.
+std::uint32_t checksumOf(const std::vector<std::uint32_t>& records)
+{
+    if (records.size() == 1) return records.front();
+    Bytes all;
+    for (const std::uint32_t crc : records)
+        appendNumber(all, crc);
+    return crc32c(all);
+}
+
+Error damaged(const CheckpointInfo& info, const std::string& where)
+{
+    return {Errc::kCorrupt,
+            "checkpoint " + std::to_string(info.id.value) + " of shard "
+                + std::to_string(info.shard.value) + " is damaged in " + where
+                + ": the disk or another program changed it: restore the file from a backup"};
+}
+
+// Its records, one after the other, each with a part of the state.
+Pieces seal(const CheckpointInfo& info, const Pieces& state, const Bytes& outputs)
+{
+    Pieces sealed;
+    for (const SharedBytes& part : state) {
+        sealed.emplace_back(encodeCheckpointData(
+            {info.shard, info.epoch, info.n, info.kind, part, sealed.empty() ? outputs : Bytes{}}));
+    }
+    return sealed;
+}
+
+Status give(BytesView record, const std::string& where, const CheckpointInfo& info,
+            const Take& take)
+{
+    FS_TRY(const CheckpointData data, decodeCheckpointData(record));
+    if (data.shard == info.shard && data.n == info.n) return take(data);
+    return Error{Errc::kCorrupt, where
+                                     + " contains a different checkpoint than the control log "
+                                       "records: the files do not belong together: restore both "
+                                       "from the same backup"};
+}
+
+bool holds(BytesView sealed, const CheckpointInfo& info)
+{
+    if (sealed.size() != info.bytes) return false;
+    std::vector<std::uint32_t> records;
+    while (!sealed.empty()) {
+        const Result<EnvelopeView> envelope = openEnvelope(sealed);
+        if (!envelope.ok()) return false;
+        records.push_back(envelope->crc);
+        sealed.remove_prefix(envelope->size);
+    }
+    return !records.empty() && checksumOf(records) == info.crc;
+}
+
+// REQUIRES: it holds.
+Status giveAll(BytesView sealed, const std::string& where, const CheckpointInfo& info,
+               const Take& take)
+{
+    while (!sealed.empty()) {
+        FS_TRY(const EnvelopeView envelope, openEnvelope(sealed));
+        FS_TRY_STATUS(give(sealed.substr(0, envelope.size), where, info, take));
+        sealed.remove_prefix(envelope.size);
+    }
+    return {};
+}
+
+// What lies at its place, which may be anything.
+Result<Bytes> cachedCopy(Disk& disk, const std::string& path, const CheckpointInfo& info)
+{
+    FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
+    if (info.bytes > file->size()) return Bytes{};
+    return file->read(info.position, static_cast<std::size_t>(info.bytes));
+}
+
+Status fetch(Repository& repository, const CheckpointInfo& info, const Take& take)
+{
+    CheckpointObject object{storedAt(info), info.epoch};
+    Result<Bytes> sealed = repository.get(objectName(object));
+    // One that a shard was set back to is listed with the epoch of that, and written in one before.
+    while (info.setsBack && object.epoch.value > 0 && !sealed.ok()
+           && sealed.error().code == Errc::kNotFound) {
+        --object.epoch.value;
+        sealed = repository.get(objectName(object));
+    }
+    if (!sealed.ok()) return sealed.error();
+    const std::string where = "the repository's object " + objectName(object);
+    return holds(*sealed, info) ? giveAll(*sealed, where, info, take) : damaged(info, where);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(Env& env,
+                                                               const DataDirectory& dataDirectory,
+                                                               NodeId node,
+                                                               std::uint64_t segmentBytesMax)
+{
+    std::unique_ptr<CheckpointStore> store(new CheckpointStore(env, dataDirectory, node));
+    const std::string directory = dataDirectory.checkpoints(node);
+    // Checkpoints that an earlier incarnation of the node left unfinished (or is still writing) are
+    // not listed anywhere. This incarnation writes to a fresh segment, so that the old one needs
+    // neither reading nor cutting.
+    const auto nothing = [](JournalPosition, BytesView) { return Status{}; };
+    FS_TRY(store->journal_, Journal::open(env, {directory, segmentBytesMax, true}, nothing));
+    return store;
+}
+
+void CheckpointStore::store(CheckpointInfo info, Pieces state,
+                            std::function<void(Result<CheckpointInfo>)> done, Bytes outputs)
+{
+    auto published = [this, done = std::move(done), outputs = std::move(outputs)](
+                         const Status& files, const CheckpointInfo& whole,
+                         const Pieces& parts) mutable {
+        if (!files.ok()) return done(files.error());
+        rowFiles_.whenDurable(
+            lifetime_.guard([this, whole, parts, done = std::move(done),
+                             outputs = std::move(outputs)](const Status& rows) mutable {
+                if (!rows.ok()) return done(rows.error());
+                sealAndAppend(whole, parts, std::move(done), std::move(outputs));
+            }));
+    };
+    if (!stateFiles_) return published({}, info, state);
+    stateFiles_->publish(info, std::move(state), std::move(published));
+}
+
+void CheckpointStore::useStateFiles(const std::shared_ptr<SpillStore>& spill)
+{
+    constexpr Nanos kTimeToRestore = 30s;  // shards may still need what an earlier process left
+    stateFiles_ = std::make_shared<StateFilePublisher>(env_, spill);
+    if (env_.disk.repository() == nullptr) return;
+    cachedStateFiles_ =
+        std::make_shared<StateFileCollector>(env_, spill->options().dataDirectory, spill);
+    trimStateFilesAfter(kTimeToRestore);
+}
+
+void CheckpointStore::trimStateFilesAfter(Nanos delay)
+{
+    // The next round retries after a failure; a faulty disk shows in writes.
+    env_.strand.postAfter(delay, lifetime_.guard([this] {
+        cachedStateFiles_->collect({}, [this](const Status&) { trimStateFilesAfter(5s); });
+    }));
+}
+
+void CheckpointStore::sealAndAppend(CheckpointInfo info, Pieces state,
+                                    std::function<void(Result<CheckpointInfo>)> done, Bytes outputs)
+{
+    info.node = node_;
+    if (sizeOf(state) + outputs.size() <= kSealedHereMax) {
+        Pieces sealed = seal(info, state, outputs);
+        return append(std::move(info), std::move(sealed), std::move(done));
+    }
+    auto back = lifetime_.guard(
+        [this, done = std::move(done)](const CheckpointInfo& stored, const Pieces& sealed) {
+            append(stored, sealed, done);
+        });
+    env_.disk.workLater(
+        [info = std::move(info), state = std::move(state), outputs = std::move(outputs),
+         back]() mutable -> Disk::Then {
+            return
+                [info, sealed = seal(info, state, outputs), back]() mutable { back(info, sealed); };
+        },
+        env_.strand);
+}
+
+void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
+                             std::function<void(Result<CheckpointInfo>)> done)
+{
+    info.bytes = sizeOf(sealed);
+    std::vector<std::uint32_t> records;
+    for (const SharedBytes& record : sealed) {
+        const Result<EnvelopeHead> head = peekEnvelope(record);
+        FS_CHECK(head.ok());
+        records.push_back(head->crc);
+    }
+    info.crc = checksumOf(records);
+    struct Storing {
+        CheckpointInfo info;
+        int copiesLeft = 1;  // 0: it has been answered
+    };
+    Repository* const repository = env_.disk.repository();
+    const auto storing = std::make_shared<Storing>(Storing{info, repository == nullptr ? 1 : 2});
+    const auto stored = lifetime_.guard([storing, done](const Status& status) {
+        if (storing->copiesLeft == 0) return;
+        storing->copiesLeft = status.ok() ? storing->copiesLeft - 1 : 0;
+        if (!status.ok()) return done(status.error());
+        if (storing->copiesLeft == 0) done(storing->info);
+    });
+    const Result<JournalPosition> at = journal_->append(sealed, stored);
+    if (!at.ok()) return done(at.error());
+    storing->info.file = segmentPath(DataDirectory::names().checkpoints(node_), at->segment);
+    storing->info.position = at->position;
+    if (repository == nullptr) return;
+    repository->put(objectName({storedAt(storing->info), info.epoch}), std::move(sealed),
+                    env_.strand, stored);
+    trimCache();
+}
+
+void CheckpointStore::trimCache()
+{
+    const auto& segments = journal_->segmentBytes();
+    while (segments.size() > 1 && journal_->totalBytes() > kCacheBytes) {
+        // The next checkpoint tries again; a disk that is at fault shows in appends.
+        if (!journal_->remove(segments.begin()->first).ok()) return;
+    }
+}
+
+Status CheckpointStore::read(Disk& disk, const DataDirectory& dataDirectory,
+                             const CheckpointInfo& info, const Take& take)
+{
+    return readStored(disk, dataDirectory, info, [&](const CheckpointData& data) -> Status {
+        if (!StateManifest::isOne(data.state)) return take(data);
+        FS_TRY_STATUS(take({data.shard, data.epoch, data.n, data.kind, {}, data.outputs}));
+        return expandManifest(disk, dataDirectory, data.state, [&](Bytes pack) {
+            return take({data.shard, data.epoch, data.n, data.kind, std::move(pack)});
+        });
+    });
+}
+
+Status CheckpointStore::readStored(Disk& disk, const DataDirectory& dataDirectory,
+                                   const CheckpointInfo& info, const Take& take)
+{
+    if (disk.repository() != nullptr) {
+        const std::string path = dataDirectory.at(info.file);
+        const Result<Bytes> cached = cachedCopy(disk, path, info);
+        if (cached.ok() && holds(*cached, info)) return giveAll(*cached, path, info, take);
+    }
+    return readKept(disk, dataDirectory, info, take);
+}
+
+Status CheckpointStore::readKept(Disk& disk, const DataDirectory& dataDirectory,
+                                 const CheckpointInfo& info, const Take& take)
+{
+    if (Repository* const repository = disk.repository()) return fetch(*repository, info, take);
+    const std::string path = dataDirectory.at(info.file);
+    const std::string where = path + " at offset " + std::to_string(info.position);
+    FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
+    std::vector<std::uint32_t> records;
+    Bytes buffer;
+    BytesView sealed;  // what is left of it
+    for (std::uint64_t done = 0; done < info.bytes;) {
+        Result<EnvelopeView> envelope = openEnvelope(sealed);
+        if (!envelope.ok()) {
+            const std::uint64_t length = std::min(kReadAtOnce, info.bytes - done);
+            FS_TRY(buffer, file->read(info.position + done, static_cast<std::size_t>(length)));
+            sealed = buffer;
+            envelope = openEnvelope(sealed);
+        }
+        if (!envelope.ok()) return damaged(info, where);
+        records.push_back(envelope->crc);
+        done += envelope->size;
+        FS_TRY_STATUS(give(sealed.substr(0, envelope->size), where, info, take));
+        sealed.remove_prefix(envelope->size);
+    }
+    const bool whole = !records.empty() && checksumOf(records) == info.crc;
+    return whole ? Status{} : damaged(info, where);
+}
+
+Result<std::vector<CheckpointStore::Part>> CheckpointStore::load(
+    Disk& disk, const DataDirectory& dataDirectory, const std::vector<CheckpointInfo>& chain,
+    CheckpointId* bad, SpillStore* spill)
+{
+    std::vector<Part> parts;
+    for (const CheckpointInfo& info : chain) {
+        if (bad != nullptr) *bad = info.id;
+        const auto keep = [&](const CheckpointData& data) -> Status {
+            parts.push_back({info.id, data.state});
+            if (spill == nullptr || !StateManifest::isOne(data.state)) return {};
+            FS_TRY(StateManifest manifest, StateManifest::decode(data.state));
+            FS_TRY_STATUS(spill->open(disk, manifest));
+            parts.back().files = std::make_shared<StateManifest>(std::move(manifest));
+            return {};
+        };
+        FS_TRY_STATUS((spill == nullptr ? read : readStored)(disk, dataDirectory, info, keep));
+    }
+    if (bad != nullptr) *bad = {};
+    return parts;
+}
+
+Result<Bytes> CheckpointStore::loadOutputs(Disk& disk, const DataDirectory& dataDirectory,
+                                           const CheckpointInfo& info)
+{
+    Bytes outputs;
+    FS_TRY_STATUS(
+        readStored(disk, dataDirectory, info, [&outputs](const CheckpointData& data) -> Status {
+            outputs += data.outputs;
+            return {};
+        }));
+    return outputs;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,15 @@
+#pragma once
+// The encoding of a HistoryPeriod in a command reply; see FORMAT.md. Pure.
+#include "engine/common/base/result.h"
+#include "engine/common/model/history_period.h"
+
+namespace foreshard {
+
+Bytes encodePeriod(const HistoryPeriod& period);
+// kUnsupported for another version, kCorrupt for damaged bytes.
+Result<HistoryPeriod> decodePeriod(BytesView bytes);
+
+// True if all times are plausible and all samples are in order. Readers rely on both.
+bool isWellFormed(const HistoryPeriod& period);
+
+}  // namespace foreshard

@@ -1,0 +1,201 @@
+#include "engine/common/base/result.h"  // first: moc 6.4 cannot begin with <compare>, as ids.h does
+#include "engine/forecast/predict/interval_policy.h"
+#include "engine/forecast/predict/load_classifier.h"
+
+#include <QTest>
+
+using namespace foreshard;
+
+class LoadPolicyTest : public QObject {
+    Q_OBJECT
+private Q_SLOTS:
+    void classify_withinTheMargin_keepsTheClass();
+    void classify_beforeASecondHasPassed_keepsTheClass();
+    void classify_firstTime_takesTheClassAtOnce();
+    void classify_withScaledThresholds_usesThem();
+    void classify_onAnIdleMachine_isWhatStandsOut();
+    void decide_byClass_isTheClassInterval();
+    void decide_whenOverridden_isTheOverride();
+    void decide_whenFixed_isTheFixedInterval();
+    void promise_whenLoadGrows_shortensTheInterval();
+    void promise_forSeveralShards_isOfTheirNode();
+    void promise_whenIdle_isTheLongestInterval();
+    void promise_whenOverloaded_saysItCannotBeKept();
+    void promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain();
+    void promise_whenCheckpointsAreDear_keepsToItsShareOfTheTime();
+    void promise_ofBytes_limitsTheInterval();
+};
+
+void LoadPolicyTest::classify_withinTheMargin_keepsTheClass()
+{
+    LoadClassifier classifier;
+    Instant now;
+    QCOMPARE(classifier.classify({}, 690'000, 0, now), LoadClass::kMedium);
+    now = now + 5s;
+    QCOMPARE(classifier.classify({}, 740'000, 0, now), LoadClass::kMedium);
+    QCOMPARE(classifier.classify({}, 760'000, 0, now), LoadClass::kHigh);
+    now = now + 5s;
+    QCOMPARE(classifier.classify({}, 660'000, 0, now), LoadClass::kHigh);
+    QCOMPARE(classifier.classify({}, 640'000, 0, now), LoadClass::kMedium);
+    now = now + 5s;
+    QCOMPARE(classifier.classify({}, 310'000, 0, now), LoadClass::kMedium);
+    QCOMPARE(classifier.classify({}, 290'000, 0, now), LoadClass::kLow);
+    now = now + 5s;
+    QCOMPARE(classifier.classify({}, 390'000, 0, now), LoadClass::kLow);
+    QCOMPARE(classifier.classify({}, 900'000, 0, now), LoadClass::kHigh);
+}
+
+void LoadPolicyTest::classify_beforeASecondHasPassed_keepsTheClass()
+{
+    LoadClassifier classifier;
+    Instant now;
+    QCOMPARE(classifier.classify({}, 100'000, 0, now), LoadClass::kLow);
+    QCOMPARE(classifier.classify({}, 900'000, 0, now + 999ms), LoadClass::kLow);
+    QCOMPARE(classifier.classify({}, 900'000, 0, now + 1s), LoadClass::kHigh);
+    QCOMPARE(classifier.classify({}, 0, 0, now + 1900ms), LoadClass::kHigh);
+    QCOMPARE(classifier.classify({}, 0, 0, now + 2s), LoadClass::kLow);
+}
+
+void LoadPolicyTest::classify_firstTime_takesTheClassAtOnce()
+{
+    LoadClassifier classifier;
+    QCOMPARE(classifier.classify(ShardId{1}, 700'000, 0, {}), LoadClass::kHigh);
+    QCOMPARE(classifier.classify(ShardId{2}, 350'000, 0, {}), LoadClass::kMedium);
+    QCOMPARE(classifier.classify(ShardId{3}, 349'000, 0, {}), LoadClass::kLow);
+}
+
+void LoadPolicyTest::classify_withScaledThresholds_usesThem()
+{
+    LoadClassifier classifier({.high = 175'000, .medium = 87'000, .margin = 12'000});
+    QCOMPARE(classifier.classify({}, 180'000, 0, {}), LoadClass::kHigh);
+}
+
+void LoadPolicyTest::classify_onAnIdleMachine_isWhatStandsOut()
+{
+    LoadClassifier classifier;
+    QCOMPARE(classifier.classify(ShardId{1}, 900, 2.2, {}), LoadClass::kHigh);
+    QCOMPARE(classifier.classify(ShardId{2}, 600, 1.6, {}), LoadClass::kMedium);
+    QCOMPARE(classifier.classify(ShardId{3}, 400, 1.1, {}), LoadClass::kLow);
+    // Near a threshold the class stays.
+    const Instant later = Instant{} + 10s;
+    QCOMPARE(classifier.classify(ShardId{1}, 900, 1.9, later), LoadClass::kHigh);
+    QCOMPARE(classifier.classify(ShardId{3}, 900, 1.25, later), LoadClass::kLow);
+    QCOMPARE(classifier.classify(ShardId{3}, 700'000, 1.5, later), LoadClass::kMedium);
+}
+
+void LoadPolicyTest::decide_byClass_isTheClassInterval()
+{
+    const auto decide = [](LoadClass loadClass, Ppm predicted) {
+        return decideInterval({}, {.loadClass = loadClass, .predicted = predicted, .node = {}});
+    };
+    QCOMPARE(decide(LoadClass::kHigh, 203'000).ms, 100U);
+    QCOMPARE(decide(LoadClass::kHigh, 203'000).reason,
+             std::string("high: predicted 20 % of a node"));
+    QCOMPARE(decideInterval({}, {.predicted = 300, .apart = 3, .node = {}}).reason,
+             std::string("low: predicted 0.03 % of a node, 3.0 times the mean shard"));
+    // It stays high a little below the threshold, and says so.
+    IntervalInputs near{.loadClass = LoadClass::kHigh, .predicted = 690'000, .node = {}};
+    near.closeTo = LoadClassifier().bare(near.predicted, 0);
+    QCOMPARE(decideInterval({}, near).reason,
+             std::string("high: predicted 69 % of a node, close to medium"));
+    QCOMPARE(decide(LoadClass::kMedium, 100'000).ms, 500U);
+    QCOMPARE(decide(LoadClass::kLow, 10'000).ms, 1000U);
+}
+
+void LoadPolicyTest::decide_whenOverridden_isTheOverride()
+{
+    const auto decision =
+        decideInterval({}, {.overrideMs = 250, .loadClass = LoadClass::kHigh, .node = {}});
+    QCOMPARE(decision.ms, 250U);
+    QVERIFY(decision.reason.find("override") != std::string::npos);
+}
+
+void LoadPolicyTest::decide_whenFixed_isTheFixedInterval()
+{
+    const auto decision = decideInterval({.kind = PolicyKind::kFixed, .fixedMs = 300}, {});
+    QCOMPARE(decision.ms, 300U);
+    QCOMPARE(decision.reason, std::string("fixed: 300 ms"));
+}
+
+// The promise of a second for a shard that shares its node with nobody, or with `others`.
+IntervalInputs inputsOf(double load, double others = 0, Nanos cost = 1ms)
+{
+    IntervalInputs inputs;
+    inputs.load = load;
+    inputs.checkpointCost = cost;
+    inputs.restoreTime = 50ms;
+    inputs.node.load = load + others;
+    inputs.node.roots = std::sqrt(toSeconds(cost) * load) + std::sqrt(toSeconds(cost) * others);
+    return inputs;
+}
+
+void LoadPolicyTest::promise_whenLoadGrows_shortensTheInterval()
+{
+    // (0.8 - 0.05) * 0.5 - 0.5 * 0.05 = 0.35 s of work at half load: every 700 ms.
+    const auto half = decidePromise({}, inputsOf(0.5));
+    QVERIFY(half.ms == 699U || half.ms == 700U);
+    QVERIFY(half.reachable);
+    QVERIFY(decidePromise({}, inputsOf(0.3)).ms > half.ms);
+    QVERIFY(decidePromise({}, inputsOf(0.6)).ms < half.ms);
+}
+
+void LoadPolicyTest::promise_forSeveralShards_isOfTheirNode()
+{
+    const auto busy = decidePromise({}, inputsOf(0.4, 0.1));
+    const auto calm = decidePromise({}, inputsOf(0.1, 0.4));
+    QVERIFY(busy.ms < calm.ms);
+    // Together they have as much behind their checkpoints as one that does all of it.
+    const double behind = 0.4 * busy.ms + 0.1 * calm.ms;
+    QVERIFY(std::abs(behind - 350) < 2);
+}
+
+void LoadPolicyTest::promise_whenIdle_isTheLongestInterval()
+{
+    QCOMPARE(decidePromise({}, inputsOf(0)).ms, 10000U);
+    QCOMPARE(decidePromise({}, inputsOf(0.001)).ms, 10000U);
+    IntervalInputs outputsWait = inputsOf(0.001);
+    outputsWait.longest = 1s;
+    QCOMPARE(decidePromise({}, outputsWait).ms, 1000U);
+}
+
+void LoadPolicyTest::promise_whenOverloaded_saysItCannotBeKept()
+{
+    // Its checkpoints are as close as its time allows, and it is back in time for now.
+    QVERIFY(decidePromise({}, inputsOf(0.95)).reachable);
+    IntervalInputs behind = inputsOf(0.95);
+    behind.node.queued = 1.2;
+    const auto decision = decidePromise({}, behind);
+    QVERIFY(!decision.reachable);
+    QVERIFY(decision.ms >= 50U);
+    QVERIFY(decision.reason.find("cannot be met") != std::string::npos);
+}
+
+void LoadPolicyTest::promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain()
+{
+    IntervalInputs slow = inputsOf(0.01);
+    slow.restoreTime = 5s;
+    const auto decision = decidePromise({}, slow);
+    QVERIFY(!decision.reachable);
+    QVERIFY(decision.ms >= 1000U);
+}
+
+void LoadPolicyTest::promise_whenCheckpointsAreDear_keepsToItsShareOfTheTime()
+{
+    // 100 ms each and at most a tenth of the time: one a second, whatever was promised.
+    const auto decision = decidePromise({}, inputsOf(0.7, 0, 100ms));
+    QVERIFY(decision.ms >= 999U);
+    QVERIFY(decision.reason.find("too much of the node's time") != std::string::npos);
+    QVERIFY(!decidePromise({}, inputsOf(0.7, 0, 200ms)).reachable);
+}
+
+void LoadPolicyTest::promise_ofBytes_limitsTheInterval()
+{
+    IntervalInputs inputs = inputsOf(0.01);
+    inputs.node.bytesPerSecond = 1e6;
+    IntervalPolicySetting policy;
+    policy.bufferedBytesMax = 500'000;
+    QCOMPARE(decidePromise(policy, inputs).ms, 500U);
+}
+
+QTEST_GUILESS_MAIN(LoadPolicyTest)
+#include "tst_load_policy.moc"

@@ -1,0 +1,4 @@
+fs_add_test(tst_exact_sum SOURCES tst_exact_sum.cpp DEPENDS fs_engine_state)
+fs_add_test(tst_key_table SOURCES tst_key_table.cpp DEPENDS fs_engine_state)
+fs_add_test(tst_keyed_state SOURCES tst_keyed_state.cpp DEPENDS fs_engine_archive)
+fs_add_test(tst_timed_state SOURCES tst_timed_state.cpp DEPENDS fs_engine_simulation)

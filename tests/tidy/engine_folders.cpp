@@ -1,0 +1,284 @@
+#include "tests/tidy/engine_folders.h"
+
+namespace foreshard::tidy {
+namespace {
+
+// Between the ten top-level folders. docs/internals/modules.md describes them.
+const FolderTable kLayers = {
+    {"common", {}},
+    {"storage", {"common"}},
+    {"connectors", {"common"}},
+    {"query", {"common", "storage", "connectors"}},
+    {"forecast", {"common", "connectors"}},
+    {"dataflow", {"common", "storage", "connectors", "query"}},
+    {"control", {"common", "storage", "forecast"}},
+    {"cluster", {"common", "storage", "connectors", "query", "dataflow", "control"}},
+    {"job", {"common", "storage", "connectors", "query", "forecast", "dataflow", "control"}},
+    {"simulation",
+     {"common", "storage", "connectors", "query", "forecast", "dataflow", "control", "cluster",
+      "job"}},
+};
+
+// Every folder outside common may include these, so the rows below omit them.
+const Names kValueTypes = {"common/base", "common/model", "common/model/scaling"};
+
+const FolderTable kCommon = {
+    {"common/base", {}},
+    {"common/env", {"common/base"}},
+    {"common/env/real", {"common/base", "common/env", "common/model"}},
+    {"common/env/sim", {"common/base", "common/env"}},
+    {"common/env/zmq", {"common/base", "common/env", "common/env/real", "common/model"}},
+    {"common/model", {"common/base", "common/model/scaling"}},
+    {"common/model/scaling", {"common/base", "common/model"}},
+    {"common/sqlite", {"common/base"}},
+    {"common/wire", {"common/base", "common/model", "common/model/scaling"}},
+};
+
+const FolderTable kStorage = {
+    {"storage/box", {"common/env", "common/wire", "storage/correlation", "storage/journal"}},
+    {"storage/checkpoint", {"common/env", "common/wire", "storage/journal", "storage/spill"}},
+    {"storage/consensus", {"common/env", "common/wire", "storage/journal"}},
+    {"storage/control_log",
+     {"common/env", "common/wire", "storage/checkpoint", "storage/consensus", "storage/journal"}},
+    {"storage/correlation", {"common/wire"}},
+    {"storage/history", {"common/env", "common/sqlite", "common/wire"}},
+    {"storage/journal", {"common/env", "common/wire"}},
+    {"storage/spill", {"common/env", "common/wire"}},
+};
+
+const FolderTable kConnectors = {
+    {"connectors/broker",
+     {"common/env/real", "common/wire", "connectors/encoding", "connectors/format",
+      "connectors/source", "connectors/source/shares"}},
+    {"connectors/broker/logs",
+     {"common/env", "common/env/real", "connectors/broker", "connectors/format"}},
+    {"connectors/encoding", {"common/wire"}},
+    {"connectors/expression", {}},
+    {"connectors/format", {"common/wire", "connectors/expression"}},
+    {"connectors/repository",
+     {"common/env", "common/env/real", "common/wire", "connectors/broker", "connectors/format",
+      "connectors/source"}},
+    {"connectors/sink", {"common/env", "common/wire"}},
+    {"connectors/sink/real",
+     {"common/env", "common/env/real", "common/sqlite", "common/wire", "connectors/broker",
+      "connectors/sink"}},
+    {"connectors/source",
+     {"common/env", "common/wire", "connectors/format", "connectors/source/shares"}},
+    {"connectors/source/shares", {"common/wire", "connectors/format", "connectors/source"}},
+};
+
+const FolderTable kQuery = {
+    {"query/lookup",
+     {"common/env/real", "common/sqlite", "connectors/format", "connectors/sink/real",
+      "query/pipeline", "query/pipeline/scalar", "query/pipeline/steps"}},
+    {"query/operator", {"common/env", "common/wire", "query/state"}},
+    {"query/pipeline", {"common/wire"}},
+    {"query/pipeline/operators",
+     {"common/wire", "query/operator", "query/pipeline", "query/pipeline/scalar", "query/state"}},
+    {"query/pipeline/scalar", {"common/wire", "connectors/format", "query/pipeline"}},
+    {"query/pipeline/stage",
+     {"query/operator", "query/pipeline", "query/pipeline/operators", "query/pipeline/steps",
+      "query/pipeline/table", "query/state"}},
+    {"query/pipeline/steps",
+     {"connectors/encoding", "connectors/format", "query/pipeline", "query/pipeline/scalar"}},
+    {"query/pipeline/table",
+     {"common/wire", "connectors/format", "query/pipeline", "query/pipeline/scalar",
+      "query/pipeline/steps"}},
+    {"query/sql",
+     {"connectors/format", "query/pipeline", "query/pipeline/operators", "query/pipeline/scalar"}},
+    {"query/state", {"common/env", "common/wire", "storage/spill"}},
+};
+
+const FolderTable kForecast = {
+    {"forecast/capacity", {"connectors/format"}},
+    {"forecast/capacity/forecast", {"forecast/capacity"}},
+    {"forecast/capacity/study", {"forecast/capacity", "forecast/capacity/forecast"}},
+    {"forecast/predict", {"common/env", "common/wire", "forecast/capacity/forecast"}},
+    {"forecast/predict/capacity",
+     {"forecast/capacity", "forecast/capacity/forecast", "forecast/predict",
+      "forecast/predict/training"}},
+    {"forecast/predict/torch", {"forecast/predict"}},
+    {"forecast/predict/training", {"common/env", "forecast/predict"}},
+};
+
+const FolderTable kDataflow = {
+    {"dataflow/delivery", {}},
+    {"dataflow/edge",
+     {"common/env", "common/wire", "storage/box", "storage/control_log", "connectors/format",
+      "connectors/source", "connectors/source/shares", "query/pipeline", "query/pipeline/operators",
+      "query/pipeline/steps", "dataflow/delivery", "dataflow/edge/shuffle", "dataflow/edge/stages",
+      "dataflow/sharding", "dataflow/shuffle"}},
+    {"dataflow/edge/shuffle",
+     {"common/env", "common/wire", "connectors/format", "connectors/source", "query/pipeline",
+      "dataflow/edge", "dataflow/edge/stages", "dataflow/shuffle"}},
+    {"dataflow/edge/stages",
+     {"common/env", "common/wire", "query/pipeline", "query/pipeline/operators",
+      "query/pipeline/steps", "dataflow/edge", "dataflow/edge/shuffle", "dataflow/shuffle"}},
+    {"dataflow/node",
+     {"common/env", "common/wire", "storage/checkpoint", "query/operator", "query/pipeline/stage",
+      "query/state", "dataflow/delivery"}},
+    {"dataflow/sharding", {}},
+    {"dataflow/shuffle",
+     {"common/env", "common/wire", "connectors/format", "connectors/source",
+      "connectors/source/shares", "query/pipeline", "query/pipeline/operators",
+      "query/pipeline/table"}},
+};
+
+const FolderTable kControl = {
+    {"control",
+     {"common/env", "common/wire", "storage/checkpoint", "storage/control_log", "storage/journal",
+      "forecast/capacity", "forecast/predict", "control/memory", "control/plans", "control/pool",
+      "control/scaling", "control/shards", "control/view"}},
+    {"control/memory", {"common/wire", "storage/control_log", "control/view"}},
+    {"control/plans",
+     {"common/wire", "storage/control_log", "control/memory", "control/shards", "control/view"}},
+    {"control/pool", {"control", "control/plans", "control/shards", "control/view"}},
+    {"control/scaling",
+     {"common/wire", "forecast/capacity", "control", "control/memory", "control/plans",
+      "control/pool", "control/view"}},
+    {"control/shards", {"common/wire", "storage/control_log", "control/view"}},
+    {"control/view", {"common/wire", "storage/control_log", "forecast/predict"}},
+};
+
+const FolderTable kCluster = {
+    {"cluster/etcd", {"common/env", "common/env/real", "common/wire", "storage/control_log"}},
+    {"cluster/membership",
+     {"common/env", "common/wire", "storage/consensus", "storage/control_log", "control",
+      "control/memory"}},
+    {"cluster/partition/coordinator",
+     {"common/env", "common/wire", "control", "control/view", "cluster/membership"}},
+    {"cluster/partition/cuts",
+     {"common/wire", "connectors/format", "connectors/source", "query/pipeline", "dataflow/edge",
+      "dataflow/edge/stages"}},
+    {"cluster/partition/log",
+     {"common/env", "common/wire", "storage/box", "storage/control_log", "connectors/source",
+      "query/pipeline", "dataflow/edge", "cluster/partition/cuts"}},
+    {"cluster/replica",
+     {"common/env/real", "common/wire", "storage/box", "connectors/broker", "connectors/format",
+      "connectors/source", "dataflow/edge"}},
+};
+
+const FolderTable kJob = {
+    {"job/archive",
+     {"common/env",
+      "common/wire",
+      "storage/box",
+      "storage/checkpoint",
+      "storage/control_log",
+      "storage/correlation",
+      "storage/journal",
+      "connectors/expression",
+      "connectors/format",
+      "connectors/source",
+      "query/operator",
+      "query/pipeline",
+      "query/pipeline/operators",
+      "query/pipeline/scalar",
+      "query/pipeline/stage",
+      "query/pipeline/steps",
+      "query/pipeline/table",
+      "query/sql",
+      "query/state",
+      "dataflow/sharding"}},
+    {"job/assembly",
+     {"common/env", "storage/consensus", "storage/control_log", "query/operator", "query/pipeline",
+      "query/pipeline/stage", "forecast/predict", "dataflow/edge", "dataflow/node", "control",
+      "job/archive"}},
+    {"job/directory",
+     {"common/env",
+      "common/env/real",
+      "common/env/zmq",
+      "common/wire",
+      "storage/checkpoint",
+      "storage/consensus",
+      "storage/control_log",
+      "storage/journal",
+      "storage/spill",
+      "connectors/broker",
+      "connectors/expression",
+      "connectors/format",
+      "connectors/repository",
+      "connectors/sink",
+      "connectors/sink/real",
+      "connectors/source",
+      "query/operator",
+      "query/pipeline",
+      "query/pipeline/stage",
+      "query/pipeline/table",
+      "dataflow/node",
+      "job/archive",
+      "job/migration"}},
+    {"job/migration",
+     {"common/env", "common/wire", "storage/box", "storage/checkpoint", "storage/control_log",
+      "storage/journal", "connectors/source", "job/archive"}},
+};
+
+const FolderTable kSimulation = {
+    {"simulation",
+     {"common/env",
+      "common/env/sim",
+      "common/wire",
+      "storage/control_log",
+      "storage/journal",
+      "storage/spill",
+      "connectors/broker",
+      "connectors/sink",
+      "connectors/source",
+      "query/operator",
+      "query/pipeline",
+      "query/pipeline/stage",
+      "query/pipeline/steps",
+      "query/pipeline/table",
+      "query/sql",
+      "query/state",
+      "forecast/predict",
+      "dataflow/sharding",
+      "cluster/partition/coordinator",
+      "cluster/partition/log",
+      "job/archive",
+      "job/assembly",
+      "simulation/checkers",
+      "simulation/partitions",
+      "simulation/raft"}},
+    {"simulation/checkers",
+     {"common/env", "common/wire", "storage/checkpoint", "storage/control_log", "connectors/sink",
+      "query/operator", "query/pipeline", "query/pipeline/stage", "query/pipeline/table",
+      "query/state", "dataflow/edge", "dataflow/sharding", "job/archive", "simulation"}},
+    {"simulation/partitions",
+     {"common/env", "common/env/sim", "common/wire", "storage/control_log", "connectors/broker",
+      "connectors/sink", "connectors/source", "query/pipeline/table", "query/sql",
+      "dataflow/shuffle", "cluster/membership", "cluster/partition/coordinator",
+      "cluster/partition/log", "job/archive", "simulation", "simulation/checkers"}},
+    {"simulation/raft", {"storage/consensus"}},
+};
+
+const Names* rowOf(std::string_view folder)
+{
+    for (const FolderTable* table : {&kCommon, &kStorage, &kConnectors, &kQuery, &kForecast,
+                                     &kDataflow, &kControl, &kCluster, &kJob, &kSimulation}) {
+        if (const auto row = table->find(folder); row != table->end()) return &row->second;
+    }
+    return nullptr;
+}
+
+std::string layerOf(std::string_view folder)
+{
+    return std::string(folder.substr(0, folder.find('/')));
+}
+
+}  // namespace
+
+bool isEngineFolder(std::string_view folder)
+{
+    return kLayers.contains(layerOf(folder)) && rowOf(folder) != nullptr;
+}
+
+bool engineFolderMaySee(std::string_view from, std::string_view to)
+{
+    if (!isEngineFolder(from)) return false;
+    const std::string layer = layerOf(from);
+    if (layer != layerOf(to) && !kLayers.at(layer).contains(layerOf(to))) return false;
+    return rowOf(from)->contains(to) || (layer != "common" && kValueTypes.contains(to));
+}
+
+}  // namespace foreshard::tidy
