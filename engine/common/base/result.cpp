@@ -1,36 +1,19 @@
 #include "engine/common/base/result.h"
 
+#include <memory>
+
 namespace foreshard {
 
-const char* errcName(Errc code)
+Status Status::during(const std::string& task) const
 {
-    switch (code) {
-        case Errc::kInvalid:
-            return "invalid";
-        case Errc::kNotFound:
-            return "not-found";
-        case Errc::kIo:
-            return "io";
-        case Errc::kNoSpace:
-            return "no-space";
-        case Errc::kReadOnly:
-            return "read-only";
-        case Errc::kCorrupt:
-            return "corrupt";
-        case Errc::kGap:
-            return "gap";
-        case Errc::kBusy:
-            return "busy";
-        case Errc::kStale:
-            return "stale";
-        case Errc::kUnavailable:
-            return "unavailable";
-        case Errc::kUnsupported:
-            return "unsupported";
-        case Errc::kTimeout:
-            return "timeout";
-    }
-    return "unknown";
+    return ok() ? Status{} : Status{error().during(task)};
 }
+
+const Error* Status::copyOf(const Error& error) noexcept
+{
+    return std::make_unique<Error>(error).release();
+}
+
+void Status::destroy(const Error* error) noexcept { delete error; }
 
 }  // namespace foreshard

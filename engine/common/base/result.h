@@ -2,6 +2,7 @@
 // Result and Status: the outcome of anything the outside world can refuse. A bug is not an Error
 // (see check.h), and exceptions of other people's libraries are turned into one at their border.
 #include "engine/common/base/check.h"
+#include "engine/common/base/error.h"
 
 #include <cstdint>
 #include <optional>
@@ -11,32 +12,38 @@
 
 namespace foreshard {
 
-enum class Errc : std::uint8_t {
-    kInvalid,      // the caller's words make no sense: usage, configuration, unknown column
-    kNotFound,     // no such file, shard, checkpoint, record
-    kIo,           // the operating system refused a read, a write or a sync
-    kNoSpace,      // the disk is full
-    kReadOnly,     // the disk or directory cannot be written
-    kCorrupt,      // a checksum or a link does not hold; the message names file and offset
-    kGap,          // data that should be here is not
-    kBusy,         // somebody else holds it, or a bounded queue is full
-    kStale,        // the version or epoch has moved on
-    kUnavailable,  // a peer does not answer
-    kUnsupported,  // a format or a request of another version
-    kTimeout,
-};
+// The error is on the heap and is copied out of line, so that passing it on costs each caller one
+// call instead of inlined string operations. A move copies: a failure never turns into a success.
+class [[nodiscard]] Status {
+public:
+    Status() = default;
+    // NOLINTNEXTLINE(google-explicit-constructor)
+    Status(const Error& error) : error_(copyOf(error)) {}
+    Status(const Status& other) noexcept : error_(other.ok() ? nullptr : copyOf(*other.error_)) {}
+    Status& operator=(Status other) noexcept
+    {
+        std::swap(error_, other.error_);
+        return *this;
+    }
+    ~Status()
+    {
+        if (!ok()) destroy(error_);
+    }
 
-// The fixed name of a code, for logs and JSON ("corrupt").
-const char* errcName(Errc code);
+    bool ok() const { return error_ == nullptr; }
+    explicit operator bool() const { return ok(); }
+    const Error& error() const
+    {
+        FS_CHECK(!ok());
+        return *error_;
+    }
+    Status during(const std::string& task) const;
 
-struct [[nodiscard]] Error {
-    Errc code = Errc::kIo;
-    // "what failed: likely cause: next step", without the program's name.
-    std::string message;
+private:
+    [[gnu::cold, gnu::returns_nonnull]] static const Error* copyOf(const Error& error) noexcept;
+    [[gnu::cold]] static void destroy(const Error* error) noexcept;
 
-    // Puts the wider task in front: Error{kIo,"x"}.during("restore shard 7") reads "restore shard
-    // 7: x".
-    Error during(const std::string& task) const { return {code, task + ": " + message}; }
+    const Error* error_ = nullptr;
 };
 
 template <class T>
@@ -44,28 +51,28 @@ class [[nodiscard]] Result {
 public:
     // A value or an Error becomes a Result by itself: `return frame;`, `return Error{...};`.
     // NOLINTNEXTLINE(google-explicit-constructor)
-    Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}
+    Result(T value) : value_(std::in_place, std::move(value)) {}
     // NOLINTNEXTLINE(google-explicit-constructor)
-    Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}
+    Result(const Error& error) : status_(error) {}
 
-    bool ok() const { return state_.index() == 0; }
+    bool ok() const { return value_.has_value(); }
     explicit operator bool() const { return ok(); }
 
     // REQUIRES: ok().
     T& value() &
     {
         FS_CHECK(ok());
-        return *std::get_if<0>(&state_);
+        return *value_;
     }
     const T& value() const&
     {
         FS_CHECK(ok());
-        return *std::get_if<0>(&state_);
+        return *value_;
     }
     T&& value() &&
     {
         FS_CHECK(ok());
-        return std::move(*std::get_if<0>(&state_));
+        return std::move(*value_);
     }
     T& operator*() & { return value(); }
     const T& operator*() const& { return value(); }
@@ -73,11 +80,7 @@ public:
     const T* operator->() const { return &value(); }
 
     // REQUIRES: !ok().
-    const Error& error() const
-    {
-        FS_CHECK(!ok());
-        return *std::get_if<1>(&state_);
-    }
+    const Error& error() const { return status_.error(); }
     Result during(const std::string& task) &&
     {
         if (ok()) return std::move(*this);
@@ -85,29 +88,8 @@ public:
     }
 
 private:
-    std::variant<T, Error> state_;
-};
-
-class [[nodiscard]] Status {
-public:
-    Status() = default;
-    // NOLINTNEXTLINE(google-explicit-constructor)
-    Status(Error error) : error_(std::move(error)) {}
-
-    bool ok() const { return !error_.has_value(); }
-    explicit operator bool() const { return ok(); }
-    const Error& error() const
-    {
-        FS_CHECK(!ok());
-        return *error_;
-    }
-    Status during(const std::string& task) const
-    {
-        return ok() ? Status{} : Status{error().during(task)};
-    }
-
-private:
-    std::optional<Error> error_;
+    std::optional<T> value_;
+    Status status_;
 };
 
 #define FS_CONCAT_INNER(a, b) a##b

@@ -66,7 +66,7 @@ void BlockPipeline::readBlock(const Routing& routing)
                   read.batch.due};
     std::shared_ptr<Block> block;
     if (records > 0 || news.last)
-        block = std::make_shared<Block>(Block{std::move(read.batch), std::move(read.status)});
+        block = std::make_shared<Block>(Block{std::move(read.batch), read.status});
     if (records > 0) crashPoint("source.taken");
     strand_.post(lifetime_.guard([this, news = std::move(news), block]() mutable {
         onRead(std::move(news), std::move(block));
