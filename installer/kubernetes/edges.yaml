@@ -1,4 +1,4 @@
-# Three machines that keep the control log. See docs/kubernetes.md.
+# Three machines that keep the control log. See docs/operating/kubernetes.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Machines without volumes. See docs/kubernetes.md.
+# Machines without volumes. See docs/operating/kubernetes.md.
 # The edge pods use this service account. Only `provisioner = "kubernetes:foreshard-node"` needs
 # its role.
 apiVersion: v1

@@ -9,7 +9,7 @@ from hosts import SBIN, has_namespaces
 from machines import ClusterTest, is_live
 from program import PROGRAM, ROOT
 
-PAGE = ROOT / "docs/reference/connectors/cluster.md"
+PAGE = ROOT / "docs/operating/clusters.md"
 
 
 @unittest.skipUnless(has_namespaces(), "network namespaces need root, nft, ip and tc")

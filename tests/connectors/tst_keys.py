@@ -7,8 +7,8 @@ import time
 
 from curve import Wire
 from handbook import run_page
-from program import PROGRAM, rows_of
-from sinks import PAGES, STREAM, SinkTest, main
+from program import PROGRAM, ROOT, rows_of
+from sinks import STREAM, SinkTest, main
 
 ROLES = {"ann": "operator", "vic": "viewer", "pia": "producer", "sam": "sink", "pam": "predictor",
          "max": "control"}
@@ -72,7 +72,8 @@ class Keys(SinkTest):
         return wire
 
     def test_its_page_runs_as_printed(self):
-        run_page(self, PAGES / "keys.md", ADDRESS=self.endpoint.removeprefix("tcp://"))
+        run_page(self, ROOT / "docs/operating/keys.md",
+                 ADDRESS=self.endpoint.removeprefix("tcp://"))
 
     def test_a_viewer_changes_nothing_and_an_operator_is_named(self):
         self.serve()

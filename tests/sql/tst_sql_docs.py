@@ -10,7 +10,8 @@ import unittest
 
 from program import ROOT, ProgramTest
 
-PAGES = [ROOT / "docs/sql.md", ROOT / "docs/coming-from-flink.md",
+PAGES = [ROOT / "docs/jobs/sql.md", ROOT / "docs/start/coming-from-flink.md",
+         ROOT / "docs/jobs/results.md", ROOT / "docs/operating/sql-jobs.md",
          *sorted((ROOT / "docs/reference/sql").glob("*.md"))]
 BLOCK = re.compile(r"(?:`([\w-]+\.\w+)`:\n+)?^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 OUTPUT = re.compile(r"(^|;)\s*(SELECT|WITH|INSERT|CREATE MATERIALIZED)\b", re.IGNORECASE)

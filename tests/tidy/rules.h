@@ -37,7 +37,7 @@ void checkClassSizes(const Files& files, Found& found);
 
 // text_rules.cpp
 void checkBannedWords(const Files& files, Found& found);
-// Words that were given up for those of the field; the glossary is in docs/concepts.md.
+// Words that were given up for those of the field; the glossary is in docs/concepts/overview.md.
 void checkOldWords(const Files& files, Found& found);
 // <random>'s distributions give other numbers on other libraries.
 void checkDistributions(const Files& files, Found& found);

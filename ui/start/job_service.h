@@ -66,7 +66,7 @@ enum class JobNeed : std::uint8_t {
     kReprocess
 };
 
-// What starting a job would do to its data directory; see docs/changing-a-job.md.
+// What starting a job would do to its data directory; see docs/jobs/changing-a-job.md.
 struct JobPlan {
     JobNeed need = JobNeed::kStart;
     bool partial = false;  // retention has deleted rows that reprocessing would read

@@ -1,5 +1,5 @@
 #pragma once
-// Everything in memory has a bound (docs/limits.md). Looks at what the edge, where
+// Everything in memory has a bound (docs/reference/limits.md). Looks at what the edge, where
 // the input piles up, holds now and then.
 #include "engine/dataflow/edge/edge_driver.h"
 #include "engine/simulation/checkers/violations.h"
