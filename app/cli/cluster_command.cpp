@@ -228,7 +228,6 @@ Status init(ClusterFlags& flags)
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
-    FS_TRY_STATUS(checkInitialShards(engine.control));
     if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     if (isPipeline(engine.edge.schema))
         addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);

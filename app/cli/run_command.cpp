@@ -357,9 +357,6 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     PosixDisk disk;
     if (flags.words.hasSql() && (flags.change.reprocess || tookNoStream(disk, flags.words.data)))
         FS_TRY_STATUS(probeLookups(flags.words));
-    if (const Status shards = checkInitialShards(options.control); !shards.ok()) {
-        if (tookNoStream(disk, flags.words.data)) return shards.error();
-    }
     return options;
 }
 

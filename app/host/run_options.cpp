@@ -469,16 +469,4 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     return options;
 }
 
-Status checkInitialShards(const ControlOptions& control)
-{
-    constexpr std::uint32_t kInitialShardsMax = 16'384;
-    constexpr std::uint32_t kShardsTimesNodesMax = 1U << 18U;
-    const std::uint32_t most =
-        std::min(kInitialShardsMax, kShardsTimesNodesMax / std::max(1U, control.nodes));
-    if (control.shards <= most) return {};
-    return invalid("--shards", std::to_string(control.shards),
-                   "1 to " + std::to_string(most) + " for a new data directory with --nodes "
-                       + std::to_string(control.nodes) + ", because more take too long to start");
-}
-
 }  // namespace foreshard

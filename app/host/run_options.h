@@ -85,7 +85,4 @@ Result<EngineHostOptions> engineOptions(const RunWords& words);
 // The same for a stream that is known already.
 Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchema& schema);
 
-// A new data directory or cluster has a lower limit than an existing one. kInvalid.
-Status checkInitialShards(const ControlOptions& control);
-
 }  // namespace foreshard

@@ -85,13 +85,18 @@ class Expressions(CountingTest):
 
 
 class Shards(CountingTest):
-    def test_the_lower_limit_applies_only_to_a_new_directory(self):
+    def test_a_new_directory_takes_20000_shards(self):
+        self.write("in", "k,v\n" + rows("a", 50))
+        done = self.finish("--source", "csv:in", "--key", "k", "--agg", "sum(v)", "--shards", 20000)
+        self.assertEqual(len(json.loads(done.stdout)["shards"]), 20000)
+        self.assert_once(50)
+
+    def test_the_limit_does_not_depend_on_the_nodes(self):
         self.write("in", "k,v\na,1\n")
-        job = ("--source", "csv:in", "--key", "k")
-        self.assertIn("1 to 16384", self.finish(*job, "--shards", 16385, code=2).stderr)
-        self.assertIn("1 to 1024", self.finish(*job, "--shards=1025", "--nodes=256", code=2).stderr)
-        self.finish(*job)
-        self.assertIn("has 16 shards", self.finish(*job, "--shards", 16385, code=2).stderr)
+        job = ("run", "--source", "csv:in", "--key", "k", "--data", "data", "--nodes", 256,
+               "--dry-run")
+        self.call(*job, "--shards", 131072)
+        self.assertIn("131072", self.call(*job, "--shards", 131073, code=2).stderr)
 
 
 class ManyFiles(CountingTest):
