@@ -1,5 +1,6 @@
 #pragma once
 // Error: a failure that the outside world caused. A bug is not an Error (see check.h).
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -23,14 +24,45 @@ enum class Errc : std::uint8_t {
 // The fixed name of a code, for logs and JSON ("corrupt").
 const char* errcName(Errc code);
 
+// The values are in error_reason.h, so that a new one recompiles few files.
+enum class ErrorReason : std::uint8_t;
+
+// A position in text that the user wrote, such as SQL or a configuration file.
+struct TextPosition {
+    std::size_t line = 0;    // from 1; 0: none
+    std::size_t column = 0;  // from 1; 0: the whole line
+};
+
+// Code decides on `code` and `reason`, never on the wording of `message`. Change the message only
+// with the methods, which preserve the other members.
 struct [[nodiscard]] Error {
     Errc code = Errc::kIo;
-    // "what failed: likely cause: next step", without the program's name.
+    // The full text, "what failed: likely cause: next step", without the program's name.
     std::string message;
+    ErrorReason reason = {};
+    // The lengths of advice() and withoutPosition(), which are suffixes of the message; 0: not set.
+    std::uint32_t adviceBytes = 0;
+    std::uint32_t bytesAfterPosition = 0;
+    TextPosition position = {};
 
     // Puts the wider task in front: Error{kIo,"x"}.during("restore shard 7") reads "restore shard
     // 7: x".
-    Error during(const std::string& task) const { return {code, task + ": " + message}; }
+    Error during(const std::string& task) const;
+    Error withPrefix(const std::string& text) const;
+    // The text becomes part of the advice, if the error has any.
+    Error withSuffix(const std::string& text) const;
+    Error withCode(Errc newCode) const;
+
+    // Appends ": " and the next step, replacing that of an earlier call.
+    Error withAdvice(const std::string& text) const;
+    // Empty unless withAdvice() has set it.
+    std::string advice() const;
+    Error withoutAdvice() const;
+
+    // Prepends `label`, the position as the user reads it: "3:14: ".
+    Error withPosition(TextPosition where, const std::string& label) const;
+    // Removes the label and everything before it, such as the file name.
+    Error withoutPosition() const;
 };
 
 }  // namespace foreshard
