@@ -46,7 +46,11 @@ std::string argumentOf(const AggregateCall& call, const Job& job, const std::str
 std::string callOn(AggregateFunction function, const std::string& argument)
 {
     if (function == AggregateFunction::kDistinct) return "count(DISTINCT " + argument + ')';
-    return std::string(nameOf(function)) + (takesText(function) ? "_value(" : "(") + argument + ')';
+    const std::string name(nameOf(function));
+    // These two add decimals exactly, as the operators of flags do.
+    if (function == AggregateFunction::kSum || function == AggregateFunction::kAvg)
+        return sqlIdentifier('$' + name) + '(' + argument + ')';
+    return name + (takesText(function) ? "_value(" : "(") + argument + ')';
 }
 
 std::string windowedRows(const OperatorPlan& plan)

@@ -2,6 +2,7 @@
 import json
 import shutil
 import unittest
+from fractions import Fraction
 
 from program import ProgramTest
 
@@ -158,6 +159,27 @@ class Flags(JobTest):
                 results.append(self.lines())
                 shutil.rmtree(self.folder / "data")
             self.assertEqual(*results)
+
+    def test_unnest_sums_decimals_exactly_and_narrows_no_other_number(self):
+        values = {"cents": ["1.10", "2.20"], "huge": ["1e300", "1e300"], "tiny": ["1e-12", "1e-12"],
+                  "long": ["0.1234567890123456", "0"], "mixed": ["1e30", "0.1", "-1e30", "0.2"],
+                  "over 18 digits": ["999999999999999"] * 10_000 + ["0.000000001"]}
+        for half in (0, 1):
+            self.append("in", *(f'{{"k": "{key}", "v": [{",".join(numbers[half::2])}]}}'
+                                for key, numbers in values.items()))
+            self.finish("--source", "jsonl:in", "--unnest", "v", "--key", "k",
+                        "--agg", "sum(v),avg(v)")
+        self.assertIn("cents,3.3,1.65", self.lines())
+        self.assertEqual({key: float(total) for key, total, _ in self.results()[1:]},
+                         {key: float(sum(map(Fraction, texts))) for key, texts in values.items()})
+
+    def test_a_deleted_decimal_leaves_an_exact_sum(self):
+        self.append("in", *(json.dumps({"op": "c", "after": {"c": "a", "v": value}})
+                            for value in (1.1, 0.7, 2.2)),
+                    json.dumps({"op": "d", "before": {"c": "a", "v": 0.7}}))
+        self.finish("--source", "jsonl:in", "--envelope", "debezium", "--key", "c",
+                    "--agg", "sum(v)")
+        self.assertEqual(self.lines()[1:], ["a,3.3"])
 
     def test_nested_arrays_of_scalars_are_unnested(self):
         self.append("in", '{"a": [{"tags": ["x", "y"]}, {"tags": ["x"]}, {}]}')

@@ -57,6 +57,13 @@ void addDecimals(ExactSum& sum, Billionths decimals)
 
 }  // namespace
 
+Number totalOfSum(ExactSum doubles, Billionths decimals)
+{
+    if (doubles == ExactSum()) return nearestDouble(decimals);
+    if (decimals != 0) addDecimals(doubles, decimals);
+    return {doubles.value(), doubles.rounded()};
+}
+
 Result<StoredSum::Parts> StoredSum::load(const KeyStateView& state) const
 {
     Parts parts;
@@ -151,10 +158,8 @@ void StoredSum::merge(const KeyState& state, const KeyStateView& other) const
 Number StoredSum::value(const KeyStateView& state) const
 {
     if (Billionths sum = 0; loadDecimal(state.fixed, sum)) return nearestDouble(sum);
-    Parts parts = load(state).value();
-    if (parts.doubles == ExactSum()) return nearestDouble(parts.decimals);
-    if (parts.decimals != 0) addDecimals(parts.doubles, parts.decimals);
-    return {parts.doubles.value(), parts.doubles.rounded()};
+    const Parts parts = load(state).value();
+    return totalOfSum(parts.doubles, parts.decimals);
 }
 
 ExactSum StoredSum::doubles(const KeyStateView& state) const { return load(state).value().doubles; }

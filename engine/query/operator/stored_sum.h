@@ -16,6 +16,9 @@ inline Billionths billionthsOf(Decimal decimal)
     return Billionths{decimal.digits} * kPowersOfTen[kDecimalScaleMax - decimal.scale];
 }
 
+// The total of a sum's two parts, rounded to the nearest double.
+Number totalOfSum(ExactSum doubles, Billionths decimals);
+
 class StoredSum {
 public:
     struct Place {

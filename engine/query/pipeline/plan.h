@@ -80,6 +80,13 @@ struct Aggregation {
     DataType type = {};
 };
 
+// Flags that run as SQL call `$sum` and `$avg`, which add a DOUBLE with a short decimal form as
+// that decimal (model/decimal.h). Returns `sum` and `avg` for these, and other names unchanged.
+inline std::string standardAggregate(const std::string& function)
+{
+    return function.starts_with('$') ? function.substr(1) : function;
+}
+
 struct SortKey {
     std::size_t column = 0;
     bool descending = false;

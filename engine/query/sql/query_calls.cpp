@@ -82,7 +82,7 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
         if (other.function == call.function && other.arguments == call.arguments
             && other.filter == call.filter && other.distinct == call.distinct)
             return catalog_.graph.column(other.result);
-    call.result = catalog_.graph.addColumn({call.function, type});
+    call.result = catalog_.graph.addColumn({standardAggregate(call.function), type});
     results_.insert(call.result);
     return catalog_.graph.column(calls.emplace_back(std::move(call)).result);
 }

@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/operators/accumulator.h"
 
+#include "engine/query/operator/stored_sum.h"
+
 #include <cmath>
 
 namespace foreshard::sql {
@@ -44,6 +46,8 @@ Accumulator::Accumulator(const Aggregation& call, const Fields& input)
         storage_ = type_.isText() ? Storage::kText : Storage::kCell;
     else if (reduction_ <= Reduction::kAvg && type_.kind != TypeKind::kDouble)
         storage_ = Storage::kIntegerSum;
+    else if (call.function != standardAggregate(call.function))
+        storage_ = Storage::kDecimalsAndDoubles;
     else
         storage_ = Storage::kDoubleSums;
 }
@@ -52,7 +56,7 @@ void Accumulator::reset()
 {
     count_ = 0;
     integers_ = 0;
-    if (storage_ == Storage::kDoubleSums) doubles_ = squares_ = {};
+    if (sumsDoubles()) doubles_ = squares_ = {};
 }
 
 bool Accumulator::prefers(std::partial_ordering order) const
@@ -68,6 +72,14 @@ void Accumulator::addDouble(double value, double weight)
     if (reduction_ >= Reduction::kVarPop) addProduct(squares_, weight * value, value);
 }
 
+void Accumulator::addDecimalOrDouble(double value, std::int64_t weight)
+{
+    if (const std::optional<Decimal> decimal = decimalOf(value))
+        integers_ += billionthsOf(*decimal) * weight;
+    else
+        addDouble(value, static_cast<double>(weight));
+}
+
 void Accumulator::addCell(std::int64_t cell, std::int64_t weight)
 {
     const bool isDouble = type_.kind == TypeKind::kDouble;
@@ -76,6 +88,8 @@ void Accumulator::addCell(std::int64_t cell, std::int64_t weight)
     else if (storage_ == Storage::kDoubleSums)
         addDouble(isDouble ? doubleOfCell(cell) : static_cast<double>(cell),
                   static_cast<double>(weight));
+    else if (storage_ == Storage::kDecimalsAndDoubles)
+        addDecimalOrDouble(doubleOfCell(cell), weight);
     else if (isDouble ? prefers(doubleOfCell(cell) <=> doubleOfCell(cell_))
                       : prefers(cell <=> cell_))
         cell_ = cell;
@@ -119,11 +133,11 @@ void Accumulator::merge(NumberReader& stored)
     if (storage_ == Storage::kCell) return addCell(stored.take<std::int64_t>(), 1);
     if (storage_ == Storage::kText) return addText(takeSized(stored));
     count_ += count;
-    if (storage_ == Storage::kIntegerSum) {
+    if (sumsIntegers()) {
         integers_ += stored.take<std::uint64_t>();
         integers_ += stored.take<std::int64_t>() * (WideSum{1} << 64U);
     }
-    if (storage_ != Storage::kDoubleSums) return;
+    if (!sumsDoubles()) return;
     for (ExactSum* const sum : {&doubles_, &squares_}) {
         const auto value = stored.take<double>();
         const Result<ExactSum> other = ExactSum::unpack(value, takeSized(stored));
@@ -138,15 +152,21 @@ void Accumulator::store(Bytes& out) const
     if (count_ == 0) return;
     if (storage_ == Storage::kCell) appendNumber(out, cell_);
     if (storage_ == Storage::kText) appendSized(out, text_);
-    if (storage_ == Storage::kIntegerSum) {
+    if (sumsIntegers()) {
         appendNumber(out, static_cast<std::uint64_t>(integers_));
         appendNumber(out, static_cast<std::int64_t>(integers_ >> 64U));
     }
-    if (storage_ != Storage::kDoubleSums) return;
+    if (!sumsDoubles()) return;
     for (const ExactSum* const sum : {&doubles_, &squares_}) {
         appendNumber(out, sum->value());
         appendSized(out, sum->packRest());
     }
+}
+
+double Accumulator::total() const
+{
+    if (storage_ == Storage::kDecimalsAndDoubles) return totalOfSum(doubles_, integers_).value;
+    return sumsIntegers() ? static_cast<double>(integers_) : doubles_.value();
 }
 
 double Accumulator::statistic() const
@@ -154,8 +174,7 @@ double Accumulator::statistic() const
     using enum Reduction;
     const auto count = static_cast<double>(count_);
     const double unit = type_.scale == 0 ? 1 : std::pow(10.0, type_.scale);
-    const double sum =
-        storage_ == Storage::kIntegerSum ? static_cast<double>(integers_) : doubles_.value();
+    const double sum = total();
     if (reduction_ <= kAvg) return reduction_ == kSum ? sum : sum / (count * unit);
     const double freedom = reduction_ == kVarPop || reduction_ == kStddevPop ? count : count - 1;
     const double variance =

@@ -44,14 +44,22 @@ private:
         kCell,
         kText,
         kIntegerSum,
-        kDoubleSums
+        kDoubleSums,
+        kDecimalsAndDoubles  // short decimals as billionths in `integers_`, the rest as doubles
     };
 
+    bool sumsIntegers() const
+    {
+        return storage_ == Storage::kIntegerSum || storage_ == Storage::kDecimalsAndDoubles;
+    }
+    bool sumsDoubles() const { return storage_ >= Storage::kDoubleSums; }
     void addCell(std::int64_t cell, std::int64_t weight);
     void addText(BytesView text);
     void addDouble(double value, double weight);
+    void addDecimalOrDouble(double value, std::int64_t weight);
     // `order`: how the new value compares with the kept one.
     bool prefers(std::partial_ordering order) const;
+    double total() const;
     double statistic() const;
 
     const Aggregation* call_;

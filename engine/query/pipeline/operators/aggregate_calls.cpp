@@ -9,6 +9,8 @@ const std::map<std::string, Reduction>& reductions()
     static const std::map<std::string, Reduction> kAll = {{"count", kCount},
                                                           {"sum", kSum},
                                                           {"avg", kAvg},
+                                                          {"$sum", kSum},
+                                                          {"$avg", kAvg},
                                                           {"min", kMin},
                                                           {"max", kMax},
                                                           {"bool_and", kMin},
@@ -81,7 +83,7 @@ std::vector<std::string> aggregateNames()
 {
     std::vector<std::string> names;
     for (const auto& [name, reduction] : reductions())
-        names.push_back(name);
+        if (name == standardAggregate(name)) names.push_back(name);
     return names;
 }
 

@@ -71,7 +71,22 @@ std::string encodedStages(Plan plan)
     plan.text.clear();
     for (Options* options : tableOptionsOf(plan))
         options->clear();
+    for (Stage& stage : plan.stages)
+        if (auto* group = std::get_if<GroupOperator>(&stage.operation))
+            for (Aggregation& call : group->calls)
+                call.function = standardAggregate(call.function);
     return encodePlan(plan);
+}
+
+std::vector<std::string_view> comparableWords(std::string_view text)
+{
+    std::vector<std::string_view> words = splitOptions(text).words;
+    for (std::size_t i = 0; i + 1 < words.size(); ++i) {
+        if (words[i + 1] != "(") continue;
+        if (words[i] == R"("$sum")") words[i] = "sum";
+        if (words[i] == R"("$avg")") words[i] = "avg";
+    }
+    return words;
 }
 
 }  // namespace
@@ -132,7 +147,7 @@ bool isSameQuery(const Plan& one, const Plan& other)
     if (!std::ranges::equal(one.sources, other.sources, {}, envelope, envelope)
         || !std::ranges::equal(one.outputs, other.outputs, {}, goesToSink, goesToSink))
         return false;
-    return (!one.text.empty() && splitOptions(one.text).words == splitOptions(other.text).words)
+    return (!one.text.empty() && comparableWords(one.text) == comparableWords(other.text))
            || encodedStages(one) == encodedStages(other);
 }
 

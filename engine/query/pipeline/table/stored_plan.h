@@ -14,7 +14,8 @@ Plan redactedPlan(Plan plan);
 std::string optionWithPassword(const std::string& text);
 
 // They have the same statements apart from comments and layout, or the same stages. Where tables
-// are read and written does not count.
+// are read and written does not count. Neither does the `$` of standardAggregate(), so that flags
+// resume a plan that was stored without it.
 bool isSameQuery(const Plan& one, const Plan& other);
 
 }  // namespace foreshard::sql
