@@ -67,6 +67,33 @@ class SavedFilesTest(ProgramTest):
         self.assertRegex(said, "01/03/2026 is ambiguous.*--time-format")
         self.assertRegex(said, "1,235 is ambiguous.*--decimal")
 
+    def sums(self, name, lines, *flags):
+        """The sum of each key, and the run's messages."""
+        self.append(f"{name}.csv", *lines)
+        done = self.call("run", "--source", f"csv:{name}.csv", "--key", "k", "--agg", "sum(v)",
+                         "--data", name, "--until-end", "--shards", 1, *flags)
+        return self.call("results", "--data", name).stdout.split()[1:], done.stderr
+
+    def test_stray_commas_do_not_reject_points_after_the_sample(self):
+        for name, delimiter, strays, flags in (
+                ("one", ",", ["1,5"], []), ("several", ",", ["1,5", "1.234,5"] * 10, []),
+                ("given", ";", ["1,5"] * 9, ["--delimiter", ";"])):
+            with self.subTest(name):
+                rows = [("k", "v"), *(("a", f'"{stray}"') for stray in strays),
+                        *[("a", "1")] * 40_000, *[("b", "0.25")] * 10]
+                sums, said = self.sums(name, map(delimiter.join, rows), *flags)
+                self.assertEqual(sums, ["a,40000", "b,2.5"])
+                self.assertRegex(said, "is ambiguous.*--decimal")
+
+    def test_a_short_comma_separated_file_needs_two_decimal_commas(self):
+        lines = ["k,v", "a,1", 'a,"2,5"', "a,4"]
+        self.assertEqual(self.sums("one", lines)[0], ["a,5"])
+        self.assertEqual(self.sums("two", [*lines, 'a,"0,25"'])[0], ["a,7.75"])
+
+    def test_one_decimal_comma_counts_beside_detected_semicolons(self):
+        lines = ["k;v", "a;0,75", *["a;1"] * 1000]
+        self.assertEqual(self.sums("rare", lines)[0], ["a,1000.75"])
+
     def test_a_value_that_equals_a_misspelt_column_is_no_header(self):
         self.append("in.csv", "level,n", "info,1", "error,2", "info,3")
         said = self.finish("--source", "csv:in.csv", "--key", "error", code=2).stderr

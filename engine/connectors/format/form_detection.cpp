@@ -39,21 +39,38 @@ SampleValues sampleOf(BytesView rows, const CsvHeader& header, Dialect dialect,
     return values;
 }
 
-void detectNumbers(const SampleValues& values, DetectedForms& found)
+// How many numbers of the sample must have a comma for it to be the decimal mark. That choice
+// rejects every later number with a point, so stray values must not make it.
+std::size_t decimalCommasNeeded(BytesView rows, const CsvHeader& header, const Dialect& dialect)
+{
+    const std::size_t lines = lineFeeds(rows);
+    const std::size_t onePercent = (lines + 99) / 100;
+    // Files with decimal commas are usually saved with another delimiter.
+    if (header.delimiter == ',') return std::max<std::size_t>(onePercent, lines > 2 ? 2 : 1);
+    const bool delimiterDetected = header.delimiter != dialect.delimiter;
+    return delimiterDetected ? 1 : onePercent;
+}
+
+void detectNumbers(const SampleValues& values, std::size_t commasNeeded, DetectedForms& found)
 {
     const auto hasComma = [](BytesView value) { return value.find(',') != BytesView::npos; };
     if (std::ranges::none_of(values, hasComma)) return;
     const re2::RE2 eitherWay(R"([-+]?[1-9]\d{0,2}[,.]\d{3})");
     const re2::RE2 decimalComma(
         R"([-+]?(?:\d+|\d{1,3}(?:([. '\x{A0}\x{202F}])\d{3})+),\d+(?:[eE][-+]?\d+)?)");
-    const re2::RE2 decimalPoint(R"([-+]?(?:\d*|\d{1,3}(?:,\d{2,3})+)\.\d+|[-+]?\d+(?:,\d{3}){2,})");
+    const re2::RE2 decimalPoint(
+        R"([-+]?(?:\d*|\d{1,3}(?:,\d{2,3})+)\.\d+(?:[eE][-+]?\d+)?|[-+]?\d+(?:,\d{3}){2,})");
     std::string asDecimal, asThousands, unclear, separator;
     bool hasPoint = false;
+    std::size_t commas = 0;
     for (const std::string& value : values) {
         if (std::string between; re2::RE2::FullMatch(value, eitherWay)) {
-            if (hasComma(value)) unclear = value;
+            if (!hasComma(value)) continue;
+            unclear = value;
+            ++commas;
         } else if (re2::RE2::FullMatch(value, decimalComma, &between)) {
             asDecimal = value;
+            ++commas;
             if (!between.empty()) separator = between;
         } else if (re2::RE2::FullMatch(value, decimalPoint)) {
             hasPoint = true;
@@ -61,7 +78,7 @@ void detectNumbers(const SampleValues& values, DetectedForms& found)
         }
     }
     if (asThousands.empty()) asThousands = unclear;
-    if (!asDecimal.empty() && !hasPoint) {
+    if (!asDecimal.empty() && !hasPoint && commas >= commasNeeded) {
         found.words.emplace_back("decimal=,");
         if (!separator.empty()) found.words.push_back("thousands=" + separator);
         found.findings.push_back("decimal commas, as in " + asDecimal);
@@ -167,7 +184,8 @@ Result<DetectedForms> detectCsv(const StreamSchema& schema, std::size_t source, 
         return word.starts_with("decimal=") || word.starts_with("thousands=");
     };
     if (std::ranges::none_of(own.dialect, setsNumbers))
-        detectNumbers(sampleOf(rows, *header, dialect, columns), found);
+        detectNumbers(sampleOf(rows, *header, dialect, columns),
+                      decimalCommasNeeded(rows, *header, dialect), found);
     return found;
 }
 
