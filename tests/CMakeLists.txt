@@ -1,3 +1,13 @@
+# fs_add_seeds(name first last thorough_last [flags of simulate...])
+# The seeds after `last` run only in `ctest -C thorough`.
+function(fs_add_seeds name first last thorough_last)
+    math(EXPR next "${last} + 1")
+    add_test(NAME ${name} COMMAND foreshard simulate --seed ${first}..${last} ${ARGN})
+    add_test(NAME ${name}_thorough CONFIGURATIONS thorough
+        COMMAND foreshard simulate --seed ${next}..${thorough_last} ${ARGN})
+    set_tests_properties(${name} ${name}_thorough PROPERTIES TIMEOUT 1200 COST 300 LABELS seeds)
+endfunction()
+
 # Each folder below lists its own tests.
 file(GLOB FORESHARD_TEST_FOLDERS CONFIGURE_DEPENDS LIST_DIRECTORIES false RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
     */CMakeLists.txt */*/CMakeLists.txt */*/*/CMakeLists.txt */*/*/*/CMakeLists.txt)

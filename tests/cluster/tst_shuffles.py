@@ -8,9 +8,10 @@ import unittest
 
 from brokers import NatsServer
 from partitioned import NatsOrders, PartitionedTest
-from program import ROOT
+from program import ROOT, THOROUGH
 
-QUERIES = os.environ.get("FORESHARD_NEXMARK_QUERIES", "q5").split()
+QUERIES = (os.environ.get("FORESHARD_NEXMARK_QUERIES", "").split()
+           or ("q3 q4 q5 q7 q8 q11 q15 q18 q19" if THOROUGH else "q5").split())
 
 
 class Shuffles(PartitionedTest):

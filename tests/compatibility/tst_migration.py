@@ -12,7 +12,7 @@ import struct
 import subprocess
 import unittest
 
-from program import PROGRAM
+from program import PROGRAM, THOROUGH
 from released_cases import ReleasedTest
 
 KILLED = "77feb7e/killed-with-sink"
@@ -72,9 +72,9 @@ class Migration(ReleasedTest):
             self.assertIn(word, message)
         self.assertEqual(self.files(), before)
 
-    def test_kill_at_every_passing_of_every_point_loses_nothing(self):
+    def test_kill_at_early_and_late_passings_of_every_point_loses_nothing(self):
         for point in (*self.points(), *DISK_POINTS):
-            for passing in itertools.count(1):
+            for passing in (n + 1 if THOROUGH else 2 ** n for n in itertools.count()):
                 self.unpack(KILLED)
                 if self.call("verify", crash_at=f"{point}:{passing}", code=None).returncode == 0:
                     self.assertGreater(passing, 1, f"{point} was not reached")

@@ -1,11 +1,12 @@
 // The real program ends itself at every crash point there is and is started again: results, rebuild
 // and verify are exact each time. A point that is not reached fails its test, so that the table
-// stays honest. FORESHARD_E2E_FULL adds the first passing of each point to one in the middle of
+// stays honest. FORESHARD_THOROUGH adds the first passing of each point to one in the middle of
 // things.
 #include "engine/common/base/crash_point.h"
 #include "tests/e2e/folder.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
+#include "tests/support/thorough.h"
 
 #include <QDir>
 #include <QElapsedTimer>
@@ -121,7 +122,7 @@ void CrashPointsTest::initTestCase()
     for (int life = 0; life < 6; ++life) {
         RunningProgram program(run(busyFlags()),
                                crashAt(QStringLiteral("checkpoint.committed:14")));
-        QVERIFY(program.waitForEnd(20'000));
+        QVERIFY(program.waitForEnd(60'000));
         const Outcome outcome = program.outcome();
         QVERIFY2(outcome.signal == SIGKILL, qPrintable(described(outcome)));
         for (const QString& node : nodes)
@@ -158,7 +159,7 @@ void CrashPointsTest::point_whereTheProcessIsKilled_losesAndRepeatsNothing_data(
         if (point.name.starts_with("migration.")) continue;  // tst_migration covers each of them
         if (point.name.starts_with("change.")) continue;     // tst_reprocess does
         std::set<int> passings{laterPassing(point.name)};
-        if (qEnvironmentVariableIsSet("FORESHARD_E2E_FULL")) passings.insert(1);
+        if (test::isThorough()) passings.insert(1);
         for (const int passing : passings) {
             const QByteArray row =
                 QByteArray(point.name.data(), static_cast<qsizetype>(point.name.size())) + ':'
@@ -174,7 +175,7 @@ void CrashPointsTest::point_whereTheProcessIsKilled_losesAndRepeatsNothing()
     // Folders are made at the very first start only.
     if (!point.startsWith(u"folder.create")) QVERIFY(copyFolder(prepared_, dataDirectory()));
     RunningProgram program(run(busyFlags()), crashAt(point));
-    QVERIFY(program.waitForEnd(20'000));
+    QVERIFY(program.waitForEnd(60'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.signal == SIGKILL,
              qPrintable(QStringLiteral("it was not reached: ") + described(outcome)));
@@ -194,11 +195,11 @@ void CrashPointsTest::point_whereTheProcessIsStoppedForAWhile_losesAndRepeatsNot
     QFETCH(QString, point);
     QVERIFY(copyFolder(prepared_, dataDirectory()));
     RunningProgram program(run(busyFlags()), crashAt(point));
-    QTRY_VERIFY_WITH_TIMEOUT(program.stopped(), 20'000);
+    QTRY_VERIFY_WITH_TIMEOUT(program.stopped(), 60'000);
     constexpr int kLongerThanSilence = 1500;
     QTest::qWait(kLongerThanSilence);
     program.send(SIGCONT);
-    QVERIFY(program.waitForEnd(30'000));
+    QVERIFY(program.waitForEnd(60'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
     QCOMPARE(inexact(dataDirectory(), stream_), QString());

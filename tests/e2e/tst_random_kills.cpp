@@ -1,10 +1,11 @@
 // The real program under load, killed at random moments: -9, a pause and then -9, or in the middle
 // of a clean close; with nodes killed and shards moved all the time, on three formats of input and
 // changing shapes. After every tenth kill the stream is read to its end, and results, rebuild and
-// verify must be exact. FORESHARD_KILLS sets how many (30), FORESHARD_E2E_SEED which.
+// verify must be exact. FORESHARD_KILLS sets how many, FORESHARD_E2E_SEED which.
 #include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
+#include "tests/support/thorough.h"
 
 #include <QElapsedTimer>
 #include <QTemporaryDir>
@@ -48,7 +49,7 @@ private:
     int moment() { return 50 + static_cast<int>(random_.below(351)); }
 
     std::uint64_t seed_ = 1;
-    int wanted_ = 30;
+    int wanted_ = test::repeats(20, 30);
     SplitMix64 random_;
     QTemporaryDir folder_;
     std::array<StreamFile, 3> streams_;

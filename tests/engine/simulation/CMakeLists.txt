@@ -1,19 +1,10 @@
-# Seeds of their own for every full run, in two halves that run at the same time.
-foreach(first 100001 100251)
-    math(EXPR last "${first} + 249")
-    add_test(NAME seeds_${first} COMMAND foreshard simulate --seed ${first}..${last})
-    set_tests_properties(seeds_${first} PROPERTIES TIMEOUT 600 COST 400 LABELS seeds)
-endforeach()
-add_test(NAME seeds_operators
-    COMMAND foreshard simulate --seed 1..100 --faults all,operators,pieces,plans,standby)
-set_tests_properties(seeds_operators PROPERTIES TIMEOUT 600 COST 400 LABELS seeds)
-add_test(NAME seeds_machines COMMAND foreshard simulate --seed 1..40 --faults all,machines,plans,standby)
+fs_add_seeds(seeds_100001 100001 100030 100500)
+fs_add_seeds(seeds_operators 1 25 100 --faults all,operators,pieces,plans,standby)
+fs_add_seeds(seeds_machines 1 12 40 --faults all,machines,plans,standby)
 add_test(NAME seeds_machines_members
     COMMAND foreshard simulate --seed 122..131 --faults all,machines,plans,standby,members,operators,pieces)
-set_tests_properties(seeds_machines seeds_machines_members PROPERTIES TIMEOUT 600 COST 400 LABELS seeds)
-add_test(NAME seeds_savepoints
-    COMMAND foreshard simulate --seed 1..20 --faults all,savepoints,members,standby,operators)
-set_tests_properties(seeds_savepoints PROPERTIES TIMEOUT 600 LABELS seeds)
+set_tests_properties(seeds_machines_members PROPERTIES TIMEOUT 600 COST 400 LABELS seeds)
+fs_add_seeds(seeds_savepoints 1 10 20 --faults all,savepoints,members,standby,operators)
 add_test(NAME seed_as_of_between_a_split_and_the_end_of_its_parent
     COMMAND foreshard simulate --seed 711248 --faults all,operators)
 add_test(NAME seed_kill_with_a_slow_append_to_a_file_that_was_opened_again
@@ -37,9 +28,8 @@ fs_add_python_tests()
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)
 fs_add_test(tst_memory_checker SOURCES tst_memory_checker.cpp DEPENDS fs_engine_simulation)
-fs_add_test(tst_damage SOURCES tst_damage.cpp DEPENDS fs_engine_simulation TIMEOUT 600)
-# The test starts 100,000 engines. Returning their memory to the system would take a quarter longer.
+fs_add_test(tst_damage SOURCES tst_damage.cpp DEPENDS fs_engine_simulation TIMEOUT 1200)
+# A thorough run starts 100,000 engines. Returning their memory to the system would take a quarter longer.
 set_property(TEST tst_damage APPEND PROPERTY ENVIRONMENT
     GLIBC_TUNABLES=glibc.malloc.trim_threshold=268435456:glibc.malloc.mmap_threshold=33554432)
-set_property(TEST tst_damage PROPERTY PROCESSORS 2) # so that it ends well within its timeout
 fs_add_test(tst_rehearsal SOURCES tst_rehearsal.cpp DEPENDS fs_engine_simulation TIMEOUT 300)

@@ -9,6 +9,7 @@
 #include "engine/simulation/sim_engine.h"
 #include "engine/common/wire/codec.h"
 #include "tests/support/keyed_rows.h"
+#include "tests/support/thorough.h"
 
 #include <QtTest>
 
@@ -171,11 +172,14 @@ bool names(const Result<VerifyReport>& report, const std::string& path)
 }
 
 // Calls `check` with every damaged content of one file: each byte with one bit flipped, each with
-// all bits flipped, each length.
+// all bits flipped, each length. In the middle of a file, only a thorough run takes every byte.
 void forEachDamage(const Bytes& content,
                    const std::function<void(const Bytes&, const std::string&)>& check)
 {
+    constexpr std::size_t kEndBytes = 16;
+    const std::size_t step = test::isThorough() ? 1 : 13;  // odd, so that every bit is flipped
     for (std::size_t at = 0; at < content.size(); ++at) {
+        if (at % step != 0 && at >= kEndBytes && at + kEndBytes < content.size()) continue;
         Bytes changed = content;
         changed[at] = static_cast<char>(changed[at] ^ (1 << (at % 8)));
         check(changed, "bit flipped at " + std::to_string(at));

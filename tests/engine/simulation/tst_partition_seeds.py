@@ -4,6 +4,10 @@ import os
 import subprocess
 import unittest
 
+from program import THOROUGH
+
+SEEDS = 100 if THOROUGH else 40
+
 
 def simulate(*arguments):
     return subprocess.run([os.environ["FORESHARD"], "simulate", "--json", *arguments],
@@ -20,11 +24,11 @@ def reports(*arguments):
 
 class PartitionSeeds(unittest.TestCase):
     def test_seeds_pass_and_repeat_exactly(self):
-        *seeds, total = reports("--faults", "partitions", "--seed", "1..100")
-        again = reports("--faults", "partitions", "--seed", "91..100")
+        *seeds, total = reports("--faults", "partitions", "--seed", f"1..{SEEDS}")
+        again = reports("--faults", "partitions", "--seed", f"{SEEDS - 9}..{SEEDS}")
 
-        self.assertEqual(total["passed"], 100)
-        self.assertEqual(again[:-1], seeds[90:])
+        self.assertEqual(total["passed"], SEEDS)
+        self.assertEqual(again[:-1], seeds[-10:])
         for event in ("zombie_messages", "workers_fenced", "cuts_read_again", "rows_shuffled",
                       "late_messages", "leader_changes_checked", "splits_assigned",
                       "merges_assigned"):

@@ -1,6 +1,7 @@
 #include "engine/common/base/mutant.h"
 #include "engine/simulation/simulate_command.h"
 #include "tests/engine/simulation/planted_bugs.h"
+#include "tests/support/thorough.h"
 
 #include <QtTest>
 
@@ -143,7 +144,7 @@ void SimulationTest::seeds_together_meetEveryKindOfFault()
 void SimulationTest::seed_whenRunTwice_hasTheSameTrace()
 {
     for (const SimulationReport& first : reports()) {
-        if (first.seed > 50) break;
+        if (first.seed > test::repeats(10U, 50U)) break;
         const SimulationReport again = simulate({.seed = first.seed});
         QCOMPARE(again.traceHash, first.traceHash);
         QCOMPARE(again.events, first.events);
@@ -152,7 +153,7 @@ void SimulationTest::seed_whenRunTwice_hasTheSameTrace()
 
 void SimulationTest::seed_withoutFaults_passesToo()
 {
-    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::repeats(3U, 10U); ++seed) {
         const SimulationReport report = simulate({.seed = seed, .faultSet = "none"});
         QVERIFY2(report.ok, storyOf(report).c_str());
         QCOMPARE(report.crashes, 0U);
@@ -195,7 +196,7 @@ void SimulationTest::seed_whoseOperatorHangs_comesBack()
 
 void SimulationTest::scaling_underFaults_keepsEveryInvariant()
 {
-    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::repeats(6U, 20U); ++seed) {
         const SimulationReport report =
             simulate({.seed = seed, .faultSet = "all,plans,standby,machines,scale"});
         QVERIFY2(report.ok, storyOf(report).c_str());
@@ -204,7 +205,7 @@ void SimulationTest::scaling_underFaults_keepsEveryInvariant()
 
 void SimulationTest::plansStandbysAndElections_keepEveryInvariant()
 {
-    for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::repeats(15U, 60U); ++seed) {
         const SimulationReport report =
             simulate({.seed = seed, .faultSet = "all,plans,standby,members,pieces"});
         QVERIFY2(report.ok, storyOf(report).c_str());

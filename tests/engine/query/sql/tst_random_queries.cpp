@@ -6,6 +6,7 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/sql/compile.h"
+#include "tests/support/thorough.h"
 
 #include <QtTest>
 
@@ -382,11 +383,11 @@ class RandomQueriesTest : public QObject {
 private Q_SLOTS:
     void finalRows_equalThoseOfSqlite()
     {
-        constexpr int kSeeds = 1000;
+        constexpr int kSeeds = 300;
         const Rules rules = readRules();
         const int first = qEnvironmentVariableIntValue("FORESHARD_QUERY_SEED");
         const int wanted = qEnvironmentVariableIntValue("FORESHARD_QUERY_SEEDS");
-        const int seeds = wanted > 0 ? wanted : kSeeds;
+        const int seeds = wanted > 0 ? wanted : test::repeats(kSeeds, 1000);
         std::set<std::size_t> operators;
         int failed = 0;
         int withRows = 0;
