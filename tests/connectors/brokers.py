@@ -12,7 +12,7 @@ import time
 import uuid
 
 from kafka_broker import KafkaBroker
-from program import PROGRAM
+from program import PROGRAM, reserve_port
 
 REAL_KAFKA = os.environ.get("FORESHARD_KAFKA")
 NATS_SERVER = shutil.which("nats-server") or "/usr/sbin/nats-server"
@@ -111,7 +111,7 @@ class NatsServer:
     """nats-server with JetStream. After kill(), start() brings it back on its port and files."""
 
     def __init__(self, test, *arguments):
-        self.test, self.arguments, self.port = test, arguments, -1
+        self.test, self.arguments, self.port = test, arguments, reserve_port()
         self.folder = pathlib.Path(tempfile.mkdtemp())
         test.addCleanup(shutil.rmtree, self.folder)
         test.addCleanup(self.kill)
@@ -119,19 +119,10 @@ class NatsServer:
         self.address = f"127.0.0.1:{self.port}"
 
     def start(self):
-        self.process = None
-        self.port = self.test.wait_for(self._listening_port)
-
-    def _listening_port(self):
-        if not self.process or self.process.poll() is not None:  # its port may be in use just now
-            self.process = subprocess.Popen(
-                [NATS_SERVER, "-js", "-a", "127.0.0.1", "-p", str(self.port), "-sd", self.folder,
-                 "--ports_file_dir", self.folder, *self.arguments], stderr=subprocess.DEVNULL)
-        try:
-            ports = json.loads((self.folder / f"nats-server_{self.process.pid}.ports").read_text())
-        except (OSError, ValueError):
-            return None
-        return int(ports["nats"][0].rsplit(":", 1)[1])
+        self.process = subprocess.Popen(
+            [NATS_SERVER, "-js", "-a", "127.0.0.1", "-p", str(self.port), "-sd", self.folder,
+             "--ports_file_dir", self.folder, *self.arguments], stderr=subprocess.DEVNULL)
+        self.test.wait_for((self.folder / f"nats-server_{self.process.pid}.ports").exists)
 
     def kill(self):
         self.process.kill()

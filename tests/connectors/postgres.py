@@ -5,10 +5,11 @@ import os
 import pathlib
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import time
+
+from program import reserve_port
 
 BIN = pathlib.Path(max(glob.glob("/usr/lib/postgresql/*/bin/initdb"))).parent
 USER = "nobody" if os.getuid() == 0 else None  # it does not run as root
@@ -25,8 +26,7 @@ class Postgres:
         subprocess.run([BIN / "initdb", "-N", "-U", "test", "-E", "UTF8", "--no-locale",
                         self.folder], user=USER, cwd="/", check=True, capture_output=True)
         (self.folder / "pg_hba.conf").write_text("host all test all trust\nhost all all all md5\n")
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.port = free.getsockname()[1]
+        self.port = reserve_port()
         self.conninfo = f"host=127.0.0.1 port={self.port} dbname=postgres user=test"
         self.process = None
         test_class.addClassCleanup(self.stop)

@@ -5,7 +5,6 @@ import hashlib
 import hmac
 import http.server
 import os
-import socket
 import subprocess
 import threading
 import urllib.parse
@@ -13,7 +12,7 @@ from unittest import mock
 from xml.sax.saxutils import escape
 
 from brokers import NatsServer
-from program import PROGRAM
+from program import PROGRAM, reserve_port
 
 SECRET = "se/cret+sesame"
 
@@ -65,14 +64,8 @@ class JetStream:
         client.publish(subject, flipped(base64.b64decode(answer["message"]["data"])))
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 def nats_cluster(test):
-    routes = [f"nats://127.0.0.1:{free_port()}" for _ in range(3)]
+    routes = [f"nats://127.0.0.1:{reserve_port()}" for _ in range(3)]
     return [NatsServer(test, "--name", f"n{i}", "--cluster_name", "c", "--cluster", route,
                        "--routes", ",".join(routes)) for i, route in enumerate(routes)]
 

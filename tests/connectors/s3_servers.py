@@ -9,7 +9,8 @@ import uuid
 from unittest import mock
 from xml.etree import ElementTree
 
-from repositories import S3, SECRET, S3Handler, free_port
+from program import reserve_port
+from repositories import S3, SECRET, S3Handler
 
 
 class FaultyHandler(S3Handler):
@@ -88,7 +89,7 @@ class SeaweedFs:
         test.enterContext(mock.patch.dict(
             os.environ, AWS_ACCESS_KEY_ID="tester", AWS_SECRET_ACCESS_KEY=SECRET,
             AWS_SESSION_TOKEN="", HOME=str(folder), no_proxy="*"))
-        flags = {f"{service}.port{kind}": free_port()
+        flags = {f"{service}.port{kind}": reserve_port()
                  for service in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")}
         self.port = flags["s3.port"]
         flags |= {"dir": folder, "ip": "127.0.0.1", "ip.bind": "127.0.0.1", "s3": "true",

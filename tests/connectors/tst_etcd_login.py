@@ -5,8 +5,7 @@ import unittest
 from unittest import mock
 
 from counting import CountingTest
-from program import PROGRAM
-from repositories import free_port
+from program import PROGRAM, reserve_port
 
 PASSWORD = 'sesame: "@&\\'
 
@@ -14,7 +13,7 @@ PASSWORD = 'sesame: "@&\\'
 class EtcdTest(CountingTest):
     def setUp(self):
         super().setUp()
-        self.url = f"http://127.0.0.1:{free_port()}"
+        self.url = f"http://127.0.0.1:{reserve_port()}"
         self.endpoint = f"ipc://{self.folder}/data/ctl.sock"
         self.login = f"credentials={self.folder}/login"
         self.client_flags = []
@@ -27,7 +26,7 @@ class EtcdTest(CountingTest):
     def init(self, address, code=0):
         shutil.rmtree(self.folder / "data", ignore_errors=True)
         done = self.call("cluster", "init", "--data", "data", "--config", "job.toml",
-                         "--address", f"127.0.0.1:{free_port()}", "--etcd", address,
+                         "--address", f"127.0.0.1:{reserve_port()}", "--etcd", address,
                          "--checkpoints", f"dir:{self.folder}/kept", code=code)
         self.assertNotIn("sesame", done.stdout + done.stderr)
         return done.stderr
@@ -61,7 +60,7 @@ class Servers(EtcdTest):
             cwd=self.folder, capture_output=True, check=check, input=text, text=True)
 
     def start_etcd(self, *flags):
-        peer = f"http://127.0.0.1:{free_port()}"
+        peer = f"http://127.0.0.1:{reserve_port()}"
         self.spawn("etcd.log", "etcd", "--listen-client-urls", self.url, "--bcrypt-cost=4",
                    "--advertise-client-urls", self.url, "--listen-peer-urls", peer,
                    "--initial-advertise-peer-urls", peer, f"--initial-cluster=default={peer}",

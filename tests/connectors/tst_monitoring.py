@@ -7,7 +7,7 @@ import subprocess
 import unittest
 import urllib.parse
 
-from program import ROOT, ProgramTest
+from program import ROOT, ProgramTest, reserve_port
 from tst_zmq import by_hand, chunk, row
 
 RULES = ROOT / "resources/prometheus/alerts.yml"
@@ -15,8 +15,7 @@ SYNTH = ("--source", "synth:uniform?rate=200")
 
 
 def free_address():
-    with socket.create_server(("127.0.0.1", 0)) as taken:
-        return "%s:%d" % taken.getsockname()
+    return f"127.0.0.1:{reserve_port()}"
 
 
 def get(address, path):

@@ -12,8 +12,8 @@ import zipfile
 from unittest import mock
 
 from counting import CountingTest
-from program import PROGRAM, ROOT
-from repositories import S3, free_port
+from program import PROGRAM, ROOT, reserve_port
+from repositories import S3
 
 STREAM, MACHINE = (ROOT / f"installer/{name}@.service"
                    for name in ("foreshard", "foreshard-machine"))
@@ -101,7 +101,7 @@ class Units(CountingTest):
             "run", "--source", "csv:in", "--key", "k", "--predictor", "off", "--until-end",
             "--operator", f"lua:{ROOT}/resources/examples/rises.lua", "--sink", "jsonl:out",
             "--sink", "sqlite:out.db?table=t", "--checkpoints", bucket.uri,
-            "--listen", f"tcp://127.0.0.1:{free_port()}", "--insecure")
+            "--listen", f"tcp://127.0.0.1:{reserve_port()}", "--insecure")
         self.assertEqual(engine.wait(120), 0)
         self.assertIn("risen", self.read("out"))
         self.assertIn("risen", self.read("out.db") + self.read("out.db-wal"))
@@ -111,7 +111,7 @@ class Units(CountingTest):
         self.write("in", "k\na\n")
         self.write("job.toml", f'[run]\nsource = "csv:{self.folder}/in"\nkey = "k"\n')
         self.call("cluster", "init", "--data", "data", "--config", "job.toml", "--address",
-                  f"127.0.0.1:{free_port()}", "--checkpoints", f"dir:{self.folder}/kept")
+                  f"127.0.0.1:{reserve_port()}", "--checkpoints", f"dir:{self.folder}/kept")
         self.endpoint = f"ipc://{self.folder}/data/ctl.sock"
         machine = self.start_confined("serve")
         self.wait_applied(1)

@@ -1,5 +1,6 @@
 // The real program where memory, threads, room for its output or an answer do not come.
 #include "tests/e2e/program.h"
+#include "tests/support/reserved_port.h"
 
 #include <QDir>
 #include <QFile>
@@ -107,8 +108,7 @@ void OutOfResourcesTest::ctl_towardsAFrozenEngine_saysThatItIsThere_data()
 void OutOfResourcesTest::ctl_towardsAFrozenEngine_saysThatItIsThere()
 {
     QFETCH(bool, tcp);
-    const QString endpoint = tcp ? QStringLiteral("tcp://127.0.0.1:%1")
-                                       .arg(20'000 + QCoreApplication::applicationPid() % 10'000)
+    const QString endpoint = tcp ? QStringLiteral("tcp://127.0.0.1:%1").arg(test::reservePort())
                                  : QStringLiteral("ipc://") + path(QStringLiteral("/e.sock"));
     const QStringList ask = {QStringLiteral("ctl"), QStringLiteral("--connect"), endpoint,
                              QStringLiteral("status")};

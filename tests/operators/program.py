@@ -1,9 +1,11 @@
 """The real program in a folder of its own, for the tests beside this file."""
+import atexit
 import csv
 import io
 import json
 import os
 import pathlib
+import socket
 import subprocess
 import tempfile
 import time
@@ -11,6 +13,17 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("FORESHARD", ROOT / "build/bin/foreshard"))
+THOROUGH = os.environ.get("FORESHARD_THOROUGH") == "1"
+
+
+def reserve_port():
+    """A loopback port that stays bound until exit, so that the kernel assigns it to no other test.
+    A server that sets SO_REUSEADDR can listen on it."""
+    holder = socket.socket()
+    atexit.register(holder.close)
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    holder.bind(("127.0.0.1", 0))
+    return holder.getsockname()[1]
 
 
 def rows_of(text):

@@ -1,10 +1,9 @@
 """What the status, metrics and history say about stages, and the commands that change them."""
 import json
-import socket
 import unittest
 import urllib.request
 
-from program import ProgramTest
+from program import ProgramTest, reserve_port
 
 START = 1_772_359_200_000
 JOB = ("--shards", "2", "--nodes", "2", "--query", """
@@ -43,8 +42,7 @@ class StageStatus(ProgramTest):
                       self.call("rehearse", "--data", "data", "merge 2 3", code=2).stderr)
 
     def test_a_running_job_shows_its_stages(self):
-        with socket.create_server(("127.0.0.1", 0)) as taken:
-            address = "%s:%d" % taken.getsockname()
+        address = f"127.0.0.1:{reserve_port()}"
         self.start(*JOB, "--metrics", address)
         status = self.until(lambda status: status["records_applied"] == 23)
         self.assertEqual([shard["stage"] for shard in status["shards"]], [0, 1, 1, 2, 2])

@@ -2,6 +2,7 @@
 // Real etcd servers on this machine, and a way to one on which things go wrong.
 #include "engine/common/base/check.h"
 #include "engine/common/env/real/unique_fd.h"
+#include "tests/support/reserved_port.h"
 
 #include <QProcess>
 #include <QTemporaryDir>
@@ -48,7 +49,6 @@ class EtcdServer {
 public:
     EtcdServer()
     {
-        const std::array<UniqueFd, 2> taken = {listenOn(port), listenOn(peerPort)};
         process_.setStandardErrorFile(QProcess::nullDevice());
         process_.setChildProcessModifier([] { ::prctl(PR_SET_PDEATHSIG, SIGKILL); });
     }
@@ -82,8 +82,8 @@ public:
     std::string url() const { return urlOf(port, scheme); }
     std::string data() const { return folder_.path().toStdString() + "/data"; }
 
-    std::uint16_t port = 0;
-    std::uint16_t peerPort = 0;
+    std::uint16_t port = reservePort();
+    std::uint16_t peerPort = reservePort();
     std::string scheme = "http";
 
 private:

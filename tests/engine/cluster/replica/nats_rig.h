@@ -1,6 +1,7 @@
 #pragma once
 // A real nats-server, a hand in its streams, and a way to it on which answers are lost or forged.
 #include "engine/connectors/broker/nats_client.h"
+#include "tests/support/reserved_port.h"
 
 #include <QProcess>
 #include <QStandardPaths>
@@ -44,13 +45,6 @@ inline std::pair<int, int> listenAnywhere()
     return {fd, ntohs(address.sin_port)};
 }
 
-inline int freePort()
-{
-    const auto [fd, port] = listenAnywhere();
-    ::close(fd);
-    return port;
-}
-
 inline std::string urlOf(int port) { return "nats://127.0.0.1:" + std::to_string(port); }
 
 class NatsServer {
@@ -85,7 +79,7 @@ public:
     }
     std::string folder() const { return folder_.path().toStdString(); }
 
-    const int port = freePort();
+    const int port = reservePort();
 
 private:
     QTemporaryDir folder_;

@@ -548,7 +548,7 @@ private Q_SLOTS:
     {
         if (qEnvironmentVariableIsEmpty("FORESHARD_LONG"))
             QSKIP("takes a minute: set FORESHARD_LONG");
-        const std::array routes{freePort(), freePort(), freePort()};
+        const std::array routes{reservePort(), reservePort(), reservePort()};
         std::deque<NatsServer> servers;
         std::string uri = "jetstream:";
         for (const int route : routes) {
