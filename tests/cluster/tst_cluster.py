@@ -149,7 +149,15 @@ class Cluster(ClusterTest):
         self.assertEqual(self.goes_on()["policy"], "promise:3s")
         leader = self.leader()
         self.brokers[0].end()
-        time.sleep(0.5)
+        # The status counts only replicated records. After more appends than the eight batches
+        # that can be in flight, some are on the leader's disk and acknowledged.
+        sizes = set()
+
+        def has_appended_often():
+            sizes.add(sum(len(path.read_bytes().rstrip(b"\0"))
+                          for path in leader.data.glob("box/*/*.seg")))
+            return len(sizes) > 16
+        self.wait_for(has_appended_often)
         leader.end()
         self.brokers[0].start()
         self.wait_for(lambda: self.named_as_lost(feed))

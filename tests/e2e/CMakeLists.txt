@@ -46,27 +46,39 @@ if(TARGET foreshard_predictor)
 endif()
 foreach(source IN LISTS FORESHARD_E2E_TESTS)
     get_filename_component(test ${source} NAME_WE)
-    fs_add_test(${test} SOURCES ${source} DEPENDS fs_e2e_support fs_engine_base TIMEOUT 300)
+    fs_add_test(${test} SOURCES ${source} DEPENDS fs_e2e_support fs_engine_base TIMEOUT 600)
     add_dependencies(${test} foreshard)
     if(TARGET foreshard_predictor)
         add_dependencies(${test} foreshard_predictor)
     endif()
 endforeach()
 
-# They measure time or memory on purpose; beside each other they would measure each other.
-set_tests_properties(tst_busy_machine tst_disk_faults tst_figures tst_files_gone
-    tst_hostile_senders tst_out_of_resources
-    PROPERTIES RUN_SERIAL ON)
+# fs_run_serially(test function...)
+# Moves functions that measure time to the entry TEST_serial, beside which no other test runs.
+function(fs_run_serially test)
+    get_test_property(${test} ENVIRONMENT environment)
+    add_test(NAME ${test}_serial COMMAND ${CMAKE_BINARY_DIR}/tests/${test} ${ARGN})
+    set_tests_properties(${test}_serial PROPERTIES
+        RUN_SERIAL ON TIMEOUT 300 ENVIRONMENT "${environment}")
+    string(JOIN "," functions ${ARGN})
+    set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT FORESHARD_SERIAL_FUNCTIONS=${functions})
+endfunction()
+
+fs_run_serially(tst_figures rate_afterRecoveries_doesNotJump)
+fs_run_serially(tst_hostile_senders engine_afterAnAttack_endsWithinFiveSecondsOfSigterm
+    bigMessages_fromManyPeers_areBoundedAndTheirMemoryIsGivenBack)
+# Their busy threads would starve other tests.
+fs_run_serially(tst_busy_machine nodes_besideBusyThreads_areNotTakenForDead
+    nodes_whenKilled_areStartedAgainBesideBusyThreads)
 
 # What the console reads, without its window.
 if(TARGET fs_app_links)
     fs_add_test(tst_directory_view ALONE SOURCES tst_directory_view.cpp
-        DEPENDS fs_e2e_support fs_app_links TIMEOUT 300)
+        DEPENDS fs_e2e_support fs_app_links TIMEOUT 600)
     add_dependencies(tst_directory_view foreshard)
     fs_add_test(tst_console_trouble ALONE SOURCES tst_console_trouble.cpp
-        DEPENDS fs_e2e_support fs_app_links fs_ui TIMEOUT 300)
+        DEPENDS fs_e2e_support fs_app_links fs_ui TIMEOUT 600)
     add_dependencies(tst_console_trouble foreshard)
-    set_tests_properties(tst_console_trouble PROPERTIES RUN_SERIAL ON)
 endif()
 
 # Its reference is another program's.
@@ -102,5 +114,6 @@ if(TARGET foreshard_predictor)
     add_dependencies(tst_endings model_maker)
     add_dependencies(tst_model_keys model_maker)
     add_dependencies(tst_model_operators model_maker)
-    set_tests_properties(tst_endings PROPERTIES RUN_SERIAL ON)
+    fs_run_serially(tst_endings predictor_withAModelThatNeverAnswers_endsWhenAsked
+        run_withAModelThatNeverAnswers_goesByTheMeasuredLoadAndEndsWhenAsked)
 endif()

@@ -3,6 +3,7 @@
 #include <QDeadlineTimer>
 #include <QFile>
 #include <QJsonDocument>
+#include <QThread>
 
 #include <algorithm>
 #include <csignal>
@@ -131,6 +132,22 @@ Outcome RunningProgram::outcome()
     Outcome outcome = outcomeOf(process_);
     outcome.err.prepend(err_);
     return outcome;
+}
+
+bool waitForInput(const QString& endpoint, qint64 records)
+{
+    qint64 first = 0;
+    for (const QDeadlineTimer deadline(kPatienceMs); !deadline.hasExpired(); QThread::msleep(100)) {
+        const Outcome answer =
+            runProgram({QStringLiteral("ctl"), QStringLiteral("--connect"), endpoint,
+                        QStringLiteral("status"), QStringLiteral("--json")});
+        const QJsonObject status = parseJson(answer.out);
+        if (status[u"state"].toString() != u"running") continue;
+        const qint64 next = status[u"source"][u"next_offset"].toInteger();
+        if (first == 0) first = next;
+        if (next >= first + records && status[u"records_applied"].toInteger() > 0) return true;
+    }
+    return false;
 }
 
 QJsonObject parseJson(const QByteArray& text) { return QJsonDocument::fromJson(text).object(); }

@@ -56,6 +56,10 @@ private:
     QByteArray err_;  // read so far
 };
 
+// Waits until the engine that listens at `endpoint` is running and has read `records` more records.
+// False after 90 s.
+[[nodiscard]] bool waitForInput(const QString& endpoint, qint64 records);
+
 QString programPath();
 // Empty when `path` holds no JSON object.
 QJsonObject readJson(const QString& path);

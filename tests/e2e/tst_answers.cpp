@@ -186,7 +186,7 @@ void AnswersTest::locate_offsetThatRetentionRemoved_isAGap()
         return runProgram(words(QStringLiteral("ctl --connect %1 locate --offset 10").arg(socket)));
     };
     Outcome outcome;
-    for (int i = 0; i < 100 && outcome.exitCode != 3; ++i) {
+    for (int i = 0; i < 600 && outcome.exitCode != 3; ++i) {
         QTest::qWait(100);
         outcome = online();
     }
@@ -241,7 +241,10 @@ void AnswersTest::besideRetention_nothingIsCalledDamaged()
         QStringLiteral("--key"), QStringLiteral("key"), QStringLiteral("--value"),
         QStringLiteral("value"), QStringLiteral("--data"), data, QStringLiteral("--segment-bytes"),
         QStringLiteral("256KiB"), QStringLiteral("--retain-bytes"), QStringLiteral("4MB")});
-    QVERIFY(!engine.waitForEnd(2500));
+    // Until retention has deleted the first records.
+    QTRY_COMPARE_WITH_TIMEOUT(ask("locate", data, QStringLiteral("--offset 10")).exitCode, 3,
+                              60'000);
+    QVERIFY(!engine.waitForEnd(0));
     for (int i = 0; i < 8; ++i) {
         const Outcome found = ask("verify", data);
         QVERIFY2(found.exitCode == 0, qPrintable(described(found)));
@@ -252,9 +255,10 @@ void AnswersTest::besideRetention_nothingIsCalledDamaged()
 void AnswersTest::results_ofABoxWhoseEndWasCut_leaveNothingOutInSilence()
 {
     {
-        RunningProgram engine(
-            runWords(at("killed"), QStringLiteral("--rate 20000 --policy fixed:50")));
-        engine.waitForEnd(700);
+        const QString socket = QStringLiteral("ipc://") + at("killed.sock");
+        RunningProgram engine(runWords(
+            at("killed"), QStringLiteral("--rate 2000 --policy fixed:50 --listen ") + socket));
+        QVERIFY(waitForInput(socket, 3000));
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
     }
@@ -454,7 +458,7 @@ void AnswersTest::predictor_thatDoesNotAnswer_isSaidOnce()
     QStringList arguments = runWords(at("unforeseen"), QStringLiteral("--rate 2000"));
     arguments.replaceInStrings(QRegularExpression(QStringLiteral("^off$")), nobody);
     RunningProgram engine(arguments);
-    QVERIFY(engine.waitForError("is not responding", 15'000));
+    QVERIFY(engine.waitForError("is not responding", 60'000));
     QVERIFY(engine.waitForEnd(60'000));
     const Outcome outcome = engine.outcome();
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));

@@ -1,6 +1,7 @@
 // What the real program does while the machine is busy with something else: it gets slower, and
 // nothing more. No node is taken for dead because its strand was not scheduled.
 #include "tests/e2e/program.h"
+#include "tests/e2e/serial.h"
 
 #include <QJsonArray>
 #include <QTemporaryDir>
@@ -50,6 +51,7 @@ class BusyMachineTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void init() { skipIfRunSerially(); }
     void nodes_besideBusyThreads_areNotTakenForDead();
     void nodes_whenTheProcessWasStopped_areNotTakenForDead();
     void nodes_whenKilled_areStartedAgainBesideBusyThreads();
@@ -115,8 +117,9 @@ void BusyMachineTest::nodes_besideBusyThreads_areNotTakenForDead()
 void BusyMachineTest::nodes_whenTheProcessWasStopped_areNotTakenForDead()
 {
     const QTemporaryDir folder;
-    RunningProgram program(runArguments(folder));
-    QTest::qWait(1500);
+    const QString endpoint = u"ipc://"_s + folder.filePath(u"sock"_s);
+    RunningProgram program(runArguments(folder) << u"--listen"_s << endpoint);
+    QVERIFY(waitForInput(endpoint, 10'000));
     for (int i = 0; i < 3; ++i) {
         program.send(SIGSTOP);
         QTest::qWait(2000);

@@ -23,6 +23,14 @@ using namespace Qt::StringLiterals;
 namespace foreshard::e2e {
 namespace {
 
+// How long this thread has been ready to run while other threads had the processors.
+qint64 runQueueMs()
+{
+    QFile file(u"/proc/thread-self/schedstat"_s);
+    if (!file.open(QIODevice::ReadOnly)) return 0;
+    return file.readAll().split(' ').value(1).toLongLong() / 1'000'000;
+}
+
 // The window on an engine, and for how long at most it did not answer.
 class Watched {
 public:
@@ -35,8 +43,11 @@ public:
         window_.resize(1280, 800);
         window_.show();
         since_.start();
-        QObject::connect(&beat_, &QTimer::timeout, &window_,
-                         [this] { longest_ = std::max(longest_, since_.restart()); });
+        queuedMs_ = runQueueMs();
+        QObject::connect(&beat_, &QTimer::timeout, &window_, [this] {
+            const qint64 before = std::exchange(queuedMs_, runQueueMs());
+            longest_ = std::max(longest_, since_.restart() - (queuedMs_ - before));
+        });
         beat_.start(10);
     }
 
@@ -58,6 +69,7 @@ private:
     ui::MainWindow window_;
     QTimer beat_;
     QElapsedTimer since_;
+    qint64 queuedMs_ = 0;
     qint64 longest_ = 0;
 };
 
@@ -74,7 +86,7 @@ private Q_SLOTS:
     {
         RunningProgram engine(this->engine("frozen", u"synth:mixed?rate=5000"_s));
         Watched seen(endpoint("e"));
-        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
         engine.send(SIGSTOP);
         QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kLate, 5000);
         QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kLost, 10'000);
@@ -90,14 +102,14 @@ private Q_SLOTS:
         auto engine =
             std::make_unique<RunningProgram>(this->engine("killed", u"synth:mixed?rate=5000"_s));
         Watched seen(endpoint("e"));
-        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
         engine->kill();
         QVERIFY(engine->waitForEnd(5000));
         QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kLost, 15'000);
         seen.picture(u"killed"_s);
         engine =
             std::make_unique<RunningProgram>(this->engine("killed", u"synth:mixed?rate=5000"_s));
-        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
         QVERIFY2(seen.longestPause() < kNoticed, "the window stood still");
     }
 
@@ -130,7 +142,7 @@ private Q_SLOTS:
     {
         RunningProgram engine(this->engine("stopped", u"synth:mixed?rate=5000"_s));
         Watched seen(endpoint("e"));
-        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
         engine.terminate();
         QTRY_COMPARE_WITH_TIMEOUT(seen.bridge().linkState(), ui::LinkState::kLost, 20'000);
         QCOMPARE(seen.condition(), ui::Condition::kStopped);
@@ -144,7 +156,7 @@ private Q_SLOTS:
         auto between = std::make_unique<LateSocket>(at("way").toLocal8Bit(), at("e").toLocal8Bit());
         QVERIFY(between->listens());
         Watched seen(endpoint("way"));
-        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
         between->delay(std::chrono::seconds(3));
         QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kLate, 5000);
         seen.picture(u"slow"_s);
@@ -161,7 +173,7 @@ private Q_SLOTS:
         RunningProgram engine(this->engine("flood", u"synth:mixed"_s)
                               + QStringList{u"--shards"_s, u"64"_s});
         Watched seen(endpoint("e"));
-        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
         static_cast<void>(seen.longestPause());
         // Ten times what it shows usually.
         QTRY_VERIFY_WITH_TIMEOUT(seen.bridge().snapshot()->recordsPerSecond > 10'000, 20'000);
@@ -207,25 +219,24 @@ private Q_SLOTS:
         RunningProgram engine(this->engine("hostile", u"csv:"_s + file.fileName())
                               + QStringList{u"--rate"_s, u"5000"_s});
         Watched seen(endpoint("e"));
-        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
         const auto hot = [&seen]() -> std::optional<ShardId> {
             for (const ShardSnapshot& shard : seen.bridge().snapshot()->shards)
                 if (!shard.hottestKey.empty()) return shard.id;
             return std::nullopt;
         };
-        QTRY_VERIFY_WITH_TIMEOUT(hot().has_value(), 10'000);
+        QTRY_VERIFY_WITH_TIMEOUT(hot().has_value(), 60'000);
         seen.bridge().selectShard(*hot());
-        QTest::qWait(300);
+        const auto showsKey = [](const QLabel* label) { return label->text().contains(u"<img"_s); };
+        QTRY_VERIFY_WITH_TIMEOUT(
+            std::ranges::any_of(seen.window().findChildren<QLabel*>(), showsKey), 60'000);
         seen.picture(u"hostile"_s);
-        bool shown = false;
         for (const QLabel* label : seen.window().findChildren<QLabel*>()) {
             const QString text = label->text();
             QVERIFY(!text.contains(QChar(0x1b)) && !text.contains(QChar(0x202e)));
             if (!text.contains(u"<img"_s)) continue;
-            shown = true;
             QCOMPARE(label->textFormat(), Qt::PlainText);
         }
-        QVERIFY(shown);
     }
 
 private:

@@ -18,7 +18,7 @@
 namespace foreshard::e2e {
 namespace {
 
-constexpr int kPatienceMs = 15'000;
+constexpr int kPatienceMs = 60'000;
 
 // "latency_us.p50"; of an array its first element counts.
 QJsonValue valueAt(const QJsonObject& object, const QString& path)
@@ -474,11 +474,13 @@ void CtlTest::buffered_behindTheNewestCheckpoint_isNothingWhenIdle()
         // The last line has no line end: while the file may grow, it stays open.
         return covered && status()[u"source"][u"next_offset"].toInt() == stream.records - 1;
     }));
-    QTest::qWait(1'500);  // longer than any interval, and ten reports of the edge
-    shards = status()[u"shards"].toArray();
-    QVERIFY(!shards.isEmpty());
-    for (const QJsonValue& one : shards)
-        QCOMPARE(one[u"buffered_records"].toInt(), 0);
+    QVERIFY(eventually([&] {
+        shards = status()[u"shards"].toArray();
+        const auto isDrained = [](const QJsonValue& one) {
+            return one[u"buffered_records"].toInt() == 0;
+        };
+        return !shards.isEmpty() && std::all_of(shards.begin(), shards.end(), isDrained);
+    }));
 }
 
 void CtlTest::secondSigterm_endsAtOnceAndARestartCompletes()

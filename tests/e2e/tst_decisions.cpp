@@ -61,7 +61,7 @@ void DecisionsTest::drills_tellHowTheClusterCameThrough()
         const QJsonObject shards = parseJson(ctl(u"shards --json"_s).out);
         return shards[u"shards"][2][u"last_checkpoint"].isObject();
     };
-    QTRY_VERIFY_WITH_TIMEOUT(isSaved(), 10'000);
+    QTRY_VERIFY_WITH_TIMEOUT(isSaved(), 60'000);
     for (const char* drill : {"lose-checkpoint 2", "delay-box 0", "freeze-node 3"}) {
         const Outcome done = ctl(u"drill "_s + QString::fromLatin1(drill));
         QVERIFY2(done.exitCode == 0, qPrintable(described(done)));

@@ -167,7 +167,7 @@ void DirectoryViewTest::running_isSeen_readAgain_andSeenToEnd()
     command.body = CheckpointCommand{ShardId{0}};
     link->send(command);
     std::vector<CommandReply> replies;
-    for (int i = 0; i < 100 && replies.empty(); ++i) {
+    for (int i = 0; i < 1200 && replies.empty(); ++i) {
         QTest::qWait(50);
         replies = link->takeReplies();
     }
@@ -176,14 +176,14 @@ void DirectoryViewTest::running_isSeen_readAgain_andSeenToEnd()
     QVERIFY(replies[0].message.find("--connect") != std::string::npos);
 
     const auto first = link->latest();
-    QTRY_VERIFY_WITH_TIMEOUT(link->latest()->seq > first->seq, 20'000);
+    QTRY_VERIFY_WITH_TIMEOUT(link->latest()->seq > first->seq, 60'000);
     // What is applied is known of checkpoints, which may be seconds apart.
     QTRY_VERIFY_WITH_TIMEOUT(link->latest()->recordsApplied > first->recordsApplied, 30'000);
     QVERIFY(ageMs(*link) < 10'000);
     engine.terminate();
     QVERIFY(engine.waitForEnd(20'000));
     QCOMPARE(engine.outcome().exitCode, 0);
-    QTRY_COMPARE_WITH_TIMEOUT(link->sight(), EngineSight::kEnded, 20'000);
+    QTRY_COMPARE_WITH_TIMEOUT(link->sight(), EngineSight::kEnded, 60'000);
     QVERIFY(link->description().find("in use") == std::string::npos);
 }
 
@@ -196,7 +196,7 @@ void DirectoryViewTest::engineThatListens_isFoundByItsDirectory_andTellsOfTheTim
     const auto files = open();
     QVERIFY(files);
     QCOMPARE(QString::fromStdString(files->liveEndpoint()), endpoint);
-    QTest::qWait(2000);
+    QVERIFY(waitForInput(endpoint, 4000));
     auto link = NetworkLink::remote(files->liveEndpoint(), true);
     QVERIFY(link.ok());
     QTRY_VERIFY_WITH_TIMEOUT((*link)->latest() != nullptr, 30'000);
@@ -218,7 +218,7 @@ void DirectoryViewTest::engineThatStarts_whileItIsLookedAt_isNotHindered()
     const auto link = open();
     QVERIFY(link);
     RunningProgram engine(endless());
-    QTRY_COMPARE_WITH_TIMEOUT(link->sight(), EngineSight::kElsewhere, 20'000);
+    QTRY_COMPARE_WITH_TIMEOUT(link->sight(), EngineSight::kElsewhere, 60'000);
     QVERIFY(engine.running());
 }
 

@@ -104,9 +104,9 @@ void DiskFaultsTest::disk_thatFails_stopsWithItsNameAndLosesNothing()
     QFETCH(QString, fault);
     QFETCH(QString, path);
     QFETCH(QByteArray, word);
-    RunningProgram program(run(dataDirectory(), QStringLiteral("--rate 5000 --drill move:80")),
+    RunningProgram program(run(dataDirectory(), QStringLiteral("--rate 1000 --drill move:80")),
                            withFault(fault, path));
-    QVERIFY(program.waitForEnd(30'000));
+    QVERIFY(program.waitForEnd(60'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.exitCode == 1, qPrintable(described(outcome)));
     QCOMPARE(missingIn(outcome.err, {word, "/data"}), QString());
@@ -126,7 +126,7 @@ void DiskFaultsTest::disk_thatIsSlow_changesNoResultAndKillsNoNode()
     RunningProgram program(
         run(dataDirectory(), QStringLiteral("--rate 8000 --report ") + reportPath()),
         withFault(fault, QStringLiteral("/data/")));
-    QVERIFY(program.waitForEnd(60'000));
+    QVERIFY(program.waitForEnd(120'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
     QCOMPARE(inexact(dataDirectory(), stream_), QString());

@@ -1,6 +1,7 @@
 // How the real program ends when something in it does not: a model that is an endless loop.
 #include "tests/e2e/made_model.h"
 #include "tests/e2e/program.h"
+#include "tests/e2e/serial.h"
 
 #include <QFile>
 #include <QTemporaryDir>
@@ -59,6 +60,7 @@ private Q_SLOTS:
     {
         folder_ = std::make_unique<QTemporaryDir>();
         QVERIFY(folder_->isValid());
+        skipIfRunSerially();
     }
 };
 
@@ -77,7 +79,7 @@ void EndingsTest::run_withAModelThatNeverLoads_endsWithItsSourceAndLeavesAWholeD
          QStringLiteral("--key"), QStringLiteral("key"), QStringLiteral("--value"),
          QStringLiteral("value"), QStringLiteral("--data"), path(QStringLiteral("/data")),
          QStringLiteral("--until-end"), QStringLiteral("--model"), model});
-    QVERIFY(program.waitForEnd(30'000));
+    QVERIFY(program.waitForEnd(90'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.exitCode == 0 && outcome.signal == 0, qPrintable(described(outcome)));
     QVERIFY(QFile::exists(path(QStringLiteral("/data/SEAL"))));
@@ -111,7 +113,7 @@ void EndingsTest::predictor_withAModelThatNeverLoads_saysSo()
     RunningProgram program({QStringLiteral("predictor"), QStringLiteral("--listen"),
                             QStringLiteral("ipc://") + path(QStringLiteral("/p.sock")),
                             QStringLiteral("--model"), model});
-    QVERIFY(program.waitForEnd(30'000));
+    QVERIFY(program.waitForEnd(90'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.exitCode == 1 && outcome.signal == 0, qPrintable(described(outcome)));
     QVERIFY2(outcome.err.contains("no reply in time"), outcome.err.constData());

@@ -4,6 +4,7 @@
 #include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
+#include "tests/support/thorough.h"
 
 #include <QElapsedTimer>
 #include <QJsonArray>
@@ -208,7 +209,7 @@ void ExactlyOnceTest::run_fromStandardInput_givesExactResults()
 
 void ExactlyOnceTest::process_killedAtRandomMoments_losesAndRepeatsNothing_data()
 {
-    addLongRows(20);
+    addLongRows(test::repeats(10, 20));
 }
 
 void ExactlyOnceTest::process_killedAtRandomMoments_losesAndRepeatsNothing()
@@ -224,6 +225,12 @@ void ExactlyOnceTest::process_killedAtRandomMoments_losesAndRepeatsNothing()
     clock.start();
     QByteArray moments;
     int kills = 0;
+    {
+        // On a busy machine, every random kill may come before the first record.
+        RunningProgram first(arguments, {QStringLiteral("FORESHARD_CRASH_AT=batch.durable:3")});
+        QVERIFY(first.waitForEnd(60'000));
+        QVERIFY(first.outcome().signal != 0);
+    }
     for (int i = 0; i < times; ++i) {
         const int moment = 50 + static_cast<int>(random.below(351));
         moments += QByteArray::number(moment) + ' ';

@@ -1,6 +1,7 @@
 // The figures of the real program are so: what a run did in all stands in its final report and
 // line, a start that recovers nothing counts no recovery, and a replay is no rate.
 #include "tests/e2e/program.h"
+#include "tests/e2e/serial.h"
 
 #include <QJsonArray>
 #include <QTemporaryDir>
@@ -23,7 +24,11 @@ class FiguresTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
-    void init() { folder_ = std::make_unique<QTemporaryDir>(); }
+    void init()
+    {
+        folder_ = std::make_unique<QTemporaryDir>();
+        skipIfRunSerially();
+    }
 
     void finalReport_afterARun_tellsOfAllOfIt();
     void recoveries_ofAFreshStart_areNone();
@@ -35,7 +40,7 @@ private Q_SLOTS:
 private:
     QString at(const QString& name) const { return folder_->filePath(name); }
     QStringList runWords() const;
-    // Runs for `ms`, ends it by SIGTERM, and gives its final report.
+    // Reads `ms` of the stream, ends it by SIGTERM, and gives its final report.
     QJsonObject runFor(int ms, QByteArray* lastLine = nullptr) const;
     QJsonObject status() const;
 
@@ -53,7 +58,7 @@ QStringList FiguresTest::runWords() const
 QJsonObject FiguresTest::runFor(int ms, QByteArray* lastLine) const
 {
     RunningProgram program(runWords());
-    QTest::qWait(ms);
+    if (!waitForInput(u"ipc://"_s + at(u"sock"_s), qint64{kRate} * ms / 1000)) return {};
     program.terminate();
     if (!program.waitForEnd(20'000)) return {};
     const Outcome outcome = program.outcome();
@@ -115,7 +120,7 @@ void FiguresTest::recoveries_afterAKill_areCounted()
     {
         RunningProgram program(runWords());
         // Behind the first checkpoints there are frames to be replayed.
-        QTRY_VERIFY_WITH_TIMEOUT(status()[u"records_applied"_s].toDouble() > kRate, 20'000);
+        QTRY_VERIFY_WITH_TIMEOUT(status()[u"records_applied"_s].toDouble() > kRate, 60'000);
         program.kill();
         QVERIFY(program.waitForEnd(10'000));
     }
@@ -127,7 +132,7 @@ void FiguresTest::recoveries_afterAKill_areCounted()
 void FiguresTest::rate_afterRecoveries_doesNotJump()
 {
     RunningProgram program(runWords() + QStringList{u"--drill"_s, u"kill-node:700"_s});
-    QTest::qWait(2000);
+    QVERIFY(waitForInput(u"ipc://"_s + at(u"sock"_s), qint64{2} * kRate));
     double most = 0;
     for (int i = 0; i < 30; ++i) {
         most = std::max(most, status()[u"records_per_second"_s].toDouble());

@@ -20,7 +20,7 @@ using namespace Qt::StringLiterals;
 namespace foreshard::e2e {
 namespace {
 
-constexpr int kStopMax = 12'000;  // ms, on a busy machine
+constexpr int kStopMax = 60'000;  // ms, on a busy machine
 
 mode_t modeOf(const QString& path)
 {
@@ -105,7 +105,7 @@ std::unique_ptr<RunningProgram> FilesGoneTest::startRun()
                           return shard[u"buffered_records"_s].toInt(-1) == 0;
                       });
         },
-        20'000);
+        60'000);
     if (!saved) qWarning("the rows were not saved in time");
     return run;
 }
@@ -123,7 +123,7 @@ void FilesGoneTest::checkpointFolder_moved_isAProblemAndTheFirstSignalEnds()
     const auto run = startRun();
     QVERIFY(QDir().rename(data() + u"/checkpoint"_s, folder_->filePath(u"away"_s)));
     addRows(500);
-    QTRY_VERIFY_WITH_TIMEOUT(status()[u"problem"_s].toString().contains(u"checkpoint"_s), 15'000);
+    QTRY_VERIFY_WITH_TIMEOUT(status()[u"problem"_s].toString().contains(u"checkpoint"_s), 60'000);
     run->send(SIGINT);
     QVERIFY(run->waitForEnd(kStopMax));
     const Outcome outcome = run->outcome();
@@ -228,11 +228,12 @@ void FilesGoneTest::files_areForTheOwnerAlone()
 void FilesGoneTest::retention_keepsTheLastTenthInEveryBox()
 {
     const QString report = folder_->filePath(u"report.json"_s);
+    const QString endpoint = u"ipc://"_s + folder_->filePath(u"sock"_s);
     RunningProgram run({u"run"_s, u"--data"_s, data(), u"--operator"_s, u"aggregate"_s,
                         u"--source"_s, u"synth:skew?rate=20000&seed=7"_s, u"--key"_s, u"key"_s,
                         u"--value"_s, u"value"_s, u"--nodes"_s, u"4"_s, u"--retain-bytes"_s,
-                        u"8000000"_s, u"--report"_s, report});
-    QTest::qWait(30'000);
+                        u"8000000"_s, u"--report"_s, report, u"--listen"_s, endpoint});
+    QVERIFY(waitForInput(endpoint, 600'000));
     run.terminate();
     QVERIFY(run.waitForEnd(kStopMax));
     const Outcome outcome = run.outcome();

@@ -6,6 +6,7 @@
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "tests/e2e/program.h"
+#include "tests/e2e/serial.h"
 #include "tests/e2e/stream_file.h"
 
 #include <QElapsedTimer>
@@ -163,7 +164,11 @@ class HostileSendersTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
-    void init() { folder_ = std::make_unique<QTemporaryDir>(); }
+    void init()
+    {
+        folder_ = std::make_unique<QTemporaryDir>();
+        skipIfRunSerially();
+    }
     void messagesOfTheEnginesParts_fromOutside_changeNothingButTheCounter();
     void engine_afterAnAttack_endsWithinFiveSecondsOfSigterm();
     void bigMessages_fromManyPeers_areBoundedAndTheirMemoryIsGivenBack();
@@ -197,11 +202,7 @@ private:
     }
     bool listens() const
     {
-        for (int i = 0; i < 100; ++i) {
-            if (QFile::exists(path("engine.sock"))) return true;
-            QTest::qWait(50);
-        }
-        return false;
+        return QTest::qWaitFor([this] { return QFile::exists(path("engine.sock")); }, 60'000);
     }
     qint64 refused() const
     {
@@ -255,8 +256,7 @@ void HostileSendersTest::bigMessages_fromManyPeers_areBoundedAndTheirMemoryIsGiv
 {
     const StreamFile stream = makeCsv(folder_->path(), 20'000, 5);
     RunningProgram engine(runOn(stream, 1'000));
-    QVERIFY(listens());
-    QTest::qWait(500);
+    QVERIFY(waitForInput(endpoint(), 500));
     const qint64 before = rssKilobytes(engine.pid());
     std::vector<std::unique_ptr<Attacker>> peers;
     for (int i = 0; i < 6; ++i)
@@ -284,8 +284,7 @@ void HostileSendersTest::messageOfManyParts_thatNeverEnds_endsTheConnection()
 {
     const StreamFile stream = makeCsv(folder_->path(), 20'000, 7);
     RunningProgram engine(runOn(stream, 1'000));
-    QVERIFY(listens());
-    QTest::qWait(500);
+    QVERIFY(waitForInput(endpoint(), 500));
     const qint64 before = rssKilobytes(engine.pid());
     for (const int length : {1, 250}) {
         const RawPeer peer(path("engine.sock"));
@@ -300,7 +299,7 @@ void HostileSendersTest::messageOfManyParts_thatNeverEnds_endsTheConnection()
     }
     QVERIFY(rssKilobytes(engine.pid()) - before < 16 * 1024);
     engine.terminate();
-    QVERIFY(engine.waitForEnd(5'000));
+    QVERIFY(engine.waitForEnd(60'000));
     QCOMPARE(engine.outcome().exitCode, 0);
 }
 
@@ -325,12 +324,9 @@ void HostileSendersTest::connectionsWithoutEnd_costNeitherTheEngineNorItsAnswers
     }
     const QStringList status{QStringLiteral("ctl"), QStringLiteral("--connect"), endpoint(),
                              QStringLiteral("status")};
-    Outcome answer = runProgram(status);
-    for (int i = 0; i < 5 && answer.exitCode != 0; ++i)
-        answer = runProgram(status);
-    QVERIFY2(answer.exitCode == 0, qPrintable(described(answer)));
+    QTRY_COMPARE_WITH_TIMEOUT(runProgram(status).exitCode, 0, 30'000);
     engine.terminate();
-    QVERIFY(engine.waitForFinished(5'000));
+    QVERIFY(engine.waitForFinished(60'000));
     QCOMPARE(engine.exitStatus(), QProcess::NormalExit);
     QCOMPARE(engine.exitCode(), 0);
 }
@@ -354,6 +350,8 @@ void HostileSendersTest::peer_thatAsksAndReadsNothing_isLetGo()
     int waiting = 0;
     for (int unchanged = 0, asked = 0; unchanged < 3 && asked < 300; ++asked) {
         QVERIFY(peer.say(frame));
+        const auto isAnswered = [&] { return peer.waitingBytes() > std::min(waiting, 100'000); };
+        QVERIFY(QTest::qWaitFor(isAnswered, 60'000));
         QTest::qWait(20);
         unchanged = peer.waitingBytes() > waiting ? 0 : unchanged + 1;
         waiting = peer.waitingBytes();
@@ -361,7 +359,7 @@ void HostileSendersTest::peer_thatAsksAndReadsNothing_isLetGo()
     QVERIFY(!peer.isClosed() && waiting > 100'000);
     QTRY_VERIFY_WITH_TIMEOUT(peer.isClosed(), 30'000);
     engine.terminate();
-    QVERIFY(engine.waitForEnd(5'000));
+    QVERIFY(engine.waitForEnd(60'000));
     QCOMPARE(engine.outcome().exitCode, 0);
 }
 

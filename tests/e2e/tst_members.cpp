@@ -106,7 +106,7 @@ void MembersTest::leader_killedAgainAndAgain_costsNoRecord()
 void MembersTest::leader_thatNobodyHears_costsNoRecord()
 {
     RunningProgram engine(run(u"alone"_s) + QStringList{u"--members"_s, u"3"_s});
-    QVERIFY(!engine.waitForEnd(1000));
+    QVERIFY(waitForInput(endpoint(), 1000));
     ctl({u"drill"_s, u"--no-wait"_s, u"slow-disk"_s, u"1"_s});
     const Outcome drill = ctl({u"drill"_s, u"--no-wait"_s, u"partition-leader"_s});
     QVERIFY2(drill.exitCode == 0, qPrintable(described(drill)));
@@ -121,7 +121,7 @@ void MembersTest::process_killed_goesOnWithAllMembers()
     const QStringList arguments = run(u"killed"_s) + QStringList{u"--members"_s, u"3"_s};
     for (int i = 0; i < 3; ++i) {
         RunningProgram engine(arguments);
-        QVERIFY(!engine.waitForEnd(1200));
+        QVERIFY(waitForInput(endpoint(), 2000));
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
     }
@@ -134,7 +134,7 @@ void MembersTest::directoryOfOneMember_getsTheOthers_andKeepsThem()
 {
     {
         RunningProgram engine(run(u"grown"_s));
-        QVERIFY(!engine.waitForEnd(1500));
+        QVERIFY(waitForInput(endpoint(), 2000));
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
     }
@@ -159,11 +159,11 @@ void MembersTest::member_comesAndGoes_whileTheStreamRuns()
         const Outcome done = ctl({u"member"_s, how, which});
         return done.exitCode == 0 ? QString() : described(done);
     };
-    QTRY_COMPARE_WITH_TIMEOUT(members(), 3, 10'000);
+    QTRY_COMPARE_WITH_TIMEOUT(members(), 3, 60'000);
     QCOMPARE(change(u"remove"_s, u"2"_s), QString());
-    QTRY_COMPARE_WITH_TIMEOUT(members(), 2, 10'000);
+    QTRY_COMPARE_WITH_TIMEOUT(members(), 2, 60'000);
     QCOMPARE(change(u"add"_s, u"2"_s), QString());
-    QTRY_COMPARE_WITH_TIMEOUT(members(), 3, 10'000);
+    QTRY_COMPARE_WITH_TIMEOUT(members(), 3, 60'000);
     QCOMPARE(change(u"replace"_s, u"1"_s), QString());
     QVERIFY(engine.waitForEnd(120'000));
     QCOMPARE(engine.outcome().exitCode, 0);
@@ -178,7 +178,7 @@ void MembersTest::membersInProcessesOfTheirOwn_keepTheLogThroughKills()
     {
         RunningProgram first(member(1));
         RunningProgram engine(arguments);
-        QTRY_COMPARE_WITH_TIMEOUT(followers(), 2, 20'000);
+        QTRY_COMPARE_WITH_TIMEOUT(followers(), 2, 60'000);
         // With one of the others gone there is a majority.
         first.kill();
         QVERIFY(first.waitForEnd(10'000));

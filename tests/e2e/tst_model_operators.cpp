@@ -86,12 +86,14 @@ void ModelOperatorsTest::engine_withAHostileModel_goesByTheMeasuredLoad()
 {
     const QString model = makeModel(folder_.path(), u"print(x)"_s);
     QVERIFY(!model.isEmpty());
+    const QString endpoint = u"ipc://"_s + folder_.filePath(u"engine"_s);
     RunningProgram program({u"run"_s, u"--source"_s, u"synth:mixed?rate=2000"_s, u"--data"_s,
                             folder_.filePath(u"data"_s), u"--model"_s, model, u"--verbose"_s,
-                            u"--report"_s, folder_.filePath(u"report.json"_s)});
+                            u"--report"_s, folder_.filePath(u"report.json"_s), u"--listen"_s,
+                            endpoint});
     QVERIFY(program.waitForError("it uses prim::Print, which is not allowed in a forecast model",
                                  60'000));
-    QTest::qWait(500);
+    QVERIFY(waitForInput(endpoint, 1000));
     program.terminate();
     QVERIFY(program.waitForEnd(20'000));
     QCOMPARE(program.outcome().exitCode, 0);

@@ -44,6 +44,7 @@ private Q_SLOTS:
 private:
     QString path(const char* name) const { return folder_->filePath(QString::fromLatin1(name)); }
     QString source() const { return QStringLiteral("zmq:ipc://") + path("s"); }
+    QString endpoint() const { return QStringLiteral("ipc://") + path("e"); }
     std::unique_ptr<RunningProgram> engine() const;
     QStringList produce(const char* file) const
     {
@@ -76,8 +77,8 @@ std::unique_ptr<RunningProgram> ProducersTest::engine() const
         QStringLiteral("key"), QStringLiteral("--value"), QStringLiteral("value"),
         QStringLiteral("--data"), path("data"), QStringLiteral("--predictor"),
         QStringLiteral("off"), QStringLiteral("--shards"), QStringLiteral("4"),
-        QStringLiteral("--nodes"), QStringLiteral("2")});
-    for (int i = 0; i < 1000 && !QFile::exists(path("s")); ++i)
+        QStringLiteral("--nodes"), QStringLiteral("2"), QStringLiteral("--listen"), endpoint()});
+    for (int i = 0; i < 6000 && !QFile::exists(path("s")); ++i)
         QTest::qSleep(10);
     return program;
 }
@@ -105,7 +106,7 @@ void ProducersTest::engineStoppedInBetween_getsTheRest()
     auto running = engine();
     RunningProgram producer(produce("in.jsonl")
                             + QStringList{QStringLiteral("--rate"), QStringLiteral("10000")});
-    QTest::qWait(1000);
+    QVERIFY(waitForInput(endpoint(), 1000));
     running->terminate();
     QVERIFY(running->waitForEnd(30'000));
     QCOMPARE(running->outcome().exitCode, 0);

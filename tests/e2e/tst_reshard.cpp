@@ -17,6 +17,8 @@ namespace {
 using namespace Qt::StringLiterals;
 
 constexpr int kRecords = 60'000;
+// The stream then lasts a minute, and outlasts a test's commands on a busy machine.
+const QString kSlowRate = u"1000"_s;
 
 }  // namespace
 
@@ -89,6 +91,17 @@ private:
     {
         return runProgram(QStringList{u"results"_s, u"--data"_s, at(data)} + more).out;
     }
+    // Lets a slow engine read on, stops it, and reads the rest at full speed.
+    void finish(RunningProgram& engine, QStringList arguments) const
+    {
+        QVERIFY(waitForInput(endpoint(), 1000));
+        engine.terminate();
+        QVERIFY(engine.waitForEnd(60'000));
+        QCOMPARE(engine.outcome().exitCode, 0);
+        arguments[arguments.indexOf(u"--rate"_s) + 1] = u"max"_s;
+        const Outcome ended = runProgram(arguments);
+        QVERIFY2(ended.exitCode == 0, qPrintable(described(ended)));
+    }
 
     QTemporaryDir folder_;
     QByteArray expected_;
@@ -112,6 +125,11 @@ void ReshardTest::splitsAndMerges_leaveTheResultsAlone()
     std::mt19937 random(7);
     int changes = 0;
     {
+        RunningProgram slow(run(u"changed"_s, kSlowRate));
+        while (changes < 5 && !slow.waitForEnd(30))
+            changes += change(random) ? 1 : 0;
+        slow.terminate();
+        QVERIFY(slow.waitForEnd(60'000));
         RunningProgram engine(run(u"changed"_s));
         while (engine.running()) {
             changes += change(random) ? 1 : 0;
@@ -140,8 +158,8 @@ void ReshardTest::killedInBetween_goesOnExactly()
     std::mt19937 random(11);
     int changes = 0;
     for (int i = 0; i < 4; ++i) {
-        RunningProgram engine(run(u"killed"_s));
-        QVERIFY(engine.running());
+        RunningProgram engine(run(u"killed"_s, kSlowRate));
+        QVERIFY(waitForInput(endpoint(), 100));
         for (int tries = 0; tries < 12 && engine.running(); ++tries) {
             changes += change(random) ? 1 : 0;
             engine.waitForEnd(static_cast<int>(random() % 60));
@@ -166,8 +184,8 @@ void ReshardTest::plansOfSeveralSteps_areCarriedOut_alsoByTheNextProcess()
         return true;
     };
     {
-        RunningProgram engine(run(u"plans"_s, u"6000"_s));
-        QTRY_VERIFY_WITH_TIMEOUT(shardsNow() == 3, 5000);
+        RunningProgram engine(run(u"plans"_s, kSlowRate));
+        QTRY_VERIFY_WITH_TIMEOUT(shardsNow() == 3, 60'000);
         const Outcome tried = ctl({u"--dry-run"_s, u"rescale"_s, u"9"_s});
         QVERIFY2(tried.out.contains("expected: 6 steps"), qPrintable(described(tried)));
         QCOMPARE(ctl({u"rescale"_s, u"9"_s}).exitCode, 0);
@@ -175,21 +193,20 @@ void ReshardTest::plansOfSeveralSteps_areCarriedOut_alsoByTheNextProcess()
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
     }
-    RunningProgram engine(run(u"plans"_s, u"6000"_s));
-    QTRY_COMPARE_WITH_TIMEOUT(shardsNow(), 9, 20'000);
-    QTRY_VERIFY_WITH_TIMEOUT(settled(), 10'000);
+    RunningProgram engine(run(u"plans"_s, kSlowRate));
+    QTRY_COMPARE_WITH_TIMEOUT(shardsNow(), 9, 60'000);
+    QTRY_VERIFY_WITH_TIMEOUT(settled(), 60'000);
     const Outcome drained = ctl({u"drain"_s, u"0"_s});
     QVERIFY2(drained.exitCode == 0, qPrintable(described(drained)));
-    QTRY_COMPARE_WITH_TIMEOUT(status()[u"nodes"][0][u"shards"].toInt(), 0, 10'000);
+    QTRY_COMPARE_WITH_TIMEOUT(status()[u"nodes"][0][u"shards"].toInt(), 0, 60'000);
     QVERIFY(status()[u"nodes"][0][u"cordoned"].toBool());
-    QTRY_VERIFY_WITH_TIMEOUT(settled(), 10'000);
+    QTRY_VERIFY_WITH_TIMEOUT(settled(), 60'000);
     const Outcome again = ctl({u"drain"_s, u"1"_s});
     QVERIFY2(again.exitCode != 0, qPrintable(described(again)));  // no other node is left
     const Outcome undone = ctl({u"undo"_s});
     QVERIFY2(undone.exitCode == 0, qPrintable(described(undone)));
-    QTRY_VERIFY_WITH_TIMEOUT(status()[u"nodes"][0][u"shards"].toInt() > 0, 10'000);
-    QVERIFY(engine.waitForEnd(120'000));
-    QCOMPARE(engine.outcome().exitCode, 0);
+    QTRY_VERIFY_WITH_TIMEOUT(status()[u"nodes"][0][u"shards"].toInt() > 0, 60'000);
+    finish(engine, run(u"plans"_s));
     QCOMPARE(results(u"plans"_s), expected_);
 }
 
@@ -206,17 +223,16 @@ void ReshardTest::rescalingToOneShard_isUndone_soThatEachNodeHasItsSlotsAgain()
         all.sort();
         return all;
     };
-    QStringList arguments = run(u"back"_s, u"6000"_s);
+    QStringList arguments = run(u"back"_s, kSlowRate);
     arguments[arguments.indexOf(u"--shards"_s) + 1] = u"6"_s;
     RunningProgram engine(arguments);
-    QTRY_COMPARE_WITH_TIMEOUT(places().size(), 6, 10'000);
+    QTRY_COMPARE_WITH_TIMEOUT(places().size(), 6, 60'000);
     const QStringList before = places();
     QCOMPARE(ctl({u"rescale"_s, u"1"_s}).exitCode, 0);
-    QTRY_COMPARE_WITH_TIMEOUT(places().size(), 1, 20'000);
+    QTRY_COMPARE_WITH_TIMEOUT(places().size(), 1, 60'000);
     QCOMPARE(ctl({u"undo"_s}).exitCode, 0);
-    QTRY_COMPARE_WITH_TIMEOUT(places(), before, 20'000);
-    QVERIFY(engine.waitForEnd(120'000));
-    QCOMPARE(engine.outcome().exitCode, 0);
+    QTRY_COMPARE_WITH_TIMEOUT(places(), before, 60'000);
+    finish(engine, arguments);
     QCOMPARE(results(u"back"_s), expected_);
 }
 
@@ -226,24 +242,23 @@ void ReshardTest::oneKey_dealtOutToSeveralShards_hasOneResult()
         return parseJson(ctl({u"status"_s, u"--json"_s}).out)[u"shards"].toArray().size();
     };
     for (int kill = 0; kill < 2; ++kill) {
-        RunningProgram engine(run(u"dealt"_s, u"6000"_s));
-        QTRY_VERIFY_WITH_TIMEOUT(shardsNow() >= 3, 10'000);
+        RunningProgram engine(run(u"dealt"_s, kSlowRate));
+        QTRY_VERIFY_WITH_TIMEOUT(shardsNow() >= 3, 60'000);
         const QStringList isolate{u"isolate"_s, u"k7"_s, u"1"_s, u"--over"_s};
         if (kill == 0) {
             const Outcome dealt = ctl(isolate + QStringList{u"3"_s});
             QVERIFY2(dealt.exitCode == 0, qPrintable(described(dealt)));
-            QTRY_COMPARE_WITH_TIMEOUT(shardsNow(), 6, 20'000);
+            QTRY_COMPARE_WITH_TIMEOUT(shardsNow(), 6, 60'000);
             const Outcome again = ctl(isolate + QStringList{u"3"_s});
             QVERIFY2(again.err.contains("a different --over"), qPrintable(described(again)));
         } else {
             QCOMPARE(shardsNow(), 6);
             QCOMPARE(ctl({u"undo"_s}).exitCode, 0);
-            QTRY_COMPARE_WITH_TIMEOUT(shardsNow(), 3, 20'000);
-            QVERIFY(engine.waitForEnd(120'000));
-            QCOMPARE(engine.outcome().exitCode, 0);
+            QTRY_COMPARE_WITH_TIMEOUT(shardsNow(), 3, 60'000);
+            finish(engine, run(u"dealt"_s));
             break;
         }
-        engine.waitForEnd(300);
+        QVERIFY(waitForInput(endpoint(), 3000));
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
         QVERIFY(results(u"dealt"_s, {u"--as-of"_s, u"3000"_s})
@@ -263,18 +278,19 @@ void ReshardTest::nodesWithStandbys_mayDieAllTheTime()
 
 void ReshardTest::nextStart_mayHaveMoreNodesOrFewer()
 {
-    QStringList arguments = run(u"nodes"_s);
+    QStringList arguments = run(u"nodes"_s, kSlowRate);
     const int nodes = static_cast<int>(arguments.indexOf(u"--nodes"_s)) + 1;
     for (const QString& count : {u"2"_s, u"5"_s, u"1"_s, u"3"_s}) {
         arguments[nodes] = count;
         RunningProgram engine(arguments);
-        QVERIFY(!engine.waitForEnd(900));
+        QVERIFY(waitForInput(endpoint(), 700));
         const QJsonArray now = parseJson(ctl({u"status"_s, u"--json"_s}).out)[u"nodes"].toArray();
         QCOMPARE(now.size(), count.toInt());
         QVERIFY(now.first().toObject()[u"shards"].toInt() > 0);
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
     }
+    arguments[arguments.indexOf(u"--rate"_s) + 1] = u"max"_s;
     const Outcome ended = runProgram(arguments);
     QVERIFY2(ended.exitCode == 0, qPrintable(described(ended)));
     QCOMPARE(results(u"nodes"_s), expected_);
@@ -282,8 +298,8 @@ void ReshardTest::nextStart_mayHaveMoreNodesOrFewer()
 
 void ReshardTest::senseless_isRefused()
 {
-    RunningProgram engine(run(u"refused"_s));
-    QVERIFY(!engine.waitForEnd(800));
+    RunningProgram engine(run(u"refused"_s, kSlowRate));
+    QVERIFY(waitForInput(endpoint(), 700));
     for (const QStringList& words :
          {QStringList{u"split"_s, u"77"_s}, QStringList{u"split"_s, u"0"_s, u"9"_s},
           QStringList{u"merge"_s, u"1"_s, u"1"_s}, QStringList{u"merge"_s, u"0"_s, u"77"_s},

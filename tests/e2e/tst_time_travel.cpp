@@ -214,7 +214,7 @@ void TimeTravelTest::retainAge_senseless_isRefused()
 int TimeTravelTest::oldestListed(int shard) const
 {
     const QRegularExpression list(QStringLiteral("use one of (\\d+)"));
-    for (int i = 0; i < 100; ++i) {
+    for (const QDeadlineTimer deadline(60'000); !deadline.hasExpired();) {
         const Outcome refused = ctl(QStringLiteral("restore %1 999999").arg(shard));
         const auto found = list.match(QString::fromUtf8(refused.err));
         if (found.hasMatch()) return found.captured(1).toInt();
@@ -244,7 +244,7 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
     };
     {
         RunningProgram program(atRate(500));
-        QTest::qWait(1500);
+        QVERIFY(waitForInput(endpoint(), 700));
         for (const int shard : {0, 3, 5}) {
             const Outcome dry = restoreOldest(shard, QStringLiteral(" --dry-run"));
             QVERIFY2(dry.exitCode == 0 && dry.out.contains("replays"), qPrintable(described(dry)));
@@ -262,7 +262,7 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
     }
     QCOMPARE(ask(QStringLiteral("verify")).exitCode, 0);
     RunningProgram program(atRate(2000));
-    QTest::qWait(700);
+    QVERIFY(waitForInput(endpoint(), 1000));
     const Outcome again = restoreOldest(2);
     QVERIFY2(again.exitCode == 0, qPrintable(described(again)));
     QVERIFY(program.waitForEnd(30'000));
@@ -280,7 +280,7 @@ void TimeTravelTest::restore_toWhatIsNotThere_isRefused()
                            + QStringList{endpoint()});
     // Until the frames after that checkpoint have passed the limit and their segments are removed.
     const QString restore = QStringLiteral("restore 0 %1").arg(oldestListed(0));
-    QTRY_COMPARE_WITH_TIMEOUT(ctl(restore + QStringLiteral(" --dry-run")).exitCode, 3, 20'000);
+    QTRY_COMPARE_WITH_TIMEOUT(ctl(restore + QStringLiteral(" --dry-run")).exitCode, 3, 60'000);
     const Outcome gone = ctl(restore);
     QCOMPARE(gone.exitCode, 3);
     QCOMPARE(missingIn(gone.err, {"frames ", " of shard 0 were deleted by retention"}), QString());
@@ -397,20 +397,22 @@ void TimeTravelTest::history_tellsWhatHappened_alsoAfterAKillAndDamage()
     const QStringList arguments =
         runWords(QStringLiteral("--rate 1500 --keep-checkpoints 4 --listen "))
         + QStringList{endpoint()};
-    {
-        RunningProgram program(arguments);
-        QTest::qWait(1200);
-        QVERIFY(ctl(QStringLiteral("move 2 0")).exitCode == 0);
-        QVERIFY(restoreOldest(1).exitCode == 0);
-        QTest::qWait(600);
-        program.kill();
-        QVERIFY(program.waitForEnd(10'000));
-    }
     const auto kinds = [this](const char* kind) {
         const Outcome told = ask(QStringLiteral("history"),
                                  QStringLiteral("--json --kind %1").arg(QLatin1String(kind)));
         return parseJson(told.out)[u"rows"].toArray();
     };
+    {
+        RunningProgram program(arguments);
+        QVERIFY(waitForInput(endpoint(), 1500));
+        QVERIFY(ctl(QStringLiteral("move 2 0")).exitCode == 0);
+        QVERIFY(restoreOldest(1).exitCode == 0);
+        for (const char* kind : {"move", "restore", "recovery", "sample"}) {
+            QTRY_VERIFY2_WITH_TIMEOUT(!kinds(kind).isEmpty(), kind, 60'000);
+        }
+        program.kill();
+        QVERIFY(program.waitForEnd(10'000));
+    }
     for (const char* kind : {"checkpoint", "move", "restore", "command", "decision", "assignment",
                              "recovery", "sample"})
         QVERIFY2(!kinds(kind).isEmpty(), kind);

@@ -108,7 +108,7 @@ class ExactOperators(ProgramTest):
         for life in range(2):
             engine = self.start(*flags, "--rate", str(records // 8),
                                 "--drill", "kill-node:700", "--drill", "move:300")
-            time.sleep(0.8)
+            self.wait_for(lambda: (self.status() or {}).get("records_applied"))
             if life == 0:
                 self.reshape()
             time.sleep(random.uniform(0.4, 0.8))

@@ -14,6 +14,7 @@
 #include <QLabel>
 #include <QLineEdit>
 #include <QMenu>
+#include <QPauseAnimation>
 #include <QPushButton>
 #include <QTableView>
 #include <QTest>
@@ -51,7 +52,10 @@ struct Stage {
         view.show();
         view.board().setFocus();
         QCoreApplication::processEvents();
-        QTest::qWait(kMotionMs + 50);
+        // All animations share one clock, so the cards have arrived when this one ends.
+        QPauseAnimation motion(kMotionMs + 50);
+        motion.start();
+        QTRY_COMPARE_WITH_TIMEOUT(motion.state(), QAbstractAnimation::Stopped, 60'000);
     }
     ShardBoard& board() { return view.board(); }
     QPoint card(std::uint32_t shard) { return board().cardRect({shard}).center(); }

@@ -65,8 +65,8 @@ public:
         QProcess process;
         process.start(QStringLiteral("xdotool"), std::exchange(words_, {}));
         const bool done =
-            QTest::qWaitFor([&process] { return process.state() == QProcess::NotRunning; }, 10'000);
-        QTest::qWait(80);
+            QTest::qWaitFor([&process] { return process.state() == QProcess::NotRunning; }, 60'000);
+        QGuiApplication::sync();
         return done && process.exitCode() == 0;
     }
 
@@ -84,7 +84,7 @@ struct Stage {
         bench.run(30);
         window.resize(1280, 800);
         window.show();
-        (void)QTest::qWaitForWindowActive(&window);
+        (void)QTest::qWaitForWindowActive(&window, 60'000);
         bench.run(2);
     }
     ShardBoard& board() { return window.boardView().board(); }
@@ -125,13 +125,13 @@ private Q_SLOTS:
         const std::uint32_t to = stage.nodeOf(5).value == 2 ? 1 : 2;
         stage.hand.drag(stage.card(5), stage.node(to));
         QVERIFY(stage.hand.act());
+        QTRY_VERIFY(stage.newestSent<MoveCommand>() != nullptr);
         const auto* move = stage.newestSent<MoveCommand>();
-        QVERIFY(move != nullptr);
         QCOMPARE(move->to, NodeId{to});
         stage.bench.run(20);
         stage.hand.type("ctrl+z");
         QVERIFY(stage.hand.act());
-        QVERIFY(stage.newestSent<UndoCommand>() != nullptr);
+        QTRY_VERIFY(stage.newestSent<UndoCommand>() != nullptr);
     }
 
     void severalCards_areGathered_andCarriedOutAsOnePlan()
@@ -154,7 +154,7 @@ private Q_SLOTS:
         stage.hand.drag(stage.card(shards[1]), stage.node(3), "shift");
         QVERIFY(stage.hand.act());
         PlanDraft& draft = stage.window.boardView().draft();
-        QVERIFY(draft.open());
+        QTRY_VERIFY(draft.open());
         stage.bench.run(5);  // its forecast
         const auto buttons = draft.findChildren<QPushButton*>();
         const auto carryOut = std::find_if(buttons.begin(), buttons.end(), [](auto* button) {
@@ -163,8 +163,8 @@ private Q_SLOTS:
         QVERIFY(carryOut != buttons.end());
         stage.hand.click(Stage::middle(**carryOut));
         QVERIFY(stage.hand.act());
+        QTRY_VERIFY(stage.newestSent<PlanCommand>() != nullptr);
         const auto* plan = stage.newestSent<PlanCommand>();
-        QVERIFY(plan != nullptr);
         QCOMPARE(plan->steps.size(), std::size_t{2});
     }
 
@@ -175,10 +175,10 @@ private Q_SLOTS:
         const auto& time = *stage.window.findChild<TimeStrip*>();
         stage.hand.click(time.mapToGlobal(QPoint(time.width() / 2, time.height() / 2)));
         QVERIFY(stage.hand.act());
-        QVERIFY(stage.bench.bridge.rewound());
+        QTRY_VERIFY(stage.bench.bridge.rewound());
         stage.hand.type("End");
         QVERIFY(stage.hand.act());
-        QVERIFY(!stage.bench.bridge.rewound());
+        QTRY_VERIFY(!stage.bench.bridge.rewound());
     }
 
     void shard_isSplit_fromTheKeyboard()
@@ -187,11 +187,12 @@ private Q_SLOTS:
         stage.hand.click(stage.card(3));
         stage.hand.type("s");
         QVERIFY(stage.hand.act());
+        QTRY_VERIFY(QApplication::activePopupWidget() != nullptr);
         stage.hand.type("Down");
         stage.hand.type("Return");
         QVERIFY(stage.hand.act());
         PlanDraft& draft = stage.window.boardView().draft();
-        QVERIFY(draft.open());
+        QTRY_VERIFY(draft.open());
         QVERIFY2(draft.text().contains(QStringLiteral("split")), qPrintable(draft.text()));
     }
 
@@ -201,14 +202,17 @@ private Q_SLOTS:
         Stage stage;
         stage.hand.type("question");
         QVERIFY(stage.hand.act());
+        QTRY_VERIFY(stage.window.findChild<ShortcutSheet*>() != nullptr);
         auto* sheet = stage.window.findChild<ShortcutSheet*>();
-        QVERIFY(sheet != nullptr && sheet->isVisible());
+        QVERIFY(sheet->isVisible());
+        QVERIFY(QTest::qWaitForWindowActive(sheet, 60'000));
         sheet->close();
-        QVERIFY(QTest::qWaitForWindowActive(&stage.window));
+        QVERIFY(QTest::qWaitForWindowActive(&stage.window, 60'000));
         stage.hand.type("F1");
         QVERIFY(stage.hand.act());
+        QTRY_VERIFY(stage.window.findChild<Handbook*>() != nullptr);
         const auto* book = stage.window.findChild<Handbook*>();
-        QVERIFY(book != nullptr && book->isVisible());
+        QVERIFY(book->isVisible());
     }
 
     void node_isKilled_afterAQuestion()
@@ -219,13 +223,13 @@ private Q_SLOTS:
                             + QPoint(column.width() / 2, 16);
         stage.hand.click(head);
         QVERIFY(stage.hand.act());
-        QCOMPARE(stage.bench.bridge.selectedNode(), std::optional(NodeId{1}));
+        QTRY_COMPARE(stage.bench.bridge.selectedNode(), std::optional(NodeId{1}));
         stage.window.killNode({1});  // the menu's own act
         QTest::qWait(600);           // what was meant for something else does not answer it
         stage.hand.type("Return");
         QVERIFY(stage.hand.act());
+        QTRY_VERIFY(stage.newestSent<DrillCommand>() != nullptr);
         const auto* drill = stage.newestSent<DrillCommand>();
-        QVERIFY(drill != nullptr);
         QCOMPARE(drill->node, NodeId{1});
     }
 };

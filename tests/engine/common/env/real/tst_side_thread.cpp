@@ -106,6 +106,7 @@ void SideThreadTest::end_whenTheWorkNeverEnds_saysSoAndWaitsNoLonger()
     const auto gate = std::make_shared<Gate>();
     SideThread side("test", "the work");
     QVERIFY(!side.run(endless(gate), 20ms).ok());
+    QTRY_VERIFY_WITH_TIMEOUT(gate->entered.load(), 60'000);  // end() drops work that has not begun
     const auto begin = std::chrono::steady_clock::now();
     QVERIFY(!side.end(50ms));
     QVERIFY(std::chrono::steady_clock::now() - begin < 10s);
@@ -118,6 +119,7 @@ void SideThreadTest::destructor_whenTheWorkNeverEnds_leavesItBehind()
     {
         SideThread side("test", "the work");
         QVERIFY(!side.run(endless(gate), 20ms).ok());
+        QTRY_VERIFY_WITH_TIMEOUT(gate->entered.load(), 60'000);
     }
     QVERIFY(gate.use_count() > 1);
     gate->open = true;

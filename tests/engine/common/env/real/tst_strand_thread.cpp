@@ -75,17 +75,23 @@ void StrandThreadTest::timers_whenDue_runByTimeThenByCall()
 {
     StrandThread strand("test-timers");
     std::vector<int> seen;
-    std::promise<void> done;
-    // From one task with the strand busy past both times, so that all are due together.
-    strand.post([&] {
-        strand.postAfter(9ms, [&seen] { seen.push_back(3); });
-        strand.postAfter(2ms, [&seen] { seen.push_back(1); });
-        strand.postAfter(5ms, [&seen] { seen.push_back(2); });
-        strand.postAfter(20ms, [&done] { done.set_value(); });
-        strand.postAfter(-1ms, [&seen] { seen.push_back(0); });
-        strand.spend(12ms, false);
-    });
-    done.get_future().wait();
+    // Delays count from each call, so the order is defined only if the calls were not preempted.
+    for (Nanos posting = 1h; posting >= 2ms;) {
+        seen.clear();
+        std::promise<void> done;
+        // From one task with the strand busy past both times, so that all are due together.
+        strand.post([&] {
+            const Instant start = strand.now();
+            strand.postAfter(9ms, [&seen] { seen.push_back(3); });
+            strand.postAfter(2ms, [&seen] { seen.push_back(1); });
+            strand.postAfter(5ms, [&seen] { seen.push_back(2); });
+            strand.postAfter(-1ms, [&seen] { seen.push_back(0); });
+            posting = strand.now() - start;
+            strand.postAfter(20ms, [&done] { done.set_value(); });
+            strand.spend(12ms, false);
+        });
+        done.get_future().wait();
+    }
     QCOMPARE(seen, (std::vector<int>{0, 1, 2, 3}));
 }
 
