@@ -1,5 +1,7 @@
 #include "app/cli/command_tree.h"
 
+#include "app/manual/help_groups.h"
+
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <string>
@@ -56,71 +58,20 @@ OptionPage optionPage(const CLI::Option& option)
     if (!range.empty()) page.help += (page.help.empty() ? "" : "; ") + range;
     page.required = option.get_required();
     page.repeats = option.get_expected_max() > 1;
+    for (const CLI::Option* other : option.get_excludes())
+        page.excludes.push_back(other->get_name());
     return page;
 }
 
-std::string wrapped(const std::string& text, std::size_t width)
-{
-    std::string out;
-    std::size_t column = 0;
-    for (std::size_t begin = 0; begin < text.size();) {
-        const std::size_t end = std::min(text.find(' ', begin), text.size());
-        const std::size_t size = end - begin;
-        const bool fits = column + size + 1 <= width;
-        if (column > 0) out += fits ? ' ' : '\n';
-        out.append(text, begin, size);
-        column = (column > 0 && fits ? column + 1 : 0) + size;
-        begin = end + 1;
-    }
-    return out;
-}
-
-// What may be typed as it stands; an argument's own name says the rest.
-bool hasChoices(const OptionPage& page)
-{
-    const std::vector<ValueForm> forms = valueForms(page.value);
-    return std::any_of(forms.begin(), forms.end(),
-                       [](const ValueForm& form) { return !form.fixed.empty(); });
-}
-
-class HelpFormatter final : public CLI::Formatter {
+class HelpFormatter final : public CLI::FormatterBase {
 public:
-    std::string make_option_opts(const CLI::Option* option) const override
+    std::string make_help(const CLI::App* app, std::string path, CLI::AppFormatMode) const override
     {
-        const OptionPage page = optionPage(*option);
-        const bool said = option->nonpositional() || hasChoices(page);
-        const bool isShort = page.value.size() <= kValueMax;
-        std::string text;
-        if (said && !page.value.empty()) text = isShort ? " " + page.value : " VALUE";
-        if (page.repeats) text += " ...";
-        if (page.required) text += " REQUIRED";
-        for (const CLI::Option* other : option->get_excludes())
-            text += " (not with " + other->get_name() + ")";
-        return text;
+        CommandPage page = commandPage(*app);
+        if (app->get_parent() != nullptr && app->get_help_ptr() != nullptr)
+            page.options.insert(page.options.begin(), optionPage(*app->get_help_ptr()));
+        return helpText(page, path, helpGroupsOf(page.name)) + '\n' + app->get_footer() + '\n';
     }
-    std::string make_option_desc(const CLI::Option* option) const override
-    {
-        const OptionPage page = optionPage(*option);
-        std::string text;
-        if (page.value.size() > kValueMax) {
-            for (const ValueForm& form : valueForms(page.value))
-                text += (text.empty() ? "one of " : ", ") + form.fixed + form.open;
-            text += ": ";
-        }
-        return wrapped(text + page.help, kColumns - get_column_width());
-    }
-    std::string make_subcommand(const CLI::App* command) const override
-    {
-        std::ostringstream out;
-        CLI::detail::format_help(out, command->get_name(),
-                                 wrapped(command->get_description(), kColumns - get_column_width()),
-                                 get_column_width());
-        return out.str();
-    }
-
-private:
-    static constexpr std::size_t kColumns = 100;
-    static constexpr std::size_t kValueMax = 60;  // longer ones are listed in the description
 };
 
 }  // namespace
@@ -135,6 +86,10 @@ CommandPage commandPage(const CLI::App& app)
         if (option->get_group().empty() || repeated) continue;
         (option->nonpositional() ? page.options : page.arguments).push_back(optionPage(*option));
     }
+    // The parser requires --source only until it reads an alternative, such as --sql.
+    for (OptionPage& option : page.options)
+        if (option.names.front() == "--source" && app.get_option_no_throw("--sql") != nullptr)
+            option.required = false;
     for (const CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
         if (!command->get_group().empty()) page.commands.push_back(commandPage(*command));
     return page;

@@ -146,9 +146,8 @@ int main(int argc, char** argv)
     if (const Status armed = armCrashPointFromEnvironment(); !armed.ok())
         return reportError(armed.error());
     CLI::App app{
-        "Foreshard: dynamic data sharding with predictive checkpointing.\nShards a stream by "
-        "predicted load, logs it in buffer boxes, checkpoints each shard at its own interval,\nand "
-        "processes every record exactly once.",
+        "Foreshard: an exactly-once stream engine that runs SQL over files, Kafka and NATS.\n"
+        "Start with `foreshard run --sql job.sql --data DIR`, then `foreshard results --data DIR`.",
         "foreshard"};
     app.formatter(helpFormatter());
     app.set_version_flag("--version", std::string("foreshard ") + programVersion());

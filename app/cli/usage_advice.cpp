@@ -124,6 +124,8 @@ std::string usageAdvice(const CLI::App& app, const std::vector<std::string>& wor
         found.nextStep = "`" + pathOf(*found.command) + "` has " + listed(commands) + ": ";
     } else if (found.cause.empty()) {
         found.cause = what;
+        if (what == CLI::RequiredError("--source").what() && optionOf(*found.command, "--sql"))
+            found.cause = "--sql or " + what;
     }
     // The shell splits an unquoted address, so any extra argument may be part of a password.
     std::string line;

@@ -15,6 +15,7 @@ struct OptionPage {
     std::string help;  // part of a sentence, or some
     bool required = false;
     bool repeats = false;
+    std::vector<std::string> excludes = {};  // options that cannot be combined with this one
 };
 
 struct CommandPage {

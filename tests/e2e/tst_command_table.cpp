@@ -28,7 +28,7 @@ QList<Offer> offersOf(const QString& command)
     const QString help =
         QString::fromUtf8(runProgram(words + QStringList{QStringLiteral("--help")}).out);
     QList<Offer> offers{{command, found(help, QStringLiteral("^  (?:-\\w,)?(--[a-z-]+)"))}};
-    const QString below = help.section(QStringLiteral("\nSubcommands:\n"), 1);
+    const QString below = help.section(QStringLiteral("commands:\n"), 1);
     for (const QString& name : found(below, QStringLiteral("^  ([a-z-]+)")))
         offers += offersOf((command + QLatin1Char(' ') + name).trimmed());
     return offers;
@@ -51,6 +51,8 @@ private Q_SLOTS:
     void offer_isInEveryCompletionScript_data();
     void offer_isInEveryCompletionScript();
     void offer_isInTheManual();
+    void longHelp_hasEveryEntryUnderAHeading();
+    void runHelp_beginsWithSql_andEndsWithTestAids();
     void value_hasANameThatSaysSomething();
     void shell_thatIsNotKnown_isRefused();
 
@@ -110,6 +112,31 @@ void CommandTableTest::offer_isInTheManual()
                      qPrintable(offer.command + QLatin1Char(' ') + name));
         }
     }
+}
+
+void CommandTableTest::longHelp_hasEveryEntryUnderAHeading()
+{
+    const QString help = QStringLiteral("--help");
+    for (const QStringList& words : {QStringList{help}, QStringList{QStringLiteral("ctl"), help}}) {
+        const QString text = QString::fromUtf8(runProgram(words).out);
+        const QStringList headings = found(text, QStringLiteral("^(\\w.*):$"));
+        QVERIFY2(!headings.contains(QStringLiteral("Subcommands")), qPrintable(text));
+        QCOMPARE(headings.value(headings.size() - 1), QStringLiteral("Test commands"));
+    }
+    const QByteArray run = runProgram({QStringLiteral("run"), help}).out;
+    QVERIFY2(run.contains("\nJob:\n") && !run.contains("\nOptions:\n"), run.constData());
+}
+
+void CommandTableTest::runHelp_beginsWithSql_andEndsWithTestAids()
+{
+    const QString run = QStringLiteral("run");
+    const QString help = QString::fromUtf8(runProgram({run, QStringLiteral("--help")}).out);
+    QCOMPARE(found(help, QStringLiteral("^  (-\\S+)")).value(0), QStringLiteral("--sql"));
+    QCOMPARE(found(help, QStringLiteral("^  (-\\S+).* REQUIRED")),
+             QStringList{QStringLiteral("--data")});
+    QVERIFY(help.section(QStringLiteral(":\n  -"), -1).contains(QStringLiteral("--drill")));
+    const Outcome withoutJob = runProgram({run, QStringLiteral("--data=unused")});
+    QVERIFY2(withoutJob.err.contains("--sql or --source is required"), withoutJob.err.constData());
 }
 
 void CommandTableTest::value_hasANameThatSaysSomething()

@@ -1,0 +1,75 @@
+#include "app/manual/help_groups.h"
+
+namespace foreshard {
+namespace {
+
+std::vector<HelpGroup> programGroups()
+{
+    return {
+        {"Job commands", "run explain results ctl"},
+        {"Stored data commands",
+         "rejects retry deadletter locate verify rebuild resink history why"},
+        {"Cluster and service commands", "cluster serve keys member predictor produce sink"},
+        {"Planning commands", "predict rehearse"},
+        {"Help commands", "manual completion"},
+        {"Test commands", "bench simulate crash-points"},
+    };
+}
+
+std::vector<HelpGroup> jobOptionGroups()
+{
+    return {
+        {"Job", "--sql --query --data --until-end --keep-open"},
+        {"Flag-defined job, instead of --sql",
+         "--source --key --value --agg --time --type --where --let --operator --unnest --envelope "
+         "--set --sink"},
+        {"Input files and formats",
+         "--follow --file-order --pattern --record-start --delimiter --quote --escape --comment "
+         "--no-header --columns --union-by-name --null --decimal --thousands --encoding "
+         "--time-format --time-zone --time-year"},
+        {"Input limits and bad records",
+         "--rate --record-max --max-rejects --max-late --max-future --on-poison "
+         "--operator-timeout"},
+        {"Changing a job", "--dry-run --reprocess --accept-partial --prepare --adopt-source"},
+        {"Nodes and shards", "--nodes --shards --partitions --routing --balance --move-bytes"},
+        {"Checkpoints and failover",
+         "--policy --checkpoints --keep-checkpoints --standby --members --members-at"},
+        {"Storage and retention",
+         "--durability --state-memory --retain-bytes --retain-age --compress --segment-bytes "
+         "--disk-reserve --history-bytes"},
+        {"Autoscaling",
+         "--autoscale --autoscale-mode --max-wait --late-share --provisioner --provision-timeout"},
+        {"Forecasting", "--predictor --model --capacity-model --model-key"},
+        {"Access and monitoring", "--listen --keys --insecure --metrics"},
+        {"Output", "--summary --report --json --verbose --help"},
+        {"Demos and test aids", "--scenario --drill --capacity-clock --provision-delay"},
+    };
+}
+
+std::vector<HelpGroup> ctlGroups()
+{
+    return {
+        {"Job commands", "status stages operators tail locate events samples stop"},
+        {"Shard commands", "shards move split merge isolate rescale standby"},
+        {"Rebalancing commands", "rebalance balance proposals accept reject plans cancel undo"},
+        {"Checkpoint commands",
+         "checkpoints checkpoint interval policy restore savepoints savepoint"},
+        {"Node and autoscaling commands",
+         "nodes drain cordon capacity autoscale expect load-history"},
+        {"Cluster commands",
+         "raft member transfer-leader join-token remove-machine partitions move-partition"},
+        {"Test commands", "drills drill"},
+    };
+}
+
+}  // namespace
+
+std::vector<HelpGroup> helpGroupsOf(std::string_view command)
+{
+    if (command == "foreshard") return programGroups();
+    if (command == "run" || command == "explain") return jobOptionGroups();
+    if (command == "ctl") return ctlGroups();
+    return {};
+}
+
+}  // namespace foreshard
