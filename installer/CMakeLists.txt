@@ -61,8 +61,7 @@ if(TARGET foreshard)
     install(DIRECTORY ${CMAKE_SOURCE_DIR}/resources/grafana ${CMAKE_SOURCE_DIR}/resources/prometheus
         DESTINATION share/foreshard COMPONENT engine)
     install(FILES ${CMAKE_SOURCE_DIR}/resources/include/foreshard/plugin.h DESTINATION include/foreshard COMPONENT engine)
-    install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/reference/operators ${CMAKE_SOURCE_DIR}/docs/reference/connectors
-        DESTINATION share/doc/foreshard COMPONENT engine)
+    include(${CMAKE_CURRENT_SOURCE_DIR}/documentation.cmake)
     fs_install_documents(engine foreshard)
 endif()
 
