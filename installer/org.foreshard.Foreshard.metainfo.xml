@@ -28,6 +28,6 @@
   </categories>
   <content_rating type="oars-1.1"/>
   <releases>
-    <release version="0.1.0" date="2026-11-22" type="development"/>
+    <release version="0.4.0" date="2026-12-29" type="development"/>
   </releases>
 </component>
