@@ -147,6 +147,20 @@ std::optional<SimulationReport> firstFailure(const SimulateCommand& command)
     return std::nullopt;
 }
 
+// The default faults run no SQL, partitions or spilling, so they cannot reach bugs planted there.
+SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
+{
+    static constexpr std::pair<Mutant, const char*> kFaults[] = {
+        {Mutant::kDuplicateStageOutput, "all,pipelines"},
+        {Mutant::kEarlyWatermark, "all,pipelines"},
+        {Mutant::kIgnoreFence, kPartitioned},
+        {Mutant::kApplyParcelTwice, kPartitioned},
+        {Mutant::kLoseTombstone, "all,pipelines,spill"}};
+    for (const auto& [bug, faults] : kFaults)
+        if (bug == planted && command.faults == "all") command.faults = faults;
+    return command;
+}
+
 // One line for a mutant (or for none, which must pass). Returns whether it went as it must.
 bool runMutant(const SimulateCommand& command, const MutantName& entry, std::ostream& out)
 {
@@ -155,8 +169,12 @@ bool runMutant(const SimulateCommand& command, const MutantName& entry, std::ost
     selectMutant(Mutant::kNone);
     const bool wanted = entry.mutant != Mutant::kNone;
     char head[64];
-    std::snprintf(head, sizeof head, "%-22s", std::string(entry.name).c_str());
+    std::snprintf(head, sizeof head, "%-27s", std::string(entry.name).c_str());
     out << head;
+    if (wanted && found && !runWorld(command, optionsOf(command, found->seed)).ok) {
+        out << "seed " << found->seed << " FAILS without the planted bug too\n";
+        return false;
+    }
     if (found) {
         out << "seed " << found->seed << "  " << found->violation << "\n";
     } else {
@@ -171,7 +189,7 @@ int runAllMutants(const SimulateCommand& command, std::ostream& out)
 {
     bool right = runMutant(command, {Mutant::kNone, "(none)"}, out);
     for (const MutantName& entry : kMutantNames)
-        right = runMutant(command, entry, out) && right;
+        right = runMutant(withFaultsFor(entry.mutant, command), entry, out) && right;
     return right ? 0 : kExitSurvived;
 }
 
@@ -276,11 +294,12 @@ int runSimulateCommand(const SimulateCommand& command, std::ostream& out)
 {
     FS_CHECK(checkSimulateCommand(command).ok());
     if (command.mutant == "all") return runAllMutants(command, out);
-    selectMutant(mutantNamed(command.mutant).value_or(Mutant::kNone));
+    const Mutant planted = mutantNamed(command.mutant).value_or(Mutant::kNone);
+    selectMutant(planted);
     Totals totals;
     const Instant began = command.realNow ? command.realNow() : Instant{};
     for (std::uint64_t seed = command.first; seed <= command.last; ++seed) {
-        totals.add(runSeed(command, seed, out));
+        totals.add(runSeed(withFaultsFor(planted, command), seed, out));
         if (seed == ~std::uint64_t{0}) break;
     }
     selectMutant(Mutant::kNone);

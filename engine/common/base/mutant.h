@@ -31,6 +31,11 @@ enum class Mutant : std::uint8_t {
     kTrustSourcePosition,   // a source is read on at its position whatever it has become
     kForgetFence,           // control forgets the truncation fences when it is replaced
     kSnapshotDropsCheckpoint,   // a snapshot of the control log drops one listed checkpoint
+    kDuplicateStageOutput,      // a shard's newest output is accepted again when it is resent
+    kEarlyWatermark,            // a watermark overtakes rows that the previous stage still holds
+    kIgnoreFence,               // a writer of a partition log continues after a successor's claim
+    kApplyParcelTwice,          // the rows of a repeated parcel are not dropped
+    kLoseTombstone,             // the deletion of a spilled key is not written to a state file
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
     kRaftReadsUnasked,          // a leader answers a read without asking whether it still leads
@@ -51,7 +56,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 15> kMutantNames{{
+inline constexpr std::array<MutantName, 20> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -67,6 +72,11 @@ inline constexpr std::array<MutantName, 15> kMutantNames{{
     {Mutant::kTrustSourcePosition, "trust-source-position"},
     {Mutant::kForgetFence, "forget-fence"},
     {Mutant::kSnapshotDropsCheckpoint, "snapshot-drops-checkpoint"},
+    {Mutant::kDuplicateStageOutput, "duplicate-stage-output"},
+    {Mutant::kEarlyWatermark, "early-watermark"},
+    {Mutant::kIgnoreFence, "ignore-fence"},
+    {Mutant::kApplyParcelTwice, "apply-parcel-twice"},
+    {Mutant::kLoseTombstone, "lose-tombstone"},
 }};
 
 // In the control log's replication: found by the scripts and seeds of

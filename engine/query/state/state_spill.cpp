@@ -1,5 +1,6 @@
 #include "engine/query/state/state_spill.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/query/state/key_changes.h"
 
 #include <algorithm>
@@ -277,6 +278,7 @@ SortedRun StateSpill::writeRun(BytesView packed)
         __builtin_prefetch(&entries[order[std::min(i + 2 * kAhead, count - 1)]]);
         __builtin_prefetch(entries[order[std::min(i + kAhead, count - 1)]].packed.data());
         const StoredEntry& entry = entries[order[i]];
+        if (mutant(Mutant::kLoseTombstone) && entry.deleted) continue;
         const StoredEntry* const next = i + 1 < count ? &entries[order[i + 1]] : nullptr;
         if (next == nullptr || next->hash != entry.hash || next->key() != entry.key())
             note(writer.add(entry));

@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/log/fenced_log.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/source/source_file.h"
 
@@ -176,6 +177,7 @@ Status FencedLog::appendPieces(BrokerLog& log, BytesView entry, const Cursor& an
         // Only a successor trims beyond this writer's cursor.
         return taken.error().code == Errc::kGap ? fenced(cursor_.epoch) : taken.error();
     }
+    if (mutant(Mutant::kIgnoreFence)) return {};
     return cursor_.owner == start.owner ? Status{} : fenced(cursor_.epoch);
 }
 

@@ -1,5 +1,6 @@
 #include "engine/dataflow/edge/shuffle/stage_sender.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/packed_row.h"
@@ -51,7 +52,7 @@ Status receiveOutputs(const Parcel& parcel, ShuffleProgress& progress,
         const auto rows = in.take<std::uint32_t>();
         const FrameNo n = takeVarint(in);
         const BytesView packed = in.takeBytes(takeVarint(in));
-        if (n <= sender.received[shard.value]) continue;
+        if (n <= sender.received[shard.value] && !mutant(Mutant::kApplyParcelTwice)) continue;
         sender.received[shard.value] = n;
         sender.mark.ended = false;
         progress.rowsReceived += rows;

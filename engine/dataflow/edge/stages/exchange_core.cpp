@@ -1,5 +1,7 @@
 #include "engine/dataflow/edge/stages/exchange_core.h"
 
+#include "engine/common/base/mutant.h"
+
 #include <utility>
 
 namespace foreshard {
@@ -43,6 +45,7 @@ Result<ExchangeCore::Verdict> ExchangeCore::judge(const OutputBatch& batch) cons
     if (!isOwner(batch, batch.node)) return Verdict::kIgnore;
     const Shard& shard = shards_.at(batch.shard);
     if (!queues_[shard.stage].feedsStages) return Verdict::kIgnore;
+    if (mutant(Mutant::kDuplicateStageOutput) && batch.n == shard.accepted) return Verdict::kAccept;
     if (batch.n <= shard.durable) return Verdict::kConfirm;
     if (batch.n <= shard.accepted) return Verdict::kIgnore;
     if (batch.previous == shard.accepted) return Verdict::kAccept;
@@ -58,7 +61,7 @@ Result<ExchangeCore::Verdict> ExchangeCore::judge(const OutputBatch& batch) cons
 void ExchangeCore::accept(StageOutput output)
 {
     Shard& shard = shards_.at(output.shard);
-    FS_CHECK(output.n > shard.accepted);
+    FS_CHECK(output.n > shard.accepted || mutant(Mutant::kDuplicateStageOutput));
     shard.accepted = output.n;
     Queue& queue = queues_[shard.stage];
     queue.bytes += output.packed.size();

@@ -1,5 +1,7 @@
 #include "engine/dataflow/edge/stages/watermark_core.h"
 
+#include "engine/common/base/mutant.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -119,7 +121,8 @@ void WatermarkCore::advance(const Clocks& clocks)
         stage.completeMs = stage.watermarkMs = std::max(stage.watermarkMs, leastMs);
         stage.backlogBytes = 0;
         for (const Shard* shard : stage.shards) {
-            stage.completeMs = std::min(stage.completeMs, shard->completeMs());
+            if (!mutant(Mutant::kEarlyWatermark))
+                stage.completeMs = std::min(stage.completeMs, shard->completeMs());
             stage.backlogBytes += shard->backlogBytes;
             if (shard->wakeMs <= kNoTime) overflowEnd_ = i + 1;
             if (!shard->frames.empty() || shard->settledWakeMs <= stage.watermarkMs)
