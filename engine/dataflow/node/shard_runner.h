@@ -175,9 +175,7 @@ private:
     CheckpointId invalidated_;
     Instant lastAnnounce_;
     Instant storeStarted_;
-#ifdef FORESHARD_MUTANTS
-    std::optional<SharedFrame> late_;  // kSwapFrames
-#endif
+    std::optional<SharedFrame> late_;  // only for the planted bug kSwapFrames
 };
 
 }  // namespace foreshard

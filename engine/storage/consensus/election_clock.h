@@ -1,7 +1,6 @@
 #pragma once
 // ElectionClock says how long a member waits before it stands for election, and until when it takes
 // the leader for alive. Pure.
-#include "engine/common/base/mutant.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/base/time.h"
 
@@ -25,11 +24,8 @@ public:
     // 0: there was no leader yet.
     Nanos silence(Instant now) const { return heard_.nanos == 0 ? Nanos{0} : now - heard_; }
     // One timeout after its last sign and no later, whatever this member's own patience: waiting
-    // for that would delay every election. `due`: when that is over.
-    bool hearsLeader(Instant now, Instant due) const
-    {
-        return mutant(Mutant::kRaftVotesLate) ? now < due : now - heard_ < timeout_;
-    }
+    // for that would delay every election.
+    bool hearsLeader(Instant now) const { return now - heard_ < timeout_; }
     // Behind a leader one timeout and up to a third more. Without one it is short, and twice as
     // long after each election without an outcome, so that slow disks get to answer.
     Nanos patience(bool leaderKnown)

@@ -228,7 +228,8 @@ void RaftCore::take(Instant now, const RaftMessage& message, const VoteAsked& as
 {
     const MemberId candidate = message.from;
     const bool behind = isBehind(asked.last, self_.log.last());
-    const bool heard = leaderId_ && clock_.hearsLeader(now, due_);
+    const bool heard =
+        leaderId_ && (mutant(Mutant::kRaftVotesLate) ? now < due_ : clock_.hearsLeader(now));
     const bool stays = (leader_ || heard) && !asked.handover;
     if (asked.trial || stays) {
         const bool granted = asked.trial && !stays && !behind && asked.forTerm > self_.term;
