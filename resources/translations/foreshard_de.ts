@@ -1673,6 +1673,7 @@
     <message><source>Graph of the stages</source><translation>Graph der Stufen</translation></message>
     <message><source>How the job is defined</source><translation>Wie der Job definiert wird</translation></message>
     <message><source>Form</source><translation>Formular</translation></message>
+    <message><source>SQL reference</source><translation>SQL-Referenz</translation></message>
     <message><source>SQL statements</source><translation>SQL-Anweisungen</translation></message>
     <message><source>Servers are read only when you ask.</source><translation>Server werden nur auf Anforderung gelesen.</translation></message>
     <message><source>Add a table from a file, or write CREATE TABLE and a query.</source><translation>Eine Tabelle aus einer Datei hinzufügen oder CREATE TABLE und eine Abfrage schreiben.</translation></message>

@@ -19,7 +19,7 @@
 #include "ui/views/correlation_view.h"
 #include "ui/window/cluster_window.h"
 #include "ui/window/drawer.h"
-#include "ui/window/handbook.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/main_window.h"
 #include "ui/window/report_dialog.h"
 #include "ui/window/status_message_bar.h"
@@ -212,9 +212,7 @@ private:
         shot(QStringLiteral("handbook-operator"),
              [this](MainWindow& window, ScriptedLink&, EngineBridge&) {
                  auto* book = new Handbook(theme_, &window);
-                 for (const Chapter& chapter : book->chapters())
-                     if (chapter.file == QStringLiteral("tumbling"))
-                         book->openChapter(chapter.title);
+                 book->openPage(QStringLiteral("docs/reference/operators/tumbling.md"));
                  book->show();
              });
     }

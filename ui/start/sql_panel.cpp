@@ -7,6 +7,7 @@
 #include "ui/start/sql_tokens.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/result_texts.h"
+#include "ui/widgets/handbook.h"
 #include "ui/widgets/plain_table.h"
 
 #include <QBoxLayout>
@@ -113,7 +114,16 @@ QWidget* SqlPanel::buildEditor(const Theme& theme)
         const QString path = QFileDialog::getOpenFileName(this, tr("SQL statements"));
         if (!path.isEmpty()) readFile(path, QFileInfo(path).path());
     });
-    QVBoxLayout* column = makeSqlSection(theme, tr("Statements"), {table, open}, this);
+    QPushButton* reference = makeFormButton(tr("SQL reference"), this);
+    reference->setShortcut(QKeySequence(Qt::Key_F1));
+    connect(reference, &QPushButton::clicked, this, [this, &theme] {
+        auto* handbook = window()->findChild<Handbook*>();
+        if (handbook == nullptr) handbook = new Handbook(theme, window());
+        handbook->show();
+        handbook->activateWindow();
+        handbook->openSqlReference();
+    });
+    QVBoxLayout* column = makeSqlSection(theme, tr("Statements"), {table, open, reference}, this);
     editor_ = new SqlEditor(
         theme, [this](const QString& text) { return jobs_.sqlWords(text.toStdString()); }, this);
     editor_->setPlaceholderText(

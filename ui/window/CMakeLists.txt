@@ -1,7 +1,7 @@
 # The main window and everything around its pages.
 fs_add_module(ui_window
     SOURCES cluster_window.cpp command_palette.cpp desktop_notice.cpp drawer.cpp drawer_rows.cpp gate_question.cpp
-        handbook.cpp health_header.cpp incident_report.cpp keeping_acts.cpp
+        health_header.cpp incident_report.cpp keeping_acts.cpp
         layouts.cpp limits_dialog.cpp main_window.cpp places.cpp popup_keys.cpp
         report_dialog.cpp shortcut_sheet.cpp standing.cpp status_message_bar.cpp
         status_panels.cpp time_strip.cpp tour.cpp

@@ -10,8 +10,8 @@
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
 #include "ui/theme/translation.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/drawer.h"
-#include "ui/window/handbook.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/layouts.h"
 #include "ui/window/main_window.h"
@@ -289,9 +289,14 @@ void WindowMenus::buildHelpMenu()
     auto* book = addTo(menu, tr("Handbook"), QKeySequence::HelpContents);
     connect(book, &QAction::triggered, this, [this] {
         auto* handbook = new Handbook(theme_, &window_);
+        handbook->show();  // gives the list its size before it scrolls
         if (!handbook->openChapter(parts_.pages->currentView().title))
             handbook->openChapter(parts_.pages->currentPage().title);
+    });
+    connect(addTo(menu, tr("SQL reference")), &QAction::triggered, this, [this] {
+        auto* handbook = new Handbook(theme_, &window_);
         handbook->show();
+        handbook->openSqlReference();
     });
     auto* tour = addTo(menu, tr("Guided tour"));
     connect(tour, &QAction::triggered, parts_.tour, &Tour::begin);

@@ -4,7 +4,7 @@
 #include "tests/support/virtual_display.h"
 #include "ui/board/board_view.h"
 #include "ui/board/plan_draft.h"
-#include "ui/window/handbook.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/main_window.h"
 #include "ui/window/shortcut_sheet.h"
 #include "ui/window/time_strip.h"

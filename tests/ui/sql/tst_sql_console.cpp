@@ -14,6 +14,7 @@
 #include "ui/start/sql_tokens.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/operators_view.h"
+#include "ui/widgets/handbook.h"
 
 #include <QAbstractItemView>
 #include <QAction>
@@ -22,6 +23,7 @@
 #include <QTabBar>
 #include <QTemporaryDir>
 #include <QTest>
+#include <QTextBrowser>
 
 using namespace foreshard;
 using namespace foreshard::ui;
@@ -148,6 +150,18 @@ private Q_SLOTS:
         QVERIFY2(says(form, "Input rows: 1. Result rows: 1"), form.draft().query.c_str());
         QVERIFY(form.draft().query.find("\"order\" BIGINT") != std::string::npos);
         QVERIFY(form.draft().sources.empty() && form.draft().job == JobWords{});
+    }
+
+    void editor_opensTheSqlReference_onF1()
+    {
+        SqlDesk desk;
+        JobDialog form(desk.theme, desk.jobs, {.query = desk.table}, false, nullptr);
+        form.show();
+        QVERIFY(QTest::qWaitForWindowActive(&form));
+        QTest::keyClick(form.findChild<SqlEditor*>(), Qt::Key_F1);
+        QVERIFY(soon([&] { return form.findChild<Handbook*>() != nullptr; }));
+        const auto* text = form.findChild<Handbook*>()->findChild<QTextBrowser*>();
+        QVERIFY(text->isVisible() && text->toPlainText().startsWith(u"Queries"));
     }
 
     void editor_marksTheError_andCompletesTheName()

@@ -1,5 +1,6 @@
 if(TARGET fs_scripted_link)
     fs_add_test(tst_finding SOURCES tst_finding.cpp DEPENDS fs_scripted_link fs_ui TIMEOUT 240)
+    fs_add_test(tst_handbook SOURCES tst_handbook.cpp DEPENDS fs_ui TIMEOUT 240)
     fs_add_test(tst_keeping SOURCES tst_keeping.cpp DEPENDS fs_scripted_link fs_ui TIMEOUT 240)
     fs_add_test(tst_main_window SOURCES tst_main_window.cpp DEPENDS fs_scripted_link fs_ui TIMEOUT 240)
     fs_add_test(tst_menus SOURCES tst_menus.cpp DEPENDS fs_scripted_link fs_ui TIMEOUT 240)

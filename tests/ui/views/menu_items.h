@@ -81,6 +81,7 @@ constexpr Tested kTested[] = {
     {"Cordon or uncordon the selected node", kNodeTest},
     {"Kill the selected node (drill)\u2026", "kill_isOfTheSelectedNode_andAskedFirst"},
     {"Find a command", "palette_runsWhatIsTyped"},
+    {"SQL reference", "sqlReference_opensFromTheMenu"},
     {"Handbook", "handbook_opensAtThePageThatIsSeen"},
     {"Guided tour", "tour_beginsFromTheMenu"},
     {"Shortcuts", "shortcutSheet_hasTheKeysOfTheMenus"},

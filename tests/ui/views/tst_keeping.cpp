@@ -13,7 +13,7 @@
 #include "ui/widgets/figure_list.h"
 #include "ui/window/command_palette.h"
 #include "ui/window/drawer.h"
-#include "ui/window/handbook.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/incident_report.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/layouts.h"
@@ -309,21 +309,6 @@ private Q_SLOTS:
         book.findChild<QLineEdit*>()->setText(QStringLiteral("no such word"));
         QVERIFY(
             book.findChild<QTextBrowser*>()->toPlainText().contains(QStringLiteral("No chapter")));
-    }
-
-    void handbook_hasThePagesOfTheOperators_whichLinksLeadTo()
-    {
-        const Theme theme;
-        Handbook book(theme);
-        auto* text = book.findChild<QTextBrowser*>();
-        int pages = 0;
-        for (const Chapter& chapter : book.chapters()) {
-            if (chapter.file.isEmpty()) continue;
-            Q_EMIT text->anchorClicked(QUrl(chapter.file + QStringLiteral(".md")));
-            QVERIFY(!chapter.title.isEmpty() && text->toPlainText().startsWith(chapter.title));
-            ++pages;
-        }
-        QCOMPARE(pages, 35);
     }
 
     void guardedCluster_sendsAChange_onlyAfterConfirmation()

@@ -10,7 +10,7 @@
 #include "ui/theme/formatting.h"
 #include "ui/window/command_palette.h"
 #include "ui/window/drawer.h"
-#include "ui/window/handbook.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/limits_dialog.h"
 #include "ui/window/main_window.h"
@@ -509,6 +509,15 @@ private Q_SLOTS:
         QVERIFY(book->isVisible());
         const QString text = book->findChild<QTextBrowser*>()->toPlainText();
         QVERIFY2(text.startsWith(QStringLiteral("Heatmap")), qPrintable(text.left(80)));
+    }
+
+    void sqlReference_opensFromTheMenu()
+    {
+        Stage stage;
+        stage.choose(QStringLiteral("SQL reference"));
+        const auto* book = stage.window.findChild<Handbook*>();
+        QVERIFY(book != nullptr && book->isVisible());
+        QVERIFY(book->findChild<QTextBrowser*>()->toPlainText().startsWith(u"Queries"));
     }
 
     void tour_beginsFromTheMenu()

@@ -5,7 +5,7 @@
 #include "ui/theme/formatting.h"
 #include "ui/theme/translation.h"
 #include "ui/views/save_page.h"
-#include "ui/window/handbook.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/main_window.h"
 
 #include <QDialogButtonBox>
@@ -302,12 +302,15 @@ void TranslationTest::handbook_hasTheChaptersOfTheEnglishOne()
 {
     const Theme theme;
     const Handbook german(theme);
-    QFile file(fullPath(QStringLiteral("resources/handbook/handbook.md")));
+    QFile file(fullPath(QStringLiteral("docs/operating/console.md")));
     QVERIFY(file.open(QIODevice::ReadOnly));
     const std::vector<Chapter> english = chaptersOf(QString::fromUtf8(file.readAll()));
     const auto own = std::count_if(german.chapters().begin(), german.chapters().end(),
-                                   [](const Chapter& one) { return one.file.isEmpty(); });
+                                   [](const Chapter& one) { return one.group.isEmpty(); });
     QCOMPARE(own, std::ssize(english));
+    const auto linked = linkedChapter(german.chapters(), {{}, {}, QStringLiteral("docs/README.md")},
+                                      QUrl(QStringLiteral("operating/console.md#results")));
+    QCOMPARE(german.chapters()[linked.value_or(0)].title, QStringLiteral("Ergebnisse"));
     // F1 opens the chapter with the title of the page.
     const TextTranslator words(fullPath(kFile));
     for (std::size_t i = 0; i < english.size(); ++i) {
