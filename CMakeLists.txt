@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # C is needed by Cap'n Proto's package file, which probes with a C function.
-project(foreshard VERSION 0.1.0 LANGUAGES C CXX
+project(foreshard VERSION 0.4.0 LANGUAGES C CXX
     DESCRIPTION "Dynamic data sharding with predictive checkpointing")
 
 option(FORESHARD_WITH_TORCH "Build the LibTorch predictor module" ON)
@@ -25,39 +25,40 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
-if("$ENV{CI}" STREQUAL "true")
-    set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2") # line tables only lengthen the build
-endif()
+# Line tables lengthen the build. -DCMAKE_CXX_FLAGS=-g adds them for a debugger.
+set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2")
 # GCC otherwise collects its garbage from 128 MB on, which most units exceed.
-add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=600000>)
+add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=1000000>)
 set(CMAKE_CXX_COMPILE_OPTIONS_INVALID_PCH "") # see cmake/ForeshardPrecompiled.cmake
+set(FORESHARD_GENERATED ${CMAKE_BINARY_DIR}/generated)
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM)
     set(CMAKE_C_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
-    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
-        ${CCACHE_PROGRAM})
+    # CCACHE_BASEDIR lets checkouts and build folders share entries. Huge pages speed up the compiler.
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
+        CCACHE_SLOPPINESS=pch_defines,time_macros
+        GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ${CCACHE_PROGRAM})
 endif()
 find_program(MOLD_PROGRAM mold)
 if(MOLD_PROGRAM)
     add_link_options(-fuse-ld=mold)
 endif()
 if(FORESHARD_SANITIZE)
-    add_compile_options(-fsanitize=${FORESHARD_SANITIZE} -fno-omit-frame-pointer)
+    add_compile_options(-fsanitize=${FORESHARD_SANITIZE} -fno-omit-frame-pointer -g1)
     add_link_options(-fsanitize=${FORESHARD_SANITIZE})
     # As GCC's manual says of sanitizers: they make this warning speak up for nothing.
     add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 endif()
 
-if(FORESHARD_MUTANTS)
-    add_compile_definitions(FORESHARD_MUTANTS)
-endif()
+# In a header, so that units without a planted bug come from the default build's compiler cache.
+file(CONFIGURE OUTPUT ${FORESHARD_GENERATED}/engine/common/base/mutant_switch.h
+    CONTENT "#cmakedefine FORESHARD_MUTANTS\n")
 if(FORESHARD_FUZZ)
     if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
         message(FATAL_ERROR "FORESHARD_FUZZ needs clang's libFuzzer: configure with --preset fuzz")
     endif()
-    add_compile_options(-fsanitize=fuzzer-no-link)
+    add_compile_options(-fsanitize=fuzzer-no-link -O1)
 endif()
 
 include(cmake/ForeshardTargets.cmake)
@@ -95,6 +96,8 @@ if(FORESHARD_WITH_CONSOLE)
 endif()
 if(FORESHARD_BUILD_TESTS OR FORESHARD_WITH_CONSOLE)
     find_package(Qt6 6.4 REQUIRED COMPONENTS Core Test)
+    # Without the absolute paths for QFINDTESTDATA, which would defeat the compiler cache.
+    set_target_properties(Qt6::Test PROPERTIES INTERFACE_COMPILE_DEFINITIONS QT_TESTLIB_LIB)
 endif()
 if(FORESHARD_BUILD_TESTS)
     enable_testing()
@@ -119,9 +122,7 @@ endif()
 if(EXISTS ${CMAKE_SOURCE_DIR}/installer/CMakeLists.txt)
     add_subdirectory(installer)
 endif()
+include(cmake/ForeshardUnity.cmake)
 if(FORESHARD_PRECOMPILE)
     include(cmake/ForeshardPrecompiled.cmake)
-endif()
-if(FORESHARD_UNITY)
-    include(cmake/ForeshardUnity.cmake)
 endif()

@@ -1,6 +1,6 @@
 """Lints every source file that is not listed in .ci/unlinted.txt.
 
-Usage: lint.py ROOT BUILD_FOLDER JOBS. `./dev lint` installs the tools and builds first.
+Usage: lint.py ROOT BUILD_FOLDER JOBS [--bounded]. `./dev lint` installs the tools and builds first.
 A check that passed is recorded under a hash of its inputs, and is skipped until they change.
 """
 import concurrent.futures
@@ -97,11 +97,12 @@ class Runner:
         return "passed"
 
 
-def main(root: str, build: str, jobs: str) -> int:
+def main(root: str, build: str, jobs: str, option: str = "") -> int:
     os.chdir(root)
     files = new_files()
     cache = cache_folder()
-    checks = [*text_checks(files), *tidy_checks(files, pathlib.Path(build), cache)]
+    checks = [*text_checks(files),
+              *tidy_checks(files, pathlib.Path(build), cache, bounded=option == "--bounded")]
     with concurrent.futures.ThreadPoolExecutor(int(jobs)) as pool:
         outcomes = list(pool.map(Runner(checks, cache).run, checks))
     print("lint: " + ", ".join(f"{outcomes.count(outcome)} {outcome}"
@@ -110,4 +111,5 @@ def main(root: str, build: str, jobs: str) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]) if len(sys.argv) == 4 else __doc__)
+    valid = len(sys.argv) >= 4 and sys.argv[4:] in ([], ["--bounded"])
+    sys.exit(main(*sys.argv[1:]) if valid else __doc__)

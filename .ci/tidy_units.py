@@ -16,9 +16,15 @@ from typing import Iterator, NamedTuple
 
 from lint_check import Check
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cmake"))
+from units import group, unit_text  # noqa: E402
+
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 PLUGIN = ".ci/project_scope.cpp"
-PLUGIN_FLAGS = ["-std=c++17", "-isystem", "/usr/lib/llvm-14/include"]
+LLVM_HEADERS = subprocess.check_output(["llvm-config", "--includedir"], text=True).strip()
+PLUGIN_FLAGS = ["-std=c++17", "-isystem", LLVM_HEADERS]
+# Every check still runs, on fewer paths through each function. The default is 225,000 nodes.
+BOUNDED_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
 STANDARD_HEADERS = ("algorithm array atomic charconv chrono cmath deque functional map memory "
                     "numeric optional set span string variant vector")
 
@@ -38,7 +44,9 @@ def clang_flags(command: str) -> list[str]:
 def build_units(build: pathlib.Path) -> Iterator[Unit]:
     for entry in json.loads((build / "compile_commands.json").read_text()):
         source = pathlib.Path(entry["file"])
-        paths = INCLUDE.findall(source.read_text()) if source.parent.name == "Unity" else [source]
+        paths = [source]
+        if source.parent.name == "units":
+            paths = json.loads((source.parent / "units.json").read_text())[source.name]
         yield Unit([os.path.relpath(path) for path in paths], clang_flags(entry["command"]))
 
 
@@ -49,7 +57,8 @@ def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
     for unit in built:
         if sources := [path for path in unit.files if path in pending]:
             pending.difference_update(sources)
-            units.append(Unit(sources, unit.flags))
+            # Most checks skip a name that comes from a macro, so nothing is renamed here.
+            units += [Unit(part, unit.flags) for part in group(sources, rename=False)]
     # Headers, and sources that this configuration does not build, borrow their folder's flags.
     for path in sorted(pending) + [path for path in files if path.endswith(".h")]:
         folder = os.path.dirname(path)
@@ -57,7 +66,8 @@ def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
         if near and path.endswith(".h"):
             near[0].files.append(path)
             continue
-        flags = next((unit.flags for unit in built if unit.files[0].startswith(folder + "/")), None)
+        flags = next((unit.flags for unit in built
+                      if any(one.startswith(folder + "/") for one in unit.files)), None)
         if flags is None:
             sys.exit(f"lint: {path} has no compiler flags: nothing in its folder is built: "
                      "add it to a CMakeLists.txt")
@@ -106,18 +116,19 @@ def with_precompiled(flags: list[str], cache: pathlib.Path) -> list[str]:
     return [*flags, "-fPIC", "-include-pch", str(precompiled(cache, headers, tuple(shared)))]
 
 
-def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path) -> Iterator[Check]:
+def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path,
+                bounded: bool) -> Iterator[Check]:
     plugin = built_plugin(cache)
     folder = build / "lint"
     folder.mkdir(exist_ok=True)
-    for unit in lint_units(files, build):
+    for unit in sorted(lint_units(files, build), key=lambda unit: -len(unit.files)):
         # The static analyzer examines included sources only under a name with "UnifiedSource".
         source = folder / ("UnifiedSource-" + unit.files[0].replace("/", "-") + ".cpp")
-        source.write_text("".join(f'#include "{os.path.abspath(path)}"  // NOLINT\n'
-                                  for path in unit.files))
+        source.write_text(unit_text(unit.files, rename=False))
         only_these = json.dumps([{"name": path} for path in unit.files])
         yield Check(f"clang-tidy on {' '.join(unit.files)}",
                     ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.",
                      f"--load={plugin}", f"--line-filter={only_these}", str(source), "--",
-                     *with_precompiled(unit.flags, cache), "-w"],
-                    [".clang-tidy", *with_includes(unit.files)])
+                     *with_precompiled(unit.flags, cache), "-I.", "-w",
+                     *(BOUNDED_ANALYZER if bounded else [])],
+                    [".clang-tidy", str(source), *with_includes(unit.files)])

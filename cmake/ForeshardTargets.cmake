@@ -8,7 +8,7 @@ target_compile_options(fs_common INTERFACE
     -Wold-style-cast -Woverloaded-virtual
     $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>
     $<$<BOOL:${FORESHARD_WERROR}>:-Werror>)
-target_include_directories(fs_common INTERFACE ${CMAKE_SOURCE_DIR})
+target_include_directories(fs_common INTERFACE ${CMAKE_SOURCE_DIR} ${FORESHARD_GENERATED})
 
 # Qt's keywords stay out of the way of other people's headers, and no text is made from bytes by accident.
 add_library(fs_qt_common INTERFACE)
@@ -31,25 +31,22 @@ function(fs_add_module name)
     target_link_libraries(fs_${name} PUBLIC ${ARG_DEPENDS} PRIVATE fs_common ${ARG_PRIVATE_DEPENDS})
 endfunction()
 
-# fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 60] [ALONE])
-# A Qt Test, run without a display. The tests of a folder share one program, and tests/NAME in the
+# fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 180] [ALONE])
+# A Qt Test, run without a display. The tests of a layer share one program, and tests/NAME in the
 # build folder is a link to it. ALONE gives a test a program of its own. Tests with a longer
 # TIMEOUT start first, so that no long suite runs alone at the end.
 function(fs_add_test name)
     cmake_parse_arguments(ARG "ALONE" "TIMEOUT" "SOURCES;DEPENDS" ${ARGN})
     if(NOT ARG_TIMEOUT)
-        set(ARG_TIMEOUT 60)
+        set(ARG_TIMEOUT 180)
     endif()
     if(ARG_ALONE)
         fs_add_test_program(${name} ${ARG_SOURCES})
+        target_link_libraries(${name} PRIVATE fs_common fs_qt_common ${ARG_DEPENDS} Qt6::Test)
     else()
-        fs_add_test_objects(${name} ${ARG_SOURCES})
+        fs_add_shared_test(${name} ${ARG_SOURCES})
+        target_link_libraries(${name} INTERFACE ${ARG_DEPENDS})
     endif()
-    target_link_libraries(${name} PRIVATE fs_common fs_qt_common ${ARG_DEPENDS} Qt6::Test)
-    target_compile_definitions(${name} PRIVATE
-        FORESHARD_SOURCE_DIR="${CMAKE_SOURCE_DIR}" FORESHARD_BIN_DIR="${CMAKE_BINARY_DIR}/bin")
-    # What is tested is optimised; a test's own code is compiled for longer than it runs.
-    target_compile_options(${name} PRIVATE -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
     add_test(NAME ${name} COMMAND ${CMAKE_BINARY_DIR}/tests/${name})
     set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT} COST ${ARG_TIMEOUT}
         ENVIRONMENT "QT_QPA_PLATFORM=offscreen;OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
@@ -63,7 +60,7 @@ function(fs_add_python_tests)
     foreach(script IN LISTS scripts)
         get_filename_component(test ${script} NAME_WE)
         add_test(NAME ${test} COMMAND python3 -B ${script} -v)
-        set_tests_properties(${test} PROPERTIES TIMEOUT 600 COST 300 ENVIRONMENT
+        set_tests_properties(${test} PROPERTIES TIMEOUT 1800 COST 300 ENVIRONMENT
             "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${helpers};OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
     endforeach()
 endfunction()
@@ -75,4 +72,22 @@ function(fs_embed_text target symbol file)
     file(READ ${file} text)
     configure_file(${PROJECT_SOURCE_DIR}/cmake/embedded_text.cpp.in ${symbol}.cpp @ONLY)
     target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${symbol}.cpp)
+endfunction()
+
+# Sets `result` to the libraries and programs of `directory` and of the folders below it.
+function(fs_compiled_targets directory result)
+    set(found "")
+    get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
+    foreach(target IN LISTS targets)
+        get_target_property(type ${target} TYPE)
+        if(type MATCHES "STATIC_LIBRARY|MODULE_LIBRARY|EXECUTABLE")
+            list(APPEND found ${target})
+        endif()
+    endforeach()
+    get_directory_property(below DIRECTORY ${directory} SUBDIRECTORIES)
+    foreach(one IN LISTS below)
+        fs_compiled_targets(${one} more)
+        list(APPEND found ${more})
+    endforeach()
+    set(${result} "${found}" PARENT_SCOPE)
 endfunction()

@@ -8,6 +8,9 @@ function(fs_add_seeds name first last thorough_last)
     set_tests_properties(${name} ${name}_thorough PROPERTIES TIMEOUT 1200 COST 300 LABELS seeds)
 endfunction()
 
+# What is tested is optimised; a test's own code takes longer to compile than to run.
+add_compile_options(-Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+
 # Each folder below lists its own tests.
 file(GLOB FORESHARD_TEST_FOLDERS CONFIGURE_DEPENDS LIST_DIRECTORIES false RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
     */CMakeLists.txt */*/CMakeLists.txt */*/*/CMakeLists.txt */*/*/*/CMakeLists.txt)
@@ -15,3 +18,4 @@ foreach(list IN LISTS FORESHARD_TEST_FOLDERS)
     get_filename_component(folder ${list} DIRECTORY)
     add_subdirectory(${folder})
 endforeach()
+fs_link_test_programs()

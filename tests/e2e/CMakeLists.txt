@@ -5,8 +5,6 @@ endif()
 add_library(fs_e2e_support STATIC folder.cpp late_socket.cpp made_model.cpp program.cpp stream_file.cpp terminal.cpp)
 target_include_directories(fs_e2e_support PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(fs_e2e_support PUBLIC Qt6::Core fs_small_mount PRIVATE fs_common fs_qt_common fs_engine_base)
-target_compile_definitions(fs_e2e_support PRIVATE
-    FORESHARD_SOURCE_DIR="${CMAKE_SOURCE_DIR}" FORESHARD_BIN_DIR="${CMAKE_BINARY_DIR}/bin")
 
 # One a line.
 set(FORESHARD_E2E_TESTS
@@ -82,15 +80,15 @@ if(TARGET fs_app_links)
 endif()
 
 # Its reference is another program's.
-target_link_libraries(tst_aggregates PRIVATE PkgConfig::SQLITE)
+target_link_libraries(tst_aggregates INTERFACE PkgConfig::SQLITE)
 
 # It plays an engine itself, too.
-target_link_libraries(tst_ctl PRIVATE fs_engine_env_zmq fs_engine_wire)
+target_link_libraries(tst_ctl INTERFACE fs_engine_env_zmq fs_engine_wire)
 # And an attacker.
-target_link_libraries(tst_hostile_senders PRIVATE fs_engine_env_zmq fs_engine_simulation)
+target_link_libraries(tst_hostile_senders INTERFACE fs_engine_env_zmq fs_engine_simulation)
 
 # It plays another program.
-target_link_libraries(tst_answers PRIVATE fs_engine_env_zmq)
+target_link_libraries(tst_answers INTERFACE fs_engine_env_zmq)
 
 # Not a test: `./dev soak MINUTES`.
 add_executable(soak soak.cpp)
@@ -103,7 +101,6 @@ add_library(disk_faults MODULE disk_faults.cpp)
 target_link_libraries(disk_faults PRIVATE fs_common)
 set_target_properties(disk_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_dependencies(tst_disk_faults disk_faults)
-target_compile_definitions(tst_disk_faults PRIVATE FORESHARD_DISK_FAULTS="$<TARGET_FILE:disk_faults>")
 
 # Not linked into the test: nothing but the module and this sees LibTorch.
 if(TARGET foreshard_predictor)

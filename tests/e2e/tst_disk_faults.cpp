@@ -20,7 +20,8 @@ QStringList words(const QString& text) { return text.split(u' ', Qt::SkipEmptyPa
 
 QStringList withFault(const QString& fault, const QString& path = {})
 {
-    QStringList environment{QStringLiteral("LD_PRELOAD=") + QStringLiteral(FORESHARD_DISK_FAULTS),
+    QStringList environment{QStringLiteral("LD_PRELOAD=" FORESHARD_BIN_DIR
+                                           "/../tests/libdisk_faults.so"),
                             QStringLiteral("FORESHARD_DISK_FAULT=") + fault};
     if (!path.isEmpty()) environment += QStringLiteral("FORESHARD_DISK_FAULT_PATH=") + path;
     return environment;
