@@ -47,7 +47,7 @@ Result<Bytes> readSigningSecret(const std::string& path)
 {
     Result<Bytes> secret = readPrivate(path, kSigningSecretBytes);
     if (secret.ok()) return secret;
-    return Error{secret.error().code, "--key: " + secret.error().message};
+    return secret.error().during("--key");
 }
 
 Result<std::string> signModel(const std::string& modelPath, const Bytes& secret)

@@ -53,8 +53,7 @@ Result<SqlJob> compileStatements(const RunWords& words)
 {
     FS_TRY_STATUS(checkFlagsBesideSql(words));
     FS_TRY(const std::string text, sqlTextOf(words));
-    return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, nullptr,
-                         words.sqlFolder);
+    return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, words.sqlFolder);
 }
 
 Result<SqlJob> compileFlags(RunWords words)
@@ -67,10 +66,8 @@ Result<SqlJob> compileFlags(RunWords words)
     Result<SqlJob> job = compileSqlJob(text);
     if (job.ok()) return job;
     // A position in SQL that the user has not written would not help.
-    const std::string& message = job.error().message;
-    return Error{job.error().code,
-                 std::string(unnest.empty() ? "--envelope" : "--unnest")
-                     + " runs the flags as SQL: " + message.substr(message.find(' ') + 1)};
+    return job.error().withoutPosition().during(
+        std::string(unnest.empty() ? "--envelope" : "--unnest") + " runs the flags as SQL");
 }
 
 }  // namespace

@@ -77,7 +77,8 @@ Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sin
     auto rows = fillSink(disk, options, sinkOfPartition(sink, cluster, copy.partition), filling);
     if (rows.ok()) return rows;
     Error error = rows.error();
-    if (error.code == Errc::kGap) error.message += "; --start-empty gives up the earlier outputs";
+    if (error.code == Errc::kGap)
+        error = error.withSuffix("; --start-empty gives up the earlier outputs");
     return error.during("resink " + partitionName(copy.partition));
 }
 

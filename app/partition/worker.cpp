@@ -2,6 +2,7 @@
 
 #include "app/host/partition_hooks.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/worker_advice.h"
 #include "app/partition/worker_channel.h"
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
@@ -19,25 +20,6 @@ namespace {
 
 constexpr Nanos kRestoreAgain = 100ms;
 constexpr std::size_t kParserThreadsMax = 4;
-
-// The engine's own advice is written for a single process.
-std::string withPartitionAdvice(std::string text, const std::string& folder)
-{
-    if (text.find("foreshard resink") != std::string::npos)
-        return text + "; stop all machines first, and pass the --data of any of them";
-    const std::size_t advice = text.rfind(": restore it from a backup");
-    if (advice == std::string::npos || text.find(folder + '/') == std::string::npos) return text;
-    return text.substr(0, advice) + ": the next worker restores the directory from the broker";
-}
-
-// A restore does not replace the files that describe the directory.
-Status withDeletionAdvice(const Status& bound, const std::string& folder)
-{
-    if (bound.ok() || bound.error().code != Errc::kCorrupt) return bound;
-    const std::string& text = bound.error().message;
-    return Error{Errc::kCorrupt, text.substr(0, text.rfind(": restore ")) + ": delete " + folder
-                                     + ", which the next worker restores from the broker"};
-}
 
 // Diverts what the engine sends to its clients.
 class RelayNetwork final : public Network {
@@ -195,7 +177,7 @@ private:
         const bool fenced = log_ && error.code == Errc::kStale;
         const std::string folder = partitionFolder(machine_.folder.path, partition_);
         send({WorkerMessage::Kind::kFailure, std::to_string(fenced ? log_->fencedBy() : 0),
-              withPartitionAdvice(error.message, folder)});
+              withPartitionAdvice(error, folder).message});
         ::_exit(1);
     }
 

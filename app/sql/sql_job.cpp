@@ -101,7 +101,7 @@ Result<SqlJob> jobOfPlan(sql::Plan plan)
 }  // namespace
 
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
-                             sql::TextPosition* errorAt, const std::string& folder)
+                             const std::string& folder)
 {
     sql::CompileOptions compile{origin};
     compile.checkTable = [&folder](const sql::Options& written, sql::TableUse use) -> Status {
@@ -112,11 +112,13 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
         return inferTableColumns(options);
     };
-    FS_TRY(sql::Plan plan, sql::compileSql(text, compile, errorAt));
+    FS_TRY(sql::Plan plan, sql::compileSql(text, compile));
     for (sql::Options* options : sql::tableOptionsOf(plan)) {
         FS_TRY(*options, resolvedOptions(*options, folder));
     }
-    return jobOfPlan(std::move(plan)).during(origin);
+    Result<SqlJob> job = jobOfPlan(std::move(plan));
+    if (!job.ok()) return job.error().withPosition({}, origin + ": ");
+    return job;
 }
 
 }  // namespace foreshard

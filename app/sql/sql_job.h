@@ -17,6 +17,6 @@ struct SqlJob {
 // Reads the start of a file whose table declares no columns. Relative paths start at `folder`, or
 // at the working directory. Errors: see sql::compileSql().
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
-                             sql::TextPosition* errorAt = nullptr, const std::string& folder = {});
+                             const std::string& folder = {});
 
 }  // namespace foreshard

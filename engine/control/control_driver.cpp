@@ -1,5 +1,6 @@
 #include "engine/control/control_driver.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/slow_pace.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
@@ -70,10 +71,11 @@ Status filesThere(const LogWriter& log, Disk& disk, const ControlOptions& option
     FS_TRY(const std::vector<std::string> names, disk.list(options.dataDirectory));
     for (const std::string& file : options.keptFiles) {
         if (std::binary_search(names.begin(), names.end(), file)) continue;
-        return Error{Errc::kCorrupt, options.dataDirectory + "/" + file
-                                         + " is missing: it was deleted or moved while the "
-                                           "engine was running: restore it from a backup, then "
-                                           "restart"};
+        return Error{Errc::kCorrupt,
+                     options.dataDirectory + "/" + file
+                         + " is missing: it was deleted or moved while the engine was running",
+                     ErrorReason::kFileLost}
+            .withAdvice("restore it from a backup, then restart");
     }
     return {};
 }

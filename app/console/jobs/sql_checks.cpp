@@ -63,12 +63,11 @@ std::string columnDeclarations(const sql::Fields& columns)
 ui::SqlTrial trySqlJob(const std::string& text, bool readsServers)
 {
     ui::SqlTrial trial;
-    sql::TextPosition at;
-    Result<SqlJob> job = compileSqlJob(text, "SQL", &at);
+    Result<SqlJob> job = compileSqlJob(text);
     if (!job.ok()) {
-        const std::string& message = job.error().message;
-        const std::size_t start = message.starts_with("SQL:") ? message.find(' ') + 1 : 0;
-        trial.error = {message.substr(start, message.find('\n') - start), at.line, at.column};
+        const TextPosition at = job.error().position;
+        const std::string problem = job.error().withoutPosition().message;
+        trial.error = {problem.substr(0, problem.find('\n')), at.line, at.column};
         return trial;
     }
     if (std::ranges::any_of(job->sources, readsStandardInput)) {

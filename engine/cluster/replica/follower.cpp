@@ -15,13 +15,6 @@ bool isFault(const Error& error)
            || error.code == Errc::kUnsupported;
 }
 
-// Drops the last clause of "what failed: cause: next step", which assumes there is no replica.
-std::string withoutAdvice(const std::string& message)
-{
-    const std::size_t last = message.rfind(": ");
-    return last == message.find(": ") ? message : message.substr(0, last);
-}
-
 }  // namespace
 
 Status Follower::setTerms(const Terms& terms)
@@ -161,7 +154,8 @@ Status Follower::repair(const Mark& mark, const Error& fault, const GoOn& goOn)
         kept = 0;
         FS_TRY_STATUS(local_.cutBehind(kept));
     }
-    context_.say(withoutAdvice(fault.message) + ": the batches from "
+    // The fault's advice assumes that there is no replica.
+    context_.say(fault.withoutAdvice().message + ": the batches from "
                  + std::to_string(std::max(kept + 1, mark.retention.keepFrom))
                  + " on are refilled from JetStream");
     return local_.open();

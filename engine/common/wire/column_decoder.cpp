@@ -236,8 +236,8 @@ Status decodeRecords(BytesView packed, RecordColumns& out)
     if (damage == nullptr) return {};
     out.clear();
     return Error{Errc::kCorrupt,
-                 std::string("decode record columns: ") + damage
-                     + ": the frame is damaged: `foreshard verify` lists all damaged files"};
+                 std::string("decode record columns: ") + damage + ": the frame is damaged"}
+        .withAdvice("`foreshard verify` lists all damaged files");
 }
 
 }  // namespace foreshard

@@ -52,9 +52,8 @@ bool splitPayload(BytesView payload, FrameHeader& header, BytesView& body)
 
 Error damagedFrame(const std::string& what)
 {
-    return {Errc::kCorrupt,
-            "decode frame: " + what
-                + ": the bytes are damaged: `foreshard verify` lists all damaged files"};
+    return Error{Errc::kCorrupt, "decode frame: " + what + ": the bytes are damaged"}.withAdvice(
+        "`foreshard verify` lists all damaged files");
 }
 
 }  // namespace

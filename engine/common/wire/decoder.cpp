@@ -43,9 +43,9 @@ private:
 
 Error damaged(const std::string& why)
 {
-    return {Errc::kCorrupt, "decode: " + why
-                                + ": the bytes are damaged or from another version: `foreshard "
-                                  "verify` lists all damaged files"};
+    return Error{Errc::kCorrupt,
+                 "decode: " + why + ": the bytes are damaged or from another version"}
+        .withAdvice("`foreshard verify` lists all damaged files");
 }
 
 // Calls fill(root, damage) and turns whatever is wrong into an Error.
@@ -77,9 +77,9 @@ Status decodePayload(BytesView payload, T& out)
 
 Error unsupported(std::uint16_t type)
 {
-    return {Errc::kUnsupported, "decode: type " + std::to_string(type)
-                                    + " is not expected here: written by another version: use "
-                                      "the version that wrote it"};
+    return Error{Errc::kUnsupported, "decode: type " + std::to_string(type)
+                                         + " is not expected here: written by another version"}
+        .withAdvice("use the version that wrote it");
 }
 
 // The payload of the envelope at the front of `data`, when it is a T.

@@ -58,6 +58,16 @@ concept HasDescription = requires
     sizeof(Described<T>);
 };
 
+// The Access to each number of an Error.
+template <class Code, class Reason, class Advice>
+struct FailureAccess {
+    Code code;
+    Reason reason;
+    Advice adviceBytes;
+};
+template <class Code, class Reason, class Advice>
+FailureAccess(Code, Reason, Advice) -> FailureAccess<Code, Reason, Advice>;
+
 // Which Cap'n Proto struct and which envelope type a value travels as.
 template <class T>
 struct WireOf;
@@ -91,9 +101,11 @@ inline constexpr RejectReason kLastOf<RejectReason> = static_cast<RejectReason>(
     }
 #define FS_FIELD(member, Name) v.field(part(#member, #Name, true), m.member, FS_ACCESS(Name))
 #define FS_DETAIL(member, Name) v.field(part(#member, #Name, false), m.member, FS_ACCESS(Name))
-// An optional Error: its words, and its code as Name##Code. Without words there is none.
-#define FS_FAILURE(member, Name) \
-    v.failure(part(#member, #Name, true), m.member, FS_ACCESS(Name), FS_ACCESS(Name##Code))
+// An optional Error, without its position. An empty message means that there is none.
+#define FS_FAILURE(member, Name)                                                         \
+    v.failure(part(#member, #Name, true), m.member, FS_ACCESS(Name),                     \
+              ::foreshard::FailureAccess{FS_ACCESS(Name##Code), FS_ACCESS(Name##Reason), \
+                                         FS_ACCESS(Name##AdviceBytes)})
 #define FS_VERSION(Name, number) v.version(number, FS_ACCESS(Name))
 // An alternative of a variant; `inner` is what travels of it, as an expression of `one`.
 #define FS_CHOICE(Alternative, Name, inner)                 \

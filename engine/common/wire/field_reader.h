@@ -106,12 +106,15 @@ public:
             readPlain(access.get(in_), out);
         }
     }
-    template <class Words, class Code>
-    void failure(const Part& part, std::optional<Error>& out, Words words, Code code)
+    template <class Words, class Numbers>
+    void failure(const Part& part, std::optional<Error>& out, Words words, Numbers numbers)
     {
         Error error;
         field(part, error.message, words);
-        field(part, error.code, code);
+        field(part, error.code, numbers.code);
+        // Earlier versions send neither. A reason of a later version equals none of ours.
+        error.reason = static_cast<ErrorReason>(numbers.reason.get(in_));
+        error.adviceBytes = numbers.adviceBytes.get(in_);
         if (!error.message.empty()) out = std::move(error);
     }
     template <class A>

@@ -73,11 +73,14 @@ public:
             access.set(out_, plain(in));
         }
     }
-    template <class Words, class Code>
-    void failure(const Part& part, const std::optional<Error>& in, Words words, Code code)
+    template <class Words, class Numbers>
+    void failure(const Part& part, const std::optional<Error>& in, Words words, Numbers numbers)
     {
         field(part, in ? in->message : std::string(), words);
-        field(part, in ? in->code : Errc::kIo, code);
+        field(part, in ? in->code : Errc::kIo, numbers.code);
+        if (!in) return;
+        numbers.reason.set(out_, static_cast<std::uint8_t>(in->reason));
+        numbers.adviceBytes.set(out_, in->adviceBytes);
     }
     template <class A>
     void version(std::uint32_t number, A access)

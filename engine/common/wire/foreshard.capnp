@@ -447,6 +447,8 @@ struct Retained {
   missingLast @4 :UInt64;
   failure @5 :Text;
   failureCode @6 :UInt8;
+  failureReason @7 :UInt8;
+  failureAdviceBytes @8 :UInt32;
 }
 
 struct EdgeShardReport {
@@ -476,6 +478,8 @@ struct EdgeReport {
   holdsVersion @10 :UInt64;
   held @11 :List(HeldFrames);
   stages @12 :List(EdgeStageReport);
+  failureReason @13 :UInt8;
+  failureAdviceBytes @14 :UInt32;
 }
 
 struct BusyRange {
@@ -610,6 +614,8 @@ struct NodeReport {
   followers @12 :List(NodeShardReport);
   residentBytes @13 :UInt64;
   spilledBytes @14 :UInt64;
+  failureReason @15 :UInt8;
+  failureAdviceBytes @16 :UInt32;
 }
 
 struct RecordCost {
@@ -697,6 +703,8 @@ struct Produced {
   failure @2 :Text;
   failureCode @3 :UInt8;
   credit @4 :UInt64;
+  failureReason @5 :UInt8;
+  failureAdviceBytes @6 :UInt32;
 }
 
 struct OutputTaken {
@@ -706,6 +714,8 @@ struct OutputTaken {
   n @3 :UInt64;
   failure @4 :Text;
   failureCode @5 :UInt8;
+  failureReason @6 :UInt8;
+  failureAdviceBytes @7 :UInt32;
 }
 
 struct SinkAsk {}
@@ -1793,6 +1803,8 @@ struct RosterAnswered {
   failure @1 :Text;
   failureCode @2 :UInt8;
   roster @3 :Roster;
+  failureReason @4 :UInt8;
+  failureAdviceBytes @5 :UInt32;
 }
 
 struct PartitionSnapshot {

@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/sink_driver.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/wire/codec.h"
 
 #include <utility>
@@ -50,7 +51,7 @@ Status SinkDriver::checkNotAhead(ShardId shard) const
                      + " up to frame " + std::to_string(has)
                      + ", but the buffer boxes end at frame " + std::to_string(end)
                      + ": the data directory is an older copy or has lost its newest records, so "
-                       "the sink would miss outputs: " + kResinkAdvice};
+                       "the sink would miss outputs: " + kResinkAdvice, ErrorReason::kNeedsResink};
 }
 
 void SinkDriver::failAhead(const Error& error)

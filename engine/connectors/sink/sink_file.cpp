@@ -1,6 +1,7 @@
 #include "engine/connectors/sink/sink_file.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/connectors/sink/closed_files.h"
 #include "engine/connectors/sink/stream_description.h"
 #include "engine/common/wire/codec.h"
@@ -138,7 +139,8 @@ Status SinkFile::openFiles()
         if (crc != progress_.tailCrc) {
             return Error{Errc::kCorrupt,
                          path() + " was changed before offset " + std::to_string(durableBytes_)
-                             + ": another program wrote to it: " + restoreOrResink()};
+                             + ": another program wrote to it: " + restoreOrResink(),
+                         ErrorReason::kNeedsResink};
         }
     }
     FS_TRY(Bytes tail, readTail());
@@ -173,7 +175,8 @@ Status SinkFile::checkKnownPart(std::uint64_t size) const
     return Error{Errc::kGap,
                  path() + " has " + std::to_string(size) + " bytes where "
                      + std::to_string(progress_.bytes)
-                     + " were durable: it was truncated or replaced: " + restoreOrResink()};
+                     + " were durable: it was truncated or replaced: " + restoreOrResink(),
+                 ErrorReason::kNeedsResink};
 }
 
 Result<Bytes> SinkFile::readTail()
@@ -205,7 +208,8 @@ Result<std::size_t> SinkFile::scan(BytesView text)
             return Error{Errc::kCorrupt,
                          path() + " at offset " + std::to_string(durableBytes_ + position)
                              + " has a row that is out of sequence: another program wrote to it: "
-                             + restoreOrResink()};
+                             + restoreOrResink(),
+                         ErrorReason::kNeedsResink};
         }
         position += row->bytes;
         if (!tracker.whole()) continue;
@@ -405,7 +409,8 @@ Status SinkFile::stillThere()
         // Anything else the next append will say.
         failed_ = file.error().code == Errc::kNotFound;
         if (!failed_) return {};
-        return Error{Errc::kCorrupt, "it is missing: it was deleted or renamed" + next};
+        return Error{Errc::kCorrupt, "it is missing: it was deleted or renamed" + next,
+                     ErrorReason::kNeedsResink};
     }
     const std::uint64_t noted = progress_.bytes;
     const std::uint64_t begin = noted - std::min<std::uint64_t>(noted, kTailBytes);
@@ -414,8 +419,10 @@ Status SinkFile::stillThere()
     if (!tail.ok() || !fresh.ok()) return {};
     if (*tail == progress_.tailCrc && *fresh == newCrc_) return {};
     failed_ = true;
-    return Error{Errc::kCorrupt, "it was truncated or overwritten before offset "
-                                     + std::to_string(durableBytes_) + next};
+    return Error{
+        Errc::kCorrupt,
+        "it was truncated or overwritten before offset " + std::to_string(durableBytes_) + next,
+        ErrorReason::kNeedsResink};
 }
 
 Status SinkFile::noteProgress()

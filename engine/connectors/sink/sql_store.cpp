@@ -1,5 +1,7 @@
 #include "engine/connectors/sink/sql_store.h"
 
+#include "engine/common/base/error_reason.h"
+
 namespace foreshard {
 namespace {
 
@@ -9,8 +11,10 @@ std::string filledMark(std::size_t table) { return "filled." + std::to_string(ta
 
 Error tableChanged(const std::string& why)
 {
-    return {Errc::kGap, why + ": a table was dropped or altered: undo that, or " + kResinkAdvice
-                            + ", with --force for an altered table"};
+    return Error{Errc::kGap,
+                 why + ": a table was dropped or altered: undo that, or " + kResinkAdvice
+                     + ", with --force for an altered table",
+                 ErrorReason::kNeedsResink};
 }
 
 Result<std::string> SqlStore::read()
@@ -73,7 +77,7 @@ Status SqlStore::begin(Clearing clearing)
                 "table " + name
                 + " has rows without a progress entry: another program wrote them, or "
                   "foreshard_progress was changed: use another ?table=, or " + kResinkAdvice
-                + " and --force"};
+                + " and --force", ErrorReason::kNeedsResink};
         if (clearing == Clearing::kEmptyTables)
             FS_TRY_STATUS(connection_->run({"DROP TABLE " + name}));
         for (const std::string& statement : tables_.creation(table))
@@ -89,8 +93,10 @@ Status SqlStore::compare(StoreProgress& progress)
         const SqlTable& table = tables_.all()[i];
         FS_TRY(const bool filled, hasRows(table));
         if (!filled && progress.marks.contains(filledMark(i)))
-            return Error{Errc::kGap, "table " + sqlName(table.name)
-                                         + " has lost its rows: it was emptied: " + kResinkAdvice};
+            return Error{Errc::kGap,
+                         "table " + sqlName(table.name)
+                             + " has lost its rows: it was emptied: " + kResinkAdvice,
+                         ErrorReason::kNeedsResink};
     }
     return {};
 }

@@ -1,5 +1,7 @@
 #include "engine/connectors/sink/store.h"
 
+#include "engine/common/base/error_reason.h"
+
 #include <charconv>
 #include <sstream>
 
@@ -47,7 +49,8 @@ Result<StoreProgress> parseProgress(const std::string& text)
     return Error{
         Errc::kCorrupt,
         std::string("its progress cannot be read: it was edited, or is from a newer version: ")
-            + kResinkAdvice + " and --force"};
+            + kResinkAdvice + " and --force",
+        ErrorReason::kNeedsResink};
 }
 
 }  // namespace foreshard

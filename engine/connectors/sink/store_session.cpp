@@ -1,5 +1,7 @@
 #include "engine/connectors/sink/store_session.h"
 
+#include "engine/common/base/error_reason.h"
+
 #include <utility>
 
 namespace foreshard {
@@ -7,10 +9,12 @@ namespace {
 
 Error ofAnotherStream()
 {
-    return {Errc::kInvalid,
-            std::string("it contains the outputs of another data directory: the outputs would be "
-                        "mixed: use a separate sink for this one, or ")
-                + kResinkAdvice + " and --force"};
+    return Error{
+        Errc::kInvalid,
+        std::string("it contains the outputs of another data directory: the outputs would be "
+                    "mixed: use a separate sink for this one, or ")
+            + kResinkAdvice + " and --force",
+        ErrorReason::kNeedsResink};
 }
 
 }  // namespace
@@ -39,7 +43,7 @@ Status StoreSession::open()
 {
     if (const Status connected = store_->connect(); !connected.ok()) {
         // The same words have worked before.
-        return claimed_ ? Error{Errc::kUnavailable, connected.error().message} : connected;
+        return claimed_ ? connected.error().withCode(Errc::kUnavailable) : connected;
     }
     // Who is going to be refused must not fence the rightful writer.
     FS_TRY_STATUS(readOwn());

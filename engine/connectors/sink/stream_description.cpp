@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/stream_description.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/wire/little_endian.h"
 
 #include <algorithm>
@@ -141,7 +142,7 @@ Status checkHolds(ShardId shard, FrameNo has, FrameNo confirmed)
         "it has the outputs of " + nameOf(shard) + " up to frame " + std::to_string(has)
         + ", but had confirmed " + std::to_string(confirmed)
         + ": it was deleted, is an older copy, or its end was damaged: restore the latest "
-          "copy, or " + kResinkAdvice};
+          "copy, or " + kResinkAdvice, ErrorReason::kNeedsResink};
 }
 
 }  // namespace foreshard

@@ -22,7 +22,7 @@ Bytes packDescription(const StreamDescription& description);
 // Nothing: it is another message, or makes no sense.
 std::optional<StreamDescription> unpackDescription(BytesView message);
 
-// The next step of an error about a target that is not as it was left.
+// The next step of an error with ErrorReason::kNeedsResink.
 inline constexpr const char* kResinkAdvice =
     "rewrite it from the data directory with `foreshard resink`";
 

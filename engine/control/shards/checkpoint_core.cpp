@@ -284,7 +284,7 @@ Error CheckpointCore::withInvalidated(Error error) const
                 + info.file + " at offset " + std::to_string(info.position);
     }
     // Frames are missing because what contained them is damaged.
-    return text.empty() ? error : Error{Errc::kCorrupt, error.message + text};
+    return text.empty() ? error : error.withCode(Errc::kCorrupt).withSuffix(text);
 }
 
 void CheckpointCore::tick(Instant now, Effects& effects)

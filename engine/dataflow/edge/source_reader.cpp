@@ -38,7 +38,7 @@ Result<Source::Batch> SourceReader::next(Instant now)
     const auto names = [&error](const auto& one) { return error.message.starts_with(one.uri); };
     const bool named = error.message.starts_with(options_.schema.source)
                        || std::ranges::any_of(options_.schema.sources, names);
-    if (named) return Error{error.code, "read " + error.message};
+    if (named) return error.withPrefix("read ");
     return error.during("read " + options_.schema.source);
 }
 

@@ -65,8 +65,7 @@ Result<sql::Plan> planOfCondition(const sql::Output& view, const std::string& co
                                              + "SELECT 1 FROM view_rows WHERE\n" + condition);
     if (!plan.ok()) {
         // The position refers to the statement above, which the user has not seen.
-        const std::string& message = plan.error().message;
-        return Error{Errc::kInvalid, message.substr(message.find(' ') + 1)};
+        return plan.error().withoutPosition().withCode(Errc::kInvalid);
     }
     if (plan->stages.size() != 1 || plan->stages[0].inputs.size() != 1
         || !std::holds_alternative<sql::PassOperator>(plan->stages[0].operation))

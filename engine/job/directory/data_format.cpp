@@ -30,9 +30,8 @@ Result<std::uint32_t> stampedFormat(Disk& disk, const DataDirectory& data)
                          + ", and this program reads formats up to " + std::to_string(kDataFormat)
                          + ": use the newer foreshard that wrote it"};
     if (format != 0) return format;
-    return Error{Errc::kCorrupt,
-                 "read " + data.formatStamp()
-                     + ": it contains no format number: restore the file from a backup"};
+    return Error{Errc::kCorrupt, "read " + data.formatStamp() + ": it contains no format number"}
+        .withAdvice("restore the file from a backup");
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "engine/job/directory/member_binding.h"
 
+#include "engine/common/base/error_reason.h"
+
 #include <sstream>
 #include <string>
 #include <utility>
@@ -26,8 +28,9 @@ Result<Kept> readKept(Disk& disk, const DataDirectory& data)
     for (char colon = 0; words >> member >> colon >> copy;)
         kept.names.members[MemberId{member}] = copy;
     if ((kept.members == 3 || kept.members == 5) && kept.names.engine != 0) return kept;
-    return Error{Errc::kCorrupt,
-                 path + " does not list the members of the control log: restore it from a backup"};
+    return Error{Errc::kCorrupt, path + " does not list the members of the control log",
+                 ErrorReason::kFileLost}
+        .withAdvice("restore it from a backup");
 }
 
 Result<std::uint32_t> bindElsewhere(Disk& disk, const DataDirectory& data, std::uint32_t wanted)

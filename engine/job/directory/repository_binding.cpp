@@ -1,6 +1,7 @@
 #include "engine/job/directory/repository_binding.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/repository.h"
@@ -54,8 +55,7 @@ Result<std::optional<Note>> readNote(Disk& disk, const std::string& data)
     }
     return Error{Errc::kCorrupt, pathOf(data)
                                      + " is damaged: the disk or another program changed it: "
-                                       "this file locates the checkpoints: restore it from a "
-                                       "backup"};
+"this file locates the checkpoints", ErrorReason::kFileLost}.withAdvice("restore it from a backup");
 }
 
 // The next program may run in another folder.

@@ -1,5 +1,6 @@
 #include "engine/job/directory/sink_binding.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/job/directory/resink.h"
@@ -20,11 +21,13 @@ namespace {
 Status checkSink(Disk& disk, const SinkSettings& options, const SinkUri& sink, std::uint64_t stream)
 {
     const auto marker = disk.readWhole(DataDirectory(options.dataDirectory).at(kResinkMarker));
-    if (marker.ok() && !marker->empty()) return Error{Errc::kGap, printable(*marker)};
+    if (marker.ok() && !marker->empty())
+        return Error{Errc::kGap, printable(*marker), ErrorReason::kNeedsResink};
     if (marker.ok())
         return Error{
             Errc::kGap,
-            "sink " + sink.uri + " is incomplete: `foreshard resink` did not finish: run it again"};
+            "sink " + sink.uri + " is incomplete: `foreshard resink` did not finish: run it again",
+            ErrorReason::kNeedsResink};
     FS_TRY_STATUS(refuseTheSource(options.schema, sink));
     if (sink.kind != SinkUri::Kind::kFile) return {};
     FS_TRY(const std::uint64_t owner, sinkStreamOf(disk, sink.target));
@@ -34,7 +37,7 @@ Status checkSink(Disk& disk, const SinkSettings& options, const SinkUri& sink, s
         + " contains the outputs of another data directory, according to its .progress file: "
           "the outputs would be mixed: use a separate file, or delete both files to start from "
           "scratch; "
-          "`foreshard resink` restores earlier outputs"};
+          "`foreshard resink` restores earlier outputs", ErrorReason::kNeedsResink};
 }
 
 // The file was moved, perhaps with the data directory: its progress names the stream.
@@ -123,7 +126,8 @@ Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uin
             options.dataDirectory + " was created with" + wordsOf(stored) + ", not with"
                 + wordsOf(options.sinks)
                 + ": outputs would be missing or duplicated: use the same --sink, or another --data"
-                + (bound.empty() ? "" : "; `foreshard resink --sink` changes the sink")};
+                + (bound.empty() ? "" : "; `foreshard resink --sink` changes the sink"),
+            bound.empty() ? ErrorReason::kUnspecified : ErrorReason::kNeedsResink};
     }
     const std::uint64_t stream = sinks.kept.empty() ? 0 : sinks.kept.at(0).stream;
     for (const SinkUri& sink : options.sinks)

@@ -1,5 +1,6 @@
 #include "engine/job/directory/source_binding.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/job/archive/archive.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/job/directory/job_meaning.h"
@@ -48,17 +49,26 @@ StreamSchema withFilesOf(StreamSchema schema, const StreamSchema& other)
     return schema;
 }
 
-std::string pipelineDifference(const StreamSchema& stored, const StreamSchema& wanted, bool moved)
+Error differentJob(const std::string& difference)
+{
+    return {Errc::kInvalid, difference + ": the directory belongs to a different job",
+            ErrorReason::kDifferentJob};
+}
+
+constexpr char kAdoptAdvice[] =
+    "if the source was moved or renamed, pass --adopt-source once; otherwise use another --data";
+
+Error pipelineDifference(const StreamSchema& stored, const StreamSchema& wanted, bool moved)
 {
     if (!moved && sourcesOf(stored) == sourcesOf(wanted))
-        return " was created with a different query or table definition: its state does not fit "
-               "this one: add --reprocess to rebuild the state from the stored rows, or use "
-               "another --data; `foreshard explain --data` shows the stored job";
-    return " has read " + sourcesOf(stored) + ", not " + sourcesOf(wanted)
-           + ": the directory belongs to a different job: "
-           + (moved ? "if the source was moved or renamed, pass --adopt-source once; otherwise "
-                    : "")
-           + "use another --data";
+        return Error{Errc::kInvalid,
+                     " was created with a different query or table definition: its state does not "
+                     "fit this one"}
+            .withAdvice(
+                "add --reprocess to rebuild the state from the stored rows, or use another --data; "
+                "`foreshard explain --data` shows the stored job");
+    return differentJob(" has read " + sourcesOf(stored) + ", not " + sourcesOf(wanted))
+        .withAdvice(moved ? kAdoptAdvice : "use another --data");
 }
 
 Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stored,
@@ -73,18 +83,16 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
         if (('\0' + known).find('\0' + placesOf(wanted)) != Bytes::npos) return {};
         if (adopt) return disk.writeWhole(path, known + placesOf(wanted));
     }
-    const std::string mixed = ": the directory belongs to a different job: ";
     if (isPipeline(stored) || isPipeline(wanted))
-        return Error{Errc::kInvalid, data + pipelineDifference(stored, wanted, moved)};
+        return pipelineDifference(stored, wanted, moved).withPrefix(data);
     if (moved)
-        return Error{Errc::kInvalid, data + " was created with --source "
-            + sourcesOf(stored, " --source ") + mixed
-            + "if the source was moved or renamed, pass --adopt-source once; otherwise use "
-              "another --data"};
-    return Error{Errc::kInvalid, data + " was created with " + describe(stored) + ", not with "
-                                     + describe(wanted) + mixed
-                                     + "use the same arguments, or another --data; `run "
-                                       "--reprocess` changes the job of the same source"};
+        return differentJob(data + " was created with --source " + sourcesOf(stored, " --source "))
+            .withAdvice(kAdoptAdvice);
+    return differentJob(data + " was created with " + describe(stored) + ", not with "
+                        + describe(wanted))
+        .withAdvice(
+            "use the same arguments, or another --data; `run --reprocess` changes the job of the "
+            "same source");
 }
 
 }  // namespace
@@ -112,8 +120,9 @@ Result<StreamSchema> bindSource(Disk& disk, const std::string& data, const Strea
     }
     if (bytes.error().code != Errc::kNotFound) return bytes.error();
     if (!holdsNothing(disk, data))
-        return Error{Errc::kCorrupt, path + " is missing: it describes the records in " + data
-                                         + ": restore it from a backup, or use another --data"};
+        return Error{Errc::kCorrupt, path + " is missing: it describes the records in " + data,
+                     ErrorReason::kFileLost}
+            .withAdvice("restore it from a backup, or use another --data");
     if (!placeOf(wanted.source).empty())
         FS_TRY_STATUS(disk.writeWhole(DataDirectory(data).at(kSourcePlaces), placesOf(wanted)));
     FS_TRY_STATUS(disk.writeWhole(path, encodeSchema(wanted)));

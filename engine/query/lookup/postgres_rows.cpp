@@ -41,14 +41,12 @@ private:
     };
 
     // The connection's advice is meant for a sink.
-    static Error forLookup(Error error)
+    static Error forLookup(const Error& error)
     {
         if (error.code == Errc::kGap)
             return {Errc::kUnavailable, "the table was altered or dropped: restore its columns"};
-        if (error.code == Errc::kUnavailable)
-            error.message = error.message.substr(0, error.message.rfind(": "))
-                            + ": check that PostgreSQL is running and the table is not locked";
-        return error;
+        if (error.code != Errc::kUnavailable) return error;
+        return error.withAdvice("check that PostgreSQL is running and the table is not locked");
     }
 
     Result<std::string> ask(const std::string& keys)

@@ -55,14 +55,11 @@ void addDeclaredNames(const Tokens& tokens, std::vector<std::string>& names)
 }  // namespace
 }  // namespace planner
 
-Result<Plan> compileSql(const std::string& text, const CompileOptions& options,
-                        TextPosition* errorAt)
+Result<Plan> compileSql(const std::string& text, const CompileOptions& options)
 {
     Result<Plan> plan = planner::planStatements(text, options);
-    if (errorAt != nullptr)
-        *errorAt = plan.ok() ? TextPosition{} : planner::positionOf(plan.error());
     if (plan.ok()) return plan;
-    return Error{plan.error().code, options.origin + ":" + plan.error().message};
+    return plan.error().withPrefix(options.origin + ":");
 }
 
 std::vector<std::string> completionWords(const std::string& text)

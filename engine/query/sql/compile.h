@@ -7,11 +7,6 @@
 
 namespace foreshard::sql {
 
-struct TextPosition {
-    std::size_t line = 0;  // from 1; 0: the error has no position
-    std::size_t column = 0;
-};
-
 enum class TableUse : std::uint8_t {
     kSource,
     kLookup,
@@ -26,9 +21,8 @@ struct CompileOptions {
     std::function<Result<Fields>(const Options&)> inferColumns = {};
 };
 
-// kInvalid or kUnsupported, as "ORIGIN:LINE:COLUMN: problem: suggestion".
-Result<Plan> compileSql(const std::string& text, const CompileOptions& options = {},
-                        TextPosition* errorAt = nullptr);
+// kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".
+Result<Plan> compileSql(const std::string& text, const CompileOptions& options = {});
 // The sources, stages and outputs, for people.
 std::string explainPlan(const Plan& plan);
 // Keywords, functions, and the tables and columns declared in `text`, which may be incomplete.

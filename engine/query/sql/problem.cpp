@@ -1,7 +1,6 @@
 #include "engine/query/sql/problem.h"
 
 #include <algorithm>
-#include <charconv>
 
 namespace foreshard::sql::planner {
 namespace {
@@ -12,8 +11,8 @@ char lowerLetter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - '
 
 Error located(TextPosition at, const Error& error)
 {
-    return {error.code == Errc::kUnsupported ? error.code : Errc::kInvalid,
-            std::to_string(at.line) + ":" + std::to_string(at.column) + ": " + error.message};
+    return error.withCode(error.code == Errc::kUnsupported ? error.code : Errc::kInvalid)
+        .withPosition(at, std::to_string(at.line) + ":" + std::to_string(at.column) + ": ");
 }
 
 Error invalidAt(TextPosition at, const std::string& problem)
@@ -23,23 +22,14 @@ Error invalidAt(TextPosition at, const std::string& problem)
 
 Error refusedAt(TextPosition at, const std::string& what, const std::string& advice)
 {
-    return located(at, Error{Errc::kUnsupported, what + " is not supported: " + advice});
+    return located(at, Error{Errc::kUnsupported, what + " is not supported"}.withAdvice(advice));
 }
 
 Error tooLargeAt(TextPosition at, const std::string& what, std::size_t limit,
                  const std::string& units)
 {
-    return invalidAt(at, what + " has more than " + std::to_string(limit) + " " + units
-                             + ": shorten it or split it");
-}
-
-TextPosition positionOf(const Error& error)
-{
-    TextPosition at;
-    const char* const end = error.message.data() + error.message.size();
-    const char* const colon = std::from_chars(error.message.data(), end, at.line).ptr;
-    if (at.line > 0 && colon != end) std::from_chars(colon + 1, end, at.column);
-    return at;
+    return invalidAt(at, what + " has more than " + std::to_string(limit) + " " + units)
+        .withAdvice("shorten it or split it");
 }
 
 std::string lowerCase(std::string text)

@@ -21,7 +21,6 @@ Error refusedAt(TextPosition at, const std::string& what, const std::string& adv
 // "WHAT has more than LIMIT UNITS: ..."
 Error tooLargeAt(TextPosition at, const std::string& what, std::size_t limit,
                  const std::string& units);
-TextPosition positionOf(const Error& error);
 
 template <class T>
 Result<T> located(TextPosition at, Result<T> result)

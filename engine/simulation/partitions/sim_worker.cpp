@@ -3,6 +3,7 @@
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/forwarding_disk.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/column_frame.h"
@@ -156,8 +157,7 @@ void SimWorker::fail(const Error& error)
 {
     if (!cluster_.world.alive(process_)) return;
     // The late claim of an earlier worker of the same epoch also fences.
-    const bool fenced =
-        error.code == Errc::kStale && error.message.find("has claimed") != Bytes::npos;
+    const bool fenced = error.reason == ErrorReason::kFenced;
     if (fenced) ++cluster_.counts["workers_fenced"];
     if (!fenced && !isZombie() && error.code != Errc::kNoSpace && error.code != Errc::kUnavailable)
         cluster_.violations.report("worker", directory_ + " has failed: " + error.message);

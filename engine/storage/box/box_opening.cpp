@@ -25,7 +25,8 @@ Error batchLost(const std::string& directory, const Boxes& boxes, const BoxCatal
     if (files.empty()) files = directory;
     return Error{Errc::kGap, "write batch " + std::to_string(batch)
                                  + " was durable but is now incomplete: the end of " + files
-                                 + " is missing: restore the file from a backup"};
+                                 + " is missing"}
+        .withAdvice("restore the file from a backup");
 }
 
 // From the returned batch to `upTo`, no batch may lack a part.
@@ -280,8 +281,8 @@ Status Opening::adopt(const BoxStore::Truncated& truncated)
                              + std::to_string(place.position) + " contains frame "
                              + std::to_string(frame.n) + " of shard "
                              + std::to_string(frame.shard.value)
-                             + " twice or out of order: files from different runs are mixed: "
-                               "restore the data directory from a backup"};
+                             + " twice or out of order: files from different runs are mixed"}
+                .withAdvice("restore the data directory from a backup");
         }
         core_.add(frame);
     }

@@ -1,6 +1,7 @@
 #include "engine/storage/checkpoint/row_files.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/key_hash.h"
@@ -47,13 +48,13 @@ Result<Bytes> readRowFile(Disk& disk, const DataDirectory& data, const std::stri
     Result<Bytes> rows =
         repository == nullptr ? disk.readWhole(path) : repository->get(rowObject(name));
     if (rows.ok() ? nameOfRows(*rows) == name : rows.error().code != Errc::kNotFound) return rows;
-    const std::string problem =
-        std::string(rows.ok() ? " is damaged" : " is missing")
-        + ": it holds final rows, such as closed windows: restore it from a backup";
-    if (repository != nullptr)
-        return Error{Errc::kCorrupt, "the repository's object " + rowObject(name) + problem};
-    return Error{Errc::kCorrupt,
-                 path + problem + ", or use `run --reprocess` if all input is retained"};
+    const Error lost = Error{Errc::kCorrupt,
+                             std::string(rows.ok() ? " is damaged" : " is missing")
+                                 + ": it holds final rows, such as closed windows",
+                             ErrorReason::kFileLost}
+                           .withAdvice("restore it from a backup");
+    if (repository != nullptr) return lost.withPrefix("the repository's object " + rowObject(name));
+    return lost.withPrefix(path).withSuffix(", or use `run --reprocess` if all input is retained");
 }
 
 std::string RowFileWriter::add(Bytes rows)

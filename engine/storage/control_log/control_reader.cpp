@@ -1,5 +1,6 @@
 #include "engine/storage/control_log/control_reader.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 
@@ -54,9 +55,11 @@ Status ControlReader::take(JournalPosition at, BytesView envelope)
     }();
     if (taken.ok()) return {};
     const Error& error = taken.error();
-    return Error{error.code, "control log: " + segmentPath(directory_, at.segment) + " at offset "
-                                 + std::to_string(at.position) + ": " + error.message
-                                 + ": the log is damaged: restore it from a backup"};
+    return Error{error.code,
+                 "control log: " + segmentPath(directory_, at.segment) + " at offset "
+                     + std::to_string(at.position) + ": " + error.message + ": the log is damaged",
+                 ErrorReason::kFileLost}
+        .withAdvice("restore it from a backup");
 }
 
 Status ControlReader::takeSnapshot(BytesView envelope)

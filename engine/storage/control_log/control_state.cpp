@@ -1,5 +1,6 @@
 #include "engine/storage/control_log/control_state.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/storage/control_log/assignment_core.h"
@@ -263,7 +264,9 @@ Status checkReaches(const ControlState& state, const FrameEntry& frame, const st
                  "the control log in " + log + " ends before epoch "
                      + std::to_string(frame.epoch.value) + " of " + nameOf(frame.shard)
                      + ", to which frame " + std::to_string(frame.n)
-                     + " belongs: the log's end is damaged or lost: restore it from a backup"};
+                     + " belongs: the log's end is damaged or lost",
+                 ErrorReason::kFileLost}
+        .withAdvice("restore it from a backup");
 }
 
 bool changesNothing(const ControlState& state, const ControlChange& change)

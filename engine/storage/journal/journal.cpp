@@ -1,5 +1,6 @@
 #include "engine/storage/journal/journal.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/wire/envelope.h"
 
@@ -18,9 +19,11 @@ Status followsOn(const std::string& directory, const std::vector<SegmentFile>& s
     for (std::size_t i = 1; i < segments.size(); ++i) {
         const std::uint64_t wanted = segments[i - 1].number + 1;
         if (segments[i].number == wanted) continue;
-        return Error{Errc::kGap, segmentPath(directory, wanted)
-                                     + " is missing, but later segments exist: it was deleted "
-                                       "or lost: restore it from a backup"};
+        return Error{Errc::kGap,
+                     segmentPath(directory, wanted)
+                         + " is missing, but later segments exist: it was deleted or lost",
+                     ErrorReason::kFileLost}
+            .withAdvice("restore it from a backup");
     }
     return {};
 }
@@ -256,9 +259,10 @@ Status Journal::filesThere()
         const std::string path = pathOf(segment);
         const std::string name = path.substr(path.rfind('/') + 1);
         if (std::binary_search(names.begin(), names.end(), name)) continue;
-        return Error{Errc::kCorrupt, path + " is missing: it was deleted or moved while the "
-                                            "engine was running: restore it from a backup, then "
-                                            "restart"};
+        return Error{Errc::kCorrupt,
+                     path + " is missing: it was deleted or moved while the engine was running",
+                     ErrorReason::kFileLost}
+            .withAdvice("restore it from a backup, then restart");
     }
     if (fileSegment_ == 0 || waiting()) return {};
     const std::string path = pathOf(fileSegment_);

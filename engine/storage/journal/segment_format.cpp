@@ -57,16 +57,16 @@ Result<SegmentHeader> decodeSegmentHeader(BytesView data)
     FS_TRY(const EnvelopeView opened, openEnvelope(data));
     if (opened.type != static_cast<std::uint16_t>(WireType::kSegmentHeader)) {
         return Error{Errc::kUnsupported,
-                     "it has no segment header: an older version or another program wrote it: use "
-                     "that program"};
+                     "it has no segment header: an older version or another program wrote it"}
+            .withAdvice("use that program");
     }
     NumberReader reader(opened.payload);
     const auto version = reader.take<std::uint32_t>();
     if (reader.ok() && version > kSegmentVersion) {
-        return Error{Errc::kUnsupported, "it has format " + std::to_string(version)
-                                             + ", this version reads up to "
-                                             + std::to_string(kSegmentVersion)
-                                             + ": a newer version wrote it: use that version"};
+        return Error{Errc::kUnsupported,
+                     "it has format " + std::to_string(version) + ", this version reads up to "
+                         + std::to_string(kSegmentVersion) + ": a newer version wrote it"}
+            .withAdvice("use that version");
     }
     SegmentHeader header;
     reader.take<std::uint32_t>();

@@ -24,10 +24,8 @@ bool parseSegmentName(const std::string& name, std::uint64_t& number)
 
 Error otherFile(const std::string& path, const std::string& what)
 {
-    return Error{
-        Errc::kCorrupt,
-        path + " " + what
-            + ": files were swapped or mixed: restore the data directory from a single backup"};
+    return Error{Errc::kCorrupt, path + " " + what + ": files were swapped or mixed"}.withAdvice(
+        "restore the data directory from a single backup");
 }
 
 // Walks over one segment. Holds a window of the file, and after a broken record all that follows.
@@ -58,8 +56,7 @@ public:
     {
         const Result<SegmentHeader> header = decodeSegmentHeader(window_);
         if (!header.ok()) {
-            if (header.error().code == Errc::kUnsupported)
-                return Error{Errc::kUnsupported, path_ + ": " + header.error().message};
+            if (header.error().code == Errc::kUnsupported) return header.error().during(path_);
             return damagedSegment(path_, 0, header.error().message);
         }
         const std::string wanted = journalName(path_.substr(0, path_.rfind('/')));
@@ -179,10 +176,8 @@ std::string segmentPath(const std::string& directory, std::uint64_t segment)
 Error damagedSegment(const std::string& path, std::uint64_t position, const std::string& cause)
 {
     return Error{Errc::kCorrupt, path + " is damaged at offset " + std::to_string(position) + " ("
-                                     + cause
-                                     + "): the disk or another program changed it: restore the "
-                                       "file from a backup; `foreshard verify` lists all damaged "
-                                       "files"};
+                                     + cause + "): the disk or another program changed it"}
+        .withAdvice("restore the file from a backup; `foreshard verify` lists all damaged files");
 }
 
 Result<std::vector<SegmentFile>> listSegments(Disk& disk, const std::string& directory)

@@ -1,5 +1,6 @@
 #include "engine/storage/spill/spill_store.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/key_hash.h"
 
@@ -17,8 +18,11 @@ Result<Bytes> verifyStateFile(Result<Bytes> content, const std::string& name,
 {
     if (content.ok() ? stateFileName(*content) == name : content.error().code != Errc::kNotFound)
         return content;
-    return Error{Errc::kCorrupt, where + (content.ok() ? " is damaged" : " is missing")
-                                     + ": it holds spilled state: restore it from a backup"};
+    return Error{
+        Errc::kCorrupt,
+        where + (content.ok() ? " is damaged" : " is missing") + ": it holds spilled state",
+        ErrorReason::kFileLost}
+        .withAdvice("restore it from a backup");
 }
 
 // Leaves out large gaps, which probably belong to other shards.

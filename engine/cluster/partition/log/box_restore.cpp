@@ -213,7 +213,7 @@ Status BoxRestore::writeNext()
         } else if (rebuilt.error().code != Errc::kGap && rebuilt.error().code != Errc::kStale) {
             return rebuilt.error();
         } else if (anyAbove(batch, batch.cutFrames(), floors_.required)) {
-            return Error{Errc::kCorrupt, rebuilt.error().message};
+            return rebuilt.error().withCode(Errc::kCorrupt);
         }
     }
     if (frames.size() != batch.cutFrames()) {

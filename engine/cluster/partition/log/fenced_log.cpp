@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/log/fenced_log.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/source/source_file.h"
@@ -90,8 +91,10 @@ Error lostMessages(const std::string& evidence)
 
 Error fenced(std::uint64_t epoch)
 {
-    return {Errc::kStale, "another worker has claimed the partition, with epoch "
-                              + std::to_string(epoch) + " or later: this worker stops"};
+    return Error{Errc::kStale,
+                 "another worker has claimed the partition, with epoch " + std::to_string(epoch)
+                     + " or later: this worker stops",
+                 ErrorReason::kFenced};
 }
 
 Result<Cursor> FencedLog::findAnchor(BrokerLog& log, LogExtent extent)

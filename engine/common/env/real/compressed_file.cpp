@@ -64,9 +64,10 @@ Bytes encodeFoot(std::uint64_t size, BytesView head, BytesView table)
 
 Error damaged(const std::string& path, std::uint64_t at, const std::string& cause)
 {
-    return {Errc::kCorrupt,
-            path + " is damaged at byte " + std::to_string(at) + " of its compressed form (" + cause
-                + "): the disk or another program changed it: restore the file from a backup"};
+    return Error{Errc::kCorrupt, path + " is damaged at byte " + std::to_string(at)
+                                     + " of its compressed form (" + cause
+                                     + "): the disk or another program changed it"}
+        .withAdvice("restore the file from a backup");
 }
 
 Error readOnly(const std::string& task, const std::string& path)
@@ -152,7 +153,8 @@ Status CompressedFile::readTable()
     if (version != kVersion) {
         return Error{Errc::kUnsupported, path_ + ": it is compressed in format "
                                              + std::to_string(version)
-                                             + ": a newer version wrote it: use that version"};
+                                             + ": a newer version wrote it"}
+            .withAdvice("use that version");
     }
     size_ = size;
     return addBlocks(table, tableAt);

@@ -1,6 +1,7 @@
 #include "engine/common/env/real/posix_file.h"
 
 #include "engine/common/base/crash_point.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/common/env/real/posix_io.h"
 
@@ -54,10 +55,9 @@ Status stillNamed(const FileState& file)
     struct stat info = {};
     const bool gone = ::fstat(file.fd.get(), &info) == 0 && info.st_nlink == 0;
     if (!gone) return {};
-    return Error{
-        Errc::kCorrupt,
-        file.path
-            + " was deleted while it was being written: restore it from a backup, then restart"};
+    return Error{Errc::kCorrupt, file.path + " was deleted while it was being written",
+                 ErrorReason::kFileLost}
+        .withAdvice("restore it from a backup, then restart");
 }
 
 // Appends that nobody syncs yet would gather in memory, and the sync that comes at last would take

@@ -73,7 +73,7 @@ Words wordsFor(int error)
 Error posixError(int error, const std::string& what, const std::string& path)
 {
     const Words words = wordsFor(error);
-    return {words.code, what + " " + path + ": " + words.cause + ": " + words.nextStep};
+    return Error{words.code, what + " " + path + ": " + words.cause}.withAdvice(words.nextStep);
 }
 
 std::string folderOf(const std::string& path)

@@ -1,5 +1,7 @@
 #include "engine/common/env/real/private_file.h"
 
+#include "engine/common/base/error_reason.h"
+
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
@@ -77,7 +79,9 @@ Result<Bytes> readPrivate(const std::string& path, std::size_t size)
     if (bytes.size() == size) return bytes;
     return Error{Errc::kCorrupt,
                  path + " does not contain the " + std::to_string(size)
-                     + " bytes of a secret: it is damaged: restore it from a backup"};
+                     + " bytes of a secret: it is damaged",
+                 ErrorReason::kFileLost}
+        .withAdvice("restore it from a backup");
 }
 
 }  // namespace foreshard

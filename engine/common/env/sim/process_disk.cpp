@@ -17,7 +17,8 @@ Error crashed(const std::string& task)
 
 Error absent(const std::string& task)
 {
-    return {Errc::kNotFound, task + ": there is no such file or folder: check the path"};
+    return Error{Errc::kNotFound, task + ": there is no such file or folder"}.withAdvice(
+        "check the path");
 }
 
 Bytes cutOut(const Bytes& content, std::uint64_t position, std::size_t length)

@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/real/kafka_store.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/connectors/broker/kafka_topics.h"
 #include "engine/connectors/sink/keyed_messages.h"
 
@@ -287,7 +288,8 @@ public:
         return Error{
             Errc::kGap,
             std::string("the topic has fewer messages than were committed: it was deleted: ")
-                + kResinkAdvice};
+                + kResinkAdvice,
+            ErrorReason::kNeedsResink};
     }
 
     Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) override

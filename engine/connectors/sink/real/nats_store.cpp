@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/real/nats_store.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/connectors/broker/nats_client.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/sink/commit_plan.h"
@@ -53,9 +54,11 @@ Status outcome(natsStatus status, jsErrCode code = {})
 
 Error lost()
 {
-    return {Errc::kGap, std::string("acknowledged messages are missing: the stream was deleted or "
-                                    "purged, or the server lost them: purge it, and ")
-                            + kResinkAdvice};
+    return Error{Errc::kGap,
+                 std::string("acknowledged messages are missing: the stream was deleted or "
+                             "purged, or the server lost them: purge it, and ")
+                     + kResinkAdvice,
+                 ErrorReason::kNeedsResink};
 }
 
 class NatsStore final : public Store {
@@ -287,7 +290,7 @@ private:
                     "message " + std::to_string(at)
                     + " is not an output of this data directory: another program publishes to "
                       "the subject: remove that message, or purge the subject "
-                      "and " + kResinkAdvice};
+                      "and " + kResinkAdvice, ErrorReason::kNeedsResink};
             const bool planned =
                 headerOf(message.get(), "Nats-Msg-Id").ends_with(attemptOf(progress));
             rowsBefore = planned ? plan.rowsBefore(row->shard, row->n) : std::nullopt;

@@ -153,11 +153,8 @@ private:
 
     Error away() const
     {
-        return {
-            Errc::kUnavailable,
-            reason()
-                + ": check that PostgreSQL is running there, accepts writes, and supports "
-                  "sslmode="};
+        return Error{Errc::kUnavailable, reason()}.withAdvice(
+            "check that PostgreSQL is running there, accepts writes, and supports sslmode=");
     }
 
     // By SQLSTATE: appendix A of PostgreSQL's manual.

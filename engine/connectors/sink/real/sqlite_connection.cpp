@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/real/sqlite_connection.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/plain_text.h"
@@ -49,7 +50,8 @@ public:
             return Error{
                 Errc::kCorrupt,
                 std::string("the file is missing: it was deleted or renamed: restore it, or ")
-                    + kResinkAdvice};
+                    + kResinkAdvice,
+                ErrorReason::kNeedsResink};
         if (!prepared_ || statement.text != preparedText_) {
             prepared_.reset();
             FS_TRY(SqliteStatement made, database_->prepare(statement.text));
@@ -77,7 +79,8 @@ private:
         if (code == SQLITE_ERROR || code == SQLITE_CONSTRAINT) return tableChanged(why);
         if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB)
             return Error{Errc::kCorrupt,
-                         why + ": use another file, or delete it and " + kResinkAdvice};
+                         why + ": use another file, or delete it and " + kResinkAdvice,
+                         ErrorReason::kNeedsResink};
         return Error{Errc::kIo, why + ": check its folder, its permissions and the disk"};
     }
 

@@ -107,7 +107,8 @@ public:
     void failure(const Part&, std::optional<Error>& value, const Words&, const Code&)
     {
         ++seen_;
-        value = Error{Errc::kNotFound, "failure " + std::to_string(++count_)};
+        value = Error{Errc::kNotFound, "failure " + std::to_string(++count_), ErrorReason{200}}
+                    .withAdvice("retry");
     }
     template <class A>
     void version(std::uint32_t, const A&)
@@ -152,7 +153,8 @@ public:
     void failure(const Part&, const std::optional<Error>& value, const Words&, const Code&)
     {
         add(value.has_value());
-        if (value) add(value->code), add(value->message);
+        if (value)
+            add(value->code), add(value->message), add(value->reason), add(value->adviceBytes);
     }
     template <class A>
     void version(std::uint32_t, const A&)

@@ -50,7 +50,8 @@ std::vector<Example> examplesOf(const std::string& name)
 // The error, or the stages and their explanation.
 std::string outcomeOf(const std::string& sql, TextPosition* errorAt = nullptr)
 {
-    const Result<Plan> plan = compileSql(sql, {}, errorAt);
+    const Result<Plan> plan = compileSql(sql);
+    if (!plan.ok() && errorAt != nullptr) *errorAt = plan.error().position;
     if (!plan.ok()) return plan.error().message;
     const Result<Plan> stored = decodePlan(encodePlan(*plan));
     if (!stored.ok()) return stored.error().message;
