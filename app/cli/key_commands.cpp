@@ -69,7 +69,7 @@ void addListenOptions(CLI::App& command, WireSecurity& security)
     command.add_flag(
         "--insecure", security.insecure,
         "allow listening on tcp://127.0.0.1 without --keys; every local user can then connect");
-    security.refused = [](const std::string& text) { say(text, Tone::kWarning); };
+    security.refused = [](const KeyRefusal& refusal) { say(refusal.text, Tone::kWarning); };
 }
 
 WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoint)

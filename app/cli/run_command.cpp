@@ -123,13 +123,13 @@ class ErrorLog {
 public:
     explicit ErrorLog(std::shared_ptr<RunProgress> progress) : progress_(std::move(progress)) {}
 
-    void take(LogLevel level, std::string_view text)
+    void take(LogLevel level, LogLine logged)
     {
-        if (level != LogLevel::kError || text.starts_with("engine: ")) return;
+        if (level != LogLevel::kError || logged.topic == LogTopic::kEngine) return;
         const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
             std::chrono::steady_clock::now().time_since_epoch());
         const std::lock_guard lock(mutex_);
-        const std::string line = lines_.take(now, text);
+        const std::string line = lines_.take(now, logged.text);
         if (!line.empty()) progress_->line().aside([&line] { say(line, Tone::kError); });
     }
     void conclude()
@@ -148,13 +148,13 @@ LogSink logFor(const RunFlags& flags, const std::shared_ptr<ErrorLog>& errors)
 {
     if (flags.verbose) return logLine;
     const bool tells = flags.summary && !flags.words.scenario.empty();
-    return [errors, tells](LogLevel level, std::string_view text) {
+    return [errors, tells](LogLevel level, LogLine line) {
         // A run may wait for its sink without end, and who is not let in cannot ask why.
-        const bool urgent = text.starts_with("sink: ") || text.starts_with("refused: ");
+        const bool urgent = line.topic == LogTopic::kSink || line.topic == LogTopic::kRefused;
         if (level == LogLevel::kWarning && urgent) level = LogLevel::kError;
-        errors->take(level, text);
-        const bool news = level == LogLevel::kWarning || text.starts_with("drill: ");
-        if (tells && news) logLine(level, text);
+        errors->take(level, line);
+        const bool news = level == LogLevel::kWarning || line.topic == LogTopic::kDrill;
+        if (tells && news) logLine(level, line.text);
     };
 }
 

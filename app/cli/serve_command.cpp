@@ -44,11 +44,12 @@ void allowMoreFiles()
 LogSink logFor(bool verbose, std::optional<std::uint32_t> worker)
 {
     const std::string prefix = worker ? partitionName(*worker) + ": " : "";
-    return [verbose, prefix](LogLevel level, std::string_view text) {
-        const bool usual = level >= LogLevel::kWarning
-                           || (level == LogLevel::kInfo
-                               && (text.starts_with("machine: ") || text.starts_with("command: ")));
-        if (usual || verbose) say(prefix + std::string(text), toneOf(level));
+    return [verbose, prefix](LogLevel level, LogLine line) {
+        const bool usual =
+            level >= LogLevel::kWarning
+            || (level == LogLevel::kInfo
+                && (line.topic == LogTopic::kMachine || line.topic == LogTopic::kCommand));
+        if (usual || verbose) say(prefix + std::string(line.text), toneOf(level));
     };
 }
 

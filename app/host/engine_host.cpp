@@ -155,8 +155,8 @@ Status EngineHost::openAlone()
     FS_TRY_STATUS(openDirectory());
     disk_->startThreads();
     // The network's thread outlives the parts, the strand of the hang watch does not.
-    options_.security.refused = [this](const std::string& text) {
-        watchStrand_->post([this, text] {
+    options_.security.refused = [this](const KeyRefusal& refusal) {
+        watchStrand_->post([this, text = refusal.text] {
             if (state() != EngineState::kRunning) return;
             withControl([text](ControlDriver& control) { control.turnedAway(text); });
         });

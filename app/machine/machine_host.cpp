@@ -134,8 +134,8 @@ Status MachineHost::open()
     LeaderAdmin::stayDownAfterDrill(folder);
     disk_->startThreads();
     CrashHandler::install({});
-    const auto refusedKey = [this](const std::string& text) {
-        follower_.reportRefusal(doorStrand_, text, std::bind_front(&MachineHost::refused, this));
+    const auto refusedKey = [this](const KeyRefusal& refusal) {
+        follower_.reportRefusal(doorStrand_, refusal, std::bind_front(&MachineHost::refused, this));
     };
     wires_ = std::make_shared<ZmqNetwork>(WireSecurity{folder.keys().path, false, refusedKey});
     if (self.is(MachineRole::kControl))
@@ -153,7 +153,8 @@ Status MachineHost::open()
     if (member_) FS_TRY_STATUS(openMember());
     FS_TRY_STATUS(takeNews());
     if (self.is(MachineRole::kPredictor)) openPredictor();
-    options_.log(LogLevel::kInfo, "machine: " + self.name + " has roles " + rolesText(self.roles));
+    options_.log(LogLevel::kInfo, {LogTopic::kMachine, "machine: " + self.name + " has roles "
+                                                           + rolesText(self.roles)});
     return {};
 }
 
@@ -279,7 +280,9 @@ Result<bool> MachineHost::step()
     FS_TRY_STATUS(outcome);
     edge_->seats->setCanDrain(engine->state() == EngineState::kRunning);
     if (now_.roster.version > edge_->roster.version && !isSameEngine(edge_->roster, now_.roster)) {
-        options_.log(LogLevel::kInfo, "machine: the predictor or the settings changed: restarting");
+        options_.log(
+            LogLevel::kInfo,
+            {LogTopic::kMachine, "machine: the predictor or the settings changed: restarting"});
         if (const Status copied = finishCopy(*engine, edge_->roster, member_->leads); !copied.ok())
             options_.log(LogLevel::kError, copied.error().message);
         std::this_thread::sleep_for(kLastWords);  // who has asked for it gets the answer
@@ -328,7 +331,8 @@ Status MachineHost::lead()
         return {};
     }));
     if (term == 0) return {};
-    options_.log(LogLevel::kInfo, "machine: leader in term " + std::to_string(term));
+    options_.log(LogLevel::kInfo,
+                 {LogTopic::kMachine, "machine: leader in term " + std::to_string(term)});
     const Status started = startEngine(term);
     if (started.ok() || options_.stopAsked()) return {};
     const Errc code = started.error().code;

@@ -126,21 +126,21 @@ void RosterFollower::fail(const Error& error)
     if (!failure_) failure_ = error;
 }
 
-void RosterFollower::reportRefusal(Strand& strand, const std::string& text,
+void RosterFollower::reportRefusal(Strand& strand, const KeyRefusal& refusal,
                                    const std::function<void(const std::string&)>& report)
 {
     constexpr Nanos kRosterArrives = 2s;
-    if (!text.ends_with(kKeyNotAllowed)) return strand.post(std::bind_front(report, text));
-    strand.postAfter(kRosterArrives, [this, text, report] {
-        if (!namesMember(text)) report(text);
+    if (refusal.unlistedKey.empty()) return strand.post(std::bind_front(report, refusal.text));
+    strand.postAfter(kRosterArrives, [this, refusal, report] {
+        if (!isMemberKey(refusal.unlistedKey)) report(refusal.text);
     });
 }
 
-bool RosterFollower::namesMember(const std::string& text)
+bool RosterFollower::isMemberKey(const std::string& key)
 {
     const std::lock_guard lock(mutex_);
-    return offered_ && std::ranges::any_of(keysOf(*offered_), [&text](const PeerKey& peer) {
-               return text.starts_with(keyTitle(peer.key));
+    return offered_ && std::ranges::any_of(keysOf(*offered_), [&key](const PeerKey& peer) {
+               return peer.key == key;
            });
 }
 

@@ -55,11 +55,11 @@ public:
     Status follow(const MachineFolder& folder, ZmqNetwork& wires, Membership& now);
     // Passes a refusal by the network to `report` on `strand`, unless the key belongs to a machine
     // that has just joined and connected before its key was in the allow-list. Any thread.
-    void reportRefusal(Strand& strand, const std::string& text,
+    void reportRefusal(Strand& strand, const KeyRefusal& refusal,
                        const std::function<void(const std::string&)>& report);
 
 private:
-    bool namesMember(const std::string& text);
+    bool isMemberKey(const std::string& key);
 
     std::set<std::string> dialed_;
     std::uint64_t dialedVersion_ = 0;

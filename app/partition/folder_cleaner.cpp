@@ -95,7 +95,8 @@ Status FolderCleaner::discard(std::uint32_t partition)
         if (std::rename(path.c_str(), trash_.c_str()) != 0)
             return posixError(errno, "rename", path);
         options_.log(LogLevel::kInfo,
-                     "machine: deleting " + path + ": the partition runs on another machine");
+                     {LogTopic::kMachine,
+                      "machine: deleting " + path + ": the partition runs on another machine"});
         return {};
     }));
     return emptyTrash(trash_);

@@ -33,14 +33,17 @@ public:
         for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
             FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
             if (isRemoved(options_.folder, now_)) {
-                options_.log(LogLevel::kInfo, "machine: removed from the cluster");
+                options_.log(LogLevel::kInfo,
+                             {LogTopic::kMachine, "machine: removed from the cluster"});
                 std::this_thread::sleep_for(kFlushTakes);
                 return {};
             }
             // Workers read the stored settings, so they restart only after follow().
             if (settings != now_.roster.settings) {
                 settings = now_.roster.settings;
-                options_.log(LogLevel::kInfo, "machine: the settings changed: restarting workers");
+                options_.log(
+                    LogLevel::kInfo,
+                    {LogTopic::kMachine, "machine: the settings changed: restarting workers"});
                 strand_.post([this] { machine_->agent().restartWorkers(); });
             }
             std::this_thread::sleep_for(kHostStep);
@@ -74,8 +77,8 @@ private:
         // After a restart in place, the previous workers are exiting.
         waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
         CrashHandler::install({});
-        const auto refused = [this](const std::string& text) {
-            follower_.reportRefusal(strand_, text,
+        const auto refused = [this](const KeyRefusal& refusal) {
+            follower_.reportRefusal(strand_, refusal,
                                     [this](const std::string& said) { machine_->refused(said); });
         };
         wires_.emplace(WireSecurity{folder.keys().path, false, refused});
@@ -85,7 +88,8 @@ private:
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
         if (now_.self.is(MachineRole::kNode)) cleaner_.emplace(options_, now_, *env_, workers_);
         options_.log(LogLevel::kInfo,
-                     "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles));
+                     {LogTopic::kMachine,
+                      "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles)});
         return {};
     }
 

@@ -3,6 +3,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/slow_pace.h"
+#include "engine/common/model/event_logging.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/control/cluster_driver.h"
 #include "engine/control/pool/node_provider.h"
@@ -495,7 +496,7 @@ void ControlDriver::note(EventSeverity severity, EventCode code, const std::stri
     if (core_) core_->snapshots().note(Say{severity, code, text}, now);
     const EventKind kind = kindOf(code);
     history_.note(HistoryEvent{now, severity, kind, text, {}, {}, {}, {}, code});
-    if (options_.log) options_.log(levelOf(severity), std::string(nameOf(kind)) + ": " + text);
+    logEvent(options_.log, levelOf(severity), kind, text);
 }
 
 void ControlDriver::setState(EngineState state, const Error* error)

@@ -68,9 +68,10 @@ void FileTarget::append(const OutputBatch& batch)
     if (cells.written && formulas_.log) {
         const LogSink log = std::exchange(formulas_.log, {});
         log(LogLevel::kWarning,
-            "sink: " + name()
-                + " has a cell that a spreadsheet would run as a formula: if the file is for a "
-                  "spreadsheet, add the parameter escape-formulas=true to the sink");
+            {LogTopic::kSink,
+             "sink: " + name()
+                 + " has a cell that a spreadsheet would run as a formula: if the file is for a "
+                   "spreadsheet, add the parameter escape-formulas=true to the sink"});
     }
     Held& held = held_.emplace_back(Held{{}, std::move(text).value()});
     held.head.shard = batch.shard;

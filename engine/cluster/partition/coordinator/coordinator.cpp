@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/coordinator/coordinator.h"
 
 #include "engine/cluster/membership/machine_door.h"
+#include "engine/common/model/event_logging.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/version_skew.h"
 #include "engine/common/wire/envelope.h"
@@ -288,7 +289,7 @@ void Coordinator::record(const HistoryEvent& event)
                   + (event.actor.empty() ? "" : ", requested by " + event.actor));
     events_.push({++eventSeq_, event.wallMs, event.severity, event.kind, text, event.code});
     const bool info = event.severity == EventSeverity::kInfo;
-    options_.log(info ? LogLevel::kInfo : LogLevel::kWarning, nameOf(event.kind) + (": " + text));
+    logEvent(options_.log, info ? LogLevel::kInfo : LogLevel::kWarning, event.kind, text);
 }
 
 void Coordinator::refused(const std::string& text)

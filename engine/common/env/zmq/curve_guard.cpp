@@ -95,8 +95,9 @@ std::optional<PeerKey> CurveGuard::admit(const std::string& key)
             .append(", not ")
             .append(nameOf(roles_.front()));
     else
-        text += damage_.ok() ? kKeyNotAllowed : damage_.error().message;
-    security_.refused(text);
+        text += damage_.ok() ? "its key is not allowed: see `foreshard keys allow`"
+                             : damage_.error().message;
+    security_.refused({text, !known && damage_.ok() ? key : std::string()});
     return std::nullopt;
 }
 

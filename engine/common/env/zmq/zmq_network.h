@@ -33,15 +33,17 @@ struct PeerBounds {
     std::vector<PeerRole> roles = {PeerRole::kControl};  // that are let in, with keys
 };
 
-// The end of a refusal for a key that is not listed.
-inline constexpr const char* kKeyNotAllowed = "its key is not allowed: see `foreshard keys allow`";
+struct KeyRefusal {
+    std::string text;
+    std::string unlistedKey = {};  // set if the only fault is that the allow-list lacks this key
+};
 
 struct WireSecurity {
     std::string keys = {};  // a KeyFolder, read when tcp is used; empty: none
     bool insecure = false;  // without keys, tcp of the loopback may be listened at
     // Who was turned away, and why: every 10 s at most for each listed key, and for all the others
     // together. Called on the network's thread; may be empty.
-    std::function<void(const std::string&)> refused = {};
+    std::function<void(const KeyRefusal&)> refused = {};
     std::string insecureEndpoint = {};  // the same as `insecure`, for this endpoint only
 };
 

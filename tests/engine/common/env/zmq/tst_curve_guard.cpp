@@ -17,17 +17,20 @@ private Q_SLOTS:
         const QTemporaryDir folder;
         const KeyFolder keys{folder.path().toStdString()};
         QVERIFY(writePrivate(keys.secretFile(), newCurvePair().secret).ok());
-        int refusals = 0;
-        const WireSecurity security{keys.path, false, [&](const std::string&) { ++refusals; }};
+        std::vector<std::string> refused;
+        const WireSecurity security{keys.path, false, [&](const KeyRefusal& refusal) {
+                                        refused.push_back(refusal.unlistedKey);
+                                    }};
         const auto guard = CurveGuard::open(security, {PeerRole::kViewer}).value();
         const std::string key = toHex(newCurvePair().open);
 
         QVERIFY(writePrivate(keys.allowFile(), "viewer new " + key + '\n').ok());
 
         QVERIFY(guard->admit(key));
-        QCOMPARE(refusals, 0);
-        QVERIFY(!guard->admit(toHex(newCurvePair().open)));
-        QCOMPARE(refusals, 1);
+        QVERIFY(refused.empty());
+        const std::string unlisted = toHex(newCurvePair().open);
+        QVERIFY(!guard->admit(unlisted));
+        QVERIFY(refused == std::vector{unlisted});
     }
 };
 
