@@ -199,7 +199,7 @@ private:
             token(end - 1).sql = "[]";
         } else {
             erase(type, end);
-            token(type).sql = " json ";
+            token(type).sql = " \"json\" ";
         }
     }
 

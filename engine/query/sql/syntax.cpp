@@ -29,6 +29,21 @@ std::string valueText(const Json& value)
     return value.is_number() ? std::to_string(value.get<std::int64_t>()) : "true";
 }
 
+// PostgreSQL 16 and 17 made keywords of these. Quoted, they are names in every libpg_query.
+void quoteNewKeywords(Tokens& tokens)
+{
+    static constexpr std::array kWords = {
+        "json",           "json_array",   "json_arrayagg", "json_exists",    "json_object",
+        "json_objectagg", "json_query",   "json_scalar",   "json_serialize", "json_table",
+        "json_value",     "merge_action", "system_user"};
+    for (Token& token : tokens) {
+        const std::size_t at = token.sql.find(token.text);
+        for (const char* word : kWords)
+            if (token.is(word) && at != std::string::npos && (at == 0 || token.sql[at - 1] != '"'))
+                token.sql.replace(at, token.text.size(), inQuotes(word, '"'));
+    }
+}
+
 class StatementParser {
 public:
     explicit StatementParser(Tokens tokens) : tokens_(std::move(tokens)) {}
@@ -36,6 +51,7 @@ public:
     Result<Syntax> parse()
     {
         FS_TRY_STATUS(rewriteDialect(tokens_));
+        quoteNewKeywords(tokens_);
         FS_TRY(const std::string text, runParser());
         const Json tree = Json::parse(text, nullptr, false);
         if (tree.is_discarded() || tree["stmts"].size() != 1)
@@ -161,7 +177,7 @@ private:
         if (field == "ival" && value.text.empty()) value.text = integerBelowOne(token);
     }
 
-    Status convert(const Json& json, Syntax& out, std::size_t token, std::size_t depth) const
+    Status convert(const Json& json, Syntax& out, std::size_t token, std::size_t depth)
     {
         out.at = tokens_[token].at;
         if (json.is_array()) {
@@ -184,7 +200,7 @@ private:
         return {};
     }
 
-    Status convertNode(const Json& json, Syntax& out, std::size_t token, std::size_t depth) const
+    Status convertNode(const Json& json, Syntax& out, std::size_t token, std::size_t depth)
     {
         const int location = json.value("location", -1);
         if (location >= 0) token = tokenOfByte(static_cast<std::size_t>(location));
@@ -197,6 +213,12 @@ private:
             FS_TRY_STATUS(convert(*entry, value, token, depth + 1));
             restoreText(out.type, value, token);
         }
+        // libpg_query 15 demands an alias, which runParser() supplies. Later versions do not.
+        if (out.type == "RangeSubselect" && !out.has("alias")) {
+            const Json alias = {{"aliasname", "$" + std::to_string(unnamedSubqueries_++)}};
+            Syntax& value = out.items.emplace_back(Syntax{.field = "alias"});
+            FS_TRY_STATUS(convert(alias, value, token, depth));
+        }
         for (const char* field : {"arg", "typeName", "node", "rarg", "targetList", "subquery",
                                   "functions", "items", "valuesLists"})
             if (location < 0 && out.has(field)) out.at = out[field].at;
@@ -208,6 +230,7 @@ private:
     Tokens tokens_;
     std::string sql_;
     std::vector<std::size_t> starts_;  // of each token in sql_
+    std::size_t unnamedSubqueries_ = 0;
 };
 
 }  // namespace
