@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/plan_check.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/common/model/event_time.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,115 +9,201 @@
 namespace foreshard::sql {
 namespace {
 
-// Each of these tells whether a part uses only the first `width` columns.
-bool isWithin(std::size_t column, std::size_t width) { return column < width; }
-bool isWithin(const SortKey& key, std::size_t width) { return key.column < width; }
-bool isWithin(const Scalar& scalar, std::size_t width);
-bool isWithin(const Aggregation& call, std::size_t width);
+using RowKinds = std::vector<TypeKind>;
+// Nothing for an inconsistent step or operator.
+using CheckedRow = std::optional<RowKinds>;
+
+template <class Typed>
+RowKinds kindsOf(const std::vector<Typed>& items)
+{
+    RowKinds kinds(items.size());
+    std::ranges::transform(items, kinds.begin(), [](const Typed& one) { return one.type.kind; });
+    return kinds;
+}
+
+RowKinds kindsAt(const ColumnList& columns, const RowKinds& row)
+{
+    RowKinds kinds(columns.size());
+    std::ranges::transform(columns, kinds.begin(), [&](std::size_t i) { return row.at(i); });
+    return kinds;
+}
+
+RowKinds extended(RowKinds row, const RowKinds& more)
+{
+    for (const TypeKind kind : more)
+        row.push_back(kind);
+    return row;
+}
+
+CheckedRow rowIf(bool consistent, const RowKinds& row)
+{
+    return consistent ? CheckedRow(row) : std::nullopt;
+}
+
+bool isTimeKind(TypeKind kind) { return kind == TypeKind::kTimestamp || kind == TypeKind::kDate; }
+
+// Far more than a query needs, but a sum over all stages cannot overflow.
+bool isBoundedMs(std::int64_t ms)
+{
+    constexpr std::int64_t kLimitMs = std::int64_t{1} << 56U;
+    return ms >= -kLimitMs && ms <= kLimitMs;
+}
+
+bool isValidWindow(const WindowSpec& window)
+{
+    return window.sizeMs > 0 && window.sizeMs <= kSpanMaxMs && window.everyMs >= 0
+           && window.everyMs <= kSpanMaxMs && isBoundedMs(window.offsetMs);
+}
+
+// Texts and 64-bit cells are stored apart, so an operation must not take one for the other.
+// FunctionTable checks the arguments of all other calls.
+bool hasMatchingArguments(const Scalar& call)
+{
+    static constexpr std::string_view kOfOneType[] = {
+        "=", "<>", "<", "<=", ">", ">=", "in", "is_distinct", "nullif", "greatest", "least"};
+    const std::vector<Scalar>& arguments = call.arguments;
+    const bool connects = call.text == "and" || call.text == "or";
+    const bool yieldsArgument = connects || call.text == "case" || call.text == "coalesce";
+    if (!yieldsArgument && std::ranges::count(kOfOneType, std::string_view(call.text)) == 0)
+        return true;
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+        const bool tested =
+            connects || (call.text == "case" && i % 2 == 0 && i + 1 < arguments.size());
+        if (arguments[i].type.isText() != (!tested && arguments.back().type.isText())) return false;
+    }
+    return !arguments.empty() && (!yieldsArgument || call.type.kind == arguments.back().type.kind);
+}
+
+// Each of these tells whether a part uses only columns that the row has, with their types.
+bool fitsRow(std::size_t column, const RowKinds& row) { return column < row.size(); }
+bool fitsRow(const SortKey& key, const RowKinds& row) { return key.column < row.size(); }
+bool fitsRow(const Scalar& scalar, const RowKinds& row);
+bool fitsRow(const Aggregation& call, const RowKinds& row);
 
 template <class T>
-bool isWithin(const std::optional<T>& part, std::size_t width)
+bool fitsRow(const std::vector<T>& parts, const RowKinds& row)
 {
-    return !part || isWithin(*part, width);
+    return std::ranges::all_of(parts, [&row](const T& one) { return fitsRow(one, row); });
 }
 
-template <class T>
-bool isWithin(const std::vector<T>& parts, std::size_t width)
+bool fitsRow(const Scalar& scalar, const RowKinds& row)
 {
-    return std::ranges::all_of(parts, [width](const T& one) { return isWithin(one, width); });
+    if (scalar.kind == Scalar::Kind::kCall)
+        return hasMatchingArguments(scalar) && fitsRow(scalar.arguments, row);
+    if (!scalar.arguments.empty()) return false;
+    if (scalar.kind == Scalar::Kind::kLiteral)
+        return !isTimeKind(scalar.type.kind) || scalar.cell == kNullCell
+               || isBoundedMs(scalar.cell);
+    const auto column = static_cast<std::size_t>(scalar.cell);
+    return column < row.size() && row[column] == scalar.type.kind;
 }
 
-bool isWithin(const Scalar& scalar, std::size_t width)
+bool fitsRow(const Aggregation& call, const RowKinds& row)
 {
-    if (scalar.kind == Scalar::Kind::kColumn) return static_cast<std::size_t>(scalar.cell) < width;
-    return isWithin(scalar.arguments, width);
+    return fitsRow(call.arguments, row)
+           && (!call.filter || (*call.filter < row.size() && row[*call.filter] < TypeKind::kText));
 }
 
-bool isWithin(const Aggregation& call, std::size_t width)
+bool conditionFits(const Scalar& condition, const RowKinds& row)
 {
-    return isWithin(call.arguments, width) && isWithin(call.filter, width);
+    return !condition.type.isText() && fitsRow(condition, row);
 }
 
-// A number of columns; nothing for an inconsistent step or operator.
-using RowWidth = std::optional<std::size_t>;
-
-RowWidth widthIf(bool consistent, std::size_t width)
+bool timeColumnFits(std::optional<std::size_t> column, const RowKinds& row)
 {
-    return consistent ? RowWidth(width) : std::nullopt;
+    return !column || (*column < row.size() && isTimeKind(row[*column]));
 }
 
-RowWidth widthAfter(const Step& step, std::size_t width)
+CheckedRow rowAfter(const Step& step, const RowKinds& row)
 {
     return std::visit(
         Overloaded{
-            [=](const FilterStep& one) { return widthIf(isWithin(one.condition, width), width); },
-            [=](const ProjectStep& one) {
-                return widthIf(isWithin(one.columns, width), one.columns.size());
+            [&](const FilterStep& one) { return rowIf(conditionFits(one.condition, row), row); },
+            [&](const ProjectStep& one) {
+                return rowIf(fitsRow(one.columns, row), kindsOf(one.columns));
             },
-            [=](const UnnestStep& one) {
-                return widthIf(isWithin(one.array, width), width + (one.ordinal ? 2 : 1));
+            [&](const UnnestStep& one) {
+                RowKinds wider = extended(row, {TypeKind::kJson});
+                if (one.ordinal) wider.push_back(TypeKind::kBigint);
+                return rowIf(one.array.type.kind == TypeKind::kJson && fitsRow(one.array, row),
+                             wider);
             },
-            [=](const WindowStep& one) {
-                return widthIf(
-                    one.timeColumn < width && one.window.sizeMs > 0 && one.window.everyMs > 0,
-                    width + 2);
+            [&](const WindowStep& one) {
+                return rowIf(timeColumnFits(one.timeColumn, row) && isValidWindow(one.window)
+                                 && one.window.everyMs > 0,
+                             extended(row, RowKinds(2, TypeKind::kTimestamp)));
             },
-            [=](const ArrivalStep&) { return RowWidth(width + 1); },
-            [=](const LookupStep& one) {
-                const std::size_t both = width + one.columns.size();
-                return widthIf(isWithin(one.keys, width) && isWithin(one.condition, both)
-                                   && isWithin(one.keyColumns, one.columns.size())
-                                   && one.keys.size() == one.keyColumns.size(),
-                               both);
+            [&](const ArrivalStep&) { return CheckedRow(extended(row, {TypeKind::kTimestamp})); },
+            [&](const LookupStep& one) {
+                const RowKinds table = kindsOf(one.columns);
+                const RowKinds both = extended(row, table);
+                return rowIf(fitsRow(one.keys, row) && fitsRow(one.keyColumns, table)
+                                 && kindsOf(one.keys) == kindsAt(one.keyColumns, table)
+                                 && (!one.condition || conditionFits(*one.condition, both)),
+                             both);
             }},
         step);
 }
 
 bool stepsFit(const Fields& before, const std::vector<Step>& steps, const Fields& after)
 {
-    RowWidth width = before.size();
+    CheckedRow row = kindsOf(before);
     for (const Step& step : steps)
-        if (width) width = widthAfter(step, *width);
-    return width == after.size();
+        if (row) row = rowAfter(step, *row);
+    return row == kindsOf(after);
 }
 
-RowWidth groupWidth(const GroupOperator& group, const StageInput& input)
+CheckedRow groupedRow(const GroupOperator& group, const StageInput& input)
 {
-    const std::optional<WindowSpec>& window = group.window;
-    const std::size_t partialWidth = input.key.size() + (window ? 3 : 2);
-    const Fields& columns = input.columns;
-    if (window && (!input.timeColumn || window->sizeMs <= 0 || window->everyMs < 0)) return {};
-    if (group.merges
-        && (group.partial || columns.size() != partialWidth || !columns.back().type.isText()
-            || columns[partialWidth - 2].type.isText()))
-        return {};
-    return widthIf(
-        isWithin(group.calls, group.argumentsIn(columns).size()),
-        group.partial ? partialWidth : input.key.size() + (window ? 2 : 0) + group.calls.size());
+    const RowKinds row = kindsOf(input.columns);
+    RowKinds whole = kindsAt(input.key, row);
+    RowKinds partial = whole;
+    if (group.window) {
+        if (!input.timeColumn || !isValidWindow(*group.window)) return {};
+        whole = extended(whole, RowKinds(2, TypeKind::kTimestamp));
+        partial.push_back(row[*input.timeColumn]);
+    }
+    partial = extended(partial, {TypeKind::kBigint, TypeKind::kText});
+    if (group.merges && (group.partial || row != partial)) return {};
+    return rowIf(fitsRow(group.calls, kindsOf(group.argumentsIn(input.columns))),
+                 group.partial ? partial : extended(whole, kindsOf(group.calls)));
 }
 
-RowWidth emittedWidth(const Operator& operation, const StageInput& left, const StageInput* right)
+CheckedRow joinedRow(const JoinOperator& join, const StageInput& left, const StageInput& right)
 {
-    const std::size_t width = left.columns.size();
+    const RowKinds row = kindsOf(left.columns);
+    const RowKinds both = extended(row, kindsOf(right.columns));
+    return rowIf((!join.condition || conditionFits(*join.condition, both))
+                     && left.key.size() == right.key.size() && isBoundedMs(join.lowerMs.value_or(0))
+                     && isBoundedMs(join.upperMs.value_or(0)) && isBoundedMs(join.ttlMs),
+                 join.kind >= JoinKind::kSemi ? row : both);
+}
+
+CheckedRow emittedRow(const Operator& operation, const StageInput& left, const StageInput* right)
+{
+    const RowKinds row = kindsOf(left.columns);
     if (std::holds_alternative<JoinOperator>(operation) != (right != nullptr)) return {};
     return std::visit(
-        Overloaded{[&](const PassOperator&) { return RowWidth(width); },
-                   [&](const UpsertOperator&) { return RowWidth(width); },
-                   [&](const GroupOperator& one) { return groupWidth(one, left); },
-                   [&](const JoinOperator& one) {
-                       const std::size_t both = width + right->columns.size();
-                       return widthIf(
-                           isWithin(one.condition, both) && left.key.size() == right->key.size(),
-                           one.kind >= JoinKind::kSemi ? width : both);
-                   },
+        Overloaded{[&](const PassOperator&) { return CheckedRow(row); },
+                   [&](const UpsertOperator&) { return CheckedRow(row); },
+                   [&](const GroupOperator& one) { return groupedRow(one, left); },
+                   [&](const JoinOperator& one) { return joinedRow(one, left, *right); },
                    [&](const TopOperator& one) {
-                       return widthIf(isWithin(one.order, width), width + (one.emitsRank ? 1 : 0));
+                       return rowIf(fitsRow(one.order, row),
+                                    one.emitsRank ? extended(row, {TypeKind::kBigint}) : row);
                    },
                    [&](const OverOperator& one) {
-                       return widthIf(isWithin(one.order, width) && isWithin(one.calls, width),
-                                      width + one.calls.size());
+                       return rowIf(fitsRow(one.order, row) && fitsRow(one.calls, row),
+                                    extended(row, kindsOf(one.calls)));
                    }},
         operation);
+}
+
+// Operators take the columns, key and time of a side from any one of its inputs.
+bool canBeUnited(const StageInput& a, const StageInput& b)
+{
+    return kindsOf(a.columns) == kindsOf(b.columns) && a.key == b.key
+           && a.timeColumn == b.timeColumn;
 }
 
 const char* problemOfStage(const Plan& plan, std::size_t index)
@@ -124,27 +211,30 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
     const Stage& stage = plan.stages[index];
     std::array<const StageInput*, 2> sides{};
     for (const StageInput& input : stage.inputs) {
-        if (input.from >= (input.fromSource ? plan.sources.size() : index) || input.side > 1)
+        if (input.from >= (input.fromSource ? plan.sources.size() : index) || input.side > 1
+            || (!input.fromSource && plan.stages[input.from].output))
             return "an input does not exist";
         const Fields& from =
             input.fromSource ? plan.sources[input.from].columns : plan.stages[input.from].columns;
-        const std::size_t width = input.columns.size();
+        const RowKinds row = kindsOf(input.columns);
         const StageInput* const other = std::exchange(sides[input.side], &input);
-        if (!stepsFit(from, input.steps, input.columns) || !isWithin(input.key, width)
-            || !isWithin(input.timeColumn, width)
-            || (other != nullptr && other->columns.size() != width))
+        if (!stepsFit(from, input.steps, input.columns) || !fitsRow(input.key, row)
+            || !timeColumnFits(input.timeColumn, row)
+            || (other != nullptr && !canBeUnited(*other, input)))
             return "an input does not match its columns";
+        if (!isBoundedMs(input.delayMs)) return "a watermark delay is out of range";
     }
     if (sides[0] == nullptr
-        || emittedWidth(stage.operation, *sides[0], sides[1]) != stage.emitted.size())
+        || emittedRow(stage.operation, *sides[0], sides[1]) != kindsOf(stage.emitted))
         return "the operator does not match its columns";
     if (!stepsFit(stage.emitted, stage.steps, stage.columns))
         return "a step does not match its columns";
-    if (!isWithin(stage.output, plan.outputs.size())
-        || (stage.output && plan.outputs[*stage.output].columns.size() != stage.columns.size()))
+    const RowKinds row = kindsOf(stage.columns);
+    if (stage.output
+        && (*stage.output >= plan.outputs.size()
+            || kindsOf(plan.outputs[*stage.output].columns) != row))
         return "the output does not match its columns";
-    if (!isWithin(stage.shuffle.value_or(ColumnList{}), stage.columns.size())
-        || (stage.shuffle && stage.output))
+    if (stage.shuffle && (stage.output || !fitsRow(*stage.shuffle, row)))
         return "the shuffle does not match its columns";
     return nullptr;
 }
@@ -155,18 +245,23 @@ std::string problemOfPlan(const Plan& plan)
 {
     if (plan.stages.empty() || plan.stages.size() > Plan::kStagesMax)
         return "it must have 1 to 32 stages";
+    if (!isBoundedMs(plan.reachMs)) return "the span of its windows is out of range";
     for (const SourceTable& table : plan.sources) {
-        const std::size_t width = table.columns.size();
-        if (!isWithin(table.required, width) || !isWithin(table.primaryKey, width)
-            || !isWithin(table.timeColumn, width))
+        const RowKinds row = kindsOf(table.columns);
+        if (!fitsRow(table.required, row) || !fitsRow(table.primaryKey, row)
+            || !timeColumnFits(table.timeColumn, row))
             return "table " + table.name + " lacks a column";
     }
-    for (const Output& output : plan.outputs)
-        if (!isWithin(output.primaryKey, output.columns.size()))
-            return "output " + output.name + " lacks a column";
     for (std::size_t i = 0; i < plan.stages.size(); ++i)
         if (const char* problem = problemOfStage(plan, i))
             return "in stage " + plan.stages[i].name + ", " + problem;
+    for (std::size_t i = 0; i < plan.outputs.size(); ++i) {
+        const Output& output = plan.outputs[i];
+        if (!fitsRow(output.primaryKey, kindsOf(output.columns)))
+            return "output " + output.name + " lacks a column";
+        if (std::ranges::count(plan.stages, std::optional(i), &Stage::output) != 1)
+            return "output " + output.name + " must have exactly one stage";
+    }
     return {};
 }
 

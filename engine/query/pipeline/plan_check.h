@@ -1,5 +1,6 @@
 #pragma once
-// Checks that every position in a plan refers to something that exists. Pure.
+// Checks that every position in a plan refers to something that exists and has the right type.
+// Pure.
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {

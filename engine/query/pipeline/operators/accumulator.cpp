@@ -216,6 +216,11 @@ Status Accumulators::check(const std::vector<Aggregation>& calls, const Fields& 
             arguments.push_back(input.at(column).type);
         const Result<DataType> type = aggregateType(call.function, arguments, call.distinct, use);
         if (!type.ok()) return type.error();
+        if (type->kind != call.type.kind)
+            return Error{Errc::kCorrupt,
+                         call.function
+                             + " has the wrong result type: the job's plan is damaged: run the "
+                               "job again with --reprocess"};
     }
     return {};
 }

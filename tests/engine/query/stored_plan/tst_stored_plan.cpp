@@ -13,16 +13,16 @@ using namespace foreshard::sql;
 
 namespace {
 
-constexpr DataType kBigint{TypeKind::kBigint};
+constexpr DataType kTimestamp{TypeKind::kTimestamp};
 
-Fields fieldsOf(std::size_t count) { return Fields(count, {"c", kBigint}); }
+Fields fieldsOf(std::size_t count) { return Fields(count, {"c", kTimestamp}); }
 
 // Has every kind of step and operator.
 Plan samplePlan()
 {
-    const Scalar column = Scalar::column(0, kBigint);
+    const Scalar column = Scalar::column(0, kTimestamp);
     const Scalar call{Scalar::Kind::kCall, {TypeKind::kDecimal, 2}, -5, "f", {column}};
-    const Aggregation sum{"sum", {0}, 0, true, kBigint};
+    const Aggregation sum{"sum", {0}, 0, true, kTimestamp};
     Plan plan{
         "SQL", {{"t", {{"a", "b c"}}, fieldsOf(1), {0}, {}, 0, Envelope::kUpsert}}, {}, {}, 77};
     const auto add = [&plan](Operator operation, std::size_t width) {
@@ -32,18 +32,19 @@ Plan samplePlan()
     };
     add(JoinOperator{JoinKind::kAnti, {}, -3, 4, 5}, 1);
     plan.stages[0].inputs.push_back(
-        {true, 0, {}, {{"c", kBigint}}, {}, {}, 0, Clock::kEvent, true, 1});
+        {true, 0, {}, {{"c", kTimestamp}}, {}, {}, 0, Clock::kEvent, true, 1});
     add(GroupOperator{{sum}, WindowSpec{6, 3, 1}}, 3);
     add(TopOperator{RankKind::kDenseRank, {{0, true, false}}, 9, false, true, false}, 1);
     add(OverOperator{{}, 8, true}, 1);
     add(UpsertOperator{}, 1);
     add(PassOperator{}, 1);
-    plan.stages[5].steps = {FilterStep{call},
-                            UnnestStep{column, true, false},
-                            WindowStep{1, {4, 2, 1}},
-                            ArrivalStep{},
-                            LookupStep{"l", {}, fieldsOf(1), {0}, {column}, true},
-                            ProjectStep{{column}}};
+    plan.stages[5].steps = {
+        FilterStep{call},
+        UnnestStep{{Scalar::Kind::kLiteral, {TypeKind::kJson}, 0, "[]"}, true, false},
+        WindowStep{0, {4, 2, 1}},
+        ArrivalStep{},
+        LookupStep{"l", {}, fieldsOf(1), {0}, {column}, true},
+        ProjectStep{{column}}};
     plan.stages[5].output = 0;
     plan.outputs = {{"o", fieldsOf(1), {0}, true, false}};
     return plan;
@@ -52,19 +53,19 @@ Plan samplePlan()
 // Written by hand from FORMAT.md.
 std::string versionOneText()
 {
-    const std::string one = "1 1 c2 0 ";
-    const std::string three = "3 1 c2 0 1 c2 0 1 c2 0 ";
-    const std::string column = "0 2 0 0 0 0 ";
+    const std::string one = "1 1 c5 0 ";
+    const std::string three = "3 1 c5 0 1 c5 0 1 c5 0 ";
+    const std::string column = "0 5 0 0 0 0 ";
     const std::string input = "1 0 0 " + one + "0 1 0 -1 1 0 0 ";
     const std::string head = "1 s0 1 " + input;
     const std::string tail = one + "0 " + one + "0 0 ";
     std::string text = "foreshard-plan 1 3 SQL1 1 t2 1 a3 b c" + one + "1 0 0 1 0 2 6 ";
     text += "1 s0 2 " + input + "1 0 0 " + one + "0 0 0 0 1 1 2 5 0 1 -3 1 4 5 " + tail;
-    text += head + "1 1 3 sum1 0 1 0 1 2 0 1 6 3 1 " + three + "0 " + three + "0 0 ";
+    text += head + "1 1 3 sum1 0 1 0 1 5 0 1 6 3 1 " + three + "0 " + three + "0 0 ";
     text += head + "3 2 1 0 1 0 9 0 1 0 " + tail;
     text += head + "4 0 1 8 1 0 " + tail;
     text += head + "5 " + tail;
-    text += head + "0 " + one + "6 0 2 3 2 -5 1 f1 " + column + "2 " + column + "1 0 3 1 4 2 1 4 ";
+    text += head + "0 " + one + "6 0 2 3 2 -5 1 f1 " + column + "2 1 9 0 0 2 []0 1 0 3 0 4 2 1 4 ";
     text += "5 1 l0 " + one + "1 0 1 " + column + "1 0 1 1 " + column + one + "0 1 0 ";
     return text + "1 1 o" + one + "1 0 1 0 0 77 ";
 }
@@ -100,7 +101,7 @@ private Q_SLOTS:
         plans[0].stages[0].inputs[0].fromSource = false;
         plans[1].stages[0].inputs.pop_back();
         plans[2].stages[4].inputs[0].key = {1};
-        plans[3].stages[5].steps[0] = FilterStep{Scalar::column(1, kBigint)};
+        plans[3].stages[5].steps[0] = FilterStep{Scalar::column(1, kTimestamp)};
         plans[4].stages[5].output = 1;
         plans[5].sources[0].timeColumn = 1;
         for (const Plan& plan : plans)
