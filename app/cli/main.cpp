@@ -1,5 +1,6 @@
 #include "app/cli/command_tree.h"
 #include "app/cli/commands.h"
+#include "app/cli/dry_run_json.h"
 #include "app/cli/usage_advice.h"
 #include "app/host/program_paths.h"
 #include "app/settings/config_file.h"
@@ -133,6 +134,24 @@ int waitForSignal(int milliseconds)
     return signal > 0 ? signal : 0;
 }
 
+namespace {
+
+Error usageError(CLI::App& app, const ConfigFile& config, const CLI::ParseError& thrown,
+                 const std::vector<std::string>& arguments)
+{
+    const auto inFile = [&app](const Error& cause) {
+        return cause.withPrefix(app.get_config_ptr()->as<std::string>() + ", ")
+            .withAdvice("correct the file");
+    };
+    if (const auto* refusal = dynamic_cast<const ConfigRefusal*>(&thrown))
+        return inFile(refusal->error);
+    const Error error{Errc::kInvalid, thrown.what()};
+    if (dynamic_cast<const CLI::ConfigError*>(&thrown) != nullptr) return inFile(error);
+    if (const auto located = config.locate(error)) return inFile(*located);
+    return {Errc::kInvalid, usageAdvice(app, arguments, thrown.what())};
+}
+
+}  // namespace
 }  // namespace foreshard
 
 int main(int argc, char** argv)
@@ -187,20 +206,11 @@ int main(int argc, char** argv)
     takePlainNumbersOnly(app);
     try {
         app.parse(argc, argv);
-    } catch (const CLI::ConfigError& error) {
-        say(app.get_config_ptr()->as<std::string>() + ", " + error.what() + ": correct the file",
-            Tone::kError);
-        return 2;
     } catch (const CLI::ParseError& error) {
-        if (const std::string place = config->placeOf(error.what()); !place.empty()) {
-            say(app.get_config_ptr()->as<std::string>() + ", " + place + error.what()
-                    + ": correct the file",
-                Tone::kError);
-            return 2;
-        }
         if (error.get_exit_code() != 0) {
-            say(usageAdvice(app, {argv + 1, argv + argc}, error.what()), Tone::kError);
-            return 2;
+            const Error usage = usageError(app, *config, error, {argv + 1, argv + argc});
+            const bool json = app.get_subcommand("run")->count("--json") > 0;
+            return json ? reportErrorWithJson(usage) : reportError(usage);
         }
         exitCode = app.exit(error);  // --help, --version
     }

@@ -264,7 +264,7 @@ Status reprocessJob(Disk& disk, const RunWords& words, const EngineHostOptions& 
 constexpr char kLimitsNote[] =
     "the new lateness or keep applies from now on; --reprocess also applies it to earlier rows";
 
-std::string describeImmediate(const JobChange& change)
+DryRunOutcome describeImmediate(const JobChange& change)
 {
     std::string text;
     for (const SinkUri& sink : change.sinks.added)
@@ -272,28 +272,33 @@ std::string describeImmediate(const JobChange& change)
     for (const auto& [slot, sink] : change.sinks.omitted)
         text += "; sink " + sink.uri + " is detached";
     if (change.ofLimits) text.append("; ").append(kLimitsNote);
-    return text.empty() ? "resume: the job is unchanged" : "apply:" + text.substr(1);
+    if (text.empty()) return {"resume", "the job is unchanged"};
+    return {"apply", text.substr(2)};
 }
 
 }  // namespace
 
-Result<std::string> describeJobChange(const EngineHostOptions& options, bool reprocess)
+Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool reprocess)
 {
     PosixDisk disk;
     EngineHostOptions unchanging = options;
     unchanging.adoptSource = false;
     FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, unchanging));
-    if (!change) return std::string("new: the data directory holds no records");
+    if (!change) return DryRunOutcome{"new", "the data directory holds no records"};
     if (!change->needsReprocessing() && !reprocess) return describeImmediate(*change);
     FS_TRY_STATUS(checkReprocessable(disk, *change, options));
     FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
     FS_TRY(const ControlState old, SingleControlLog::read(disk, options.control.dataDirectory));
-    return std::string(change->ofJob                 ? "reprocess: the job has changed"
-                       : change->needsReprocessing() ? "reprocess: the sink has changed"
-                                                     : "reprocess: as requested")
-           + (reprocess ? "" : "; this needs --reprocess")
-           + (old.savepoints.empty() ? "" : "; all savepoints are released")
-           + (archive.begin() > 0 ? "; " + partialNote(archive) : "");
+    DryRunOutcome outcome{.action = "reprocess",
+                          .message = change->ofJob                 ? "the job has changed"
+                                     : change->needsReprocessing() ? "the sink has changed"
+                                                                   : "as requested",
+                          .partial = archive.begin() > 0,
+                          .releasesSavepoints = !old.savepoints.empty()};
+    if (!reprocess) outcome.message += "; this needs --reprocess";
+    if (outcome.releasesSavepoints) outcome.message += "; all savepoints are released";
+    if (outcome.partial) outcome.message += "; " + partialNote(archive);
+    return outcome;
 }
 
 Status applyJobChange(const RunWords& words, const EngineHostOptions& options,

@@ -1,6 +1,7 @@
 #pragma once
 // Changes the job of a data directory; with `run --reprocess`, the new state is built from the
 // buffer boxes. Runs before the engine starts, and blocks.
+#include "app/cli/dry_run_json.h"
 #include "app/cli/source_verdict.h"
 #include "app/host/run_options.h"
 
@@ -11,12 +12,13 @@ namespace foreshard {
 struct ReprocessWords {
     bool reprocess = false;
     bool dryRun = false;
+    bool json = false;  // of a dry run
     bool prepare = false;
     bool acceptPartial = false;  // although retention has deleted records
 };
 
-// For --dry-run: a line that says what a run with these options needs. Changes nothing.
-Result<std::string> describeJobChange(const EngineHostOptions& options, bool reprocess);
+// For --dry-run: what a run with these options needs. Changes nothing.
+Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool reprocess);
 
 // Does nothing where the directory is new, and leaves refusals of a changed job to the engine. The
 // old job stays if a reprocessed one exceeds `rejects`.

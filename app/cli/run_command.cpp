@@ -56,8 +56,8 @@ struct RunFlags {
     std::vector<std::string> dialects;  // of all sources
     bool summary = false;
     bool verbose = false;
-    // Where in the --config file a flag stands that a message is about; "" when it does not.
-    std::function<std::string(const std::string&)> configPlace;
+    // Adds the position in the --config file to an error about a flag that the file sets.
+    std::function<Error(const Error&)> locateInConfig;
 };
 
 // Does something to the running engine again and again: "kill-node:1000", "move:200" (ms).
@@ -372,30 +372,31 @@ void sayOfChangelogs(const StreamSchema& schema)
     }
 }
 
-int printJobChange(const EngineHostOptions& options, bool reprocess)
+int printDryRun(const DryRunOutcome& outcome, bool json)
 {
-    const Result<std::string> needs = describeJobChange(options, reprocess);
-    if (!needs.ok()) return reportError(needs.error());
-    return writeOut(*needs + '\n') ? 0 : 1;
+    const std::string text =
+        json ? dryRunJson(outcome) : outcome.action + ": " + outcome.message + '\n';
+    return writeOut(text) ? 0 : 1;
 }
 
 int run(RunFlags& flags)
 {
+    const auto fail = flags.change.json ? reportErrorWithJson : reportError;
     std::vector<Drill> drills;
     for (const std::string& text : flags.drills) {
         Result<Drill> drill = parseDrill(text);
-        if (!drill.ok()) return reportError(drill.error());
+        if (!drill.ok()) return fail(drill.error());
         drills.push_back(*drill);
     }
     Result<EngineHostOptions> options = optionsOf(flags);
-    if (!options.ok()) {
-        const Error& error = options.error();
-        return reportError({error.code, flags.configPlace(error.message) + error.message});
-    }
+    if (!options.ok()) return fail(flags.locateInConfig(options.error()));
     // The engine would do it too, but silently and with signals blocked.
     if (const Status format = prepareDataFormatAloud(flags.words.data); !format.ok())
-        return reportError(format.error());
-    if (flags.change.dryRun) return printJobChange(*options, flags.change.reprocess);
+        return fail(format.error());
+    if (flags.change.dryRun) {
+        const auto needs = describeJobChange(*options, flags.change.reprocess);
+        return needs.ok() ? printDryRun(*needs, flags.change.json) : fail(needs.error());
+    }
     const Status changed = applyJobChange(flags.words, *options, flags.change, flags.rejectLimit);
     if (!changed.ok()) return reportError(changed.error());
     if (flags.change.prepare) return 0;
@@ -471,6 +472,8 @@ void addChangeOptions(CLI::App& command, ReprocessWords& words)
     command.add_flag("--dry-run", words.dryRun,
                      "only print whether the job is new, resumes, has a change that applies at "
                      "once, or needs --reprocess");
+    command.add_flag("--json", words.json, "with --dry-run: print one JSON document")
+        ->needs("--dry-run");
 }
 
 // Where others come to it.
@@ -513,10 +516,11 @@ Result<StreamSchema> schemaToExplain(RunWords words, const std::string& config,
 void addRunCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<RunFlags>();
-    flags->configPlace = [&app](const std::string& message) {
+    flags->locateInConfig = [&app](const Error& error) {
         const auto* config = dynamic_cast<const ConfigFile*>(app.get_config_formatter().get());
-        const std::string place = config == nullptr ? "" : config->placeOf(message);
-        return place.empty() ? place : app.get_config_ptr()->as<std::string>() + ", " + place;
+        const auto located = config == nullptr ? std::nullopt : config->locate(error);
+        if (!located) return error;
+        return located->withPrefix(app.get_config_ptr()->as<std::string>() + ", ");
     };
     CLI::App* command = app.add_subcommand("run", "process a stream; resumes if --data exists");
     addEngineOptions(*command, flags->words);

@@ -31,7 +31,8 @@ Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unu
     addRunCommand(whole, exitCode);
     const ConfigFile file(whole, ConfigFile::Manner::kSilent);
     const auto refuse = [&file](const std::string& what) {
-        return Error{Errc::kInvalid, file.placeOf(what) + what + ": correct its [run] section"};
+        const Error error{Errc::kInvalid, what};
+        return file.locate(error).value_or(error).withAdvice("correct its [run] section");
     };
     RunSettings wanted = {{"data", {"."}}};
     try {

@@ -8,9 +8,9 @@
 namespace foreshard {
 namespace {
 
-[[noreturn]] void refuse(const std::string& place, const std::string& why)
+[[noreturn]] void refuse(const ConfigPlace& place, const std::string& why)
 {
-    throw CLI::ConfigError(place + why, CLI::ExitCodes::ConfigError);
+    throw ConfigRefusal(atConfigPlace(place, {Errc::kInvalid, why}));
 }
 
 // Null when there is none of this name.
@@ -32,7 +32,7 @@ bool isOfSource(const std::string& key, const CLI::App& run)
 }  // namespace
 
 void ConfigFile::check(const std::string& section, const std::string& key, const Value& value,
-                       const std::string& place) const
+                       const ConfigPlace& place) const
 {
     const CLI::App* command = &app_;
     if (!section.empty()) command = commandOf(app_, section);
@@ -70,17 +70,16 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
     CLI::ConfigItem ofSources{{"run"}, "set", {}};  // NAME.key = "customer"
     for (int number = 1; std::getline(input, raw); ++number) {
         const Result<ConfigLine> line = parseConfigLine(raw, number);
-        if (!line.ok()) refuse({}, line.error().message);
-        const std::string where = "line " + std::to_string(number);
+        if (!line.ok()) throw ConfigRefusal(line.error());
         if (!line->section.empty()) {
             section = line->section;
             if (commandOf(app_, section) == nullptr)
-                refuse(where + ": ", "there is no command [" + section + "]");
+                refuse({number}, "there is no command [" + section + "]");
         }
         const std::string& key = line->key;
         if (key.empty()) continue;
         const bool ofSource = section == "run" && isOfSource(key, *commandOf(app_, section));
-        const std::string place = where + ", key '" + key + "': ";
+        const ConfigPlace place{number, key};
         const Value& value = line->value;
         if (ofSource || (section == "run" && key == "set")) {
             for (const std::string& text : value.texts)
@@ -108,15 +107,17 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
     return entries;
 }
 
-std::string ConfigFile::placeOf(const std::string& message) const
+std::optional<Error> ConfigFile::locate(const Error& error) const
 {
+    const std::string& message = error.message;
     for (const auto& [key, place] : places_) {
         const std::size_t at = message.find("--" + key);
         if (at == std::string::npos) continue;
         const std::size_t end = at + 2 + key.size();
-        if (end == message.size() || message[end] == ':' || message[end] == ' ') return place;
+        if (end == message.size() || message[end] == ':' || message[end] == ' ')
+            return atConfigPlace(place, error);
     }
-    return {};
+    return std::nullopt;
 }
 
 }  // namespace foreshard

@@ -9,10 +9,19 @@
 #include <CLI/CLI.hpp>
 #include <istream>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace foreshard {
+
+struct ConfigRefusal final : CLI::ConfigError {
+    explicit ConfigRefusal(const foreshard::Error& cause)
+        : CLI::ConfigError(cause.message, CLI::ExitCodes::ConfigError), error(cause)
+    {
+    }
+    foreshard::Error error;
+};
 
 class ConfigFile final : public CLI::Config {
 public:
@@ -27,20 +36,20 @@ public:
     }
 
     std::string to_config(const CLI::App*, bool, bool, std::string) const override { return {}; }
-    // Throws CLI::ConfigError: "line 3, key 'nodes': ...".
+    // Throws ConfigRefusal: "line 3, key 'nodes': ...".
     std::vector<CLI::ConfigItem> from_config(std::istream& input) const override;
 
-    // "line 3, key 'nodes': " when `message` is about a flag that this file has set, else "".
-    std::string placeOf(const std::string& message) const;
+    // The error with its line and key, if it names a flag that this file has set.
+    std::optional<Error> locate(const Error& error) const;
 
 private:
     using Value = ConfigValue;
     void check(const std::string& section, const std::string& key, const Value& value,
-               const std::string& place) const;
+               const ConfigPlace& place) const;
 
     const CLI::App& app_;
     Manner manner_;
-    mutable std::map<std::string, std::string> places_;  // by key
+    mutable std::map<std::string, ConfigPlace> places_;  // by key
 };
 
 }  // namespace foreshard

@@ -15,9 +15,9 @@ std::string quotedUnlessSecret(const std::string& text)
     return secret ? "text that may contain a password" : "'" + text + "'";
 }
 
-Error badLine(const std::string& place, const std::string& why)
+Error badLine(const ConfigPlace& place, const std::string& why)
 {
-    return {Errc::kInvalid, place + why};
+    return atConfigPlace(place, {Errc::kInvalid, why});
 }
 
 bool isBlank(char c) { return c == ' ' || c == '\t' || c == '\r'; }
@@ -38,7 +38,7 @@ bool isName(const std::string& text)
 }
 
 // Takes a quoted string off the front of `rest`.
-Result<std::string> takeString(std::string& rest, const std::string& place)
+Result<std::string> takeString(std::string& rest, const ConfigPlace& place)
 {
     const char quote = rest[0];
     std::string out;
@@ -64,14 +64,14 @@ Result<std::string> takeString(std::string& rest, const std::string& place)
 }
 
 // What follows a value may be a comment only.
-Status endOfLine(const std::string& rest, const std::string& place)
+Status endOfLine(const std::string& rest, const ConfigPlace& place)
 {
     if (!rest.empty() && rest[0] != '#')
         return badLine(place, quotedUnlessSecret(rest) + " follows the value");
     return {};
 }
 
-Result<ConfigValue> parseValue(const std::string& text, const std::string& place)
+Result<ConfigValue> parseValue(const std::string& text, const ConfigPlace& place)
 {
     std::string rest = text;
     if (rest.empty()) return badLine(place, "the value is missing");
@@ -124,23 +124,33 @@ std::string asString(const std::string& text)
 
 }  // namespace
 
+Error atConfigPlace(const ConfigPlace& place, const Error& error)
+{
+    const TextPosition position{static_cast<std::size_t>(place.line)};
+    const std::string line = "line " + std::to_string(place.line);
+    if (place.key.empty()) return error.withPosition(position, line + ": ");
+    const std::string key = "key '" + place.key + "': ";
+    if (error.message.starts_with("--")) return error.withPosition(position, line + ", " + key);
+    return error.withPrefix(key).withPosition(position, line + ", ");
+}
+
 Result<ConfigLine> parseConfigLine(const std::string& raw, int number)
 {
-    const std::string where = "line " + std::to_string(number);
+    const ConfigPlace where{number};
     if (number == 1 && raw.find('\0') < 4 && !raw.starts_with('#'))
-        return badLine(where + ": ", "the file seems to be UTF-16: save it as UTF-8");
+        return badLine(where, "the file seems to be UTF-16: save it as UTF-8");
     const bool byteOrderMark = number == 1 && raw.starts_with("\xEF\xBB\xBF");
     const std::string line = trimmed(raw.substr(byteOrderMark ? 3 : 0));
     if (line.empty()) return ConfigLine{};
     if (line.find("\r[") != std::string::npos || line.find("]\r") != std::string::npos)
-        return badLine(where + ": ", "the lines end with CR alone: save the file with LF or CRLF");
+        return badLine(where, "the lines end with CR alone: save the file with LF or CRLF");
     if (line[0] == '#') return ConfigLine{.comment = trimmed(line.substr(1))};
     if (line[0] == '[') {
         const std::size_t end = line.find(']');
         const std::string name = trimmed(line.substr(1, end - 1));
         if (end == std::string::npos || !isName(name))
-            return badLine(where + ": ", "a section like [run] was expected");
-        FS_TRY_STATUS(endOfLine(trimmed(line.substr(end + 1)), where + ": "));
+            return badLine(where, "a section like [run] was expected");
+        FS_TRY_STATUS(endOfLine(trimmed(line.substr(end + 1)), where));
         return ConfigLine{.section = name};
     }
     const std::size_t equals = line.find('=');
@@ -149,10 +159,8 @@ Result<ConfigLine> parseConfigLine(const std::string& raw, int number)
     const bool strayPassword = point != std::string::npos && mayContainPassword(key + '=');
     if (strayPassword || equals == std::string::npos || !isName(key.substr(0, point))
         || !isName(key.substr(point + 1)))
-        return badLine(where + ": ",
-                       quotedUnlessSecret(line) + " is not of the form `name = value`");
-    FS_TRY(const ConfigValue value,
-           parseValue(trimmed(line.substr(equals + 1)), where + ", key '" + key + "': "));
+        return badLine(where, quotedUnlessSecret(line) + " is not of the form `name = value`");
+    FS_TRY(const ConfigValue value, parseValue(trimmed(line.substr(equals + 1)), {number, key}));
     return ConfigLine{.key = key, .value = value};
 }
 

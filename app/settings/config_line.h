@@ -26,6 +26,15 @@ struct ConfigLine {
     std::string comment = {};  // of a line that has nothing else, without the #
 };
 
+struct ConfigPlace {
+    int line = 0;
+    std::string key = {};  // may be empty
+};
+
+// Prepends "line 3, key 'nodes': ". Error::withoutPosition() keeps the key, unless the message
+// starts with a flag.
+Error atConfigPlace(const ConfigPlace& place, const Error& error);
+
 // `number` counts from 1. kInvalid names the line and the key.
 Result<ConfigLine> parseConfigLine(const std::string& raw, int number);
 

@@ -1,5 +1,6 @@
 """A reprocessed job equals a fresh run of that job, also through kills."""
 import contextlib
+import json
 import os
 import random
 import shutil
@@ -148,6 +149,32 @@ class ReprocessTest(ProgramTest):
         self.assertIn("--reprocess", self.run_job(NEW_JOBS[2]).stderr)
         self.run_job(NEW_JOBS[2], "--reprocess", "--keep-open")
         self.assertEqual(self.stored(), self.fresh(NEW_JOBS[2]))
+
+    def test_dry_run_prints_the_same_answer_as_json(self):
+        def action(job, *more):
+            answer = json.loads(self.run_job(job, "--dry-run", "--json", *more).stdout)
+            self.assertEqual(self.run_job(job, "--dry-run", *more).stdout,
+                             f"{answer['action']}: {answer['message']}\n")
+            self.assertEqual([answer[key] for key in ("ok", "partial", "releases_savepoints")],
+                             [True, False, False])
+            return answer["action"]
+
+        self.append("in.csv", "at,k,c,v", *rows(0, 50))
+        self.run_job(OLD, "--json", code=2)
+        self.assertEqual(action(OLD), "new")
+        self.run_job(OLD)
+        self.assertEqual(action(OLD), "resume")
+        self.assertEqual(action(OLD, "--sink", "jsonl:out"), "apply")
+        self.assertEqual(action(NEW_JOBS[0]), "reprocess")
+
+    def test_dry_run_prints_an_error_as_json(self):
+        self.append("job.sql", "SELECT 1", "FROM nowhere;")
+        ran = self.call("run", "--data", "data", "--sql", "job.sql", "--dry-run", "--json", code=2)
+        error = json.loads(ran.stdout)
+        self.assertEqual([error[key] for key in ("ok", "code", "line", "column")],
+                         [False, "invalid", 2, 6])
+        self.assertEqual(error["message"], "job.sql:2:6: " + error["detail"])
+        self.assertEqual(ran.stderr, f"foreshard: {error['message']}\n")
 
     def test_retention_must_be_confirmed(self):
         self.begin(6000, "--rate", "4000", "--segment-bytes", "8192", "--retain-bytes", "40000")

@@ -172,8 +172,9 @@ void JobActions::report(const Status& status)
     if (status.ok()) return;
     const std::string& message = status.error().message;
     const bool shown = target_.state == JobState::kFailed && target_.error.ends_with(message);
-    Q_EMIT noted(shown ? tr("Fix the error shown above, then try again.") : jobMessage(message),
-                 true);
+    Q_EMIT noted(
+        shown ? tr("Fix the error shown above, then try again.") : jobMessage(status.error()),
+        true);
 }
 
 }  // namespace foreshard::ui

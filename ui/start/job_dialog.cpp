@@ -226,7 +226,7 @@ QLayout* JobDialog::buildButtons()
     };
     add(tr("Copy as command"), [this] {
         const Result<QString> command = jobs_.command(draft());
-        if (!command.ok()) return showNote(*verdict_, jobMessage(command.error().message), true);
+        if (!command.ok()) return showNote(*verdict_, jobMessage(command.error()), true);
         QGuiApplication::clipboard()->setText(*command);
         showNote(*verdict_, tr("The command is on the clipboard."));
     });
@@ -316,8 +316,7 @@ void JobDialog::testSource(ConnectorRow& row)
                   pending_ -= file ? 1 : 0;
                   allowSaving();
                   if (!tested || tested->uri() != uri) return;
-                  if (!sample.ok())
-                      return tested->showOutcome(jobMessage(sample.error().message), true);
+                  if (!sample.ok()) return tested->showOutcome(jobMessage(sample.error()), true);
                   if (sample->fields.empty())
                       return tested->showOutcome(
                           tr("\u2713 The source is valid, but has no rows to preview."));
@@ -335,8 +334,7 @@ void JobDialog::testSink(ConnectorRow& row)
     workAside(&row, jobs_.testSink(draft(), row.uri()),
               [&row, uri = row.uri()](const Result<bool>& tested) {
                   if (row.uri() != uri) return;
-                  if (!tested.ok())
-                      return row.showOutcome(jobMessage(tested.error().message), true);
+                  if (!tested.ok()) return row.showOutcome(jobMessage(tested.error()), true);
                   row.showOutcome(tr("\u2713 The sink is reachable. Nothing was written."));
               });
 }
@@ -398,8 +396,7 @@ void JobDialog::checkPlan(const std::function<void(JobPlan)>& then)
                   pending_ -= then ? 1 : 0;
                   allowSaving();
                   if (job != draft() || forced != reprocess_->isChecked()) return;
-                  if (!plan.ok())
-                      return showNote(*verdict_, jobMessage(plan.error().message), true);
+                  if (!plan.ok()) return showNote(*verdict_, jobMessage(plan.error()), true);
                   showNote(*verdict_, jobPlanText(*plan));
                   reprocess_->setVisible(forced || plan->need == JobNeed::kResume
                                          || plan->need == JobNeed::kApply);
@@ -421,7 +418,7 @@ void JobDialog::submit(bool starts)
                    "lateness includes them.");
         confirmChange(this, {.guarded = guarded_}, change, [this, starts, plan] {
             const Status stored = store(starts ? std::optional(plan) : std::nullopt);
-            if (!stored.ok()) showNote(*verdict_, jobMessage(stored.error().message), true);
+            if (!stored.ok()) showNote(*verdict_, jobMessage(stored.error()), true);
         });
     });
 }

@@ -150,7 +150,7 @@ void JobPreview::buildForm(JobWords words)
 bool JobPreview::readAgain()
 {
     Result<StreamPreview> again = preview_.readAs(dialect_->form());
-    dialect_->showFault(again.ok() ? QString() : jobMessage(again.error().message));
+    dialect_->showFault(again.ok() ? QString() : jobMessage(again.error()));
     if (!again.ok()) return false;
     const bool sameFields = again->fields == preview_.fields;
     preview_ = *std::move(again);

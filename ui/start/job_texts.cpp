@@ -1,5 +1,6 @@
 #include "ui/start/job_texts.h"
 
+#include "engine/common/base/error_reason.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -30,12 +31,17 @@ QString jobStateText(const JobStatus& status)
     return {};
 }
 
-QString jobMessage(const std::string& message)
+QString jobMessage(const Error& error)
 {
-    if (message.find("the directory belongs to a different job") != std::string::npos)
+    if (error.reason == ErrorReason::kDifferentJob)
         return QObject::tr(
             "The data directory holds the records of a different source. Restore the source, or "
             "choose a new data directory.");
+    return jobMessage(error.message);
+}
+
+QString jobMessage(const std::string& message)
+{
     static const QRegularExpression kFlag(QStringLiteral("(?<![^ (])--([a-z][a-z-]*)"));
     QString text = engineText(message, 600);
     for (const auto& [flag, term] : {std::pair{"--data", QObject::tr("data directory")},

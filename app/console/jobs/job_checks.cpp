@@ -5,6 +5,7 @@
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
 #include "app/links/stream_preview.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/posix_file_tree.h"
 #include "engine/common/env/real/private_file.h"
 #include "engine/common/env/zmq/endpoint_probe.h"
@@ -21,8 +22,9 @@
 
 #include <QDateTime>
 #include <QElapsedTimer>
+#include <QJsonDocument>
+#include <QJsonObject>
 #include <QProcess>
-#include <QRegularExpression>
 #include <QTemporaryDir>
 
 namespace foreshard {
@@ -118,10 +120,19 @@ Result<Bytes> sampleGenerator(const SourceUri& uri)
     return header + (uri.name == "shop" ? "\n" : ",payload\n") + rows;
 }
 
-Result<QByteArray> dryRun(const QString& program, const QString& file, bool reprocess)
+// A position in the temporary job file would not help the user.
+Error dryRunError(const QJsonObject& answer, const QString& file)
+{
+    const QString message = answer[u"message"].toString();
+    const QString shown = message.startsWith(file) ? answer[u"detail"].toString() : message;
+    const auto reason = named<ErrorReason>(answer[u"reason"].toString().toStdString());
+    return {Errc::kInvalid, shown.toStdString(), reason.value_or(ErrorReason::kUnspecified)};
+}
+
+Result<ui::JobPlan> dryRun(const QString& program, const QString& file, bool reprocess)
 {
     QStringList arguments{QStringLiteral("run"), QStringLiteral("--dry-run"),
-                          QStringLiteral("--config"), file};
+                          QStringLiteral("--json"), QStringLiteral("--config"), file};
     if (reprocess) arguments << QStringLiteral("--reprocess");
     QProcess process;
     process.start(program, arguments);
@@ -129,11 +140,15 @@ Result<QByteArray> dryRun(const QString& program, const QString& file, bool repr
         return Error{Errc::kIo, "check the job with " + program.toStdString() + ": "
                                     + process.errorString().toStdString()
                                     + ": check the installation"};
-    if (process.exitCode() == 0) return process.readAllStandardOutput();
-    const QRegularExpression place(QRegularExpression::escape(file)
-                                   + QStringLiteral(", line \\d+(, key '[^']*': (?=--)|[,:] )"));
-    QString message = QString::fromStdString(lastMessageIn(process.readAllStandardError()));
-    return Error{Errc::kInvalid, message.remove(place).toStdString()};
+    const QJsonObject answer = QJsonDocument::fromJson(process.readAllStandardOutput()).object();
+    if (answer.isEmpty())
+        return Error{Errc::kInvalid, lastMessageIn(process.readAllStandardError())};
+    if (!answer[u"ok"].toBool()) return dryRunError(answer, file);
+    const QString action = answer[u"action"].toString();
+    if (action == u"reprocess")
+        return ui::JobPlan{ui::JobNeed::kReprocess, answer[u"partial"].toBool()};
+    if (action == u"apply") return ui::JobPlan{ui::JobNeed::kApply};
+    return ui::JobPlan{action == u"resume" ? ui::JobNeed::kResume : ui::JobNeed::kStart};
 }
 
 }  // namespace
@@ -219,12 +234,9 @@ Result<ui::JobPlan> planJob(const QString& program, const ui::JobDraft& draft, b
     FS_TRY(const std::string text, formatJob(job));
     const QString file = folder.filePath(QStringLiteral("job.toml"));
     FS_TRY_STATUS(writePrivate(file.toStdString(), text));
-    FS_TRY(const QByteArray answer, dryRun(program, file, reprocess));
+    FS_TRY(const ui::JobPlan plan, dryRun(program, file, reprocess));
     if (!job.background) FS_TRY_STATUS(embeddedWordsOf(text));
-    if (answer.startsWith("reprocess:"))
-        return ui::JobPlan{ui::JobNeed::kReprocess, answer.contains("retention has deleted")};
-    if (answer.startsWith("apply:")) return ui::JobPlan{ui::JobNeed::kApply};
-    if (answer.startsWith("resume:")) return ui::JobPlan{ui::JobNeed::kResume};
+    if (plan.need != ui::JobNeed::kStart) return plan;
     // The engine waits for a server that is down, but a wrong file would end the job at once.
     for (const std::string& sink : job.sinks)
         if (const SinkUri uri = *parseSinkUri(sink);

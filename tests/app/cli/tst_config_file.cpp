@@ -95,9 +95,13 @@ private Q_SLOTS:
     {
         const Program program;
         program.read(kGood);
-        QVERIFY(has(program.config.placeOf("--nodes: not in range"), "line 5, key 'nodes'"));
-        QVERIFY(program.config.placeOf("--node: not in range").empty());
-        QVERIFY(program.config.placeOf("--shards 3: no").empty());
+        const Error located =
+            program.config.locate({Errc::kInvalid, "--nodes: not in range"}).value();
+        QVERIFY(has(located.message, "line 5, key 'nodes'"));
+        QCOMPARE(located.position.line, std::size_t{5});
+        QVERIFY(located.withoutPosition().message == "--nodes: not in range");
+        QVERIFY(!program.config.locate({Errc::kInvalid, "--node: not in range"}));
+        QVERIFY(!program.config.locate({Errc::kInvalid, "--shards 3: no"}));
     }
 
     void everyDamage_isRefusedWithItsLine_orIsAnotherSoundFile()

@@ -5,6 +5,7 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/job/directory/job_switch.h"
+#include "ui/start/job_texts.h"
 
 #include <QDir>
 #include <QProcess>
@@ -330,6 +331,55 @@ private Q_SLOTS:
         QVERIFY(desk.jobs->jobs().at(0).error.find("nope") != std::string::npos);
         desk.draft.job.key = "k";
         QVERIFY(desk.starts(JobNeed::kStart) && desk.becomes(JobState::kFinished));
+    }
+
+    void reprocessing_warnsOnlyAfterRetentionHasDeletedRows()
+    {
+        for (const bool deletes : {false, true}) {
+            Desk desk;
+            desk.draft.untilEnd = true;
+            desk.draft.job = {.key = "k", .aggregates = "count"};
+            if (deletes) {
+                desk.draft.rate = "3000";
+                desk.draft.text += "segment-bytes = 4096\nretain-bytes = 8192\n";
+            }
+            QVERIFY(desk.starts(JobNeed::kStart) && desk.becomes(JobState::kFinished));
+            desk.draft.job.aggregates = "max(n)";
+
+            const JobPlan plan = desk.jobs->plan(desk.draft, false)({}).value();
+
+            QCOMPARE(plan.need, JobNeed::kReprocess);
+            QCOMPARE(describeJobStart(desk.draft, plan, false).warning.contains(u"Retention"),
+                     deletes);
+        }
+    }
+
+    void directoryOfAnotherSource_isRefusedWithTheConsolesText()
+    {
+        Desk desk;
+        desk.draft.untilEnd = true;
+        QVERIFY(desk.starts(JobNeed::kStart) && desk.becomes(JobState::kFinished));
+        desk.append("other.csv", "k,n,t\n");
+        desk.draft.sources = {"csv:" + desk.at("other.csv")};
+
+        const Result<JobPlan> plan = desk.jobs->plan(desk.draft, false)({});
+
+        QVERIFY(!plan.ok());
+        QVERIFY(jobMessage(plan.error()).contains(u"records of a different source"));
+    }
+
+    void invalidSetting_isReportedWithoutTheTemporaryFile()
+    {
+        for (const auto& [setting, start] : {std::pair{"colour = 1\n", "key 'colour': "},
+                                             {"max-late = \"some\"\n", "--max-late"}}) {
+            Desk desk;
+            desk.draft.text += setting;
+
+            const Result<JobPlan> plan = desk.jobs->plan(desk.draft, false)({});
+
+            QVERIFY(!plan.ok());
+            QVERIFY2(plan.error().message.starts_with(start), plan.error().message.c_str());
+        }
     }
 
     void killedJob_hasFailed_andResumes()
