@@ -35,6 +35,10 @@ void checkFunctionLengths(const Files& files, Found& found);
 // record without methods is free) and 500 lines.
 void checkClassSizes(const Files& files, Found& found);
 
+// message_rules.cpp: the product does not search a `.message` for a literal or a constant. It may
+// search for a value, such as a path or a flag, and for the end of a line.
+void checkMessageMatching(const Files& files, Found& found);
+
 // text_rules.cpp
 void checkBannedWords(const Files& files, Found& found);
 // Words that were given up for those of the field; the glossary is in docs/concepts/overview.md.

@@ -38,6 +38,7 @@ constexpr std::array kRules = {
     Rule{"class sizes", checkClassSizes},
     Rule{"banned words", checkBannedWords},
     Rule{"old words", checkOldWords},
+    Rule{"message matching", checkMessageMatching},
     Rule{"distributions", checkDistributions},
     Rule{"unordered loops", checkUnorderedLoops},
     Rule{"pragma once", checkPragmaOnce},
@@ -154,6 +155,7 @@ private Q_SLOTS:
     void wordThatWasGivenUp_isReportedWithTheFieldsWord();
     void distribution_ofTheStandardLibrary_isReported();
     void loop_overUnordered_isReported();
+    void message_searchedForWords_isReported();
     void header_withoutPragmaOnce_isReported();
     void source_thatNobodyBuilds_isReported();
     void tree_follows_data();
@@ -430,6 +432,19 @@ void SourceRulesTest::loop_overUnordered_isReported()
     QCOMPARE(count(checkUnorderedLoops, "engine/a/b.cpp",
                    "std::map<int, int> map_;\nfor (auto& x : map_) {\n"),
              std::size_t{0});
+}
+
+void SourceRulesTest::message_searchedForWords_isReported()
+{
+    for (const char* code :
+         {"e.message.find(\"has claimed\")", "r->message\n  .ends_with(kEnd)",
+          "e.message == \"full\"", "auto& text = s.error().message;\ntext.rfind(':');"}) {
+        QCOMPARE(count(checkMessageMatching, "app/a.cpp", code), std::size_t{1});
+        QCOMPARE(count(checkMessageMatching, "tests/a.cpp", code), std::size_t{0});
+    }
+    for (const char* code : {"e.message.find(path)", "e.message.find(\"--\" + key)",
+                             "e.message;  // e.message.find(\"x\")"})
+        QCOMPARE(count(checkMessageMatching, "app/a.cpp", code), std::size_t{0});
 }
 
 void SourceRulesTest::header_withoutPragmaOnce_isReported()
