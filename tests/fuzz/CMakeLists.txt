@@ -1,18 +1,35 @@
 # The targets are tests with any compiler, and libFuzzer programs with clang (preset `fuzz`).
-add_library(fs_fuzz_targets STATIC fuzz_target.cpp message_targets.cpp mutator.cpp store_targets.cpp text_targets.cpp
+add_library(fs_fuzz_stage_targets STATIC fuzz_target.cpp partition_targets.cpp sql_targets.cpp)
+target_link_libraries(fs_fuzz_stage_targets
+    PUBLIC fs_engine_wire
+    PRIVATE fs_common fs_engine_pipeline_stage fs_engine_sql fs_partition_cuts fs_partition_log)
+
+add_library(fs_fuzz_targets STATIC all_targets.cpp message_targets.cpp mutator.cpp store_targets.cpp text_targets.cpp
     wire_targets.cpp)
 target_link_libraries(fs_fuzz_targets
-    PUBLIC fs_engine_wire
+    PUBLIC fs_fuzz_stage_targets
     PRIVATE fs_common fs_engine_archive fs_engine_box fs_engine_checkpoint fs_engine_cluster fs_engine_control_log fs_engine_correlation
         fs_engine_encoding_messages fs_engine_source fs_engine_node fs_engine_predict CLI11::CLI11)
 
-add_executable(fuzz_corpus fuzz_corpus.cpp)
-target_link_libraries(fuzz_corpus PRIVATE fs_common fs_fuzz_targets)
+# The programs NAME and NAME_corpus, for the targets that the C++ function `targets` returns.
+function(fs_add_fuzzer name targets library)
+    add_executable(${name}_corpus fuzz_corpus.cpp)
+    set(programs ${name}_corpus)
+    if(FORESHARD_FUZZ)
+        add_executable(${name} fuzz_main.cpp)
+        target_link_options(${name} PRIVATE -fsanitize=fuzzer)
+        list(APPEND programs ${name})
+    endif()
+    foreach(program IN LISTS programs)
+        target_compile_definitions(${program} PRIVATE FS_FUZZ_TARGETS=${targets})
+        target_link_libraries(${program} PRIVATE fs_common ${library})
+    endforeach()
+endfunction()
 
+fs_add_fuzzer(fuzz allTargets fs_fuzz_targets)
 if(FORESHARD_FUZZ)
-    add_executable(fuzz fuzz_main.cpp)
-    target_link_libraries(fuzz PRIVATE fs_common fs_fuzz_targets)
-    target_link_options(fuzz PRIVATE -fsanitize=fuzzer)
+    # Builds faster, without control, membership, nodes, the archive and the forecast.
+    fs_add_fuzzer(fuzz_stages stageTargets fs_fuzz_stage_targets)
 else()
     fs_add_test(tst_fuzz_targets SOURCES tst_fuzz_targets.cpp DEPENDS fs_fuzz_targets TIMEOUT 300)
 endif()

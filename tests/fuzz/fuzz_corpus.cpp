@@ -9,7 +9,7 @@
 int main(int argc, char** argv)
 {
     using namespace foreshard::fuzz;
-    for (const FuzzTarget& target : allTargets()) {
+    for (const FuzzTarget& target : FS_FUZZ_TARGETS()) {
         if (argc < 3) {
             std::printf("%s\n", target.name.c_str());
             continue;

@@ -11,7 +11,7 @@ foreshard::fuzz::FuzzTarget chosenTarget()
 {
     const char* const name = std::getenv("FORESHARD_FUZZ_TARGET");
     std::string known;
-    for (const foreshard::fuzz::FuzzTarget& target : foreshard::fuzz::allTargets()) {
+    for (const foreshard::fuzz::FuzzTarget& target : foreshard::fuzz::FS_FUZZ_TARGETS()) {
         if (name != nullptr && target.name == name) return target;
         known += " " + target.name;
     }

@@ -5,14 +5,6 @@
 
 namespace foreshard::fuzz {
 
-std::vector<FuzzTarget> allTargets()
-{
-    std::vector<FuzzTarget> all = wireTargets();
-    for (const auto& more : {textTargets(), storeTargets(), messageTargets()})
-        all.insert(all.end(), more.begin(), more.end());
-    return all;
-}
-
 Bytes joined(const std::vector<Bytes>& pieces)
 {
     Bytes out;

@@ -23,6 +23,8 @@ std::vector<FuzzTarget> wireTargets();   // what comes over the network, and sin
 std::vector<FuzzTarget> textTargets();   // what people and their systems write
 std::vector<FuzzTarget> storeTargets();  // whole files of a data directory
 std::vector<FuzzTarget> messageTargets();  // Avro and Protobuf, with their schemas
+std::vector<FuzzTarget> sqlTargets();      // SQL text, stored plans and stage rows
+std::vector<FuzzTarget> stageTargets();    // those, parcels, partition logs and spill manifests
 
 std::vector<FuzzTarget> allTargets();
 

@@ -16,7 +16,7 @@ constexpr std::size_t kPartBytesMax = BrokerLog::kMessageBytesMax - 2048;
 Status appendDecompressed(NumberReader& in, Bytes& out)
 {
     const auto size = in.take<std::uint32_t>();
-    if (!in.ok() || size > kPartBytesMax) return damagedParcel();
+    if (!in.ok() || size == 0 || size > kPartBytesMax) return damagedParcel();
     out.resize(out.size() + size);
     const int made =
         LZ4_decompress_safe(in.rest().data(), out.data() + out.size() - size,
@@ -88,6 +88,7 @@ Result<std::optional<Parcel>> ParcelAssembler::add(BytesView message)
     const auto attempt = in.take<std::uint64_t>();
     const auto index = in.take<std::uint32_t>();
     const Incomplete begun{at_, attempt, in.take<std::uint32_t>()};
+    if (!in.ok() || index >= begun.messages) return damagedParcel();
     std::erase_if(incomplete_, [&](const auto& one) {
         return (one.first == writer && one.second.attempt < attempt)
                || at_.next - one.second.first.next > parcelSpanMax(one.second.messages);

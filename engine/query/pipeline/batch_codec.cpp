@@ -206,4 +206,12 @@ Status decodeBatch(BytesView& bytes, RowBatch& out)
     return {};
 }
 
+Status decodeOutput(BytesView packed, std::uint32_t rows, RowBatch& out)
+{
+    if (rows > kOutputRowsMax || NumberReader(packed).take<std::uint32_t>() != rows)
+        return damagedBatch();
+    FS_TRY_STATUS(decodeBatch(packed, out));
+    return packed.empty() ? Status{} : damagedBatch();
+}
+
 }  // namespace foreshard::sql

@@ -29,4 +29,9 @@ Bytes encodeBatch(const RowBatch& batch);
 // point into those bytes. kCorrupt, also if `out` has other column types.
 Status decodeBatch(BytesView& bytes, RowBatch& out);
 
+// A stage emits fewer rows for one frame, because OverflowQueue limits their size.
+inline constexpr std::uint32_t kOutputRowsMax = 1U << 20U;
+// Appends the output of one frame, which is one batch of `rows` rows. kCorrupt.
+Status decodeOutput(BytesView packed, std::uint32_t rows, RowBatch& out);
+
 }  // namespace foreshard::sql

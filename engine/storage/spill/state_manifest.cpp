@@ -35,8 +35,10 @@ StateFileRef takeFileRef(NumberReader& reader)
 bool isValidRef(const StateFileRef* ref)
 {
     const auto isRange = [](SlotRange r) { return r.first < r.last && r.last <= kSlotCount; };
+    const auto overlaps = [](SlotRange a, SlotRange b) { return a.last > b.first; };
     return !fromHex(ref->name).empty() && ref->object.find_first_of("/.") == std::string::npos
-           && !ref->slots.empty() && std::ranges::all_of(ref->slots, isRange);
+           && !ref->slots.empty() && std::ranges::all_of(ref->slots, isRange)
+           && std::ranges::adjacent_find(ref->slots, overlaps) == ref->slots.end();
 }
 
 }  // namespace
@@ -135,7 +137,9 @@ Result<StateManifest> StateManifest::decode(BytesView part)
         for (auto left = reader.take<std::uint32_t>(); left > 0 && reader.ok(); --left)
             run.push_back(takeFileRef(reader));
     }
-    if (!reader.ok() || !reader.rest().empty()
+    if (!reader.ok() || !reader.rest().empty() || !isOne(part)
+        || loadNumber<std::uint32_t>(part.data() + sizeof kNoKeyMark)
+               != part.size() - StoredEntry::kHeadBytes
         || !std::ranges::all_of(manifest.files(), isValidRef))
         return Error{Errc::kCorrupt, "serialized state has an invalid list of state files"};
     return manifest;

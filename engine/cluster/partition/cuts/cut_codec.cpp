@@ -27,6 +27,7 @@ public:
         items.resize(length(items.size()));
         Previous outer = std::exchange(previous_, {});
         for (Item& item : items) {
+            if (!in_.ok()) break;
             previous_.next = 0;
             visitItem(item);
         }
@@ -143,6 +144,10 @@ Result<CutContent> decodeCut(BytesView bytes)
     if (!fields.isComplete() || cut.frames.empty() || cut.recipe.trace.runs.empty()
         || cut.frames.size() != cut.recipe.checksums.size())
         return damaged;
+    for (const InputRun& run : cut.recipe.trace.runs)
+        if (static_cast<int>(run.reason) >= kRejectReasonCount) return damaged;
+    for (const auto& shard : *slots)
+        if (shard.first.value > kCutShardIdMax) return damaged;
     return cut;
 }
 

@@ -18,6 +18,9 @@ struct CutContent {
     std::vector<FrameStamp> frames;  // one for each of the recipe's checksums
 };
 
+// Tables are indexed by shard id, so a damaged id could exhaust the memory.
+inline constexpr std::uint32_t kCutShardIdMax = 1U << 24U;
+
 Bytes encodeCut(CutContent cut);
 // kCorrupt; kUnsupported: a later version.
 Result<CutContent> decodeCut(BytesView bytes);

@@ -19,8 +19,7 @@ Result<std::vector<Bytes>> divideOutputs(const sql::Stage& stage,
     sql::BatchEncoder encoder;
     for (const StageOutput& output : outputs) {
         rows.clear();
-        for (BytesView rest = output.packed; !rest.empty();)
-            FS_TRY_STATUS(sql::decodeBatch(rest, rows));
+        FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows));
         std::uint32_t row = 0;
         for (const std::uint64_t hash : sql::hashRows(rows, *stage.shuffle))
             lists[partitionOfHash(hash, partitions)].push_back(row++);

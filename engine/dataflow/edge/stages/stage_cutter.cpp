@@ -58,8 +58,7 @@ Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows)
     for (sql::Column& column : rows.columns)
         column.type.isText() ? column.texts.reserve(count) : column.cells.reserve(count);
     for (const StageOutput& output : outputs)
-        for (BytesView rest = output.packed; !rest.empty();)
-            FS_TRY_STATUS(sql::decodeBatch(rest, rows));
+        FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows));
     rows.slots.clear();
     rows.watermarks.clear();
     return {};

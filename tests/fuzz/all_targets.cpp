@@ -1,0 +1,13 @@
+#include "tests/fuzz/fuzz_target.h"
+
+namespace foreshard::fuzz {
+
+std::vector<FuzzTarget> allTargets()
+{
+    std::vector<FuzzTarget> all = wireTargets();
+    for (const auto& more : {textTargets(), storeTargets(), messageTargets(), stageTargets()})
+        all.insert(all.end(), more.begin(), more.end());
+    return all;
+}
+
+}  // namespace foreshard::fuzz

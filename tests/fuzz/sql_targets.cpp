@@ -1,0 +1,242 @@
+// SQL text, stored plans, and the rows that travel between stages.
+#include "engine/common/wire/little_endian.h"
+#include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/query/pipeline/batch_codec.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/stage/local_run.h"
+#include "engine/query/pipeline/stage_frame.h"
+#include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/query/sql/compile.h"
+#include "tests/fuzz/fuzz_target.h"
+#include "tests/fuzz/sample_rows.h"
+
+namespace foreshard::fuzz {
+namespace {
+
+// Precedes every SQL input, so that most mutations reach the query.
+constexpr char kFuzzedTable[] =
+    "CREATE TABLE a (k TEXT, n BIGINT, d DECIMAL(9,2), f DOUBLE, j JSON, t TIMESTAMP,"
+    " WATERMARK FOR t AS t - INTERVAL '1' SECOND) WITH (uri = 'csv:a');\n";
+
+std::vector<Bytes> sqlSeeds()
+{
+    return {
+        ("SELECT CASE WHEN n > 1 AND k LIKE '1%' THEN upper(k) ELSE j ->> 'a' END, round(d * 2, 1),"
+         " coalesce(f / n, 0), NULL FROM a WHERE n IN (-3, 2) OR k <> ''"),
+        ("SELECT date_trunc('day', t) + INTERVAL '1' MONTH, to_char(t, 'YYYY'), CAST(k AS DATE),"
+         " substr(k, n, 2), regexp_replace(k, '(a)', '\\1'), extract(hour FROM t) FROM a"),
+        ("SELECT k, count(DISTINCT n), avg(d) FILTER (WHERE f < 0) FROM a GROUP BY 1 HAVING "
+         "min(n) < 0"),
+        ("SELECT window_end, max(k), stddev(f) FROM hop(a, t, '1s', '2s') GROUP BY window_start, "
+         "window_end"),
+        ("SELECT k, sum(n) FROM TABLE(session(TABLE a PARTITION BY k, DESCRIPTOR(t), INTERVAL '1' "
+         "SECOND)) GROUP BY k, window_start, window_end"),
+        ("SELECT a.n, b.k FROM a LEFT JOIN a b ON a.k = b.k AND b.t BETWEEN a.t AND a.t + INTERVAL "
+         "'2' SECOND"),
+        ("SET join_ttl = '1h'; SELECT k FROM a WHERE NOT EXISTS (SELECT 1 FROM a b WHERE b.n = a.n "
+         "AND b.f > a.f)"),
+        ("WITH c AS (SELECT k, count(*) m FROM a GROUP BY k) SELECT * FROM (SELECT k, rank() OVER "
+         "(ORDER BY m DESC) r FROM c) WHERE r <= 2"),
+        "SELECT sum(d) OVER (PARTITION BY k ORDER BY t ROWS 1 PRECEDING) FROM a",
+        "SELECT k, e FROM a, UNNEST(j) AS u(e) UNION SELECT k, j FROM tumble(a, t, '1s')",
+        ("CREATE TABLE l (n INT, v TEXT) WITH (uri = 'csv:l'); SELECT v FROM a LEFT JOIN l FOR "
+         "SYSTEM_TIME AS OF proctime() ON l.n = a.n"),
+        ("CREATE TABLE u (n INT PRIMARY KEY, m AS n + 1, s ARRAY<INT>) WITH (uri = 'jsonl:u', "
+         "envelope = 'upsert'); CREATE TABLE o (m DOUBLE) WITH (uri = 'csv:o'); /* all */ INSERT "
+         "INTO o SELECT m FROM u; CREATE MATERIALIZED VIEW v AS SELECT n FROM u ORDER BY n LIMIT "
+         "1")};
+}
+
+// The first key matches every sample row.
+class SampleLookup final : public sql::LookupTable {
+public:
+    explicit SampleLookup(const sql::Fields& columns) : rows_(sampleRows(columns)) {}
+    Result<Matches> find(const sql::RowBatch& keys, sql::ValueContext& /*context*/) override
+    {
+        const sql::RowBatch found = keys.size() == 0 ? rows_.select({}) : rows_;
+        return Matches{std::vector<std::uint32_t>(found.size()), found.columns};
+    }
+
+private:
+    sql::RowBatch rows_;
+};
+
+// Sliding windows and joins multiply rows, so a valid plan can take arbitrarily long.
+bool isCheapToRun(const sql::Plan& plan)
+{
+    double growth = 1;
+    const auto addWindow = [&growth](const sql::WindowSpec& window) {
+        if (window.everyMs > 0 && window.sizeMs > window.everyMs)
+            growth *= static_cast<double>(window.sizeMs) / static_cast<double>(window.everyMs);
+    };
+    const auto addSteps = [&addWindow](const std::vector<sql::Step>& steps) {
+        for (const sql::Step& step : steps)
+            if (const auto* const one = std::get_if<sql::WindowStep>(&step)) addWindow(one->window);
+    };
+    for (const sql::Stage& stage : plan.stages) {
+        growth *= static_cast<double>(stage.inputs.size());
+        addSteps(stage.steps);
+        for (const sql::StageInput& input : stage.inputs)
+            addSteps(input.steps);
+        const auto* const group = std::get_if<sql::GroupOperator>(&stage.operation);
+        if (group != nullptr && group->window) addWindow(*group->window);
+    }
+    return growth <= 16;
+}
+
+// False: the plan does not compile. A plan that compiles must run to its end.
+bool compilesAndRuns(const sql::Plan& plan)
+{
+    FS_CHECK(!sql::explainPlan(plan).empty());
+    const auto open = [](const sql::LookupStep& step) -> std::shared_ptr<sql::LookupTable> {
+        return std::make_shared<SampleLookup>(step.columns);
+    };
+    const auto started = sql::LocalRun::start(plan, open);
+    if (!started.ok() || !isCheapToRun(plan)) return started.ok();
+    sql::LocalRun& run = **started;
+    std::vector<sql::RowBatch> tables;
+    tables.reserve(plan.sources.size());
+    for (const sql::SourceTable& table : plan.sources)
+        tables.push_back(sampleRows(table.columns));
+    const bool ran = run.feed(tables, 0).ok() && run.feed(tables, 1).ok() && run.finish().ok();
+    FS_CHECK(ran);
+    for (std::size_t output = 0; output < plan.outputs.size(); ++output)
+        FS_CHECK(run.rows(output).size() <= run.changes(output).size());
+    return true;
+}
+
+void checkPlanRoundTrip(const sql::Plan& plan)
+{
+    const Bytes stored = sql::encodePlan(plan);
+    const Result<sql::Plan> decoded = sql::decodePlan(stored);
+    FS_CHECK(decoded.ok());
+    FS_CHECK(sql::encodePlan(*decoded) == stored);
+}
+
+void runSqlText(BytesView input)
+{
+    const Result<sql::Plan> plan = sql::compileSql(Bytes(kFuzzedTable).append(input));
+    if (!plan.ok()) {
+        FS_CHECK(plan.error().code == Errc::kInvalid || plan.error().code == Errc::kUnsupported);
+        return;
+    }
+    checkPlanRoundTrip(*plan);
+    FS_CHECK(sql::isSameQuery(*plan, sql::redactedPlan(*plan)));
+    FS_CHECK(compilesAndRuns(*plan));
+    const Result<sql::Plan> partitioned = sql::partitionPlan(*plan);
+    if (partitioned.ok()) checkPlanRoundTrip(*partitioned);
+}
+
+sql::Plan planOfQuery(const Bytes& query)
+{
+    sql::Plan plan = sql::compileSql(kFuzzedTable + query).value();
+    plan.text.clear();
+    for (sql::Stage& stage : plan.stages)
+        stage.summary.clear();
+    return plan;
+}
+
+std::vector<Bytes> planSeeds()
+{
+    std::vector<Bytes> seeds;
+    for (const Bytes& query : sqlSeeds())
+        seeds.push_back(sql::encodePlan(sql::partitionPlan(planOfQuery(query)).value()));
+    return seeds;
+}
+
+// Wrong types, times that overflow, and an output without a stage.
+std::vector<Bytes> planRegressions()
+{
+    constexpr sql::DataType kTextType{sql::TypeKind::kText};
+    std::vector<sql::Plan> plans(
+        8, planOfQuery(
+               "SELECT k, count(*) FROM tumble(a, t, '1s') GROUP BY k, window_start, window_end"));
+    const auto groupOf = [](sql::Plan& plan) -> sql::GroupOperator& {
+        return std::get<sql::GroupOperator>(plan.stages[0].operation);
+    };
+    const sql::Scalar key = sql::Scalar::column(0, kTextType);
+    const sql::Scalar number{sql::Scalar::Kind::kLiteral, {sql::TypeKind::kBigint}, 1};
+    plans[0].stages[0].inputs[0].timeColumn = 0;
+    plans[1].stages[0].inputs[0].steps.emplace_back(sql::FilterStep{key});
+    plans[2].stages[0].inputs[0].steps.emplace_back(sql::FilterStep{
+        {sql::Scalar::Kind::kCall, {sql::TypeKind::kBoolean}, 0, "=", {key, number}}});
+    plans[3].stages[0].emitted.back().type = kTextType;
+    groupOf(plans[4]).calls[0] = {"min", {0}, {}, false, number.type};
+    groupOf(plans[5]).window->offsetMs = INT64_MAX;
+    plans[6].reachMs = INT64_MAX;
+    plans[7].outputs.push_back(plans[7].outputs[0]);
+    std::vector<Bytes> stored(plans.size());
+    std::ranges::transform(plans, stored.begin(), sql::encodePlan);
+    return stored;
+}
+
+void runStoredPlan(BytesView input)
+{
+    const Result<sql::Plan> plan = sql::decodePlan(input);
+    if (!plan.ok()) return;
+    checkPlanRoundTrip(*plan);
+    compilesAndRuns(*plan);
+}
+
+void checkSameRows(const sql::RowBatch& rows, const sql::RowBatch& again)
+{
+    FS_CHECK(rows.origins == again.origins);
+    for (std::size_t i = 0; i < rows.columns.size(); ++i) {
+        const sql::Column& column = rows.columns[i];
+        FS_CHECK(column.cells.size() + column.texts.size() == rows.size());
+        FS_CHECK(column.cells == again.columns[i].cells && column.texts == again.columns[i].texts);
+        FS_CHECK(std::ranges::equal(column.texts, again.columns[i].texts, {}, isNull, isNull));
+    }
+    for (std::size_t row = 0; row < rows.size(); ++row)
+        FS_CHECK(rows.retracts[row] == again.retracts[row] && rows.slots[row] == again.slots[row]
+                 && rows.watermarks[row] == again.watermarks[row]);
+}
+
+// An input is a stage frame, or the output of a stage.
+void runStageRows(BytesView input)
+{
+    sql::StageFrame frame;
+    if (!sql::decodeStageFrame(input, sampleStage(), frame).ok()) {
+        frame.inputs = {sql::RowBatch(sampleStage().columns)};
+        const auto rows = NumberReader(input).take<std::uint32_t>();
+        if (!sql::decodeOutput(input, rows, frame.inputs[0]).ok()) return;
+        FS_CHECK(frame.inputs[0].size() == rows && rows <= sql::kOutputRowsMax);
+        if (rows > sql::kStageFrameRowsMax) return;
+    }
+    const Bytes encoded = sql::encodeStageFrame(frame);
+    sql::StageFrame again;
+    FS_CHECK(sql::decodeStageFrame(encoded, sampleStage(), again).ok());
+    FS_CHECK(again.watermarkMs == frame.watermarkMs && again.streamTimeMs == frame.streamTimeMs);
+    for (std::size_t i = 0; i < frame.inputs.size(); ++i)
+        checkSameRows(frame.inputs[i], again.inputs[i]);
+}
+
+std::vector<Bytes> stageRowSeeds()
+{
+    sql::StageFrame frame{{}, 5, 7};
+    for (const sql::StageInput& input : sampleStage().inputs)
+        frame.inputs.push_back(sampleRows(input.columns));
+    frame.inputs[1].retracts.set(2, 1);
+    frame.inputs[1].slots.set(1, 300);
+    frame.inputs[1].watermarks.set(0, 70'000);
+    return {sql::encodeStageFrame(frame), sql::encodeBatch(frame.inputs[0])};
+}
+
+// Constant columns take no bytes, so these few describe 16 million rows.
+Bytes hugeConstantBatch()
+{
+    Bytes batch = sql::encodeBatch(sampleRows(sampleStage().columns).select(sql::allRows(1)));
+    storeNumber(batch.data(), std::uint32_t{1} << 24U);
+    return batch;
+}
+
+}  // namespace
+
+std::vector<FuzzTarget> sqlTargets()
+{
+    return {{"sql", runSqlText, sqlSeeds},
+            {"stored-plan", runStoredPlan, planSeeds, planRegressions()},
+            {"stage-rows", runStageRows, stageRowSeeds, {hugeConstantBatch()}}};
+}
+
+}  // namespace foreshard::fuzz
