@@ -120,6 +120,7 @@ bool ChildProcess::wait(Nanos timeout)
 
 std::string ChildProcess::exitText() const
 {
+    FS_CHECK(status_.has_value());
     const int status = status_.value_or(0);
     if (WIFSIGNALED(status)) return "was killed by signal " + std::to_string(WTERMSIG(status));
     const std::string line = lastLineOf(log_);

@@ -46,6 +46,7 @@ std::optional<std::uint32_t> MemberPanel::selectedMember() const
 
 void MemberPanel::refresh()
 {
+    FS_CHECK(bridge_.snapshot() != nullptr);
     members_->observe(bridge_.snapshot()->raft, bridge_.newest()->machines);
     const int rows = std::clamp(members_->rowCount(), 3, 5);
     table_->setFixedHeight(table_->horizontalHeader()->sizeHint().height()

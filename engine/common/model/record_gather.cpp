@@ -1,5 +1,7 @@
 #include "engine/common/model/record_gather.h"
 
+#include "engine/common/base/check.h"
+
 #include <algorithm>
 #include <vector>
 
@@ -37,6 +39,7 @@ void gatherFields(std::span<const RecordColumns* const> batches, std::span<const
                   RecordColumns& out)
 {
     if (picks.empty()) return;
+    FS_CHECK(picks.size() <= out.size() && !batches.empty());
     const auto copy = [&]<class Column>(Column RecordColumns::*column) {
         std::vector<const Column*> from;
         for (const RecordColumns* batch : batches)

@@ -76,6 +76,7 @@ char* UnsealedFrame::Envelope::floor() { return bytes.data() + kRecordsAt + body
 
 Bytes UnsealedFrame::Envelope::seal(const FrameHeader& header)
 {
+    FS_CHECK(!bytes.empty());
     const Bytes& cursor = header.sourceAfter.cursor;
     const auto cursorLength = static_cast<std::uint32_t>(cursor.size());
     char* to = floor() + kWord;
@@ -141,12 +142,14 @@ bool UnsealedFrame::compress()
 
 void UnsealedFrame::setStreamTimeFloor(std::int64_t ms)
 {
+    FS_CHECK(!plain_.bytes.empty());
     storeNumber(plain_.floor(), ms);
     if (!compressed_.bytes.empty()) storeNumber(compressed_.floor(), ms);
 }
 
 void UnsealedFrame::setWatermark(std::int64_t ms)
 {
+    FS_CHECK(!plain_.bytes.empty() && plain_.bodyBytes >= kStageTailBytes);
     storeNumber(plain_.floor() - kWord, ms);
     if (!compressed_.bytes.empty()) storeNumber(compressed_.floor() - kWord, ms);
 }

@@ -1,5 +1,6 @@
 #include "engine/common/wire/field_compressor.h"
 
+#include "engine/common/base/check.h"
 #include "engine/common/wire/little_endian.h"
 
 #include <algorithm>
@@ -171,6 +172,7 @@ inline char* putSequence(BytesView literals, Match match, char* to)
 
 std::size_t compressFields(BytesView input, std::span<char> room)
 {
+    FS_CHECK(input.size() <= UINT32_MAX);
     const char* const text = input.data();
     const std::size_t end = (input.size() - std::min(input.size(), kLiteralTail)) / kChunk * kChunk;
     char* to = room.data();

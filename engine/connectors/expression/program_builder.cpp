@@ -121,6 +121,7 @@ Operand ProgramBuilder::is(const Operand& a, const Operand& b)
 
 Operand ProgramBuilder::in(const Operand& value, std::span<const Operand> list)
 {
+    FS_CHECK(!list.empty());
     const bool searched = !value.constant && !std::ranges::binary_search(casts_, value.place);
     std::vector<SqlValue> constants;
     std::vector<Operand> tests;

@@ -103,6 +103,7 @@ private:
 
 std::unique_ptr<SinkTarget> fanOut(std::vector<std::unique_ptr<SinkTarget>> targets)
 {
+    FS_CHECK(!targets.empty());
     if (targets.size() == 1) return std::move(targets.front());
     return std::make_unique<FanOutTarget>(std::move(targets));
 }

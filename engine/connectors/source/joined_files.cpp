@@ -1,5 +1,6 @@
 #include "engine/connectors/source/joined_files.h"
 
+#include "engine/common/base/check.h"
 #include "engine/common/model/record_gather.h"
 
 namespace foreshard {
@@ -20,6 +21,7 @@ void addCounts(const ParsedBatch& part, ParsedBatch& out)
 
 void JoinedFiles::add(std::uint64_t number, ParsedBatch rows)
 {
+    FS_CHECK(!rows.lines.empty());
     origins_.origins.push_back({number, rows.origin, rows.lines.front() - 1});
     records_ += rows.records.size();
     bytes_ += rows.letBytes;
@@ -35,6 +37,7 @@ bool JoinedFiles::isFull(std::size_t bytesMax) const
 
 ParsedBatch JoinedFiles::join()
 {
+    FS_CHECK(!parts_.empty());
     if (parts_.size() == 1) return std::move(parts_.front());
     ParsedBatch out;
     std::vector<const RecordColumns*> columns;

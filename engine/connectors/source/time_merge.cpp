@@ -86,6 +86,7 @@ void TimeMerge::wake(std::uint64_t input)
 
 Result<MergedRows> TimeMerge::merge(const Limits& limits, ParsedBatch& out)
 {
+    FS_CHECK(out.records.empty());
     MergedRows rows;
     rows.ofSources = kind_ == Kind::kSources;
     readsLeft_ = kReadsPerBatch;

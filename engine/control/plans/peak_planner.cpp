@@ -130,6 +130,7 @@ std::optional<Preparation> PeakPlanner::moves(std::set<ShardId> pinned) const
     }
     const double with = nodes[hotNode];
     if (duration < kSlow || with + Balancer::kWorth > without) return std::nullopt;
+    FS_CHECK(!steps.empty());
     return Preparation{
         PlanCommand{steps}, steps.front().shard, command, needOf(nameOf(hotNode), without),
         clampPpm(without),  clampPpm(with),      duration};

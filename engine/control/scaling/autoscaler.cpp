@@ -129,6 +129,7 @@ bool Autoscaler::handles(const Command& command)
 
 void Autoscaler::take(const std::string& from, const Command& command, Effects& effects)
 {
+    FS_CHECK(handles(command));
     const auto refuse = [&](const Error& error) {
         effects.send(from, refused(view_.assignment, command, error));
     };

@@ -13,6 +13,7 @@ namespace {
 // The highest capacity of the interpolated curve within [first, last].
 double highestCapacity(const std::vector<ForecastPoint>& curve, Minute first, Minute last)
 {
+    FS_CHECK(!curve.empty());
     if (curve.back().minute <= first) return nodesOfLoad(curve.back().capacity);
     double highest = 0;
     for (std::size_t i = 1; i < curve.size() && curve[i - 1].minute <= last; ++i) {

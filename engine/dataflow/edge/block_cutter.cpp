@@ -190,6 +190,7 @@ std::size_t BlockCutter::prepareFrame(std::size_t first, std::size_t& end)
 
 void BlockCutter::addFrame(std::size_t first, std::size_t end, std::size_t bytes, CutBlock& out)
 {
+    FS_CHECK(first < end && end <= order_.size());
     const auto rows = std::span(order_).subspan(first, end - first);
     BoxFrame& frame = out.frames.emplace_back();
     FrameHeader& header = frame.frame.header;

@@ -90,8 +90,10 @@ Status Inbox::poll()
 
 Parcel Inbox::take()
 {
+    FS_CHECK(!isEmpty());
     Parcel parcel = std::move(parcels_.front());
     parcels_.pop_front();
+    FS_CHECK(bytes_ >= parcel.payload.size());
     bytes_ -= parcel.payload.size();
     return parcel;
 }

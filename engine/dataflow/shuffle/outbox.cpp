@@ -18,11 +18,13 @@ void Outbox::Destination::start()
 
 Status Outbox::Destination::append(BrokerLog& log)
 {
+    FS_CHECK(!payload.empty());
     if (creates) FS_TRY_STATUS(log.create());
     creates = false;
     ++label.attempt;
     const std::vector<Bytes> messages = encodeParcel(label, payload);
     FS_TRY(const auto positions, log.append(messages));
+    FS_CHECK(positions.size() == messages.size());
     if (positions.back() - positions.front() > parcelSpanMax(messages.size()))
         return Error{Errc::kUnavailable,
                      "appends are too slow: this machine's link is overloaded: check the network"};
@@ -52,6 +54,7 @@ Status Outbox::poll()
             to.start();
             continue;
         }
+        FS_CHECK(unstored_ > 0);
         --unstored_;
         bytesSent_ += std::exchange(to.storedBytes, 0);
         to.payload.clear();

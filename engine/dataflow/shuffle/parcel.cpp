@@ -50,6 +50,7 @@ std::vector<Bytes> encodeParcel(const ParcelLabel& label, BytesView payload)
         out.resize(head + static_cast<std::size_t>(room));
         const int used = LZ4_compress_default(part.data(), out.data() + head,
                                               static_cast<int>(part.size()), room);
+        FS_CHECK(used > 0);
         out.resize(head + static_cast<std::size_t>(used));
         storeNumber(out.data(), crc32c(BytesView(out).substr(kParcelCrcBytes)));
     }

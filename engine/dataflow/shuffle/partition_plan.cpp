@@ -103,6 +103,7 @@ private:
 
     Distribution distributionOf(const Side& side) const
     {
+        FS_CHECK(!side.empty());
         Distribution all = distributionOf(side.front());
         for (const StageInput& input : side)
             all = all.unite(distributionOf(input));
@@ -219,6 +220,7 @@ private:
         if (join == nullptr) return all;
         // The columns of a side that may be padded with NULL do not tell the partition.
         const Distribution right = distributionOf(sides.back());
+        FS_CHECK(right.parts.size() == all.parts.size());
         const JoinKind kind = join->kind;
         for (std::size_t part = 0; part < all.parts.size(); ++part) {
             if (kind == JoinKind::kRight || kind == JoinKind::kFull) all.parts[part].clear();

@@ -11,6 +11,7 @@ InboxCall::InboxCall(const ShuffleLink& link, std::size_t partition)
 
 void InboxCall::start(std::function<Status(BrokerLog&)> work)
 {
+    FS_CHECK(!isRunning());
     *running_ = true;
     log_->workLater(
         [this, work = std::move(work)](BrokerLog& log) -> Disk::Then {
@@ -30,6 +31,7 @@ void InboxCall::start(std::function<Status(BrokerLog&)> work)
 
 Result<bool> InboxCall::outcome()
 {
+    FS_CHECK(!isRunning());
     constexpr Nanos kReportAfter = 2s;
     problem_.clear();
     if (status_.ok()) {

@@ -182,6 +182,7 @@ Result<LoadTrace> binPoints(const std::vector<TracePoint>& points, std::int64_t 
     if (minutes > 60)
         return Error{Errc::kInvalid, "the step is longer than an hour: give a finer trace"};
     const std::int64_t stepMs = minutes * kTraceMinuteMs;
+    FS_CHECK(!points.empty());
     const std::int64_t start = floorTo(points.front().ms, kTraceMinuteMs);
     // Half a sample of slack keeps samples with jitter in their own steps.
     const std::int64_t origin = samplingMs > 0 ? points.front().ms - samplingMs / 2 : start;

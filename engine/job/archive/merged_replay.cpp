@@ -165,6 +165,7 @@ Status MergedReplay::index()
 
 Result<const SortedBatch*> MergedReplay::load(Frames frames)
 {
+    FS_CHECK(!frames.empty());
     const std::uint64_t number = frames.front().batch;
     if (const auto found = cache_.find(number); found != cache_.end()) return &found->second;
     for (; cacheBytes_ > kBatchCacheBytes; cached_.pop_front())

@@ -80,6 +80,7 @@ Result<std::unique_ptr<RecordParser>> RowReparser::newParser(const RowOrigin& or
 Status RowReparser::parseWithHeader(std::span<const RecordView> rows, const RowOrigin& origin,
                                     ParsedBatch& out)
 {
+    FS_CHECK(!rows.empty());
     const RecordView& front = rows.front();
     FS_TRY(const auto parser, newParser(origin, front.source));
     Bytes text;

@@ -39,6 +39,7 @@ RowOrigins StoredBatch::origins(const StreamSchema& schema, SourceKind kind) con
 
 std::span<const FrameEntry> takeBatch(std::span<const FrameEntry>& frames)
 {
+    FS_CHECK(!frames.empty());
     const auto end = std::ranges::find_if(
         frames, [&frames](const FrameEntry& frame) { return frame.batch != frames[0].batch; });
     const std::span<const FrameEntry> batch(frames.begin(), end);

@@ -123,6 +123,7 @@ Result<std::size_t> stageOfView(const KeyedOperator& pipeline, const ResultQuery
 
 Status filterView(ResultTable& table, const std::string& condition)
 {
+    FS_CHECK(table.isView());
     FS_TRY(const sql::Plan plan, planOfCondition(table.view(), condition));
     const sql::Stage& stage = plan.stages.front();
     const sql::Fields& fields = plan.sources.at(stage.inputs.front().from).columns;

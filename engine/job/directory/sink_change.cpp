@@ -22,6 +22,7 @@ bool isBrokerSink(const SinkUri& sink)
 Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sink,
                      const std::vector<std::uint64_t>& numbers, const LogSink& log)
 {
+    FS_CHECK(!numbers.empty());
     using Content = SinkFilling::Content;
     FS_TRY(const std::uint64_t owner, checkAddable(disk, options, sink, numbers));
     SinkFilling filling{numbers.back(), owner == 0 ? numbers.back() : owner};

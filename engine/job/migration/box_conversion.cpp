@@ -56,6 +56,7 @@ public:
 
     Status convertBatch(std::span<const Format1Frame> entries)
     {
+        FS_CHECK(!entries.empty());
         std::deque<Frame> oldFrames;
         std::vector<RoutedRecord> records;
         for (const Format1Frame& entry : entries) {

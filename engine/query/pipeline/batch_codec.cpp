@@ -144,6 +144,8 @@ std::size_t BatchEncoder::prepare(const RowBatch& batch, RowList rows)
     addSparse(batch.watermarks);
     std::size_t textBytes = 0;
     for (const Column& column : batch.columns) {
+        FS_CHECK((column.type.isText() ? column.texts.size() : column.cells.size())
+                 >= batch.size());
         appendNumber(head_, static_cast<std::uint8_t>(column.type.kind));
         if (!column.type.isText()) {
             addCells([cells = column.cells.data()](std::uint32_t row) { return cells[row]; });
@@ -160,6 +162,7 @@ std::size_t BatchEncoder::prepare(const RowBatch& batch, RowList rows)
 
 void BatchEncoder::write(char* to) const
 {
+    FS_CHECK(batch_ != nullptr);
     to += head_.copy(to, head_.size());
     for (const Column& column : batch_->columns) {
         if (!column.type.isText()) continue;

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/packed_row.h"
 
+#include "engine/common/base/check.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/wire/little_endian.h"
 
@@ -66,6 +67,7 @@ std::vector<std::uint64_t> hashRows(const RowBatch& batch, const ColumnList& key
 
 void assignSlots(RowBatch& batch, const ColumnList& key, std::uint32_t first, std::uint32_t last)
 {
+    FS_CHECK(first < last);
     std::uint32_t* to = batch.slots.materialize(batch.size());
     for (const std::uint64_t hash : hashRows(batch, key))
         *to++ = first + static_cast<std::uint32_t>((hash >> 32U) * (last - first) >> 32U);

@@ -71,6 +71,7 @@ Bytes encodeStageFrame(const StageFrame& frame)
 std::size_t StageFrameEncoder::prepare(std::span<const RowBatch> inputs,
                                        std::span<const RowList> rows)
 {
+    FS_CHECK(rows.size() == inputs.size());
     if (parts_.size() < inputs.size()) parts_.resize(inputs.size());
     used_ = rows_ = 0;
     bytes_ = kStageHeadBytes + kStageTailBytes;
@@ -99,6 +100,7 @@ void StageFrameEncoder::write(char* to) const
         part.encoder.write(to + sizeof part.input);
         to += sizeof part.input + part.bytes;
     }
+    FS_CHECK(to <= tail);
     std::fill(to, tail, '\0');
     storeNumber(tail, kNoTime);
     storeNumber(tail + kStageWord, kNoTime);

@@ -50,6 +50,7 @@ bool handOverOutput(Plan& plan, const Stage& pass)
 
 void fuseStages(Plan& plan)
 {
+    FS_CHECK(plan.outputs.size() <= plan.stages.size());
     for (auto pass = plan.stages.end() - std::ssize(plan.outputs); pass != plan.stages.end();)
         pass = handOverOutput(plan, *pass) ? plan.stages.erase(pass) : pass + 1;
     for (std::size_t i = 0; i < plan.stages.size(); ++i) {

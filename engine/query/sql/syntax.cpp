@@ -50,6 +50,7 @@ public:
 
     Result<Syntax> parse()
     {
+        FS_CHECK(tokens_.size() > 1 && tokens_.back().kind == Token::Kind::kEnd);
         FS_TRY_STATUS(rewriteDialect(tokens_));
         quoteNewKeywords(tokens_);
         FS_TRY(const std::string text, runParser());

@@ -37,6 +37,7 @@ Times Timeline::windowsOf(TimeTrait time, const WindowNode& window)
 
 Times Timeline::merge(const std::vector<Node*>& inputs)
 {
+    FS_CHECK(!inputs.empty());
     Times merged;
     std::map<std::vector<std::int64_t>, std::size_t> families;
     for (const auto& [id, first] : inputs[0]->traits.times) {

@@ -146,6 +146,7 @@ Status splitStatements(std::string_view text, std::vector<Tokens>& statements)
 
 std::size_t closingToken(const Tokens& tokens, std::size_t open)
 {
+    FS_CHECK(!tokens.empty());
     std::size_t i = open + 1;
     while (i < tokens.size() && tokens[i].depth > tokens[open].depth)
         ++i;

@@ -68,6 +68,7 @@ std::vector<SlotRanges> SpillReshard::freeAndUsedSlots(const KeyedState& state)
 
 void SpillReshard::adoptSlots(KeyedState& into, const KeyedState& other, const SlotRanges& slots)
 {
+    FS_CHECK(other.spill_ != nullptr && into.fixedBytes_ == other.fixedBytes_);
     StateSpill& spill = *into.spill_;
     SortedRuns adopted = restrictRuns(other.spill_->cold_.runs(), slots);
     Bytes dirty;
@@ -94,6 +95,7 @@ void SpillReshard::adoptSlots(KeyedState& into, const KeyedState& other, const S
 
 void SpillReshard::unite(KeyedState& into, const KeyedState& other, const KeyFilter& merged)
 {
+    FS_CHECK(into.spill_ != nullptr && &into != &other);
     constexpr std::size_t kKeysBetweenEvictions = 256;
     StateSpill& spill = *into.spill_;
     spill.activate();

@@ -20,6 +20,7 @@ constexpr std::size_t kPassesOfReused = 5;
 // leaves little to compare.
 std::vector<std::uint32_t> orderOfEntries(const std::vector<StoredEntry>& entries)
 {
+    FS_CHECK(!entries.empty());
     const auto [low, high] = std::ranges::minmax(entries, {}, &StoredEntry::hash);
     const std::uint64_t lowest = low.hash;
     const auto shift = std::bit_width((high.hash - lowest) / (entries.size() + 1));
@@ -53,6 +54,7 @@ std::uint64_t residentBytesOf(const KeyedState& state)
 
 void StateSpill::attach(KeyedState& state, const std::shared_ptr<SpillStore>& store, Disk& disk)
 {
+    FS_CHECK(state.keys() == 0);
     if (store) state.spill_ = std::make_shared<StateSpill>(state, store, disk);
 }
 
@@ -141,6 +143,7 @@ void StateSpill::release(KeyEntry& entry, Bytes& dirty)
 
 void StateSpill::evict()
 {
+    FS_CHECK(isActive());
     state_.beginFrame();
     KeyTable& table = state_.table_;
     const std::size_t fileBytes = store_->options().fileBytes;
@@ -319,6 +322,7 @@ Status StateSpill::adopt(BytesView manifest)
 
 void StateSpill::beginPack()
 {
+    FS_CHECK(state_.packing_);
     pinned_.clear();
     packRuns_ = cold_.runs();
     packTotals_ = {state_.table_.size(), state_.keyBytes_, state_.open_};
@@ -328,6 +332,7 @@ void StateSpill::beginPack()
 
 void StateSpill::drainPack(bool complete)
 {
+    FS_CHECK(state_.packing_);
     KeyedState::Packing& packing = *state_.packing_;
     if (!complete && packing.out.size() < packStepBytes()) return;
     cold_.append(packRuns_.emplace_back(writeRun(std::exchange(packing.out, {}))));

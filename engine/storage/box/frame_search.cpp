@@ -18,6 +18,7 @@ FrameSearch::FrameSearch(Disk& disk, const Boxes& boxes, ShardId shard, FrameNo 
 
 Status FrameSearch::step()
 {
+    FS_CHECK(!done());
     const auto keep = [this](const FrameEntry& frame) {
         if (frame.shard == shard_ && frame.n >= from_ && frame.n < to_) found_[frame.n] = frame;
     };

@@ -101,6 +101,7 @@ void RowFileWriter::enqueue(Pending file)
 
 void RowFileWriter::writeNext()
 {
+    FS_CHECK(!queue_.empty());
     const std::string name = queue_.front().name;
     const SharedBytes rows = queue_.front().rows;
     const File::Done done = lifetime_.guard([this](const Status& status) { written(status); });
@@ -124,6 +125,7 @@ void RowFileWriter::writeNext()
 
 void RowFileWriter::written(const Status& status)
 {
+    FS_CHECK(!queue_.empty());
     if (!status.ok()) {
         const Errc code = status.error().code;
         if (code == Errc::kNoSpace || code == Errc::kUnavailable)

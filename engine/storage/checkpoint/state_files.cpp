@@ -151,6 +151,7 @@ void StateFilePublisher::publish(const CheckpointInfo& info, Pieces state, Done 
 
 void StateFilePublisher::prepareNext()
 {
+    FS_CHECK(!jobs_.empty());
     auto back = lifetime_.guard([this](Result<Bytes>& content) { upload(std::move(content)); });
     env_.disk.workLater(
         [job = jobs_.front(), &disk = env_.disk, data = store_->options().dataDirectory,
@@ -164,6 +165,8 @@ void StateFilePublisher::upload(Result<Bytes> content)
 {
     if (!content.ok()) return finishFile(content.error());
     if (content->empty()) return finishFile({});
+    FS_CHECK(!jobs_.empty() && !jobs_.front()->left.empty());
+    FS_CHECK(env_.disk.repository() != nullptr);
     const std::string object = stateObjectName(jobs_.front()->info, env_.random.next());
     const auto uploaded = [this, object](const Status& status) {
         Job& job = *jobs_.front();
@@ -176,6 +179,7 @@ void StateFilePublisher::upload(Result<Bytes> content)
 
 void StateFilePublisher::finishFile(const Status& status)
 {
+    FS_CHECK(!jobs_.empty());
     if (isTransientWriteError(status))
         return env_.strand.postAfter(kStateFileRetry, lifetime_.guard([this] { prepareNext(); }));
     const std::shared_ptr<Job> job = jobs_.front();

@@ -154,6 +154,7 @@ void applySavepoint(ControlState& state, const SavepointChanged& change, WallMil
     }
     const std::vector<CheckpointInfo> chain =
         state.checkpoints.chain(change.shard, change.checkpoint);
+    FS_CHECK(!chain.empty());
     state.savepoints.push_back({change.name, now, chain.back(), {chain.begin(), chain.end() - 1}});
 }
 

@@ -59,6 +59,7 @@ void ColdTier::reindex()
     for (SortedRun& run : runs_) {
         lastHashes_.emplace_back();
         for (StateFileRef& ref : run) {
+            FS_CHECK(ref.file != nullptr && !ref.slots.empty());
             lastHashes_.back().push_back(ref.file->summary().lastHash);
             if (ref.timersFrom < kNoTimer) byTimer_.push_back(&ref);
         }
@@ -119,6 +120,7 @@ Status ColdTier::popTimers(const std::function<void(BytesView key)>& visit)
 
 void ColdTier::install(Compaction& done)
 {
+    FS_CHECK(done.first_ < done.end_ && done.end_ <= runs_.size());
     TimerPosition consumed = kNoTimer;
     for (std::size_t run = done.first_; run < done.end_; ++run) {
         for (const StateFileRef& ref : std::exchange(runs_[run], {})) {

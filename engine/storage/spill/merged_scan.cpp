@@ -15,6 +15,7 @@ MergedScan::MergedScan(SortedRuns runs)
 bool MergedScan::readPage(Input& input)
 {
     const StateFileRef& ref = input.run[input.file];
+    FS_CHECK(ref.file != nullptr);
     if (input.reader && input.entry.hash == ref.file->summary().lastHash) return false;
     const std::uint64_t from = input.reader ? input.entry.hash + 1 : 0;
     const auto slots = std::ranges::upper_bound(ref.slots, slotOfHash(from), {}, &SlotRange::last);

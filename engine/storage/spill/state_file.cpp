@@ -230,6 +230,7 @@ void StateFileBuilder::add(const StoredEntry& entry)
 
 Bytes StateFileBuilder::finish(std::uint64_t id)
 {
+    FS_CHECK(!hashes_.empty() && hashes_.front() <= hashes_.back());
     endPage(entryPageKey(hashes_.back()));
     Bytes filter((hashes_.size() / kKeysPerFilterBlock + 1) * kFilterBlockBytes, '\0');
     for (const std::uint64_t hash : hashes_) {

@@ -98,6 +98,7 @@ SortedRuns restrictRuns(const SortedRuns& runs, const SlotRanges& slots)
 SortedRuns joinRuns(const SortedRuns& ours, const SortedRuns& theirs)
 {
     const auto overlap = [](const StateFileRef& before, const StateFileRef& after) {
+        FS_CHECK(before.file != nullptr && !after.slots.empty());
         return slotOfHash(before.file->summary().lastHash) >= after.slots.front().first;
     };
     SortedRuns joined;

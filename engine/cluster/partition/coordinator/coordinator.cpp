@@ -82,6 +82,7 @@ Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& op
 Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& keeper,
                                                         const ControlOptions& options)
 {
+    FS_CHECK(keeper.isReady());
     FS_TRY(PartitionTable table, storedTable(options, keeper.roster().partitions));
     std::unique_ptr<Coordinator> made(new Coordinator(env, keeper, options, std::move(table)));
     Coordinator* const self = made.get();

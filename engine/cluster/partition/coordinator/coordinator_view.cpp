@@ -119,6 +119,7 @@ void CoordinatorView::takeWorker(const std::string& machine, WorkerReport& repor
 void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
 {
     Partition& partition = partitions_[id];
+    FS_CHECK(!partition.summary.partitions.empty() && summary.partitions.size() == 1);
     PartitionSnapshot& before = partition.summary.partitions.front();
     PartitionSnapshot& row = summary.partitions.front();
     if (summary.state == EngineState::kStarting) {
@@ -212,6 +213,7 @@ TableUpdate CoordinatorView::updateFor(const Host& host) const
 
 PartitionSnapshot CoordinatorView::describe(std::uint32_t partition) const
 {
+    FS_CHECK(partition < table_.rows.size() && partition < partitions_.size());
     const PartitionAssignment& assigned = table_.rows[partition];
     const WorkerReport& worker = partitions_[partition].worker;
     PartitionSnapshot row = partitions_[partition].summary.partitions.front();

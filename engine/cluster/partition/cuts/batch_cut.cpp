@@ -173,6 +173,7 @@ Result<std::unique_ptr<CutReader>> CutReader::open(const StreamSchema& schema,
 
 Result<std::vector<SealedFrame>> CutReader::next()
 {
+    FS_CHECK(!state_->cuts.empty());
     FS_TRY(const CutContent content, decodeCut(state_->cuts.at(0)));
     const BlockRecipe& recipe = content.recipe;
     Result<ParsedBatch> block = state_->replays.at(recipe.source)->next();

@@ -116,6 +116,7 @@ void visitCut(CutFields& fields, CutContent& cut, ShardSlots& slots)
 
 Bytes encodeCut(CutContent cut)
 {
+    FS_CHECK(cut.recipe.slots != nullptr);
     Bytes out(1, kCutVersion);
     CutFields fields(out);
     ShardSlots slots = *cut.recipe.slots;

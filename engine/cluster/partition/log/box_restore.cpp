@@ -202,9 +202,11 @@ Status BoxRestore::readChunk()
 
 Status BoxRestore::writeNext()
 {
+    FS_CHECK(!chunk_.empty());
     const LoggedBatch& batch = chunk_.front();
     Pieces frames;
     if (rebuilds(batch)) {
+        FS_CHECK(cuts_ != nullptr);
         const auto rebuilt = cuts_->next().during("read the input of batch "
                                                   + std::to_string(batch.number()) + " again");
         if (rebuilt.ok()) {

@@ -155,9 +155,11 @@ Status FencedLog::readUntil(BrokerLog& log, std::uint64_t end, const Visit& visi
 Result<std::uint64_t> FencedLog::claim(BrokerLog& log, std::uint64_t owner, std::uint64_t epoch,
                                        const Cursor& anchor) const
 {
+    FS_CHECK(owner != 0 && owner != cursor_.owner);
     Piece piece{cursor_, anchor, owner};
     piece.writer.epoch = epoch;
     FS_TRY(const auto positions, log.append({encodePiece(piece)}));
+    FS_CHECK(positions.size() == 1);
     if (positions.front() < cursor_.position) return lostMessages("the log has become shorter");
     return positions.front() + 1;
 }
@@ -171,6 +173,7 @@ Status FencedLog::appendPieces(BrokerLog& log, BytesView entry, const Cursor& an
         messages.push_back(
             encodePiece({start, anchor, 0, i, count, entry.substr(i * kPieceBytes, kPieceBytes)}));
     FS_TRY(const auto positions, log.append(messages));
+    FS_CHECK(positions.size() == messages.size());
     if (positions.front() < start.position) return lostMessages("the log has become shorter");
     // An earlier attempt may complete the entry. The next append then reads past the repeats.
     for (std::size_t i = 0; i < messages.size() && cursor_.entry == start.entry;) {

@@ -61,6 +61,7 @@ Result<std::vector<SourceAid>> takeFiles(NumberReader& in)
 Result<LoggedBatch> toLogged(const ReplicaBatch& batch)
 {
     BatchCut cut = makeCut(batch);
+    FS_CHECK(cut.frames <= batch.frames.size());
     LoggedBatch logged{std::move(cut.bytes), {}, batch.files};
     for (std::size_t i = cut.frames; i < batch.frames.size(); ++i)
         logged.frames.push_back(batch.frames[i].bytes);

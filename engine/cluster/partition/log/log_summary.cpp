@@ -72,6 +72,7 @@ Floors::Floors(const ControlState& state)
 
 Status Mark::advance(const LoggedBatch& next)
 {
+    FS_CHECK(!next.headers.empty());
     if (next.number() != batch + 1)
         return invalid("batch " + std::to_string(next.number()) + " after batch "
                        + std::to_string(batch));
@@ -154,6 +155,7 @@ void Summary::expire(const FrameNumbers& floors, std::uint64_t bytes, Nanos age)
 
 Bytes encodeSummary(const Summary& summary)
 {
+    FS_CHECK(!summary.marks.empty());
     Bytes out;
     appendVarint(out, summary.marks.size());
     for (const Mark& mark : summary.marks)

@@ -26,12 +26,14 @@ public:
 
     void begin(Heard heard, bool /*pushed*/) override
     {
+        FS_CHECK(strand_ != nullptr);
         strand_->post(
             [self = shared_from_this(), heard = std::move(heard)] { self->heard_ = heard; });
     }
     void end() override { ended_ = true; }
     void publish(ReplicaBatch batch) override
     {
+        FS_CHECK(strand_ != nullptr);
         strand_->post([weak = writer_, batch = std::move(batch)]() mutable {
             if (const auto writer = weak.lock()) writer->publish(std::move(batch));
         });

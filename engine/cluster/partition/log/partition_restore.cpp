@@ -74,6 +74,7 @@ Status PartitionRestore::findEnd()
 
 Status PartitionRestore::readToEnd()
 {
+    FS_CHECK(extent_.has_value());
     return reader_.readUntil(context_.log, extent_->end, [this](BytesView bytes) -> Status {
         if (bytes.empty()) {
             summary_.claimed(cursor().owner);
@@ -96,6 +97,7 @@ Status PartitionRestore::checkNothingIsLost() const
 
 Status PartitionRestore::claim()
 {
+    FS_CHECK(extent_ && !context_.copy);
     const std::uint64_t epoch = context_.options.epoch;
     if (owner_ == 0) {
         FS_TRY_STATUS(checkNothingIsLost());
@@ -115,6 +117,7 @@ Status PartitionRestore::claim()
 
 Status PartitionRestore::prepareBoxes()
 {
+    FS_CHECK(extent_ && !summary_.marks.empty());
     Disk& disk = context_.disk;
     const DataDirectory& data = context_.data;
     // An operator or the broker may have deleted history.

@@ -58,6 +58,7 @@ struct PartitionWriter::Group {
 
 Status PartitionWriter::start(Env& env, const Cursor& claimed, Summary summary, Events events)
 {
+    FS_CHECK(claimed.owner != 0 && !summary.marks.empty());
     strand_ = &env.strand;
     cursor_ = claimed;
     summary_ = std::move(summary);
@@ -99,6 +100,7 @@ void PartitionWriter::propose(ControlChange change, LogIndex expectVersion, Done
     ++holds_;
     journal_->propose(std::move(change), expectVersion,
                       [this, done = std::move(done)](const Result<Applied>& applied) {
+                          FS_CHECK(holds_ > 0);
                           --holds_;
                           done(applied);
                       });
@@ -119,6 +121,7 @@ Status PartitionWriter::transferLeadership(std::uint32_t /*member*/)
 void PartitionWriter::flushWhenDue()
 {
     if (sending_ || failed_ || (control_.empty() && batches_.empty())) return;
+    FS_CHECK(strand_ != nullptr);
     const Instant now = strand_->now();
     if (now < nextGroup_ && batches_.size() < kBatchesInFlightMax / 2) {
         if (std::exchange(timerSet_, true)) return;
@@ -162,6 +165,7 @@ Bytes PartitionWriter::snapshotIfDue()
 
 void PartitionWriter::send(const std::shared_ptr<Group>& group)
 {
+    FS_CHECK(sending_);
     auto back = lifetime_.guard([this, group](const Status& status) { sent(group, status); });
     log_.workLater(
         [group, back](BrokerLog& log) mutable -> Disk::Then {

@@ -20,6 +20,7 @@ std::size_t WorkerPool::defaultCount()
 
 WorkerPool::WorkerPool(std::size_t count)
 {
+    FS_CHECK(count > 0);
     threads_.reserve(count);
     try {
         for (std::size_t i = 0; i < count; ++i)

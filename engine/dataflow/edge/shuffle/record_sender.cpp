@@ -26,6 +26,7 @@ RecordSender::RecordSender(const ShuffleLink& link, const State& stored, bool is
       outbox_(link, state_.generation, isNew),
       destinations_(partition_.count)
 {
+    FS_CHECK(partition_.index < partition_.count);
 }
 
 Status RecordSender::open(const SourceRequest& request, Disk& disk)
@@ -58,6 +59,7 @@ Result<std::shared_ptr<RecordSender::Block>> RecordSender::poll(std::size_t byte
 
 Status RecordSender::readBlock(std::size_t bytesMax, Instant now)
 {
+    FS_CHECK(input_.source != nullptr && block_ == nullptr);
     FS_TRY(Source::Batch batch, input_.source->read(bytesMax, now));
     RecordColumns& records = batch.parsed.records;
     input_.ended = batch.end;
@@ -122,6 +124,7 @@ std::vector<Bytes> RecordSender::divide(Block& block) const
 
 void RecordSender::send(std::vector<Bytes> payloads, Instant now)
 {
+    FS_CHECK(payloads.size() == destinations_.size());
     const SenderMark own = mark();
     const bool marksAreDue = now >= marksAt_;
     for (std::size_t i = 0; i < payloads.size(); ++i) {

@@ -52,6 +52,7 @@ public:
     // Keeps the block's counts of rejected and filtered rows. REQUIRES: no rows so far.
     void addOwn(RecordSender::Block& block)
     {
+        FS_CHECK(picks_.empty() && parts_->empty());
         parsed_ = std::move(block.parsed);
         parsed_.trace = {};
         parsed_.pieces.clear();
@@ -220,6 +221,7 @@ private:
 
     Status take(Parcel parcel, ShuffledRows& rows)
     {
+        FS_CHECK(parcel.sender < held_.size() && held_.size() == progress_.senders.size());
         NumberReader in(parcel.payload);
         const SenderMark mark = SenderMark::read(in);
         const ShuffleRound committed = ShuffleRound::read(in);

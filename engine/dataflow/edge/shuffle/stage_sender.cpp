@@ -13,6 +13,7 @@ Result<std::vector<Bytes>> divideOutputs(const sql::Stage& stage,
                                          const std::vector<StageOutput>& outputs,
                                          const SenderMark& mark, std::size_t partitions)
 {
+    FS_CHECK(stage.shuffle && partitions > 0);
     std::vector<Bytes> payloads(partitions);
     std::vector<std::vector<std::uint32_t>> lists(partitions);
     sql::RowBatch rows(stage.columns);
@@ -91,11 +92,13 @@ bool StageSender::hasSent(const SenderMark& mark) const
 
 void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
 {
+    FS_CHECK(isIdle());
     if (outputs.empty()) {
         if (link_.strand.now() >= marksAt_ && !hasSent(mark))
             append(std::vector<Bytes>(marks_.size()), mark);
         return;
     }
+    FS_CHECK(outputs_.empty());
     outputs_ = std::move(outputs);
     dividing_ = true;
     roundAt_ = link_.strand.now() + Outbox::kRoundEvery;
@@ -113,6 +116,7 @@ void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
 
 void StageSender::append(std::vector<Bytes> payloads, const SenderMark& mark)
 {
+    FS_CHECK(payloads.size() == marks_.size());
     const bool marksAreDue = link_.strand.now() >= marksAt_;
     if (marksAreDue) marksAt_ = link_.strand.now() + Outbox::kMarkEvery;
     for (std::size_t to = 0; to < payloads.size(); ++to) {

@@ -42,6 +42,7 @@ StageShuffles::Shuffle::Shuffle(const Context& context, const ShuffleLink& link)
 
 StageShuffles::StageShuffles(Context context) : context_(std::move(context))
 {
+    FS_CHECK(context_.options.logs != nullptr || !sql::hasShuffle(context_.plan));
     for (std::size_t stage = 0; stage < context_.plan.stages.size(); ++stage) {
         for (const sql::StageInput& input : context_.plan.stages[stage].inputs)
             usesArrival_ = usesArrival_ || input.clock == sql::Clock::kArrival;
@@ -131,6 +132,7 @@ Result<std::vector<StageOutput>> StageShuffles::receive(std::size_t stage, bool 
 void StageShuffles::appended(std::size_t stage)
 {
     Shuffle& shuffle = shuffles_.at(stage);
+    FS_CHECK(!shuffle.blocks.empty());
     shuffle.blocks.front().rowsSent = shuffle.progress.rowsSent;
     shuffle.progress = std::move(shuffle.blocks.front());
     shuffle.blocks.pop_front();
@@ -169,6 +171,7 @@ void StageShuffles::closeBatch()
 void StageShuffles::onDurable()
 {
     for (auto& [stage, shuffle] : shuffles_) {
+        FS_CHECK(shuffle.batches.size() > 1);
         shuffle.batches.pop_front();
         shuffle.inbox.release(shuffle.batches.front().inbox);
     }

@@ -22,6 +22,7 @@ std::vector<ShardId> ExchangeCore::assign(const RouteTable& routes, const Progre
             shard = known.mapped();
         else if (const auto stored = progress.find(owner.shard); stored != progress.end())
             shard.accepted = shard.durable = stored->second.outputN;
+        FS_CHECK(owner.stage <= queues_.size());
         shard.stage = owner.stage - 1;
         shard.node = owner.node;
         shard.epoch = owner.epoch;
@@ -64,12 +65,14 @@ void ExchangeCore::accept(StageOutput output)
     FS_CHECK(output.n > shard.accepted || mutant(Mutant::kDuplicateStageOutput));
     shard.accepted = output.n;
     Queue& queue = queues_[shard.stage];
+    FS_CHECK(queue.feedsStages);
     queue.bytes += output.packed.size();
     queue.outputs.push_back(std::move(output));
 }
 
 std::vector<StageOutput> ExchangeCore::take(std::size_t stage, std::uint64_t bytes)
 {
+    FS_CHECK(stage < queues_.size());
     Queue& queue = queues_[stage];
     std::vector<StageOutput> taken;
     for (std::uint64_t size = 0; !queue.outputs.empty() && (taken.empty() || size < bytes);) {
@@ -79,6 +82,7 @@ std::vector<StageOutput> ExchangeCore::take(std::size_t stage, std::uint64_t byt
         // Equal values take no bytes until they are decoded.
         size += output.packed.size() + output.rows * sizeof(Offset);
     }
+    FS_CHECK(!queue.outputs.empty() || queue.bytes == 0);
     return taken;
 }
 

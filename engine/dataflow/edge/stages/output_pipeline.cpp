@@ -12,12 +12,14 @@ OutputPipeline::OutputPipeline(Strand& strand, Workers& workers, std::size_t sta
 
 void OutputPipeline::start(std::vector<StageOutput> outputs, const Routing& routing)
 {
+    FS_CHECK(!outputs.empty());
     blocks_.push_back(std::make_shared<Block>(Block{std::move(outputs), routing.arrivalMs}));
     cut(blocks_.back(), routing);
 }
 
 void OutputPipeline::cut(const std::shared_ptr<Block>& block, Routing routing)
 {
+    FS_CHECK(routing.stages != nullptr);
     block->finished = false;
     routing.arrivalMs = block->arrivalMs;
     workers_.run([this, block, routing = std::move(routing)] {
@@ -47,6 +49,8 @@ bool OutputPipeline::isReady(const Routing& routing) const
 
 std::shared_ptr<OutputPipeline::Block> OutputPipeline::take()
 {
+    FS_CHECK(!blocks_.empty() && blocks_.front()->finished);
+    FS_CHECK(blocks_.front()->cut.status.ok());
     std::shared_ptr<Block> block = std::move(blocks_.front());
     blocks_.pop_front();
     retry_.succeeded();

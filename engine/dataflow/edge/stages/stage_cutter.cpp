@@ -16,6 +16,7 @@ namespace {
 // Long runs keep the frames few and the copies sequential.
 void assignSlotsInRuns(sql::RowBatch& batch, SlotRange range)
 {
+    FS_CHECK(range.first < range.last);
     constexpr std::size_t kRunRows = 4096;
     std::uint32_t* const slots = batch.slots.materialize(batch.size());
     for (std::size_t first = 0; first < batch.size(); first += kRunRows) {
@@ -100,6 +101,7 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing) cons
 CutBlock StageCutter::cutOutputs(std::size_t stage, std::span<const StageOutput> outputs,
                                  const Routing& routing) const
 {
+    FS_CHECK(stage < plan_->stages.size());
     CutBlock out;
     std::vector<sql::RowBatch> rows(plan_->stages.size());
     rows[stage] = sql::RowBatch(plan_->stages[stage].columns);
@@ -113,6 +115,7 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
 {
     const bool fromSource = records != nullptr;
     const auto stages = static_cast<std::uint32_t>(plan_->stages.size());
+    FS_CHECK(rows.size() == (fromSource ? plan_->sources.size() : plan_->stages.size()));
     out.sharder = routing.sharder;
     out.arrivalMs = routing.arrivalMs;
     for (std::uint32_t index = 0; index < stages; ++index) {

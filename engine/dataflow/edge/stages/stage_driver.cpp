@@ -68,6 +68,7 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
       watermarks_(cutter_.plan(), progress_),
       clockMs_(resumedClockMs(cutter_.plan(), progress_))
 {
+    FS_CHECK(progress_.stages.size() == cutter_.plan().stages.size());
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
         pipelines_.emplace_back(context_.env.strand, context_.workers, stage, context_.poll);
     if (progress_.shuffles.empty()) return;
@@ -155,6 +156,7 @@ std::int64_t StageDriver::arrivalMs()
 
 void StageDriver::noteBlock(const CutBlock& block)
 {
+    FS_CHECK(block.valueErrors.size() <= progress_.stages.size());
     progress_.arrivalMs = std::max(progress_.arrivalMs, block.arrivalMs);
     for (std::size_t i = 0; i < block.valueErrors.size(); ++i) {
         EdgeStageReport& stage = progress_.stages[i];
@@ -193,6 +195,7 @@ Status StageDriver::cutOutputs(std::size_t stage, const Input& input, const Rout
         while (mayCut(stage))
             pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
     } else if (!input.stopped && hasRoomAfter(stage)) {
+        FS_CHECK(shuffles_ != nullptr);
         FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage)));
         if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
     }
@@ -244,9 +247,12 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
     stamped.arrivalMs = clockMs_;
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
         FS_TRY_STATUS(cutOutputs(stage, input, stamped));
-    finished_ = input.over
-                && (shuffles_ ? watermarks_.settled() && shuffles_->isDrained(input.stopped)
-                              : watermarks_.settled() || progress_.arrivalMs == kNoTime);
+    if (!input.over) return {};
+    // Without a first record, no shard gets the frame that would settle its stage.
+    const bool neverHadRows = !shuffles_ && progress_.arrivalMs == kNoTime;
+    const bool stagesSettled = watermarks_.settled();
+    const bool shufflesDrained = !shuffles_ || shuffles_->isDrained(input.stopped);
+    finished_ = neverHadRows || (stagesSettled && shufflesDrained);
     return {};
 }
 
@@ -266,6 +272,7 @@ void StageDriver::track(std::span<BoxFrame> frames, Instant dueAt, const SourceP
         FrameHeader& header = frame.frame.header;
         if (header.records > 0) continue;
         const BytesView payload = frame.unsealed.records();
+        FS_CHECK(isStageFrame(payload));
         const std::uint32_t rows = stageRowsOf(payload);
         header.n = ++progress_.shards[header.shard].lastN;
         header.firstOffset = header.lastOffset = position.nextOffset - 1;
@@ -335,6 +342,7 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
 
 void StageDriver::onDurable()
 {
+    FS_CHECK(!inFlight_.empty());
     for (const auto& [shard, n] : inFlight_.front().outputs) {
         exchange_.durable(shard, n);
         confirm(shard);

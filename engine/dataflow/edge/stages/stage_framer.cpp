@@ -178,6 +178,7 @@ void addSourceFrames(RecordColumns& records, const Routing& routing, CutBlock& o
 void addStageFrames(std::span<const sql::RowBatch> inputs, bool byOrigin, const Routing& routing,
                     CutBlock& out)
 {
+    FS_CHECK(routing.sharder != nullptr);
     std::vector<RowsByShard> sorted;
     sorted.reserve(inputs.size());
     for (const sql::RowBatch& input : inputs) {

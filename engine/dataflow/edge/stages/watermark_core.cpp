@@ -40,6 +40,7 @@ void WatermarkCore::assign(const RouteTable& routes, const ProgressByShard& prog
         if (owner.stage == 0 || owner.slots.empty()) continue;
         const bool known = shards_.insert(before.extract(owner.shard)).inserted;
         Shard& shard = shards_[owner.shard];
+        FS_CHECK(owner.stage <= stages_.size());
         shard.stage = owner.stage - 1;
         stages_[shard.stage].shards.push_back(&shard);
         if (const auto stored = progress.find(owner.shard); !known && stored != progress.end()) {
@@ -70,8 +71,11 @@ void WatermarkCore::heard(const Applied& applied)
     if (found == shards_.end()) return;
     Shard& shard = found->second;
     if (applied.n <= shard.heard || applied.n > shard.sent) return;
+    FS_CHECK(!shard.frames.empty() && shard.frames.front().n <= shard.heard + 1);
+    FS_CHECK(shard.frames.back().n == shard.sent);
     while (shard.heard < applied.n)
         shard.backlogBytes -= shard.frames[++shard.heard - shard.frames.front().n].bytes;
+    FS_CHECK(shard.heard < shard.sent || shard.backlogBytes == 0);
     shard.wakeMs = applied.wakeMs;
     shard.reports.push_back(applied);
     shard.settle();
@@ -87,6 +91,7 @@ void WatermarkCore::appended(ShardId id, FrameNo n)
 
 void WatermarkCore::received(std::size_t stage, std::int64_t ms, bool ended)
 {
+    FS_CHECK(stage < stages_.size());
     stages_[stage].receivedMs = ms;
     stages_[stage].sendersEnded = ended;
 }
@@ -111,6 +116,7 @@ std::int64_t WatermarkCore::inputWatermark(const sql::StageInput& input, const C
 
 void WatermarkCore::advance(const Clocks& clocks)
 {
+    FS_CHECK(stages_.size() == plan_.stages.size());
     settled_ = true;
     overflowEnd_ = 0;
     for (std::size_t i = 0; i < stages_.size(); ++i) {

@@ -225,6 +225,7 @@ public:
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 1);
         GroupRun(settings_, sides.front(), work).apply();
     }
 

@@ -283,6 +283,7 @@ public:
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 2);
         JoinRun left(join_, 0, sides[0], work);
         JoinRun right(join_, 1, sides[1], work);
         if (!left.dependsOnOrder() && !right.dependsOnOrder()) {

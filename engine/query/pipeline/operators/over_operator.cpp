@@ -250,6 +250,7 @@ public:
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 1);
         OverRun(settings_, work).apply(sides.front());
     }
     void onTimer(KeyEntry& entry, std::int64_t timerMs, StageWork& work) const override

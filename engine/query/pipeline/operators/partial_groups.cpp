@@ -19,6 +19,7 @@ public:
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 1);
         RowBatch& input = sides.front();
         ColumnList key = input_.key;
         if (group_.window || !input.retracts.empty()) {
@@ -95,6 +96,7 @@ bool canPreaggregate(const GroupOperator& group, const std::vector<StageInput>& 
 
 void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group)
 {
+    FS_CHECK(!group.partial && !group.merges && (!group.window || received.timeColumn));
     Fields partial;
     for (const std::size_t i : received.key)
         partial.push_back(received.columns[i]);
@@ -111,6 +113,7 @@ void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group)
 
 MadeOperator makePartialGroups(const Stage& stage, const GroupOperator& operation)
 {
+    FS_CHECK(operation.partial && !operation.merges);
     return std::unique_ptr<StageOperator>(
         std::make_unique<PartialGroups>(operation, unitedInput(stage)));
 }

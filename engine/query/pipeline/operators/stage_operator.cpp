@@ -12,6 +12,7 @@ class PassThrough final : public StageOperator {
 public:
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 1);
         RowBatch& rows = sides.front();
         rows.watermarks.clear();
         if (work.out.size() == 0)
@@ -30,6 +31,7 @@ MadeOperator makePassOperator()
 
 StageInput unitedInput(const Stage& stage)
 {
+    FS_CHECK(!stage.inputs.empty());
     StageInput input = stage.inputs.front();
     input.retracts = std::ranges::any_of(stage.inputs, &StageInput::retracts);
     return input;

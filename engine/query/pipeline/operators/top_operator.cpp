@@ -267,6 +267,7 @@ public:
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 1);
         TopRun(settings_, work, sides.front()).apply();
     }
     void onTimer(KeyEntry& entry, std::int64_t /*timerMs*/, StageWork& work) const override

@@ -14,6 +14,7 @@ public:
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 1);
         const RowBatch& rows = sides.front();
         const KeyGroups groups(rows, key_, 0);
         Bytes packed;

@@ -311,6 +311,7 @@ public:
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
+        FS_CHECK(sides.size() == 1);
         const KeyGroups groups(sides.front(), settings_.input.key, 0);
         WindowScratch scratch{settings_.empty};
         for (std::size_t group = 0; group < groups.size(); ++group) {
@@ -335,6 +336,7 @@ private:
 
 MadeOperator makeWindowGroups(const Stage& stage, const GroupOperator& operation)
 {
+    FS_CHECK(operation.window && operation.window->sizeMs > 0);
     const StageInput input = unitedInput(stage);
     if (!input.timeColumn) return missingTimeColumn(stage);
     if (input.retracts)

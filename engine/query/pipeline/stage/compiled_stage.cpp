@@ -23,6 +23,7 @@ void turnTimesIntoWatermarks(RowBatch& rows, const StageInput& input, std::int64
 
 void appendInput(RowBatch& side, const RowBatch& rows, bool inStreamOrder)
 {
+    FS_CHECK(side.columns.size() == rows.columns.size());
     const auto middle = static_cast<std::ptrdiff_t>(side.size());
     side.append(rows, allRows(rows.size()));
     if (!inStreamOrder) return;
@@ -78,6 +79,8 @@ std::uint64_t CompiledStage::fireTimers(const FrameHeader& header, StageWork& wo
 CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
                                           const FrameHeader& header) const
 {
+    FS_CHECK(operator_ != nullptr);
+    FS_CHECK(frame.inputs.size() <= stage_.inputs.size());
     Outcome outcome{RowBatch(stage_.emitted)};
     RowBatch& rows = outcome.rows;
     EntryStore entries(state);
@@ -97,6 +100,7 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
         const Status computed = steps_.run(rows, outcome.values);
         FS_CHECK(computed.ok());  // only a lookup can fail
     }
+    FS_CHECK(rows.columns.size() == stage_.columns.size());
     if (consumer_ != nullptr) keepTopCandidates(*consumer_, consumer_->inputs.front(), rows);
     if (output_ != nullptr && output_->materialized) {
         if (output_->retracts)

@@ -129,6 +129,7 @@ private:
     std::span<const LocalShard> shardsOfOutput(std::size_t output) const
     {
         const auto stage = std::ranges::find(plan_.stages, std::optional(output), &Stage::output);
+        FS_CHECK(stage != plan_.stages.end());
         return shardsOf(static_cast<std::size_t>(stage - plan_.stages.begin()));
     }
 
@@ -247,6 +248,7 @@ private:
 Result<std::unique_ptr<LocalRun>> LocalRun::start(const Plan& plan, const OpenLookup& open,
                                                   const LocalOptions& options)
 {
+    FS_CHECK(options.partitions > 0 && options.timersPerFrame > 0);
     Plan asViews = plan;
     for (Output& output : asViews.outputs)
         output.materialized = true;

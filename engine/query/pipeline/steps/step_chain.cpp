@@ -14,6 +14,7 @@ using StepRunner = std::function<Status(RowBatch&, ValueContext&, std::int64_t)>
 // Repeats or drops rows so that they are `rows`, which never descend, and appends columns.
 void expandRows(RowBatch& batch, RowList rows, std::span<Column> appended)
 {
+    FS_CHECK(rows.empty() || rows.back() < batch.size());
     if (rows.size() != batch.size() || std::ranges::adjacent_find(rows) != rows.end())
         batch = batch.select(rows);
     for (Column& column : appended)
@@ -66,6 +67,7 @@ struct WindowRunner {
     Status operator()(RowBatch& batch, ValueContext& /*context*/, std::int64_t /*arrivalMs*/) const
     {
         const auto [size, every, offset] = step.window;
+        FS_CHECK(step.timeColumn < batch.columns.size());
         const std::vector<std::int64_t>& times = batch.columns[step.timeColumn].cells;
         std::vector<std::uint32_t> rows;
         std::array added{Column{{TypeKind::kTimestamp}}, Column{{TypeKind::kTimestamp}}};
