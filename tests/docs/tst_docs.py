@@ -117,6 +117,24 @@ class Links(FolderTest):
                 waiting += [target for _, target, _ in relative_links(page)]
         self.assertEqual(set(pages(ROOT / "docs")) - reached, set())
 
+    def test_the_index_lists_every_page_once(self):
+        index = ROOT / "docs/README.md"
+        listed = [target for _, target, _ in relative_links(index)]
+        self.assertCountEqual([index, *listed], pages(ROOT / "docs"))
+
+    def test_the_format_index_is_complete(self):
+        listed = {target for _, target, _ in relative_links(ROOT / "docs/internals/modules.md")}
+        formats = {page for page in pages(ROOT) if page.name == "FORMAT.md"}
+        self.assertTrue(formats)
+        self.assertEqual(formats - listed, set())
+
+    def test_pages_named_in_code_and_in_the_manual_page_exist(self):
+        named = {path for folder in ("app", "engine", "installer", "ui")
+                 for file in (ROOT / folder).rglob("*") if file.is_file()
+                 for path in re.findall(rb"docs/[\w/-]+\.md", file.read_bytes())}
+        self.assertTrue(named)
+        self.assertEqual([path for path in named if not (ROOT / path.decode()).exists()], [])
+
     def test_missing_files_and_anchors_are_reported(self):
         (self.folder / "build").mkdir()
         (self.folder / "build/skipped.md").write_text("[a](gone.md)\n")
@@ -128,6 +146,11 @@ class Links(FolderTest):
         self.assertEqual(broken_links(self.folder),
                          ["page.md: gone.png", "page.md: other.md#gone", "page.md: #comment",
                           "page.md: gone.md"])
+
+
+class Readme(unittest.TestCase):
+    def test_it_has_at_most_800_words(self):
+        self.assertLessEqual(len(README.read_text("utf-8").split()), 800)
 
 
 class Commands(FolderTest):
