@@ -8,7 +8,8 @@ set(FORESHARD_ENGINE_FOLDERS
     connectors/broker connectors/broker/logs connectors/encoding connectors/expression
         connectors/format connectors/repository connectors/sink connectors/sink/real
         connectors/source
-    query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar
+    query/compiled
+        query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar
         query/pipeline/stage query/pipeline/steps query/pipeline/table query/sql query/state
     forecast/capacity forecast/capacity/forecast forecast/capacity/study forecast/predict
         forecast/predict/capacity forecast/predict/torch forecast/predict/training

@@ -5,7 +5,6 @@
 #include "app/host/run_options.h"
 #include "engine/job/archive/results.h"
 #include "engine/common/env/real/worker_pool.h"
-#include "engine/query/operator/operator_set.h"
 #include "engine/connectors/source/source.h"
 #include "engine/common/wire/codec.h"
 
@@ -186,8 +185,8 @@ Result<EngineRound> pipelineRound(const EngineWork& work)
     }
     if (!work.checked) return result;
     PosixDisk disk;
-    FS_TRY(const auto keyed, operatorOf(disk, work.dataDirectory));
-    FS_TRY_STATUS(check(work, readResults(disk, work.dataDirectory, *keyed)));
+    FS_TRY(const auto job, storedJobOf(disk, work.dataDirectory));
+    FS_TRY_STATUS(check(work, readResults(disk, work.dataDirectory, *job)));
     return result;
 }
 
@@ -283,7 +282,7 @@ Result<Round> parseRound(const EngineWork& work, bool twoThreads)
 Result<EngineRound> ingestRound(const EngineWork& work)
 {
     FS_TRY(const EngineHostOptions options, optionsFor(work));
-    FS_TRY(const auto keyed, makeOperator(options.edge.schema));
+    FS_TRY(const auto job, compileJob(options.edge.schema));
     EdgeOptions edge = options.edge;
     edge.dataDirectory = work.dataDirectory;
     edge.boxes.boxes = kNodes;
@@ -296,7 +295,7 @@ Result<EngineRound> ingestRound(const EngineWork& work)
         FS_TRY(result.round, alone.run());
     }
     PosixDisk disk;
-    FS_TRY_STATUS(check(work, readBoxResults(disk, work.dataDirectory, *keyed)));
+    FS_TRY_STATUS(check(work, readBoxResults(disk, work.dataDirectory, *job)));
     return result;
 }
 

@@ -4,7 +4,6 @@
 #include "engine/job/archive/results.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/env/real/process_stats.h"
-#include "engine/query/operator/operator_set.h"
 
 #include <algorithm>
 #include <fstream>
@@ -92,16 +91,16 @@ Status compare(Bench& bench, const std::string& name, const RunWords& words)
 {
     FS_TRY(const Round engine, runEngine(words));
     FS_TRY(const StreamSchema schema, streamSchema(words));
-    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(schema));
+    FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(schema));
     PosixDisk disk;
     std::vector<std::unique_ptr<KeyedState>> states;
     const Meter meter;
     FS_TRY(const std::int64_t ms,
-           runLoop(schema, disk, *states.emplace_back(std::make_unique<KeyedState>(*keyed))));
+           runLoop(schema, disk, *states.emplace_back(std::make_unique<KeyedState>(job->keyed()))));
     bench.add(name + "_loop", "records", meter.lap(engine.items, engine.bytes));
     bench.add(name, "records", engine);
-    FS_TRY(const ResultTable table, readResults(disk, words.data, *keyed));
-    if (formatCsv(table) == formatCsv({*keyed, std::move(states), 0, ms})) return {};
+    FS_TRY(const ResultTable table, readResults(disk, words.data, *job));
+    if (formatCsv(table) == formatCsv({*job, std::move(states), 0, ms})) return {};
     return Error{Errc::kCorrupt,
                  name + ": the engine's results differ from the loop's: this is a bug: report it"};
 }

@@ -28,6 +28,7 @@
 #include "engine/connectors/sink/real/targets.h"
 #include "engine/connectors/sink/sink_identity.h"
 #include "engine/connectors/source/source.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 #include <filesystem>
 #include <memory>
@@ -229,8 +230,8 @@ Status init(ClusterFlags& flags)
     FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
     if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
-    if (isPipeline(engine.edge.schema))
-        addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);
+    FS_TRY(const JobDescription job, describeJob(engine.edge.schema));
+    if (!job.storedPlan.empty()) addStoredPlan(blank.settings, job.storedPlan);
     if (blank.partitions != 0) {
         FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
         for (const SinkUri& sink : sinkSettingsOf(engine).sinks)

@@ -89,9 +89,9 @@ struct ResultFlags {
     PartitionChoice partition;
 };
 
-void noteOtherResults(const ResultTable& table, const KeyedOperator& keyed)
+void noteOtherResults(const ResultTable& table, const CompiledJob& job)
 {
-    std::vector<std::string> all = viewNamesOf(keyed);
+    std::vector<std::string> all = job.description().viewNames();
     for (const OperatorSnapshot& one : table.operators())
         all.push_back(one.name);
     if (all.size() < 2) return;
@@ -124,16 +124,15 @@ int results(const ResultFlags& flags)
             return reportError(attached.error());
     }
     const auto& [disk, first] = sources.front();
-    const auto keyed = operatorOf(disk, first);
-    if (!keyed.ok()) return reportError(keyed.error().during("read the results in " + data));
-    if (!view.empty() && !(*keyed)->isPipeline())
-        return reportError({Errc::kInvalid, "results --view " + printable(view)
-                                                + ": only a SQL job has views: use --operator"});
+    const auto job = storedJobOf(disk, first);
+    if (!job.ok()) return reportError(job.error().during("read the results in " + data));
+    const Status hasViews = (*job)->description().traits.check(JobCommand::kResultsOfView, view);
+    if (!view.empty() && !hasViews.ok()) return reportError(hasViews.error());
     if (!view.empty()) query.name = view;
     ProgressLine progress("results", "bytes", errorScreen());
     Result<ResultTable> table = sources.size() > 1
-                                    ? readMergedResults(sources, **keyed, query)
-                                    : readResults(disk, first, **keyed, query, progress.watch());
+                                    ? readMergedResults(sources, **job, query)
+                                    : readResults(disk, first, **job, query, progress.watch());
     progress.clear();
     if (!table.ok()) return reportError(table.error());
     if (!table->isView()) sayBeyond(*table, format);
@@ -144,7 +143,7 @@ int results(const ResultFlags& flags)
             say(lateText(one), Tone::kWarning);
     }
     if (query.key && table->size() == 0) {
-        const std::string what = (*keyed)->members() == 0 ? "record" : "row";
+        const std::string what = (*job)->keyed().members() == 0 ? "record" : "row";
         const bool ranks = std::ranges::any_of(table->operators(), [](const OperatorSnapshot& one) {
             return one.text.starts_with("topk");
         });
@@ -154,7 +153,7 @@ int results(const ResultFlags& flags)
     }
     if (const Status chosen = selectRows(*table, rows); !chosen.ok())
         return reportError(chosen.error());
-    if (query.name.empty()) noteOtherResults(*table, **keyed);
+    if (query.name.empty()) noteOtherResults(*table, **job);
     if (format == "jsonl") return printOut(formatJsonl(*table));
     if (onTerminal()) return printOut(formatCsv(*table, For::kTerminal));
     if (!escapeFormulas && hasFormula(*table))

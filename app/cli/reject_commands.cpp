@@ -9,8 +9,7 @@
 #include "engine/connectors/format/readable.h"
 #include "engine/common/model/more_values.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/query/pipeline/plan_codec.h"
-#include "engine/query/pipeline/steps/source_rows.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 namespace foreshard {
 namespace {
@@ -115,11 +114,7 @@ Status list(const Flags& flags)
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
     if (flags.late) return listLate(flags, archive, schema);
-    FS_TRY(const auto plan, sql::planOf(schema));
-    sql::SourceRows tables;
-    if (plan) {
-        FS_TRY(tables, sql::SourceRows::make(*plan, schema));
-    }
+    FS_TRY(const RejectExplainer explain, rejectExplainerOf(schema));
     Counts counts;
     std::uint64_t rows = 0;
     std::uint64_t retried = 0;
@@ -129,7 +124,7 @@ Status list(const Flags& flags)
         if (!row.rowStart || flags.words.reason.value_or(reason) != reason) return {};
         ++(row.retriedAt ? retried : counts[reason]);
         if (row.retriedAt || ++rows > flags.limit) return {};
-        const std::string detail = plan ? tables.explain(row.record, row.header) : "";
+        const std::string detail = explain(row.record, row.header);
         return print(flags.json ? (rows > 1 ? "," : "") + rowJson(row, detail)
                                 : rowText(row, detail));
     }));

@@ -5,6 +5,7 @@
 #include "engine/common/env/repository.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_rules.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/connectors/broker/message_rows.h"
 #include "engine/connectors/format/dialect.h"
 #include "engine/connectors/format/source_kinds.h"
@@ -57,7 +58,7 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
     // Whether the source is the same, the directory decides as it does for any run.
     const StreamSchema& wanted = options.edge.schema;
     const auto name = &NamedSource::name;
-    if (isPipeline(wanted)
+    if (traitsOf(wanted).declaresTables
         && !std::ranges::equal(wanted.sources, change.stored.sources, {}, name, name))
         return Error{Errc::kInvalid,
                      "the query reads other tables than the stored job: only stored rows can be "
@@ -141,7 +142,8 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
 {
     const DataDirectory folder = buildFolderOf(words.data);
     FS_TRY(const ControlState known, SingleControlLog::read(disk, words.data));
-    if (words.shards == 0 && isPipeline(stored) == isPipeline(schema))
+    // A shard count carries over only between jobs that are sized on the same scale.
+    if (words.shards == 0 && traitsOf(stored).defaultShards == traitsOf(schema).defaultShards)
         words.shards = shardsPerStage(stored, known.assignment.shards.size());
     if (words.nodes == 0) words.nodes = known.assignment.nodes;
     const auto explicitWords = [](std::vector<std::string> all) {
@@ -152,13 +154,14 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     };
     for (const std::string& note : detectSourceFormats(disk, folder.path(), schema))
         say(note, Tone::kNote);
-    if (hasCurrentRules(stored) && !isPipeline(schema)
+    if (hasCurrentRules(stored) && !traitsOf(schema).declaresTables
         && explicitWords(stored.dialect) == explicitWords(schema.dialect))
         schema = underStoredRules(schema, stored);
     RunWords build;
     build.data = folder.path();
     build.predictor = "off";
-    if (hasSink && !isPipeline(schema)) build.sinks = {"jsonl:" + folder.at("outputs.jsonl")};
+    if (hasSink && traitsOf(schema).sinkAffectsState)
+        build.sinks = {"jsonl:" + folder.at("outputs.jsonl")};
     for (const auto member : {&RunWords::policy, &RunWords::routing, &RunWords::balance,
                               &RunWords::onPoison, &RunWords::fileOrder})
         build.*member = words.*member;
@@ -198,7 +201,7 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
     const SourceSnapshot source = host->snapshot().source;
     if (!progress.complete || source.nextOffset != progress.records)
         return Error{Errc::kIo, "the engine stopped before the last record: try again"};
-    sayOfValues(source, {"time-format="}, isPipeline(replay.wanted));
+    sayOfValues(source, {"time-format="}, traitsOf(replay.wanted).declaresTables);
     if (!rejects.check(source, true).ok())
         return Error{Errc::kIo, "the new job rejects " + std::to_string(source.recordsRejected)
                                     + " rows, the first because: "

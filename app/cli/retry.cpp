@@ -2,6 +2,7 @@
 
 #include "app/cli/commands.h"
 #include "app/report/operator_report.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/rejects.h"
 #include "engine/job/directory/sink_name.h"
@@ -236,11 +237,7 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     PosixDisk disk;
     const std::string& data = words.changes.data;
     FS_TRY(const StreamSchema stored, schemaOf(disk, data));
-    if (isPipeline(stored))
-        return Error{
-            Errc::kUnsupported,
-            "the rejected rows of a SQL job cannot be retried: its tables define how rows are "
-            "read: correct the table's types or options, and use `foreshard run --reprocess`"};
+    FS_TRY_STATUS(traitsOf(stored).check(JobCommand::kRetry));
     FS_TRY(const Archive archive, Archive::open(disk, data));
     Batches batches;
     FS_TRY(RetryOutcome outcome, collect(archive, stored, words, batches));

@@ -25,7 +25,7 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 #include <algorithm>
 #include <charconv>
@@ -360,16 +360,12 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     return options;
 }
 
-void sayOfChangelogs(const StreamSchema& schema)
+void sayJobWarnings(const StreamSchema& schema)
 {
-    const auto plan = sql::planOf(schema);
-    if (!plan.ok() || !*plan) return;
-    for (const sql::SourceTable& table : (*plan)->sources) {
-        if (table.envelope != sql::Envelope::kDebezium || !table.primaryKey.empty()) continue;
-        say("table " + table.name
-            + " has no PRIMARY KEY: results are correct only if the stream has every insert and "
-              "complete `before` rows: otherwise declare a PRIMARY KEY in SQL");
-    }
+    const Result<JobDescription> job = describeJob(schema);
+    if (!job.ok()) return;
+    for (const std::string& warning : job->warnings)
+        say(warning);
 }
 
 int printDryRun(const DryRunOutcome& outcome, bool json)
@@ -419,7 +415,7 @@ int run(RunFlags& flags)
         say(note, Tone::kNote);
     for (const std::string& note : notesOnJob(options->edge.schema, flags.words.untilEnd))
         say(note, Tone::kNote);
-    sayOfChangelogs(options->edge.schema);
+    sayJobWarnings(options->edge.schema);
     // Whoever stops the program wants it to end; the next run compresses the rest.
     const auto leisure = std::make_shared<bool>(false);
     options->compressOn = [leisure] { return *leisure && waitForSignal(20) == 0; };

@@ -5,6 +5,7 @@
 #include "app/host/partition_hooks.h"
 #include "app/host/predictor_model.h"
 #include "app/host/state_memory.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/job/directory/member_binding.h"
 #include "engine/job/directory/resink.h"
@@ -18,7 +19,6 @@
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/storage/history/history_store.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/query/pipeline/plan_codec.h"
 #include "engine/forecast/predict/torch_forecaster.h"
 #include "engine/connectors/sink/real/targets.h"
 #include "engine/connectors/sink/sink_driver.h"
@@ -60,11 +60,11 @@ std::uint64_t batchBytes(std::uint32_t shards)
 
 std::string sinkNamesOf(const EngineHostOptions& options)
 {
-    const auto plan = sql::planOf(options.edge.schema);
+    const Result<JobDescription> job = describeJob(options.edge.schema);
     std::string names;
     for (const SinkUri& sink : sinkSettingsOf(options).sinks) {
         names.append(names.empty() ? "" : ", ").append(sink.uri);
-        if (!plan.ok() || !*plan || (*plan)->outputs.size() == 1) continue;
+        if (!job.ok() || job->outputs.size() <= 1) continue;
         names += (sink.uri.find('?') == std::string::npos ? "?view=" : "&view=") + sink.output;
     }
     return names;

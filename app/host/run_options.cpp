@@ -6,6 +6,7 @@
 #include "app/host/pipeline_options.h"
 #include "app/host/program_paths.h"
 #include "app/host/state_memory.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/connectors/broker/broker_source.h"
 #include "engine/connectors/broker/feed_options.h"
 #include "engine/job/directory/sink_name.h"
@@ -232,7 +233,8 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
     const std::optional<FileOrder> order = named<FileOrder>(words.fileOrder);
     if (!order && !words.fileOrder.empty())
         return invalid("--file-order", words.fileOrder, "event-time, name, time or found");
-    if (order == FileOrder::kEventTime && edge.schema.timeField.empty() && !isPipeline(edge.schema))
+    if (order == FileOrder::kEventTime && edge.schema.timeField.empty()
+        && !traitsOf(edge.schema).declaresTables)
         return invalid("--file-order", words.fileOrder, "it together with --time");
     edge.doors = std::make_shared<SourceDoors>();
     edge.doors->files = makePosixFileTree();
@@ -454,7 +456,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     options.nodesGiven = words.nodes != 0;
     options.shardsGiven = words.shards != 0;
     FS_TRY_STATUS(chooseNodes(words, control));
-    control.shards = words.shards != 0 ? words.shards : isPipeline(schema) ? 4 : 16;
+    control.shards = words.shards != 0 ? words.shards : traitsOf(schema).defaultShards;
     control.policy = fitted(control.policy, words.retain, control.nodes);
     if (control.shards > kSlotCount) {
         return invalid("--shards", std::to_string(control.shards),

@@ -6,7 +6,6 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/whole_file.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/query/operator/operator_set.h"
 
 #include <algorithm>
 #include <cmath>
@@ -204,21 +203,20 @@ ui::ResultBars barsOf(const ResultTable& table, const OperatorPlan& plan, std::i
     return bars;
 }
 
-OperatorPlan planOf(const KeyedOperator& keyed, const std::string& name)
+// Of a view, only the name is set.
+OperatorPlan operatorNamed(const CompiledJob& job, const std::string& name)
 {
-    const auto* set = dynamic_cast<const OperatorSet*>(&keyed);
-    if (set == nullptr) {
-        OperatorPlan view;
-        if (std::ranges::count(viewNamesOf(keyed), name) > 0) view.name = name;
-        return view;
-    }
-    for (const OperatorPlan& plan : set->job().operators)
+    const JobDescription& parts = job.description();
+    for (const OperatorPlan& plan : parts.operators)
         if (plan.name == name) return plan;
-    return set->job().operators.front();
+    if (!parts.operators.empty()) return parts.operators.front();
+    OperatorPlan view;
+    if (std::ranges::count(parts.viewNames(), name) > 0) view.name = name;
+    return view;
 }
 
 struct StoredResults {
-    std::unique_ptr<KeyedOperator> keyed;
+    std::unique_ptr<CompiledJob> job;
     OperatorPlan plan;
     ResultTable table;
 };
@@ -227,17 +225,17 @@ Result<StoredResults> readStored(const std::string& data, const ui::ResultQuesti
 {
     PosixDisk disk;
     FS_TRY_STATUS(attachRepository(disk, data));
-    FS_TRY(auto keyed, operatorOf(disk, data));
-    const OperatorPlan plan = planOf(*keyed, question.name);
+    FS_TRY(auto job, storedJobOf(disk, data));
+    const OperatorPlan plan = operatorNamed(*job, question.name);
     ResultQuery query;
     query.name = plan.name;
     query.asOf = question.asOf;
     // A running engine removes segments meanwhile that no longer count.
-    Result<ResultTable> read = readResults(disk, data, *keyed, query);
+    Result<ResultTable> read = readResults(disk, data, *job, query);
     for (int again = 0; again < 3 && !read.ok() && read.error().code == Errc::kNotFound; ++again)
-        read = readResults(disk, data, *keyed, query);
+        read = readResults(disk, data, *job, query);
     if (!read.ok()) return read.error();
-    return StoredResults{std::move(keyed), plan, std::move(*read)};
+    return StoredResults{std::move(job), plan, std::move(*read)};
 }
 
 }  // namespace
@@ -278,7 +276,7 @@ Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQ
 {
     FS_TRY(StoredResults stored, readStored(data, question));
     ui::ResultRows answer = resultRowsOf(stored.table, stored.plan, question);
-    for (const std::string& name : viewNamesOf(*stored.keyed)) {
+    for (const std::string& name : stored.job->description().viewNames()) {
         if (name == stored.plan.name) answer.member = answer.operators.size();
         OperatorSnapshot& view = answer.operators.emplace_back();
         view.name = view.text = name;

@@ -6,7 +6,6 @@
 #include "engine/connectors/format/form_detection.h"
 #include "engine/connectors/format/record_parser.h"
 #include "engine/common/model/more_values.h"
-#include "engine/query/operator/operator_set.h"
 #include "engine/connectors/source/time_check.h"
 
 #include <algorithm>
@@ -133,7 +132,7 @@ Result<ui::StreamTrial> run(const FileStart& file, const ui::JobWords& words)
 {
     FS_TRY(const StreamSchema schema, schemaOf(file, words));
     FS_TRY(const Job job, jobOf(schema));
-    FS_TRY(const auto keyed, makeOperator(schema));
+    FS_TRY(const auto compiled, compileJob(schema));
     const OperatorPlan& plan = job.operators.front();
     const auto rows =
         static_cast<std::size_t>(kWindowsMax / (plan.timed() ? plan.spanMs / plan.everyMs : 1));
@@ -141,7 +140,7 @@ Result<ui::StreamTrial> run(const FileStart& file, const ui::JobWords& words)
     ui::StreamTrial trial;
     trial.absentField = batch.absentField;
     std::vector<std::unique_ptr<KeyedState>> states;
-    states.push_back(std::make_unique<KeyedState>(*keyed));
+    states.push_back(std::make_unique<KeyedState>(compiled->keyed()));
     std::int64_t timeMs = kNoTime;
     try {
         timeMs = applyRows(batch, *states.front(), trial);
@@ -153,7 +152,7 @@ Result<ui::StreamTrial> run(const FileStart& file, const ui::JobWords& words)
         trial.laterDisorder = furtherMs > std::max(trial.disorderMs, plan.latenessMs);
         trial.disorderMs = std::max(trial.disorderMs, furtherMs);
     }
-    ResultTable table(*keyed, std::move(states), 0, timeMs);
+    ResultTable table(*compiled, std::move(states), 0, timeMs);
     trial.results = resultRowsOf(table, plan, {});
     return trial;
 }

@@ -7,8 +7,8 @@
 #include "engine/common/env/real/process_stats.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/addresses.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/query/operator/operator_set.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/storage/spill/spill_store.h"
 #include "engine/common/wire/cluster_codec.h"
 
@@ -60,7 +60,7 @@ Status MachineNode::prepare(MachineDoor& door, const NodeJob& job)
     if (disk_.repository() == nullptr)
         FS_TRY_STATUS(
             bindRepository(disk_, options_.dataDirectory, job.repository, options_.cluster));
-    FS_TRY(operator_, makeJobOperator(job.schema));
+    FS_TRY(compiled_, compileJob(job.schema));
     witness_->clear();
     WitnessSlot* const slot = &witness_->slot(options_.id);
     CrashHandler::watchThisThread(slot);
@@ -96,13 +96,13 @@ Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
         if (life_->driver->changeLeader(life.incarnation, job.boxEnds).ok()) return {};
     }
     life_.reset();
-    if (!operator_) FS_TRY_STATUS(prepare(door, job));
+    if (!compiled_) FS_TRY_STATUS(prepare(door, job));
     NodeOptions options;
     options.node = options_.id;
     options.incarnation = life.incarnation;
     options.dataDirectory = options_.dataDirectory;
     options.operatorSpec = job.operatorSpec;
-    options.keyed = operator_.get();
+    options.job = compiled_.get();
     options.watch = operatorWatchOf(witness_->slot(options_.id));
     options.beat = &beat_;
     options.outputs = {job.stream != 0, job.sinkMode, job.stream, job.outputBytesMax};

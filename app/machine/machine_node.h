@@ -59,7 +59,7 @@ private:
     std::vector<OperatorMark> marks_;
     std::atomic<std::uint64_t> beat_{0};
     // Of the strand. The operator outlives every life: a thread of the disk may still load with it.
-    std::unique_ptr<KeyedOperator> operator_;
+    std::unique_ptr<CompiledJob> compiled_;
     std::unique_ptr<Life> life_;
     std::string failure_;  // said already
     std::uint64_t troubledFor_ = 0;  // seconds of this life

@@ -3,6 +3,7 @@
 #include "app/host/pipeline_options.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/job.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/format/source_kinds.h"
@@ -96,8 +97,8 @@ std::string shuffleAdvice(const StreamSchema& schema, const std::string& uri,
     if (!isBrokerUri(uri)) return {};
     if (declared.field.empty())
         return "if " + uri + " is already partitioned by the key, declare that with "
-               + (isPipeline(schema) ? "the table option partitioned_by" : "?partitioned-by=FIELD");
-    if (isPipeline(schema)) return {};
+               + std::string(traitsOf(schema).partitioningOption);
+    if (!traitsOf(schema).recordsHaveKey) return {};
     return "partitioned-by=" + declared.field
            + " has no effect: it must name a field of the key, and all sources must be "
              "partitioned alike";

@@ -5,6 +5,7 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -117,8 +118,9 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
 {
     constexpr std::int64_t kLongDays = 30;
     std::vector<std::string> notes;
-    const Job job = jobOf(schema).value();
-    if (job.isPipeline()) return notes;
+    const Result<JobDescription> described = describeJob(schema);
+    if (!described.ok()) return notes;
+    const JobDescription& job = *described;
     for (const OperatorPlan& plan : job.operators) {
         const std::int64_t days = (plan.spanMs + plan.latenessMs) / kDayMs;
         if (plan.kind == OperatorKind::kSession && plan.spanMs >= kLongDays * kDayMs)
@@ -127,7 +129,7 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
                               "or when the source ends: until then its key stays in memory and "
                               "the sink receives nothing, "
                               "unless you add &early=1h; `results` also shows open sessions");
-        if (plan.timed() && plan.keepMs == kNeverMs && !ends && !job.isPipeline())
+        if (plan.timed() && plan.keepMs == kNeverMs && !ends)
             notes.push_back("operator " + plan.name
                             + ": its final rows stay on disk indefinitely for `results`: "
                               "limit this with &keep=7d, or use &keep=0 to write them only to the "

@@ -9,6 +9,7 @@
 #include "engine/connectors/sink/real/targets.h"
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/pipeline/table/stored_plan.h"
@@ -93,7 +94,7 @@ Result<SqlJob> jobOfPlan(sql::Plan plan)
     }
     job.schema = sql::schemaOfPlan(sql::redactedPlan(plan), std::move(sources), idleMs);
     FS_TRY_STATUS(jobOf(job.schema));
-    FS_TRY_STATUS(sql::planOf(job.schema));
+    FS_TRY_STATUS(describeJob(job.schema));
     job.plan = std::move(plan);
     return job;
 }

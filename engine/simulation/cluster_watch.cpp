@@ -23,9 +23,9 @@ ClusterWatch::ClusterWatch(World& world, Disk& disk, DataDirectory dataDirectory
       dataDirectory_(std::move(dataDirectory)),
       shape_(shape),
       stream_(stream),
-      operator_(operatorFor(stream, shape)),
-      ledger_(*operator_, stream.deadKeys),
-      checkpoints_(violations_, *operator_, ledger_, disk_, dataDirectory_),
+      job_(compileJob(stream.schema, shape.frameOutputBytes).value()),
+      ledger_(*job_, stream.deadKeys),
+      checkpoints_(violations_, job_->keyed(), ledger_, disk_, dataDirectory_),
       memory_(violations_, shape_, stream_),
       progress_(violations_, deadline)
 {
@@ -77,7 +77,7 @@ void ClusterWatch::checkEnd()
     replacement_.checkEnd();
     checkDisk(true);
     if (stream_.pipeline)
-        return checkStages({ledger_.stages(), *operator_, stream_, shape_.sink}, disk_,
+        return checkStages({ledger_.stages(), *job_, stream_, shape_.sink}, disk_,
                            dataDirectory_, violations_);
     records_.checkResults(disk_, dataDirectory_, stream_);
 }

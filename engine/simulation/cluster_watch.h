@@ -105,15 +105,15 @@ private:
     const RandomStream& stream_;
     Life life_;
     Violations violations_;
-    std::unique_ptr<KeyedOperator> operator_;
+    std::unique_ptr<CompiledJob> job_;
     FrameLedger ledger_;
-    RecordChecker records_{violations_, *operator_, ledger_};
+    RecordChecker records_{violations_, *job_, ledger_};
     SourceChecker source_{violations_};
     OwnershipChecker ownership_{violations_};
     CheckpointChecker checkpoints_;
     RebuildChecker rebuild_{violations_};
     ReplacementChecker replacement_{violations_};
-    OutputsChecker outputs_{violations_, *operator_};
+    OutputsChecker outputs_{violations_, *job_};
     MemoryChecker memory_;
     ProgressChecker progress_;
     ShardEvents events_;

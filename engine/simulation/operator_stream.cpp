@@ -194,12 +194,12 @@ std::int64_t readStream(const RandomStream& stream,
     return timeMs + jobOf(stream.schema)->reachMs();
 }
 
-ResultTable referenceResults(const RandomStream& stream, const KeyedOperator& keyed,
+ResultTable referenceResults(const RandomStream& stream, const CompiledJob& job,
                              std::size_t member, std::optional<Offset> asOf,
                              const LoggedTimes& logged)
 {
     std::vector<std::unique_ptr<KeyedState>> states;
-    KeyedState& state = *states.emplace_back(std::make_unique<KeyedState>(keyed));
+    KeyedState& state = *states.emplace_back(std::make_unique<KeyedState>(job.keyed()));
     std::int64_t timeMs = kNoTime;
     const std::int64_t reachMs = jobOf(stream.schema)->reachMs();
     const std::int64_t endMs = readStream(stream, [&](RecordView record) {
@@ -218,7 +218,7 @@ ResultTable referenceResults(const RandomStream& stream, const KeyedOperator& ke
     });
     if (!asOf) timeMs = endMs;
     state.passTime(timeMs, 0, nullptr);
-    return {keyed, std::move(states), member, timeMs};
+    return {job, std::move(states), member, timeMs};
 }
 
 }  // namespace foreshard::sim

@@ -29,7 +29,7 @@ std::int64_t readStream(const RandomStream& stream,
                         const std::function<void(const RecordView&)>& visit);
 
 // Of one of its operators, behind the end or in front of `asOf`.
-ResultTable referenceResults(const RandomStream& stream, const KeyedOperator& keyed,
+ResultTable referenceResults(const RandomStream& stream, const CompiledJob& job,
                              std::size_t member, std::optional<Offset> asOf = {},
                              const LoggedTimes& logged = {});
 

@@ -3,7 +3,6 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/sql/compile.h"
@@ -294,13 +293,6 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     addReference(drawn, plan, tablesOf(stream, plan, rows));
     stream.pipeline = std::make_shared<const DrawnPipeline>(std::move(drawn));
     return stream;
-}
-
-std::unique_ptr<KeyedOperator> operatorFor(const RandomStream& stream, const ClusterShape& shape)
-{
-    if (shape.frameOutputBytes == 0) return makeJobOperator(stream.schema).value();
-    return sql::PipelineOperator::make(*sql::planOf(stream.schema).value(), shape.frameOutputBytes)
-        .value();
 }
 
 sql::OpenLookup simulatedLookup(std::uint64_t seed, std::uint32_t failuresPerMille)

@@ -2,7 +2,6 @@
 // A SQL job and its input, drawn from a seed. Its reference is a LocalRun of the rows as one block:
 // no parser, frame, shard or checkpoint takes part in it. Other tests check the operators.
 #include "engine/query/pipeline/steps/step_chain.h"
-#include "engine/query/state/keyed_operator.h"
 #include "engine/simulation/cluster_shape.h"
 #include "engine/simulation/random_stream.h"
 #include "engine/simulation/simulation.h"
@@ -40,9 +39,6 @@ struct DrawnPipeline {
 // Also makes `shape` smaller, because every stage multiplies the work.
 RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape,
                           const SimulationOptions& options);
-
-// The operator that the engine has for any drawn stream.
-std::unique_ptr<KeyedOperator> operatorFor(const RandomStream& stream, const ClusterShape& shape);
 
 // A table of whole numbers with up to two matches for a key, which is unavailable now and then.
 sql::OpenLookup simulatedLookup(std::uint64_t seed, std::uint32_t failuresPerMille);

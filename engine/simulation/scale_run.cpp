@@ -1,7 +1,6 @@
 #include "engine/simulation/scale_run.h"
 
 #include "engine/job/archive/results.h"
-#include "engine/query/operator/operator_set.h"
 #include "engine/simulation/partitions/partition_scale.h"
 #include "engine/simulation/sim_edges.h"
 #include "engine/common/wire/codec.h"
@@ -270,9 +269,9 @@ private:
         Keys keys(options_);
         for (std::uint64_t i = 0; i < report_.records; ++i)
             ++wanted[keys.next()];
-        FS_TRY(const auto keyed, makeOperator(engineOptions().schema));
+        FS_TRY(const auto job, compileJob(engineOptions().schema));
         FS_TRY(const ResultTable table,
-               readResults(operator_.disk, edges_->dataDirectory(), *keyed));
+               readResults(operator_.disk, edges_->dataDirectory(), *job));
         std::vector<Cell> cells;
         for (std::size_t row = 0; row < table.size(); ++row) {
             table.cells(row, cells);

@@ -20,6 +20,16 @@ inline std::unique_ptr<KeyedOperator> operatorFor(const std::string& aggregates)
     return makeOperator(schema).value();
 }
 
+inline const CompiledJob& plainJob()
+{
+    static const std::unique_ptr<CompiledJob> plain = [] {
+        StreamSchema schema;
+        schema.valueField = "value";
+        return compileJob(schema).value();
+    }();
+    return *plain;
+}
+
 inline const KeyedOperator& plainOperator()
 {
     static const std::unique_ptr<KeyedOperator> plain = operatorFor("");
@@ -87,12 +97,12 @@ inline std::vector<TotalsRow> rowsOf(const std::vector<const KeyedState*>& shard
 // What the plain operator makes of such records.
 inline ResultTable tableOf(const std::vector<std::pair<Bytes, double>>& records)
 {
-    auto state = std::make_unique<KeyedState>(plainOperator());
+    auto state = std::make_unique<KeyedState>(plainJob().keyed());
     for (const auto& [key, value] : records)
         state->apply(recordOf(key, value), nullptr);
     std::vector<std::unique_ptr<KeyedState>> shards;
     shards.push_back(std::move(state));
-    return {plainOperator(), std::move(shards)};
+    return {plainJob(), std::move(shards)};
 }
 
 }  // namespace foreshard::test

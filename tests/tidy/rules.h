@@ -39,6 +39,9 @@ void checkClassSizes(const Files& files, Found& found);
 // search for a value, such as a path or a flag, and for the end of a line.
 void checkMessageMatching(const Files& files, Found& found);
 
+// job_kind_rules.cpp: only the listed files ask whether flags or SQL defined a job.
+void checkJobKinds(const Files& files, Found& found);
+
 // text_rules.cpp
 void checkBannedWords(const Files& files, Found& found);
 // Words that were given up for those of the field; the glossary is in docs/concepts/overview.md.

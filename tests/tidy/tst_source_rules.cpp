@@ -36,6 +36,7 @@ constexpr std::array kRules = {
     Rule{"line widths", checkLineWidths},
     Rule{"function lengths", checkFunctionLengths},
     Rule{"class sizes", checkClassSizes},
+    Rule{"job kinds", checkJobKinds},
     Rule{"banned words", checkBannedWords},
     Rule{"old words", checkOldWords},
     Rule{"message matching", checkMessageMatching},
@@ -158,6 +159,7 @@ private Q_SLOTS:
     void message_searchedForWords_isReported();
     void header_withoutPragmaOnce_isReported();
     void source_thatNobodyBuilds_isReported();
+    void jobKind_outsideAFactory_isReported();
     void tree_follows_data();
     void tree_follows();
     void exceptions_stillExcuseSomething();
@@ -462,6 +464,14 @@ void SourceRulesTest::source_thatNobodyBuilds_isReported()
              std::size_t{1});
     QCOMPARE(count(checkListedInCMake, {list, makeSourceFile("engine/c/b.cpp", "")}),
              std::size_t{1});
+}
+
+void SourceRulesTest::jobKind_outsideAFactory_isReported()
+{
+    const std::string asks = "auto plan = sql::planOf(schema);\n";
+    QCOMPARE(count(checkJobKinds, "engine/dataflow/node/a.cpp", asks), 1U);
+    QCOMPARE(count(checkJobKinds, "engine/query/compiled/compiled_job.cpp", asks), 0U);
+    QCOMPARE(count(checkJobKinds, "app/cli/a.cpp", "dynamic_cast<const OperatorSet*>(p);\n"), 1U);
 }
 
 void SourceRulesTest::tree_follows_data()

@@ -1,5 +1,6 @@
 #include "ui/views/correlation_start.h"
 
+#include "engine/common/model/job_traits.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
@@ -167,8 +168,9 @@ void CorrelationStart::refresh()
 {
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!snapshot || !isVisible()) return;
-    findChild<QLabel*>()->setText(introduction(snapshot->stages.empty()));
-    tables_->itemAt(0)->widget()->setVisible(snapshot->stages.empty());
+    const bool byKey = traitsOfStages(snapshot->stages.size()).supports(JobCommand::kLocateKey);
+    findChild<QLabel*>()->setText(introduction(byKey));
+    tables_->itemAt(0)->widget()->setVisible(byKey);
     const bool can = static_cast<bool>(bridge_.insight().verify);
     if (can != check_->isVisibleTo(this)) {
         check_->setVisible(can);

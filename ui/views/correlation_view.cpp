@@ -1,5 +1,6 @@
 #include "ui/views/correlation_view.h"
 
+#include "engine/common/model/job_traits.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/models/locate_hits_model.h"
 #include "ui/theme/formatting.h"
@@ -91,7 +92,8 @@ CorrelationView::CorrelationView(EngineBridge& bridge, const Theme& theme, QWidg
 // The records of a SQL job have no key.
 void CorrelationView::followJob()
 {
-    const bool keyed = !bridge_.snapshot() || bridge_.snapshot()->stages.empty();
+    const SnapshotPtr& now = bridge_.snapshot();
+    const bool keyed = !now || traitsOfStages(now->stages.size()).supports(JobCommand::kLocateKey);
     mode_->setEnabled(keyed);
     if (!keyed) mode_->setCurrentIndex(kKeyMode + 1);
 }

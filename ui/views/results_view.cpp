@@ -1,5 +1,6 @@
 #include "ui/views/results_view.h"
 
+#include "engine/common/model/job_traits.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
@@ -156,7 +157,8 @@ void ResultsView::followInsight()
 
 bool ResultsView::showsViews() const
 {
-    return bridge_.snapshot() && !bridge_.snapshot()->stages.empty();
+    const SnapshotPtr& now = bridge_.snapshot();
+    return now && traitsOfStages(now->stages.size()).supports(JobCommand::kResultsOfView);
 }
 
 void ResultsView::search(const QString& words)

@@ -4,13 +4,13 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_rules.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/migration/migration.h"
-#include "engine/query/pipeline/plan_codec.h"
-#include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 #include <QDir>
 #include <QRegularExpression>
@@ -41,7 +41,7 @@ std::string otherSettingsOf(const StreamSchema& schema)
         text += formatConfigLine("type", {Kind::kString, {schema.typeField}}) + '\n';
     if (schema.recordBytesMax != StreamSchema{}.recordBytesMax)
         text += "record-max = " + std::to_string(schema.recordBytesMax) + '\n';
-    if (isPipeline(schema)) return text;
+    if (traitsOf(schema).declaresTables) return text;
     ConfigValue options{Kind::kList, {}};
     for (const NamedSource& source : schema.sources)
         for (const std::string& option : source.options)
@@ -49,9 +49,9 @@ std::string otherSettingsOf(const StreamSchema& schema)
     return options.texts.empty() ? text : text + formatConfigLine("set", options) + '\n';
 }
 
-bool writesSinkTable(const sql::Output& output)
+bool writesSinkTable(const NamedOutput& output)
 {
-    return !output.materialized && sql::goesToSink(output);
+    return !output.materialized && output.goesToSink;
 }
 
 }  // namespace
@@ -104,11 +104,11 @@ Result<ui::JobDraft> draftOfDirectory(const std::string& data)
     if (draft.sources.empty()) draft.sources = {schema.source};
     for (const OperatorText& one : schema.operators)
         draft.job.operation.append(draft.job.operation.empty() ? "" : "\n").append(one.text);
-    FS_TRY(const auto plan, sql::planOf(schema));
-    if (plan)
-        draft = {.text = draft.text, .name = draft.name, .data = draft.data, .query = plan->text};
+    FS_TRY(const JobDescription job, describeJob(schema));
+    if (!job.query.empty())
+        draft = {.text = draft.text, .name = draft.name, .data = draft.data, .query = job.query};
     // The first sinks are those of the INSERT statements, which the SQL names itself.
-    auto inserts = plan ? std::ranges::count_if(plan->outputs, writesSinkTable) : 0;
+    auto inserts = std::ranges::count_if(job.outputs, writesSinkTable);
     FS_TRY(const auto sinks, boundSinks(disk, data));
     for (const auto& [slot, sink] : sinks)
         if (inserts-- <= 0) draft.sinks.push_back(sinkWords(sink.uri, sink.mode));

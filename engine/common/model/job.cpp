@@ -407,7 +407,7 @@ std::uint32_t stageCountOf(const StreamSchema& schema)
 
 std::int64_t Job::reachMs() const
 {
-    if (isPipeline()) return operators.front().spanMs;
+    if (stages > 0) return operators.front().spanMs;
     std::int64_t reach = 0;
     constexpr std::int64_t kClockChangeMaxMs = 3 * std::int64_t{3'600'000};
     for (const OperatorPlan& plan : operators) {
@@ -446,7 +446,7 @@ Result<Job> jobOf(const StreamSchema& schema)
             "a job supports up to 16 operators and 16 sources: run the others with another --data"};
     Job job;
     FS_TRY_STATUS(addSources(job, schema));
-    if (isPipeline(schema)) return withPipeline(std::move(job), schema);
+    if (stageCountOf(schema) > 0) return withPipeline(std::move(job), schema);
     job.fields.required = schema.aggregates.empty() && !schema.valueField.empty();
     if (job.fields.required) job.fields.numbers = {schema.valueField};
     if (schema.operators.empty()) FS_TRY_STATUS(addOperator(job, schema, {"aggregate"}));
@@ -497,7 +497,7 @@ Result<StreamSchema> schemaOfSource(const StreamSchema& schema, std::size_t sour
 
 std::vector<std::string> keyFieldsOf(const StreamSchema& schema)
 {
-    if (isPipeline(schema)) return {};
+    if (stageCountOf(schema) > 0) return {};
     if (schema.keyField.find(',') != std::string::npos) return namesIn(schema.keyField);
     return {schema.keyField.empty() ? "key" : schema.keyField};
 }

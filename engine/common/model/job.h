@@ -117,8 +117,6 @@ struct Job {
     // may have a time field.
     std::uint32_t stages = 0;
 
-    bool isPipeline() const { return stages > 0; }
-
     // So far behind the latest event time everything is closed; 0: nothing goes by event time.
     std::int64_t reachMs() const;
     // The records of a key may be dealt out to several shards.
@@ -134,7 +132,6 @@ Result<Job> jobOf(const StreamSchema& schema);
 std::string pipelineText(std::size_t stages, std::int64_t reachMs, std::int64_t idleMs = 0);
 // Job::stages, without building the job.
 std::uint32_t stageCountOf(const StreamSchema& schema);
-inline bool isPipeline(const StreamSchema& schema) { return stageCountOf(schema) > 0; }
 
 // Only name, text, kind, file and config of what `--operator` says.
 Result<OperatorPlan> outlineOf(const std::string& text);

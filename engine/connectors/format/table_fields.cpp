@@ -1,6 +1,7 @@
 #include "engine/connectors/format/table_fields.h"
 
 #include "engine/common/model/job.h"
+#include "engine/common/model/job_traits.h"
 
 #include <algorithm>
 
@@ -8,7 +9,7 @@ namespace foreshard {
 
 std::optional<TableFields> TableFields::of(const StreamSchema& schema, std::size_t source)
 {
-    if (!isPipeline(schema)) return std::nullopt;
+    if (!traitsOf(schema).declaresTables) return std::nullopt;
     TableFields table;
     const std::string prefix = std::to_string(source) + ':';
     for (const std::string& field : schema.operators.front().texts) {

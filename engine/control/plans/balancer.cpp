@@ -1,5 +1,6 @@
 #include "engine/control/plans/balancer.h"
 
+#include "engine/common/model/job_traits.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/storage/control_log/unsettled.h"
 #include "engine/control/plans/plan_commands.h"
@@ -163,7 +164,7 @@ std::optional<Balancer::Draft> relief(const ControlView& view, const LoadTracker
         return Balancer::Draft{PlanCommand{std::move(split)}, after,
                                "split " + std::to_string(shard.value)};
     }
-    if (view.assignment.stages > 0) return std::nullopt;  // a stage cannot spread a key
+    if (!traitsOfStages(view.assignment.stages).supports(JobCommand::kIsolate)) return std::nullopt;
     // Only a whole key can be named.
     const Bytes& key = edge.hottestKey;
     if (key.empty() || key.size() >= kHottestKeyBytesMax) return std::nullopt;

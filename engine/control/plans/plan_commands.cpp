@@ -1,6 +1,7 @@
 #include "engine/control/plans/plan_commands.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/plans/undo.h"
 #include "engine/common/model/key_hash.h"
@@ -67,11 +68,7 @@ Result<PlanCommands::Outcome> withEachStep(Result<PlanCommands::Outcome> outcome
 Status mayIsolate(const AssignmentState& assignment, const IsolateCommand& isolate)
 {
     constexpr std::uint32_t kOverMax = 64;
-    if (assignment.stages > 0) {
-        return Error{Errc::kUnsupported,
-                     "isolate is not available for a SQL job: each stage has its own key: "
-                     "split the busy shard instead"};
-    }
+    FS_TRY_STATUS(traitsOfStages(assignment.stages).check(JobCommand::kIsolate));
     if (isolate.over <= kOverMax) return {};
     return Error{Errc::kInvalid, "isolate: " + std::to_string(isolate.over)
                                      + " shards are too many for one key: use 1 to "
@@ -191,7 +188,7 @@ Result<PlanCommands::Outcome> PlanCommands::split(SplitCommand split) const
     if (hot) {
         outcome.text += "; " + std::to_string(hottest / 10'000)
                         + " % of its load comes from one or a few keys and cannot be split";
-        if (view_.assignment.stages == 0)
+        if (traitsOfStages(view_.assignment.stages).supports(JobCommand::kIsolate))
             outcome.text += ": `isolate KEY --over 2` spreads a key over shards";
     }
     return outcome;
@@ -394,7 +391,7 @@ Result<PlanCommands::Outcome> PlanCommands::rescale(std::uint32_t shards) const
     }
     FS_TRY(std::vector<PlanStep> steps, planner_.rescale(shards));
     const std::string wanted =
-        count(shards, "shard") + (view_.assignment.stages > 0 ? " per stage" : "");
+        count(shards, "shard").append(traitsOfStages(view_.assignment.stages).shardCountSuffix);
     if (steps.empty()) return Outcome{"there are already " + wanted};
     FS_TRY_STATUS(mayReslot(view_.assignment));  // or the first step would end the plan
     return opened(std::move(steps), "rescale to " + wanted);

@@ -23,7 +23,7 @@ Status writeAndCompact(SpillStore& store, Disk& disk, Compaction* compaction)
 }  // namespace
 
 ManagedState::ManagedState(NodeContext& context)
-    : context_(context), state_(std::make_unique<KeyedState>(context.keyed))
+    : context_(context), state_(std::make_unique<KeyedState>(context.job.keyed()))
 {
 }
 

@@ -58,7 +58,7 @@ Status NodeDriver::start()
         options_.incarnation,
         options_.dataDirectory,
         options_.operatorSpec,
-        *options_.keyed,
+        *options_.job,
         options_.windowBytes,
         options_.watch,
         *store_,
@@ -66,7 +66,7 @@ Status NodeDriver::start()
         outputLatency_,
         clock_,
         applying_.costs,
-        applying_.applier,
+        *applying_.applier,
         [this](const char* to, const Message& message) { say(to, message); },
         [this](const Error& error) { fail(error); },
         [this](std::function<void()> piece, Instant deadline) {
@@ -251,7 +251,7 @@ void NodeDriver::onAssign(const Assign& assign)
     std::uint64_t bytes = 0;
     for (const CheckpointInfo& info : assign.chain)
         bytes += info.bytes + info.spilledBytes;
-    auto load = [&disk = env_.disk, data = options_.dataDirectory, &keyed = *options_.keyed,
+    auto load = [&disk = env_.disk, data = options_.dataDirectory, &keyed = options_.job->keyed(),
                  chain = assign.chain, outputs = options_.outputs.on || assign.stage > 0,
                  spill = options_.spill] {
         return restoreShard(disk, data, keyed, chain, outputs, spill);
@@ -275,7 +275,7 @@ void NodeDriver::beginBirth(const ShardAssignment& child, const CheckpointInfo& 
     assign.epoch = child.epoch;
     assign.stage = child.stage;
     assign.chain = {first};
-    auto load = [&keyed = *options_.keyed, keys = first.keys, state, spill = options_.spill,
+    auto load = [&keyed = options_.job->keyed(), keys = first.keys, state, spill = options_.spill,
                  &disk = env_.disk] {
         RestoredShard restored;
         restored.state = std::make_unique<KeyedState>(keyed);

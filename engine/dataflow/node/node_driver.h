@@ -26,7 +26,7 @@ struct NodeOptions {
     std::uint32_t incarnation = 1;  // grows with every start of this node in one run of the engine
     std::string dataDirectory;
     OperatorSpec operatorSpec;
-    const KeyedOperator* keyed = nullptr;   // not null; outlives the node
+    const CompiledJob* job = nullptr;       // not null; outlives the node
     std::uint64_t windowBytes = 1U << 20U;  // of one shard's frames, on their way to the node
     OperatorWatch watch = {};
     std::atomic<std::uint64_t>* beat = nullptr;  // grows with every tick; null: nobody looks
@@ -85,11 +85,14 @@ private:
     LatencyHistogram outputLatency_;
     WorkClock clock_;
     struct Applying {
-        explicit Applying(const OperatorSpec& spec) : applier(spec, costs) {}
+        explicit Applying(const NodeOptions& options)
+            : applier(options.job->makeApplier(options.operatorSpec, costs))
+        {
+        }
         CostMeter costs;
-        FrameApplier applier;
+        std::unique_ptr<FrameApplier> applier;
         RecentMessages recent;
-    } applying_{options_.operatorSpec};
+    } applying_{options_};
     std::unique_ptr<CheckpointStore> store_;
     std::optional<NodeContext> context_;
     std::map<ShardId, std::unique_ptr<ShardRunner>> shards_;

@@ -1,19 +1,16 @@
 #include "engine/dataflow/node/shard_outputs.h"
 
-#include "engine/query/pipeline/stage/pipeline_operator.h"
-
 namespace foreshard {
 
-ShardOutputs::ShardOutputs(const OutputOptions& options, const KeyedOperator& keyed, NodeId node,
+ShardOutputs::ShardOutputs(const OutputOptions& options, const CompiledJob& job, NodeId node,
                            const Assign& assign, Send send, LatencyHistogram& latency)
-    : send_(std::move(send)), latency_(latency), stage_(keyed.isPipeline() ? assign.stage : 0)
+    : send_(std::move(send)), latency_(latency), stage_(assign.stage)
 {
-    const sql::PipelineOperator* const pipeline = sql::pipelineOf(keyed);
-    const auto to = pipeline != nullptr ? pipeline->destinationOf(stage_) : sql::Destination::kSink;
-    if (to == sql::Destination::kEdge) {
+    const OutputRoute route = job.routeOf(stage_);
+    if (route.to == OutputRoute::To::kEdge) {
         const std::uint64_t bytesMax = 2 * options.pendingBytesMax;
         owed_.reset(new Owed{{}, OutputCore(SinkMode::kImmediate, bytesMax, bytesMax), true});
-    } else if (to == sql::Destination::kSink && options.on) {
+    } else if (route.to == OutputRoute::To::kSink && options.on) {
         owed_.reset(new Owed{{}, OutputCore(options.mode, options.pendingBytesMax)});
     } else {
         return;
@@ -23,9 +20,8 @@ ShardOutputs::ShardOutputs(const OutputOptions& options, const KeyedOperator& ke
     head.stream = options.stream;
     head.shard = assign.shard;
     head.epoch = assign.epoch;
-    if (pipeline != nullptr) head.columns = pipeline->columnLinesOf(stage_);
-    for (const std::string& column : keyed.columns())
-        head.columns += (head.columns.empty() ? "" : "\n") + column;
+    head.columns = route.columns;
+    owed_->ordered = route.ordered;
 }
 
 Status ShardOutputs::restore(BytesView packed, FrameNo n, Instant now)
@@ -36,22 +32,12 @@ Status ShardOutputs::restore(BytesView packed, FrameNo n, Instant now)
     return {};
 }
 
-void ShardOutputs::begin()
-{
-    if (owed_) owed_->packer.clear();
-}
-
-void ShardOutputs::setPacked(std::uint32_t rows, Bytes packed)
-{
-    if (owed_) owed_->ofStage = {.rows = rows, .packed = std::move(packed)};
-}
-
 void ShardOutputs::applied(FrameNo n, Instant now, Instant dueAt)
 {
     if (!owed_) return;
-    const std::uint32_t rows = owed_->packer.count() + std::exchange(owed_->ofStage.rows, 0);
+    auto [rows, packed] = owed_->rows.release();
     if (rows == 0) return;
-    owed_->core.add(n, rows, stage_ > 0 ? std::move(owed_->ofStage.packed) : owed_->packer.take());
+    owed_->core.add(n, rows, std::move(packed));
     if (dueAt.nanos > 0 && !owed_->toEdge) owed_->measured.push_back({n, rows, dueAt});
     sendMore(now);
 }
@@ -71,7 +57,7 @@ bool ShardOutputs::wantsCheckpoint() const
 
 bool ShardOutputs::drainForBoundary()
 {
-    if (!owed_ || stage_ == 0) return true;
+    if (!owed_ || !owed_->ordered) return true;
     owed_->draining = owed_->core.count() > 0;
     return !owed_->draining;
 }

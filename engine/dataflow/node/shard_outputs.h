@@ -7,8 +7,7 @@
 #include "engine/common/env/env.h"
 #include "engine/common/model/message.h"
 #include "engine/dataflow/node/output_core.h"
-#include "engine/query/state/row_taker.h"
-#include "engine/common/wire/output_codec.h"
+#include "engine/query/compiled/compiled_job.h"
 
 #include <deque>
 #include <functional>
@@ -18,8 +17,6 @@
 
 namespace foreshard {
 
-class KeyedOperator;
-
 struct OutputOptions {
     bool on = false;
     SinkMode mode = SinkMode::kCommitted;
@@ -27,22 +24,18 @@ struct OutputOptions {
     std::uint64_t pendingBytesMax = 4U << 20U;  // per shard; when full, it applies no frame
 };
 
-class ShardOutputs : private RowTaker {
+class ShardOutputs {
 public:
     using Send = std::function<void(const char* to, const Message&)>;
 
     // `latency`: from when records were due to when the sink had their outputs; outlives it.
-    ShardOutputs(const OutputOptions& options, const KeyedOperator& keyed, NodeId node,
+    ShardOutputs(const OutputOptions& options, const CompiledJob& job, NodeId node,
                  const Assign& assign, Send send, LatencyHistogram& latency);
 
     // Loads the outputs that the checkpoint at frame n holds: the sink had not confirmed them.
     Status restore(BytesView packed, FrameNo n, Instant now);
-    // A frame begins, or begins again after a failed try; rows() takes each of its rows; then the
-    // frame is applied.
-    void begin();
-    RowTaker* rows() { return owed_ ? this : nullptr; }
-    // Instead of rows(), for a stage of a pipeline.
-    void setPacked(std::uint32_t rows, Bytes packed);
+    // Collects the output of a frame until applied(). Null without a receiver.
+    FrameRows* rows() { return owed_ ? &owed_->rows : nullptr; }
     std::uint32_t stage() const { return stage_; }
     // `dueAt`: when the frame's first record was due; 0: nobody measures it.
     void applied(FrameNo n, Instant now, Instant dueAt = {});
@@ -71,10 +64,6 @@ public:
     Bytes pack() const { return owed_ ? owed_->core.pack() : Bytes{}; }
 
 private:
-    void take(Offset offset, BytesView key, const std::vector<Cell>& row) override
-    {
-        owed_->packer.add(offset, key, row);
-    }
     void sendMore(Instant now);
     void measureTaken(Instant now);
 
@@ -89,8 +78,8 @@ private:
         OutputCore core;
         bool toEdge = false;
         bool draining = false;
-        OutputPacker packer = {};
-        OutputCore::Pending ofStage = {};    // see setPacked()
+        bool ordered = false;  // see OutputRoute
+        FrameRows rows = {};
         std::deque<Measured> measured = {};  // those of core that were applied here
     };
 

@@ -3,7 +3,6 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/common/base/mutant.h"
 #include "engine/query/state/state_spill.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/common/wire/column_codec.h"
 
 #include <algorithm>
@@ -79,7 +78,7 @@ ShardRunner::ShardRunner(NodeContext& context, Assign assign)
             Nanos{std::chrono::milliseconds(assigned_.intervalMs)}, context.env.strand.now()),
       state_(context),
       guard_(context.operatorSpec, context.watch, assigned_),
-      outputs_(context.outputs, context.keyed, context.node, assigned_, context.send,
+      outputs_(context.outputs, context.job, context.node, assigned_, context.send,
                context.outputLatency),
       began_(context.env.strand.now()),
       loaded_(began_)
@@ -499,9 +498,10 @@ void ShardRunner::onQuarantined(const Quarantined& quarantined)
 
 bool ShardRunner::tryRecords(const SharedFrame& frame)
 {
-    const auto done = context_.applier.apply(frame, {*state_, guard_, outputs_});
+    const auto done =
+        context_.applier.apply(frame, {*state_, guard_, outputs_.stage(), outputs_.rows()});
     if (!done) return false;
-    passTime(frame.header);
+    passTime(frame.header, done->timersLeft);
     if (!state_.maintain()) return false;
     // Columnar frames show that every machine of the cluster can read row files.
     if (isColumnar(frame.records)) spillFinalRows(context_, assigned_, *state_);
@@ -513,15 +513,14 @@ bool ShardRunner::tryRecords(const SharedFrame& frame)
     return true;
 }
 
-void ShardRunner::passTime(const FrameHeader& frame)
+void ShardRunner::passTime(const FrameHeader& frame, std::uint32_t timers)
 {
     if (frame.timers > 0) timers_.streamTimeMs = frame.eventTimeMs;
-    if (frame.timers == 0 || context_.keyed.isPipeline()) return;  // a stage fires its own
+    if (timers == 0) return;
     // What closing costs is forecast by itself, and no part of what a record costs.
     const bool closes = nextTimerMs(*state_) <= frame.eventTimeMs;
     const Nanos records = closes ? context_.clock.lap() : Nanos{0};
-    timers_.fired +=
-        state_->passTime(frame.eventTimeMs, frame.lastOffset, outputs_.rows(), frame.timers);
+    timers_.fired += state_->passTime(frame.eventTimeMs, frame.lastOffset, outputs_.rows(), timers);
     state_->beginFrame();  // forgets the keys that are spent
     if (!closes) return;
     timers_.firedNanos += context_.clock.lap().count();
@@ -558,8 +557,7 @@ NodeShardReport ShardRunner::report() const
     report.intervalMs = intervalMsOf(core_);
     outputs_.describe(report);
     report.unborn = seam_->isUnborn();
-    if (assigned_.stage > 0) report.stage = sql::stageFiguresOf(*state_);
-    if (!context_.keyed.isPipeline()) report.operators = state_->figures();
+    context_.job.reportFigures(*state_, assigned_.stage, report);
     report.timers = timers_;
     state_->timers().describe(report.timers);
     const bool lately = context_.env.strand.now() - newestApplied_ < kQuiet;

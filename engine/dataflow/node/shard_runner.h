@@ -2,19 +2,18 @@
 // ShardRunner carries out one shard on a node: it restores the state, applies frames, stores
 // checkpoints and says what happened. The decisions are ShardCore's. Lives on the node's strand.
 #include "engine/common/base/latency_histogram.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/frame.h"
 #include "engine/common/model/message.h"
 #include "engine/common/model/operator_spec.h"
-#include "engine/dataflow/node/frame_applier.h"
 #include "engine/dataflow/node/managed_state.h"
 #include "engine/dataflow/node/shard_core.h"
 #include "engine/dataflow/node/shard_outputs.h"
 #include "engine/dataflow/node/shard_seam.h"
 #include "engine/dataflow/node/work_clock.h"
 #include "engine/query/operator/cost_meter.h"
-#include "engine/query/state/keyed_operator.h"
 #include "engine/query/operator/operator_guard.h"
 
 #include <functional>
@@ -33,7 +32,7 @@ struct NodeContext {
     std::uint32_t incarnation = 0;
     std::string dataDirectory;
     OperatorSpec operatorSpec;
-    const KeyedOperator& keyed;
+    const CompiledJob& job;
     std::uint64_t windowBytes = 0;
     OperatorWatch watch;
     CheckpointStore& store;
@@ -125,7 +124,7 @@ private:
     // records is quarantined.
     bool applyRecords(const SharedFrame& frame);
     bool tryRecords(const SharedFrame& frame);
-    void passTime(const FrameHeader& frame);
+    void passTime(const FrameHeader& frame, std::uint32_t timers);
     void sayPoisoned(Instant now);
     void applyFrame(const SharedFrame& frame);
     bool passSeam();  // false: not yet

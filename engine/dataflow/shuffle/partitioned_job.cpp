@@ -1,6 +1,7 @@
 #include "engine/dataflow/shuffle/partitioned_job.h"
 
 #include "engine/common/model/job.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/shares/partitioning.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
@@ -29,7 +30,8 @@ sql::TablePartitioning checkedPartitioning(const sql::SourceTable& table,
 
 bool shufflesRecords(const StreamSchema& schema, std::uint32_t partitions)
 {
-    return partitions > 1 && !isPipeline(schema) && !partitionedKeyPart(schema, partitions);
+    return partitions > 1 && traitsOf(schema).recordsHaveKey
+           && !partitionedKeyPart(schema, partitions);
 }
 
 Result<PartitionedJob> partitionJob(StreamSchema schema, std::uint32_t partitions)

@@ -50,6 +50,12 @@ public:
     {
         return record.kind == RecordKind::kData && !deadLetters_.contains(record.offset);
     }
+    // Tells whether the record at an offset is a dead letter. Empty if there are none.
+    std::function<bool(Offset)> deadOffsets() const
+    {
+        if (deadLetters_.empty()) return {};
+        return [this](Offset offset) { return deadLetters_.contains(offset); };
+    }
     // The newest frame, which has the position of the source.
     const std::optional<FrameEntry>& lastFrame() const { return lastFrame_; }
     // In stream order. Needs memory for the whole history: prefer catalog().

@@ -1,13 +1,12 @@
 #include "engine/job/archive/directory_picture.h"
 
 #include "engine/job/archive/archive.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/storage/box/box_opening.h"
 #include "engine/storage/control_log/leader_history.h"
 #include "engine/storage/control_log/savepoints.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/journal/clean_seal.h"
-#include "engine/query/pipeline/plan_codec.h"
-#include "engine/query/pipeline/stage_snapshots.h"
 #include "engine/common/wire/codec.h"
 
 #include <algorithm>
@@ -175,8 +174,7 @@ void addFromFiles(Disk& disk, const Archive& archive, const AssignmentState& ass
         schema.ok()) {
         if (const Result<StreamSchema> known = decodeSchema(*schema); known.ok()) {
             snapshot.source.uri = known->source;
-            if (const auto plan = sql::planOf(*known); plan.ok() && *plan)
-                snapshot.stages = sql::stageSnapshots(**plan);
+            if (const auto job = describeJob(*known); job.ok()) snapshot.stages = job->stages;
         }
     }
     for (const CatalogSegment& segment : archive.catalog().segments())

@@ -130,9 +130,9 @@ std::string resultOf(Disk& disk, const DataDirectory& dataDirectory, const std::
     const auto goOn = [&](std::uint64_t done, std::uint64_t) {
         work.did(done - std::exchange(before, done));
     };
-    const auto keyed = operatorOf(disk, dataDirectory);
-    if (!keyed.ok()) return {};
-    const auto table = readResults(disk, dataDirectory, **keyed, {{}, key}, goOn);
+    const auto job = storedJobOf(disk, dataDirectory);
+    if (!job.ok()) return {};
+    const auto table = readResults(disk, dataDirectory, **job, {{}, key}, goOn);
     if (!table.ok() || table->size() == 0) return {};
     std::vector<Cell> cells;
     table->cells(table->size() - 1, cells);
@@ -163,10 +163,8 @@ Result<std::shared_ptr<const sql::Plan>> planToFollow(Disk& disk, const DataDire
     const Result<StreamSchema> schema = schemaOf(disk, data);
     if (!schema.ok()) return std::shared_ptr<const sql::Plan>();
     FS_TRY(auto plan, sql::planOf(*schema));
-    if (!plan || !what.byKey) return plan;
-    return Error{Errc::kInvalid, "locate key '" + printable(what.key)
-                                     + "': the records of a SQL job have no key: use --offset, or "
-                                       "`foreshard results --where`"};
+    if (what.byKey) FS_TRY_STATUS(traitsOf(*schema).check(JobCommand::kLocateKey, what.key));
+    return plan;
 }
 
 }  // namespace

@@ -3,15 +3,7 @@
 #include "engine/job/archive/stage_replay.h"
 #include "engine/job/archive/table_builder.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
-#include "engine/common/model/plain_text.h"
 #include "engine/query/state/keyed_state.h"
-#include "engine/query/operator/operator_set.h"
-#include "engine/query/pipeline/stage/compiled_stage.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
-#include "engine/query/pipeline/stage/view_rows.h"
-#include "engine/query/pipeline/table/output_rows.h"
-#include "engine/common/wire/output_codec.h"
-#include "engine/common/wire/record_codec.h"
 
 #include <bitset>
 #include <limits>
@@ -99,132 +91,14 @@ private:
     std::map<ShardId, Shard> shards_;
 };
 
-class Rows final : public RowTaker {
-public:
-    void take(Offset offset, BytesView key, const std::vector<Cell>& row) override
-    {
-        packer_.add(offset, key, row);
-    }
-    OutputPacker& packer() { return packer_; }
-    OutputBatch batch(ShardId shard, FrameNo n)
-    {
-        OutputBatch batch;
-        batch.shard = shard;
-        batch.n = n;
-        batch.rows = packer_.count();
-        batch.packed = packer_.take();
-        return batch;
-    }
-
-private:
-    OutputPacker packer_;
-};
-
-Result<OutputBatch> applyFrame(KeyedState& state, const Frame& frame, const Archive& archive)
+OutputBatch outputBatchOf(ShardId shard, FrameNo n, PackedOutput output)
 {
-    Rows rows;
-    RecordUnpacker records(frame.records);
-    RecordView record;
-    state.beginFrame();
-    try {
-        while (records.next(record))
-            if (archive.applies(record)) state.apply(record, &rows);
-    } catch (const std::bad_alloc&) {
-        throw;
-    } catch (const std::exception& exception) {
-        return Error{Errc::kBusy, "the operator fails on the record at offset "
-                                      + std::to_string(record.offset) + " ("
-                                      + printable(exception.what())
-                                      + "): it is not deterministic: use --from-checkpoints"};
-    }
-    FS_TRY_STATUS(records.status());
-    const FrameHeader& header = frame.header;
-    if (header.timers > 0)
-        state.passTime(header.eventTimeMs, header.lastOffset, &rows, header.timers);
-    return rows.batch(header.shard, header.n);
-}
-
-Result<OutputBatch> outputsOfStageFrame(KeyedState& state, std::uint32_t stage, const Frame& frame)
-{
-    const sql::PipelineOperator& pipeline = *sql::pipelineOf(state.keyed());
-    FS_TRY(sql::FrameOutput output,
-           pipeline.applyStageFrame(state, stage, frame.header, frame.records));
-    OutputBatch batch = Rows().batch(frame.header.shard, frame.header.n);
+    OutputBatch batch;
+    batch.shard = shard;
+    batch.n = n;
     batch.rows = output.rows;
     batch.packed = std::move(output.packed);
     return batch;
-}
-
-Result<OutputBatch> outputsOfView(KeyedState& state, std::uint32_t stage,
-                                  const CheckpointInfo& saved)
-{
-    const sql::Output& output = *sql::pipelineOf(state.keyed())->compiled(stage).output();
-    const std::string task = "write " + printable(output.name) + " from checkpoints: ";
-    if (!output.materialized)
-        return Error{Errc::kUnsupported,
-                     task + "INSERT INTO keeps no rows: omit --from-checkpoints"};
-    if (EntryStore(state).nextDue(kNoTime) != nullptr)
-        return Error{Errc::kBusy, task + "the engine stopped during a large output, whose rest "
-                                         "would be written twice: omit --from-checkpoints"};
-    Rows rows;
-    sql::readView(state, output.columns, [&](const sql::RowBatch& some) {
-        sql::packSinkRows(output, some, rows.packer());
-    });
-    return rows.batch(saved.shard, saved.n);
-}
-
-// Makes outputs of the results of one key and operator.
-class ResultEmitter final : public Emitter {
-public:
-    ResultEmitter(Rows& rows, const OutputLayout& layout, std::size_t member, BytesView key,
-                  Offset offset)
-        : rows_(rows),
-          layout_(layout),
-          own_(layout.operators.at(member)),
-          key_(key),
-          offset_(offset)
-    {
-    }
-    void emit(const std::vector<Cell>& row) override { put({}, row); }
-    void put(const RowMark& mark, const std::vector<Cell>& row) override
-    {
-        std::vector<Cell> wide(layout_.cells.size());
-        if (layout_.operators.size() > 1) wide.front() = BytesView(own_.name);
-        if (layout_.timed) wide[layout_.kindPlace()] = BytesView(nameOf(mark.kind));
-        for (std::size_t i = 0; i < std::min(row.size(), own_.columns.size()); ++i)
-            wide[own_.columns[i].place] = row[i];
-        rows_.take(offset_, key_, wide);
-    }
-
-private:
-    Rows& rows_;
-    const OutputLayout& layout_;
-    const OperatorLayout& own_;
-    BytesView key_;
-    Offset offset_;
-};
-
-OutputBatch resultsOf(const KeyedState& state, const OutputLayout& layout,
-                      const CheckpointInfo& saved)
-{
-    Rows rows;
-    const Offset offset = std::max<Offset>(saved.offset, 1) - 1;
-    const auto* const set = dynamic_cast<const OperatorSet*>(&state.keyed());
-    state.forEach([&](BytesView key, const KeyStateView& all) {
-        for (std::size_t i = 0; i < layout.operators.size(); ++i) {
-            ResultEmitter out(rows, layout, i, key, offset);
-            if (set == nullptr)
-                state.keyed().results(all, out);
-            else if (!set->job().operators[i].timed() || set->job().operators[i].earlyMs > 0)
-                set->member(i).results(set->stateOf(all, i), out);
-        }
-    });
-    state.finalRows().forEach([&](const FinalRows::Row& row) {
-        std::vector<Cell> cells;
-        unpackCells(row.cells, cells);
-        ResultEmitter(rows, layout, row.member, row.key, offset).put({RowKind::kFinal}, cells);
-    });
-    return rows.batch(saved.shard, saved.n);
 }
 
 }  // namespace
@@ -256,7 +130,7 @@ Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& wo
 {
     const std::set<ShardId> ofStage = shardsOfStage(known_.assignment, stage_);
     const auto isNeeded = [&](const FrameEntry& frame) {
-        if (keyed_.isPipeline() && !ofStage.contains(frame.shard)) return false;
+        if (stage_ > 0 && !ofStage.contains(frame.shard)) return false;
         const auto owner = known_.assignment.shards.find(frame.shard);
         // Another shard may have saved what this one had at its seam.
         const bool passedOn =
@@ -268,14 +142,14 @@ Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& wo
         if (isNeeded(frame)) bytes += frame.place.size;
     }));
     work.expect(bytes);
-    Lineage lineage(keyed_, known_.assignment);
+    Lineage lineage(job_.keyed(), known_.assignment);
     return archive.catalog().forEachInOrder({}, [&](const FrameEntry& entry) -> Status {
         if (!isNeeded(entry)) return {};
         FS_TRY(const Frame frame, archive.read(entry));
         KeyedState& state = lineage.stateAt(entry.shard, entry.epoch);
-        FS_TRY(OutputBatch batch, keyed_.isPipeline() ? outputsOfStageFrame(state, stage_, frame)
-                                                      : applyFrame(state, frame, archive));
-        if (batch.rows > 0 && batch.n <= lastOf(batch.shard)) FS_TRY_STATUS(take(std::move(batch)));
+        FS_TRY(PackedOutput output, job_.replayFrame(state, stage_, frame, archive.deadOffsets()));
+        if (output.rows > 0 && entry.n <= lastOf(entry.shard))
+            FS_TRY_STATUS(take(outputBatchOf(entry.shard, entry.n, std::move(output))));
         work.did(entry.place.size);
         return {};
     });
@@ -299,20 +173,20 @@ Status OutputReplay::results(Disk& disk, const DataDirectory& dataDirectory,
     for (const auto& [id, shard] : known_.assignment.shards) {
         const CheckpointInfo* const newest = known_.checkpoints.newest(id);
         if (newest == nullptr || shard.stage != stage_) continue;
-        KeyedState state(keyed_);
+        KeyedState state(job_.keyed());
         const auto load = [&state](const CheckpointData& data) { return state.load(data.state); };
         // The keys of a shard that ends are in the other one's checkpoint.
         if (!shard.into.there())
             for (const CheckpointInfo& info : known_.checkpoints.chain(id, newest->id))
                 FS_TRY_STATUS(CheckpointStore::read(disk, dataDirectory, info, load));
-        KeyedState all(keyed_);
+        KeyedState all(job_.keyed());
         for (const SpilledRows& rows : state.finalRows().spilled())
             FS_TRY_STATUS(loadSpilledRows(disk, dataDirectory, rows, all));
         all.finalRows().unite(state.finalRows());
         state.finalRows() = std::move(all.finalRows());
-        FS_TRY(OutputBatch batch, stage_ > 0 ? outputsOfView(state, stage_, *newest)
-                                             : resultsOf(state, layout, *newest));
-        FS_TRY_STATUS(take(std::move(batch)));
+        const Offset last = std::max<Offset>(newest->offset, 1) - 1;
+        FS_TRY(PackedOutput output, job_.resultsForSink(state, stage_, layout, last));
+        FS_TRY_STATUS(take(outputBatchOf(id, newest->n, std::move(output))));
     }
     return {};
 }

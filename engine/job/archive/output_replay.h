@@ -2,10 +2,10 @@
 // The outputs of a data directory once more, up to the newest checkpoint of each shard: an engine
 // that starts there sends what follows. No engine may run on it meanwhile. Of one thread.
 #include "engine/job/archive/archive.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/storage/control_log/control_state.h"
 #include "engine/common/model/output.h"
 #include "engine/common/model/output_layout.h"
-#include "engine/query/state/keyed_operator.h"
 
 namespace foreshard {
 
@@ -14,9 +14,9 @@ public:
     // Gets shard, n, rows and packed; its error ends the replay.
     using Take = std::function<Status(OutputBatch)>;
 
-    // Borrows both. Of a pipeline, only the outputs of `stage` are regenerated.
-    OutputReplay(const KeyedOperator& keyed, const ControlState& known, std::uint32_t stage = 0)
-        : keyed_(keyed), known_(known), stage_(stage)
+    // Borrows both. Only the outputs of `stage` are regenerated.
+    OutputReplay(const CompiledJob& job, const ControlState& known, std::uint32_t stage = 0)
+        : job_(job), known_(known), stage_(stage)
     {
     }
 
@@ -35,7 +35,7 @@ private:
     // The last frame whose outputs are wanted.
     FrameNo lastOf(ShardId shard) const;
 
-    const KeyedOperator& keyed_;
+    const CompiledJob& job_;
     const ControlState& known_;
     std::uint32_t stage_;
 };

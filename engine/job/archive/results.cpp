@@ -7,10 +7,8 @@
 #include "engine/job/archive/shard_replay.h"
 #include "engine/job/archive/stage_replay.h"
 #include "engine/job/archive/table_builder.h"
-#include "engine/job/archive/view_query.h"
+#include "engine/query/compiled/record_applier.h"
 #include "engine/storage/control_log/single_control_log.h"
-#include "engine/query/operator/operator_set.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/common/wire/record_codec.h"
 
 #include <algorithm>
@@ -207,14 +205,14 @@ private:
 // Every record in front of `to` from the first one on, in the order of the stream and in one state.
 // This needs no checkpoint, and no shard's history: right behind a split or merge nothing else
 // leads to the offset.
-Result<std::vector<std::unique_ptr<KeyedState>>> replayAll(const KeyedOperator& keyed,
+Result<std::vector<std::unique_ptr<KeyedState>>> replayAll(const CompiledJob& job,
                                                            const Archive& archive,
                                                            const KeyFilter& wanted, Offset to,
                                                            WorkCount& work)
 {
     constexpr std::uint64_t kAtOnce = 4096;  // whose undoing is kept
     std::vector<std::unique_ptr<KeyedState>> states;
-    states.push_back(std::make_unique<KeyedState>(keyed));
+    states.push_back(std::make_unique<KeyedState>(job.keyed()));
     KeyedState& state = *states.front();
     std::uint64_t records = 0;
     const auto apply = [&](const RecordView& record) -> Status {
@@ -250,16 +248,15 @@ Result<std::int64_t> streamTimeAt(const Archive& archive, Offset to)
     return ms;
 }
 
-Result<std::size_t> memberOf(const KeyedOperator& keyed, const std::string& name)
+Result<std::size_t> resultIndexOf(const CompiledJob& job, const ResultQuery& query)
 {
-    const std::vector<OperatorSnapshot> all = operatorsIn(keyed);
-    std::string names;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        if (name.empty() || all[i].name == name) return i;
-        names += (i == 0 ? "" : ", ") + all[i].name;
-    }
-    return Error{Errc::kInvalid,
-                 "--operator " + printable(name) + ": unknown operator: use " + names};
+    // A job without results says so, whatever the options are.
+    if (job.results().empty()) return job.findResult(query.name);
+    const JobTraits& traits = job.description().traits;
+    if (query.key) FS_TRY_STATUS(traits.check(JobCommand::kResultsOfKey, *query.key));
+    if (query.asOf)
+        FS_TRY_STATUS(traits.check(JobCommand::kResultsAsOf, std::to_string(*query.asOf)));
+    return job.findResult(query.name);
 }
 
 // Tries the cheapest way to answer a query first. After damage, a more expensive one may succeed.
@@ -300,15 +297,11 @@ public:
     }
 
 private:
-    // 0 for a job made of flags.
-    std::uint32_t stage() const
-    {
-        return request_.keyed.isPipeline() ? static_cast<std::uint32_t>(request_.member) : 0;
-    }
+    std::uint32_t stage() const { return request_.result().stage; }
 
     Status apply(KeyedState& state, std::span<const ShardReplay::Pending> frames)
     {
-        if (stage() > 0) return replayStage(state, stage(), frames, archive_, work_);
+        if (stage() > 0) return replayStage(request_.job, state, stage(), frames, archive_, work_);
         for (const ShardReplay::Pending& one : frames)
             FS_TRY_STATUS(shards_.at(one.frame->shard).apply(state, one, request_.to()));
         return {};
@@ -317,14 +310,14 @@ private:
     Result<ShardStates> fromFirstFrame()
     {
         if (stage() == 0)
-            return replayAll(request_.keyed, archive_, request_.wantedKeys(), request_.to(), work_);
-        FS_TRY_STATUS(OutputReplay(request_.keyed, known_).checkFrames(archive_));
+            return replayAll(request_.job, archive_, request_.wantedKeys(), request_.to(), work_);
+        FS_TRY_STATUS(OutputReplay(request_.job, known_).checkFrames(archive_));
         FS_TRY_STATUS(use(archive_.allFrames()));
         std::vector<ShardReplay::Pending> frames;
         for (const FrameEntry& frame : frames_)
             if (ofStage_.contains(frame.shard)) frames.push_back({&frame});
         ShardStates states;
-        states.push_back(std::make_unique<KeyedState>(request_.keyed));
+        states.push_back(std::make_unique<KeyedState>(request_.job.keyed()));
         FS_TRY_STATUS(apply(*states.front(), frames));
         return states;
     }
@@ -338,7 +331,7 @@ private:
     Status use(Result<std::vector<FrameEntry>> frames)
     {
         FS_TRY(frames_, std::move(frames));
-        shards_ = replays({request_.keyed, archive_, known_.checkpoints, work_},
+        shards_ = replays({request_.job, archive_, known_.checkpoints, work_},
                           request_.wantedKeys(), frames_);
         if (stage() > 0)
             std::erase_if(shards_,
@@ -408,15 +401,14 @@ private:
 };
 
 Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
-                            const KeyedOperator& keyed, const Archive& archive,
+                            const CompiledJob& job, const Archive& archive,
                             const ControlState& known, const ResultQuery& query,
                             const WorkWatch& watch = {})
 {
-    TableBuilder::Request request{disk, dataDirectory, keyed, query};
-    FS_TRY(request.member,
-           keyed.isPipeline() ? stageOfView(keyed, query) : memberOf(keyed, query.name));
+    TableBuilder::Request request{disk, dataDirectory, job, query};
+    FS_TRY(request.index, resultIndexOf(job, query));
     if (!query.asOf) FS_TRY_STATUS(archive.endHolds());
-    if (!mergesKeys(keyed) && !keyed.isPipeline()) {
+    if (request.result().needsStreamTime) {
         FS_TRY(request.streamTimeMs, streamTimeAt(archive, request.to()));
         request.streamTimeMs = std::max(request.streamTimeMs, query.streamTimeMs);
     }
@@ -425,14 +417,14 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
 
 }  // namespace
 
-Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory)
+Result<std::unique_ptr<CompiledJob>> storedJobOf(Disk& disk, const DataDirectory& dataDirectory)
 {
     FS_TRY(const StreamSchema schema, schemaOf(disk, dataDirectory));
-    return makeJobOperator(schema);
+    return compileJob(schema);
 }
 
 Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
-                                const KeyedOperator& keyed, const ResultQuery& query,
+                                const CompiledJob& job, const ResultQuery& query,
                                 const WorkWatch& watch)
 {
     const std::optional<Offset> asOf = query.asOf;
@@ -447,47 +439,46 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
             FS_TRY_STATUS(checkReaches(known, first, dataDirectory.controlLog()));
         }
     }
-    if (asOf && *asOf > archive.end() && !keyed.isPipeline()) {
+    if (asOf && *asOf > archive.end()
+        && job.description().traits.supports(JobCommand::kResultsAsOf)) {
         return Error{Errc::kGap, "state as of offset " + std::to_string(*asOf) + ": the stream in "
                                      + dataDirectory.path() + " ends at "
                                      + std::to_string(archive.end())
                                      + ": use --as-of with that offset or an earlier one"};
     }
-    return tableOf(disk, dataDirectory, keyed, archive, known, query, watch);
+    return tableOf(disk, dataDirectory, job, archive, known, query, watch);
 }
 
 Result<ResultTable> readMergedResults(const std::vector<ResultSource>& sources,
-                                      const KeyedOperator& keyed, const ResultQuery& query)
+                                      const CompiledJob& job, const ResultQuery& query)
 {
-    FS_TRY(const std::size_t member,
-           keyed.isPipeline() ? stageOfView(keyed, query) : memberOf(keyed, query.name));
-    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
-    const bool ranks = set != nullptr && set->job().operators[member].top > 0;
+    FS_TRY(const std::size_t index, resultIndexOf(job, query));
+    const JobResult& result = job.results()[index];
     // A top list is ranked before rows are selected from it.
-    ResultQuery each = ranks ? ResultQuery{{}, {}, query.name} : query;
+    ResultQuery each = result.top != nullptr ? ResultQuery{{}, {}, query.name} : query;
     for (const auto& [disk, directory] : sources) {
-        if (mergesKeys(keyed) || keyed.isPipeline()) break;
+        if (!result.needsStreamTime) break;
         FS_TRY(const Archive archive, Archive::open(disk, directory));
         FS_TRY(const std::int64_t ms, streamTimeAt(archive, UINT64_MAX));
         each.streamTimeMs = std::max(each.streamTimeMs, ms);
     }
-    ResultTable table(keyed, {}, member, each.streamTimeMs);
+    ResultTable table(job, {}, index, each.streamTimeMs);
     for (const auto& [disk, directory] : sources) {
-        FS_TRY(const ResultTable part, readResults(disk, directory, keyed, each));
+        FS_TRY(const ResultTable part, readResults(disk, directory, job, each));
         table.append(part);
     }
     table.sortByKey();
-    if (ranks) table.keepTop(set->job().operators[member]);
+    table.keepTop();
     if (query.key) table.keepKey(*query.key);
     FS_TRY_STATUS(selectRows(table, query.rows));
     return table;
 }
 
 Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,
-                                   const KeyedOperator& keyed)
+                                   const CompiledJob& job)
 {
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
-    return tableOf(disk, dataDirectory, keyed, archive, ControlState(), {});
+    return tableOf(disk, dataDirectory, job, archive, ControlState(), {});
 }
 
 }  // namespace foreshard

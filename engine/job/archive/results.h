@@ -7,7 +7,7 @@
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/record.h"
-#include "engine/query/state/keyed_state.h"
+#include "engine/query/compiled/compiled_job.h"
 
 #include <memory>
 #include <optional>
@@ -16,32 +16,22 @@
 
 namespace foreshard {
 
-namespace sql {
-struct Output;
-}
-class OperatorSet;
-struct OperatorPlan;
-
 // The results of one operator, sorted by key in byte order, and the rows of a key by time; a top
-// list by rank. A pipeline's view is sorted by all its columns. Borrows its operator.
+// list by rank. A pipeline's view is sorted by all its columns. Borrows its job.
 class ResultTable {
 public:
-    // `member`: which of an OperatorSet, or the stage of a view. Final rows that have expired by
-    // `streamTimeMs` are left out.
-    ResultTable(const KeyedOperator& keyed, std::vector<std::unique_ptr<KeyedState>> shards,
-                std::size_t member = 0, std::int64_t streamTimeMs = kNoTime);
+    // See CompiledJob::readResult().
+    ResultTable(const CompiledJob& job, ShardStates shards, std::size_t index = 0,
+                std::int64_t streamTimeMs = kNoTime);
 
     // "key", or the fields of a key that has several; then columns(). A view has no key.
     const std::vector<std::string>& header() const { return header_; }
-    const std::vector<std::string>& columns() const
-    {
-        return isView() ? header_ : operator_->columns();
-    }
-    bool isView() const { return view_ != nullptr; }
-    const sql::Output& view() const { return *view_; }  // REQUIRES: isView()
-    std::size_t size() const { return rows_.size(); }
+    const std::vector<std::string>& columns() const { return result_->columns; }
+    bool isView() const { return result_->view != nullptr; }
+    const sql::Output& view() const { return *result_->view; }  // REQUIRES: isView()
+    std::size_t size() const { return content_.rows.size(); }
     // Of a view: a binary sort key.
-    BytesView key(std::size_t row) const { return rows_[row].key; }
+    BytesView key(std::size_t row) const { return content_.rows[row].key; }
     // Of columns(). Texts live as long as the table.
     void cells(std::size_t row, std::vector<Cell>& out) const;
     // A row as header() names it.
@@ -58,23 +48,14 @@ public:
     void sortByKey();
     void keepKey(BytesView key);
     // Reduces the rows to the top list, if the operator has one. REQUIRES: sorted by key.
-    void keepTop(const OperatorPlan& plan);
+    void keepTop();
     // Of all operators of the stream.
-    const std::vector<OperatorSnapshot>& operators() const { return operators_; }
+    const std::vector<OperatorSnapshot>& operators() const { return content_.operators; }
 
 private:
-    void addRows(const OperatorSet& set, std::size_t member, std::int64_t streamTimeMs);
-    void addViewRows(std::size_t stage);
-
-    const KeyedOperator* operator_;
-    std::vector<std::unique_ptr<KeyedState>> shards_;
-    MergedKeys keys_;
+    const JobResult* result_;
+    ResultContent content_;
     std::vector<std::string> header_;
-    std::vector<OperatorSnapshot> operators_;
-    std::vector<MergedKeys::Row> rows_;  // without a fixed part, the rest is packed cells
-    ByteArena packed_;
-    bool timed_ = false;
-    const sql::Output* view_ = nullptr;
 };
 
 // "count desc", "key", "max(price)": a column as the header names it, lowest first unless `desc`
@@ -98,11 +79,8 @@ struct RowSelection {
 // kInvalid: see keepWhere() and parseOrder().
 Status selectRows(ResultTable& table, const RowSelection& selection);
 
-// The operator that the data directory was made with.
-Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory);
-
-// The views of a pipeline, in the order of the SQL; empty for other jobs.
-std::vector<std::string> viewNamesOf(const KeyedOperator& keyed);
+// The job that the data directory was made with.
+Result<std::unique_ptr<CompiledJob>> storedJobOf(Disk& disk, const DataDirectory& dataDirectory);
 
 struct ResultQuery {
     std::optional<Offset> asOf;
@@ -120,7 +98,7 @@ struct ResultQuery {
 // control log that does not reach as far as the frames: it would not say which records were given
 // up. `watch` is told in bytes.
 Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
-                                const KeyedOperator& keyed, const ResultQuery& query = {},
+                                const CompiledJob& job, const ResultQuery& query = {},
                                 const WorkWatch& watch = {});
 
 struct ResultSource {
@@ -129,11 +107,11 @@ struct ResultSource {
 };
 // The results of a job whose keys are divided among several directories, as one process has them.
 Result<ResultTable> readMergedResults(const std::vector<ResultSource>& sources,
-                                      const KeyedOperator& keyed, const ResultQuery& query);
+                                      const CompiledJob& job, const ResultQuery& query);
 
 // Of boxes that an edge has filled alone: no control, so no checkpoints and no dead letters.
 Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,
-                                   const KeyedOperator& keyed);
+                                   const CompiledJob& job);
 
 // The header, then the rows; fields are quoted where CSV asks for it.
 enum class For {

@@ -2,8 +2,6 @@
 
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/query/operator/operator_set.h"
-#include "engine/common/wire/record_codec.h"
 
 #include <algorithm>
 #include <limits>
@@ -80,7 +78,7 @@ Result<std::unique_ptr<KeyedState>> ShardReplay::load(Disk& disk,
                                                       const DataDirectory& dataDirectory,
                                                       const Start& start) const
 {
-    auto state = std::make_unique<KeyedState>(operator_);
+    auto state = std::make_unique<KeyedState>(job_.keyed());
     for (const CheckpointInfo& info : manifest_.chain(shard_, start.id)) {
         FS_TRY_STATUS(CheckpointStore::read(
             disk, dataDirectory, info,
@@ -111,23 +109,6 @@ bool ShardReplay::beganBefore(Offset to) const
                        [to](const CheckpointInfo& info) { return info.offset <= to; });
 }
 
-Status replayRecord(KeyedState& state, const RecordView& record)
-{
-    try {
-        state.apply(record, nullptr);
-        return {};
-    } catch (const std::bad_alloc&) {
-        throw;
-    } catch (const std::exception& exception) {
-        const std::string offset = std::to_string(record.offset);
-        return Error{Errc::kBusy,
-                     "the operator fails on the record at offset " + offset + " ("
-                         + printable(exception.what())
-                         + "): the record is not a dead letter yet: resume `run`, or use --as-of "
-                         + offset};
-    }
-}
-
 std::vector<ShardReplay::Pending> ShardReplay::behind(const Start& start, Offset to,
                                                       const Cut* cut) const
 {
@@ -144,14 +125,7 @@ Status ShardReplay::apply(KeyedState& state, const Pending& pending, Offset to) 
 {
     FS_TRY(const Frame frame, archive_.read(*pending.frame));
     work_.did(pending.frame->place.size);
-    RecordUnpacker records(frame.records);
-    state.beginFrame();
-    for (RecordView record; records.next(record) && record.offset < to;) {
-        const bool wanted =
-            (!wanted_ || wanted_(record.key)) && !(pending.gone && pending.gone(record.key));
-        if (wanted && archive_.applies(record)) FS_TRY_STATUS(replayRecord(state, record));
-    }
-    return records.status();
+    return job_.replayState(state, 0, frame, {pending.gone, wanted_, to, archive_.deadOffsets()});
 }
 
 Result<ShardReplay::Replayed> ShardReplay::at(Disk& disk, const DataDirectory& dataDirectory,
@@ -174,7 +148,8 @@ Result<ShardReplay::Replayed> ShardReplay::at(Disk& disk, const DataDirectory& d
         const bool before = cut && start.slotsSince < cut->since;
         if (before) static_cast<void>(cutOut(**state, cut->keys));
         std::vector<Pending> pending = behind(start, to, before ? &*cut : nullptr);
-        if (!mergesKeys(operator_)) return Replayed{std::move(*state), start, std::move(pending)};
+        if (!job_.description().mergesKeys)
+            return Replayed{std::move(*state), start, std::move(pending)};
         for (const Pending& one : pending)
             FS_TRY_STATUS(apply(**state, one, to));
         return Replayed{std::move(*state), start};

@@ -3,10 +3,10 @@
 // holds of it: the checkpoints the control log tells of and the frames of the buffer boxes.
 #include "engine/job/archive/archive.h"
 #include "engine/common/base/work_count.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/storage/checkpoint/manifest_core.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/query/state/keyed_state.h"
 
 #include <memory>
 #include <optional>
@@ -15,14 +15,11 @@
 
 namespace foreshard {
 
-// kBusy: the operator fails on it, and no engine has given it up yet.
-Status replayRecord(KeyedState& state, const RecordView& record);
-
 class ShardReplay {
 public:
     // What the replays of all shards share; all of it is borrowed.
     struct Sources {
-        const KeyedOperator& keyed;
+        const CompiledJob& job;
         const Archive& archive;
         const ManifestCore& manifest;
         WorkCount& work;  // gets the bytes that are read
@@ -30,7 +27,7 @@ public:
     // `wanted` may be empty; `frames` are the shard's in the archive, n rising.
     ShardReplay(const Sources& sources, KeyFilter wanted, ShardId shard,
                 std::vector<const FrameEntry*> frames)
-        : operator_(sources.keyed),
+        : job_(sources.job),
           wanted_(std::move(wanted)),
           archive_(sources.archive),
           manifest_(sources.manifest),
@@ -99,7 +96,7 @@ private:
                                              const Start& start) const;
     std::vector<Pending> behind(const Start& start, Offset to, const Cut* cut) const;
 
-    const KeyedOperator& operator_;
+    const CompiledJob& job_;
     KeyFilter wanted_;
     const Archive& archive_;
     const ManifestCore& manifest_;

@@ -11,7 +11,7 @@ std::set<ShardId> shardsOfStage(const AssignmentState& assignment, std::uint32_t
 
 // Applies frames of any shards of the stage, in stream order, to their united state. Timers fire
 // after each write batch, because only then have all shards reached the watermark.
-Status replayStage(KeyedState& state, std::uint32_t stage,
+Status replayStage(const CompiledJob& job, KeyedState& state, std::uint32_t stage,
                    std::span<const ShardReplay::Pending> frames, const Archive& archive,
                    WorkCount& work);
 

@@ -1,6 +1,5 @@
 #include "engine/job/archive/table_builder.h"
 
-#include "engine/query/operator/operator_set.h"
 #include "engine/storage/checkpoint/row_files.h"
 
 namespace foreshard {
@@ -13,12 +12,6 @@ Status loadSpilledRows(Disk& disk, const DataDirectory& data, const SpilledRows&
     return state.load(packed, [&](BytesView key) { return (!wanted || wanted(key)) && own(key); });
 }
 
-bool TableBuilder::Request::ranks() const
-{
-    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
-    return set != nullptr && set->job().operators[member].top > 0;
-}
-
 KeyFilter TableBuilder::Request::wantedKeys() const
 {
     if (!query.key || ranks()) return {};
@@ -27,27 +20,24 @@ KeyFilter TableBuilder::Request::wantedKeys() const
 
 TableBuilder::TableBuilder(const Request& request) : request_(request), best_(tableOf({}))
 {
-    states_.push_back(std::make_unique<KeyedState>(request.keyed));
+    states_.push_back(std::make_unique<KeyedState>(request.job.keyed()));
 }
 
 ResultTable TableBuilder::tableOf(ShardStates states) const
 {
-    return {request_.keyed, std::move(states), request_.member, request_.streamTimeMs};
+    return {request_.job, std::move(states), request_.index, request_.streamTimeMs};
 }
 
 Status TableBuilder::add(ShardStates group)
 {
-    constexpr std::size_t kTimersAtOnce = 4096;
+    const JobResult& result = request_.result();
     for (const std::unique_ptr<KeyedState>& state : group) {
-        if (mergesKeys(request_.keyed)) break;
-        do
-            state->beginFrame();
-        while (!request_.keyed.isPipeline()
-               && state->passTime(request_.streamTimeMs, request_.to(), nullptr, kTimersAtOnce)
-                      > 0);
+        if (request_.job.description().mergesKeys) break;
+        state->beginFrame();
+        if (result.needsStreamTime)
+            request_.job.advanceTime(*state, result.stage, request_.streamTimeMs, request_.to());
         for (const SpilledRows& rows : state->finalRows().spilled())
-            if (request_.keyed.isPipeline() || rows.member == request_.member)
-                FS_TRY_STATUS(addRowFile(rows));
+            if (rows.member == result.member) FS_TRY_STATUS(addRowFile(rows));
     }
     if (request_.isLimited()) return keepBest(std::move(group));
     std::move(group.begin(), group.end(), std::back_inserter(states_));
@@ -61,7 +51,7 @@ Status TableBuilder::addRowFile(const SpilledRows& rows)
     FS_TRY_STATUS(loadSpilledRows(request_.disk, request_.data, rows, *states_.front(), wanted));
     if (!request_.isLimited()) return {};
     ShardStates file = std::exchange(states_, {});
-    states_.push_back(std::make_unique<KeyedState>(request_.keyed));
+    states_.push_back(std::make_unique<KeyedState>(request_.job.keyed()));
     return keepBest(std::move(file));
 }
 

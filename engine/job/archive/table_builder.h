@@ -5,8 +5,6 @@
 
 namespace foreshard {
 
-using ShardStates = std::vector<std::unique_ptr<KeyedState>>;
-
 // Adds the rows of one reference to `state`. `wanted` may be empty.
 Status loadSpilledRows(Disk& disk, const DataDirectory& data, const SpilledRows& rows,
                        KeyedState& state, const KeyFilter& wanted = {});
@@ -16,14 +14,15 @@ public:
     struct Request {
         Disk& disk;
         const DataDirectory& data;
-        const KeyedOperator& keyed;
+        const CompiledJob& job;
         const ResultQuery& query;
-        std::size_t member = 0;  // see ResultTable
+        std::size_t index = 0;  // into CompiledJob::results()
         std::int64_t streamTimeMs = kNoTime;
 
+        const JobResult& result() const { return job.results().at(index); }
         Offset to() const { return query.asOf.value_or(UINT64_MAX); }
         // Whether a row belongs to a top list depends on all other keys.
-        bool ranks() const;
+        bool ranks() const { return result().top != nullptr; }
         KeyFilter wantedKeys() const;  // empty: all
         bool isLimited() const { return query.rows.limit && !query.key && !ranks(); }
     };

@@ -4,6 +4,7 @@
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/results.h"
 #include "engine/common/base/crc32c.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/storage/box/indexed_segment.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/checkpoint/state_files.h"
@@ -12,9 +13,6 @@
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/journal/clean_seal.h"
 #include "engine/storage/journal/journal.h"
-#include "engine/common/model/job.h"
-#include "engine/query/pipeline/plan_codec.h"
-#include "engine/query/pipeline/stage_frame.h"
 #include "engine/connectors/source/source_fingerprint.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/record_codec.h"
@@ -189,9 +187,11 @@ private:
         report_.bytes += bytes->size();
         const Result<StreamSchema> schema = decodeSchema(*bytes);
         if (!schema.ok()) return problem(path, 0, schema.error().message);
-        const auto plan = sql::planOf(*schema);
-        if (!plan.ok()) return problem(path, 0, plan.error().message);
-        plan_ = *plan;
+        const Result<JobDescription> described = describeJob(*schema);
+        if (!described.ok()) return problem(path, 0, described.error().message);
+        // Other jobs are verified without loading their scripts and plug-ins.
+        if (!described->keepsFinalRows && described->stages.empty()) return;
+        if (auto job = compileJob(*schema); job.ok()) job_ = std::move(*job);
     }
 
     void checkFingerprint()
@@ -248,15 +248,10 @@ private:
 
     Status checkRowFiles(const ControlState& known)
     {
-        const Result<StreamSchema> schema = schemaOf(disk_, data_);
-        if (!schema.ok()) return {};
-        const Result<Job> job = jobOf(*schema);
-        if (!job.ok() || (job->reachMs() == 0 && !job->isPipeline())) return {};
-        const auto keyed = operatorOf(disk_, data_);
-        if (!keyed.ok()) return {};
+        if (!job_) return {};
         std::set<std::string> names;
         for (const auto& [id, shard] : known.assignment.shards) {
-            KeyedState state(**keyed);
+            KeyedState state(job_->keyed());
             const auto load = [&state](const CheckpointData& part) {
                 if (StateManifest::isOne(part.state)) return Status{};
                 return state.load(part.state, [](BytesView) { return false; });
@@ -369,15 +364,12 @@ private:
 
     void checkStageFrame(const Archive& archive, const FrameEntry& entry)
     {
-        if (!plan_ || !control_) return;
+        if (!job_ || !control_) return;
         const auto owner = control_->assignment.shards.find(entry.shard);
         if (owner == control_->assignment.shards.end() || owner->second.stage == 0) return;
         const Result<Frame> frame = archive.read(entry);
         if (!frame.ok()) return;  // the scan of its file has reported the damage
-        const std::size_t stage = owner->second.stage;
-        sql::StageFrame rows;
-        if (stage > plan_->stages.size()
-            || !sql::decodeStageFrame(frame->records, plan_->stages[stage - 1], rows).ok())
+        if (!job_->acceptsFrame(owner->second.stage, frame->records))
             problem(data_.schema(), 0,
                     "the job's plan does not match frame " + std::to_string(entry.n) + " of "
                         + nameOf(entry.shard) + ": restore this file from a backup");
@@ -429,7 +421,7 @@ private:
     WorkCount work_;
     std::uint64_t boxBytes_ = 0;
     VerifyReport report_;
-    std::shared_ptr<const sql::Plan> plan_;
+    std::unique_ptr<CompiledJob> job_;
     std::optional<ControlState> control_;  // read behind the frames; empty: it cannot be read
     std::set<std::pair<ShardId, Epoch>> lost_;
 };

@@ -1,9 +1,7 @@
 #include "engine/job/archive/view_query.h"
 
-#include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/scalar/value_text.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/query/pipeline/steps/step_chain.h"
 #include "engine/query/sql/compile.h"
 
@@ -79,46 +77,6 @@ bool equalIgnoringCase(std::string_view a, std::string_view b)
 {
     const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
     return std::ranges::equal(a, b, {}, lower, lower);
-}
-
-std::vector<std::string> viewNamesOf(const KeyedOperator& keyed)
-{
-    std::vector<std::string> names;
-    if (const sql::PipelineOperator* const pipeline = sql::pipelineOf(keyed))
-        for (const sql::Output& output : pipeline->plan().outputs)
-            if (output.materialized) names.push_back(output.name);
-    return names;
-}
-
-Result<std::size_t> stageOfView(const KeyedOperator& pipeline, const ResultQuery& query)
-{
-    const std::vector<std::string> names = viewNamesOf(pipeline);
-    if (names.empty())
-        return Error{
-            Errc::kInvalid,
-            "the job keeps no results: INSERT INTO only writes to its sink: read the sink, "
-            "or add a CREATE MATERIALIZED VIEW and run with --reprocess"};
-    if (query.key)
-        return Error{Errc::kInvalid, "--key " + printable(*query.key)
-                                         + ": the views of a SQL job have no key: use --where "
-                                           "\"COLUMN = VALUE\""};
-    if (query.asOf)
-        return Error{
-            Errc::kInvalid,
-            "--as-of is not available for a SQL job: its stages advance independently, so "
-            "no stored state matches one offset: run the query on the output of `foreshard "
-            "rebuild --to "
-                + std::to_string(*query.asOf) + "`"};
-    const sql::Plan& plan = sql::pipelineOf(pipeline)->plan();
-    const std::string& wanted = query.name.empty() ? names.front() : query.name;
-    for (std::size_t i = 0; i < plan.stages.size(); ++i) {
-        if (!plan.stages[i].output) continue;
-        const sql::Output& output = plan.outputs[*plan.stages[i].output];
-        if (output.materialized && equalIgnoringCase(output.name, wanted)) return i + 1;
-    }
-    return Error{Errc::kInvalid, "--view " + printable(wanted)
-                                     + ": there is no such materialized view: the job "
-                                     + nameAdvice(wanted, names)};
 }
 
 Status filterView(ResultTable& table, const std::string& condition)

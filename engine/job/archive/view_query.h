@@ -5,10 +5,6 @@
 
 namespace foreshard {
 
-// The stage that keeps the view. kInvalid: there is no such view, or a view cannot answer the
-// query.
-Result<std::size_t> stageOfView(const KeyedOperator& pipeline, const ResultQuery& query);
-
 // As keepWhere(). REQUIRES, of both: table.isView().
 Status filterView(ResultTable& table, const std::string& condition);
 // For each row, bytes that compare as the values of the column do; empty for NULL.

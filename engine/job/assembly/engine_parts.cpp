@@ -1,9 +1,6 @@
 #include "engine/job/assembly/engine_parts.h"
 
-#include "engine/query/operator/operator_set.h"
-#include "engine/query/pipeline/plan_codec.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
-#include "engine/query/pipeline/stage_snapshots.h"
+#include "engine/query/compiled/compiled_job.h"
 
 #include <algorithm>
 
@@ -36,7 +33,7 @@ NodeOptions EngineParts::nodeOptions(NodeId id)
     options.incarnation = ++node.incarnation;
     options.dataDirectory = options_.control.dataDirectory;
     options.operatorSpec = options_.operatorSpec;
-    options.keyed = operator_.get();
+    options.job = job_.get();
     if (seats_.watchOf) options.watch = seats_.watchOf(id);
     options.beat = &node.beat;
     return options;
@@ -44,22 +41,13 @@ NodeOptions EngineParts::nodeOptions(NodeId id)
 
 Status EngineParts::start()
 {
-    FS_TRY(operator_, makeJobOperator(options_.edge.schema));
-    options_.control.operators = operatorsIn(*operator_);
-    options_.control.mergesKeys = mergesKeys(*operator_);
-    FS_TRY(const auto plan, sql::planOf(options_.edge.schema));
-    if (plan) {
-        if (options_.control.routing != RoutingMode::kKeyed) {
-            return Error{Errc::kInvalid,
-                         "a SQL job cannot route by class: each stage needs all "
-                         "rows of a key in one shard: omit --routing"};
-        }
-        options_.control.operators.clear();
-        options_.control.stages = sql::stageSnapshots(*plan);
-        if (options_.frameOutputBytes != 0) {
-            FS_TRY(operator_, sql::PipelineOperator::make(*plan, options_.frameOutputBytes));
-        }
-    }
+    FS_TRY(job_, compileJob(options_.edge.schema, options_.frameOutputBytes));
+    const JobDescription& job = job_->description();
+    if (options_.control.routing != RoutingMode::kKeyed)
+        FS_TRY_STATUS(job.traits.check(JobCommand::kRouteByClass));
+    options_.control.operators = job_->operators();
+    options_.control.stages = job.stages;
+    options_.control.mergesKeys = job.mergesKeys;
     // The edge reads the control log before control appends to it, so it goes first.
     FS_TRY_STATUS(seats_.run(*seats_.edge, [this] {
         edge_ = std::make_unique<EdgeDriver>(*seats_.edge, edgeOptions());
@@ -73,7 +61,7 @@ Status EngineParts::start()
     FS_TRY_STATUS(control_->start(seats_.run));
     if (seats_.controlRuns) seats_.controlRuns();
     FS_TRY_STATUS(seats_.run(*seats_.query, [this] {
-        query_ = std::make_unique<QueryDriver>(*seats_.query, *operator_,
+        query_ = std::make_unique<QueryDriver>(*seats_.query, job_->keyed(),
                                                options_.control.dataDirectory);
         return query_->start();
     }));

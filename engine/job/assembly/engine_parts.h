@@ -28,7 +28,7 @@ struct EngineOptions {
     NodeOptions node;
     OperatorSpec operatorSpec;    // of the nodes
     Nanos operatorTimeout = 10s;  // for one record; beyond that it counts as hung
-    std::size_t frameOutputBytes = 0;  // see PipelineOperator; small in simulations; 0: as usual
+    std::size_t frameOutputBytes = 0;  // see compileJob(); small in simulations; 0: as usual
 };
 
 // Where the parts live, and what only the owner can do for them. All of it outlives the parts.
@@ -121,7 +121,7 @@ private:
 
     EngineOptions options_;
     EngineSeats seats_;
-    std::unique_ptr<KeyedOperator> operator_;  // of the stream
+    std::unique_ptr<CompiledJob> job_;
     std::vector<Node> nodes_;
     std::unique_ptr<ControlSeats> control_;
     std::unique_ptr<EdgeDriver> edge_;

@@ -3,6 +3,7 @@
 #include "engine/common/env/real/posix_file_tree.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_rules.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/connectors/format/dialect.h"
 #include "engine/connectors/format/form_detection.h"
 #include "engine/connectors/source/file_names.h"
@@ -34,7 +35,7 @@ std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data
                                              StreamSchema& schema)
 {
     std::vector<std::string> messages;
-    if (isPipeline(schema)) return messages;  // its tables declare their formats
+    if (traitsOf(schema).declaresTables) return messages;
     if (disk.readWhole(DataDirectory(data).schema()).ok() && !holdsNothing(disk, data))
         return messages;
     const bool several = !schema.sources.empty();

@@ -3,6 +3,7 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/job.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/job_meaning.h"
 #include "engine/job/directory/member_binding.h"
@@ -53,8 +54,8 @@ Status checkShardCount(const DirectorySettings& wanted, const AssignmentState& s
     const std::uint32_t shards = shardsPerStage(wanted.job.schema, state.shards.size());
     if (!wanted.shards || *wanted.shards == shards) return {};
     const std::string& data = wanted.job.dataDirectory;
-    const std::string has =
-        std::to_string(shards) + (isPipeline(wanted.job.schema) ? " shards per stage" : " shards");
+    const std::string has = std::to_string(shards) + " shards"
+                            + std::string(traitsOf(wanted.job.schema).shardCountSuffix);
     const std::string asked = std::to_string(*wanted.shards);
     // Shards that were split or merged are as many as there are, whatever the first start said.
     const auto isResharded = [](const auto& one) { return one.second.slotsSince != Epoch{}; };

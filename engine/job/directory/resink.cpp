@@ -16,7 +16,6 @@
 #include "engine/common/env/zmq/zmq_network.h"
 #include "engine/job/migration/sink_frames.h"
 #include "engine/common/model/job.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/connectors/sink/closed_files.h"
 #include "engine/connectors/sink/real/file_publisher.h"
 #include "engine/connectors/sink/real/targets.h"
@@ -252,11 +251,11 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY_STATUS(refuseTheSource(schema, uri));
     FS_TRY(const SinkOutput rows, sinkOutputOf(schema, uri.output));
-    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeJobOperator(schema));
+    FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(schema));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
     OutputLayout layout = rows.layout;
     layout.byShard = known.assignment.routing == RoutingMode::kClass;
-    const OutputReplay replay(*keyed, known, rows.stage);
+    const OutputReplay replay(*job, known, rows.stage);
     std::optional<Archive> archive;
     // A start that its sink has refused has left neither shards nor boxes.
     if (filling.content == SinkFilling::Content::kOutputs && !known.assignment.shards.empty()) {
@@ -314,7 +313,8 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     FS_TRY_STATUS(chooseOutput(schema, uri));
     const auto named =
         std::ranges::find_if(bound, [&](auto& one) { return isSameSink(one.second.uri, uri.uri); });
-    if (named == bound.end() && bound.size() > 1 && isPipeline(schema))
+    if (named == bound.end() && bound.size() > 1
+        && traitsOf(schema).supports(JobCommand::kSinkOfView))
         return Error{Errc::kInvalid, uri.uri + " is not one of the job's sinks: "
                      "it is unclear which one to replace: change the table "
                      "or --sink, and `foreshard run` fills the new sink"};

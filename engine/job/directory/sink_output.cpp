@@ -3,22 +3,18 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/sink/real/targets.h"
 #include "engine/job/directory/sink_name.h"
-#include "engine/query/operator/operator_layout.h"
-#include "engine/query/operator/operator_set.h"
-#include "engine/query/pipeline/plan_codec.h"
-#include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/sql_words.h"
-#include "engine/query/pipeline/table/table_options.h"
 
 namespace foreshard {
 namespace {
 
-bool isNamedBy(const sql::Output& output, const SinkUri& sink)
+bool isNamedBy(const NamedOutput& output, const SinkUri& sink)
 {
     if (!sink.output.empty())
         return sql::lowerCaseWord(sink.output) == sql::lowerCaseWord(output.name);
-    const Result<std::string> text = sql::sinkOfTable(output.options, output.name);
-    const Result<SinkUri> table = text.ok() ? resolveSinkUri(*text) : text.error();
+    if (output.sinkUri.empty()) return false;
+    const Result<SinkUri> table = resolveSinkUri(output.sinkUri);
     return table.ok() && isSameSink(table->uri, sink.uri);
 }
 
@@ -29,12 +25,13 @@ Status chooseOutput(const StreamSchema& schema, SinkUri& sink)
     const auto refuse = [&sink](const std::string& why) {
         return Error{Errc::kInvalid, "sink " + sink.uri + ": " + why};
     };
-    FS_TRY(const auto plan, sql::planOf(schema));
-    if (!plan && !sink.output.empty()) return refuse("only a SQL job has views: remove view=");
-    if (!plan || sink.kind == SinkUri::Kind::kNull) return {};
+    FS_TRY(const JobDescription job, describeJob(schema));
+    if (!sink.output.empty())
+        FS_TRY_STATUS(job.traits.check(JobCommand::kSinkOfView).during("sink " + sink.uri));
+    if (job.outputs.empty() || sink.kind == SinkUri::Kind::kNull) return {};
     std::vector<std::string> all, views, chosen;
-    for (const sql::Output& output : plan->outputs) {
-        if (!sql::goesToSink(output)) continue;
+    for (const NamedOutput& output : job.outputs) {
+        if (!output.goesToSink) continue;
         all.push_back(output.name);
         if (output.materialized) views.push_back(output.name);
         if (isNamedBy(output, sink)) chosen.push_back(output.name);
@@ -52,16 +49,8 @@ Status chooseOutput(const StreamSchema& schema, SinkUri& sink)
 
 Result<SinkOutput> sinkOutputOf(const StreamSchema& schema, const std::string& output)
 {
-    FS_TRY(const auto plan, sql::planOf(schema));
-    if (!plan) {
-        FS_TRY(const Job job, jobOf(schema));
-        FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(schema));
-        return SinkOutput{layoutOf(job, *keyed)};
-    }
-    for (std::uint32_t i = 0; i < plan->stages.size(); ++i)
-        if (const auto at = plan->stages[i].output; at && plan->outputs[*at].name == output)
-            return SinkOutput{sql::layoutOfOutput(plan->outputs[*at]), i + 1};
-    return Error{Errc::kInvalid, "the stored job has no output " + output + ": use --reprocess"};
+    FS_TRY(const auto job, compileJob(schema));
+    return job->sinkOutput(output);
 }
 
 Result<std::vector<StreamDescription>> describeForSinks(Disk& disk, const SinkSettings& options,

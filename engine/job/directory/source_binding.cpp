@@ -1,6 +1,7 @@
 #include "engine/job/directory/source_binding.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/job/archive/archive.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/job/directory/job_meaning.h"
@@ -83,7 +84,7 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
         if (('\0' + known).find('\0' + placesOf(wanted)) != Bytes::npos) return {};
         if (adopt) return disk.writeWhole(path, known + placesOf(wanted));
     }
-    if (isPipeline(stored) || isPipeline(wanted))
+    if (traitsOf(stored).declaresTables || traitsOf(wanted).declaresTables)
         return pipelineDifference(stored, wanted, moved).withPrefix(data);
     if (moved)
         return differentJob(data + " was created with --source " + sourcesOf(stored, " --source "))

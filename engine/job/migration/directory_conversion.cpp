@@ -236,8 +236,8 @@ private:
 
     Result<std::uint64_t> countInResults() const
     {
-        FS_TRY(const std::unique_ptr<KeyedOperator> keyed, operatorOf(disk_, target_));
-        FS_TRY(const ResultTable table, readResults(disk_, target_, *keyed));
+        FS_TRY(const std::unique_ptr<CompiledJob> job, storedJobOf(disk_, target_));
+        FS_TRY(const ResultTable table, readResults(disk_, target_, *job));
         std::uint64_t records = 0;
         std::vector<Cell> cells;
         for (std::size_t row = 0; row < table.size(); ++row) {

@@ -230,18 +230,4 @@ Result<std::unique_ptr<KeyedOperator>> makeOperator(const StreamSchema& schema)
     return {std::make_unique<OperatorSet>(std::move(job), std::move(members))};
 }
 
-bool mergesKeys(const KeyedOperator& keyed)
-{
-    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
-    return set == nullptr ? !keyed.isPipeline() : set->job().mergesKeys();
-}
-
-std::vector<OperatorSnapshot> operatorsIn(const KeyedOperator& keyed)
-{
-    if (const auto* const set = dynamic_cast<const OperatorSet*>(&keyed))
-        return set->job().snapshots();
-    if (keyed.isPipeline()) return {};
-    return {{"aggregate", "aggregate"}};
-}
-
 }  // namespace foreshard

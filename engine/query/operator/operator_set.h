@@ -62,8 +62,4 @@ private:
 // For a job made of flags. kInvalid: see jobOf(); or a script or plug-in cannot be used.
 Result<std::unique_ptr<KeyedOperator>> makeOperator(const StreamSchema& schema);
 
-// Of what makeOperator() gives, be it a set or not: see Job.
-bool mergesKeys(const KeyedOperator& keyed);
-std::vector<OperatorSnapshot> operatorsIn(const KeyedOperator& keyed);
-
 }  // namespace foreshard

@@ -286,7 +286,7 @@ Result<Plan> decodePlan(std::string_view text)
 
 Result<std::shared_ptr<const Plan>> planOf(const StreamSchema& schema)
 {
-    if (!isPipeline(schema)) return std::shared_ptr<const Plan>();
+    if (stageCountOf(schema) == 0) return std::shared_ptr<const Plan>();
     FS_TRY(Plan plan, decodePlan(schema.operators.front().code));
     if (plan.stages.size() != stageCountOf(schema)
         || plan.sources.size() != std::max<std::size_t>(1, schema.sources.size()))

@@ -90,8 +90,11 @@ public:
     virtual BytesView initial() const = 0;
 
     // One record of the key. `out` is null when nobody takes rows. An exception counts as a failure
-    // on this record; nothing of its frame is then applied.
-    virtual void apply(const KeyState& state, const RecordView& record, Emitter* out) const = 0;
+    // on this record; nothing of its frame is then applied. Never called for an EntryStore's state.
+    virtual void apply(const KeyState&, const RecordView&, Emitter* /*out*/) const
+    {
+        FS_CHECK(false);
+    }
 
     // All data records of a frame, with the same effect as catchUp() and apply() for each. Only for
     // operators that cannot fail on a record; asked only where takesFrames().
@@ -127,9 +130,6 @@ public:
     virtual void measure(const KeyStateView&, bool, std::span<OperatorFigures>) const {}
     // The only member, where that goes by event time: its state, timer and count are the set's.
     virtual const KeyedOperator* soleTimedMember() const { return nullptr; }
-
-    // True for a sql::PipelineOperator, which applies its frames itself.
-    virtual bool isPipeline() const { return false; }
 
     // kCorrupt when no records lead to such a state: asked for everything that is restored.
     virtual Status check(const KeyStateView& state) const = 0;

@@ -55,7 +55,7 @@ void CheckpointChecker::checkContent(const CheckpointInfo& info)
         [&state](const CheckpointData& data) { return state.load(data.state); });
     if (!loaded.ok())
         return report(info.shard, "announced an unreadable checkpoint: " + loaded.error().message);
-    if (operator_.isPipeline()) {
+    if (ledger_.hasStages()) {
         if (info.kind == CheckpointKind::kFull) noteStageState(info, state);
         return;
     }
@@ -179,7 +179,7 @@ void CheckpointChecker::checkRestorable(const std::vector<CheckpointInfo>& chain
         if (const Status status = state.load(part.state); !status.ok())
             return report(newest.shard, "cannot be restored: " + status.error().message);
     }
-    if (operator_.isPipeline()) return noteStageState(newest, state);
+    if (ledger_.hasStages()) return noteStageState(newest, state);
     const std::string wrong = ledger_.differs(newest.shard, newest.n, 0, newest.slotsSince, state);
     if (!wrong.empty())
         report(newest.shard, "restored at frame " + std::to_string(newest.n) + " " + wrong);

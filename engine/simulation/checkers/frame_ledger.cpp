@@ -15,7 +15,7 @@ void FrameLedger::onRoutes(const RouteTable& routes)
 {
     if (routes.version <= version_) return;
     version_ = routes.version;
-    if (operator_.isPipeline()) return stages_.onRoutes(routes);
+    if (hasStages()) return stages_.onRoutes(routes);
     for (const ShardAssignment& owner : routes.shards)
         owners_[owner.shard] = owner;
 }
@@ -105,7 +105,7 @@ void FrameLedger::add(const Frame& frame, std::uint32_t crc)
     if (isStageFrame(frame.records)) stages_.frames.push_back(frame);
     if (held)
         shard.held.push_back(frame);
-    else if (!operator_.isPipeline())
+    else if (!hasStages())
         apply(frame, shard.keys.rbegin()->second);
     shard.frames.push_back(facts);
 }

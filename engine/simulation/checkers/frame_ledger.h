@@ -4,7 +4,7 @@
 // the operator by itself, so a bug in the engine's keeping of state does not hide here. Pure.
 #include "engine/common/model/frame.h"
 #include "engine/common/model/message.h"
-#include "engine/query/state/keyed_state.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/simulation/checkers/stage_ledger.h"
 
 #include <cstdint>
@@ -25,8 +25,8 @@ public:
     };
 
     // Records of `deadKeys` are never applied: they count for nothing here.
-    FrameLedger(const KeyedOperator& keyed, const std::set<Bytes>& deadKeys)
-        : operator_(keyed), deadKeys_(deadKeys)
+    FrameLedger(const CompiledJob& job, const std::set<Bytes>& deadKeys)
+        : job_(job), operator_(job.keyed()), deadKeys_(deadKeys)
     {
     }
 
@@ -52,6 +52,8 @@ public:
     std::string differs(ShardId shard, FrameNo n, FrameNo since, Epoch slotsSince,
                         const KeyedState& state) const;
     // Of a pipeline, whose states are checked at the end of the run instead.
+    // With stages, checkStages() judges the states at the end, and this ledger computes none.
+    bool hasStages() const { return !job_.description().stages.empty(); }
     StageLedger& stages() { return stages_; }
 
 private:
@@ -74,6 +76,7 @@ private:
     bool takesOver(ShardId shard, Epoch epoch) const;
     void apply(const Frame& frame, Keys& keys) const;
 
+    const CompiledJob& job_;
     const KeyedOperator& operator_;
     const std::set<Bytes>& deadKeys_;
     std::map<ShardId, Shard> shards_;

@@ -1,7 +1,6 @@
 #include "engine/simulation/checkers/outputs_checker.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/connectors/sink/row_text.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/output_codec.h"
@@ -35,16 +34,15 @@ void OutputsChecker::expect(std::string path, SinkFormat format, SinkMode mode,
 Bytes OutputsChecker::columns() const
 {
     Bytes all = pipelineColumns_;
-    for (const std::string& column : operator_.columns())
+    for (const std::string& column : job_.keyed().columns())
         all += (all.empty() ? "" : "\n") + column;
     return all;
 }
 
 bool OutputsChecker::feedsEdge(ShardId shard)
 {
-    const sql::PipelineOperator* pipeline = sql::pipelineOf(operator_);
-    return pipeline != nullptr
-           && pipeline->destinationOf(owners_[shard].stage) == sql::Destination::kEdge;
+    const auto owner = owners_.find(shard);
+    return owner != owners_.end() && job_.routeOf(owner->second.stage).to == OutputRoute::To::kEdge;
 }
 
 void OutputsChecker::onRoutes(const RouteTable& routes)
@@ -88,7 +86,7 @@ void OutputsChecker::passSeam(ShardId id, Epoch epoch)
 
 void OutputsChecker::onFrame(const Frame& frame)
 {
-    if (!on() || operator_.isPipeline()) return;
+    if (!on() || !job_.description().stages.empty()) return;
     if (takesOver(frame.header.shard, frame.header.epoch))
         return shardOf(frame.header.shard).held.push_back(frame);
     passSeam(frame.header.shard, frame.header.epoch);
@@ -149,7 +147,7 @@ void OutputsChecker::onListed(ShardId shard, FrameNo n)
 void OutputsChecker::onBatch(const OutputBatch& batch)
 {
     if (feedsEdge(batch.shard)) return;
-    if (on() && operator_.isPipeline()) {
+    if (on() && !job_.description().stages.empty()) {
         pipelineColumns_ = batch.columns;
         std::vector<Output>& outputs = shardOf(batch.shard).outputs;
         if (outputs.empty() || outputs.back().n < batch.n)

@@ -6,6 +6,7 @@
 #include "engine/common/env/env.h"
 #include "engine/common/model/frame.h"
 #include "engine/common/model/message.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/query/state/keyed_state.h"
 #include "engine/simulation/checkers/violations.h"
 
@@ -20,8 +21,8 @@ namespace foreshard::sim {
 class OutputsChecker {
 public:
     // Borrows both.
-    OutputsChecker(Violations& violations, const KeyedOperator& keyed)
-        : violations_(violations), operator_(keyed)
+    OutputsChecker(Violations& violations, const CompiledJob& job)
+        : violations_(violations), job_(job)
     {
     }
 
@@ -62,7 +63,7 @@ private:
     void apply(const Frame& frame);
     void applyHeld(ShardId shard);
 
-    Shard& shardOf(ShardId id) { return shards_.try_emplace(id, operator_).first->second; }
+    Shard& shardOf(ShardId id) { return shards_.try_emplace(id, job_.keyed()).first->second; }
     Bytes columns() const;
     // The shard is of a stage whose outputs go to the edge.
     bool feedsEdge(ShardId shard);
@@ -72,7 +73,7 @@ private:
     std::size_t follow(BytesView text, std::map<ShardId, std::size_t>& seen);
 
     Violations& violations_;
-    const KeyedOperator& operator_;
+    const CompiledJob& job_;
     std::string path_;
     SinkFormat format_ = SinkFormat::kJsonl;
     SinkMode mode_ = SinkMode::kCommitted;

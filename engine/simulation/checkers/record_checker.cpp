@@ -2,7 +2,6 @@
 
 #include "engine/job/archive/results.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/query/operator/operator_set.h"
 #include "engine/dataflow/sharding/sharder.h"
 #include "engine/simulation/operator_stream.h"
 #include "engine/common/wire/codec.h"
@@ -51,12 +50,12 @@ LoggedTimes storedTimes(Disk& disk, const DataDirectory& dataDirectory)
 }
 
 // Queries by key and with a limit read single shards, and must agree with the complete table.
-bool narrowQueriesAgree(Disk& disk, const DataDirectory& data, const KeyedOperator& keyed)
+bool narrowQueriesAgree(Disk& disk, const DataDirectory& data, const CompiledJob& job)
 {
-    Result<ResultTable> all = readResults(disk, data, keyed);
+    Result<ResultTable> all = readResults(disk, data, job);
     if (!all.ok() || all->size() == 0) return true;
     const auto agrees = [&](const ResultQuery& query) {
-        const Result<ResultTable> some = readResults(disk, data, keyed, query);
+        const Result<ResultTable> some = readResults(disk, data, job, query);
         return some.ok() && formatCsv(*some) == formatCsv(*all);
     };
     if (!agrees({{}, {}, {}, {{}, {}, all->size()}})) return false;
@@ -163,7 +162,7 @@ void RecordChecker::checkBoxes(Disk& disk, const Archive& archive)
 void RecordChecker::checkOperators(Disk& disk, const DataDirectory& dataDirectory,
                                    const RandomStream& stream, std::optional<Offset> asOf)
 {
-    const std::vector<OperatorSnapshot> all = operatorsIn(operator_);
+    const std::vector<OperatorSnapshot> all = job_.operators();
     // After a crash, the boxes may have frames that were never delivered.
     const LoggedTimes logged = stream.idleMs == 0 ? LoggedTimes{}
                                : asOf             ? storedTimes(disk, dataDirectory)
@@ -171,9 +170,9 @@ void RecordChecker::checkOperators(Disk& disk, const DataDirectory& dataDirector
     for (std::size_t i = 0; i < all.size(); ++i) {
         const std::string name =
             "operator " + all[i].name + (asOf ? " as of " + std::to_string(*asOf) : "");
-        const auto table = readResults(disk, dataDirectory, operator_, {asOf, {}, all[i].name});
+        const auto table = readResults(disk, dataDirectory, job_, {asOf, {}, all[i].name});
         if (!table.ok()) return violations_.report("records", name + ": " + table.error().message);
-        const ResultTable reference = referenceResults(stream, operator_, i, asOf, logged);
+        const ResultTable reference = referenceResults(stream, job_, i, asOf, logged);
         const auto text = [&](const ResultTable& one) {
             const OperatorFigures& figures = one.operators()[i].figures;
             std::string rows = formatCsv(one);
@@ -196,10 +195,10 @@ void RecordChecker::checkOperators(Disk& disk, const DataDirectory& dataDirector
 void RecordChecker::checkResults(Disk& disk, const DataDirectory& dataDirectory,
                                  const RandomStream& stream)
 {
-    if (!narrowQueriesAgree(disk, dataDirectory, operator_))
+    if (!narrowQueriesAgree(disk, dataDirectory, job_))
         return violations_.report("records", "results by key or with a limit differ");
     if (!stream.schema.operators.empty()) return checkOperators(disk, dataDirectory, stream, {});
-    const auto results = readResults(disk, dataDirectory, operator_);
+    const auto results = readResults(disk, dataDirectory, job_);
     if (!results.ok())
         return violations_.report("records", "no results: " + results.error().message);
     std::vector<Cell> cells;

@@ -23,8 +23,8 @@ namespace foreshard::sim {
 
 class RecordChecker {
 public:
-    RecordChecker(Violations& violations, const KeyedOperator& keyed, const FrameLedger& ledger)
-        : violations_(violations), operator_(keyed), ledger_(ledger)
+    RecordChecker(Violations& violations, const CompiledJob& job, const FrameLedger& ledger)
+        : violations_(violations), job_(job), ledger_(ledger)
     {
     }
 
@@ -47,7 +47,7 @@ private:
     void report(ShardId shard, const std::string& text);
 
     Violations& violations_;
-    const KeyedOperator& operator_;
+    const CompiledJob& job_;
     const FrameLedger& ledger_;
     // By the epoch since which the shard has them; empty unless keyed.
     std::map<ShardId, std::map<Epoch, std::vector<SlotRange>>> slots_;

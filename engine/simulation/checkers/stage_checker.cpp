@@ -3,7 +3,8 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/job/archive/results.h"
 #include "engine/query/pipeline/packed_row.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/pipeline/stage_frame.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/simulation/pipeline_stream.h"
@@ -32,8 +33,7 @@ public:
     StageReplay(const StageEvidence& run, Violations& violations)
         : run_(run),
           violations_(violations),
-          pipeline_(*sql::pipelineOf(run.keyed)),
-          plan_(pipeline_.plan()),
+          plan_(sql::decodePlan(run.job.description().storedPlan).value()),
           outputs_(plan_.outputs.size())
     {
     }
@@ -62,7 +62,7 @@ public:
             if (run_.stream.idleMs == 0)
                 compare("output " + name, outputs_[i], run_.stream.pipeline->outputs[i]);
             if (!plan_.outputs[i].materialized) continue;
-            const auto table = readResults(disk, data, pipeline_, {{}, {}, name});
+            const auto table = readResults(disk, data, run_.job, {{}, {}, name});
             if (!table.ok()) return violations_.report("stages", table.error().message);
             RowCounts rows;
             std::vector<Cell> cells;
@@ -86,7 +86,7 @@ private:
         std::map<Lane, std::ptrdiff_t> positions;
     };
 
-    Shard& shardOf(ShardId id) { return shards_.try_emplace(id, pipeline_).first->second; }
+    Shard& shardOf(ShardId id) { return shards_.try_emplace(id, run_.job.keyed()).first->second; }
     std::uint32_t stageOf(ShardId id) const { return run_.ledger.shards.at(id).stage; }
     void report(ShardId id, FrameNo n, const std::string& text)
     {
@@ -171,9 +171,7 @@ private:
              shard.frames.pop_front()) {
             const Frame& frame = *shard.frames.front();
             shard.n = frame.header.n;
-            takeOutput(
-                id, pipeline_.applyStageFrame(shard.state, stageOf(id), frame.header, frame.records)
-                        .value());
+            takeOutput(id, run_.job.replayFrame(shard.state, stageOf(id), frame, {}).value());
             checkState(id);
         }
     }
@@ -186,7 +184,7 @@ private:
             report(id, shard.n, "has a checkpoint that differs from the replay");
     }
 
-    void takeOutput(ShardId id, const sql::FrameOutput& output)
+    void takeOutput(ShardId id, const PackedOutput& output)
     {
         const FrameNo n = shardOf(id).n;
         const std::size_t index = stageOf(id) - 1;
@@ -260,8 +258,7 @@ private:
 
     const StageEvidence& run_;
     Violations& violations_;
-    const sql::PipelineOperator& pipeline_;
-    const sql::Plan& plan_;
+    const sql::Plan plan_;
     std::vector<RowCounts> outputs_;
     std::map<ShardId, Shard> shards_;
     std::map<Lane, std::vector<std::string>> lanes_;  // in the order of the log

@@ -5,6 +5,7 @@
 // sinks must end with the rows of the stream's reference.
 #include "engine/common/env/env.h"
 #include "engine/common/model/data_directory.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/simulation/checkers/stage_ledger.h"
 #include "engine/simulation/checkers/violations.h"
 #include "engine/simulation/random_stream.h"
@@ -13,7 +14,7 @@ namespace foreshard::sim {
 
 struct StageEvidence {
     const StageLedger& ledger;
-    const KeyedOperator& keyed;
+    const CompiledJob& job;
     const RandomStream& stream;
     bool hasSink = false;
 };

@@ -1,6 +1,6 @@
 #include "engine/simulation/checkers/stage_ledger.h"
 
-#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/pipeline/stage/entry_layout.h"
 
 namespace foreshard::sim {
 

@@ -234,10 +234,9 @@ std::uint64_t SimWorker::restores() const
 
 Status SimWorker::addResults(RowCounts& rows) const
 {
-    RandomStream stream;
-    stream.schema = cluster_.job.schema;
-    const auto keyed = operatorFor(stream, cluster_.shapes[options_.partition]);
-    FS_TRY(const ResultTable table, readResults(*disk_, directory_, *keyed));
+    FS_TRY(const auto job,
+           compileJob(cluster_.job.schema, cluster_.shapes[options_.partition].frameOutputBytes));
+    FS_TRY(const ResultTable table, readResults(*disk_, directory_, *job));
     ResultTable::Line line;
     for (std::size_t row = 0; row < table.size(); ++row) {
         table.line(row, line);

@@ -70,7 +70,7 @@ struct Answers {
 
 Result<std::string> resultsOf(Disk& disk)
 {
-    FS_TRY(const ResultTable table, readResults(disk, kData, test::plainOperator()));
+    FS_TRY(const ResultTable table, readResults(disk, kData, test::plainJob()));
     return formatCsv(table);
 }
 

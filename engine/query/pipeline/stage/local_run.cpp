@@ -3,8 +3,8 @@
 #include "engine/common/model/stage_slots.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/stage/compiled_plan.h"
 #include "engine/query/pipeline/stage/compiled_stage.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/query/pipeline/stage/view_rows.h"
 #include "engine/query/state/keyed_state.h"
 
@@ -51,7 +51,7 @@ struct LocalShard {
 
 class LocalPipeline final : public LocalRun {
 public:
-    LocalPipeline(std::unique_ptr<PipelineOperator> pipeline, const LocalOptions& options)
+    LocalPipeline(std::unique_ptr<CompiledPlan> pipeline, const LocalOptions& options)
         : pipeline_(std::move(pipeline)), plan_(pipeline_->plan()), options_(options)
     {
     }
@@ -60,7 +60,7 @@ public:
     {
         for (std::size_t i = 0; i < plan_.stages.size() * options_.partitions; ++i) {
             const Stage& stage = plan_.stages[i / options_.partitions];
-            shards_.push_back({std::make_unique<KeyedState>(*pipeline_)});
+            shards_.push_back({std::make_unique<KeyedState>(pipeline_->entries())});
             shards_.back().out.batch = RowBatch(stage.columns);
             for (const StageInput& input : stage.inputs) {
                 FS_TRY(StepChain steps, StepChain::compile(input.steps, open));
@@ -231,7 +231,7 @@ private:
         return options_.restores ? shard.restore() : Status{};
     }
 
-    std::unique_ptr<PipelineOperator> pipeline_;
+    std::unique_ptr<CompiledPlan> pipeline_;
     const Plan& plan_;
     LocalOptions options_;
     std::vector<LocalShard> shards_;  // by stage, then by partition
@@ -252,7 +252,7 @@ Result<std::unique_ptr<LocalRun>> LocalRun::start(const Plan& plan, const OpenLo
     Plan asViews = plan;
     for (Output& output : asViews.outputs)
         output.materialized = true;
-    FS_TRY(auto pipeline, PipelineOperator::make(std::move(asViews), options.frameOutputBytes));
+    FS_TRY(auto pipeline, CompiledPlan::make(std::move(asViews), options.frameOutputBytes));
     auto run = std::make_unique<LocalPipeline>(std::move(pipeline), options);
     FS_TRY_STATUS(run->prepare(open));
     return {std::move(run)};

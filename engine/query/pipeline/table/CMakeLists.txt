@@ -1,4 +1,5 @@
 # Where a plan meets the outside: table options, the stream schema, and rows for sinks.
 fs_add_module(engine_pipeline_table
-    SOURCES output_rows.cpp plan_schema.cpp sql_words.cpp stored_plan.cpp table_options.cpp
+    SOURCES describe_job.cpp
+        output_rows.cpp plan_schema.cpp sql_words.cpp stored_plan.cpp table_options.cpp
     DEPENDS fs_engine_pipeline_steps fs_engine_format)

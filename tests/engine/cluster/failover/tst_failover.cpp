@@ -31,7 +31,7 @@ public:
         }
         NodeOptions options;
         options.dataDirectory = "data";
-        options.keyed = &plainOperator();
+        options.job = &plainJob();
         options.parked = &parked_;
         node_ = std::make_unique<NodeDriver>(env(), options);
         FS_CHECK(node_->start().ok());

@@ -99,7 +99,7 @@ public:
     {
         world.runUntil(world.now() + 120s, [this] { return state_ == EngineState::kDone; });
         FS_CHECK(state_ == EngineState::kDone);
-        return formatCsv(readResults(client_.disk, "data", test::plainOperator()).value());
+        return formatCsv(readResults(client_.disk, "data", test::plainJob()).value());
     }
 
     World world{7};

@@ -63,7 +63,7 @@ public:
         options.incarnation = incarnation;
         options.dataDirectory = "data";
         options.operatorSpec = operatorSpec;
-        options.keyed = &plainOperator();
+        options.job = &plainJob();
         node = std::make_unique<NodeDriver>(env(), options);
         FS_CHECK(node->start().ok());
         run(20ms);

@@ -1,7 +1,7 @@
 #include "engine/common/model/stage_slots.h"
 #include "engine/common/wire/codec.h"
 #include "engine/dataflow/node/node_driver.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
+#include "engine/query/compiled/compiled_sql_job.h"
 #include "engine/query/pipeline/stage_frame.h"
 #include "tests/support/sim_rig.h"
 
@@ -54,7 +54,7 @@ public:
         heard_.clear();
         NodeOptions options;
         options.dataDirectory = "data";
-        options.keyed = pipeline_.get();
+        options.job = pipeline_.get();
         options.outputs.on = true;
         node_ = std::make_unique<NodeDriver>(env(), options);
         FS_CHECK(node_->start().ok());
@@ -113,7 +113,7 @@ public:
 private:
     std::uint32_t stage_;
     FrameNo newest_ = 0;
-    std::unique_ptr<KeyedOperator> pipeline_ = sql::PipelineOperator::make(passingPlan()).value();
+    std::unique_ptr<CompiledJob> pipeline_ = makeSqlJob(passingPlan()).value();
     Env peers_;
     std::map<std::string, std::vector<Message>> heard_;
     std::unique_ptr<NodeDriver> node_;

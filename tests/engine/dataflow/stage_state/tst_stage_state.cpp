@@ -1,8 +1,8 @@
 #include "engine/common/base/split_mix.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/stage/overflow_queue.h"
-#include "engine/query/pipeline/stage/pipeline_operator.h"
 #include "engine/query/pipeline/stage/view_rows.h"
 #include "engine/query/sql/compile.h"
 #include "engine/query/state/keyed_state.h"
@@ -18,7 +18,7 @@ using namespace foreshard::sql;
 namespace {
 
 constexpr std::uint32_t kSlots = 8;
-const PipelineOperator kEntries;
+const EntryLayout kEntries;
 const Fields kNumberField = {{"n", {TypeKind::kBigint}}};
 
 struct Value {

@@ -72,7 +72,7 @@ std::string referenceAsOf(Offset to)
 
 std::string asOf(SimRig& rig, Offset offset)
 {
-    const auto rows = readResults(rig.disk(), "data", plainOperator(), {offset, {}});
+    const auto rows = readResults(rig.disk(), "data", plainJob(), {offset, {}});
     return rows.ok() ? formatCsv(*rows)
                      : errcName(rows.error().code) + (": " + rows.error().message);
 }
@@ -372,7 +372,7 @@ private Q_SLOTS:
         fill(rig, *openStore(rig), 10);
         rig.world.disk().putFile(segmentPath("data/assignment", 1), "of another format");
         const auto verified = verifyDataDirectory(rig.disk(), "data");
-        const auto results = readResults(rig.disk(), "data", plainOperator());
+        const auto results = readResults(rig.disk(), "data", plainJob());
         const auto found = locate(rig.disk(), "data", LocateCommand{});
         for (const std::string& message :
              {verified.error().message, results.error().message, found.error().message,
@@ -434,14 +434,14 @@ private Q_SLOTS:
         SimRig rig;
         fill(rig, *openStore(rig), 30);
         assign(rig);
-        const auto replayed = readResults(rig.disk(), "data", plainOperator());
+        const auto replayed = readResults(rig.disk(), "data", plainJob());
         QVERIFY(replayed.ok());
         QCOMPARE(replayed->size(), std::size_t{10});
         QCOMPARE(rowsOf(*replayed).front().key, Bytes("key 0"));
         QVERIFY(rowsOf(*replayed).front().value == (Totals{15, 1050, 0, 140}));
         checkpoint(rig, 12);
         checkpoint(rig, 25);
-        const auto restored = readResults(rig.disk(), "data", plainOperator());
+        const auto restored = readResults(rig.disk(), "data", plainJob());
         QVERIFY(restored.ok());
         QCOMPARE(formatCsv(*restored), formatCsv(*replayed));
     }
@@ -522,7 +522,7 @@ private Q_SLOTS:
         fill(rig, *openStore(rig), 40);
         checkpoint(rig, 2);
         QVERIFY(rig.disk().remove(segment(0, 2)).ok());
-        QCOMPARE(readResults(rig.disk(), "data", plainOperator()).error().code, Errc::kGap);
+        QCOMPARE(readResults(rig.disk(), "data", plainJob()).error().code, Errc::kGap);
     }
 
     void formats_writePlainNumbersAndQuoteKeys()

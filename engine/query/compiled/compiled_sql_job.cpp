@@ -1,0 +1,209 @@
+#include "engine/query/compiled/compiled_sql_job.h"
+
+#include "engine/common/model/message.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/wire/column_codec.h"
+#include "engine/connectors/format/nearest_name.h"
+#include "engine/query/compiled/stage_applier.h"
+#include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/stage/view_rows.h"
+#include "engine/query/pipeline/table/describe_job.h"
+#include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/pipeline/table/sql_words.h"
+
+namespace foreshard {
+namespace {
+
+void dropRowsOfSlots(sql::StageFrame& frame, const KeyFilter& gone)
+{
+    Bytes key;
+    for (sql::RowBatch& input : frame.inputs) {
+        std::vector<std::uint32_t> kept = sql::allRows(input.size());
+        std::erase_if(kept, [&](std::uint32_t row) {
+            sql::beginKey(key, input.slots[row], 0);
+            return gone(key);
+        });
+        input = input.select(kept);
+    }
+}
+
+// 0 if no stage writes this output.
+std::uint32_t stageOfOutput(const sql::Plan& plan, const std::string& name)
+{
+    for (std::uint32_t i = 0; i < plan.stages.size(); ++i)
+        if (const auto at = plan.stages[i].output; at && plan.outputs[*at].name == name)
+            return i + 1;
+    return 0;
+}
+
+class CompiledSqlJob final : public CompiledJob {
+public:
+    explicit CompiledSqlJob(std::unique_ptr<sql::CompiledPlan> plan)
+        : plan_(std::move(plan)), description_(describeJob(plan_->plan()))
+    {
+        for (const sql::Output& output : plan_->plan().outputs) {
+            JobResult result;
+            result.stage = stageOfOutput(plan_->plan(), output.name);
+            if (!output.materialized || result.stage == 0) continue;
+            result.name = output.name;
+            result.view = &output;
+            for (const sql::Field& field : output.columns)
+                result.columns.push_back(field.name);
+            results_.push_back(std::move(result));
+        }
+    }
+
+    const JobDescription& description() const override { return description_; }
+    std::vector<OperatorSnapshot> operators() const override { return {}; }
+    const KeyedOperator& keyed() const override { return plan_->entries(); }
+    const std::vector<JobResult>& results() const override { return results_; }
+
+    std::unique_ptr<FrameApplier> makeApplier(const OperatorSpec& spec,
+                                              CostMeter& costs) const override
+    {
+        return std::make_unique<StageApplier>(*plan_, spec, costs);
+    }
+
+    void reportFigures(const KeyedState& state, std::uint32_t stage,
+                       NodeShardReport& report) const override
+    {
+        if (stage > 0) report.stage = sql::stageFiguresOf(state);
+    }
+
+    Result<PackedOutput> replayFrame(KeyedState& state, std::uint32_t stage, const Frame& frame,
+                                     const DeadOffsets& /*dead*/) const override
+    {
+        if (stage == 0) return PackedOutput{};
+        const sql::CompiledStage& compiled = plan_->compiled(stage);
+        sql::StageFrame input;
+        FS_TRY_STATUS(sql::decodeStageFrame(frame.records, compiled.stage(), input));
+        return packStageOutput(compiled, compiled.run(state, std::move(input), frame.header).rows);
+    }
+
+    Status replayState(KeyedState& state, std::uint32_t stage, const Frame& frame,
+                       const ReplayScope& scope) const override
+    {
+        FS_CHECK(!scope.wanted && scope.to == UINT64_MAX);
+        const sql::CompiledStage& compiled = plan_->compiled(stage);
+        sql::StageFrame input;
+        FS_TRY_STATUS(sql::decodeStageFrame(frame.records, compiled.stage(), input));
+        if (scope.gone) dropRowsOfSlots(input, scope.gone);
+        FrameHeader header = frame.header;
+        header.timers = 0;
+        compiled.run(state, std::move(input), header);
+        return {};
+    }
+
+    void advanceTime(KeyedState& state, std::uint32_t stage, std::int64_t timeMs,
+                     Offset offset) const override
+    {
+        FrameHeader header;
+        header.lastOffset = offset;
+        header.eventTimeMs = timeMs;
+        header.timers = UINT32_MAX;
+        while (EntryStore(state).nextDue(timeMs) != nullptr)
+            plan_->compiled(stage).run(state, {{}, kNoTime, timeMs}, header);
+    }
+
+    bool acceptsFrame(std::uint32_t stage, BytesView payload) const override
+    {
+        if (RecordColumns records; stage == 0) return decodeRecords(payload, records).ok();
+        sql::StageFrame input;
+        return stage <= description_.stages.size()
+               && sql::decodeStageFrame(payload, plan_->compiled(stage).stage(), input).ok();
+    }
+
+    OutputRoute routeOf(std::uint32_t stage) const override
+    {
+        if (stage == 0) return {};
+        const sql::CompiledStage& compiled = plan_->compiled(stage);
+        OutputRoute route{.to = receiverOf(compiled), .ordered = true};
+        if (route.to == OutputRoute::To::kSink)
+            route.columns = sql::layoutOfOutput(*compiled.output()).cellLines();
+        return route;
+    }
+
+    Result<SinkOutput> sinkOutput(const std::string& name) const override
+    {
+        if (const std::uint32_t stage = stageOfOutput(plan_->plan(), name); stage > 0)
+            return SinkOutput{sql::layoutOfOutput(*plan_->compiled(stage).output()), stage};
+        return Error{Errc::kInvalid, "the stored job has no output " + name + ": use --reprocess"};
+    }
+
+    Result<PackedOutput> resultsForSink(KeyedState& state, std::uint32_t stage,
+                                        const OutputLayout& /*layout*/,
+                                        Offset /*offset*/) const override
+    {
+        const sql::Output& output = *plan_->compiled(stage).output();
+        const std::string task = "write " + printable(output.name) + " from checkpoints: ";
+        if (!output.materialized)
+            return Error{Errc::kUnsupported,
+                         task + "INSERT INTO keeps no rows: omit --from-checkpoints"};
+        if (EntryStore(state).nextDue(kNoTime) != nullptr)
+            return Error{Errc::kBusy, task + "the engine stopped during a large output, whose rest "
+                                         "would be written twice: omit --from-checkpoints"};
+        OutputPacker packer;
+        sql::readView(state, output.columns,
+                      [&](const sql::RowBatch& rows) { sql::packSinkRows(output, rows, packer); });
+        return PackedOutput{packer.count(), packer.take()};
+    }
+
+    Result<std::size_t> findResult(const std::string& name) const override
+    {
+        if (results_.empty())
+            return Error{
+                Errc::kInvalid,
+                "the job keeps no results: INSERT INTO only writes to its sink: read the sink, "
+                "or add a CREATE MATERIALIZED VIEW and run with --reprocess"};
+        for (std::size_t i = 0; i < results_.size(); ++i)
+            if (name.empty() || sql::lowerCaseWord(results_[i].name) == sql::lowerCaseWord(name))
+                return i;
+        return Error{Errc::kInvalid, "--view " + printable(name)
+                                         + ": there is no such materialized view: the job "
+                                         + nameAdvice(name, description_.viewNames())};
+    }
+
+    ResultContent readResult(std::size_t index, ShardStates states,
+                             std::int64_t /*streamTimeMs*/) const override
+    {
+        ResultContent content;
+        const sql::Fields& columns = results_.at(index).view->columns;
+        const std::vector<sql::SortKey> order = sql::viewOrder(columns);
+        std::vector<Cell> cells(columns.size());
+        Bytes bytes;
+        const auto add = [&](const sql::RowBatch& batch) {
+            ByteArena texts;
+            for (std::size_t row = 0; row < batch.size(); ++row) {
+                for (std::size_t i = 0; i < cells.size(); ++i)
+                    cells[i] = sql::cellOf(batch.columns[i], row, texts);
+                bytes.clear();
+                sql::appendSortKey(batch, row, order, bytes);
+                const std::size_t keyBytes = bytes.size();
+                packCells(bytes, cells);
+                const BytesView both = content.packed.store(bytes);
+                content.rows.push_back(
+                    {both.substr(0, keyBytes), {nullptr, both.substr(keyBytes)}});
+            }
+        };
+        for (; !states.empty(); states.pop_back())
+            sql::readView(*states.back(), columns, add);
+        return content;
+    }
+
+private:
+    std::unique_ptr<sql::CompiledPlan> plan_;
+    JobDescription description_;
+    std::vector<JobResult> results_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<CompiledJob>> makeSqlJob(sql::Plan plan, std::size_t frameOutputBytes)
+{
+    if (frameOutputBytes == 0) frameOutputBytes = sql::CompiledPlan::kFrameOutputBytes;
+    FS_TRY(auto compiled, sql::CompiledPlan::make(std::move(plan), frameOutputBytes));
+    return {std::make_unique<CompiledSqlJob>(std::move(compiled))};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,64 @@
+#include "engine/query/compiled/stage_applier.h"
+
+#include "engine/common/wire/column_codec.h"
+#include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/state/state_spill.h"
+
+namespace foreshard {
+
+std::optional<FrameApplier::Done> StageApplier::apply(const SharedFrame& frame, const Shard& shard)
+{
+    if (shard.stage == 0) return countSourceRecords(frame.records);
+    try {
+        return applyToStage(frame, shard);
+    } catch (const StateUnreadable&) {
+        return std::nullopt;
+    }
+}
+
+FrameApplier::Done StageApplier::countSourceRecords(BytesView payload)
+{
+    const Status decoded = decodeRecords(payload, records_);
+    FS_CHECK(decoded.ok());
+    auto count = static_cast<std::uint32_t>(records_.size());
+    for (std::size_t row = 0; row < std::min(records_.size(), records_.kinds.stored()); ++row)
+        if (!records_.isData(row)) --count;
+    latencyWeight_ = 0;
+    costs_.begin();
+    costs_.add(kOtherRecords, count);
+    return {count};
+}
+
+FrameApplier::Done StageApplier::applyToStage(const SharedFrame& frame, const Shard& shard)
+{
+    const sql::CompiledStage& stage = plan_.compiled(shard.stage);
+    sql::StageFrame input;
+    // The envelope's checksum held, so rows that do not decode were encoded wrongly here.
+    const Status decoded = sql::decodeStageFrame(frame.records, stage.stage(), input);
+    FS_CHECK(decoded.ok());
+    const auto outcome = stage.run(shard.state, std::move(input), frame.header);
+    if (shard.rows != nullptr) shard.rows->set(packStageOutput(stage, outcome.rows));
+    const auto rows = static_cast<std::uint32_t>(outcome.rowsIn);
+    latencyWeight_ = receiverOf(stage) == OutputRoute::To::kEdge ? 0 : rows;
+    costs_.begin();
+    return {rows, spec_.declaredCost(RecordView{}) * rows, outcome.timersFired};
+}
+
+OutputRoute::To receiverOf(const sql::CompiledStage& stage)
+{
+    if (stage.output() == nullptr) return OutputRoute::To::kEdge;
+    return sql::goesToSink(*stage.output()) ? OutputRoute::To::kSink : OutputRoute::To::kNowhere;
+}
+
+PackedOutput packStageOutput(const sql::CompiledStage& stage, const sql::RowBatch& rows)
+{
+    const OutputRoute::To to = receiverOf(stage);
+    const auto count = static_cast<std::uint32_t>(rows.size());
+    if (to == OutputRoute::To::kNowhere || count == 0) return {};
+    if (to == OutputRoute::To::kEdge) return {count, sql::encodeBatch(rows)};
+    OutputPacker packer;
+    sql::packSinkRows(*stage.output(), rows, packer);
+    return {count, packer.take()};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,1 @@
+fs_add_test(tst_compiled_job SOURCES tst_compiled_job.cpp DEPENDS fs_engine_archive fs_engine_sql)
