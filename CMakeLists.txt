@@ -80,7 +80,7 @@ pkg_check_modules(LUAJIT REQUIRED IMPORTED_TARGET luajit)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(NATS REQUIRED IMPORTED_TARGET libnats)
 pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
-pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
+find_library(RE2_LIBRARY re2 REQUIRED) # pkg-config takes half a minute over its Abseil modules
 find_library(ROARING_LIBRARY roaring REQUIRED)
 pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)

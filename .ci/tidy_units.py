@@ -66,8 +66,10 @@ def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
         if near and path.endswith(".h"):
             near[0].files.append(path)
             continue
-        flags = next((unit.flags for unit in built
-                      if any(one.startswith(folder + "/") for one in unit.files)), None)
+        in_folder = [(one, unit.flags) for unit in built for one in unit.files
+                     if one.startswith(folder + "/")]
+        users = [flags for one, flags in in_folder if path in with_includes([one])]
+        flags = next(iter(users + [flags for _, flags in in_folder]), None)
         if flags is None:
             sys.exit(f"lint: {path} has no compiler flags: nothing in its folder is built: "
                      "add it to a CMakeLists.txt")

@@ -14,13 +14,35 @@ target_include_directories(fs_common INTERFACE ${CMAKE_SOURCE_DIR} ${FORESHARD_G
 add_library(fs_qt_common INTERFACE)
 target_compile_definitions(fs_qt_common INTERFACE
     QT_NO_KEYWORDS QT_NO_CAST_FROM_ASCII QT_NO_CAST_TO_ASCII
-    QT_NO_NARROWING_CONVERSIONS_IN_CONNECT QT_STRICT_ITERATORS)
+    QT_NO_NARROWING_CONVERSIONS_IN_CONNECT QT_STRICT_ITERATORS
+    QT_WARN_DEPRECATED_UP_TO=0x060400) # the oldest supported Qt lacks the newer replacements
 
 # For folders without per-record work: in development builds, -Og compiles them about 30 % faster.
 macro(fs_compile_quickly)
     add_compile_options($<$<CONFIG:RelWithDebInfo>:-Og>
         $<$<AND:$<CONFIG:RelWithDebInfo>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
 endmacro()
+
+# Runs moc on the headers of this folder that have Q_OBJECT. Unlike AUTOMOC, it does not have moc
+# parse everything that they include, which takes a minute for the console.
+function(fs_add_mocs target)
+    file(GLOB headers RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.h)
+    set(includes "")
+    foreach(name IN LISTS headers)
+        set(header ${CMAKE_CURRENT_SOURCE_DIR}/${name})
+        file(STRINGS ${header} found REGEX "^ *Q_OBJECT")
+        if(found)
+            add_custom_command(OUTPUT ${name}.moc DEPENDS ${header} VERBATIM
+                COMMAND Qt6::moc -DQT_NO_KEYWORDS ${header} -o ${name}.moc)
+            target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${name}.moc)
+            string(APPEND includes "#include \"${name}.moc\"\n")
+        endif()
+    endforeach()
+    if(includes)
+        file(CONFIGURE OUTPUT mocs.cpp CONTENT "${includes}")
+        target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/mocs.cpp)
+    endif()
+endfunction()
 
 # fs_add_module(engine_base SOURCES a.cpp ... DEPENDS fs_x ... PRIVATE_DEPENDS lib ...)
 # A static library fs_<name>; DEPENDS is the only way to see another folder.
@@ -29,6 +51,9 @@ function(fs_add_module name)
     add_library(fs_${name} STATIC ${ARG_SOURCES})
     target_include_directories(fs_${name} PUBLIC ${CMAKE_SOURCE_DIR})
     target_link_libraries(fs_${name} PUBLIC ${ARG_DEPENDS} PRIVATE fs_common ${ARG_PRIVATE_DEPENDS})
+    if(name MATCHES "^ui_")
+        fs_add_mocs(fs_${name})
+    endif()
 endfunction()
 
 # fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 180] [ALONE])

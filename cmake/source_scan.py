@@ -62,11 +62,16 @@ def imported(path: str) -> set[str]:
 
 
 @functools.cache
-def private(path: str) -> set[str]:
-    """The file-local names that mean nothing else in the file, so that a macro can rename them."""
+def local(path: str) -> set[str]:
+    """The names in anonymous namespaces, and the constants."""
     names = names_in(NOT_CODE.sub("", "\n".join(ANONYMOUS.findall(text(path)))))
-    names.update(CONSTANT.findall(code(path)))
-    names.difference_update(re.findall(r"(?:\.|->|::)(\w+)", code(path)))
+    return names.union(CONSTANT.findall(code(path)))
+
+
+@functools.cache
+def private(path: str) -> set[str]:
+    """The local names that mean nothing else in the file, so that a macro can rename them."""
+    names = local(path).difference(re.findall(r"(?:\.|->|::)(\w+)", code(path)))
     for header in headers(path):
         names = names - mentioned(header)
     return names

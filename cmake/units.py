@@ -28,7 +28,7 @@ MOC_INCLUDES = """#include <QObject>
 
 
 def is_test(path: str) -> bool:
-    return pathlib.PurePath(path).name.startswith("tst_")
+    return "/tst_" in path
 
 
 def stands_alone(path: str) -> bool:
@@ -36,18 +36,21 @@ def stands_alone(path: str) -> bool:
     return bool(re.search(r"^(#define|#undef|using namespace )", scan.code(path), re.M))
 
 
-def helpers_clash(test: str, other: str) -> bool:
-    """Whether a header of `other` would make a name in `test` ambiguous."""
-    return any(scan.declared(header) & scan.imported(test)
-               & (scan.declared(header) if header.startswith("tests/") else scan.mentioned(test))
-               for header in scan.headers(other) - scan.headers(test)
-               if not header.startswith("engine/") or "namespace foreshard::" in scan.text(header))
+def headers_clash(test: str, other: str) -> bool:
+    """Whether a header of `other` would redefine a name of `test`, or make one ambiguous."""
+    for header in scan.headers(other) - scan.headers(test):
+        names = scan.declared(header) & scan.imported(test)
+        if not header.startswith("tests/"):  # the product's functions overload each other
+            names = {name for name in names & scan.mentioned(test) if re.match("k?[A-Z]", name)}
+        if names:
+            return True
+    return False
 
 
 def clashes(one: str, other: str, rename: bool) -> bool:
     if is_test(one) or is_test(other):
-        return is_test(one) != is_test(other) or helpers_clash(one, other)
-    mine, theirs = scan.declared(one), scan.declared(other)
+        return is_test(one) != is_test(other) or headers_clash(one, other)
+    mine, theirs = scan.local(one), scan.declared(other)
     if rename:
         mine, theirs = mine - scan.private(one), theirs - scan.private(other)
     return bool(mine & theirs or (mine - scan.imported(one)) & scan.imported(other))

@@ -1,10 +1,6 @@
 # The console's widgets, one static target per folder, each after those it may see. They see model
 # values only, never the engine.
 fs_compile_quickly()
-set(CMAKE_AUTOMOC ON)
-# moc 6.4 cannot parse libstdc++ 12's <concepts> when it comes before any Qt header; it needs
-# nothing of it, so its include guard is set beforehand.
-set(CMAKE_AUTOMOC_MOC_OPTIONS "-D_GLIBCXX_CONCEPTS=1")
 set(FORESHARD_UI_FOLDERS theme bridge models widgets inspector board timeline heatmap forecast
     overview cluster views start window)
 foreach(folder IN LISTS FORESHARD_UI_FOLDERS)

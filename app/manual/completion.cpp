@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -98,7 +99,7 @@ std::string bashScript(const CommandPage& program)
             for (const std::string& name : option->names)
                 options += (options.empty() ? "" : " ") + name;
         words += "        " + quoted(path) + ") commands=" + quoted(commandWords(place.page))
-                 + " options=" + quoted(options) + " ;;\n";
+                 + " options=" + quoted(std::as_const(options)) + " ;;\n";
         const auto add = [&values](const std::string& pattern, const OptionPage& option) {
             values += "        " + pattern + ") value=" + quoted(formsOf(option)) + " ;;\n";
         };
@@ -156,7 +157,7 @@ std::string zshOption(const OptionPage& option, const std::string& name)
         std::string spec = option.repeats ? "*" : "(" + all + ")";
         spec += one + (!takes ? "" : isLong ? "=" : "+") + "[" + zshText(option.help) + "]";
         if (takes) spec += ":" + zshText(option.value) + ":" + zshAction(option, name);
-        specs += " \\\n        " + quoted(spec);
+        specs += " \\\n        " + quoted(std::as_const(spec));
     }
     return specs;
 }

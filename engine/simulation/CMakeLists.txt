@@ -1,4 +1,5 @@
 # The whole cluster on a virtual clock, and what watches it.
+fs_compile_quickly()
 fs_add_module(engine_simulation
     SOURCES absences.cpp bit_rot.cpp cluster_shape.cpp cluster_watch.cpp explained_disk.cpp hostile_messages.cpp hostile_sender.cpp message_text.cpp planned_commands.cpp
         poisoned_operator.cpp operator_stream.cpp random_stream.cpp recorded_stream.cpp rehearsal.cpp removed_segment.cpp replaced_source.cpp scale_run.cpp scripted_forecaster.cpp shard_events.cpp sim_edges.cpp sim_engine.cpp

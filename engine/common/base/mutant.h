@@ -3,6 +3,8 @@
 // mutant() is false at compile time, and the branches behind it are gone. In a build with
 // -DFORESHARD_MUTANTS=ON (preset `mutants`) a process carries at most one, chosen before its
 // engine starts by `foreshard simulate --mutant NAME`; `./dev mutants` runs them all.
+#include "engine/common/base/mutant_switch.h"
+
 #include <array>
 #include <cstdint>
 #include <optional>

@@ -7,5 +7,5 @@ fs_add_module(engine_broker_source
         broker_replay.cpp feed_runner.cpp kafka_retention.cpp jetstream_queries.cpp message_decoder.cpp registry_client.cpp
         message_rows.cpp nats_consumer.cpp nats_feed.cpp nats_inbox.cpp
     DEPENDS fs_engine_broker fs_engine_source
-    PRIVATE_DEPENDS fs_engine_env_real PkgConfig::RDKAFKA PkgConfig::NATS PkgConfig::RE2
+    PRIVATE_DEPENDS fs_engine_env_real PkgConfig::RDKAFKA PkgConfig::NATS ${RE2_LIBRARY}
         fs_engine_encoding_messages PkgConfig::CURL)

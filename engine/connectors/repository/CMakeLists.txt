@@ -1,3 +1,4 @@
+fs_compile_quickly()
 fs_add_module(engine_repository
     SOURCES folder_store.cpp jetstream_store.cpp open_repository.cpp s3_signature.cpp s3_store.cpp store_pool.cpp
         s3_address.cpp s3_connection.cpp s3_credentials.cpp s3_reply.cpp s3_upload.cpp

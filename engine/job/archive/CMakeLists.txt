@@ -5,4 +5,4 @@ fs_add_module(engine_archive
         row_trail.cpp stage_replay.cpp stage_search.cpp view_query.cpp
     DEPENDS fs_engine_box fs_engine_checkpoint fs_engine_control_log fs_engine_source fs_engine_sharding fs_engine_operator
         fs_engine_compiled
-    PRIVATE_DEPENDS fs_engine_sql PkgConfig::RE2 PkgConfig::CRYPTO nlohmann_json::nlohmann_json)
+    PRIVATE_DEPENDS fs_engine_sql ${RE2_LIBRARY} PkgConfig::CRYPTO nlohmann_json::nlohmann_json)

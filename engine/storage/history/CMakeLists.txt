@@ -1,3 +1,4 @@
+fs_compile_quickly()
 fs_add_module(engine_history
     SOURCES history_driver.cpp history_file.cpp history_reader.cpp history_rows.cpp history_store.cpp read_picture.cpp sample_thinning.cpp
         history_reset.cpp history_service.cpp period_codec.cpp sample_rows.cpp

@@ -5,4 +5,4 @@ fs_add_module(engine_pipeline_scalar
         text_functions.cpp text_memo.cpp time_fields.cpp time_format.cpp time_functions.cpp unicode_text.cpp
         value_text.cpp
     DEPENDS fs_engine_pipeline fs_engine_format
-    PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::CRYPTO)
+    PRIVATE_DEPENDS ${RE2_LIBRARY} PkgConfig::CRYPTO)
