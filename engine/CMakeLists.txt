@@ -5,9 +5,9 @@ set(FORESHARD_ENGINE_FOLDERS
         common/wire
     storage/box storage/checkpoint storage/consensus storage/control_log storage/correlation
         storage/history storage/journal storage/spill
-    connectors/broker connectors/broker/logs connectors/encoding connectors/expression
-        connectors/format connectors/repository connectors/sink connectors/sink/real
-        connectors/source
+    connectors/broker connectors/broker/logs connectors/drivers connectors/encoding
+        connectors/expression connectors/format connectors/repository connectors/sink
+        connectors/sink/real connectors/source
     query/compiled
         query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar
         query/pipeline/stage query/pipeline/steps query/pipeline/table query/sql query/state

@@ -13,6 +13,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/cluster/membership/format_policy.h"
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/directory/source_binding.h"
 #include "engine/common/env/real/directory_owner.h"
@@ -25,7 +26,6 @@
 #include "engine/common/model/job.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/repository/open_repository.h"
-#include "engine/connectors/sink/real/targets.h"
 #include "engine/connectors/sink/sink_identity.h"
 #include "engine/connectors/source/source.h"
 #include "engine/query/pipeline/table/describe_job.h"
@@ -114,8 +114,7 @@ Status tryFirstRows(const StreamSchema& schema)
     constexpr std::size_t kBytes = 64U << 10U;
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
     std::error_code unknown;
-    if (sourceOfKind(schema, SourceKind::kKafka) || sourceOfKind(schema, SourceKind::kNats)
-        || sourceOfKind(schema, SourceKind::kPushed))
+    if (sourceOfKind(schema, SourceKind::kServer) || sourceOfKind(schema, SourceKind::kPushed))
         return {};
     if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))
         return {};

@@ -6,5 +6,5 @@ fs_add_module(app_host
         pipeline_options.cpp state_memory.cpp
     DEPENDS fs_app_sql fs_engine_assembly fs_engine_directory fs_engine_history fs_engine_predict_training
         fs_engine_predict_capacity
-    PRIVATE_DEPENDS fs_engine_capacity fs_engine_broker_source fs_engine_sink_real nlohmann_json::nlohmann_json)
+    PRIVATE_DEPENDS fs_engine_capacity fs_engine_drivers nlohmann_json::nlohmann_json)
 target_compile_definitions(fs_app_host PRIVATE FORESHARD_VERSION="${PROJECT_VERSION}")

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/crc32c.h"
 #include "engine/common/env/real/private_file.h"
-#include "engine/connectors/sink/real/targets.h"
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/common/wire/codec.h"
 
 namespace foreshard {

@@ -7,8 +7,8 @@
 #include "app/host/program_paths.h"
 #include "app/host/state_memory.h"
 #include "engine/common/model/job_traits.h"
-#include "engine/connectors/broker/broker_source.h"
-#include "engine/connectors/broker/feed_options.h"
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/drivers/sources.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/sink_output.h"
 #include "engine/job/directory/stream_words.h"
@@ -24,7 +24,6 @@
 #include "engine/query/operator/user_operator.h"
 #include "engine/forecast/predict/torch_forecaster.h"
 #include "engine/connectors/repository/open_repository.h"
-#include "engine/connectors/sink/real/targets.h"
 #include "engine/connectors/source/shop_script.h"
 #include "engine/connectors/source/source_doors.h"
 
@@ -170,7 +169,7 @@ Status addSources(const RunWords& words, StreamSchema& schema)
     all.insert(all.begin(), words.source);
     for (const std::string& source : all) {
         const auto [name, uri] = splitName(source);
-        if (isBrokerUri(uri)) FS_TRY_STATUS(parseFeedOptions(uri));
+        FS_TRY_STATUS(checkSourceOptions(uri));
         schema.sources.push_back({name, withoutSecrets(uri)});
     }
     schema.source = schema.sources.front().uri;
@@ -245,13 +244,9 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
     // Only the door has the passwords: the schema is stored and shown.
     std::vector<std::string> given = words.moreSources;
     given.insert(given.begin(), words.source);
-    edge.doors->openBroker = [given](const SourceRequest& request) {
-        return openBrokerSource(splitName(given.at(request.help.only.value_or(0))).second, request);
-    };
-    edge.doors->openReplay = [given](const SourceRequest& request, std::vector<InputTrace> traces) {
-        return openBrokerReplay(splitName(given.at(request.help.only.value_or(0))).second, request,
-                                std::move(traces));
-    };
+    for (std::string& source : given)
+        source = splitName(source).second;
+    connectSources(*edge.doors, given);
     return {};
 }
 

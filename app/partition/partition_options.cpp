@@ -2,13 +2,14 @@
 
 #include "app/host/pipeline_options.h"
 #include "engine/common/env/repository.h"
+#include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_traits.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/broker/logs/open_logs.h"
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/sink/partition_sink.h"
-#include "engine/connectors/sink/real/targets.h"
 #include "engine/connectors/source/shares/partitioning.h"
 #include "engine/connectors/source/shares/share.h"
 #include "engine/connectors/source/source_doors.h"
@@ -64,7 +65,7 @@ std::string withoutTarget(const std::string& uri)
 {
     const std::size_t colon = uri.find(':');
     const std::size_t query = std::min(uri.find('?'), uri.size());
-    std::string replica = uri.starts_with("kafka:") ? "kafka" : "jetstream";
+    std::string replica = brokerTraitsOf(uri)->replicaScheme;
     replica += uri.substr(colon, uri.rfind('/', query) - colon);
     char separator = '?';
     for (const BytesView part :
@@ -80,11 +81,12 @@ std::string withoutTarget(const std::string& uri)
 std::string readingNote(const std::string& uri, const Partitioning& declared, FileTree* files,
                         std::uint32_t partitions)
 {
-    const bool isNats = uri.starts_with("nats:");
-    if (isNats ? uri.find('{') == std::string::npos : !isDivisible(uri, files))
+    const BrokerTraits* broker = brokerTraitsOf(uri);
+    const bool byRanges = broker != nullptr && broker->dividedByRanges;
+    if (byRanges ? uri.find('{') == std::string::npos : !isDivisible(uri, files))
         return "only partition 0 reads " + uri + ": to divide the reading, use "
-               + (isNats ? "a range of streams or subjects, such as orders.{0..7}"
-                         : "a folder or pattern of csv, jsonl or lines files");
+               + (byRanges ? "a range of streams or subjects, such as orders.{0..7}"
+                           : "a folder or pattern of csv, jsonl or lines files");
     if (declared.inputs == 0 || declared.inputs >= partitions) return {};
     return "only " + std::to_string(declared.inputs) + " of " + std::to_string(partitions)
            + " partitions read " + uri + ": use fewer partitions or more input partitions";
@@ -234,7 +236,8 @@ Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)
         for (std::uint32_t partition = 0; partition < roster.partitions; ++partition) {
             const SinkUri file = sinkOfPartition(sink, roster.cluster, partition);
             const Result<std::uint64_t> owner = ownerOfSink(disk, settings, file);
-            if (owner.ok() && *owner == 0) continue;
+            // The folder may not exist yet.
+            if (owner.ok() ? *owner == 0 : owner.error().code == Errc::kNotFound) continue;
             return Error{Errc::kInvalid,
                          "sink " + file.target + " cannot be used: its .progress file "
                              + (owner.ok() ? "belongs to another job" : "is damaged or unreadable")

@@ -2,11 +2,12 @@
 
 #include "app/sql/column_inference.h"
 #include "engine/common/env/real/environment.h"
+#include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/connectors/broker/feed_options.h"
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/dialect.h"
-#include "engine/connectors/sink/real/targets.h"
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/describe_job.h"
@@ -36,8 +37,8 @@ Status expandVariables(std::string& value)
 std::size_t pathStart(const std::string& name, const std::string& value)
 {
     if (name == "path" || name == "settings") return 0;
-    for (const BytesView scheme : {"csv:", "json:", "jsonl:", "lines:", "sqlite:"})
-        if (name == "uri" && value.starts_with(scheme)) return scheme.size();
+    if (name == "uri" && locationOfUri(value) == ConnectorLocation::kPath)
+        return value.find(':') + 1;
     return std::string::npos;
 }
 
@@ -65,7 +66,7 @@ Status checkTableOptions(const sql::Options& options, sql::TableUse use)
     StreamSchema schema;
     FS_TRY(schema.sources.emplace_back(), sql::sourceOfTable(options));
     const std::string& text = schema.sources.front().uri;
-    if (isBrokerUri(text)) FS_TRY_STATUS(parseFeedOptions(text));
+    FS_TRY_STATUS(checkSourceOptions(text));
     FS_TRY(const SourceUri uri, parseSourceUri(text));
     FS_TRY(const Dialect dialect, dialectOf(schema));
     return checkDialect(dialect, uri.format);

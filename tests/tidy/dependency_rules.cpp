@@ -140,14 +140,15 @@ const std::vector<LibraryHome>& libraryHomes()
          {"engine/common/env/real/", "engine/common/env/zmq/", "engine/connectors/broker/",
           "engine/cluster/etcd/", "engine/cluster/replica/", "engine/connectors/repository/",
           "engine/connectors/sink/real/", "engine/job/directory/resink.cpp", "engine/query/lookup/",
-          "app/", "tests/"}},
+          "engine/connectors/drivers/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/common/env/real/", "engine/common/env/zmq/", "engine/forecast/predict/torch/",
           "engine/query/operator/plugin_code.cpp", "engine/connectors/broker/broker_address.cpp",
           "engine/query/lookup/csv_table.cpp", "engine/connectors/sink/real/file_publisher.cpp",
           "engine/connectors/repository/folder_store.cpp", "engine/job/migration/migration.cpp",
-          "engine/job/directory/", "app/", "tests/", "resources/examples/"}},
+          "engine/connectors/drivers/", "engine/job/directory/", "app/", "tests/",
+          "resources/examples/"}},
         {"chance", {"random>"}, {"engine/common/env/real/", "tests/"}},
     };
     return kHomes;
@@ -303,7 +304,8 @@ void checkPurity(const Files& files, Found& found)
         if (inAny(file.path, {"engine/common/env/real/", "engine/common/env/zmq/",
                               "engine/forecast/predict/torch/", "engine/connectors/broker/",
                               "engine/cluster/replica/", "engine/connectors/repository/",
-                              "engine/connectors/sink/real/", "engine/query/lookup/"}))
+                              "engine/connectors/drivers/", "engine/connectors/sink/real/",
+                              "engine/query/lookup/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {

@@ -20,7 +20,8 @@ const FolderTable kLayers = {
 };
 
 // Every folder outside common may include these, so the rows below omit them.
-const Names kValueTypes = {"common/base", "common/model", "common/model/scaling"};
+const Names kValueTypes = {"common/base", "common/model", "common/model/connectors",
+                           "common/model/scaling"};
 
 const FolderTable kCommon = {
     {"common/base", {}},
@@ -29,6 +30,7 @@ const FolderTable kCommon = {
     {"common/env/sim", {"common/base", "common/env"}},
     {"common/env/zmq", {"common/base", "common/env", "common/env/real", "common/model"}},
     {"common/model", {"common/base", "common/model/scaling"}},
+    {"common/model/connectors", {"common/base", "common/model"}},
     {"common/model/scaling", {"common/base", "common/model"}},
     {"common/sqlite", {"common/base"}},
     {"common/wire", {"common/base", "common/model", "common/model/scaling"}},
@@ -52,6 +54,9 @@ const FolderTable kConnectors = {
       "connectors/source", "connectors/source/shares"}},
     {"connectors/broker/logs",
      {"common/env", "common/env/real", "connectors/broker", "connectors/format"}},
+    {"connectors/drivers",
+     {"common/env", "common/env/real", "common/env/zmq", "connectors/broker", "connectors/format",
+      "connectors/sink", "connectors/sink/real", "connectors/source"}},
     {"connectors/encoding", {"common/wire"}},
     {"connectors/expression", {}},
     {"connectors/format", {"common/wire", "connectors/expression"}},
@@ -197,12 +202,11 @@ const FolderTable kJob = {
       "storage/control_log",
       "storage/journal",
       "storage/spill",
-      "connectors/broker",
+      "connectors/drivers",
       "connectors/expression",
       "connectors/format",
       "connectors/repository",
       "connectors/sink",
-      "connectors/sink/real",
       "connectors/source",
       "query/compiled",
       "query/operator",

@@ -8,9 +8,19 @@
 namespace foreshard::ui {
 namespace {
 
-bool hasTable(const ConnectorKind& kind)
+ConnectorKind kindOfForm(const Connector& connector, const ConnectorForm& form)
 {
-    return kind.scheme == u"sqlite" || kind.scheme == u"postgres";
+    return {.title = QObject::tr(form.title),
+            .scheme = QString::fromUtf8(form.scheme),
+            .placeHint = QObject::tr(form.placeHint),
+            .targetTitle = QObject::tr(form.targetTitle),
+            .optionsHint = QString::fromUtf8(form.optionsHint),
+            .userParameter = QString::fromUtf8(connector.login.user),
+            .passwordParameter = QString::fromUtf8(connector.login.password),
+            .onDisk = connector.location == ConnectorLocation::kPath,
+            .hasTable = connector.sink && connector.sink->kind == SinkKind::kDatabase,
+            .tokenParameter = QString::fromUtf8(connector.login.token),
+            .loginDefaults = connector.login.defaults};
 }
 
 QString takeParameter(QStringList& parameters, const QString& name)
@@ -25,79 +35,30 @@ QString takeParameter(QStringList& parameters, const QString& name)
 
 std::vector<ConnectorKind> connectorKinds(ConnectorRole role)
 {
-    const bool source = role == ConnectorRole::kSource;
-    const QString servers = QObject::tr("servers, as host:port");
-    const QString options =
-        source ? QStringLiteral("start=latest&format=json") : QStringLiteral("mode=immediate");
-    const ConnectorKind kafka{QStringLiteral("Kafka"),
-                              QStringLiteral("kafka"),
-                              servers,
-                              QObject::tr("Topic"),
-                              options,
-                              QStringLiteral("sasl.username"),
-                              QStringLiteral("sasl.password")};
-    const ConnectorKind nats{QStringLiteral("NATS JetStream"),
-                             QStringLiteral("nats"),
-                             servers,
-                             source ? QObject::tr("Stream") : QObject::tr("Subject"),
-                             options,
-                             QStringLiteral("auth.user"),
-                             QStringLiteral("auth.password")};
-    const ConnectorKind zmq{QStringLiteral("ZeroMQ"),
-                            QStringLiteral("zmq"),
-                            QObject::tr("endpoint, as ipc:///path"),
-                            {},
-                            source ? QStringLiteral("format=lines") : options};
-    const ConnectorKind other{QObject::tr("Other"), QStringLiteral("other"),
-                              QObject::tr("complete address")};
-    if (source)
-        return {{.title = QObject::tr("File or folder"),
-                 .scheme = QStringLiteral("file"),
-                 .placeHint = QObject::tr("a CSV, JSON or log file, a folder, or a pattern with *"),
-                 .onDisk = true},
-                kafka,
-                nats,
-                zmq,
-                {QObject::tr("Generator"),
-                 QStringLiteral("synth"),
-                 QObject::tr("shop or mixed"),
-                 {},
-                 QStringLiteral("rate=1000")},
-                other};
-    const auto file = [](const QString& title, const char* scheme, const QString& target,
-                         const char* hint) {
-        return ConnectorKind{title,
-                             QLatin1String(scheme),
-                             QObject::tr("path of the file to write"),
-                             target,
-                             QLatin1String(hint),
-                             {},
-                             {},
-                             true};
-    };
-    return {{QObject::tr("None"),
-             {},
-             QObject::tr("The results stay in the data directory, and can be exported.")},
-            file(QStringLiteral("SQLite"), "sqlite", QObject::tr("Table"), "form=log"),
-            file(QObject::tr("CSV file"), "csv", {}, "rotate=100MB"),
-            file(QObject::tr("JSON Lines file"), "jsonl", {}, "rotate=100MB"),
-            {QStringLiteral("PostgreSQL"), QStringLiteral("postgres"),
-             QStringLiteral("host=\u2026 port=5432 dbname=\u2026"), QObject::tr("Table"),
-             QStringLiteral("sslmode=require"), QStringLiteral("user"), QStringLiteral("password")},
-            kafka,
-            nats,
-            zmq,
-            other};
+    std::vector<ConnectorKind> kinds;
+    for (const bool first : {true, false}) {
+        for (const Connector& connector : allConnectors()) {
+            const ConnectorSide* side = sideOf(connector, role);
+            if (side == nullptr) continue;
+            for (const ConnectorForm& form : side->forms)
+                if (form.listedFirst == first) kinds.push_back(kindOfForm(connector, form));
+        }
+    }
+    kinds.push_back(
+        {QObject::tr("Other"), QStringLiteral("other"), QObject::tr("complete address")});
+    return kinds;
 }
 
 ConnectorAddress splitAddress(ConnectorRole role, QString uri)
 {
     static const QRegularExpression kName(QStringLiteral("^([\\w-]+)="));
-    static const QRegularExpression kFile(QStringLiteral("^(csv|jsonl|json|lines):"));
     ConnectorAddress address{.name = kName.match(uri).captured(1)};
     uri.remove(kName);
     address.place = uri.section(u':', 1);
-    if (role == ConnectorRole::kSource) address.format = kFile.match(uri).captured(1);
+    const Connector* connector = connectorOf(uri.toStdString(), role);
+    if (role == ConnectorRole::kSource && connector != nullptr
+        && connector->source->kind == SourceKind::kFile)
+        address.format = uri.section(u':', 0, 0);
     if (uri.isEmpty() || uri == u"null:" || !address.format.isEmpty()) return address;
     for (const ConnectorKind& kind : connectorKinds(role)) {
         if (kind.optionsHint.isEmpty() || !uri.startsWith(kind.scheme + u':')) {
@@ -106,7 +67,7 @@ ConnectorAddress splitAddress(ConnectorRole role, QString uri)
         }
         QStringList parameters = address.place.section(u'?', 1).split(u'&', Qt::SkipEmptyParts);
         address.place = address.place.section(u'?', 0, 0);
-        if (hasTable(kind)) {
+        if (kind.hasTable) {
             address.target = takeParameter(parameters, QStringLiteral("table"));
         } else if (!kind.targetTitle.isEmpty() && address.place.contains(u'/')) {
             address.target = address.place.section(u'/', -1);
@@ -136,20 +97,17 @@ QString joinAddress(ConnectorRole role, const ConnectorAddress& address)
         if (!value.isEmpty())
             parameters << name + u'=' + QLatin1String(QUrl::toPercentEncoding(value));
     };
-    if (hasTable(kind))
+    if (kind.hasTable)
         add(QStringLiteral("table"), address.target);
     else if (!address.target.isEmpty())
         uri += u'/' + address.target;
     add(kind.userParameter, address.user);
-    const bool token = kind.scheme == u"nats" && address.user.isEmpty();
-    add(token ? QStringLiteral("auth.token") : kind.passwordParameter, address.password);
-    // Kafka's client ignores a login unless the protocol is one with SASL.
-    if (kind.scheme == u"kafka" && !address.password.isEmpty()
-        && !address.options.contains(u"settings=")) {
-        if (!address.options.contains(u"security.protocol="))
-            add(QStringLiteral("security.protocol"), QStringLiteral("sasl_ssl"));
-        if (!address.options.contains(u"sasl.mechanism"))
-            add(QStringLiteral("sasl.mechanism"), QStringLiteral("PLAIN"));
+    const bool token = !kind.tokenParameter.isEmpty() && address.user.isEmpty();
+    add(token ? kind.tokenParameter : kind.passwordParameter, address.password);
+    if (!address.password.isEmpty() && !address.options.contains(u"settings=")) {
+        for (const auto& [name, value] : kind.loginDefaults)
+            if (!address.options.contains(QLatin1String(name)))
+                add(QLatin1String(name), QLatin1String(value));
     }
     return parameters.isEmpty() ? uri
                                 : uri + (uri.contains(u'?') ? u'&' : u'?') + parameters.join(u'&');

@@ -1,16 +1,12 @@
 #pragma once
 // The address of a source or sink, split into the fields of a form. It does not validate. Pure.
+#include "engine/common/model/connectors/registry.h"
+
 #include <QString>
 
-#include <cstdint>
 #include <vector>
 
 namespace foreshard::ui {
-
-enum class ConnectorRole : std::uint8_t {
-    kSource,
-    kSink
-};
 
 struct ConnectorKind {
     QString title;
@@ -21,6 +17,9 @@ struct ConnectorKind {
     QString userParameter = {};  // empty: it has no login
     QString passwordParameter = {};
     bool onDisk = false;
+    bool hasTable = false;  // the target is the parameter `table`, not the end of the path
+    QString tokenParameter = {};
+    ClientSettings loginDefaults = {};
 };
 // The last one takes any text as it is.
 std::vector<ConnectorKind> connectorKinds(ConnectorRole role);

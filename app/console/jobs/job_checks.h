@@ -1,7 +1,6 @@
 #pragma once
 // What is tried before a job runs. Each call blocks for seconds and leaves sources, sinks and
 // results unchanged. Any thread.
-#include "engine/connectors/broker/broker_address.h"
 #include "ui/start/job_service.h"
 
 namespace foreshard {
@@ -11,10 +10,5 @@ Result<ui::StreamPreview> previewSource(const std::string& source, ui::FileForm 
 Status testSinkConnection(const ui::JobDraft& draft, const std::string& sink);
 // Asks `program`, so that the answer is that of `foreshard run --dry-run`.
 Result<ui::JobPlan> planJob(const QString& program, const ui::JobDraft& draft, bool reprocess);
-
-// Without a group or consumer, so that the server keeps no trace of the reader.
-Result<BrokerAddress> addressForSampling(const std::string& source);
-// May contain passwords.
-std::string uriWithSettings(BrokerAddress address);
 
 }  // namespace foreshard

@@ -9,7 +9,7 @@
 #include "engine/common/env/zmq/endpoint_probe.h"
 #include "engine/common/model/endpoint_list.h"
 #include "engine/common/model/job.h"
-#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/drivers/sources.h"
 
 #include <QFileInfo>
 

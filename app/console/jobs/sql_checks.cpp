@@ -3,8 +3,9 @@
 #include "app/console/jobs/sql_preview.h"
 #include "app/links/stream_preview.h"
 #include "app/sql/column_inference.h"
+#include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
-#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/format/source_uri.h"
 #include "engine/query/lookup/lookup_address.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/table/sql_words.h"
@@ -22,7 +23,7 @@ bool contactsServers(SqlJob& job)
         const auto address = sql::parseLookupAddress(lookup->options, lookup->table);
         return address.ok() && address->kind == sql::LookupAddress::Kind::kPostgres;
     };
-    return std::ranges::any_of(job.sources, isBrokerUri)
+    return std::ranges::count(job.sources, ConnectorLocation::kServer, locationOfUri) > 0
            || std::ranges::any_of(sql::lookupsOf(job.plan), isOnServer);
 }
 

@@ -1,10 +1,9 @@
 #include "app/console/jobs/sql_preview.h"
 
-#include "app/console/jobs/job_checks.h"
 #include "app/links/result_rows.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/posix_file_tree.h"
-#include "engine/connectors/broker/broker_source.h"
+#include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/job/directory/format_detection.h"
 #include "engine/query/lookup/lookup_tables.h"
@@ -150,11 +149,7 @@ Result<SourceDoors> previewDoors(const std::vector<std::string>& sources,
     SourceDoors doors;
     doors.files = makePosixFileTree();
     doors.dataDirectory = folder.path().toStdString();
-    doors.openBroker = [sources](const SourceRequest& request) -> Result<std::unique_ptr<Source>> {
-        FS_TRY(const BrokerAddress address,
-               addressForSampling(sources.at(request.help.only.value_or(0))));
-        return openBrokerSource(uriWithSettings(address), request);
-    };
+    connectPreviewSources(doors, sources);
     for (const std::string& source : sources) {
         FS_TRY(const SourceUri uri, parseSourceUri(source));
         if (uri.kind == SourceKind::kPushed

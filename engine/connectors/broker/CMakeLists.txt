@@ -1,6 +1,6 @@
 # Kafka and NATS JetStream: addresses and clients, for sources and sinks.
 fs_add_module(engine_broker SOURCES broker_address.cpp jetstream_api.cpp kafka_client.cpp kafka_topics.cpp nats_client.cpp
-    DEPENDS fs_engine_base
+    DEPENDS fs_engine_model
     PRIVATE_DEPENDS fs_engine_source PkgConfig::RDKAFKA PkgConfig::NATS)
 fs_add_module(engine_broker_source
     SOURCES broker_source.cpp cursor_core.cpp feed.cpp feed_options.cpp feed_queue.cpp kafka_admin.cpp kafka_feed.cpp

@@ -1,5 +1,6 @@
 #include "engine/connectors/broker/broker_address.h"
 
+#include "engine/common/model/connectors/registry.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/source_uri.h"
 
@@ -13,12 +14,15 @@ namespace {
 constexpr std::size_t kSettingsBytesMax = 1U << 20U;
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-std::string schemeOf(BrokerKind kind) { return kind == BrokerKind::kKafka ? "kafka:" : "nats:"; }
-
-Error invalid(BrokerKind kind, const std::string& why)
+std::string schemeOf(const BrokerAddress& address)
 {
-    return {Errc::kInvalid, "the " + schemeOf(kind) + " address is invalid: " + why
-                                + ": write " + schemeOf(kind)
+    return std::string(address.connector->name) + ':';
+}
+
+Error invalid(const BrokerAddress& address, const std::string& why)
+{
+    return {Errc::kInvalid, "the " + schemeOf(address) + " address is invalid: " + why
+                                + ": write " + schemeOf(address)
                                 + "HOST:PORT[,HOST:PORT]/NAME?a=1&b=2, with %XX for each of "
                                   "/ ? & , @ % inside a name or a password"};
 }
@@ -79,16 +83,15 @@ void takeLogin(std::string_view& server, BrokerSettings& settings)
 // Leaves what is behind the servers in `rest`.
 Status takeServers(std::string_view& rest, BrokerAddress& out)
 {
-    const bool nats = out.kind == BrokerKind::kNats;
+    const bool urls = out.traits().serversAreUrls;
     do {
         cutPrefix(rest, "//");
-        if (nats) cutPrefix(rest, "nats://");
-        if (nats && cutPrefix(rest, "tls://")) out.settings["tls.required"] = "true";
+        if (urls) cutPrefix(rest, schemeOf(out) + "//");
+        if (urls && cutPrefix(rest, "tls://")) out.settings["tls.required"] = "true";
         std::string_view server = rest.substr(0, rest.find_first_of(",/"));
         rest.remove_prefix(server.size());
-        if (nats) takeLogin(server, out.settings);
-        if (!isHostAndPort(server))
-            return invalid(out.kind, "a server is not of the form HOST:PORT");
+        if (urls) takeLogin(server, out.settings);
+        if (!isHostAndPort(server)) return invalid(out, "a server is not of the form HOST:PORT");
         out.servers.emplace_back(server);
     } while (cutPrefix(rest, ","));
     return {};
@@ -102,10 +105,10 @@ Status takeParameters(std::string_view query, BrokerAddress& out)
         auto& into = name.find('.') == kNowhere ? out.options : out.settings;
         // Options are shown, and a setting behind a second ? would be with them.
         if (&into == &out.options && part.find('?') != kNowhere)
-            return invalid(out.kind, "there is a second ?");
+            return invalid(out, "there is a second ?");
         if (equals == kNowhere || name.empty()
             || !into.emplace(name, percentDecoded(part.substr(equals + 1))).second)
-            return invalid(out.kind, "parameters must be unique name=value pairs, joined by &");
+            return invalid(out, "parameters must be unique name=value pairs, joined by &");
     }
     const auto registry = out.options.find("registry");
     if (registry != out.options.end() && registry->second.find('@') != kNowhere)
@@ -129,24 +132,24 @@ std::vector<std::string_view> splitAt(std::string_view text, char separator)
     return parts;
 }
 
-bool isBrokerUri(std::string_view uri)
-{
-    return uri.starts_with("kafka:") || uri.starts_with("nats:");
-}
+bool isBrokerUri(std::string_view uri) { return brokerTraitsOf(uri) != nullptr; }
 
 Result<BrokerAddress> parseBrokerAddress(std::string_view uri)
 {
     BrokerAddress out;
-    if (uri.starts_with("nats:")) out.kind = BrokerKind::kNats;
-    if (!cutPrefix(uri, schemeOf(out.kind))) return invalid(out.kind, "the scheme is wrong");
+    if (!isBrokerUri(uri))
+        return Error{Errc::kInvalid, "the address is invalid: its scheme is not a broker's: "
+                                         + connectorUsage(ConnectorRole::kSource)};
+    out.connector = connectorOf(uri);
+    cutPrefix(uri, schemeOf(out));
     const std::size_t question = uri.find('?');
     std::string_view rest = uri.substr(0, question);
     FS_TRY_STATUS(takeServers(rest, out));
     if (!cutPrefix(rest, "/") || rest.empty())
-        return invalid(out.kind, "the name after the servers is missing");
+        return invalid(out, "the name after the servers is missing");
     // Most likely the rest of a password with a slash in it.
-    if (rest.find('@') != kNowhere) return invalid(out.kind, "there is an @ after the servers");
-    if (rest.find('&') != kNowhere) return invalid(out.kind, "there is an & before the ?");
+    if (rest.find('@') != kNowhere) return invalid(out, "there is an @ after the servers");
+    if (rest.find('&') != kNowhere) return invalid(out, "there is an & before the ?");
     out.target = percentDecoded(rest);
     if (question != kNowhere) FS_TRY_STATUS(takeParameters(uri.substr(question + 1), out));
     return out;
@@ -189,18 +192,11 @@ std::string serverList(const BrokerAddress& address)
 
 std::string publicUri(const BrokerAddress& address)
 {
-    std::string uri = schemeOf(address.kind) + serverList(address) + "/" + encoded(address.target);
+    std::string uri = schemeOf(address) + serverList(address) + "/" + encoded(address.target);
     const char* separator = "?";
     for (const auto& [name, value] : address.options)
         uri.append(std::exchange(separator, "&")).append(encoded(name) + "=" + encoded(value));
     return uri;
-}
-
-std::string withoutSecrets(const std::string& uri)
-{
-    if (!isBrokerUri(uri)) return uri;
-    const Result<BrokerAddress> address = parseBrokerAddress(uri);
-    return address.ok() ? publicUri(*address) : uri.substr(0, uri.find(':') + 1);
 }
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 // What a kafka: or nats: URI says, taken apart, for sources and sinks alike. Any thread. No error
 // from here quotes the URI or the value of a setting: either may hold a password.
 #include "engine/common/base/result.h"
+#include "engine/common/model/connectors/connector.h"
 
 #include <cstdint>
 #include <map>
@@ -11,15 +12,10 @@
 
 namespace foreshard {
 
-enum class BrokerKind : std::uint8_t {
-    kKafka,
-    kNats
-};
-
 using BrokerSettings = std::map<std::string, std::string>;
 
 struct BrokerAddress {
-    BrokerKind kind = BrokerKind::kKafka;
+    const Connector* connector = nullptr;
     std::vector<std::string> servers;  // HOST[:PORT]
     std::string target;                // topics, stream or subject
     // Parameters without a dot in their name: for the source or sink, which refuses unknown ones.
@@ -27,6 +23,9 @@ struct BrokerAddress {
     // Parameters with a dot: for the client library. Secret, all of them.
     BrokerSettings settings;
     std::string settingsFile;  // the parameter `settings`
+
+    // REQUIRES: the address is from parseBrokerAddress().
+    const BrokerTraits& traits() const { return *connector->broker; }
 };
 
 bool isBrokerUri(std::string_view uri);
@@ -49,8 +48,6 @@ Result<BrokerAddress> withSettingsFile(BrokerAddress address);
 std::string serverList(const BrokerAddress& address);
 // The URI without any setting: fit to be shown and stored.
 std::string publicUri(const BrokerAddress& address);
-// The same of any text. What is no broker's URI stays; of one that is not understood, the scheme.
-std::string withoutSecrets(const std::string& uri);
 
 // "a,b" -> "a", "b"; "" -> "".
 std::vector<std::string_view> splitAt(std::string_view text, char separator);

@@ -194,12 +194,12 @@ Result<ParsedBatch> BrokerReplay::next()
 Result<std::unique_ptr<SourceReplay>> openBrokerReplay(const std::string& uri,
                                                        const SourceRequest& request,
                                                        std::vector<InputTrace> traces,
-                                                       const FeedMaker& simulated)
+                                                       const FeedFactory& feeds)
 {
-    FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, simulated));
+    FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, feeds));
     FS_TRY(auto format, setup.makeFormat(request));
     FeedOptions& options = setup.options;
-    if (options.address.kind == BrokerKind::kNats) options.group.clear();
+    if (options.address.traits().consumerHoldsPosition) options.group.clear();
     options.onLoss = OnLoss::kSkip;
     options.finishAtEnd = true;
     options.timed = false;

@@ -109,7 +109,7 @@ Status BrokerSource::start(FeedSetup setup)
     headerLine_ = setup.rows.headerLine();
     traits_.rowsAreJson = setup.rowsAreJson();
     traits_.isShare = setup.options.share.isPartitioned();
-    traits_.firstOffset = setup.options.address.kind == BrokerKind::kNats ? 1 : 0;
+    traits_.firstOffset = setup.options.address.traits().firstOffset;
     if (position_.nextOffset > 0) {
         FS_TRY(state_.partitions, decodeCursor(position_.cursor));
         durable(position_);
@@ -315,9 +315,9 @@ SourceSight BrokerSource::sight() const
 
 Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
                                                  const SourceRequest& request,
-                                                 const FeedMaker& simulated)
+                                                 const FeedFactory& feeds)
 {
-    FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, simulated));
+    FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, feeds));
     FS_TRY(std::unique_ptr<RecordFormat> format, setup.makeFormat(request));
     FS_TRY(TimeCheck check, TimeCheck::of(request.schema, request.help.only.value_or(0)));
     check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));

@@ -12,21 +12,24 @@ namespace foreshard {
 
 class Feed;
 class FeedWriter;
-// Replaces the broker in a simulation. Such a feed has no thread: each read steps it once, and no
-// real clock has any effect.
 using FeedMaker = std::function<Result<std::unique_ptr<Feed>>(FeedWriter&)>;
+struct FeedFactory {
+    FeedMaker make;
+    // A simulated feed has no thread: each read steps it once, and no real clock has any effect.
+    bool simulated = false;
+};
 
 // `uri` is request.schema.source with its secrets. Does not wait for the broker. kInvalid,
 // kNotFound: an option, a setting, a field; kCorrupt: the cursor. Of read(): kGap, messages are
 // gone; kStale, a log was replaced; kInvalid, the login is refused.
 Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
                                                  const SourceRequest& request,
-                                                 const FeedMaker& simulated = {});
+                                                 const FeedFactory& feeds);
 
 // For SourceDoors::openReplay. Commits and acknowledges nothing.
 Result<std::unique_ptr<SourceReplay>> openBrokerReplay(const std::string& uri,
                                                        const SourceRequest& request,
                                                        std::vector<InputTrace> traces,
-                                                       const FeedMaker& simulated = {});
+                                                       const FeedFactory& feeds);
 
 }  // namespace foreshard

@@ -80,12 +80,7 @@ Status takeRegistry(const Option& option, FeedOptions& out)
 Status takeOption(const Option& option, FeedOptions& out)
 {
     const auto& [name, value] = option;
-    Names known = {"format",   "columns",  "keep",   "start",          "on-loss",    "refresh",
-                   "settings", "registry", "replay", "partitioned-by", "partitioner"};
-    if (out.address.kind == BrokerKind::kKafka)
-        known.insert(known.end(), {"group", "partitions"});
-    else
-        known.insert(known.end(), {"consumer", "subject"});
+    const Names known = out.address.connector->source->optionNames({});
     if (std::find(known.begin(), known.end(), name) == known.end())
         return Error{Errc::kInvalid, "there is no parameter " + readable(name) + ": the source "
                                          + nameAdvice(name, known)};
@@ -109,7 +104,7 @@ Status takeOption(const Option& option, FeedOptions& out)
 Status takeTarget(FeedOptions& out)
 {
     const std::string& target = out.address.target;
-    if (out.address.kind == BrokerKind::kNats) {
+    if (out.address.traits().dividedByRanges) {
         out.topics = {target};
         FS_TRY(out.ranges.streams, NameRange::parse(target));
         if (isName(out.ranges.streams.at(0), kNotInNatsNames)) return {};
@@ -151,7 +146,7 @@ Result<FeedOptions> parseFeedOptions(const std::string& uri)
 bool isSameFeed(const std::string& storedUri, const std::string& wantedUri)
 {
     const auto essence = [](const FeedOptions& of) {
-        return std::tie(of.address.kind, of.topics, of.topicPattern, of.subject, of.format,
+        return std::tie(of.address.connector, of.topics, of.topicPattern, of.subject, of.format,
                         of.columns, of.keep);
     };
     const Result<FeedOptions> stored = parseFeedOptions(storedUri);

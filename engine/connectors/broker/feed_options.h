@@ -53,7 +53,7 @@ struct FeedOptions {
     // These are not from the URI.
     PartitionShare share;
     std::map<PartitionId, std::uint64_t> until;  // of a replay: what it reads, and up to where
-    bool simulated = false;                      // see FeedMaker
+    bool simulated = false;                      // see FeedFactory
 
     // `index` is a Kafka partition's number, or the position in a range.
     bool reads(const PartitionId& id, std::uint32_t index) const

@@ -40,12 +40,12 @@ Result<std::unique_ptr<RecordFormat>> formatOfValues(const StreamSchema& schema,
 }  // namespace
 
 Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& request,
-                                const FeedMaker& simulated)
+                                const FeedFactory& feeds)
 {
     FS_TRY(FeedOptions options, parseFeedOptions(uri));
     // Before the settings file is read, because other programs may share that file.
-    if (options.address.kind == BrokerKind::kKafka)
-        options.address.settings.emplace("isolation.level", "read_committed");
+    for (const auto& [name, value] : options.address.traits().sourceDefaults)
+        options.address.settings.emplace(name, value);
     FS_TRY(options.address, withSettingsFile(options.address));
     options.finishAtEnd = request.finishAtEnd;
     FS_TRY(const Job job, jobOf(request.schema));
@@ -54,10 +54,8 @@ Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& req
     FS_TRY_STATUS(checkDialectOfMessages(request.schema, which));
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
     if (request.help.doors != nullptr) options.share = request.help.doors->partition;
-    options.simulated = simulated != nullptr;
-    const FeedMaker real =
-        options.address.kind == BrokerKind::kKafka ? makeKafkaFeed : makeNatsFeed;
-    return FeedSetup{std::move(options), std::move(rows), simulated ? simulated : real};
+    options.simulated = feeds.simulated;
+    return FeedSetup{std::move(options), std::move(rows), feeds.make};
 }
 
 Result<std::unique_ptr<RecordFormat>> FeedSetup::makeFormat(const SourceRequest& request) const

@@ -15,7 +15,7 @@ struct FeedSetup {
 
     // Errors, of both, as openBrokerSource().
     static Result<FeedSetup> of(const std::string& uri, const SourceRequest& request,
-                                const FeedMaker& simulated);
+                                const FeedFactory& feeds);
     Result<std::unique_ptr<RecordFormat>> makeFormat(const SourceRequest& request) const;
     bool rowsAreJson() const
     {

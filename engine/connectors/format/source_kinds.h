@@ -22,9 +22,4 @@ inline std::optional<SourceUri> sourceOfKind(const StreamSchema& schema, SourceK
     return std::nullopt;
 }
 
-constexpr bool isBroker(SourceKind kind)
-{
-    return kind == SourceKind::kKafka || kind == SourceKind::kNats;
-}
-
 }  // namespace foreshard

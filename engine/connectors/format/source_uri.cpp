@@ -1,16 +1,13 @@
 #include "engine/connectors/format/source_uri.h"
 
+#include "engine/common/model/connectors/registry.h"
+
 #include <charconv>
 #include <optional>
 #include <string_view>
 
 namespace foreshard {
 namespace {
-
-constexpr const char* kKnown =
-    "use csv:FILE, jsonl:FILE, lines:FILE, - (standard input, -?format=csv|jsonl|lines), "
-    "kafka:BROKERS/TOPIC, nats:URL/STREAM, "
-    "zmq:ENDPOINT (producers push) or synth:NAME?seed=1&rate=5000";
 
 std::optional<RecordFormatKind> formatOf(std::string_view name)
 {
@@ -21,7 +18,8 @@ std::optional<RecordFormatKind> formatOf(std::string_view name)
     return std::nullopt;
 }
 
-Error invalid(const std::string& uri, const std::string& why, const std::string& next = kKnown)
+Error invalid(const std::string& uri, const std::string& why,
+              const std::string& next = connectorUsage(ConnectorRole::kSource))
 {
     return {Errc::kInvalid, "source '" + uri + "' is invalid: " + why + ": " + next};
 }
@@ -60,10 +58,12 @@ bool parseParameters(std::string_view query, std::map<std::string, std::string>&
 
 Result<SourceUri> parseStandardInput(const std::string& uri, SourceUri out)
 {
-    out.kind = SourceKind::kStandardInput;
+    if (uri.size() > 2 && !parseParameters(std::string_view(uri).substr(2), out.parameters))
+        return invalid(uri, "parameters must be unique name=value pairs, joined by &");
     out.path = "-";
     for (const auto& [name, value] : out.parameters) {
-        if (name != "format") return invalid(uri, "unknown parameter '" + name + "'");
+        if (!out.connector->source->hasOption(name))
+            return invalid(uri, "unknown parameter '" + name + "'");
         const auto format = formatOf(value);
         if (!format) return invalid(uri, "unknown format '" + value + "'");
         out.format = *format;
@@ -71,10 +71,8 @@ Result<SourceUri> parseStandardInput(const std::string& uri, SourceUri out)
     return out;
 }
 
-Result<SourceUri> parsePushed(const std::string& uri, std::string_view rest)
+Result<SourceUri> parsePushed(const std::string& uri, std::string_view rest, SourceUri out)
 {
-    SourceUri out;
-    out.kind = SourceKind::kPushed;
     out.format = RecordFormatKind::kJsonl;
     const std::size_t question = rest.find('?');
     out.path = rest.substr(0, question);
@@ -88,7 +86,8 @@ Result<SourceUri> parsePushed(const std::string& uri, std::string_view rest)
         && !parseParameters(rest.substr(question + 1), out.parameters))
         return invalid(uri, "parameters must be unique name=value pairs, joined by &");
     for (const auto& [name, value] : out.parameters) {
-        if (name != "format") return invalid(uri, "unknown parameter '" + name + "'");
+        if (!out.connector->source->hasOption(name))
+            return invalid(uri, "unknown parameter '" + name + "'");
         const auto format = formatOf(value);
         // The lines of several producers are mixed: a header line would be the first one's alone.
         if (!format || *format == RecordFormatKind::kCsv || *format == RecordFormatKind::kJson)
@@ -100,23 +99,19 @@ Result<SourceUri> parsePushed(const std::string& uri, std::string_view rest)
 }
 
 // Only what its rows look like: the rest, and what is wrong with it, is for
-// engine/connectors/broker.
-SourceUri parseBroker(SourceKind kind, std::string_view rest)
+// the connector's driver.
+SourceUri parseServer(std::string_view rest, SourceUri out)
 {
     std::map<std::string, std::string> parameters;
     parseParameters(rest.substr(rest.find('?') + 1), parameters);
-    SourceUri out;
-    out.kind = kind;
     const std::string& format = parameters["format"];
     if (format != "lines")
         out.format = format == "csv" ? RecordFormatKind::kCsv : RecordFormatKind::kJsonl;
     return out;
 }
 
-Result<SourceUri> parseSynth(const std::string& uri, std::string_view rest)
+Result<SourceUri> parseSynth(const std::string& uri, std::string_view rest, SourceUri out)
 {
-    SourceUri out;
-    out.kind = SourceKind::kSynth;
     const std::size_t question = rest.find('?');
     out.name = rest.substr(0, question);
     if (out.name.empty()) out.name = "mixed";
@@ -147,24 +142,27 @@ std::string percentDecoded(std::string_view text)
 
 Result<SourceUri> parseSourceUri(const std::string& uri)
 {
-    if (uri == "-" || uri.starts_with("-?")) {
-        SourceUri out;
-        if (uri.size() > 2 && !parseParameters(std::string_view(uri).substr(2), out.parameters))
-            return invalid(uri, "parameters must be unique name=value pairs, joined by &");
-        return parseStandardInput(uri, std::move(out));
-    }
-    const std::size_t colon = uri.find(':');
-    const std::string scheme = uri.substr(0, colon);
-    if (colon == std::string::npos) return unknownKind(uri);
-    const std::string_view rest = std::string_view(uri).substr(colon + 1);
-    if (scheme == "synth") return parseSynth(uri, rest);
-    if (scheme == "zmq") return parsePushed(uri, rest);
-    if (scheme == "kafka") return parseBroker(SourceKind::kKafka, rest);
-    if (scheme == "nats") return parseBroker(SourceKind::kNats, rest);
-    const auto format = formatOf(scheme);
-    if (!format) return unknownKind(uri);
-    if (rest.empty()) return invalid(uri, "the file name is missing");
     SourceUri out;
+    out.connector = connectorOf(uri, ConnectorRole::kSource);
+    if (out.connector == nullptr) return unknownKind(uri);
+    out.kind = out.connector->source->kind;
+    const std::size_t colon = uri.find(':');
+    const std::string_view rest = std::string_view(uri).substr(colon + 1);
+    switch (out.kind) {
+        case SourceKind::kStandardInput:
+            return parseStandardInput(uri, std::move(out));
+        case SourceKind::kSynth:
+            return parseSynth(uri, rest, std::move(out));
+        case SourceKind::kPushed:
+            return parsePushed(uri, rest, std::move(out));
+        case SourceKind::kServer:
+            return parseServer(rest, std::move(out));
+        case SourceKind::kFile:
+            break;
+    }
+    const auto format = formatOf(uri.substr(0, colon));
+    FS_CHECK(format.has_value());
+    if (rest.empty()) return invalid(uri, "the file name is missing");
     out.format = *format;
     out.path = rest;
     return out;

@@ -1,6 +1,7 @@
 #pragma once
 // What --source says, taken apart. Pure: nothing is opened or looked at here.
 #include "engine/common/base/result.h"
+#include "engine/common/model/connectors/connector.h"
 
 #include <cstdint>
 #include <map>
@@ -8,14 +9,6 @@
 
 namespace foreshard {
 
-enum class SourceKind : std::uint8_t {
-    kFile,
-    kStandardInput,
-    kSynth,
-    kPushed,  // by producers, at an endpoint
-    kKafka,
-    kNats
-};
 enum class RecordFormatKind : std::uint8_t {
     kCsv,
     kJsonl,
@@ -29,10 +22,10 @@ struct SourceUri {
     std::string path;  // file: as given; standard input: "-"; pushed: the endpoint
     std::string name;  // synth: which stream
     std::map<std::string, std::string> parameters;  // behind the question mark
+    const Connector* connector = nullptr;
 };
 
-// csv:, jsonl:, json: or lines: with a file, folder or pattern; - for standard input; synth:NAME;
-// zmq:ENDPOINT; kafka:BROKERS/TOPICS; nats:SERVERS/STREAM. Each may end in ?NAME=VALUE&...
+// The address of any connector that has a source. Each may end in ?NAME=VALUE&...
 // kInvalid: not understood (names what is); kUnsupported: a transport this program does not read.
 Result<SourceUri> parseSourceUri(const std::string& uri);
 

@@ -64,7 +64,7 @@ SinkUri sinkOfPartition(SinkUri uri, std::uint64_t cluster, std::uint32_t partit
     if (uri.kind == SinkUri::Kind::kFile) {
         uri.target = partitionFile(uri.target, partition);
         uri.uri = uri.uri.substr(0, uri.uri.find(':') + 1) + uri.target;
-    } else if (uri.kind == SinkUri::Kind::kNats) {
+    } else if (uri.connector().sink->targetPerPartition) {
         uri.target += '.' + std::to_string(partition);
         uri.uri += '.' + std::to_string(partition);
     } else {

@@ -1,6 +1,7 @@
 #pragma once
 // Where outputs go, in the words of `--sink`. Pure.
 #include "engine/common/base/result.h"
+#include "engine/common/model/connectors/connector.h"
 #include "engine/common/model/output.h"
 
 #include <map>
@@ -9,15 +10,7 @@
 namespace foreshard {
 
 struct SinkUri {
-    enum class Kind : std::uint8_t {
-        kNull,  // nowhere: no outputs are made
-        kFile,
-        kZmq,
-        kSqlite,
-        kPostgres,
-        kKafka,
-        kNats
-    };
+    using Kind = SinkKind;
     Kind kind = Kind::kNull;
     SinkFormat format = SinkFormat::kJsonl;  // of kFile
     std::string target;                      // file, endpoint or address; may hold a password
@@ -28,9 +21,14 @@ struct SinkUri {
     // Of a table or topic that the partitions of a cluster share; see sinkOfPartition().
     std::uint32_t partition = 0;
     std::uint64_t firstStream = 0;  // of partition 0
+
+    const Connector& connector() const;
+    std::string parameter(const char* name, const char* fallback = "") const;
+    // Separates this partition's progress from that of the others in a shared table or topic.
+    std::string writerSuffix() const;
 };
 
-// Any kind of `--sink`. Of a server `uri` is only the scheme: resolveSinkUri() in real/targets.h
+// Any kind of `--sink`. Of a server `uri` is only the scheme: resolveSinkUri() in drivers/sinks.h
 // knows the rest. kInvalid names what is wrong.
 Result<SinkUri> parseSinkUri(const std::string& text);
 

@@ -73,7 +73,7 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
                    : openMerged(schema, disk, resumeAt, ratePerSecond, finishAtEnd, help);
     const std::string& name = help.only ? schema.sources.at(*help.only).uri : schema.source;
     FS_TRY(const SourceUri uri, parseSourceUri(name));
-    if (uri.kind == SourceKind::kKafka || uri.kind == SourceKind::kNats) return openBroker(request);
+    if (uri.kind == SourceKind::kServer) return openBroker(request);
     std::unique_ptr<Source> source;
     if (uri.kind == SourceKind::kSynth) {
         FS_TRY(const SynthOptions options, synthOptions(uri, schema));

@@ -31,7 +31,7 @@ template <>
 inline constexpr std::array kNames<FileOrder> = {"name", "time", "found", "event-time"};
 
 struct SourceDoors {
-    // kafka: and nats:.
+    // For SourceKind::kServer; see connectSources().
     std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openBroker;
     // In place of the stream's own source, which stays where it is; may be empty.
     std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openInstead = {};

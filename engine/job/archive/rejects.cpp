@@ -81,7 +81,7 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
         FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema_, record.source)));
         RejectedRow row{record,
                         origin.name,
-                        isBroker(uri.kind) || record.raw.empty() ? 0 : before + 1,
+                        uri.kind == SourceKind::kServer || record.raw.empty() ? 0 : before + 1,
                         lineFeeds(lineOf(record)) + 1,
                         !further || record.reason != RejectReason::kTooLong,
                         memory.header,

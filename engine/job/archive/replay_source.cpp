@@ -61,7 +61,7 @@ Status OrderedReplay::append(const StoredBatch& batch, ParsedBatch& out, RowOrig
         }
         origins.ofRow.resize(out.records.size(), *listedAs[index]);
     }
-    if (rows_.kind() == SourceKind::kKafka) holdBackTimes(batch, out);
+    if (rows_.mixesPartitions()) holdBackTimes(batch, out);
     return {};
 }
 
@@ -82,7 +82,7 @@ Result<Source::Batch> OrderedReplay::read(std::size_t bytesMax, Instant now)
 {
     Batch batch;
     batch.due = {now};
-    batch.timesChecked = rows_.kind() == SourceKind::kKafka;
+    batch.timesChecked = rows_.mixesPartitions();
     RowOrigins origins;
     // Small batches are joined.
     for (const std::uint64_t before = bytes_; bytes_ - before <= bytesMax / 4;) {

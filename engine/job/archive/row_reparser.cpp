@@ -39,7 +39,7 @@ RowReparser::RowReparser(ReplayRequest request)
 {
     const StreamSchema& wanted = request_.wanted;
     for (std::size_t i = 0; i < std::max<std::size_t>(1, wanted.sources.size()); ++i) {
-        kinds_.push_back(uriOfSource(request_.stored, i).kind);
+        sources_.push_back(&*uriOfSource(request_.stored, i).connector->source);
         hasHeader_.push_back(uriOfSource(wanted, i).format == RecordFormatKind::kCsv
                              && dialectOf(wanted, i)->header);
     }

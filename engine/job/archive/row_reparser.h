@@ -17,8 +17,12 @@ public:
     explicit RowReparser(ReplayRequest request);
 
     const ReplayRequest& request() const { return request_; }
-    SourceKind kind() const { return kinds_.front(); }
-    bool readsMessages(std::size_t source = 0) const { return isBroker(kinds_.at(source)); }
+    SourceKind kind() const { return sources_.front()->kind; }
+    bool mixesPartitions() const { return sources_.front()->mixesPartitions; }
+    bool readsMessages(std::size_t source = 0) const
+    {
+        return sources_.at(source)->kind == SourceKind::kServer;
+    }
 
     // Takes the next batch with records off `frames`; it is empty at their end. `taken` gets its
     // frames. kGap: a record is missing.
@@ -45,7 +49,7 @@ private:
                           ParsedBatch& out);
 
     ReplayRequest request_;
-    std::vector<SourceKind> kinds_;  // by source
+    std::vector<const SourceDescriptor*> sources_;
     SourceHeads heads_;
     std::vector<bool> hasHeader_;             // by source
     std::map<std::uint64_t, Bytes> headers_;  // by origin

@@ -1,5 +1,6 @@
 #include "engine/job/directory/resink.h"
 
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/job/archive/output_replay.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/storage/control_log/single_control_log.h"
@@ -18,7 +19,6 @@
 #include "engine/common/model/job.h"
 #include "engine/connectors/sink/closed_files.h"
 #include "engine/connectors/sink/real/file_publisher.h"
-#include "engine/connectors/sink/real/targets.h"
 #include "engine/connectors/sink/sink_file.h"
 #include "engine/connectors/sink/store_session.h"
 #include "engine/common/wire/codec.h"

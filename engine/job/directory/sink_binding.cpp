@@ -1,6 +1,7 @@
 #include "engine/job/directory/sink_binding.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/job/directory/resink.h"
@@ -10,7 +11,6 @@
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/dataflow/node/output_core.h"
-#include "engine/connectors/sink/real/targets.h"
 #include "engine/connectors/sink/sink_file.h"
 #include "engine/common/wire/codec.h"
 
@@ -97,14 +97,9 @@ Result<SinkDifference> compareSinks(Disk& disk, const SinkSettings& options)
 
 Result<std::uint64_t> ownerOfSink(Disk& disk, const SinkSettings& options, const SinkUri& sink)
 {
-    if (sink.kind == SinkUri::Kind::kFile) return sinkStreamOf(disk, sink.target);
-    if (isOnDisk(sink) && !disk.open(sink.target, OpenMode::kAppend).ok()) return std::uint64_t{0};
+    if (!hasStore(sink)) return testSink(disk, sink, {});
     FS_TRY(const SinkOutput rows, sinkOutputOf(options.schema, sink.output));
-    FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, rows.layout));
-    FS_TRY_STATUS(store->connect());
-    FS_TRY(const std::string text, store->read());
-    FS_TRY(const StoreProgress progress, text.empty() ? StoreProgress{} : parseProgress(text));
-    return progress.stream;
+    return testSink(disk, sink, rows.layout);
 }
 
 Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uint64_t fresh)

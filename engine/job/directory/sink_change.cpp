@@ -2,7 +2,7 @@
 
 #include "engine/common/base/crash_point.h"
 #include "engine/common/wire/codec.h"
-#include "engine/connectors/sink/real/targets.h"
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/job/archive/archive.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_name.h"
@@ -14,11 +14,6 @@
 namespace foreshard {
 namespace {
 
-bool isBrokerSink(const SinkUri& sink)
-{
-    return sink.kind == SinkUri::Kind::kKafka || sink.kind == SinkUri::Kind::kNats;
-}
-
 Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sink,
                      const std::vector<std::uint64_t>& numbers, const LogSink& log)
 {
@@ -26,7 +21,7 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
     using Content = SinkFilling::Content;
     FS_TRY(const std::uint64_t owner, checkAddable(disk, options, sink, numbers));
     SinkFilling filling{numbers.back(), owner == 0 ? numbers.back() : owner};
-    filling.resumes = isBrokerSink(sink);
+    filling.resumes = sink.kind == SinkKind::kBroker;
     FS_TRY(const Archive archive, Archive::open(disk, options.dataDirectory));
     if (archive.begin() > 0)
         filling.content = holdsResults(sink) ? Content::kResults : Content::kNothing;
@@ -104,16 +99,14 @@ Result<std::uint64_t> checkAddable(Disk& disk, const SinkSettings& options, cons
     namespace fs = std::filesystem;
     const std::string name = "sink " + sink.uri;
     FS_TRY_STATUS(refuseTheSource(options.schema, sink));
-    std::error_code unknown;
-    if (isOnDisk(sink) && !fs::is_directory(fs::absolute(sink.target).parent_path(), unknown))
-        return Error{Errc::kNotFound, name + ": its folder is missing: create it"};
     FS_TRY(const std::uint64_t owner, ownerOfSink(disk, options, sink).during(name));
+    std::error_code unknown;
     const bool isFilled =
         sink.kind == SinkUri::Kind::kFile && fs::file_size(sink.target, unknown) > 0 && !unknown;
     if (owner == 0 ? isFilled : std::ranges::count(numbers, owner) == 0)
         return Error{Errc::kInvalid, name + " has other contents: they would be overwritten: use "
                                             "another --sink, or delete them"};
-    if (isBrokerSink(sink) && owner != 0 && owner != numbers.back())
+    if (sink.kind == SinkKind::kBroker && owner != 0 && owner != numbers.back())
         return Error{Errc::kUnsupported, name + " has the outputs of the old job: a broker cannot "
                                                 "take them back: use another topic or subject"};
     return owner;

@@ -1,5 +1,7 @@
 #include "engine/job/directory/sink_name.h"
 
+#include "engine/common/model/connectors/registry.h"
+
 #include <filesystem>
 
 namespace foreshard {
@@ -12,10 +14,15 @@ struct Parts {
     std::string place;
     std::string within = {};  // "?table=T" with its form, or "/TOPIC"
 
-    bool hasTables() const { return scheme == "sqlite:" || scheme == "postgres:"; }
-    bool isBroker() const { return scheme == "kafka:" || scheme == "nats:"; }
-    bool isServer() const { return isBroker() || scheme == "postgres:"; }
-    bool isPath() const { return scheme == "jsonl:" || scheme == "csv:" || scheme == "sqlite:"; }
+    bool is(SinkKind kind) const
+    {
+        const Connector* connector = connectorOf(scheme, ConnectorRole::kSink);
+        return connector != nullptr && connector->sink->kind == kind;
+    }
+    bool hasTables() const { return is(SinkKind::kDatabase); }
+    bool isBroker() const { return is(SinkKind::kBroker); }
+    bool isServer() const { return locationOfUri(scheme) == ConnectorLocation::kServer; }
+    bool isPath() const { return locationOfUri(scheme) == ConnectorLocation::kPath; }
     std::string text() const { return scheme + place + within; }
 };
 

@@ -1,7 +1,7 @@
 #include "engine/job/directory/sink_output.h"
 
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/format/nearest_name.h"
-#include "engine/connectors/sink/real/targets.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/sql_words.h"

@@ -1,7 +1,7 @@
 #include "engine/job/directory/stream_words.h"
 
 #include "engine/common/base/crc32c.h"
-#include "engine/connectors/broker/feed_options.h"
+#include "engine/connectors/drivers/sources.h"
 #include "engine/job/directory/job_meaning.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/common/model/job_rules.h"
@@ -49,11 +49,7 @@ std::string describe(const StreamSchema& schema)
 bool isSameStream(StreamSchema stored, const StreamSchema& wanted)
 {
     const auto readdress = [](std::string& own, const std::string& given) {
-        const Result<SourceUri> before = parseSourceUri(own);
-        const Result<SourceUri> now = parseSourceUri(given);
-        const bool pushed = before.ok() && now.ok() && before->kind == SourceKind::kPushed
-                            && now->kind == SourceKind::kPushed && before->format == now->format;
-        if (pushed || isSameFeed(own, given)) own = given;
+        if (isSameInput(own, given)) own = given;
     };
     readdress(stored.source, wanted.source);
     for (std::size_t i = 0; i < std::min(stored.sources.size(), wanted.sources.size()); ++i)

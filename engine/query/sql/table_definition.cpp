@@ -1,5 +1,6 @@
 #include "engine/query/sql/table_definition.h"
 
+#include "engine/common/model/connectors/registry.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
@@ -50,7 +51,10 @@ std::string TableDefinition::option(const std::string& name) const
 bool TableDefinition::isDatabase() const
 {
     const std::string kind = option("connector") + option("uri");
-    return kind.starts_with("sqlite") || kind.starts_with("postgres");
+    for (const Connector& connector : allConnectors())
+        if (kind.starts_with(connector.name))
+            return connector.sink && connector.sink->kind == SinkKind::kDatabase;
+    return false;
 }
 
 Status TableDefinition::addOption(const Syntax& option)

@@ -86,12 +86,13 @@ std::shared_ptr<SourceDoors> topicDoors(const TopicAccess& access)
     };
     auto doors = std::make_shared<SourceDoors>();
     doors->openBroker = [feed](const SourceRequest& request) {
-        return openBrokerSource(request.schema.source, request, feed);
+        return openBrokerSource(request.schema.source, request, {.make = feed, .simulated = true});
     };
     doors->openReplay = [feed, &count = access.cutsRead](const SourceRequest& request,
                                                          std::vector<InputTrace> traces) {
         count += traces.size();
-        return openBrokerReplay(request.schema.source, request, std::move(traces), feed);
+        return openBrokerReplay(request.schema.source, request, std::move(traces),
+                                {.make = feed, .simulated = true});
     };
     return doors;
 }

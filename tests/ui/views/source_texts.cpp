@@ -112,6 +112,7 @@ std::vector<SourceText> textsInTr(const QStringList& folders)
         for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
             const bool shown = !tokens[i].literal
                                && (tokens[i].text == QStringLiteral("tr")
+                                   || tokens[i].text == QStringLiteral("translatable")
                                    || tokens[i].text == QStringLiteral("QT_TR_NOOP"));
             if (shown && tokens[i + 1].text == QStringLiteral("("))
                 addTexts(path, tokens, i + 2, texts);

@@ -25,6 +25,8 @@ using namespace foreshard::ui;
 namespace {
 
 const QString kFile = QStringLiteral("resources/translations/foreshard_de.ts");
+const QStringList kTranslatedFolders{QStringLiteral("ui"), QStringLiteral("app/console"),
+                                     QStringLiteral("engine/common/model/connectors")};
 QString fullPath(const QString& file) { return QStringLiteral(FORESHARD_SOURCE_DIR "/") + file; }
 
 struct Entry {
@@ -156,8 +158,7 @@ void TranslationTest::text_withoutATranslation_isNamed()
 {
     const TextTranslator german(fullPath(kFile));
     QStringList missing;
-    for (const SourceText& text :
-         textsInTr({QStringLiteral("ui"), QStringLiteral("app/console")})) {
+    for (const SourceText& text : textsInTr(kTranslatedFolders)) {
         const bool known = !german
                                 .translate(nullptr, text.text.toUtf8().constData(),
                                            text.comment.toUtf8().constData())
@@ -170,7 +171,7 @@ void TranslationTest::text_withoutATranslation_isNamed()
 void TranslationTest::translation_thatNothingUses_isNamed()
 {
     QSet<std::pair<QString, QString>> shown;
-    for (const SourceText& text : textsInTr({QStringLiteral("ui"), QStringLiteral("app/console")}))
+    for (const SourceText& text : textsInTr(kTranslatedFolders))
         shown.insert({text.text, text.comment});
     // Qt's own texts are in no source of ours.
     const QSet<QString> said = fragments();

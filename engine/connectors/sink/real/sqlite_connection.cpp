@@ -24,7 +24,10 @@ void bindValue(SqliteStatement& statement, const SqlValue& value)
 
 class SqliteConnection final : public SqlConnection {
 public:
-    explicit SqliteConnection(std::string path) : path_(std::move(path)) {}
+    SqliteConnection(std::string path, SqliteAccess access)
+        : path_(std::move(path)), readOnly_(access == SqliteAccess::kRead)
+    {
+    }
 
     SqlDialect dialect() const override
     {
@@ -35,7 +38,8 @@ public:
     {
         prepared_.reset();
         database_.reset();
-        FS_TRY(database_, Sqlite::open(path_, {false, kLockPatienceMs, explain}));
+        FS_TRY(database_, Sqlite::open(path_, {readOnly_, kLockPatienceMs, explain}));
+        if (readOnly_) return {};
         FS_TRY_STATUS(run({"PRAGMA journal_mode=WAL"}));
         FS_TRY_STATUS(run({"PRAGMA synchronous=FULL"}));
         // A long reader makes the WAL grow. This is twice its size at an automatic checkpoint.
@@ -85,6 +89,7 @@ private:
     }
 
     std::string path_;
+    bool readOnly_;
     std::unique_ptr<Sqlite> database_;
     std::string preparedText_;
     std::optional<SqliteStatement> prepared_;  // the last one: long ones come in runs
@@ -92,10 +97,10 @@ private:
 
 }  // namespace
 
-std::unique_ptr<SqlConnection> sqliteConnection(const std::string& path)
+std::unique_ptr<SqlConnection> sqliteConnection(const std::string& path, SqliteAccess access)
 {
     // So that neither ":memory:" nor "file:" means anything but a file.
-    return std::make_unique<SqliteConnection>(path.starts_with('/') ? path : "./" + path);
+    return std::make_unique<SqliteConnection>(path.starts_with('/') ? path : "./" + path, access);
 }
 
 }  // namespace foreshard

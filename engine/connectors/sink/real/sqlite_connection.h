@@ -5,7 +5,13 @@
 
 namespace foreshard {
 
+enum class SqliteAccess : std::uint8_t {
+    kWrite,
+    kRead  // neither creates the file nor changes its journal mode
+};
+
 // Opens nothing yet.
-std::unique_ptr<SqlConnection> sqliteConnection(const std::string& path);
+std::unique_ptr<SqlConnection> sqliteConnection(const std::string& path,
+                                                SqliteAccess access = SqliteAccess::kWrite);
 
 }  // namespace foreshard

@@ -1,5 +1,6 @@
 #include "engine/connectors/source/shares/partitioning.h"
 
+#include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/format/readable.h"
@@ -79,9 +80,9 @@ std::uint32_t partitionHash(Partitioner partitioner, BytesView key)
 Result<Partitioning> partitioningOf(const std::string& uri)
 {
     Partitioning out;
-    const bool isNats = uri.starts_with("nats:");
+    const BrokerTraits* broker = brokerTraitsOf(uri);
     const std::size_t question = uri.find('?');
-    if ((!isNats && !uri.starts_with("kafka:")) || question == std::string::npos) return out;
+    if (broker == nullptr || question == std::string::npos) return out;
     const std::string query = uri.substr(question + 1);
     const auto field = queryValue(query, "partitioned-by");
     const auto name = queryValue(query, "partitioner");
@@ -90,12 +91,12 @@ Result<Partitioning> partitioningOf(const std::string& uri)
     out.field = field.value_or("");
     if (out.field.empty() || out.field.find(',') != std::string::npos)
         return invalidDeclaration("partitioned-by", "name the one field that producers hash");
-    const auto partitioner = named<Partitioner>(name.value_or(isNats ? "nats" : "murmur2"));
+    const auto partitioner = named<Partitioner>(name.value_or(broker->partitioner));
     if (!partitioner) return invalidDeclaration("partitioner", "use murmur2|crc32|fnv1a|nats");
     out.partitioner = *partitioner;
     if (count && (!readWholeNumber(*count, out.inputs) || out.inputs == 0))
         return invalidDeclaration("partitions", "use the topic's number of partitions");
-    if (!isNats) return out;
+    if (!broker->dividedByRanges) return out;
     const std::size_t target = uri.rfind('/', question) + 1;
     FS_TRY(const auto streams,
            NameRange::parse(percentDecoded(uri.substr(target, question - target))));

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/table/stored_plan.h"
 
+#include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/password_text.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -57,10 +58,10 @@ bool mentionsSecret(std::string_view text)
 
 bool mustBeHidden(const std::string& name, const std::string& value)
 {
-    static constexpr const char* kLocal[] = {"csv:", "json", "lines:", "sqlite:", "null:"};
     if (name == "uri")
-        return std::ranges::none_of(kLocal,
-                                    [&](const char* one) { return value.starts_with(one); });
+        return locationOfUri(value) != ConnectorLocation::kPath && !value.starts_with("null:");
+    for (const Connector& connector : allConnectors())
+        if (connector.isSecret(name)) return true;
     if (name == "path" || name == "pattern") return false;
     return name == "url" || name.find('.') != std::string::npos || mentionsSecret(name)
            || mayContainPassword(value);

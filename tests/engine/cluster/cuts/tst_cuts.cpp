@@ -163,10 +163,12 @@ struct PartitionRig {
             return {std::make_unique<SeededFeed>(out, topic, seed + 1000 * ++feeds)};
         };
         doors.openBroker = [feed](const SourceRequest& request) {
-            return openBrokerSource(request.schema.source, request, feed);
+            return openBrokerSource(request.schema.source, request,
+                                    {.make = feed, .simulated = true});
         };
         doors.openReplay = [feed](const SourceRequest& request, std::vector<InputTrace> traces) {
-            return openBrokerReplay(request.schema.source, request, std::move(traces), feed);
+            return openBrokerReplay(request.schema.source, request, std::move(traces),
+                                    {.make = feed, .simulated = true});
         };
         EdgeOptions& options = edge.options;
         options.schema = schema;

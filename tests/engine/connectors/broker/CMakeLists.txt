@@ -1,1 +1,1 @@
-fs_add_test(tst_broker_words SOURCES tst_broker_words.cpp DEPENDS fs_engine_broker_source)
+fs_add_test(tst_broker_words SOURCES tst_broker_words.cpp DEPENDS fs_engine_broker_source fs_engine_drivers)

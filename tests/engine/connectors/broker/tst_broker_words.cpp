@@ -83,4 +83,5 @@ void BrokerWordsTest::subjects_overlapIfOneSubjectMatchesBoth()
 }
 
 QTEST_APPLESS_MAIN(BrokerWordsTest)
+#include "engine/connectors/drivers/sources.h"
 #include "tst_broker_words.moc"

@@ -1,5 +1,6 @@
 #pragma once
-// From the words of `--sink` to what takes the rows. No error from here holds a password.
+// Checks, redacts, tests and opens a sink through its connector's driver. No error contains a
+// secret.
 #include "engine/common/base/log.h"
 #include "engine/common/env/env.h"
 #include "engine/connectors/sink/sink_target.h"
@@ -10,16 +11,23 @@
 
 namespace foreshard {
 
-// parseSinkUri(), and every value is checked; nothing is opened. `uri` then says which target it
-// is, and no more: it is fit to be shown and stored. `target` and `parameters` may hold secrets.
+// Parses a value of --sink and checks every option. Opens nothing. The result's `uri` identifies
+// the sink and may be shown and stored; its `target` and `parameters` may contain secrets.
 Result<SinkUri> resolveSinkUri(const std::string& text);
 
-// Its `target` is a path.
+// Whether `target` is a path.
 bool isOnDisk(const SinkUri& uri);
-// It has tables with what counts now, not every output.
+// Whether the sink is a database or a broker.
+bool hasStore(const SinkUri& uri);
+// Whether the sink has tables of current results instead of every output.
 bool holdsResults(const SinkUri& uri);
 
-// REQUIRES: `uri` is resolved, and of a database or a broker.
+// The connection test. Blocks for seconds, and creates and changes nothing. Returns the number of
+// the stream whose outputs the sink holds, or 0. Only a store needs `layout`.
+// REQUIRES: `uri` is resolved.
+Result<std::uint64_t> testSink(Disk& disk, const SinkUri& uri, const OutputLayout& layout);
+
+// REQUIRES: `uri` is resolved, and hasStore(uri).
 Result<std::unique_ptr<Store>> makeStore(const SinkUri& uri, const OutputLayout& layout);
 
 struct TargetOptions {

@@ -1,0 +1,72 @@
+// Text files as a source and as a sink.
+#include "engine/common/model/connectors/shared_options.h"
+
+#include <cctype>
+
+namespace foreshard {
+namespace {
+
+std::string extensionOf(const std::string& path)
+{
+    std::string extension = path.substr(path.rfind('.') + 1);
+    for (char& c : extension)
+        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    const bool compressed =
+        extension == "gz" || extension == "zst" || extension == "bz2" || extension == "xz";
+    return compressed && extension.size() < path.size()
+               ? extensionOf(path.substr(0, path.rfind('.')))
+               : extension;
+}
+
+std::string formatOfPath(const std::string& path)
+{
+    const std::string extension = extensionOf(path);
+    if (path.empty() || extension == "csv" || extension == "tsv") return "csv";
+    return extension == "json" || extension == "jsonl" || extension == "ndjson" ? "json" : "";
+}
+
+std::string fileSourceOfTable(TableOptionReader& table)
+{
+    const std::string path = table.need("path");
+    return textFormatOfTable(table, formatOfPath(path), extensionOf(path) == "json") + ':' + path;
+}
+
+std::string fileSinkOfTable(TableOptionReader& table)
+{
+    const std::string path = table.need("path");
+    const bool csv = table.choose("format", {"csv", "json", "jsonl"}, formatOfPath(path)) == "csv";
+    return (csv ? "csv:" : "jsonl:") + path;
+}
+
+}  // namespace
+
+Connector fileConnector()
+{
+    Connector connector{.name = "file",
+                        .flinkName = "filesystem",
+                        .sqlOrder = 1,
+                        .location = ConnectorLocation::kPath};
+
+    SourceDescriptor& source = connector.source.emplace();
+    source.kind = SourceKind::kFile;
+    source.prefixes = {"csv:", "jsonl:", "json:", "lines:"};
+    source.usage = "csv:FILE, jsonl:FILE, lines:FILE";
+    source.uriOfTable = fileSourceOfTable;
+    source.forms = {{translatable("File or folder"), "file",
+                     translatable("a CSV, JSON or log file, a folder, or a pattern with *")}};
+
+    SinkDescriptor& sink = connector.sink.emplace();
+    sink.kind = SinkKind::kFile;
+    sink.prefixes = {"csv:", "jsonl:"};
+    sink.usage = "jsonl:FILE, csv:FILE";
+    sink.options = {{"rotate", "100MB,1h"},
+                    {"compress", "zstd&rotate=1h"},
+                    {"escape-formulas", "true", "csv:"}};
+    sink.uriOfTable = fileSinkOfTable;
+    const char* path = translatable("path of the file to write");
+    sink.forms = {{translatable("CSV file"), "csv", path, "", "rotate=100MB"},
+                  {translatable("JSON Lines file"), "jsonl", path, "", "rotate=100MB"}};
+    return connector;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,131 @@
+// Text files.
+#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/posix_file_tree.h"
+#include "engine/common/model/byte_size.h"
+#include "engine/common/model/event_time.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/drivers/driver.h"
+#include "engine/connectors/drivers/parameters.h"
+#include "engine/connectors/sink/file_target.h"
+#include "engine/connectors/sink/real/file_publisher.h"
+#include "engine/connectors/source/file_names.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+// A folder or pattern is represented by its first file. Pipes are not read: that would take rows.
+Result<SourceSample> testFiles(const std::string& text)
+{
+    FS_TRY(const SourceUri uri, parseSourceUri(text));
+    const std::string& path = uri.path;
+    const auto tree = makePosixFileTree();
+    if (path == "-" || tree->kindOf(path) == FileTree::Kind::kOther) return SourceSample{};
+    std::string first = path;
+    if (const FilePattern pattern = FilePattern::of(*tree, path); pattern.many) {
+        FS_TRY(FileTree::Listing listing, tree->list(pattern.folders));
+        std::erase_if(listing.files, [&pattern](const FileFacts& file) {
+            return file.size == 0 || !pattern.matches(file.path);
+        });
+        if (listing.files.empty())
+            return Error{Errc::kNotFound, "no file matches: check the folder or pattern"};
+        first = std::ranges::min_element(listing.files, {}, &FileFacts::path)->path;
+    }
+    FS_TRY_STATUS(PosixDisk().openInput(first));
+    return SourceSample{first};
+}
+
+Result<Rotation> rotationOf(const SinkUri& uri)
+{
+    Rotation rotation;
+    if (!uri.parameters.contains("rotate")) return rotation;
+    for (const std::string_view limit : splitAt(uri.parameters.at("rotate"), ',')) {
+        if (const auto bytes = parseByteSize(limit).value_or(0); bytes > 0 && rotation.bytes == 0)
+            rotation.bytes = bytes;
+        else if (const auto ms = parseSpanMs(limit).value_or(0); ms > 0 && rotation.ageMs == 0)
+            rotation.ageMs = ms;
+        else
+            return invalidSinkOption("rotate=",
+                                     "a size like 100MB, a time like 1h, or both: 100MB,1h");
+    }
+    return rotation;
+}
+
+Result<std::string> compressedSuffixOf(const SinkUri& uri)
+{
+    if (!uri.parameters.contains("compress")) return std::string();
+    const std::string name = uri.parameter("compress");
+    if (!uri.parameters.contains("rotate") || (name != "gzip" && name != "zstd"))
+        return invalidSinkOption(
+            "compress=",
+            "gzip or zstd together with rotate=, because files are compressed when they "
+            "are closed");
+    return std::string(name == "gzip" ? ".gz" : ".zst");
+}
+
+Result<bool> escapesFormulas(const SinkUri& uri)
+{
+    const std::string value = uri.parameter("escape-formulas", "false");
+    if (value != "true" && value != "false")
+        return invalidSinkOption("escape-formulas=", "true or false");
+    return value == "true";
+}
+
+Result<std::string> resolveFileSink(const SinkUri& uri)
+{
+    FS_TRY_STATUS(rotationOf(uri));
+    FS_TRY_STATUS(compressedSuffixOf(uri));
+    FS_TRY_STATUS(escapesFormulas(uri));
+    return uri.uri;
+}
+
+Error lockedByPredecessor(const std::string& path)
+{
+    const auto holder = lockHolder(path + ".lock");
+    const std::string process = holder.ok() && *holder ? **holder : "another process";
+    const char* advice =
+        ": the partition's previous worker is probably frozen or isolated: end that process with "
+        "`kill -9` on its machine, or shut the machine down, and do not delete the lock file; the "
+        "partition then resumes without loss";
+    return {Errc::kBusy, "sink " + path + " is locked by " + process + advice};
+}
+
+Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions& options,
+                                                   SinkTarget::Events events)
+{
+    const SinkUri& uri = options.uri;
+    FS_TRY(Rotation rotation, rotationOf(uri));
+    FS_TRY(std::string suffix, compressedSuffixOf(uri));
+    FS_TRY(const bool escape, escapesFormulas(uri));
+    const auto publisher = std::make_shared<FilePublisher>(uri.target, std::move(suffix),
+                                                           options.log, options.endPatience);
+    rotation.publish = [publisher](std::uint64_t number) { publisher->publish(number); };
+    auto opened = FileTarget::open(env, {uri.target, uri.format}, std::move(rotation),
+                                   std::move(events), {escape, options.log});
+    const bool partitioned = uri.firstStream != 0;
+    if (partitioned && !opened.ok() && opened.error().code == Errc::kBusy)
+        return lockedByPredecessor(uri.target);
+    FS_TRY(std::unique_ptr<SinkTarget> target, std::move(opened));
+    if (!options.description) return target;
+    for (const auto& [shard, n] : options.description->confirmed)
+        FS_TRY_STATUS(checkHolds(shard, target->has(shard), n).during("sink " + uri.target));
+    return target;
+}
+
+}  // namespace
+
+ConnectorDriver fileDriver()
+{
+    ConnectorDriver driver;
+    driver.source.test = testFiles;
+    driver.sink.test = [](Disk& disk, const SinkUri& uri, const OutputLayout&) {
+        return sinkStreamOf(disk, uri.target);
+    };
+    driver.sink.resolve = resolveFileSink;
+    driver.sink.open = openFileTarget;
+    return driver;
+}
+
+}  // namespace foreshard

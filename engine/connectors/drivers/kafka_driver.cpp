@@ -1,0 +1,33 @@
+// Kafka, through librdkafka.
+#include "engine/connectors/broker/broker_source.h"
+#include "engine/connectors/broker/feed.h"
+#include "engine/connectors/drivers/brokers.h"
+#include "engine/connectors/sink/real/kafka_store.h"
+
+namespace foreshard {
+namespace {
+
+Result<std::unique_ptr<Store>> makeKafkaStore(const SinkUri& uri, const OutputLayout& layout,
+                                              const std::string& writer)
+{
+    FS_TRY(BrokerAddress address, brokerOfSink(uri));
+    return kafkaStore(std::move(address), layout, writer);
+}
+
+}  // namespace
+
+ConnectorDriver kafkaDriver()
+{
+    ConnectorDriver driver = commonBrokerDriver();
+    driver.source.open = [](const std::string& uri, const SourceRequest& request) {
+        return openBrokerSource(uri, request, {makeKafkaFeed});
+    };
+    driver.source.replay = [](const std::string& uri, const SourceRequest& request,
+                              std::vector<InputTrace> traces) {
+        return openBrokerReplay(uri, request, std::move(traces), {makeKafkaFeed});
+    };
+    driver.sink.makeStore = makeKafkaStore;
+    return driver;
+}
+
+}  // namespace foreshard

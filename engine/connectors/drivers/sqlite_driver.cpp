@@ -1,0 +1,43 @@
+// SQLite files.
+#include "engine/connectors/drivers/connection_tests.h"
+#include "engine/connectors/drivers/databases.h"
+#include "engine/connectors/sink/real/sqlite_connection.h"
+
+#include <filesystem>
+
+namespace foreshard {
+namespace {
+
+std::string sqliteTableOf(const SinkUri& uri) { return uri.parameter("table", "results"); }
+
+// A writing connection would create the file, or switch the user's database to WAL mode.
+Result<std::uint64_t> testSqlite(Disk& disk, const SinkUri& uri, const OutputLayout& layout)
+{
+    if (!disk.open(uri.target, OpenMode::kRead).ok()) return std::uint64_t{0};
+    // A reader looks for the WAL next to the path, so the path must not be a link.
+    std::error_code error;
+    std::string file = std::filesystem::canonical(uri.target, error).string();
+    if (error) file = uri.target;
+    FS_TRY(const auto store, databaseStore(sqliteConnection(file, SqliteAccess::kRead), uri,
+                                           sqliteTableOf(uri), layout, uri.writerSuffix()));
+    return ownerOfStore(*store);
+}
+
+}  // namespace
+
+ConnectorDriver sqliteDriver()
+{
+    ConnectorDriver driver;
+    driver.sink.test = testSqlite;
+    driver.sink.resolve = [](const SinkUri& uri) -> Result<std::string> {
+        FS_TRY(const std::string table, resolveTable(uri, sqliteTableOf(uri)));
+        return uri.uri + table;
+    };
+    driver.sink.makeStore = [](const SinkUri& uri, const OutputLayout& layout,
+                               const std::string& writer) {
+        return databaseStore(sqliteConnection(uri.target), uri, sqliteTableOf(uri), layout, writer);
+    };
+    return driver;
+}
+
+}  // namespace foreshard

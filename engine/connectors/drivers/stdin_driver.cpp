@@ -1,0 +1,13 @@
+// Standard input. Its test reads nothing, because the job would lose those rows.
+#include "engine/connectors/drivers/driver.h"
+
+namespace foreshard {
+
+ConnectorDriver stdinDriver()
+{
+    ConnectorDriver driver;
+    driver.source.test = [](const std::string&) { return Result<SourceSample>(SourceSample{}); };
+    return driver;
+}
+
+}  // namespace foreshard
