@@ -191,7 +191,10 @@ private:
         if (!described.ok()) return problem(path, 0, described.error().message);
         // Other jobs are verified without loading their scripts and plug-ins.
         if (!described->keepsFinalRows && described->stages.empty()) return;
-        if (auto job = compileJob(*schema); job.ok()) job_ = std::move(*job);
+        if (auto job = compileJob(*schema); job.ok())
+            job_ = std::move(*job);
+        else if (!described->stages.empty())
+            problem(path, 0, job.error().message);
     }
 
     void checkFingerprint()
