@@ -1,5 +1,5 @@
 // The sink that discards all outputs. It is always available, and no stream owns it.
-#include "engine/connectors/drivers/driver.h"
+#include "engine/connectors/drivers/all_drivers.h"
 
 namespace foreshard {
 

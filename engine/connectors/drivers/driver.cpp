@@ -1,19 +1,10 @@
 #include "engine/connectors/drivers/driver.h"
 
+#include "engine/connectors/drivers/all_drivers.h"
+
 #include <map>
 
 namespace foreshard {
-
-// Each is defined in NAME_driver.cpp.
-ConnectorDriver blackholeDriver();
-ConnectorDriver fileDriver();
-ConnectorDriver stdinDriver();
-ConnectorDriver sqliteDriver();
-ConnectorDriver postgresDriver();
-ConnectorDriver kafkaDriver();
-ConnectorDriver natsDriver();
-ConnectorDriver zmqDriver();
-ConnectorDriver synthDriver();
 
 const ConnectorDriver& driverOf(const Connector& connector)
 {

@@ -5,7 +5,7 @@
 #include "engine/common/model/byte_size.h"
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/broker/broker_address.h"
-#include "engine/connectors/drivers/driver.h"
+#include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/parameters.h"
 #include "engine/connectors/sink/file_target.h"
 #include "engine/connectors/sink/real/file_publisher.h"

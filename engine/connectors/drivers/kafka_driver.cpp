@@ -1,6 +1,7 @@
 // Kafka, through librdkafka.
 #include "engine/connectors/broker/broker_source.h"
 #include "engine/connectors/broker/feed.h"
+#include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/brokers.h"
 #include "engine/connectors/sink/real/kafka_store.h"
 

@@ -1,6 +1,7 @@
 // NATS JetStream, through the NATS C client.
 #include "engine/connectors/broker/broker_source.h"
 #include "engine/connectors/broker/feed.h"
+#include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/brokers.h"
 #include "engine/connectors/sink/real/nats_store.h"
 

@@ -1,4 +1,5 @@
 // PostgreSQL, through libpq.
+#include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/connection_tests.h"
 #include "engine/connectors/drivers/databases.h"
 #include "engine/connectors/drivers/parameters.h"

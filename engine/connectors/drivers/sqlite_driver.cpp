@@ -1,4 +1,5 @@
 // SQLite files.
+#include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/connection_tests.h"
 #include "engine/connectors/drivers/databases.h"
 #include "engine/connectors/sink/real/sqlite_connection.h"

@@ -1,5 +1,5 @@
 // Standard input. Its test reads nothing, because the job would lose those rows.
-#include "engine/connectors/drivers/driver.h"
+#include "engine/connectors/drivers/all_drivers.h"
 
 namespace foreshard {
 

@@ -1,7 +1,7 @@
 // Producers and `foreshard sink`. The engine reaches both through its own transport.
 #include "engine/common/env/zmq/endpoint_probe.h"
 #include "engine/common/model/endpoint.h"
-#include "engine/connectors/drivers/driver.h"
+#include "engine/connectors/drivers/all_drivers.h"
 
 namespace foreshard {
 namespace {

@@ -8,4 +8,5 @@ fs_add_module(engine_directory
         source_guard.cpp stream_words.cpp unused_directory.cpp
     DEPENDS fs_engine_archive fs_engine_env_zmq fs_engine_repository fs_engine_sink
     PRIVATE_DEPENDS fs_engine_migration fs_engine_node
-        fs_engine_compiled fs_engine_pipeline_table fs_engine_drivers)
+        fs_engine_compiled fs_engine_pipeline_table fs_engine_drivers
+        fs_engine_broker fs_engine_sink_real)

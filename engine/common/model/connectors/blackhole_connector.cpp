@@ -1,5 +1,5 @@
 // The sink that discards all outputs.
-#include "engine/common/model/connectors/connector.h"
+#include "engine/common/model/connectors/all_connectors.h"
 
 namespace foreshard {
 

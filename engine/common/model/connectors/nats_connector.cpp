@@ -1,4 +1,5 @@
 // NATS JetStream: a stream as a source, and a subject as a sink.
+#include "engine/common/model/connectors/all_connectors.h"
 #include "engine/common/model/connectors/shared_options.h"
 
 namespace foreshard {

@@ -1,4 +1,5 @@
 // PostgreSQL tables as a sink.
+#include "engine/common/model/connectors/all_connectors.h"
 #include "engine/common/model/connectors/shared_options.h"
 
 namespace foreshard {

@@ -1,19 +1,10 @@
 #include "engine/common/model/connectors/registry.h"
 
+#include "engine/common/model/connectors/all_connectors.h"
+
 #include <algorithm>
 
 namespace foreshard {
-
-// Each is defined in NAME_connector.cpp.
-Connector blackholeConnector();
-Connector fileConnector();
-Connector stdinConnector();
-Connector sqliteConnector();
-Connector postgresConnector();
-Connector kafkaConnector();
-Connector natsConnector();
-Connector zmqConnector();
-Connector synthConnector();
 
 const std::vector<Connector>& allConnectors()
 {

@@ -1,4 +1,5 @@
 // Standard input as a source.
+#include "engine/common/model/connectors/all_connectors.h"
 #include "engine/common/model/connectors/shared_options.h"
 
 namespace foreshard {

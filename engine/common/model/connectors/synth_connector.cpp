@@ -1,5 +1,5 @@
 // The generator of synthetic records.
-#include "engine/common/model/connectors/connector.h"
+#include "engine/common/model/connectors/all_connectors.h"
 
 namespace foreshard {
 

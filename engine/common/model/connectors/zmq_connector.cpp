@@ -1,4 +1,5 @@
 // ZeroMQ: producers as a source, and `foreshard sink` as a sink.
+#include "engine/common/model/connectors/all_connectors.h"
 #include "engine/common/model/connectors/shared_options.h"
 
 namespace foreshard {

@@ -4,8 +4,13 @@ import unittest
 
 from postgres import Postgres
 
+
+class Owner(unittest.TestCase):
+    """Collects the cleanups of the server."""
+
+
 try:
-    print(Postgres(unittest.TestCase).conninfo, flush=True)
+    print(Postgres(Owner).conninfo, flush=True)
     sys.stdin.read()
 finally:
-    unittest.TestCase.doClassCleanups()
+    Owner.doClassCleanups()

@@ -152,9 +152,11 @@ private Q_SLOTS:
             server.closeWriteChannel();
             server.waitForFinished();
         });
+        server.setProcessChannelMode(QProcess::ForwardedErrorChannel);
         server.start(QStringLiteral("env"),
                      {QStringLiteral("PYTHONPATH=" FORESHARD_SOURCE_DIR
                                      "/tests/connectors:" FORESHARD_SOURCE_DIR "/tests/operators"),
+                      QStringLiteral("FORESHARD=" FORESHARD_BIN_DIR "/foreshard"),
                       QStringLiteral("python3"), QStringLiteral("-B"),
                       QStringLiteral(FORESHARD_SOURCE_DIR
                                      "/tests/engine/connectors/drivers/postgres_service.py")});
@@ -229,7 +231,7 @@ private Q_SLOTS:
         QCOMPARE(probeSink(address + "/out").error().code, Errc::kUnavailable);
     }
 
-    // The mock broker creates every topic that a client asks about, so it cannot show this.
+    // The mock broker of librdkafka 2.0 creates topics regardless of this setting.
     void kafka_previewHasNoGroupAndMayNotCreateTopics()
     {
         const auto previewUri = driverOf(*connectorNamed("kafka")).source.previewUri;

@@ -1,0 +1,17 @@
+#pragma once
+// The functions that driver.cpp lists. Each is defined in NAME_driver.cpp.
+#include "engine/connectors/drivers/driver.h"
+
+namespace foreshard {
+
+ConnectorDriver blackholeDriver();
+ConnectorDriver fileDriver();
+ConnectorDriver stdinDriver();
+ConnectorDriver sqliteDriver();
+ConnectorDriver postgresDriver();
+ConnectorDriver kafkaDriver();
+ConnectorDriver natsDriver();
+ConnectorDriver zmqDriver();
+ConnectorDriver synthDriver();
+
+}  // namespace foreshard
