@@ -17,6 +17,8 @@ from typing import Any, Callable, Iterator, Optional
 STREAM = "--source csv:in.csv --key k --value v --nodes 2 --shards 4 --predictor off"
 CTL = "ctl --connect ipc://engine"
 RECORDS = 200
+QUERY = """CREATE TABLE t (k TEXT, v BIGINT) WITH (path = 'in.csv');
+SELECT k, sum(v) AS total FROM t GROUP BY k"""
 # Commands that print JSON: for a running engine, and for the directory that it leaves.
 LIVE = ("status", "nodes", "shards", "checkpoints", "events", "locate --offset 5",
         "checkpoint 0", "interval 0 300", "policy fixed:100", "--dry-run move 2 1")
@@ -131,7 +133,7 @@ class Probe:
                       and all(shard["state"] == "live" for shard in status["shards"]))
         self.append_records()
         self.wait_for(lambda status: status["records_applied"] >= 2 * RECORDS)
-        time.sleep(3)  # checkpoints, and figures that are sampled once a second
+        self.wait_for(lambda status: all(shard["last_checkpoint"] for shard in status["shards"]))
         for words in LIVE:
             yield from self.keys(f"ctl {words}", f"{CTL} --json {words}")
         yield from self.exits(LIVE_EXITS)
@@ -172,8 +174,19 @@ class Probe:
             segment.write(b"damage")
         yield from self.exits(EXITS)
 
+    def sql(self) -> Iterator[str]:
+        (self.folder / "job.sql").write_text(QUERY)
+        yield from self.keys("explain --json", "explain --sql job.sql --json")
+        run = "run --sql job.sql --data sql --shards 2 --until-end --predictor off --report -"
+        for report in self.documents(f"{run} --sink jsonl:changes.jsonl"):
+            yield from json_facts("report of a SQL job", report["stages"], ".stages")
+            for line in (self.folder / "changes.jsonl").read_text().splitlines():
+                yield from json_facts("changes.jsonl", json.loads(line))
+            yield from self.keys("results of a SQL job", "results --data sql --format jsonl")
+            yield from self.exits(("results --data sql --view missing", "explain --query SELEC"))
+
     def facts(self) -> set[str]:
-        return {*self.commands(), *self.engine(), *self.stored(),
+        return {*self.commands(), *self.engine(), *self.stored(), *self.sql(),
                 *self.keys("simulate --json", "simulate --seed 7 --json")}
 
 

@@ -1,5 +1,6 @@
 """The archived data directories of released programs, and what must hold for each of them."""
 import collections
+import contextlib
 import csv
 import hashlib
 import io
@@ -7,13 +8,14 @@ import json
 import os
 import pathlib
 import shutil
+import sqlite3
 import subprocess
 import tarfile
 import tempfile
 import unittest
 from typing import Any, Optional
 
-from program import PROGRAM
+from program import PROGRAM, rows_of
 
 RELEASED = pathlib.Path(__file__).resolve().with_name("released")
 STAMP = "foreshard data format 3\n"
@@ -29,6 +31,13 @@ def cases_in(pattern: str) -> list[str]:
     return sorted(found)
 
 
+def number_or_text(cell: Any) -> float | str:
+    try:
+        return float(cell)
+    except ValueError:
+        return str(cell)
+
+
 class ReleasedTest(unittest.TestCase):
     def unpack(self, case: str) -> None:
         """Makes a fresh copy of the case the current one."""
@@ -36,17 +45,15 @@ class ReleasedTest(unittest.TestCase):
         scratch = pathlib.Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, scratch)
         subprocess.run(["tar", "-xJf", RELEASED / f"{archive}.tar.xz", "-C", scratch,
-                        "--no-same-owner"], check=True)
-        for other in scratch.iterdir():
-            if other.name != name:
-                shutil.rmtree(other)
+                        "--no-same-owner", name], check=True)
         self.folder, self.data = scratch / name, scratch / name / "d"
+        self.input = next(self.folder.glob("in.*"))
         self.arguments = (self.folder / "args").read_text().splitlines()
 
     def call(self, *arguments: str, code: Optional[int] = 0, crash_at: str = "",
              **how: Any) -> subprocess.CompletedProcess[str]:
         crash = {"FORESHARD_CRASH_AT": crash_at} if crash_at else {}
-        with open(self.folder / "in.csv") as stream:
+        with open(self.input) as stream:
             done = subprocess.run([PROGRAM, *arguments, "--data", "d"], cwd=self.folder,
                                   stdin=stream, capture_output=True, text=True, timeout=120,
                                   env={**os.environ, **crash}, **how)
@@ -77,11 +84,28 @@ class ReleasedTest(unittest.TestCase):
         if (self.folder / "partial").exists():
             begin = self.call("rebuild", code=3).stderr.split("--from ")[1].split()[0]
             self.assertEqual(self.call("rebuild", "--from", begin).stdout.splitlines(),
-                             self.read("in.csv").splitlines()[int(begin):])
+                             self.input.read_text().splitlines()[int(begin):])
         else:
-            self.assertEqual(self.call("rebuild").stdout, self.read("in.csv"))
+            self.assertEqual(self.call("rebuild").stdout, self.input.read_text())
         if (self.folder / "sink.count").exists():
             self.assert_sink_is_exact()
+        if (self.folder / "expected.json").exists():
+            for output, rows in json.loads(self.read("expected.json")).items():
+                self.assertCountEqual(
+                    [tuple(map(number_or_text, row)) for row in self.rows_in(*output.split())],
+                    map(tuple, rows), output)
+
+    def rows_in(self, kind: str, name: str = "") -> list[Any]:
+        """Of an output that `Case.expected` names, without the columns that a sink adds."""
+        if kind in ("results", "view"):
+            return rows_of(self.call("results", *(["--view", name] if name else [])).stdout)[1:]
+        if kind == "file":
+            rows = list(map(json.loads, self.read(name).splitlines()))
+        else:
+            with contextlib.closing(sqlite3.connect(self.folder / "out.db")) as database:
+                database.row_factory = sqlite3.Row
+                rows = list(map(dict, database.execute(f"SELECT * FROM {name}")))
+        return [[row[column] for column in row if not column.startswith("_")] for row in rows]
 
     def assert_rows_count_up(self, rows: list[Any]) -> None:
         """Each record has one row, and the rows of a key count up in stream order."""

@@ -20,12 +20,19 @@ class ReleasedDirectories(ReleasedTest):
         self.assertLessEqual({"77feb7e/finished", "accdd02/finished", "format-3/finished",
                               "format-3-lz4/lz4-frames-killed", "format-3-merged/merged-killed",
                               "format-3-rows/row-files-killed",
-                              "format-3-pipeline/pipeline-killed"},
+                              "format-3-pipeline/pipeline-killed", "cc1581b7/sql-spilled-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
                 self.unpack(case)
                 self.assert_resumes_exactly()
+
+    def test_unnest_keeps_the_stored_plan_that_adds_doubles(self):
+        self.unpack("cc1581b7/unnest-killed")
+        with open(self.input, "a") as stream:
+            stream.write('{"after": {"item": "new", "parts": [1.10, 2.20]}}\n')
+        self.resume()
+        self.assertIn(f"new,{1.1 + 2.2},", self.call("results").stdout)
 
     def test_stored_savepoint_restores(self):
         self.unpack("format-3-savepoint/savepoint-killed")

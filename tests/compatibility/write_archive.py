@@ -5,11 +5,11 @@ Usage: write_archive.py FORESHARD ARCHIVE.tar.xz [CASE...]
 A case is a folder with the data directory `d`, the input `in.csv`, the flags `args`, and the
 `results.csv` of an uninterrupted run. `sink.count` has the number of lines that its sink must end
 with, and `partial` marks a stream whose start retention has removed. `NAME.view` has the results
-of a further view of a SQL job.
+of a further view of a SQL job, and `expected.json` the rows that SQLite computes for its outputs.
+A case that reads JSON has `in.jsonl` instead of `in.csv`.
 """
-import dataclasses
+import json
 import pathlib
-import random
 import shutil
 import subprocess
 import sys
@@ -17,77 +17,9 @@ import tarfile
 import tempfile
 import time
 
-ROWS = 3000
-STREAM = "--source csv:in.csv --key customer --nodes 2 --shards 4 --policy fixed:200"
+from archive_cases import CASES, ROWS, STREAM, Case, change_events, expected_rows, input_text
+
 QUIET = ["--predictor", "off", "--until-end"]
-SINK = "--value total --sink jsonl:out.jsonl"
-# Windows, top-N, a join, OVER, an append-only view and a changing one.
-PIPELINE = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, region TEXT, item TEXT,
-    total DECIMAL(10, 2), WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (uri = 'csv:in.csv');
-CREATE VIEW minutes AS
-    SELECT customer, window_end, count(DISTINCT item) AS items, sum(total) AS total
-    FROM hop(orders, at, INTERVAL '1' MINUTE, INTERVAL '2' MINUTE)
-    GROUP BY customer, window_start, window_end;
-CREATE VIEW best AS SELECT * FROM (
-    SELECT *, row_number() OVER (PARTITION BY customer ORDER BY total DESC, window_end) AS place
-    FROM minutes) ranked WHERE place <= 3;
-CREATE VIEW visits AS SELECT customer, count(*) AS orders
-    FROM session(orders, at, INTERVAL '20' SECOND) GROUP BY customer, window_start, window_end;
-CREATE MATERIALIZED VIEW summary AS
-    SELECT items, count(*) AS pairs, max(total) AS most, sum(orders) AS orders
-    FROM best JOIN visits USING (customer) GROUP BY items;
-CREATE MATERIALIZED VIEW recent AS SELECT at, sum(total) OVER (
-    PARTITION BY item ORDER BY at ROWS BETWEEN 2 PRECEDING AND CURRENT ROW) AS total FROM orders;
-"""
-
-
-@dataclasses.dataclass
-class Case:
-    flags: str
-    killed: bool = False
-    first_run: str = ""  # flags of the archived run only
-    command: str = ""  # for `ctl`, before the archived run is killed
-    sql: str = ""  # replaces STREAM
-    views: tuple[str, ...] = ()  # besides the first
-
-
-CASES = {
-    "finished": Case("--value total"),
-    "killed-with-sink": Case(SINK, killed=True),
-    "trimmed": Case("--value total --retain-bytes 50000 --segment-bytes 16384",
-                    first_run="--rate 1000"),
-    "trimmed-killed": Case(f"{SINK} --retain-bytes 20000 --segment-bytes 16384", killed=True),
-    "moved-csv-sink": Case("--value total --sink csv:out.csv?mode=immediate", killed=True,
-                           first_run="--drill move:150"),
-    "few-keys": Case(f"{SINK} --key region", killed=True),
-    "no-value": Case("", killed=True),
-    "by-class": Case("--value total --routing class", killed=True),
-    "dead-letters": Case(f"{SINK} --operator aggregate?poison=throw:c40", killed=True),
-    "standard-input": Case("--value total --source csv:-", killed=True),
-    "compressed": Case("--value total --compress --segment-bytes 16384", first_run="--rate 2000"),
-    "windows-killed": Case("--time at --agg count,sum(total),distinct(item),last(item) "
-                           "--operator window:sliding?size=2m&every=1m&lateness=2s", killed=True),
-    "merged-killed": Case("--source csv:in*.csv --time at --value total --sink jsonl:out.jsonl "
-                          "--sink sqlite:out.db --operator window:tumbling?size=1m", killed=True),
-    "row-files-killed": Case("--time at --key item --agg count --shards 1 --segment-bytes 16384 "
-                             "--operator window:sliding?size=20s&every=300ms", killed=True),
-    "savepoint-killed": Case(SINK, killed=True, first_run="--listen ipc://ctl",
-                             command="savepoint create 0 early"),
-    "pipeline-killed": Case("--sql job.sql --nodes 2 --shards 2 --policy fixed:200", killed=True,
-                            sql=PIPELINE, views=("recent",)),
-    "sessions": Case("--time at --value total --members 3 "
-                     "--operator window:session?gap=20s&lateness=5s"),
-}
-
-
-def input_text() -> str:
-    chance = random.Random(1)
-    lines = ["at,customer,region,item,total"]
-    for n in range(ROWS):
-        customer = 40 if n % 400 == 7 else int(chance.paretovariate(0.7)) % 40
-        total = "none" if n % 1000 == 500 else str(chance.randrange(4000) / 4)
-        lines.append(f"{1772359200000 + 250 * n},c{customer},r{n % 2},i{n % 30},{total}")
-    return "\n".join(lines) + "\n"
 
 
 def arguments_of(case: Case) -> list[str]:
@@ -97,18 +29,34 @@ def arguments_of(case: Case) -> list[str]:
     return kept + own
 
 
+def wait_for_offset(ctl: list[str], folder: pathlib.Path, offset: int) -> None:
+    """Also waits for a checkpoint, so that the case has stored state."""
+    deadline = time.monotonic() + 60
+    while time.monotonic() < deadline:
+        done = subprocess.run([*ctl, "status", "--json"], cwd=folder, capture_output=True)
+        status = json.loads(done.stdout) if done.returncode == 0 else None
+        if (status and offset <= status["source"]["next_offset"] and not status["source"]["end"]
+                and any(shard.get("last_checkpoint") for shard in status["shards"])):
+            return
+        time.sleep(0.05)
+    sys.exit(f"write {folder.name}: the engine was not seen at offset {offset}: see its message")
+
+
 def run(program: str, folder: pathlib.Path, flags: list[str], killed: bool,
         command: str = "") -> None:
-    with open(folder / "in.csv") as stream:
-        engine = subprocess.Popen([program, "run", "--data", "d", *flags, *QUIET], cwd=folder,
-                                  stdin=stream)
+    with open(next(folder.glob("in.*"))) as stream:
+        engine = subprocess.Popen(
+            [program, "run", "--data", "d", "--listen", "ipc://ctl", *flags, *QUIET], cwd=folder,
+            stdin=stream)
     if killed:
-        time.sleep(1)
-        if command:
-            subprocess.run([program, "ctl", "--connect", "ipc://ctl", *command.split()], cwd=folder,
-                           check=True)
-        time.sleep(1.5)
-        engine.kill()
+        ctl = [program, "ctl", "--connect", "ipc://ctl"]
+        try:
+            if command:
+                wait_for_offset(ctl, folder, ROWS // 5)
+                subprocess.run([*ctl, *command.split()], cwd=folder, check=True)
+            wait_for_offset(ctl, folder, ROWS // 2)
+        finally:
+            engine.kill()
     if engine.wait() != (-9 if killed else 0):
         sys.exit(f"write {folder.name}: the engine ended with {engine.returncode}: see its message")
 
@@ -118,10 +66,15 @@ def write_case(program: str, folder: pathlib.Path, case: Case) -> None:
     reference.mkdir(parents=True)
     arguments = arguments_of(case)
     for place in (folder, reference):
-        (place / "in.csv").write_text(input_text())
+        if case.events:
+            (place / "in.jsonl").write_text(change_events())
+        else:
+            (place / "in.csv").write_text(input_text())
         if case.sql:
             (place / "job.sql").write_text(case.sql)
     (folder / "args").write_text("\n".join(arguments) + "\n")
+    if case.expected:
+        (folder / "expected.json").write_text(json.dumps(expected_rows(case)))
     run(program, reference, arguments, killed=False)
     (folder / "results.csv").write_bytes(
         subprocess.check_output([program, "results", "--data", reference / "d"]))
@@ -136,6 +89,8 @@ def write_case(program: str, folder: pathlib.Path, case: Case) -> None:
         (folder / "partial").touch()
     pace = ["--rate", "600"] if case.killed else []
     run(program, folder, arguments + pace + case.first_run.split(), case.killed, case.command)
+    if "--state-memory" in arguments and not any(folder.glob("d/state/*")):
+        sys.exit(f"write {folder.name}: no state was spilled: give the case more state")
 
 
 def main(program: str, archive: str, *names: str) -> None:
