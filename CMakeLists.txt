@@ -9,7 +9,12 @@ option(FORESHARD_BUILD_TESTS "Build the tests" ON)
 option(FORESHARD_MUTANTS "Build with planted bugs that can be switched on, to test the checkers" OFF)
 option(FORESHARD_PRECOMPILE "Precompile the headers that most files read" OFF)
 option(FORESHARD_UNITY "Compile several sources of a library as one unit" OFF)
-option(FORESHARD_WERROR "Treat warnings as errors" ON)
+# A new warning of a compiler that CI does not use must not stop a user's first build.
+set(FORESHARD_CHECKED_COMPILER OFF)
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 14)\\.")
+    set(FORESHARD_CHECKED_COMPILER ON)
+endif()
+option(FORESHARD_WERROR "Treat warnings as errors" ${FORESHARD_CHECKED_COMPILER})
 option(FORESHARD_FUZZ "Build the libFuzzer program (clang)" OFF)
 set(FORESHARD_SANITIZE "" CACHE STRING "Sanitizers for every target: address,undefined or thread")
 

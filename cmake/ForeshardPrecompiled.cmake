@@ -46,6 +46,10 @@ function(fs_precompiled_for target result)
     set(${result} "${name}" PARENT_SCOPE)
 endfunction()
 
+# Since GCC 13, -O2 implies two flags on x86, and a unit without them silently ignores the headers.
+include(CheckCXXCompilerFlag)
+check_cxx_compiler_flag(-munroll-only-small-loops FORESHARD_HAS_SMALL_UNROLL)
+
 fs_compiled_targets(${CMAKE_SOURCE_DIR} FORESHARD_TARGETS)
 foreach(target IN LISTS FORESHARD_TARGETS)
     fs_precompiled_for(${target} headers)
@@ -53,6 +57,10 @@ foreach(target IN LISTS FORESHARD_TARGETS)
         target_precompile_headers(${target} REUSE_FROM fs_precompiled_${headers})
         # The compiler takes them only with the flags that they were made with.
         target_compile_options(${target} PRIVATE -fPIC -pthread)
+        get_target_property(options ${target} COMPILE_OPTIONS)
+        if(FORESHARD_HAS_SMALL_UNROLL AND options MATCHES "-Og")
+            target_compile_options(${target} PRIVATE -munroll-only-small-loops -mvzeroupper)
+        endif()
         # GCC 12 says these of std::string's move when, and only when, that is precompiled.
         target_compile_options(${target} PRIVATE
             $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread>)

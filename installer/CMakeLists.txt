@@ -146,7 +146,7 @@ command-line interface.")
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_NAME foreshard-console)
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_SECTION net)
 # Loaded at run time, so no tool can find it: the plug-in that draws SVG icons.
-set(CPACK_DEBIAN_CONSOLE_PACKAGE_DEPENDS "libqt6svg6")
+set(CPACK_DEBIAN_CONSOLE_PACKAGE_DEPENDS "libqt6svg6, qt6-svg-plugins | libqt6svg6 (<< 6.5)")
 # The engine's package contains the RocksDB module, which the console needs for spilled state.
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard, foreshard-predictor, fonts-dejavu-core")
 set(CPACK_DEBIAN_CONSOLE_DESCRIPTION "desktop console for Foreshard stream processing

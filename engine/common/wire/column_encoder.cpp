@@ -79,7 +79,7 @@ void ColumnEncoder::putCells(CellRange range, std::int64_t absent)
     const bool coded = range.lowest == 0 && range.highest != 0;
     const std::uint64_t low = coded ? range.belowLowestPresent : range.lowest;
     const std::uint64_t base = low + static_cast<std::uint64_t>(absent);
-    const std::size_t width = (std::bit_width(range.highest - low) + 7) / 8;
+    const auto width = static_cast<std::size_t>(std::bit_width(range.highest - low) + 7) / 8;
 
     *room(1) = static_cast<char>(width | (coded ? kHasAbsent : 0U));
     ++used_;

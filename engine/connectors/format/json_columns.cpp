@@ -5,6 +5,7 @@
 #include "engine/connectors/format/json_columns.h"
 
 #include "engine/common/base/check.h"
+#include "engine/connectors/format/simdjson_versions.h"
 
 #include <algorithm>
 #include <array>
@@ -552,7 +553,7 @@ bool JsonColumns::Reader::decode(BytesView& body)
     if (decoded_.size() < body.size() + kPadding) decoded_.resize(body.size() + kPadding);
     auto* const begin = reinterpret_cast<std::uint8_t*>(decoded_.data());
     const std::uint8_t* const end =
-        parser_->parse_string(reinterpret_cast<const std::uint8_t*>(body.data()), begin);
+        parseString(*parser_, reinterpret_cast<const std::uint8_t*>(body.data()), begin);
     if (end == nullptr) return false;
     body = {decoded_.data(), static_cast<std::size_t>(end - begin)};
     return true;

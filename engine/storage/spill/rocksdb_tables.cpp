@@ -27,6 +27,7 @@ public:
     IOStatus Close(const IOOptions&, IODebugContext*) override { return {}; }
     IOStatus Flush(const IOOptions&, IODebugContext*) override { return {}; }
     IOStatus Sync(const IOOptions&, IODebugContext*) override { return {}; }
+    std::uint64_t GetFileSize(const IOOptions&, IODebugContext*) override { return out_.size(); }
 
 private:
     Bytes& out_;
