@@ -9,6 +9,7 @@
 #include "app/report/partition_report.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
+#include "app/settings/config_file.h"
 #include "app/settings/config_line.h"
 #include "engine/common/base/hex.h"
 #include "engine/connectors/broker/logs/open_logs.h"
@@ -458,7 +459,7 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 void addClusterCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<ClusterFlags>();
-    flags->configFile = [&app] { return app.get_config_ptr()->as<std::string>(); };
+    flags->configFile = [&app] { return configPathOf(app); };
     CLI::App* cluster = app.add_subcommand("cluster", "set up and manage a cluster of machines");
     cluster->require_subcommand(1);
     const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {

@@ -140,8 +140,7 @@ Error usageError(CLI::App& app, const ConfigFile& config, const CLI::ParseError&
                  const std::vector<std::string>& arguments)
 {
     const auto inFile = [&app](const Error& cause) {
-        return cause.withPrefix(app.get_config_ptr()->as<std::string>() + ", ")
-            .withAdvice("correct the file");
+        return cause.withPrefix(configPathOf(app) + ", ").withAdvice("correct the file");
     };
     if (const auto* refusal = dynamic_cast<const ConfigRefusal*>(&thrown))
         return inFile(refusal->error);

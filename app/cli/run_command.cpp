@@ -516,7 +516,7 @@ void addRunCommand(CLI::App& app, int& exitCode)
         const auto* config = dynamic_cast<const ConfigFile*>(app.get_config_formatter().get());
         const auto located = config == nullptr ? std::nullopt : config->locate(error);
         if (!located) return error;
-        return located->withPrefix(app.get_config_ptr()->as<std::string>() + ", ");
+        return located->withPrefix(configPathOf(app) + ", ");
     };
     CLI::App* command = app.add_subcommand("run", "process a stream; resumes if --data exists");
     addEngineOptions(*command, flags->words);
@@ -546,7 +546,7 @@ void addExplainCommand(CLI::App& app, int& exitCode)
               "show the shuffles that a cluster with this many partitions adds")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     command->callback([words, json, partitions, &app, &exitCode] {
-        const auto config = app.get_config_ptr()->as<std::string>();
+        const auto config = configPathOf(app);
         const Result<StreamSchema> schema = schemaToExplain(*words, config, *partitions);
         const auto text =
             schema.ok() ? explainJob(*schema, json->as<bool>(), *partitions) : schema.error();

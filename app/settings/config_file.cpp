@@ -31,6 +31,13 @@ bool isOfSource(const std::string& key, const CLI::App& run)
 
 }  // namespace
 
+std::string configPathOf(const CLI::App& app)
+{
+    // Option::as() of CLI11 2.4 crashes for a configuration option that has no value.
+    const CLI::results_t& given = app.get_config_ptr()->results();
+    return given.empty() ? std::string() : given.back();
+}
+
 void ConfigFile::check(const std::string& section, const std::string& key, const Value& value,
                        const ConfigPlace& place) const
 {

@@ -15,6 +15,9 @@
 
 namespace foreshard {
 
+// The value of --config, or "" without that flag. REQUIRES: `app` has the flag.
+std::string configPathOf(const CLI::App& app);
+
 struct ConfigRefusal final : CLI::ConfigError {
     explicit ConfigRefusal(const foreshard::Error& cause)
         : CLI::ConfigError(cause.message, CLI::ExitCodes::ConfigError), error(cause)
