@@ -210,6 +210,8 @@ private:
             return tooLargeAt(out.at, "the statement", kSyntaxDepthMax, "levels of nesting");
         for (auto entry = json.begin(); entry != json.end(); ++entry) {
             if (entry.key() == "location") continue;
+            // The bound of INT[] is -1, which libpg_query 15 omits and later versions write.
+            if (out.type == "Integer" && *entry == -1) continue;
             Syntax& value = out.items.emplace_back(Syntax{.field = entry.key()});
             FS_TRY_STATUS(convert(*entry, value, token, depth + 1));
             restoreText(out.type, value, token);
