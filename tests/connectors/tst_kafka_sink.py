@@ -17,6 +17,8 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
     def use(self, kafka):
         self.kafka, self.topic = kafka, kafka.topic(16)
         self.sink = f"kafka:{kafka.brokers}/{self.topic}"
+        if kafka.mock:  # the mock cluster does not implement CreateTopics
+            kafka.topic(name=self.topic + ".foreshard")
 
     def outputs(self):
         messages = self.kafka.read(self.topic)
@@ -86,7 +88,7 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
         self.assertIn("cleanup.policy", self.complete(code=2).stderr)
 
     def test_its_page_runs_as_printed(self):
-        run_page(self, PAGES / "kafka_sink.md", BROKERS=Kafka(self, mock=True).brokers)
+        run_page(self, PAGES / "kafka_sink.md", BROKERS=Kafka(self, brokers=None).brokers)
 
 
 if __name__ == "__main__":
