@@ -48,6 +48,7 @@ class CapacityModel(ProgramTest):
         self.assertIn("was trained on this trace",
                       self.bench(self.trace("copy.csv", 1, scale=3), *own, code=2))
         report = self.bench(self.trace("b.csv", 2), *own)
+        self.assertEqual(report["network"], "capacity_predictor 1")
         self.assertLess(report["relative_without_gate"]["network"], 0.9)
 
 

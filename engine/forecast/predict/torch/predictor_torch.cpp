@@ -4,6 +4,7 @@
 #include "engine/forecast/predict/predictor_abi.h"
 #include "engine/forecast/predict/torch/operator_check.h"
 
+#include <torch/csrc/jit/passes/tensorexpr_fuser.h>
 #include <torch/optim/adam.h>
 #include <torch/script.h>
 
@@ -288,5 +289,11 @@ constexpr FsPredictorApi kApi{FS_PREDICTOR_ABI_VERSION, createModel, predictRows
 
 extern "C" __attribute__((visibility("default"))) const FsPredictorApi* foreshardPredictorApi()
 {
-    return &kApi;
+    // A LibTorch built with LLVM compiles fused kernels when the batch size changes, which can take
+    // longer than a forecast's timeout.
+    static const FsPredictorApi* const kConfigured = [] {
+        torch::jit::setTensorExprFuserEnabled(false);
+        return &kApi;
+    }();
+    return kConfigured;
 }
