@@ -35,7 +35,7 @@ class Lint(unittest.TestCase):
             if cached.suffix != ".so":
                 cached.unlink()
 
-    def lint(self, files, old=(), flags=""):
+    def lint(self, files, old=(), flags="", options=()):
         shutil.rmtree(self.root, ignore_errors=True)
         commands = [{"file": str(self.root / "src/a.cpp"),
                      "command": f"c++ -I{self.root} -std=c++20 {flags} -c src/a.cpp"}]
@@ -45,7 +45,8 @@ class Lint(unittest.TestCase):
                            "build/compile_commands.json": json.dumps(commands)}.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
-        return subprocess.run([sys.executable, "-B", ROOT / ".ci/lint.py", self.root, "build", "2"],
+        return subprocess.run([sys.executable, "-B", ROOT / ".ci/lint.py", self.root, "build", "2",
+                               *options],
                               env={**os.environ, "XDG_CACHE_HOME": str(self.folder)},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
@@ -63,6 +64,12 @@ class Lint(unittest.TestCase):
         self.assertTrue(list(self.folder.glob("foreshard-lint/*.pch")))
         self.assertIn("performance-unnecessary-value-param", done.stdout)
         self.assertIn("clang-analyzer-core.NullDereference", done.stdout)
+
+    def test_the_bounded_analyzer_finds_errors_and_does_not_stand_in_for_the_full_one(self):
+        done = self.lint({"src/a.cpp": NULL_READ}, options=["--bounded"])
+        self.assertIn("clang-analyzer-core.NullDereference", done.stdout)
+        self.assertIn("2 passed", self.lint({}, options=["--bounded"]).stdout)
+        self.assertIn("1 passed, 1 cached", self.lint({}).stdout)
 
     def test_an_old_header_is_ignored_in_a_new_source(self):
         done = self.lint({"src/a.h": "#pragma once\n\nint Twice(int value);\n"}, old=["src/a.h"])
