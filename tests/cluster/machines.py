@@ -15,7 +15,7 @@ import time
 
 from brokers import NATS_SERVER
 from hosts import Loopback, Namespace
-from program import PROGRAM, ROOT, ProgramTest, rows_of
+from program import PROGRAM, ROOT, ProgramTest, polling_pauses, rows_of
 
 REVIEWS = ROOT.parent / "shared/data/streams/reviews.csv"
 KEYED = {"key": "vendorId", "value": "rating"}
@@ -146,11 +146,12 @@ class ClusterTest(ProgramTest):
 
     def wait_for(self, condition, seconds=60):
         end = time.monotonic() + seconds
+        pauses = polling_pauses(self.POLL_SECONDS_MAX)
         while not (answer := condition()):
             if time.monotonic() > end:
                 self.fail("it never came\n" + "".join(
                     f"--- {one.name}\n{one.said()[-2000:]}" for one in self.machines))
-            time.sleep(0.05)
+            time.sleep(next(pauses))
         return answer
 
     def hosts(self, count):

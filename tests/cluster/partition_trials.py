@@ -90,6 +90,7 @@ class Publisher(threading.Thread):
 @unittest.skipUnless(has_namespaces(), "network namespaces need root, nft, ip and tc")
 class Trial(PartitionedTest):
     NAMESPACES = True
+    POLL_SECONDS_MAX = 0.05  # Recovery times are measured by polling.
 
     def setUp(self):
         """Moves the test itself into the clients' namespace."""

@@ -40,6 +40,7 @@ def spread(seconds):
 @unittest.skipUnless(has_namespaces(), "network namespaces need root, nft, ip and tc")
 class Trial(ClusterTest):
     NAMESPACES = True
+    POLL_SECONDS_MAX = 0.05  # Recovery times are measured by polling.
 
     def cluster(self, count, hosts=None, **more):
         """Three hosts with an edge, a node and a nats-server each; the others have a node."""

@@ -26,11 +26,23 @@ def reserve_port():
     return holder.getsockname()[1]
 
 
+def polling_pauses(longest):
+    """Pauses in seconds. They grow while polls are expensive, as those that run the program are."""
+    pause = 0.02
+    while True:
+        poll_start = time.monotonic() + pause
+        yield pause
+        is_expensive = time.monotonic() - poll_start > 0.01
+        pause = min(1.4 * pause, longest) if is_expensive else 0.02
+
+
 def rows_of(text):
     return list(csv.reader(io.StringIO(text, newline="")))
 
 
 class ProgramTest(unittest.TestCase):
+    POLL_SECONDS_MAX = 0.25
+
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
@@ -75,7 +87,8 @@ class ProgramTest(unittest.TestCase):
 
     def wait_for(self, condition):
         end = time.monotonic() + 60
+        pauses = polling_pauses(self.POLL_SECONDS_MAX)
         while not (answer := condition()):
             self.assertLess(time.monotonic(), end, "it never came")
-            time.sleep(0.02)
+            time.sleep(next(pauses))
         return answer
