@@ -113,6 +113,12 @@ CASES = {
         "--agg sum(after.parts),avg(after.parts)", killed=True, events=True,
         expected={"results": "SELECT item, sum(total + 0.5), avg(total + 0.5) / 2 FROM orders "
                              "GROUP BY item"}),
+    # Tenths are short decimals, and the tiny values are not.
+    "decimal-sums-killed": Case(
+        "--source jsonl:in.jsonl --unnest after.parts --key after.item --let tenth=after.parts/10 "
+        "--let tiny=after.parts/1073741824 --agg sum(tenth),sum(tiny)", killed=True, events=True,
+        expected={"results": "SELECT item, sum(total + 0.5) / 10, sum(total + 0.5) / 1073741824 "
+                             "FROM orders GROUP BY item"}),
     "sql-operators-killed": Case(SQL, killed=True, sql=OPERATORS, expected={
         "view ranked": RANKED, "view recent": RECENT, "view pairs": PAIRS}),
     "sql-sinks-killed": Case(SQL, killed=True, sql=SINKS, expected={

@@ -1,5 +1,6 @@
 """Every data directory in released/ still opens, and a newer format is refused."""
 import os
+import shutil
 import subprocess
 import time
 import unittest
@@ -20,7 +21,8 @@ class ReleasedDirectories(ReleasedTest):
         self.assertLessEqual({"77feb7e/finished", "accdd02/finished", "format-3/finished",
                               "format-3-lz4/lz4-frames-killed", "format-3-merged/merged-killed",
                               "format-3-rows/row-files-killed",
-                              "format-3-pipeline/pipeline-killed", "cc1581b7/sql-spilled-killed"},
+                              "format-3-pipeline/pipeline-killed", "cc1581b7/sql-spilled-killed",
+                              "plan-3/decimal-sums-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
@@ -33,6 +35,12 @@ class ReleasedDirectories(ReleasedTest):
             stream.write('{"after": {"item": "new", "parts": [1.10, 2.20]}}\n')
         self.resume()
         self.assertIn(f"new,{1.1 + 2.2},", self.call("results").stdout)
+
+    def test_a_new_plan_with_decimal_sums_has_a_version_that_cc1581b7_refuses(self):
+        self.unpack("plan-3/decimal-sums-killed")
+        shutil.rmtree(self.data)
+        self.resume()
+        self.assertIn(b"foreshard-plan 3 ", (self.data / "stream.schema").read_bytes())
 
     def test_stored_savepoint_restores(self):
         self.unpack("format-3-savepoint/savepoint-killed")

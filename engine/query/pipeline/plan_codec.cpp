@@ -4,13 +4,14 @@
 #include "engine/common/model/job.h"
 #include "engine/query/pipeline/plan_check.h"
 
+#include <algorithm>
 #include <charconv>
 
 namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 2;  // a plan without shuffles has version 1
+constexpr std::int64_t kPlanVersion = 3;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -252,14 +253,34 @@ Error damagedPlan(const std::string& cause)
                                 + ": restore stream.schema from a backup, or use another --data"};
 }
 
+bool addsShortDecimals(const Stage& stage)
+{
+    const auto hasOne = [](const auto* operation) {
+        return operation != nullptr
+               && std::ranges::any_of(operation->calls, [](const Aggregation& call) {
+                      return call.function != standardAggregate(call.function);
+                  });
+    };
+    return hasOne(std::get_if<GroupOperator>(&stage.operation))
+           || hasOne(std::get_if<OverOperator>(&stage.operation));
+}
+
+// An older program refuses only the plans that it cannot run.
+std::int64_t lowestVersionOf(const Plan& plan)
+{
+    if (std::ranges::any_of(plan.stages, addsShortDecimals)) return 3;
+    const auto shuffles = [](const Stage& stage) { return static_cast<bool>(stage.shuffle); };
+    return std::ranges::any_of(plan.stages, shuffles) ? 2 : 1;
+}
+
 }  // namespace
 
 std::string encodePlan(const Plan& plan)
 {
     PlanStream stream{.written = std::string(kPlanMagic)};
-    for (const Stage& stage : plan.stages)
-        stream.hasShuffles = stream.hasShuffles || stage.shuffle;
-    stream.number(stream.hasShuffles ? kPlanVersion : 1);
+    const std::int64_t version = lowestVersionOf(plan);
+    stream.hasShuffles = version > 1;
+    stream.number(version);
     Plan copy = plan;
     transfer(stream, copy);
     return std::move(stream.written);
