@@ -75,6 +75,18 @@ class DataPath(ProgramTest):
                           ["AVX-512", "AVX2", "SSE4", "SSSE3", "NEON", "portable"])
             self.assertEqual(report["slow_path_rows"], sum(map(slow, self.rows)))
 
+    def test_a_sql_table_is_read_by_the_vector_scan(self):
+        done = self.finish("--query", """
+            CREATE TABLE t (k TEXT, amount DECIMAL(9, 2)) WITH (path = 'in.csv');
+            SELECT k, sum(amount) AS spent FROM t GROUP BY k""")
+        sums = collections.defaultdict(decimal.Decimal)
+        for key, _, amount, _ in self.rows:
+            if amount != "n/a":
+                sums[key] += decimal.Decimal(amount)
+        self.assertEqual({key: decimal.Decimal(total) for key, total in self.results()[1:]}, sums)
+        self.assertEqual(json.loads(done.stdout)["source"]["slow_path_rows"],
+                         sum("\n" in note for *_, note in self.rows))
+
     def test_second_source_that_is_cut_during_the_run_is_named_alone(self):
         self.append("a.csv", "t,k", "1,x")
         self.append("b.csv", "t,k", "1,x", "2,x")
