@@ -89,6 +89,23 @@ class Recovery(ClusterTest):
         self.assertCountEqual([json.loads(row)["offset"]
                                for row in self.read("out.jsonl").splitlines()], range(300))
 
+    def test_retry_and_run_leave_a_stopped_machine_unchanged(self):
+        self.append("in.csv", "vendorId,rating", "a,1", 'a,"2,5"')
+        self.found(self.hosts(1), [ALL], source=f"csv:{self.folder}/in.csv")
+        self.until(lambda status: status["source"]["next_offset"] == 3)
+        edge = self.machines[0]
+        self.assertEqual(edge.end(signal.SIGTERM), 0)
+
+        def files():
+            return {path: hash(path.read_bytes()) for path in edge.data.rglob("*")
+                    if path.is_file() and path.name != "LOCK"}
+        before = files()
+        for command in (["retry", "--rejects", "--decimal", ","],
+                        ["run", "--config", "stream.toml", "--until-end"]):
+            self.assertIn("belongs to a cluster machine",
+                          self.call(*command, "--data", edge.data, code=2).stderr)
+            self.assertEqual(files(), before)
+
     @unittest.skipUnless(shutil.which("etcd") and shutil.which("etcdctl"), "etcd is not installed")
     def test_a_run_moves_to_etcd_which_is_then_restored_from_a_snapshot(self):
         hosts = self.hosts(2)

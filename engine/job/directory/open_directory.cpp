@@ -105,9 +105,13 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
     disk.keepPrivate(data);
     FS_TRY_STATUS(disk.createDirectories(data).during(step));
     FS_TRY(directory.lock, disk.lock(DataDirectory(data).lock()).during(step));
-    if (disk.readWhole(data + "/roster").ok() && disk.readWhole(data + '/' + kTakeOverNote).ok())
-        return Error{Errc::kInvalid,
-                     step + ": a cluster has taken it over: start it with `foreshard serve`"};
+    // A single process would append to a control log and boxes that the cluster replicates.
+    if (disk.readWhole(data + "/roster").ok()) {
+        const char* const cause = disk.readWhole(data + '/' + kTakeOverNote).ok()
+                                      ? ": a cluster has taken it over"
+                                      : ": it belongs to a cluster machine";
+        return Error{Errc::kInvalid, step + cause + ": start it with `foreshard serve`"};
+    }
     FS_TRY_STATUS(checkMadeByThisVersion(disk, data));
     const bool sealed = isSealed(disk, data);
     FS_TRY_STATUS(breakSeal(disk, data));
