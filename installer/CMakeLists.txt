@@ -97,7 +97,12 @@ if(FORESHARD_BUILD_TESTS)
     endif()
     find_program(APPSTREAMCLI appstreamcli)
     if(APPSTREAMCLI)
-        add_test(NAME metainfo COMMAND ${APPSTREAMCLI} validate --no-net
+        # AppStream 1 asks for a home page, and the project has none.
+        execute_process(COMMAND ${APPSTREAMCLI} --version OUTPUT_VARIABLE appstream_version)
+        if(NOT appstream_version MATCHES " 0\\.")
+            set(without_home_page --override url-homepage-missing=info)
+        endif()
+        add_test(NAME metainfo COMMAND ${APPSTREAMCLI} validate --no-net ${without_home_page}
             ${CMAKE_CURRENT_SOURCE_DIR}/org.foreshard.Foreshard.metainfo.xml)
     endif()
     find_program(GROFF groff)
