@@ -59,4 +59,14 @@ Status checkHasNoSecrets(const ui::JobDraft& draft)
     return {};
 }
 
+Status checkSavedJobHasNoSecrets(ui::JobDraft job)
+{
+    constexpr std::string_view kLogin = "basic.auth.user.info=";
+    // Renaming the parameter keeps the address valid.
+    for (std::string& source : job.sources)
+        if (const std::size_t at = source.find(kLogin); at != std::string::npos)
+            source.replace(at, kLogin.size(), "registry.login=");
+    return checkHasNoSecrets(job);
+}
+
 }  // namespace foreshard

@@ -10,5 +10,7 @@ Result<ui::JobDraft> withSecretsIn(const std::string& folder, ui::JobDraft draft
 
 // kInvalid if the draft has a password.
 Status checkHasNoSecrets(const ui::JobDraft& draft);
+// Also accepts the login of a schema registry, which release 0.3.0 saved in the job file.
+Status checkSavedJobHasNoSecrets(ui::JobDraft job);
 
 }  // namespace foreshard

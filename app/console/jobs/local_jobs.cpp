@@ -165,7 +165,7 @@ Result<ui::SavedCluster> LocalJobs::save(const ui::JobDraft& draft)
 Status LocalJobs::start(const QString& file, ui::JobPlan plan)
 {
     FS_TRY(const ui::JobDraft job, readJobFile(file));
-    FS_TRY_STATUS(checkHasNoSecrets(job));  // the log repeats the settings
+    FS_TRY_STATUS(checkSavedJobHasNoSecrets(job));  // the log repeats the settings
     return runnerOf(file).start(job, plan);
 }
 

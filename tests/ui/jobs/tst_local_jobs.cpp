@@ -1,4 +1,5 @@
 // Job files, and jobs that run in real engines.
+#include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
 #include "app/console/jobs/local_jobs.h"
 #include "app/links/result_rows.h"
@@ -218,6 +219,16 @@ private Q_SLOTS:
                            .rate = "100",
                            .background = false}));
         QVERIFY(streamOf(QStringLiteral("garbage")).source.isEmpty());
+    }
+
+    void registryLogin_savedByAnEarlierRelease_doesNotPreventAStart()
+    {
+        JobDraft job;
+        job.sources = {"kafka:h:1/t?format=avro&registry=http://h:2&basic.auth.user.info=ann:pw"};
+        QVERIFY(!checkHasNoSecrets(job).ok());
+        QVERIFY(checkSavedJobHasNoSecrets(job).ok());
+        job.sources[0] += "&sasl.password=pw";
+        QVERIFY(!checkSavedJobHasNoSecrets(job).ok());
     }
 
     void passwords_areOnlyInPrivateFiles_whichGoWithTheLastJob()
