@@ -3,6 +3,7 @@ import json
 
 from brokers import NatsServer
 from handbook import run_page
+from nats_proxy import NatsProxy
 from sinks import PAGES, OfEveryServer, OfEveryStore, SinkTest, immediate, main
 
 
@@ -64,16 +65,20 @@ class NatsSink(OfEveryServer, OfEveryStore, SinkTest):
         """After 700 of 1000 rows, of which the stream keeps `keep`. Gives those that are gone."""
         client = self.client()
         config = {"name": "out_rows", "subjects": [subject], "max_age": 3600 * 10**9}
-        client.api("STREAM.CREATE.out_rows", **config, discard="new", max_msgs=700)
+        client.api("STREAM.CREATE.out_rows", **config)
+        proxy, subjects = NatsProxy(self, self.server), []
+
+        def drops(published):
+            """Everything after row 700, so that the engine cannot record how far it got."""
+            subjects.append(published)
+            return subjects[:-1].count("out.rows") >= 700
+        proxy.drops = drops
         self.feed(1000)
-        self.engine()
+        self.engine(immediate(f"nats:sesame@{proxy.address}/out.rows"))
         self.wait_for(lambda: client.api("STREAM.INFO.out_rows")["state"]["messages"] == 700)
         self.process.kill()
         self.process.wait()
         gone = self.outputs()[:700 - keep]
-        self.server.kill()  # with the messages that are still on their way
-        self.server.start()
-        self.client().api("STREAM.UPDATE.out_rows", **config)
         self.client().api("STREAM.PURGE.out_rows", keep=keep)  # as its limits would
         return gone
 
