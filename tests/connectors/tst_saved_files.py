@@ -85,14 +85,12 @@ class SavedFilesTest(ProgramTest):
                 self.assertEqual(sums, ["a,40000", "b,2.5"])
                 self.assertRegex(said, "is ambiguous.*--decimal")
 
-    def test_a_short_comma_separated_file_needs_two_decimal_commas(self):
-        lines = ["k,v", "a,1", 'a,"2,5"', "a,4"]
-        self.assertEqual(self.sums("one", lines)[0], ["a,5"])
-        self.assertEqual(self.sums("two", [*lines, 'a,"0,25"'])[0], ["a,7.75"])
+    def test_one_decimal_comma_counts_if_the_sample_is_the_whole_file(self):
+        self.assertEqual(self.sums("one", ["k,v", 'a,"2,5"', *["a,1"] * 1000])[0], ["a,1002.5"])
 
     def test_one_decimal_comma_counts_beside_detected_semicolons(self):
-        lines = ["k;v", "a;0,75", *["a;1"] * 1000]
-        self.assertEqual(self.sums("rare", lines)[0], ["a,1000.75"])
+        lines = ["k;v", "a;0,75", *["a;1"] * 40_000]
+        self.assertEqual(self.sums("rare", lines)[0], ["a,40000.75"])
 
     def test_a_value_that_equals_a_misspelt_column_is_no_header(self):
         self.append("in.csv", "level,n", "info,1", "error,2", "info,3")

@@ -39,16 +39,13 @@ SampleValues sampleOf(BytesView rows, const CsvHeader& header, Dialect dialect,
     return values;
 }
 
-// How many numbers of the sample must have a comma for it to be the decimal mark. That choice
+// How many numbers of a partial sample need a comma for it to be the decimal mark. That choice
 // rejects every later number with a point, so stray values must not make it.
 std::size_t decimalCommasNeeded(BytesView rows, const CsvHeader& header, const Dialect& dialect)
 {
-    const std::size_t lines = lineFeeds(rows);
-    const std::size_t onePercent = (lines + 99) / 100;
     // Files with decimal commas are usually saved with another delimiter.
-    if (header.delimiter == ',') return std::max<std::size_t>(onePercent, lines > 2 ? 2 : 1);
     const bool delimiterDetected = header.delimiter != dialect.delimiter;
-    return delimiterDetected ? 1 : onePercent;
+    return delimiterDetected ? 1 : (lineFeeds(rows) + 99) / 100;
 }
 
 void detectNumbers(const SampleValues& values, std::size_t commasNeeded, DetectedForms& found)
@@ -185,7 +182,7 @@ Result<DetectedForms> detectCsv(const StreamSchema& schema, std::size_t source, 
     };
     if (std::ranges::none_of(own.dialect, setsNumbers))
         detectNumbers(sampleOf(rows, *header, dialect, columns),
-                      decimalCommasNeeded(rows, *header, dialect), found);
+                      complete ? 1 : decimalCommasNeeded(rows, *header, dialect), found);
     return found;
 }
 
