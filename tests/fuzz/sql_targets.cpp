@@ -144,12 +144,12 @@ std::vector<Bytes> planSeeds()
     return seeds;
 }
 
-// Wrong types, times that overflow, and an output without a stage.
+// Wrong types and scales, times that overflow, and an output without a stage.
 std::vector<Bytes> planRegressions()
 {
     constexpr sql::DataType kTextType{sql::TypeKind::kText};
     std::vector<sql::Plan> plans(
-        8, planOfQuery(
+        9, planOfQuery(
                "SELECT k, count(*) FROM tumble(a, t, '1s') GROUP BY k, window_start, window_end"));
     const auto groupOf = [](sql::Plan& plan) -> sql::GroupOperator& {
         return std::get<sql::GroupOperator>(plan.stages[0].operation);
@@ -165,6 +165,9 @@ std::vector<Bytes> planRegressions()
     groupOf(plans[5]).window->offsetMs = INT64_MAX;
     plans[6].reachMs = INT64_MAX;
     plans[7].outputs.push_back(plans[7].outputs[0]);
+    const sql::Scalar cents{sql::Scalar::Kind::kLiteral, {sql::TypeKind::kDecimal, 2}, 1};
+    plans[8].stages[0].inputs[0].steps.emplace_back(sql::FilterStep{
+        {sql::Scalar::Kind::kCall, {sql::TypeKind::kDecimal, 0}, 0, "round", {cents, number}}});
     std::vector<Bytes> stored(plans.size());
     std::ranges::transform(plans, stored.begin(), sql::encodePlan);
     return stored;

@@ -66,7 +66,10 @@ std::int64_t roundDigits(KernelCall& c, std::int64_t (*divide)(std::int64_t, std
     const std::int64_t places = std::min(placesWanted(c), scale);
     if (scale - places > exact::kDigitsMax) return 0;
     const exact::Wide kept = divide(c.cell(0), exact::tenTo(scale - places));
-    return exact::narrow(c, kept * exact::tenTo(c.out.type.scale - places));
+    const std::int64_t zeros = c.out.type.scale - places;
+    // Only a damaged plan gives the result such a scale.
+    if (zeros < 0 || zeros > exact::kDigitsMax) return c.overflow();
+    return exact::narrow(c, kept * exact::tenTo(zeros));
 }
 
 std::int64_t roundDouble(KernelCall& c, double (*toWhole)(double))
