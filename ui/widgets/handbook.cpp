@@ -16,7 +16,7 @@ namespace {
 
 constexpr int kListWidth = 260;
 
-// Commands stand out from the text and from what they print; a long one goes on in the next line.
+// Shades commands to distinguish them from text and output, and wraps long lines.
 void setOffCode(QTextDocument& document, const Theme& theme)
 {
     for (QTextBlock block = document.begin(); block.isValid(); block = block.next()) {
