@@ -11,7 +11,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 3;
+constexpr std::int64_t kPlanVersion = 4;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -21,7 +21,7 @@ struct PlanStream {
     std::string written = {};
     bool ok = true;
     std::size_t depth = 0;
-    bool hasShuffles = false;
+    std::int64_t version = 0;
 
     std::int64_t number(std::int64_t value)
     {
@@ -193,7 +193,7 @@ void transfer(PlanStream& stream, GroupOperator& value)
 {
     auto& [calls, window, partial, merges] = value;
     transferAll(stream, calls, window);
-    if (stream.hasShuffles) transferAll(stream, partial, merges);
+    if (stream.version >= 2) transferAll(stream, partial, merges);
 }
 
 void transfer(PlanStream& stream, JoinOperator& value)
@@ -232,7 +232,7 @@ void transfer(PlanStream& stream, Stage& value)
         value;
     transferAll(stream, name, summary, inputs, operation, emitted, steps, columns, retracts,
                 output);
-    if (stream.hasShuffles) transfer(stream, shuffle);
+    if (stream.version >= 2) transfer(stream, shuffle);
 }
 
 void transfer(PlanStream& stream, Output& value)
@@ -279,7 +279,7 @@ std::string encodePlan(const Plan& plan)
 {
     PlanStream stream{.written = std::string(kPlanMagic)};
     const std::int64_t version = lowestVersionOf(plan);
-    stream.hasShuffles = version > 1;
+    stream.version = version;
     stream.number(version);
     Plan copy = plan;
     transfer(stream, copy);
@@ -296,7 +296,7 @@ Result<Plan> decodePlan(std::string_view text)
                      "the job's plan has version " + std::to_string(version)
                          + ": a newer Foreshard wrote it: upgrade this program"};
     Plan plan;
-    stream.hasShuffles = version > 1;
+    stream.version = version;
     transfer(stream, plan);
     if (version < 1 || !stream.ok || !stream.rest.empty())
         return damagedPlan("it is truncated or damaged");
