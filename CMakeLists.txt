@@ -30,6 +30,9 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+# A bundled librdkafka in these folders takes precedence over the system's.
+set(CMAKE_BUILD_RPATH ${CMAKE_BINARY_DIR}/bin)
+set(CMAKE_INSTALL_RPATH "$ORIGIN/../lib/foreshard")
 # Line tables lengthen the build. -DCMAKE_CXX_FLAGS=-g adds them for a debugger.
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2")
 # GCC otherwise collects its garbage from 128 MB on, which most units exceed.

@@ -50,6 +50,11 @@ if(TARGET foreshard)
     list(APPEND components engine)
     install(TARGETS foreshard RUNTIME DESTINATION bin COMPONENT engine)
     install(TARGETS foreshard_rocksdb LIBRARY DESTINATION lib/foreshard COMPONENT engine)
+    # `./dev package` builds these files where the system's library is too old for Kafka 4.
+    install(FILES ${CMAKE_BINARY_DIR}/bin/librdkafka.so.1
+        DESTINATION lib/foreshard COMPONENT engine OPTIONAL)
+    install(FILES ${CMAKE_BINARY_DIR}/bin/librdkafka.copyright
+        DESTINATION share/doc/foreshard COMPONENT engine OPTIONAL)
     fs_install_manual(foreshard engine MANUAL manual COMPLETION completion)
     install(FILES foreshard@.service foreshard-machine@.service
         ${CMAKE_SOURCE_DIR}/resources/default.toml
@@ -152,7 +157,8 @@ set(CPACK_DEBIAN_CONSOLE_PACKAGE_NAME foreshard-console)
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_SECTION net)
 # Loaded at run time, so no tool can find it: the plug-in that draws SVG icons.
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_DEPENDS "libqt6svg6, qt6-svg-plugins | libqt6svg6 (<< 6.5)")
-# The engine's package contains the RocksDB module, which the console needs for spilled state.
+# The engine's package contains the RocksDB module, which the console needs for spilled state, and
+# the bundled librdkafka.
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard, foreshard-predictor, fonts-dejavu-core")
 set(CPACK_DEBIAN_CONSOLE_DESCRIPTION "desktop console for Foreshard stream processing
 The console is a live view of a Foreshard engine's shards, nodes, predicted and

@@ -50,6 +50,10 @@ if [[ " ${names[*]} " == *" foreshard-predictor "* ]]; then
 fi
 
 if [[ " ${names[*]} " == *" foreshard "* ]]; then
+    if grep -qx 'VERSION_ID="12"' /etc/os-release; then
+        ldd /usr/bin/foreshard | grep -F lib/foreshard/librdkafka.so.1 \
+            || fail "foreshard uses Debian 12's librdkafka: none is bundled: use ./dev package"
+    fi
     echo "==> a stream in, the same stream out"
     printf 'key,value\na,1\nb,2\na,3\n' >"$data/in.csv"
     foreshard run --source "csv:$data/in.csv" --key key --value value --operator aggregate \

@@ -9,6 +9,7 @@ from unittest import mock
 from broker_source import BrokerSourceTest, rows
 from brokers import Kafka
 from kafka_broker import KafkaBroker
+from program import PROGRAM
 from sinks import SinkTest, main
 
 
@@ -102,14 +103,16 @@ class Source(BrokerSourceTest):
         self.assert_each_once(range(3))
 
         self.broker.exact_nonce = True
-        is_old = ctypes.CDLL("librdkafka.so.1").rd_kafka_version() < 0x02060100
+        bundled = PROGRAM.with_name("librdkafka.so.1")
+        library = ctypes.CDLL(str(bundled) if bundled.exists() else bundled.name)
+        is_old = library.rd_kafka_version() < 0x02060100
         code = 2 if is_old else 0
         self.append("in.csv", "key", "a")
         to_sink = ("run", "--data", "other", "--predictor", "off", "--until-end", "--key", "key",
                    "--source", "csv:in.csv",
                    "--sink", f"kafka:{self.broker.address}/out?settings=login")
         for done in (self.take(source, code=code), self.call(*to_sink, code=code)):
-            for advice in ("needs librdkafka 2.6.1", "LD_PRELOAD=DIR/lib/librdkafka.so.1"):
+            for advice in ("needs librdkafka 2.6.1", "install the foreshard package"):
                 self.assertEqual(advice in done.stderr, is_old, done.stderr)
 
 

@@ -48,11 +48,15 @@ struct Kafka4Login {
     const char* mechanism;
     int fixedIn;  // in the form of rd_kafka_version()
     const char* fixedInText;
+    const char* remedy;
 };
 // Older versions repeat the SCRAM nonce (librdkafka #4895), and offer GSSAPI only to brokers with
 // JoinGroup v0 (#5131).
 constexpr std::array<Kafka4Login, 2> kKafka4Logins = {
-    {{"SCRAM", 0x02060100, "2.6.1"}, {"GSSAPI", 0x020b0000, "2.11.0"}}};
+    {{"SCRAM", 0x02060100, "2.6.1",
+      "install the foreshard package, which includes a newer one, or run `./dev build`"},
+     {"GSSAPI", 0x020b0000, "2.11.0",
+      "build the packages with `FORESHARD_LIBRDKAFKA=forky ./dev package`"}}};
 
 std::string effectiveSetting(rd_kafka_t* client, const char* name)
 {
@@ -105,9 +109,8 @@ std::string KafkaClient::loginAdvice() const
         if (!mechanism.starts_with(login.mechanism) || rd_kafka_version() >= login.fixedIn)
             continue;
         return std::string("; with Kafka 4, ") + login.mechanism + " needs librdkafka "
-               + login.fixedInText + " or later, and this is " + rd_kafka_version_str()
-               + ": install a newer one (`micromamba create -p DIR -c conda-forge librdkafka`) "
-                 "and start foreshard with LD_PRELOAD=DIR/lib/librdkafka.so.1";
+               + login.fixedInText + " or later, and this is " + rd_kafka_version_str() + ": "
+               + login.remedy;
     }
     return {};
 }
