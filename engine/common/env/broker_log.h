@@ -37,9 +37,30 @@ public:
                                                  Nanos wait) = 0;
     // Covers every append that has succeeded.
     virtual Result<LogExtent> extent() = 0;
+    // Allows the broker to drop messages. A log may trim in the background, and then reports a
+    // failure to a later call.
     virtual Status trim(std::uint64_t before) = 0;
     // Runs `work` on this handle's thread, after earlier work, and then its result on `strand`.
     virtual void workLater(std::function<Disk::Then(BrokerLog&)> work, Strand& strand) = 0;
+
+    using Positions = Result<std::vector<std::uint64_t>>;
+    using Prepare = std::function<Result<std::vector<Bytes>>(BrokerLog&)>;
+    using Finish = std::function<Disk::Then(BrokerLog&, const Positions&)>;
+    // Appends the messages that `prepare` returns, if any, passes the outcome to `finish`, and runs
+    // its result on `strand`. The handle needs no thread of its own for this: both functions run on
+    // threads that all handles share, so they should rarely call the broker.
+    // REQUIRES: no other work of this handle is pending.
+    virtual void appendLater(Prepare prepare, Finish finish, Strand& strand)
+    {
+        workLater(
+            [prepare = std::move(prepare), finish = std::move(finish)](BrokerLog& log) {
+                const Result<std::vector<Bytes>> messages = prepare(log);
+                if (!messages.ok()) return finish(log, messages.error());
+                if (messages->empty()) return finish(log, std::vector<std::uint64_t>{});
+                return finish(log, log.append(*messages));
+            },
+            strand);
+    }
 };
 
 // The logs of one cluster. Any thread may call; handles may outlive this object.

@@ -13,24 +13,28 @@ Outbox::Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew)
 
 void Outbox::Destination::start()
 {
-    call.start([this](BrokerLog& log) { return append(log); });
+    call.startAppend(
+        [this](BrokerLog& log) { return prepare(log); },
+        [](BrokerLog&, const std::vector<std::uint64_t>& positions) -> Status {
+            FS_CHECK(!positions.empty());
+            if (positions.back() - positions.front() <= parcelSpanMax(positions.size())) return {};
+            return Error{
+                Errc::kUnavailable,
+                "appends are too slow: this machine's link is overloaded: check the network"};
+        });
 }
 
-Status Outbox::Destination::append(BrokerLog& log)
+Result<std::vector<Bytes>> Outbox::Destination::prepare(BrokerLog& log)
 {
     FS_CHECK(!payload.empty());
     if (creates) FS_TRY_STATUS(log.create());
     creates = false;
     ++label.attempt;
-    const std::vector<Bytes> messages = encodeParcel(label, payload);
-    FS_TRY(const auto positions, log.append(messages));
-    FS_CHECK(positions.size() == messages.size());
-    if (positions.back() - positions.front() > parcelSpanMax(messages.size()))
-        return Error{Errc::kUnavailable,
-                     "appends are too slow: this machine's link is overloaded: check the network"};
+    std::vector<Bytes> messages = encodeParcel(label, payload);
+    storedBytes = 0;
     for (const Bytes& message : messages)
         storedBytes += message.size();
-    return {};
+    return messages;
 }
 
 void Outbox::send(std::vector<Bytes> payloads)

@@ -28,7 +28,7 @@ private:
     struct Destination {
         Destination(const ShuffleLink& link, std::size_t partition) : call(link, partition) {}
         void start();
-        Status append(BrokerLog& log);
+        Result<std::vector<Bytes>> prepare(BrokerLog& log);
 
         ParcelLabel label;
         Bytes payload;

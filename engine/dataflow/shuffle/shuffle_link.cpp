@@ -13,20 +13,32 @@ void InboxCall::start(std::function<Status(BrokerLog&)> work)
 {
     FS_CHECK(!isRunning());
     *running_ = true;
-    log_->workLater(
-        [this, work = std::move(work)](BrokerLog& log) -> Disk::Then {
-            constexpr Nanos kRetryAfter = 100ms;
-            status_ = work(log);
-            auto finish = [running = running_, wake = link_.wake] {
-                *running = false;
-                wake();
-            };
-            if (status_.ok()) return finish;
-            return [&strand = link_.strand, finish, kRetryAfter] {
-                strand.postAfter(kRetryAfter, finish);
-            };
+    log_->workLater([this, work = std::move(work)](BrokerLog& log) { return finish(work(log)); },
+                    link_.strand);
+}
+
+void InboxCall::startAppend(BrokerLog::Prepare prepare, Stored stored)
+{
+    FS_CHECK(!isRunning());
+    *running_ = true;
+    log_->appendLater(
+        std::move(prepare),
+        [this, stored = std::move(stored)](BrokerLog& log, const BrokerLog::Positions& positions) {
+            return finish(positions.ok() ? stored(log, *positions) : Status(positions.error()));
         },
         link_.strand);
+}
+
+Disk::Then InboxCall::finish(Status status)
+{
+    static constexpr Nanos kRetryAfter = 100ms;
+    status_ = std::move(status);
+    auto end = [running = running_, wake = link_.wake] {
+        *running = false;
+        wake();
+    };
+    if (status_.ok()) return end;
+    return [&strand = link_.strand, end] { strand.postAfter(kRetryAfter, end); };
 }
 
 Result<bool> InboxCall::outcome()

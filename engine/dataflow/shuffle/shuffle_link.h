@@ -23,13 +23,16 @@ struct ShuffleLink {
     }
 };
 
-// Runs one call at a time on an inbox's own thread.
+// Runs one call at a time on an inbox, outside the strand.
 class InboxCall {
 public:
     InboxCall(const ShuffleLink& link, std::size_t partition);
 
     // Until the call has ended, only `work` may touch what it refers to.
     void start(std::function<Status(BrokerLog&)> work);
+    // As start(), through BrokerLog::appendLater(). `stored` runs only after a success.
+    using Stored = std::function<Status(BrokerLog&, const std::vector<std::uint64_t>& positions)>;
+    void startAppend(BrokerLog::Prepare prepare, Stored stored);
     bool isRunning() const { return *running_; }
     // Whether the last call has succeeded; a failure that a retry cannot cure is an error.
     // REQUIRES: !isRunning().
@@ -38,6 +41,8 @@ public:
     const std::string& problem() const { return problem_; }
 
 private:
+    Disk::Then finish(Status status);
+
     ShuffleLink link_;
     std::string task_;
     std::shared_ptr<std::atomic<bool>> running_ = std::make_shared<std::atomic<bool>>(false);
