@@ -1,6 +1,6 @@
 #include "engine/connectors/broker/logs/jetstream_log.h"
 
-#include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/broker/logs/log_creation.h"
 #include "engine/connectors/broker/logs/log_thread.h"
 #include "engine/connectors/format/json_scan.h"
 
@@ -52,10 +52,7 @@ public:
         const Result<LogExtent> found = extent();
         if (found.ok()) return {};
         if (found.error().code != Errc::kNotFound) return found.error();
-        JetStreamInfo info;
-        const natsStatus status =
-            jetstream::ensureStream(info, jetStream(), {stream_, subject_}, elections_);
-        return check(status);
+        return createLogStream(address_, jetStream(), {stream_, subject_}, elections_);
     }
 
     Result<std::vector<std::uint64_t>> append(const std::vector<Bytes>& messages) override

@@ -1,6 +1,6 @@
 #include "engine/connectors/broker/logs/kafka_log.h"
 
-#include "engine/connectors/broker/kafka_topics.h"
+#include "engine/connectors/broker/logs/log_creation.h"
 #include "engine/connectors/broker/logs/log_thread.h"
 
 #include <future>
@@ -110,16 +110,7 @@ public:
     {
         if (Status found = find(); found.ok() || found.error().code != Errc::kNotFound)
             return found;
-        BrokerSettings settings = {
-            {"cleanup.policy", "delete"},     {"retention.ms", "-1"},
-            {"retention.bytes", "-1"},        {"segment.bytes", "67108864"},
-            {"max.message.bytes", "1048588"}, {"unclean.leader.election.enable", "false"},
-            {"min.insync.replicas", "2"}};
-        rd_kafka_resp_err_t code = createKafkaTopic(client(), name_, 1, 3, settings);
-        settings.erase("min.insync.replicas");
-        if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
-            code = createKafkaTopic(client(), name_, 1, -1, settings);
-        FS_TRY_STATUS(check(code));
+        FS_TRY_STATUS(createLogTopic(logs_->address(), logs_->producer(), name_));
         return check(find().ok() ? kNoError : RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE);
     }
 

@@ -1,0 +1,12 @@
+#pragma once
+// Creates the stream or topic of a log. An existing one is no error. Any thread.
+#include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/broker/kafka_client.h"
+
+namespace foreshard {
+
+Status createLogStream(const BrokerAddress& address, jsCtx* context,
+                       const jetstream::StreamSpec& spec, ElectionWatch& elections);
+Status createLogTopic(const BrokerAddress& address, KafkaClient& client, const std::string& name);
+
+}  // namespace foreshard
