@@ -130,7 +130,7 @@ Status MachineHost::open()
     FS_TRY_STATUS(checkListen(options_, self));
     disk_->keepPrivate(folder.path);
     FS_TRY(lock_, disk_->lock(data.lock()).during("use data directory " + folder.path));
-    FS_TRY_STATUS(stampDataFormat(*disk_, data));
+    FS_TRY_STATUS(stampDataFormat(*disk_, data, now_.roster.dataFormat));
     LeaderAdmin::stayDownAfterDrill(folder);
     disk_->startThreads();
     CrashHandler::install({});

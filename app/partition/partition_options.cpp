@@ -178,7 +178,7 @@ Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Ro
 {
     const std::string& data = options.control.dataDirectory;
     FS_TRY_STATUS(checkDataFormat(disk, data));
-    FS_TRY_STATUS(stampDataFormat(disk, data));
+    FS_TRY_STATUS(stampDataFormat(disk, data, roster.dataFormat));
     FS_TRY_STATUS(markPartitioned(disk, data));
     FS_TRY_STATUS(bindSource(disk, data, options.edge.schema, options.adoptSource));
     return bindRepository(disk, data, roster.checkpoints,

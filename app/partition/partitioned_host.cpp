@@ -30,6 +30,7 @@ public:
     Status serve()
     {
         FS_TRY_STATUS(open());
+        std::uint32_t format = now_.roster.dataFormat;
         for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
             FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
             if (isRemoved(options_.folder, now_)) {
@@ -39,11 +40,14 @@ public:
                 return {};
             }
             // Workers read the stored settings, so they restart only after follow().
-            if (settings != now_.roster.settings) {
+            if (settings != now_.roster.settings || format != now_.roster.dataFormat) {
+                const std::string changed =
+                    settings != now_.roster.settings ? "settings" : "data format";
                 settings = now_.roster.settings;
-                options_.log(
-                    LogLevel::kInfo,
-                    {LogTopic::kMachine, "machine: the settings changed: restarting workers"});
+                format = now_.roster.dataFormat;
+                options_.log(LogLevel::kInfo,
+                             {LogTopic::kMachine,
+                              "machine: the " + changed + " changed: restarting workers"});
                 strand_.post([this] { machine_->agent().restartWorkers(); });
             }
             std::this_thread::sleep_for(kHostStep);
@@ -71,7 +75,7 @@ private:
                                          : RunWords{});
         disk_.keepPrivate(folder.path);
         FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
-        FS_TRY_STATUS(stampDataFormat(disk_, data));
+        FS_TRY_STATUS(stampDataFormat(disk_, data, now_.roster.dataFormat));
         FS_TRY_STATUS(markPartitioned(disk_, data));
         LeaderAdmin::stayDownAfterDrill(folder);
         // After a restart in place, the previous workers are exiting.

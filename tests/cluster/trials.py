@@ -379,7 +379,7 @@ class Upgrade(ClusterTest):
         joined = late.call("cluster", "join", "--token", "-", *late.identity(), input=self.token,
                            check=False)
         self.assertEqual(joined.returncode, 2, joined.stderr)
-        self.assertIn("the cluster writes format 3: upgrade foreshard", joined.stderr)
+        self.assertIn("the cluster writes format 4: upgrade foreshard", joined.stderr)
 
     def test_one_machine_at_a_time(self):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
@@ -399,12 +399,12 @@ class Upgrade(ClusterTest):
         time.sleep(3)
         self.assertEqual(self.format_seen_by(edges[0]), old_format, "it switched without a machine")
         self.restart(last, PROGRAM)
-        self.wait_for(lambda: all(self.format_seen_by(one) == 3 for one in self.machines))
-        tell("the cluster writes format 3; its leader is killed")
+        self.wait_for(lambda: all(self.format_seen_by(one) == 4 for one in self.machines))
+        tell("the cluster writes format 4; its leader is killed")
         leader = self.leader()
         leader.end()
         self.goes_on()
-        self.assertEqual(self.format_seen_by(self.leader()), 3)
+        self.assertEqual(self.format_seen_by(self.leader()), 4)
         if old_format == 2:
             self.assert_old_program_is_refused(leader)
         self.restart(leader, PROGRAM)

@@ -18,7 +18,7 @@ from typing import Any, Optional
 from program import PROGRAM, rows_of
 
 RELEASED = pathlib.Path(__file__).resolve().with_name("released")
-STAMP = "foreshard data format 3\n"
+STAMP = "foreshard data format 4\n"
 
 
 def cases_in(pattern: str) -> list[str]:

@@ -12,6 +12,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::string_view kStampStart = "foreshard data format ";
+constexpr std::uint32_t kFirstStampedFormat = 3;
 
 // 0: there is no stamp.
 Result<std::uint32_t> stampedFormat(Disk& disk, const DataDirectory& data)
@@ -54,12 +55,13 @@ Status prepareDataFormat(const DataDirectory& data, const LogSink& log)
     return migrateDataDirectory(disk, random, data);
 }
 
-Status stampDataFormat(Disk& disk, const DataDirectory& data)
+Status stampDataFormat(Disk& disk, const DataDirectory& data, std::uint32_t written)
 {
     FS_TRY(const std::uint32_t format, stampedFormat(disk, data));
-    if (format == kDataFormat) return {};
+    const std::uint32_t stamp = std::max(written, kFirstStampedFormat);
+    if (format >= stamp) return {};
     return disk.writeWhole(data.formatStamp(),
-                           std::string(kStampStart) + std::to_string(kDataFormat) + '\n');
+                           std::string(kStampStart) + std::to_string(stamp) + '\n');
 }
 
 constexpr char kPartitionedMark[] = "stream.partitioned";

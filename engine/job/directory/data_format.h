@@ -16,7 +16,9 @@ Status checkDataFormat(Disk& disk, const DataDirectory& data);
 Status prepareDataFormat(const DataDirectory& data, const LogSink& log = {});
 
 // To be called before the first record is written. REQUIRES: this process holds the lock.
-Status stampDataFormat(Disk& disk, const DataDirectory& data);
+// A cluster passes the format that it writes, so that a machine can return to the previous program
+// until the cluster switches. A higher stamp is kept.
+Status stampDataFormat(Disk& disk, const DataDirectory& data, std::uint32_t written = kDataFormat);
 
 // Marks the directory of a partition, or of its machine. Only the cluster may write there.
 Status markPartitioned(Disk& disk, const DataDirectory& data);

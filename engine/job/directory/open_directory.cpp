@@ -126,7 +126,7 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
         FS_TRY_STATUS(bindDirectory(disk, random, wanted, directory));
     }
     FS_TRY(directory.members, bindMembers(disk, data, wanted.members, wanted.membersElsewhere));
-    return stampDataFormat(disk, data);
+    return wanted.cluster ? Status{} : stampDataFormat(disk, data);  // a worker has stamped it
 }
 
 void sealDirectory(const std::string& data, bool unsynced, const LogSink& log,
