@@ -159,7 +159,11 @@ void Handbook::select(std::size_t chapter)
     for (int row = 0; row < list_->count(); ++row)
         if (list_->item(row)->data(Qt::UserRole) == QVariant(static_cast<int>(chapter)))
             list_->setCurrentRow(row);
-    list_->scrollToItem(list_->currentItem(), QAbstractItemView::PositionAtCenter);
+    // Queued, because the list has its height only after the window is shown.
+    QMetaObject::invokeMethod(
+        list_,
+        [this] { list_->scrollToItem(list_->currentItem(), QAbstractItemView::PositionAtCenter); },
+        Qt::QueuedConnection);
 }
 
 void Handbook::follow(const QUrl& link)
