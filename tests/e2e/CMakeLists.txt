@@ -77,6 +77,7 @@ if(TARGET fs_app_links)
     fs_add_test(tst_console_trouble ALONE SOURCES tst_console_trouble.cpp
         DEPENDS fs_e2e_support fs_app_links fs_ui TIMEOUT 600)
     add_dependencies(tst_console_trouble foreshard)
+    set_tests_properties(tst_console_trouble PROPERTIES RUN_SERIAL ON) # it measures pauses
 endif()
 
 # Its reference is another program's.
@@ -111,6 +112,7 @@ if(TARGET foreshard_predictor)
     add_dependencies(tst_endings model_maker)
     add_dependencies(tst_model_keys model_maker)
     add_dependencies(tst_model_operators model_maker)
+    set_tests_properties(tst_predictor_service_faults PROPERTIES RUN_SERIAL ON)
     fs_run_serially(tst_endings predictor_withAModelThatNeverAnswers_endsWhenAsked
         run_withAModelThatNeverAnswers_goesByTheMeasuredLoadAndEndsWhenAsked)
 endif()

@@ -23,14 +23,6 @@ using namespace Qt::StringLiterals;
 namespace foreshard::e2e {
 namespace {
 
-// How long this thread has been ready to run while other threads had the processors.
-qint64 runQueueMs()
-{
-    QFile file(u"/proc/thread-self/schedstat"_s);
-    if (!file.open(QIODevice::ReadOnly)) return 0;
-    return file.readAll().split(' ').value(1).toLongLong() / 1'000'000;
-}
-
 // The window on an engine, and for how long at most it did not answer.
 class Watched {
 public:
@@ -43,11 +35,8 @@ public:
         window_.resize(1280, 800);
         window_.show();
         since_.start();
-        queuedMs_ = runQueueMs();
-        QObject::connect(&beat_, &QTimer::timeout, &window_, [this] {
-            const qint64 before = std::exchange(queuedMs_, runQueueMs());
-            longest_ = std::max(longest_, since_.restart() - (queuedMs_ - before));
-        });
+        QObject::connect(&beat_, &QTimer::timeout, &window_,
+                         [this] { longest_ = std::max(longest_, since_.restart()); });
         beat_.start(10);
     }
 
@@ -69,7 +58,6 @@ private:
     ui::MainWindow window_;
     QTimer beat_;
     QElapsedTimer since_;
-    qint64 queuedMs_ = 0;
     qint64 longest_ = 0;
 };
 

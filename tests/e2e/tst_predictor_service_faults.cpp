@@ -85,12 +85,13 @@ private:
     }
     qint64 answered() const { return status()[u"predictor"][u"answered"].toInteger(); }
     QString gate() const { return status()[u"predictor"][u"gate"].toString(); }
-    // Nothing stands still: more records are applied.
+    // Nothing stands still: more records are applied, and soon after they have arrived.
     bool goesOn() const
     {
         const qint64 before = status()[u"records_applied"].toInteger();
-        return QTest::qWaitFor(
-            [&] { return status()[u"records_applied"].toInteger() > before + 2500; }, 60'000);
+        QTest::qWait(500);
+        const QJsonObject now = status();
+        return now[u"records_applied"].toInteger() > before + 500;
     }
 
     QTemporaryDir folder_;
@@ -118,10 +119,10 @@ void PredictorServiceFaultsTest::tenTimesTooSlow_isLeftOut_andTakenBack()
         QVERIFY(goesOn());
         QVERIFY(gate().startsWith(u"reactive (no answer"_s));
     }
-    QTRY_VERIFY_WITH_TIMEOUT(answered() > late, 60'000);  // they do come, but too late
+    QVERIFY(answered() > late);  // they do come, and are no longer of use
 
     between.delay(std::chrono::seconds(0));
-    QTRY_VERIFY_WITH_TIMEOUT(!gate().startsWith(u"reactive (no answer"_s), 60'000);
+    QTRY_VERIFY_WITH_TIMEOUT(!gate().startsWith(u"reactive (no answer"_s), 5000);
     engine.terminate();
     QVERIFY(engine.waitForEnd(20'000));
     QCOMPARE(engine.outcome().exitCode, 0);
@@ -139,7 +140,7 @@ void PredictorServiceFaultsTest::frozen_thenKilled_costsForecastsAndNothingElse(
     QVERIFY(goesOn());
     predictor->send(SIGCONT);
     const qint64 silent = answered();
-    QTRY_VERIFY_WITH_TIMEOUT(answered() > silent + 5, 60'000);
+    QTRY_VERIFY_WITH_TIMEOUT(answered() > silent + 5, 10'000);
 
     predictor->kill();
     QVERIFY(predictor->waitForEnd(5000));
@@ -147,7 +148,7 @@ void PredictorServiceFaultsTest::frozen_thenKilled_costsForecastsAndNothingElse(
     QVERIFY(goesOn());
     const qint64 dead = answered();
     const RunningProgram again(service);
-    QTRY_VERIFY_WITH_TIMEOUT(answered() > dead + 5, 60'000);
+    QTRY_VERIFY_WITH_TIMEOUT(answered() > dead + 5, 20'000);
     engine.terminate();
     QVERIFY(engine.waitForEnd(20'000));
     QCOMPARE(engine.outcome().exitCode, 0);
@@ -159,7 +160,7 @@ void PredictorServiceFaultsTest::garbage_isNoForecast()
     const Babbler babbler(at("p").toLocal8Bit());
     QVERIFY(babbler.listens());
     RunningProgram engine(this->engine("other"));
-    QTRY_VERIFY_WITH_TIMEOUT(status()[u"records_applied"].toInteger() > 5000, 60'000);
+    QTRY_VERIFY_WITH_TIMEOUT(status()[u"records_applied"].toInteger() > 5000, 20'000);
     QVERIFY(goesOn());
     QVERIFY(babbler.heard() > 0);
     QCOMPARE(answered(), 0);
