@@ -2,6 +2,7 @@
 
 #include "app/host/partition_hooks.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/urgent_checkpoints.h"
 #include "app/partition/worker_advice.h"
 #include "app/partition/worker_channel.h"
 #include "engine/cluster/partition/coordinator/summary_pace.h"
@@ -75,6 +76,7 @@ private:
         words.security.keys = machine_.folder.keys().path;
         FS_TRY(EngineHostOptions options, partitionOptions(words, here.roster, partition_));
         options.control.log = machine_.log;
+        options.edge.doors->onTracesAtRisk = [this] { checkpoints_.request(); };
         FS_TRY_STATUS(restore(options, here.roster));
         hooks_.stream = partitionStream(here.roster.cluster, partition_);
         hooks_.wrapNetwork = [this](Network& inner) {
@@ -148,9 +150,16 @@ private:
     {
         EngineHost* const engine = engine_;
         const ClusterSnapshot summary =
-            engine != nullptr ? summarizeWorker(engine->snapshot()) : startingSummary(problem_);
+            engine != nullptr ? summaryOf(*engine) : startingSummary(problem_);
         sendSummary(summary);
         reporter_.postAfter(nextSummaryIn(summary), [this] { report(); });
+    }
+
+    ClusterSnapshot summaryOf(EngineHost& engine)
+    {
+        ClusterSnapshot status = engine.snapshot();
+        checkpoints_.update(engine, status);
+        return summarizeWorker(std::move(status));
     }
 
     void answer(const std::string& client, const SharedBytes& message)
@@ -188,6 +197,7 @@ private:
     SystemRandom random_;
     std::optional<PartitionLog> log_;
     PartitionHooks hooks_;
+    UrgentCheckpoints checkpoints_;
     std::atomic<EngineHost*> engine_{nullptr};
     std::atomic<bool> stopAsked_{false};
     std::mutex sending_;

@@ -43,6 +43,13 @@ private:
 
 bool hasMore(const LogPartition& one) { return one.waits || one.place.next < one.end; }
 
+// At a start, the retention under which earlier batches were traced is unknown.
+bool endangersTraces(const FeedState& before, const FeedState& now)
+{
+    if (!now.replayable || !now.retention) return false;
+    return before.retention ? *now.retention < *before.retention : !isReliable(*now.retention);
+}
+
 class BrokerSource final : public Source {
 public:
     BrokerSource(const SourceRequest& request, std::unique_ptr<RecordFormat> format,
@@ -55,6 +62,9 @@ public:
           newestMs_(position_.latestMs),
           streamTimeMs_(position_.streamTimeMs)
     {
+        traits_.wallNow = request.help.wallNow;
+        if (request.help.doors != nullptr)
+            traits_.onTracesAtRisk = request.help.doors->onTracesAtRisk;
     }
     Status start(FeedSetup setup);
 
@@ -72,6 +82,8 @@ private:
         bool rowsAreJson = false;
         bool isShare = false;
         std::uint64_t firstOffset = 0;  // sequence numbers begin at 1
+        std::function<WallMillis()> wallNow;
+        std::function<void()> onTracesAtRisk;
     };
 
     bool hasEntries();
@@ -165,6 +177,9 @@ bool BrokerSource::hasEntries()
 {
     FeedQueue::Taken taken = feed_.queue().take(entriesLeft_.empty());
     if (taken.state) {
+        if (position_.nextOffset > 0 && traits_.onTracesAtRisk
+            && endangersTraces(state_, *taken.state))
+            traits_.onTracesAtRisk();
         std::vector<LogPartition>& theirs = taken.state->partitions;
         state_.partitions.resize(theirs.size());
         for (std::size_t i = 0; i < theirs.size(); ++i)
@@ -209,6 +224,8 @@ void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
 void BrokerSource::trace(Entries entries, ParsedBatch& out) const
 {
     if (!state_.replayable) return out.trace.reset();
+    if (state_.retention && !staysReadable(*state_.retention, chunk_.oldestMs, traits_.wallNow()))
+        return out.trace.reset();
     if (out.records.empty()) out.trace = std::make_shared<InputTrace>();
     if (!out.trace) return;
     std::vector<InputRun>& runs = out.trace->runs;

@@ -66,10 +66,9 @@ void FeedWriter::show(std::size_t index, std::uint64_t end, bool waits, bool act
     partition.active = active;
 }
 
-void FeedWriter::setRetained(bool retained)
+void FeedWriter::setRetention(MessageRetention retention)
 {
-    const bool replayable = retained && options_.makesTraces();
-    if (std::exchange(state_.replayable, replayable) != replayable) nextState_ = {};
+    if (std::exchange(state_.retention, retention) != retention) nextState_ = {};
 }
 
 Result<BrokerMessage> FeedWriter::decode(const BrokerMessage& message)
@@ -96,6 +95,7 @@ void FeedWriter::add(std::size_t index, const BrokerMessage& message)
     const RejectReason reason = rows_.write(decoded ? decoded->value() : message, chunk_.rows);
     state_.partitions[index].place = {message.offset + 1, message.offset + 1, message.checksum()};
     addEntry(index, chunk_.rows.size() - before, reason);
+    if (message.timeMs) chunk_.oldestMs = std::min(chunk_.oldestMs, *message.timeMs);
     if (chunk_.rows.size() < kChunkBytes) return;
     const std::size_t entries = chunk_.entries.size();
     full_.push_back(std::exchange(chunk_, {}));

@@ -17,8 +17,6 @@ using FeedClock = std::chrono::steady_clock;
 inline constexpr std::chrono::milliseconds kFeedWait = 20ms;
 // Between two tries at a broker that is in trouble.
 inline constexpr std::chrono::milliseconds kFeedRetry = 100ms;
-// Input with a shorter retention is not relied on for recovery.
-inline constexpr Nanos kReplayRetentionMin = 1h;
 
 class FeedWriter {
 public:
@@ -45,8 +43,8 @@ public:
     // One that is new stands at 0. kUnsupported: there are too many.
     Result<std::size_t> indexOf(const PartitionId& id);
     void show(std::size_t index, std::uint64_t end, bool waits, bool active = false);
-    // Whether the broker keeps what was read; assumed until this is called.
-    void setRetained(bool retained);
+    // The least retention of the inputs; assumed to be unlimited until this is called.
+    void setRetention(MessageRetention retention);
     void waitFor(std::string trouble) { state_.waitingFor = std::move(trouble); }
 
     // Waits while the schema registry is unavailable. REQUIRES: it is the next one of the log.

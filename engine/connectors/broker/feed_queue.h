@@ -3,6 +3,7 @@
 // Both own it together: a feed that is stuck in a library may outlive its source.
 #include "engine/common/base/time.h"
 #include "engine/connectors/broker/cursor_core.h"
+#include "engine/connectors/broker/retention_policy.h"
 #include "engine/common/model/record.h"
 
 #include <condition_variable>
@@ -25,6 +26,7 @@ struct FeedChunk {
     };
     Bytes rows;
     std::vector<Entry> entries;
+    WallMillis oldestMs = INT64_MAX;  // of the messages' timestamps
 };
 
 struct FeedState {
@@ -33,6 +35,7 @@ struct FeedState {
     std::optional<Status> outcome;  // no chunk follows: the end, or why not
     bool replayable = false;        // batches get traces
     bool surveyed = false;          // the feed has looked at the broker
+    std::optional<MessageRetention> retention = {};
 };
 
 class FeedQueue {

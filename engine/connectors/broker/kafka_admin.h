@@ -45,7 +45,7 @@ public:
     KafkaSurvey survey();
     // Where each ends now; nothing: its leader, or another one, does not say.
     std::vector<std::optional<std::uint64_t>> askEnds(const std::vector<PartitionId>& ids);
-    bool keepsMessages(const KafkaSurvey& found) { return retention_->keepsMessages(found.listed); }
+    MessageRetention retention(const KafkaSurvey& found) { return retention_->of(found.listed); }
     // As Feed::confirm().
     void commit(const Bytes& cursor, bool last);
     // Why the last commit has failed; empty: it has not.

@@ -151,7 +151,7 @@ Status KafkaFeed::survey()
     }
     // Nothing is read before all is known: a backlog that is not would not hold the time back.
     if (!surveyed_ && !found.isWhole()) return {};
-    if (options.makesTraces()) out_.setRetained(admin_->keepsMessages(found));
+    if (options.makesTraces()) out_.setRetention(admin_->retention(found));
     if (!out_.hasBegun()) FS_TRY_STATUS(out_.begin(found.bounds));
     if (!std::exchange(surveyed_, true) || !options.finishAtEnd) {
         for (const PartitionId& id : found.listed)

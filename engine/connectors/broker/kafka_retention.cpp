@@ -7,36 +7,41 @@
 namespace foreshard {
 namespace {
 
-bool allowsReplay(const rd_kafka_ConfigEntry_t* entry)
+MessageRetention retentionUnder(const rd_kafka_ConfigEntry_t* entry)
 {
     const std::string_view name = rd_kafka_ConfigEntry_name(entry);
     const char* const text = rd_kafka_ConfigEntry_value(entry);
     const std::string_view value = text == nullptr ? "" : text;
-    if (name == "cleanup.policy") return value.find("compact") == std::string_view::npos;
-    std::int64_t ms = -1;
-    if (name == "retention.ms") std::from_chars(value.begin(), value.end(), ms);
-    return ms < 0 || ms >= kReplayRetentionMin / 1ms;
+    if (name == "cleanup.policy")
+        return value.find("compact") == std::string_view::npos ? kRetainedForever : kNotRetained;
+    std::int64_t limit = -1;
+    std::from_chars(value.begin(), value.end(), limit);
+    if (limit < 0) return kRetainedForever;
+    if (name == "retention.bytes") return kNotRetained;
+    return name == "retention.ms" ? MessageRetention(limit) : kRetainedForever;
 }
 
 }  // namespace
 
-bool KafkaRetention::keepsMessages(const std::set<PartitionId>& partitions)
+MessageRetention KafkaRetention::of(const std::set<PartitionId>& partitions)
 {
     constexpr int kFirstAnswerMs = 250;
-    if (partitions.empty()) return true;
+    if (partitions.empty()) return kRetainedForever;
     int waitMs = 0;
     for (const PartitionId& id : partitions)
-        if (keeps_.try_emplace(id.topic, false).second) waitMs = kFirstAnswerMs;
+        if (keeps_.try_emplace(id.topic, kNotRetained).second) waitMs = kFirstAnswerMs;
     if (waitMs > 0 || FeedClock::now() >= nextQuestion_) ask();
     while (const KafkaEvent answer{rd_kafka_queue_poll(answers_.get(), std::exchange(waitMs, 0))})
         hear(answer.get());
-    return std::ranges::all_of(partitions,
-                               [this](const PartitionId& id) { return keeps_[id.topic]; });
+    MessageRetention least = kRetainedForever;
+    for (const PartitionId& id : partitions)
+        least = std::min(least, keeps_[id.topic]);
+    return least;
 }
 
 void KafkaRetention::ask()
 {
-    nextQuestion_ = FeedClock::now() + 30s;
+    nextQuestion_ = FeedClock::now() + 3s;
     std::vector<rd_kafka_ConfigResource_t*> topics;
     topics.reserve(keeps_.size());
     for (const auto& [name, keeps] : keeps_)
@@ -54,9 +59,11 @@ void KafkaRetention::hear(rd_kafka_event_t* answer)
     for (const rd_kafka_ConfigResource_t* topic : std::span(topics, count)) {
         std::size_t size = 0;
         const auto* const entries = rd_kafka_ConfigResource_configs(topic, &size);
-        keeps_[rd_kafka_ConfigResource_name(topic)] =
-            rd_kafka_ConfigResource_error(topic) == RD_KAFKA_RESP_ERR_NO_ERROR
-            && std::all_of(entries, entries + size, allowsReplay);
+        const bool described = rd_kafka_ConfigResource_error(topic) == RD_KAFKA_RESP_ERR_NO_ERROR;
+        MessageRetention least = described ? kRetainedForever : kNotRetained;
+        for (const rd_kafka_ConfigEntry_t* entry : std::span(entries, size))
+            least = std::min(least, retentionUnder(entry));
+        keeps_[rd_kafka_ConfigResource_name(topic)] = least;
     }
 }
 

@@ -16,8 +16,9 @@ public:
     {
     }
 
-    // False also until the brokers have described every topic. Waits briefly for new topics.
-    bool keepsMessages(const std::set<PartitionId>& partitions);
+    // The least of the topics; none until the brokers have described every topic. Waits briefly for
+    // new topics.
+    MessageRetention of(const std::set<PartitionId>& partitions);
 
 private:
     void ask();
@@ -25,7 +26,7 @@ private:
 
     rd_kafka_t* client_;
     KafkaQueue answers_;
-    std::map<std::string, bool> keeps_;
+    std::map<std::string, MessageRetention> keeps_;
     FeedClock::time_point nextQuestion_;
 };
 

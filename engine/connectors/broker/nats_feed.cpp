@@ -16,6 +16,16 @@ namespace {
 constexpr Nanos kActiveFor = 100ms;
 constexpr std::int64_t kNanosInAMilli = 1'000'000;
 
+MessageRetention retentionOfStream(const jsStreamConfig& config)
+{
+    const bool evicts =
+        config.Discard == js_DiscardOld && (config.MaxMsgs > 0 || config.MaxBytes > 0);
+    if (evicts || config.Retention != js_LimitsPolicy || config.MaxMsgsPerSubject > 0
+        || config.AllowRollup || (config.Storage != js_FileStorage && config.Replicas <= 1))
+        return kNotRetained;
+    return config.MaxAge > 0 ? MessageRetention(config.MaxAge / kNanosInAMilli) : kRetainedForever;
+}
+
 // One input partition: a stream, or some of its subjects.
 class NatsReader {
 public:
@@ -40,14 +50,14 @@ public:
     const LogBounds& bounds() const { return bounds_; }
     const std::string& waitingFor() const { return outage_.reason; }
     bool isActive() const { return active_; }
-    bool isRetained() const { return kind_.isRetained; }
+    std::optional<MessageRetention> retention() const { return kind_.retention; }
 
 private:
     struct Kind {
         bool hasHoles = false;  // sequences without a message to take are usual
         bool isFilteredMirror = false;
         bool isClustered = false;
-        bool isRetained = true;
+        std::optional<MessageRetention> retention;
     };
     struct Outage {
         bool happened = false;  // since this start
@@ -244,10 +254,7 @@ Status NatsReader::checkKind(const jsStreamConfig& config)
 {
     kind_.hasHoles = !subject_.empty() || config.MaxMsgsPerSubject > 0 || config.AllowRollup
                      || kind_.isFilteredMirror;
-    kind_.isRetained = config.Retention == js_LimitsPolicy && config.MaxMsgsPerSubject <= 0
-                       && !config.AllowRollup
-                       && (config.Storage == js_FileStorage || kind_.isClustered)
-                       && (config.MaxAge <= 0 || config.MaxAge >= kReplayRetentionMin.count());
+    kind_.retention = retentionOfStream(config);
     const auto refuse = [this](const char* why) {
         return Error{Errc::kUnsupported, "stream " + id_.topic + " cannot be read: " + why};
     };
@@ -431,7 +438,10 @@ Status NatsFeed::step(bool room)
     }
     if (!trouble.empty() && readers_.size() == 1) pause_ = kFeedRetry;
     out_.waitFor(trouble);
-    out_.setRetained(std::ranges::all_of(readers_, &NatsReader::isRetained));
+    std::optional<MessageRetention> least;
+    for (const NatsReader& reader : readers_)
+        if (const auto own = reader.retention()) least = std::min(*own, least.value_or(*own));
+    if (least) out_.setRetention(*least);
     if (!status.ok() || out_.hasBegun() || !trouble.empty()) return status;
     std::map<PartitionId, LogBounds> bounds;
     for (const NatsReader& reader : readers_)

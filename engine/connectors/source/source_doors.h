@@ -48,6 +48,9 @@ struct SourceDoors {
     std::function<Result<std::unique_ptr<SourceReplay>>(const SourceRequest&,
                                                         std::vector<InputTrace>)>
         openReplay = {};
+    // Traces may become unreadable sooner than expected, so checkpoints should cover their batches
+    // now. Called on any thread; may be empty.
+    std::function<void()> onTracesAtRisk = {};
 };
 
 }  // namespace foreshard
