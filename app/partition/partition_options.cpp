@@ -6,6 +6,7 @@
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_traits.h"
 #include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/broker/feed_options.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/format/source_kinds.h"
@@ -58,6 +59,15 @@ Status checkConnectors(const EngineHostOptions& options)
         return unsupported("a zmq: sink",
                            "its process accepts one writer: use a database, a broker or files");
     return checkDivisible(options.edge.schema);
+}
+
+bool skipsLostInput(const StreamSchema& schema)
+{
+    for (std::size_t i = 0; i == 0 || i < schema.sources.size(); ++i) {
+        const Result<FeedOptions> feed = parseFeedOptions(sourceText(schema, i));
+        if (feed.ok() && feed->onLoss != OnLoss::kStop) return true;
+    }
+    return false;
 }
 
 // Keeps the servers and the client settings as they were written.
@@ -165,6 +175,7 @@ Result<EngineHostOptions> partitionOptions(const RunWords& words, const Roster& 
     FS_TRY(EngineHostOptions options, partitionedJobOptions(words, roster));
     EdgeOptions& edge = options.edge;
     edge.dataDirectory = words.data;
+    edge.skipsLostInput = skipsLostInput(edge.schema);
     edge.partition = edge.doors->partition = {partition, roster.partitions};
     FS_TRY(edge.logs, openBrokerLogs(roster.replica, roster.cluster));
     if (options.sink.kind != SinkUri::Kind::kNull)

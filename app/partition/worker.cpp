@@ -101,6 +101,7 @@ private:
             if (!log_) {
                 FS_TRY(PartitionLogOptions log, partitionLogOptions(disk_, options));
                 log.epoch = epoch_.value;
+                log.onLostInput = std::bind_front(&PartitionWorker::noteLoss, this);
                 log_.emplace(disk_, random_, *options.edge.logs, std::move(log));
             }
             return log_->restore();
@@ -114,6 +115,14 @@ private:
             });
             if (!again) return status;
         }
+    }
+
+    void noteLoss(std::uint64_t records, const std::string& cause)
+    {
+        machine_.log(LogLevel::kWarning,
+                     cause + ": continuing without " + std::to_string(records) + " records");
+        lostRecords_ += records;
+        checkpoints_.request();
     }
 
     Status complete(Env& control, EngineOptions& engine)
@@ -159,7 +168,13 @@ private:
     {
         ClusterSnapshot status = engine.snapshot();
         checkpoints_.update(engine, status);
-        return summarizeWorker(std::move(status));
+        ClusterSnapshot summary = summarizeWorker(std::move(status));
+        PartitionSnapshot& row = summary.partitions.front();
+        if (lostRecords_ > 0 && row.problem.empty())
+            row.problem = "up to " + std::to_string(lostRecords_.load())
+                          + " records are lost: the source's broker deleted them before a "
+                            "checkpoint covered them: this machine's log has their offsets";
+        return summary;
     }
 
     void answer(const std::string& client, const SharedBytes& message)
@@ -198,6 +213,7 @@ private:
     std::optional<PartitionLog> log_;
     PartitionHooks hooks_;
     UrgentCheckpoints checkpoints_;
+    std::atomic<std::uint64_t> lostRecords_{0};
     std::atomic<EngineHost*> engine_{nullptr};
     std::atomic<bool> stopAsked_{false};
     std::mutex sending_;

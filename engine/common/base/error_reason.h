@@ -11,13 +11,16 @@ namespace foreshard {
 
 enum class ErrorReason : std::uint8_t {
     kUnspecified = 0,
-    kDifferentJob = 1,  // the data directory was created for another job
-    kFileLost = 2,      // a file is missing or damaged, and a copy of that file repairs it
-    kNeedsResink = 3,   // a sink does not match the data directory; `foreshard resink` repairs it
-    kFenced = 4,        // another worker has claimed the partition
+    kDifferentJob = 1,   // the data directory was created for another job
+    kFileLost = 2,       // a file is missing or damaged, and a copy of that file repairs it
+    kNeedsResink = 3,    // a sink does not match the data directory; `foreshard resink` repairs it
+    kFenced = 4,         // another worker has claimed the partition
+    kLossAccepted = 5,   // input is gone, and the source's on-loss option permits continuing
+    kBrokerRefused = 6,  // a broker's limit, policy or permission forbids the request
 };
 template <>
-inline constexpr std::array kNames<ErrorReason> = {"unspecified", "different-job", "file-lost",
-                                                   "needs-resink", "fenced"};
+inline constexpr std::array kNames<ErrorReason> = {
+    "unspecified", "different-job", "file-lost",     "needs-resink",
+    "fenced",      "loss-accepted", "broker-refused"};
 
 }  // namespace foreshard

@@ -18,8 +18,14 @@ public:
                  std::vector<InputTrace> traces)
         : setup_(std::move(setup)), reader_(std::move(format)), traces_(std::move(traces))
     {
+        onLoss_ = std::exchange(setup_.options.onLoss, OnLoss::kSkip);
     }
     Result<ParsedBatch> next() override;
+    bool acceptsLoss(Errc kind) const override
+    {
+        return (kind == Errc::kGap && onLoss_ != OnLoss::kStop)
+               || (kind == Errc::kStale && onLoss_ == OnLoss::kReread);
+    }
 
 private:
     struct Row {
@@ -52,6 +58,7 @@ private:
     void parse(const Piece& piece, std::span<const TimeDecision>& decisions, ParsedBatch& out);
 
     FeedSetup setup_;
+    OnLoss onLoss_ = OnLoss::kStop;  // the job's
     RowReader reader_;
     SourcePosition position_;
     std::vector<InputTrace> traces_;
@@ -150,9 +157,11 @@ Status BrokerReplay::collect(const InputRun& run, Piece& piece)
         if (const Row& row = rows.front(); row.offset >= run.first)
             add(row.text, row.reason, row.offset);
     if (piece.cuts.size() - before == run.rows) return {};
-    return failure(Errc::kGap, run,
-                   "the broker has deleted messages that recovery needs: restore them, or create a "
-                   "new cluster with a longer retention or with replay=false in the source");
+    return failure(Errc::kGap, run, "the broker has deleted messages that recovery needs")
+        .withAdvice(
+            "move the partition to a machine that still has its directory; or, to continue without "
+            "these records, add on-loss=skip to the source (in SQL, on_loss = 'skip') and run "
+            "`foreshard cluster settings`");
 }
 
 void BrokerReplay::parse(const Piece& piece, std::span<const TimeDecision>& decisions,
@@ -200,7 +209,6 @@ Result<std::unique_ptr<SourceReplay>> openBrokerReplay(const std::string& uri,
     FS_TRY(auto format, setup.makeFormat(request));
     FeedOptions& options = setup.options;
     if (options.address.traits().consumerHoldsPosition) options.group.clear();
-    options.onLoss = OnLoss::kSkip;
     options.finishAtEnd = true;
     options.timed = false;
     options.share = {};

@@ -61,6 +61,8 @@ struct EdgeOptions {
     // Of a partitioned job.
     PartitionShare partition = {};
     std::shared_ptr<BrokerLogs> logs = {};
+    // A restore may have given up frames, so a shard may not repeat all of its earlier outputs.
+    bool skipsLostInput = false;
     // Called on the edge's strand before the first record is read. An error ends the start.
     std::function<Status(const BoxEnds&)> opened = {};
 

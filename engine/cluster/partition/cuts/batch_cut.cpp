@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/cuts/batch_cut.h"
 
 #include "engine/cluster/partition/cuts/cut_codec.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/stage_mark.h"
@@ -176,9 +177,14 @@ Result<std::vector<SealedFrame>> CutReader::next()
     FS_CHECK(!state_->cuts.empty());
     FS_TRY(const CutContent content, decodeCut(state_->cuts.at(0)));
     const BlockRecipe& recipe = content.recipe;
-    Result<ParsedBatch> block = state_->replays.at(recipe.source)->next();
+    SourceReplay& replay = *state_->replays.at(recipe.source);
+    const auto failed = [&replay](Error error) {
+        if (replay.acceptsLoss(error.code)) error.reason = ErrorReason::kLossAccepted;
+        return error;
+    };
+    Result<ParsedBatch> block = replay.next();
     if (block.ok() || block.error().code == Errc::kGap) state_->cuts.pop_front();
-    if (!block.ok()) return block.error();
+    if (!block.ok()) return failed(block.error());
     FS_TRY_STATUS(state_->route(recipe));
     const Routing& routing = state_->routing;
     recipe.restore(block->records);
@@ -188,10 +194,13 @@ Result<std::vector<SealedFrame>> CutReader::next()
     FS_TRY_STATUS(cut.status);
     const auto checksumOf = [](const BoxFrame& frame) { return frame.unsealed.checksum(); };
     if (!std::ranges::equal(cut.frames, recipe.checksums, {}, checksumOf))
-        return Error{Errc::kStale, "batch " + std::to_string(content.frames.front().header.batch)
-            + " cannot be restored: the broker's messages do not give the original frames: check "
-              "that the topic or stream was not recreated, and that this machine has the same "
-              "version and time zone data as the partition's last owner"};
+        return failed(
+            Error{Errc::kStale, "the broker's messages do not give the original frames"}
+                .during("batch " + std::to_string(content.frames.front().header.batch)
+                        + " cannot be restored")
+                .withAdvice("check that this machine has the same version and time zone data as "
+                            "the partition's last owner; if the topic or stream was recreated, "
+                            "on-loss=reread continues without these records"));
     std::vector<SealedFrame> frames;
     frames.reserve(cut.frames.size());
     for (std::size_t i = 0; i < cut.frames.size(); ++i)

@@ -29,7 +29,8 @@ public:
 
     // The verified frames of the next cut. Waits about a second for a silent broker.
     // kUnavailable: call again for the same cut. kGap: the broker has deleted the input; kStale: it
-    // has other messages. After these two, the next call continues with the following cut.
+    // has other messages. After these two, the next call continues with the following cut. Their
+    // reason is kLossAccepted if the job may continue without the input.
     Result<std::vector<SealedFrame>> next();
 
 private:

@@ -1,5 +1,7 @@
 #include "engine/cluster/partition/log/box_restore.h"
 
+#include "engine/cluster/partition/log/lost_frames.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/wire/codec.h"
 #include "engine/query/pipeline/stage_frame.h"
 #include "engine/storage/box/box_segments.h"
@@ -200,6 +202,20 @@ Status BoxRestore::readChunk()
     return {};
 }
 
+Result<Pieces> BoxRestore::giveUp(const LoggedBatch& batch, const Error& cause) const
+{
+    const Error fatal = cause.withCode(Errc::kCorrupt);
+    // The owner may still have the records, and a copy must agree with the owner.
+    if (context_.copy) return fatal.withAdvice("try again after the partition's next checkpoint");
+    if (cause.reason != ErrorReason::kLossAccepted) return fatal;
+    std::uint64_t records = 0;
+    for (const FrameHeader& header : batch.headers)
+        records += header.records;
+    if (const auto& report = context_.options.onLostInput)
+        report(records, cause.withoutAdvice().message);
+    return lostFrames(batch);
+}
+
 Status BoxRestore::writeNext()
 {
     FS_CHECK(!chunk_.empty());
@@ -215,7 +231,7 @@ Status BoxRestore::writeNext()
         } else if (rebuilt.error().code != Errc::kGap && rebuilt.error().code != Errc::kStale) {
             return rebuilt.error();
         } else if (anyAbove(batch, batch.cutFrames(), floors_.required)) {
-            return rebuilt.error().withCode(Errc::kCorrupt);
+            FS_TRY(frames, giveUp(batch, rebuilt.error()));
         }
     }
     if (frames.size() != batch.cutFrames()) {

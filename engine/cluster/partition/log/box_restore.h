@@ -40,6 +40,7 @@ private:
     bool isWanted(const LoggedBatch& batch) const;
     bool rebuilds(const LoggedBatch& batch) const;
     Status readChunk();
+    Result<Pieces> giveUp(const LoggedBatch& batch, const Error& cause) const;
     Status writeNext();
     Status flush();
 

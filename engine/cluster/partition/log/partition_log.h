@@ -23,6 +23,8 @@ struct PartitionLogOptions {
     std::uint64_t logSnapshotBytesMin = SingleControlLog::kSnapshotBytesMin;
     std::uint64_t snapshotBytes = 1U << 20U;  // of the log between snapshots; small in simulations
     LogSink log;                              // may be empty
+    // Called for each batch whose records a restore gives up; may be empty.
+    std::function<void(std::uint64_t records, const std::string& cause)> onLostInput;
 };
 
 class PartitionLog {

@@ -39,6 +39,8 @@ public:
     // offsets, sources and stream times. kUnavailable: call again for the same trace. kGap: its
     // messages were deleted; the next call continues with the following trace.
     virtual Result<ParsedBatch> next() = 0;
+    // Whether the job may continue without messages that were deleted (kGap) or replaced (kStale).
+    virtual bool acceptsLoss(Errc /*kind*/) const { return false; }
 };
 
 }  // namespace foreshard

@@ -6,7 +6,8 @@
 
 namespace foreshard {
 
-ExchangeCore::ExchangeCore(const sql::Plan& plan) : queues_(plan.stages.size())
+ExchangeCore::ExchangeCore(const sql::Plan& plan, bool skipsLostInput)
+    : queues_(plan.stages.size()), skipsLostInput_(skipsLostInput)
 {
     for (std::size_t stage = 0; stage < queues_.size(); ++stage)
         queues_[stage].feedsStages = !plan.stages[stage].output;
@@ -50,6 +51,7 @@ Result<ExchangeCore::Verdict> ExchangeCore::judge(const OutputBatch& batch) cons
     if (batch.n <= shard.durable) return Verdict::kConfirm;
     if (batch.n <= shard.accepted) return Verdict::kIgnore;
     if (batch.previous == shard.accepted) return Verdict::kAccept;
+    if (batch.previous < shard.accepted && skipsLostInput_) return Verdict::kAccept;
     if (batch.previous > shard.accepted && batch.floor <= shard.accepted) return Verdict::kIgnore;
     return Error{Errc::kCorrupt,
                  "the outputs of " + nameOf(batch.shard) + " resume after frame "

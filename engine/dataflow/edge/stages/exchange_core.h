@@ -33,7 +33,8 @@ public:
         bool feedsStages = false;
     };
 
-    explicit ExchangeCore(const sql::Plan& plan);
+    // `skipsLostInput`: see EdgeOptions.
+    explicit ExchangeCore(const sql::Plan& plan, bool skipsLostInput = false);
 
     // Shards that are new here resume from `progress`. Returns those that have left the table.
     std::vector<ShardId> assign(const RouteTable& routes, const ProgressByShard& progress);
@@ -64,6 +65,7 @@ private:
 
     std::map<ShardId, Shard> shards_;
     std::vector<Queue> queues_;
+    bool skipsLostInput_;
 };
 
 }  // namespace foreshard

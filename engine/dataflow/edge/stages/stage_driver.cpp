@@ -64,7 +64,7 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
     : context_(std::move(context)),
       cutter_(std::move(cutter)),
       progress_(std::move(progress)),
-      exchange_(cutter_.plan()),
+      exchange_(cutter_.plan(), context_.options.skipsLostInput),
       watermarks_(cutter_.plan(), progress_),
       clockMs_(resumedClockMs(cutter_.plan(), progress_))
 {
