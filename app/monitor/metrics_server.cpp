@@ -78,6 +78,12 @@ void MetricsServer::publish(const std::string& page)
     page_ = std::move(whole);
 }
 
+void MetricsServer::setNotReady(std::string why)
+{
+    const std::lock_guard lock(mutex_);
+    notReady_ = std::move(why);
+}
+
 void MetricsServer::run()
 {
     std::vector<pollfd> items;
@@ -140,9 +146,11 @@ SharedBytes MetricsServer::answerTo(BytesView request)
     const BytesView path = target.substr(0, target.find_first_of(" ?"));
     if (path == "/readyz" && Clock::now() - leaderHeard_.load() > kReadyFor)
         return response("503 Service Unavailable", "No leader is known.\n");
+    const std::lock_guard lock(mutex_);
+    if (path == "/readyz" && !notReady_.empty())
+        return response("503 Service Unavailable", notReady_ + '\n');
     if (path == "/healthz" || path == "/readyz") return response("200 OK", "ok\n");
     if (path != "/metrics") return response("404 Not Found", kAdvice);
-    const std::lock_guard lock(mutex_);
     return page_;
 }
 

@@ -31,6 +31,8 @@ public:
     void publish(const std::string& page);
     // Any thread. /readyz succeeds for a few seconds after each call; /healthz always does.
     void leaderHeard() { leaderHeard_ = std::chrono::steady_clock::now(); }
+    // Any thread. /readyz fails with this sentence unless it is empty.
+    void setNotReady(std::string why);
 
 private:
     struct Client {
@@ -51,7 +53,8 @@ private:
     UniqueFd listener_;
     UniqueFd wake_;               // ends the thread
     std::deque<Client> clients_;  // of the thread; oldest first
-    std::mutex mutex_;            // guards page_
+    std::mutex mutex_;            // guards the next two
+    std::string notReady_;
     SharedBytes page_;            // as a whole answer
     std::atomic<std::chrono::steady_clock::time_point> leaderHeard_{};
     std::thread thread_;

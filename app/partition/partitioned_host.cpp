@@ -132,7 +132,7 @@ private:
         machine_.emplace(*env_, std::move(machine), workers_);
         workers_.reportTo(machine_->agent());
         FS_TRY_STATUS(machine_->start());
-        sample(strand_.wallNow());
+        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode));
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
     }
 
@@ -150,9 +150,11 @@ private:
         return {};
     }
 
-    void sample(WallMillis startedMs)
+    void sample(WallMillis startedMs, bool runsWorkers)
     {
-        strand_.postAfter(kSampleEvery, [this, startedMs] { sample(startedMs); });
+        strand_.postAfter(kSampleEvery, [=, this] { sample(startedMs, runsWorkers); });
+        if (options_.metrics != nullptr && runsWorkers)
+            options_.metrics->setNotReady(machine_->agent().whyNotReady());
         std::optional<ClusterSnapshot> snapshot = machine_->snapshot();
         if (options_.metrics != nullptr && snapshot) {
             const ProcessFacts process{programVersion(), snapshot->state, startedMs,

@@ -15,6 +15,13 @@ constexpr std::uint32_t kRetryDoublingsMax = 6;
 constexpr Nanos kStableAfter = 30s;  // a worker that runs this long clears its failures
 constexpr Nanos kDrainNeedsAnswerWithin = 3s;
 
+bool servesPartition(const ClusterSnapshot& summary)
+{
+    return std::ranges::any_of(summary.partitions, [](const PartitionSnapshot& row) {
+        return row.state == PartitionState::kRunning || row.state == PartitionState::kDone;
+    });
+}
+
 }  // namespace
 
 Agent::Agent(Env env, std::string machine, PartitionWorkers& workers, LogSink log)
@@ -68,6 +75,7 @@ void Agent::adopt(const TableUpdate& update)
     const bool newTerm = update.term > header_.term;
     const LogIndex has = newTerm ? 0 : header_.version;
     if (update.base <= has && (newTerm || update.version > has)) {
+        if (!firstTable_) firstTable_ = coordinatorHeard_;
         header_.term = update.term;
         header_.version = update.version;
         for (const PartitionAssignment& row : update.rows) {
@@ -113,7 +121,7 @@ void Agent::reconcile(Worker& worker, Instant now)
         ++state.restarts;
     else
         state = {state.partition, worker.wanted};
-    state.alive = true;
+    state.alive = hasStarted_ = true;
     worker.started = worker.heard = now;
     processes_.start(state.partition, state.epoch);
 }
@@ -143,6 +151,7 @@ void Agent::workerReported(std::uint32_t partition, ClusterSnapshot summary)
     Worker& worker = found->second;
     worker.heard = env_.strand.now();
     if (summary.state == EngineState::kRunning) worker.report.problem.clear();
+    hasRun_ = hasRun_ || servesPartition(summary);
     worker.summary.clear();
     worker.summary.push_back(std::move(summary));
     worker.unsent = true;
@@ -175,6 +184,18 @@ void Agent::workerAnswered(std::uint32_t partition, const std::string& client, S
 {
     env_.network.send(kAgent, kCoordinator,
                       encodePartitionMessage({Relayed{partition, client, std::move(message)}}));
+}
+
+std::string Agent::whyNotReady() const
+{
+    for (const auto& [id, worker] : workers_)
+        if (worker.wanted != Epoch{} && std::ranges::none_of(worker.summary, servesPartition))
+            return "The worker of " + partitionName(id) + " is starting or failing.";
+    if (hasRun_) return {};
+    // The coordinator moves failing partitions away, which must not make the machine look sound.
+    if (hasStarted_) return "No worker could start on this machine.";
+    const bool isSpare = firstTable_ && env_.strand.now() - *firstTable_ >= kShareWait;
+    return isSpare ? "" : "This machine is waiting for its partitions.";
 }
 
 void Agent::restartWorkers()

@@ -18,6 +18,8 @@ public:
     static constexpr Nanos kSummaryEvery = 500ms;
     static constexpr Nanos kWorkerSilence = 10s;
     static constexpr Nanos kStopGrace = 2s;
+    // A machine that returns from a failure receives its partitions within this time.
+    static constexpr Nanos kShareWait = 15s;
 
     Agent(Env env, std::string machine, PartitionWorkers& workers, LogSink log);
     ~Agent();
@@ -31,6 +33,9 @@ public:
     void workerEnded(std::uint32_t partition, const std::string& reason, Epoch fencedBy = {});
     // The worker's engine has sent `message` to a client of PartitionWorkers::relay().
     void workerAnswered(std::uint32_t partition, const std::string& client, SharedBytes message);
+
+    // Why the machine does not serve its partitions yet, or any more; empty if it does.
+    std::string whyNotReady() const;
 
     // For new settings.
     void restartWorkers();
@@ -72,6 +77,9 @@ private:
     std::function<void(bool)> drained_;
     Strand::Task stopped_;
     bool stopping_ = false;
+    std::optional<Instant> firstTable_;
+    bool hasRun_ = false;      // a worker of this process has reached the running state
+    bool hasStarted_ = false;  // a worker was started
     Lifetime lifetime_;
 };
 

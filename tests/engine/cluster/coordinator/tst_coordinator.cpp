@@ -42,6 +42,46 @@ private Q_SLOTS:
         QVERIFY(!decodePartitionTable(seal(999, openEnvelope(stored).value().payload)).ok());
     }
 
+    void machine_isReady_onlyWhileItsWorkersRun()
+    {
+        CoordinatorRig rig;
+        const Agent& agent = rig.machines.at('d').machine.agent();
+        QCOMPARE(agent.whyNotReady(), "");
+        rig.script.brokerless = {'d'};
+        rig.world.runFor(2s);
+        QVERIFY(agent.whyNotReady().ends_with("is starting or failing."));
+        rig.script.brokerless.clear();
+        rig.world.runFor(2s);
+        QCOMPARE(agent.whyNotReady(), "");
+    }
+
+    void machine_whoseWorkersNeverStart_isNeverReady()
+    {
+        CoordinatorRig rig;
+        rig.crash('d');
+        rig.world.runFor(3s);
+        rig.script.crashing = {'d'};
+        rig.start('d');
+        const Agent& agent = rig.machines.at('d').machine.agent();
+        for (int step = 0; step < 400; ++step) {
+            QVERIFY(!agent.whyNotReady().empty());
+            rig.world.runFor(100ms);
+        }
+        QCOMPARE(agent.whyNotReady(), "No worker could start on this machine.");
+    }
+
+    void machine_thatGetsNoPartition_becomesReady()
+    {
+        CoordinatorRig rig;
+        QVERIFY(rig.ask({.body = DrainCommand{rig.machines.at('d').self.node}}).ok);
+        rig.world.runFor(3s);
+        rig.crash('d');
+        rig.start('d');
+        rig.world.runFor(Agent::kShareWait + 5s);
+        QVERIFY(rig.machines.at('d').running.empty());
+        QCOMPARE(rig.machines.at('d').machine.agent().whyNotReady(), "");
+    }
+
     void counters_includeReplacedWorkers_andOnlyFailuresAreRecoveries()
     {
         CoordinatorRig rig;
