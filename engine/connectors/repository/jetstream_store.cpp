@@ -2,10 +2,10 @@
 
 #include "engine/common/base/sha256.h"
 #include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/broker/shared_nats.h"
 #include "engine/connectors/repository/piece_reader.h"
 #include "engine/common/wire/little_endian.h"
 
-#include <optional>
 #include <utility>
 
 namespace foreshard {
@@ -28,9 +28,9 @@ Error damaged(const std::string& name)
 
 class JetStreamStore final : public ObjectStore {
 public:
-    JetStreamStore(BrokerAddress address, const std::string& cluster,
+    JetStreamStore(std::shared_ptr<SharedNats> nats, const std::string& cluster,
                    const std::atomic<bool>& ending)
-        : address_(std::move(address)),
+        : nats_(std::move(nats)),
           stream_("FORESHARD_CK_" + cluster),
           prefix_("foreshard.ck." + cluster + "."),
           ending_(ending)
@@ -130,13 +130,13 @@ private:
     {
         return prefix_ + name + "." + std::to_string(k);
     }
-    jsCtx* js() const { return client_->jetStream.get(); }
+    jsCtx* js() const { return link_->jetStream(); }
 
-    // The next call connects anew, perhaps to another server.
+    // The next call may connect anew, perhaps to another server.
     Error failed(const std::string& what, natsStatus status)
     {
         const std::string reason = natsReason(status);
-        client_.reset();
+        link_->failed();
         streamKnown_ = false;
         elections_.failed();
         return {
@@ -149,10 +149,8 @@ private:
     {
         if (ending_) return Error{Errc::kUnavailable, "the program is exiting"};
         code_ = {};
-        if (!client_) {
-            FS_TRY(NatsClient client, connectNats(address_));
-            client_.emplace(std::move(client));
-        }
+        FS_TRY(const std::shared_ptr<NatsLink> link, nats_->link());
+        if (std::exchange(link_, link) != link) streamKnown_ = false;
         if (streamKnown_) return {};
         JetStreamInfo info;
         const natsStatus status = jetstream::ensureStream(
@@ -167,7 +165,7 @@ private:
     {
         FS_TRY_STATUS(connect());
         const auto payloadMax =
-            static_cast<std::uint64_t>(natsConnection_GetMaxPayload(client_->connection.get()));
+            static_cast<std::uint64_t>(natsConnection_GetMaxPayload(link_->connection()));
         return std::min(kChunkBytesMax, std::max(payloadMax, 2 * kChunkHeadroom) - kChunkHeadroom);
     }
 
@@ -180,6 +178,7 @@ private:
         options.ExpectNoMessage = asFirst;
         const natsStatus status = js_Publish(nullptr, js(), subject.c_str(), payload.data(),
                                              static_cast<int>(payload.size()), &options, &code_);
+        if (status == NATS_OK) link_->succeeded();
         if (status == NATS_OK || code_ == JSStreamWrongLastSequenceErr) return status == NATS_OK;
         return failed("write to", status);
     }
@@ -214,11 +213,11 @@ private:
         return status == NATS_OK ? Status{} : failed("remove from", status);
     }
 
-    const BrokerAddress address_;
+    const std::shared_ptr<SharedNats> nats_;
     const std::string stream_;
     const std::string prefix_;  // of all subjects
     const std::atomic<bool>& ending_;
-    std::optional<NatsClient> client_;
+    std::shared_ptr<NatsLink> link_;
     bool streamKnown_ = false;  // and had a leader
     ElectionWatch elections_;
     jsErrCode code_{};  // of the last request
@@ -231,8 +230,9 @@ Result<MakeStore> jetStreamStore(BrokerAddress address, const std::string& clust
 {
     FS_TRY(address, withSettingsFile(std::move(address)));
     FS_TRY_STATUS(natsOptionsFor(address));
-    return MakeStore([address, cluster](const std::atomic<bool>& ending) {
-        return std::make_unique<JetStreamStore>(address, cluster, ending);
+    const auto nats = std::make_shared<SharedNats>(std::move(address));
+    return MakeStore([nats, cluster](const std::atomic<bool>& ending) {
+        return std::make_unique<JetStreamStore>(nats, cluster, ending);
     });
 }
 
