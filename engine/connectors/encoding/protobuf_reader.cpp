@@ -2,6 +2,7 @@
 // no decimals and has no size limit.
 #include "engine/connectors/encoding/json_output.h"
 #include "engine/connectors/encoding/logical_values.h"
+#include "engine/connectors/encoding/protobuf_editions.h"
 #include "engine/connectors/encoding/protobuf_schema.h"
 
 #include <chrono>
@@ -172,6 +173,8 @@ void ProtobufWriter::writeValue(const ProtoField* field, int i)
     };
     switch (field->cpp_type()) {
         case ProtoField::CPPTYPE_INT32:
+            if (const pb::EnumDescriptor* const open = openEnumOf(*field))
+                return writeEnum(*open, get(&Of::GetInt32, &Of::GetRepeatedInt32));
             return out_.number(get(&Of::GetInt32, &Of::GetRepeatedInt32));
         case ProtoField::CPPTYPE_INT64:
             return out_.number(get(&Of::GetInt64, &Of::GetRepeatedInt64));

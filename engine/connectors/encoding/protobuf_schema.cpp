@@ -1,6 +1,8 @@
 #include "engine/connectors/encoding/protobuf_schema.h"
 
 #include "engine/common/wire/varint.h"
+#include "engine/connectors/encoding/protobuf_editions.h"
+#include "engine/connectors/encoding/protobuf_imports.h"
 
 #include <google/protobuf/compiler/parser.h>
 #include <google/protobuf/io/tokenizer.h>
@@ -10,19 +12,6 @@ namespace foreshard {
 namespace {
 
 namespace pb = google::protobuf;
-
-constexpr std::pair<BytesView, const char*> kRegistryImports[] = {
-    {"confluent/type/decimal.proto",
-     "package confluent.type; message Decimal {bytes value=1; uint32 precision=2; int32 scale=3;}"},
-    {"google/type/date.proto",
-     "package google.type; message Date {int32 year=1; int32 month=2; int32 day=3;}"},
-    {"google/type/timeofday.proto",
-     "package google.type; "
-     "message TimeOfDay {int32 hours=1; int32 minutes=2; int32 seconds=3; int32 nanos=4;}"},
-    {"google/type/money.proto",
-     "package google.type; message Money {string currency_code=1; int64 units=2; int32 nanos=3;}"},
-    {"google/type/latlng.proto",
-     "package google.type; message LatLng {double latitude=1; double longitude=2;}"}};
 
 struct FirstProtoError final : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
     void AddError(int line, int /*column*/, const std::string& message) override
@@ -40,14 +29,16 @@ struct FirstProtoError final : pb::io::ErrorCollector, pb::DescriptorPool::Error
 };
 
 // The library's parser and its message factory recurse without a limit.
-Status checkProtoTokens(const std::string& text, int& definitions)
+Result<std::vector<ProtoToken>> checkedProtoTokens(const std::string& text, int& definitions)
 {
     constexpr int kDefinitionsMax = 2000;
     constexpr int kBracesMax = 30;
     FirstProtoError error;
     pb::io::ArrayInputStream in(text.data(), static_cast<int>(text.size()));
     pb::io::Tokenizer tokens(&in, &error);
+    std::vector<ProtoToken> all;
     for (int depth = 0; error.text.empty() && tokens.Next();) {
+        all.push_back({tokens.current().text, tokens.current().line});
         if (tokens.current().text == "}" && depth > 0) --depth;
         if (tokens.current().text == "{" && ++depth > kBracesMax)
             error.text = "its definitions are nested more than 30 levels deep";
@@ -55,7 +46,8 @@ Status checkProtoTokens(const std::string& text, int& definitions)
             && ++definitions > kDefinitionsMax)
             error.text = "it defines more than 2000 messages";
     }
-    return error.text.empty() ? Status{} : Error{Errc::kInvalid, error.text};
+    if (!error.text.empty()) return Error{Errc::kInvalid, error.text};
+    return all;
 }
 
 template <class Options>
@@ -89,27 +81,62 @@ void dropOptions(Scope& scope, pb::RepeatedPtrField<pb::DescriptorProto>& messag
     }
 }
 
+// Each such field stays in the oneof that the parser has generated for it.
+void dropProto3Optional(pb::RepeatedPtrField<pb::DescriptorProto>& messages)
+{
+    for (pb::DescriptorProto& message : messages) {
+        for (auto& field : *message.mutable_field())
+            field.clear_proto3_optional();
+        dropProto3Optional(*message.mutable_nested_type());
+    }
+}
+
 }  // namespace
 
 Status ProtobufSchema::add(const SchemaText& schema)
 {
     if (pool_.FindFileByName(schema.name) != nullptr) return {};
-    FS_TRY_STATUS(checkProtoTokens(schema.text, definitions_));
+    FS_TRY(const auto words, checkedProtoTokens(schema.text, definitions_));
+    const std::optional<std::string> edition = editionAsProto3(words);
+    if (!edition && !words.empty() && words.front().text == "edition")
+        return Error{Errc::kInvalid, "its edition is neither 2023 nor 2024"};
+    const std::string& text = edition ? *edition : schema.text;
     FirstProtoError error;
-    pb::io::ArrayInputStream in(schema.text.data(), static_cast<int>(schema.text.size()));
+    pb::io::ArrayInputStream in(text.data(), static_cast<int>(text.size()));
     pb::io::Tokenizer tokens(&in, &error);
     pb::compiler::Parser parser;
     parser.RecordErrorsTo(&error);
     pb::FileDescriptorProto file;
     if (!parser.Parse(&tokens, &file)) return Error{Errc::kInvalid, error.text};
     file.set_name(schema.name);
-    file.clear_options();
     file.clear_service();
     file.clear_source_code_info();
     file.clear_weak_dependency();
+    const pb::FileDescriptorProto withOptions = file;
+    file.clear_options();
     dropOptions(file, *file.mutable_message_type());
+    // A proto3 file cannot use the enums of a translated file, so it is translated too.
+    hasEditions_ = hasEditions_ || edition.has_value();
+    if (hasEditions_ && file.syntax() == "proto3")
+        FS_TRY_STATUS(translateEdition(withOptions, edition.has_value(), file));
     FS_TRY_STATUS(build(file));
     written_ = std::move(file);
+    return {};
+}
+
+// The text does not tell enum fields from message fields, so a trial build resolves the types.
+Status ProtobufSchema::translateEdition(const pb::FileDescriptorProto& written, bool isEdition,
+                                        pb::FileDescriptorProto& file)
+{
+    file.set_syntax("proto2");
+    dropProto3Optional(*file.mutable_message_type());
+    for (const std::string& name : file.dependency())
+        FS_TRY_STATUS(addImport(name));
+    FirstProtoError error;
+    pb::DescriptorPool trial(&pool_);
+    const pb::FileDescriptor* const resolved = trial.BuildFileCollectingErrors(file, &error);
+    if (resolved == nullptr) return Error{Errc::kInvalid, error.text};
+    applyEditionFeatures(written, isEdition, *resolved, file);
     return {};
 }
 
@@ -126,8 +153,7 @@ Status ProtobufSchema::build(const pb::FileDescriptorProto& file)
 Status ProtobufSchema::addImport(const std::string& name)
 {
     if (pool_.FindFileByName(name) != nullptr) return {};
-    for (const auto& [known, text] : kRegistryImports)
-        if (known == name) return add({name, std::string("syntax = 'proto3'; ") + text});
+    if (const auto text = builtInProtoFile(name)) return add({name, *text});
     pb::FileDescriptorProto file;
     file.set_name(name);
     if (const auto* const bundled = pb::DescriptorPool::generated_pool()->FindFileByName(name))

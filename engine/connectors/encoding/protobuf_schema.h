@@ -17,12 +17,15 @@ public:
 
 private:
     Status addImport(const std::string& name);
+    Status translateEdition(const google::protobuf::FileDescriptorProto& written, bool isEdition,
+                            google::protobuf::FileDescriptorProto& file);
     Status build(const google::protobuf::FileDescriptorProto& file);
 
     google::protobuf::DescriptorPool pool_;
     google::protobuf::FileDescriptorProto written_;
     const google::protobuf::FileDescriptor* file_ = nullptr;
     int definitions_ = 0;
+    bool hasEditions_ = false;
 };
 
 }  // namespace foreshard
