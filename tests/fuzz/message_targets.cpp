@@ -35,12 +35,16 @@ void checkDecoding(MessageReader& reader, BytesView message)
 template <auto Make, const char* Usual>
 void runMessage(BytesView input)
 {
-    static const auto kReader = Make(std::vector<SchemaText>{{"usual", Usual}}).value();
+    static const auto kReader = Make(std::vector<SchemaText>{{"usual", Usual}}, {}).value();
     const Bytes schema(input.substr(0, input.find('\0')));
     input.remove_prefix(std::min(input.size(), schema.size() + 1));
     if (schema.empty()) return checkDecoding(*kReader, input);
-    const auto reader = Make(std::vector<SchemaText>{{"given", schema}});
+    const std::vector<SchemaText> given = {{"given", schema}};
+    const auto reader = Make(given, {.namesRoot = true});
     if (reader.ok()) checkDecoding(**reader, input);
+    if (Usual != BytesView(kAvroSchema)) return;
+    const auto resolved = Make(std::vector<SchemaText>{{"usual", Usual}}, {given});
+    if (resolved.ok()) checkDecoding(**resolved, input);
 }
 
 std::vector<Bytes> avroSeeds()
@@ -49,6 +53,10 @@ std::vector<Bytes> avroSeeds()
         "\0\x03\x04\xff\x01\x80\x01\x02\x02k\x0e\0\x02\0\x02\x01\0\0\x04wxyz"
         "\x0a\x02s\x0c\x08\x0e\0\x10xy\0\0"s;
     return {message, kAvroSchema + message,
+            R"({"type":"record","name":"R","fields":[{"name":"p","type":"long","aliases":["n"]},)"
+            R"({"name":"x","type":{"type":"map","values":["null","float","bytes","R"]},)"
+            R"("default":{"a":1.5,"b":"\u00ff","c":{"p":1,"x":{}}}}]})"
+                + message,
             R"({"type":"array","items":"null"})" + "\0\x05\0\x02\0"s};
 }
 
@@ -59,6 +67,8 @@ std::vector<Bytes> protobufSeeds()
         "\x01\x10\x02\x3a\x05\x0a\x01\xff\x18\x02\x42\x06\x08\x7f\x10\x02\x18\x03"
         "\x4a\x04\x32\x02\x0a\0\x52\x04wxyz"s;
     return {message, kProtobufSchema + message, "\0\x04\0\0\x0a\x01x"s,
+            "edition='2023'; option features.field_presence=IMPLICIT; message M { reserved a;"
+            "M m=1 [features.message_encoding=DELIMITED]; E e=2; enum E { A=0; } }\0\0\x0b\x0c"s,
             "message M { repeated group G=1 { required int32 n=2 [default=4]; } }\0\0\x0b\x0c"s};
 }
 

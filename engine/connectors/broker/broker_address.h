@@ -32,7 +32,8 @@ bool isBrokerUri(std::string_view uri);
 // Such a setting is for the schema registry, not for the broker's client.
 inline bool isRegistrySetting(std::string_view name)
 {
-    return name.starts_with("basic.auth.") || name.starts_with("schema.registry.");
+    return name.starts_with("basic.auth.") || name.starts_with("bearer.auth.")
+           || name.starts_with("schema.registry.");
 }
 
 // kafka:HOST[:PORT][,HOST...]/TARGET[?NAME=VALUE&...], and the same with nats:, whose servers may

@@ -1,5 +1,6 @@
 #include "engine/connectors/broker/feed_options.h"
 
+#include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/format/readable.h"
 
@@ -72,9 +73,26 @@ Status takeFormat(const Option& option, FeedOptions& out)
 
 Status takeRegistry(const Option& option, FeedOptions& out)
 {
-    const std::string& url = out.registry = option.second;
-    const bool isHttp = url.starts_with("http://") || url.starts_with("https://");
-    return isHttp && isName(url, " ?#,") ? Status{} : invalid(option, "one http or https URL");
+    for (const std::string_view part : splitAt(option.second, ',')) {
+        const std::string url(trimmed(part));
+        const bool isHttp = url.starts_with("http://") || url.starts_with("https://");
+        if (!isHttp || !isName(url, " ?#"))
+            return invalid(option, "http or https URLs, separated by commas");
+        out.registry.append(out.registry.empty() ? "" : ",").append(url);
+    }
+    return {};
+}
+
+Status takeReaderSchema(const Option& option, FeedOptions& out)
+{
+    if (!out.address.options.contains("registry"))
+        return invalid(option, "it with registry=http://HOST:8081");
+    out.readerSchema.latest = option.second == "latest";
+    if (out.readerSchema.latest || option.second == "writer") return {};
+    const std::string_view text = option.second;
+    const auto [end, error] = std::from_chars(text.begin(), text.end(), out.readerSchema.id.emplace());
+    if (error == std::errc{} && end == text.end()) return {};
+    return invalid(option, "latest, writer or a schema id");
 }
 
 Status takeOption(const Option& option, FeedOptions& out)
@@ -88,6 +106,7 @@ Status takeOption(const Option& option, FeedOptions& out)
     if (name == "replay") return choose(option, "false|true", out.replay);
     if (name == "format") return takeFormat(option, out);
     if (name == "registry") return takeRegistry(option, out);
+    if (name == "reader-schema") return takeReaderSchema(option, out);
     if (name == "start") return choose(option, "earliest|latest", out.startAtLatest);
     if (name == "on-loss") return choose(option, "stop|skip|reread", out.onLoss);
     if (name == "refresh") return takeRefresh(option, out);

@@ -7,6 +7,7 @@
 #include "engine/connectors/source/shares/partitioning.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,12 @@ struct NatsRanges {
     NameRange subjects;
 };
 
+// Avro's reader schema. With neither, each message is read as it was written.
+struct ReaderSchemaChoice {
+    bool latest = true;
+    std::optional<std::uint32_t> id = {};
+};
+
 struct FeedOptions {
     BrokerAddress address;
     std::vector<std::string> topics;  // sorted; of NATS, the stream
@@ -45,12 +52,14 @@ struct FeedOptions {
     std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
-    std::string registry;  // URL; if set, messages are converted to JSON before `format` applies
+    std::string registry;  // URLs; if set, messages are converted to JSON before `format` applies
+    ReaderSchemaChoice readerSchema;
     NatsRanges ranges;
     Partitioning partitioning;
     bool replay = true;  // false: the partition log stores whole frames
 
     // These are not from the URI.
+    bool readsRecordName = false;  // the job uses kRecordNameField
     PartitionShare share;
     std::map<PartitionId, std::uint64_t> until;  // of a replay: what it reads, and up to where
     bool simulated = false;                      // see FeedFactory
@@ -65,7 +74,8 @@ struct FeedOptions {
     {
         return until.empty() ? end : std::min(end, until.at(id));
     }
-    bool makesTraces() const { return share.isPartitioned() && replay && until.empty(); }
+    // Decoded rows depend on the registry and its latest schemas, so the log stores the rows.
+    bool makesTraces() const { return share.isPartitioned() && replay && registry.empty() && until.empty(); }
 };
 
 // kInvalid.

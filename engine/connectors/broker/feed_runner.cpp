@@ -3,7 +3,9 @@
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/row_shaper.h"
 
+#include <algorithm>
 #include <system_error>
 
 namespace foreshard {
@@ -54,6 +56,8 @@ Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& req
     FS_TRY_STATUS(checkDialectOfMessages(request.schema, which));
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
     if (request.help.doors != nullptr) options.share = request.help.doors->partition;
+    FS_TRY(const RowShaper shaper, RowShaper::make(request.schema, which, EmptyFields::kMissing));
+    options.readsRecordName = std::ranges::count(shaper.inputs(), BytesView(kRecordNameField)) > 0;
     options.simulated = feeds.simulated;
     return FeedSetup{std::move(options), std::move(rows), feeds.make};
 }

@@ -2,7 +2,7 @@
 // MessageDecoder converts messages in Confluent's framing to JSON: a zero byte, a big-endian schema
 // id of four bytes, and the encoded value. It runs on the feed's thread.
 #include "engine/connectors/broker/message_rows.h"
-#include "engine/connectors/broker/registry_client.h"
+#include "engine/connectors/broker/schema_cache.h"
 
 namespace foreshard {
 
@@ -16,18 +16,15 @@ public:
     Result<BrokerMessage> decode(BrokerMessage message);
 
 private:
-    // Null: the schema is a JSON Schema.
-    using Reader = Result<std::unique_ptr<MessageReader>>;
-
-    Reader fetchReader(std::uint32_t id);
+    // Fills key_ or value_.
     // kCorrupt: the message is damaged. kNotFound: its schema is missing or unusable.
-    Status toJson(BytesView framed, Bytes& json);
+    Status toJson(BytesView framed, BytesView topic, bool isKey);
 
-    RegistryClient registry_;
+    SchemaCache schemas_;
     std::size_t bytesMax_;
     bool decodesKeys_;
     bool skipsUnknown_;
-    std::map<std::uint32_t, Reader> readers_;
+    bool forCut_;  // see DecodingRules
     Bytes key_, value_;
 };
 

@@ -2,7 +2,9 @@
 
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/environment.h"
+#include "engine/connectors/broker/handle.h"
 
+#include <algorithm>
 #include <curl/curl.h>
 
 namespace foreshard {
@@ -17,6 +19,33 @@ constexpr std::pair<const char*, CURLoption> kRegistrySettings[] = {
     {"schema.registry.ssl.ca.location", CURLOPT_CAINFO},
     {"schema.registry.ssl.certificate.location", CURLOPT_SSLCERT},
     {"schema.registry.ssl.key.location", CURLOPT_SSLKEY}};
+constexpr char kRegistryToken[] = "bearer.auth.token";
+constexpr std::pair<const char*, const char*> kRegistryHeaders[] = {
+    {kRegistryToken, "Authorization: Bearer "},
+    {"bearer.auth.logical.cluster", "target-sr-cluster: "},
+    {"bearer.auth.identity.pool.id", "Confluent-Identity-Pool-Id: "}};
+
+Handle<curl_slist, curl_slist_free_all> registryHeaders(const BrokerSettings& settings)
+{
+    curl_slist* list = nullptr;
+    for (const auto& [name, header] : kRegistryHeaders) {
+        auto found = settings.find(std::string("schema.registry.") + name);
+        if (found == settings.end()) found = settings.find(name);
+        if (found == settings.end()) continue;
+        // A token that was copied from a file may end with a line break.
+        const std::string line =
+            header + found->second.substr(0, found->second.find_first_of("\r\n"));
+        if (curl_slist* const longer = curl_slist_append(list, line.c_str())) list = longer;
+    }
+    return Handle<curl_slist, curl_slist_free_all>(list);
+}
+
+// A reference without a context is in that of its parent, whose subject is ":.CONTEXT:NAME".
+std::string inContextOf(const std::string& parent, const std::string& subject)
+{
+    if (!parent.starts_with(":.") || subject.starts_with(":.")) return subject;
+    return parent.substr(0, parent.find(':', 1) + 1) + subject;
+}
 
 std::size_t collectRegistryReply(char* data, std::size_t /*one*/, std::size_t size, void* body)
 {
@@ -42,9 +71,14 @@ std::string pathSegment(BytesView text)
 }  // namespace
 
 RegistryClient::RegistryClient(const FeedOptions& options, std::function<bool()> isClosed)
-    : url_(options.registry), settings_(options.address.settings), isClosed_(std::move(isClosed))
+    : settings_(options.address.settings), isClosed_(std::move(isClosed))
 {
-    if (url_.ends_with('/')) url_.pop_back();
+    for (const std::string_view one : splitAt(options.registry, ','))
+        urls_.emplace_back(one.substr(0, one.find_last_not_of('/') + 1));
+    const bool hasLogin = std::ranges::any_of(
+        settings_, [](const auto& setting) { return setting.first.ends_with(kRegistryLogin); });
+    const std::string_view token = environmentValue("FORESHARD_REGISTRY_TOKEN");
+    if (!token.empty() && !hasLogin) settings_.emplace(kRegistryToken, token);
     const std::string_view login = environmentValue("FORESHARD_REGISTRY_AUTH");
     if (!login.empty()) settings_.emplace(kRegistryLogin, login);
 }
@@ -55,7 +89,9 @@ Result<RegistryClient::Reply> RegistryClient::request(const std::string& path)
     if (!handle) return Error{Errc::kUnavailable, "libcurl cannot start a request: waiting"};
     CURL* const easy = handle.get();
     Reply reply;
-    curl_easy_setopt(easy, CURLOPT_URL, (url_ + path).c_str());
+    const auto headers = registryHeaders(settings_);
+    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers.get());
+    curl_easy_setopt(easy, CURLOPT_URL, (url() + path).c_str());
     curl_easy_setopt(easy, CURLOPT_USERAGENT, "foreshard");
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_PROXY, "");
@@ -75,7 +111,7 @@ Result<RegistryClient::Reply> RegistryClient::request(const std::string& path)
     if (code == CURLE_OK) return reply;
     if (code == CURLE_WRITE_ERROR) return Error{Errc::kUnsupported, "it is larger than 1 MiB"};
     const std::string what =
-        "the schema registry " + url_ + " cannot be reached: " + curl_easy_strerror(code);
+        "the schema registry " + url() + " cannot be reached: " + curl_easy_strerror(code);
     if (code == CURLE_URL_MALFORMAT || code == CURLE_PEER_FAILED_VERIFICATION
         || code == CURLE_SSL_CACERT_BADFILE || code == CURLE_SSL_CERTPROBLEM)
         return Error{Errc::kInvalid,
@@ -83,22 +119,33 @@ Result<RegistryClient::Reply> RegistryClient::request(const std::string& path)
     return Error{Errc::kUnavailable, what + ": waiting"};
 }
 
-Result<JsonDocument> RegistryClient::get(const std::string& path)
+Result<JsonDocument> RegistryClient::getFromCurrent(const std::string& path)
 {
     FS_TRY(const Reply reply, request(path));
     JsonDocument body = JsonDocument::parse(reply.body).value_or(JsonDocument{});
     if (reply.status == 200 && !body["schema"].text.empty()) return body;
     const std::string what =
-        "the schema registry " + url_ + " answered HTTP " + std::to_string(reply.status);
+        "the schema registry " + url() + " answered HTTP " + std::to_string(reply.status);
     if (reply.status >= 500 || reply.status == 408 || reply.status == 429)
         return Error{Errc::kUnavailable, what + ": waiting"};
     if (reply.status == 401 || reply.status == 403)
         return Error{Errc::kInvalid,
                      what + ": the login is missing or wrong: set FORESHARD_REGISTRY_AUTH, or "
-                            "basic.auth.user.info in the settings file, to USER:PASSWORD"};
+                            "basic.auth.user.info in the settings file, to USER:PASSWORD; for a "
+ "token, set FORESHARD_REGISTRY_TOKEN or bearer.auth.token"};
     if (body["error_code"].integer().value_or(0) / 100 == 404)
-        return Error{Errc::kNotFound, url_ + path + " does not exist"};
+        return Error{Errc::kNotFound, url() + path + " does not exist"};
     return Error{Errc::kInvalid, what + " without a schema: the URL may be wrong: check registry="};
+}
+
+Result<JsonDocument> RegistryClient::get(const std::string& path)
+{
+    for (std::size_t tried = 1;; ++tried) {
+        Result<JsonDocument> body = getFromCurrent(path);
+        if (body.ok() || body.error().code != Errc::kUnavailable) return body;
+        std::ranges::rotate(urls_, urls_.begin() + 1);
+        if (tried == urls_.size() || isClosed_()) return body;
+    }
 }
 
 Status RegistryClient::addReferences(const JsonDocument& schema, std::set<std::string>& seen,
@@ -108,8 +155,9 @@ Status RegistryClient::addReferences(const JsonDocument& schema, std::set<std::s
         if (!seen.insert(reference["name"].text).second) continue;
         if (seen.size() > kSchemaReferencesMax)
             return Error{Errc::kUnsupported, "it refers to more than 100 other schemas"};
+        const std::string subject = inContextOf(schema["subject"].text, reference["subject"].text);
         FS_TRY(const JsonDocument other,
-               get("/subjects/" + pathSegment(reference["subject"].text) + "/versions/"
+               get("/subjects/" + pathSegment(subject) + "/versions/"
                    + pathSegment(reference["version"].text) + "?deleted=true"));
         FS_TRY_STATUS(addReferences(other, seen, out));
         out.texts.push_back({reference["name"].text, other["schema"].text});
@@ -117,14 +165,31 @@ Status RegistryClient::addReferences(const JsonDocument& schema, std::set<std::s
     return {};
 }
 
-Result<RegisteredSchema> RegistryClient::fetch(std::uint32_t id)
+Result<RegisteredSchema> RegistryClient::fetch(std::uint32_t id, const std::string& subject)
 {
-    FS_TRY(const JsonDocument schema, get("/schemas/ids/" + std::to_string(id)));
+    const std::string path = "/schemas/ids/" + std::to_string(id);
+    Result<JsonDocument> schema = get(path + "?subject=" + pathSegment(subject));
+    // The producer may name its subjects differently.
+    if (!schema.ok() && schema.error().code != Errc::kUnavailable) schema = get(path);
+    FS_TRY_STATUS(schema);
+    return withReferences(*schema, "schema " + std::to_string(id));
+}
+
+Result<RegisteredSchema> RegistryClient::fetchLatest(const std::string& subject)
+{
+    FS_TRY(const JsonDocument schema,
+           get("/subjects/" + pathSegment(subject) + "/versions/latest"));
+    return withReferences(schema, subject);
+}
+
+Result<RegisteredSchema> RegistryClient::withReferences(const JsonDocument& schema,
+                                                        std::string name)
+{
     RegisteredSchema out{schema["schemaType"].text, {}};
     if (out.type.empty()) out.type = "AVRO";
     std::set<std::string> seen;
     FS_TRY_STATUS(addReferences(schema, seen, out));
-    out.texts.push_back({"schema " + std::to_string(id), schema["schema"].text});
+    out.texts.push_back({std::move(name), schema["schema"].text});
     return out;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // RegistryClient fetches schemas from a Confluent-compatible schema registry. A request blocks for
-// up to ten seconds. For one thread at a time.
+// up to ten seconds for each URL. For one thread at a time.
 #include "engine/connectors/broker/feed_options.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/encoding/message_reader.h"
@@ -13,6 +13,8 @@ namespace foreshard {
 struct RegisteredSchema {
     std::string type;               // AVRO, PROTOBUF or JSON
     std::vector<SchemaText> texts;  // its references, then the schema itself
+
+    friend bool operator==(const RegisteredSchema&, const RegisteredSchema&) = default;
 };
 
 class RegistryClient {
@@ -22,7 +24,9 @@ public:
 
     // kUnavailable: try again. kNotFound: there is no such schema. kUnsupported: it exceeds a
     // limit. kInvalid: the address, certificate or login is wrong.
-    Result<RegisteredSchema> fetch(std::uint32_t id);
+    // `subject` selects the context in which the id is looked up.
+    Result<RegisteredSchema> fetch(std::uint32_t id, const std::string& subject);
+    Result<RegisteredSchema> fetchLatest(const std::string& subject);
 
 private:
     struct Reply {
@@ -30,11 +34,14 @@ private:
         std::string body;
     };
     Result<Reply> request(const std::string& path);
+    Result<JsonDocument> getFromCurrent(const std::string& path);
     Result<JsonDocument> get(const std::string& path);
+    Result<RegisteredSchema> withReferences(const JsonDocument& schema, std::string name);
+    const std::string& url() const { return urls_.front(); }
     Status addReferences(const JsonDocument& schema, std::set<std::string>& seen,
                          RegisteredSchema& out);
 
-    std::string url_;
+    std::vector<std::string> urls_;  // the one that answered last is first
     BrokerSettings settings_;
     std::function<bool()> isClosed_;
 };

@@ -1,7 +1,7 @@
 // Avro's binary encoding. Avro's C library is not used: it discards logical types, and its reader
 // limits neither recursion nor the sizes that a message claims.
 #include "engine/common/wire/little_endian.h"
-#include "engine/connectors/encoding/avro_schema.h"
+#include "engine/connectors/encoding/avro_resolution.h"
 #include "engine/connectors/encoding/json_output.h"
 
 #include <bit>
@@ -11,10 +11,16 @@ namespace {
 
 class AvroDecoder {
 public:
-    AvroDecoder(BytesView message, JsonOutput& out) : in_(message), out_(out) {}
+    AvroDecoder(BytesView message, const DecodingRules& rules, JsonOutput& out)
+        : in_(message), rules_(rules), out_(out)
+    {
+    }
     void readAll(const AvroType& type)
     {
-        read(type, true);
+        // Confluent's serializer omits the length of a value that is only bytes.
+        if (type.kind == AvroType::Kind::kBytes && !rules_.forCut)
+            return writeBytes(type, in_.rest());
+        read(type, true, rules_.namesRoot);
         if (ok() && !in_.rest().empty()) out_.fail("bytes follow the end of the Avro value");
     }
 
@@ -24,15 +30,17 @@ private:
         if (!in_.ok()) out_.fail("the Avro message is truncated");
         return out_.ok();
     }
+    bool addsMembers() const { return !rules_.isKey && !rules_.forCut; }
     std::int64_t takeLong();
     BytesView takeText() { return in_.takeBytes(static_cast<std::uint64_t>(takeLong())); }
-    void read(const AvroType& type, bool outermost = false);
+    void read(const AvroType& type, bool outermost = false, bool withName = false);
     void readInteger(const AvroType& type);
-    void readBytes(const AvroType& type);
+    void writeBytes(const AvroType& type, BytesView bytes);
     void readBlocks(const AvroType& type);
-    void readRecord(const AvroType& type, bool withAliases);
+    void readRecord(const AvroType& type, bool withAliases, bool withName);
 
     NumberReader in_;
+    const DecodingRules& rules_;
     JsonOutput& out_;
 };
 
@@ -49,7 +57,7 @@ std::int64_t AvroDecoder::takeLong()
     return 0;
 }
 
-void AvroDecoder::read(const AvroType& type, bool outermost)
+void AvroDecoder::read(const AvroType& type, bool outermost, bool withName)
 {
     using Kind = AvroType::Kind;
     switch (type.kind) {
@@ -68,15 +76,16 @@ void AvroDecoder::read(const AvroType& type, bool outermost)
         case Kind::kDouble:
             return out_.number(std::bit_cast<double>(in_.take<std::uint64_t>()));
         case Kind::kBytes:
+            return writeBytes(type, takeText());
         case Kind::kFixed:
-            return readBytes(type);
+            return writeBytes(type, in_.takeBytes(type.size));
         case Kind::kString:
             return out_.text(takeText());
         case Kind::kArray:
         case Kind::kMap:
             return readBlocks(type);
         case Kind::kRecord:
-            return readRecord(type, outermost);
+            return readRecord(type, outermost || addsMembers(), withName);
         case Kind::kEnum:
         case Kind::kUnion:
             break;
@@ -84,22 +93,22 @@ void AvroDecoder::read(const AvroType& type, bool outermost)
     const auto index = static_cast<std::uint64_t>(takeLong());
     if (index >= type.members.size()) return out_.fail("an Avro union or enum has no such index");
     const AvroType::Member& member = type.members[index];
-    type.kind == Kind::kEnum ? out_.text(member.name) : read(*member.type, outermost);
+    if (type.kind == Kind::kEnum) return out_.text(member.name);
+    read(*member.type, outermost, withName || (type.recordBranches > 1 && addsMembers()));
 }
 
 void AvroDecoder::readInteger(const AvroType& type)
 {
     const std::int64_t value = takeLong();
-    if (!type.time) return out_.number(value);
+    if (!type.time || (rules_.forCut && type.time->kind > LogicalTime::Kind::kLocal))
+        return out_.number(value);
     // Databases write such times for "infinity". As a number, it could be read in another unit.
     const std::optional<std::string> time = type.time->text(value);
     out_.text(time ? *time : "out of range: " + std::to_string(value));
 }
 
-void AvroDecoder::readBytes(const AvroType& type)
+void AvroDecoder::writeBytes(const AvroType& type, BytesView bytes)
 {
-    const BytesView bytes =
-        type.kind == AvroType::Kind::kFixed ? in_.takeBytes(type.size) : takeText();
     if (!ok()) return;
     if (type.isUuid && bytes.size() == 16)
         return out_.text(
@@ -125,17 +134,19 @@ void AvroDecoder::readBlocks(const AvroType& type)
 }
 
 // With aliases, a job that uses a field's earlier name still finds the field.
-void AvroDecoder::readRecord(const AvroType& type, bool withAliases)
+void AvroDecoder::readRecord(const AvroType& type, bool withAliases, bool withName)
 {
     out_.open('{');
+    if (withName && !type.hasNameField) out_.recordName(type.name);
     for (auto field = type.members.begin(); field != type.members.end() && ok(); ++field) {
         const NumberReader start = in_;
         for (std::size_t i = 0; i <= (withAliases ? field->aliases.size() : 0) && ok(); ++i) {
-            in_ = start;
+            in_ = field->constant ? NumberReader(*field->constant) : start;
             out_.name(i == 0 ? field->name : field->aliases[i - 1]);
             read(*field->type);
             out_.comma();
         }
+        if (field->constant) in_ = start;
     }
     out_.close('}');
 }
@@ -144,22 +155,38 @@ struct AvroReader final : MessageReader {
     Status read(BytesView message, std::size_t bytesMax, Bytes& json) override
     {
         JsonOutput out(json, bytesMax);
-        AvroDecoder(message, out).readAll(*root);
+        AvroDecoder(message, rules, out).readAll(*root);
         return out.status();
     }
+    std::string recordName() const override { return root->name; }
+    bool isResolved() const override { return resolved; }
 
+    DecodingRules rules;
     AvroSchema schema;
-    const AvroType* root = nullptr;
+    AvroSchema readerSchema;
+    AvroType* root = nullptr;
+    bool resolved = false;
 };
 
 }  // namespace
 
-Result<std::unique_ptr<MessageReader>> makeAvroReader(std::span<const SchemaText> schemas)
+Result<std::unique_ptr<MessageReader>> makeAvroReader(std::span<const SchemaText> schemas,
+                                                      const DecodingRules& rules)
 {
     auto reader = std::make_unique<AvroReader>();
     for (const SchemaText& schema : schemas) {
         FS_TRY(reader->root, reader->schema.add(schema.text));
     }
+    const AvroType* wanted = nullptr;
+    for (const SchemaText& schema : rules.readerSchema) {
+        FS_TRY(wanted, reader->readerSchema.add(schema.text).during("the reader schema"));
+    }
+    FS_CHECK(reader->root != nullptr);
+    if (wanted != nullptr) {
+        FS_TRY(reader->resolved, resolveAvro(*reader->root, *wanted));
+    }
+    reader->rules = rules;
+    reader->rules.readerSchema = {};
     return {std::move(reader)};
 }
 

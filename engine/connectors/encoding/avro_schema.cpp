@@ -28,14 +28,14 @@ void readLogicalType(const JsonDocument& json, AvroType& type)
 
 }  // namespace
 
-Result<const AvroType*> AvroSchema::add(BytesView text)
+Result<AvroType*> AvroSchema::add(BytesView text)
 {
     const std::optional<JsonDocument> json = JsonDocument::parse(text);
     if (!json) return Error{Errc::kInvalid, "it is not valid JSON, or is nested too deeply"};
     return parse(*json, "");
 }
 
-Result<const AvroType*> AvroSchema::parse(const JsonDocument& json, const std::string& space)
+Result<AvroType*> AvroSchema::parse(const JsonDocument& json, const std::string& space)
 {
     using Kind = AvroType::Kind;
     if (json.kind == JsonDocument::Kind::kArray) {
@@ -45,6 +45,7 @@ Result<const AvroType*> AvroSchema::parse(const JsonDocument& json, const std::s
             FS_TRY_STATUS(addMember(branch, space, type));
             if (type.members.back().type->kind == Kind::kUnion)
                 return Error{Errc::kInvalid, "a union contains another union"};
+            if (type.members.back().type->kind == Kind::kRecord) ++type.recordBranches;
         }
         return &type;
     }
@@ -69,7 +70,7 @@ Result<const AvroType*> AvroSchema::parse(const JsonDocument& json, const std::s
 
 Status AvroSchema::addMember(const JsonDocument& json, const std::string& space, AvroType& type)
 {
-    FS_TRY(const AvroType* const member, parse(json, space));
+    FS_TRY(AvroType* const member, parse(json, space));
     type.members.push_back({member});
     return {};
 }
@@ -83,12 +84,16 @@ Status AvroSchema::parseNamed(const JsonDocument& json, std::string space, AvroT
     const std::size_t dot = name.rfind('.');
     space = name.substr(0, dot == std::string::npos ? 0 : dot);
     byName_[name] = &type;
+    type.name = name;
+    for (const JsonDocument& alias : json["aliases"].items)
+        type.aliases.push_back(alias.text);
     if (type.kind == AvroType::Kind::kFixed) {
         const std::int64_t size = json["size"].integer().value_or(-1);
         type.size = static_cast<std::uint64_t>(size);
         return size >= 0 ? Status{} : Error{Errc::kInvalid, name + " has no valid size"};
     }
     if (type.kind == AvroType::Kind::kEnum) {
+        type.defaultSymbol = json["default"].text;
         for (const JsonDocument& symbol : json["symbols"].items)
             type.members.push_back({nullptr, symbol.text});
         return {};
@@ -99,9 +104,11 @@ Status AvroSchema::parseNamed(const JsonDocument& json, std::string space, AvroT
     for (const JsonDocument& field : json["fields"].items) {
         FS_TRY_STATUS(addMember(field["type"], space, type));
         type.members.back().name = field["name"].text;
+        if (!field["default"].name.empty()) type.members.back().defaultValue = field["default"];
         for (const JsonDocument& alias : field["aliases"].items)
             if (names.insert(alias.text).second) type.members.back().aliases.push_back(alias.text);
     }
+    type.hasNameField = names.contains(kRecordNameField);
     return {};
 }
 

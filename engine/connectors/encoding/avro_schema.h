@@ -28,14 +28,22 @@ struct AvroType {
     };
     // A field, a branch, a symbol, or the items of an array or map.
     struct Member {
-        const AvroType* type = nullptr;
+        AvroType* type = nullptr;
         std::string name = {};
         std::vector<std::string> aliases = {};
+        std::optional<JsonDocument> defaultValue = {};
+        // Of a field that only the reader's schema has: its default in the binary encoding.
+        std::optional<Bytes> constant = {};
     };
 
     Kind kind = Kind::kNull;
+    std::string name;  // with its namespace
+    std::vector<std::string> aliases;
     std::vector<Member> members;
-    std::uint64_t size = 0;  // of a fixed
+    std::string defaultSymbol;
+    bool hasNameField = false;       // a record with its own field kRecordNameField
+    std::size_t recordBranches = 0;  // of a union
+    std::uint64_t size = 0;          // of a fixed
     std::optional<LogicalTime> time;
     std::optional<std::int64_t> scale;  // of a decimal
     bool isUuid = false;
@@ -44,15 +52,15 @@ struct AvroType {
 class AvroSchema {
 public:
     // The type lives as long as this object, and may use the names of earlier calls. kInvalid.
-    Result<const AvroType*> add(BytesView text);
+    Result<AvroType*> add(BytesView text);
 
 private:
-    Result<const AvroType*> parse(const JsonDocument& json, const std::string& space);
+    Result<AvroType*> parse(const JsonDocument& json, const std::string& space);
     Status parseNamed(const JsonDocument& json, std::string space, AvroType& type);
     Status addMember(const JsonDocument& json, const std::string& space, AvroType& type);
 
     std::deque<AvroType> types_;
-    std::map<std::string, const AvroType*> byName_;
+    std::map<std::string, AvroType*> byName_;
 };
 
 }  // namespace foreshard

@@ -20,6 +20,8 @@ JsonDocument documentOf(simdjson::dom::element element)
         value.kind = JsonDocument::Kind::kObject;
         for (const auto& member : simdjson::dom::object(element))
             value.items.emplace_back(documentOf(member.value)).name = member.key;
+    } else if (!element.is_string()) {
+        value.literal = element.is_int64() ? value.text : simdjson::to_string(element);
     }
     return value;
 }

@@ -29,6 +29,7 @@ struct JsonDocument {
     std::string name;                 // of a member
     std::string text;                 // of a string or an integer
     std::vector<JsonDocument> items;  // or members
+    std::string literal;              // of a number, a boolean or null, as JSON
 };
 
 std::optional<std::int64_t> wholeInteger(BytesView text);

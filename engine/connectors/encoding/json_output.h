@@ -62,6 +62,12 @@ public:
         text(member);
         json_ += ':';
     }
+    void recordName(BytesView fullName)
+    {
+        name(kRecordNameField);
+        text(fullName);
+        comma();
+    }
     void literal(BytesView json) { json_ += json; }
     void text(BytesView value) { writeJsonText(value, json_); }
     template <class Number>

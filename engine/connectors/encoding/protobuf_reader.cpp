@@ -63,7 +63,7 @@ public:
           out_(out)
     {
     }
-    void write();
+    void write(bool withName = false);
 
 private:
     static constexpr int kSingle = -1;
@@ -81,10 +81,12 @@ private:
     JsonOutput& out_;
 };
 
-void ProtobufWriter::write()
+void ProtobufWriter::write(bool withName)
 {
     if (writeLogical() || writeUnwrapped()) return;
     out_.open('{');
+    if (withName && type_.FindFieldByName(kRecordNameField) == nullptr)
+        out_.recordName(type_.full_name());
     for (int i = 0; i < type_.field_count() && out_.ok(); ++i) {
         out_.name(type_.field(i)->name());
         writeField(type_.field(i));
@@ -228,10 +230,13 @@ struct ProtobufReader final : MessageReader {
         const std::unique_ptr<pb::Message> parsed(factory.GetPrototype(type)->New());
         if (!parsed->ParsePartialFromArray(message.data(), size))
             return Error{Errc::kCorrupt, kMalformedProto};
-        ProtobufWriter(*parsed, out).write();
+        ProtobufWriter(*parsed, out).write(namesRoot);
         return out.status();
     }
+    std::string recordName() const override { return {}; }
+    bool isResolved() const override { return false; }
 
+    bool namesRoot = false;
     pb::LogSilencer silencer;  // the library would also print each error
     ProtobufSchema schema;
     pb::DynamicMessageFactory factory;
@@ -239,9 +244,11 @@ struct ProtobufReader final : MessageReader {
 
 }  // namespace
 
-Result<std::unique_ptr<MessageReader>> makeProtobufReader(std::span<const SchemaText> schemas)
+Result<std::unique_ptr<MessageReader>> makeProtobufReader(std::span<const SchemaText> schemas,
+                                                          const DecodingRules& rules)
 {
     auto reader = std::make_unique<ProtobufReader>();
+    reader->namesRoot = rules.namesRoot;
     try {
         for (const SchemaText& schema : schemas)
             FS_TRY_STATUS(reader->schema.add(schema));

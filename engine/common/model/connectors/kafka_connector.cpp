@@ -25,7 +25,8 @@ Connector kafkaConnector()
                          "ssl.key.password",
                          "ssl.key.pem",
                          "ssl.keystore.password",
-                         "basic.auth.user.info"};
+                         "basic.auth.user.info",
+                         "bearer.auth.token"};
     connector.login = {"sasl.username", "sasl.password"};
     // The client ignores a login unless the protocol uses SASL.
     connector.login.defaults = {{"security.protocol", "sasl_ssl"}, {"sasl.mechanism", "PLAIN"}};

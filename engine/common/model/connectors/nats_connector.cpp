@@ -8,7 +8,8 @@ Connector natsConnector()
 {
     Connector connector = brokerConnector("NATS JetStream", "nats", "nats:");
     connector.sqlOrder = 3;
-    connector.secrets = {"auth.password", "auth.token", "basic.auth.user.info"};
+    connector.secrets = {"auth.password", "auth.token", "basic.auth.user.info",
+                         "bearer.auth.token"};
     connector.login = {"auth.user", "auth.password", "auth.token"};
 
     BrokerTraits& broker = connector.broker.emplace();

@@ -26,6 +26,7 @@ Connector brokerConnector(const char* title, const char* scheme, std::string_vie
                       {"refresh", "500"},
                       {"settings", "client.properties"},
                       {"registry", "http://127.0.0.1:8081"},
+                      {"reader-schema", "writer&registry=http://127.0.0.1:8081"},
                       {"replay", "false"},
                       {"partitioned-by", "id"},
                       {"partitioner", "crc32&partitioned-by=id"}};

@@ -29,7 +29,7 @@ Bytes mutated(Bytes text, BytesView alphabet, SplitMix64& random)
 // The JSON, or the error.
 std::string decode(decltype(makeAvroReader) make, const std::string& schema, BytesView message)
 {
-    const auto reader = make(std::vector<SchemaText>{{"schema", schema}});
+    const auto reader = make(std::vector<SchemaText>{{"schema", schema}}, {});
     if (!reader.ok()) return reader.error().message;
     Bytes json;
     const Status status = (*reader)->read(message, 4096, json);
