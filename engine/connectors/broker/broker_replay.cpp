@@ -187,6 +187,7 @@ Result<ParsedBatch> BrokerReplay::next()
         if (run.literal.empty()) FS_TRY_STATUS(await(run));
     ++next_;
     ParsedBatch out;
+    out.fromCut = true;
     Piece piece;
     std::span<const TimeDecision> decisions = trace.decisions;
     for (const InputRun& run : trace.runs) {

@@ -1,4 +1,5 @@
 # Typed rows of a source, and the stateless steps of a pipeline.
 fs_add_module(engine_pipeline_steps
     SOURCES selection.cpp step_chain.cpp cell_reader.cpp change_events.cpp source_rows.cpp
+        decoded_values.cpp
     DEPENDS fs_engine_pipeline_scalar fs_engine_format fs_engine_encoding)

@@ -8,6 +8,7 @@
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/cell_reader.h"
 #include "engine/query/pipeline/steps/change_events.h"
+#include "engine/query/pipeline/steps/decoded_values.h"
 
 namespace foreshard::sql {
 namespace {
@@ -78,6 +79,7 @@ struct SourceRows::Tables {
         RecordFormatKind format = RecordFormatKind::kCsv;
         Dialect dialect = {};
         CellReader cells = {};
+        bool hasRegistry = false;
     };
 
     StreamSchema schema;
@@ -111,6 +113,8 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
         std::vector<std::size_t> invalid;
         if (!column.type.isText())
             invalid = cells.read(from, records, texts.records, timeColumn == i, column);
+        // Only release 0.3.0 made cuts of such a source, and it rejected these values.
+        if (hasRegistry && !block.fromCut) readDecodedValues(from, invalid, column);
         if (column.type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
             invalid = checkJsonTexts(from);
         for (const std::size_t row : invalid)
@@ -168,6 +172,7 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
     for (std::size_t i = 0; i < plan.sources.size(); ++i) {
         FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, i)));
         Tables::Table table{plan.sources[i], uri.format};
+        table.hasRegistry = usesSchemaRegistry(sourceText(schema, i));
         FS_TRY(table.dialect, dialectOf(schema, i));
         FS_TRY(table.cells, CellReader::of(table.dialect));
         if (table.envelope == Envelope::kDebezium && !table.isJson())
