@@ -1,3 +1,4 @@
+#include "engine/connectors/format/utf8.h"
 #include "engine/query/lookup/keyed_rows.h"
 #include "engine/query/lookup/table_kinds.h"
 #include "engine/query/pipeline/scalar/json_view.h"
@@ -9,21 +10,30 @@
 namespace foreshard::sql {
 namespace {
 
-KeyedRows keySetOf(const LookupStep& step)
+// Rows of `fields`, followed by the key as it was asked for. The database may spell it differently.
+KeyedRows rowsByAskedKey(Fields fields, const LookupStep& step)
 {
-    Fields fields;
-    for (const std::size_t i : step.keyColumns)
+    ColumnList key;
+    for (const std::size_t i : step.keyColumns) {
+        key.push_back(fields.size());
         fields.push_back(step.columns[i]);
-    return {fields, allColumns(fields.size())};
+    }
+    return {fields, std::move(key)};
 }
 
-// Empty if the key has a NULL.
+// Empty if the key cannot match: it has a NULL, or bytes that are not text in a database.
 std::string keyAsJson(const RowBatch& keys, std::size_t row)
 {
     std::string text = "[";
     for (const Column& column : keys.columns) {
         if (column.isNullAt(row)) return {};
-        json::appendValue(text += text.size() > 1 ? "," : "", Operand::of(column), row);
+        Operand value = Operand::of(column);
+        if (column.type.isText()) {
+            const BytesView bytes = column.texts[row];
+            if (!isUtf8(bytes) || bytes.find('\0') != BytesView::npos) return {};
+            value.type = {TypeKind::kText};
+        }
+        json::appendValue(text += text.size() > 1 ? "," : "", value, row);
     }
     return text + "]";
 }
@@ -36,8 +46,8 @@ public:
           step_(step),
           limits_(limits),
           clock_(std::move(clock)),
-          asked_(keySetOf(step)),
-          rows_(step.columns, step.keyColumns)
+          asked_(rowsByAskedKey({}, step)),
+          rows_(rowsByAskedKey(step.columns, step))
     {
     }
 
@@ -46,7 +56,7 @@ public:
         const std::lock_guard lock(mutex_);
         dropIfExpiredOrFull();
         FS_TRY_STATUS(keys.size() == 0 ? fetch(keys, {}, context) : fetchUnknown(keys, context));
-        return rows_.find(keys, context);
+        return rows_.find(keys, context, step_.columns.size());
     }
 
 private:
@@ -83,18 +93,19 @@ private:
         for (const std::uint32_t row : wanted)
             appendListed(list, keyAsJson(keys, row));
         RowBatch found(step_.columns);
-        FS_TRY_STATUS(database_->select("[" + list + "]", [&](std::span<const BytesView> texts) {
+        std::vector<std::uint32_t> matched;
+        const auto take = [&](std::size_t key, std::span<const BytesView> texts) {
+            if (key >= wanted.size()) return;
+            matched.push_back(wanted[key]);
             appendLookupRow(found, step_, texts, context);
-        }));
+        };
+        FS_TRY_STATUS(database_->select("[" + list + "]", take));
         if (found.size() > DatabaseRows::kRowsMax)
             return Error{
                 Errc::kInvalid,
                 "one batch of keys matches over a million rows: join on a more selective key"};
-        // A database that ignores case also returns rows of other keys, which would be cached
-        // twice.
-        KeyedRows requested = keySetOf(step_);
-        requested.add(keys, wanted);
-        rows_.add(found, requested.matchedKeys(lookupKeysOf(found, step_.keyColumns)));
+        std::ranges::move(keys.select(matched).columns, std::back_inserter(found.columns));
+        rows_.add(found, allRows(found.size()));
         asked_.add(keys, wanted);
         return {};
     }

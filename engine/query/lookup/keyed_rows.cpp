@@ -123,10 +123,12 @@ KeyedRows::Pairs KeyedRows::match(const RowBatch& keys) const
     return pairs;
 }
 
-LookupTable::Matches KeyedRows::find(const RowBatch& keys, ValueContext& context) const
+LookupTable::Matches KeyedRows::find(const RowBatch& keys, ValueContext& context,
+                                     std::size_t columnsMax) const
 {
     Pairs pairs = match(keys);
     LookupTable::Matches matches{std::move(pairs.keys), rows_.select(pairs.rows).columns};
+    matches.columns.resize(std::min(columnsMax, matches.columns.size()));
     for (Column& column : matches.columns)
         keepTexts(column, context);
     return matches;

@@ -21,7 +21,9 @@ public:
     void add(const RowBatch& from, RowList rows);
 
     // A key with a NULL matches nothing. Texts are copied into `context`.
-    LookupTable::Matches find(const RowBatch& keys, ValueContext& context) const;
+    // Returns the first `columnsMax` columns.
+    LookupTable::Matches find(const RowBatch& keys, ValueContext& context,
+                              std::size_t columnsMax = SIZE_MAX) const;
     // Only Matches::rows.
     std::vector<std::uint32_t> matchedKeys(const RowBatch& keys) const { return match(keys).keys; }
 

@@ -52,7 +52,7 @@ private:
                     values[i] = plainDecimal(number);
                 texts[i] = values[i];
             }
-            take(texts);
+            take(static_cast<std::size_t>(rows.integer(0)), texts);
         });
     }
 
@@ -78,20 +78,32 @@ private:
         return "strftime('%Y-%m-%dT%H:%M:%fZ', " + name + ", 'auto')";
     }
 
+    // IN scans a table without an index only once. The join then pairs the few rows with their
+    // keys, by the same affinity and collation.
     std::string query() const
     {
-        std::string selected = "1";
+        std::string selected;
         for (const Field& field : step_.columns)
             appendListed(selected, "t." + quotedIdentifier(field.name));
         std::string columns = step_.keyColumns.empty() ? "1" : "";
         std::string keys = columns;
+        std::string equal = "true";
         for (std::size_t i = 0; i < step_.keyColumns.size(); ++i) {
-            appendListed(columns, comparable(step_.columns[step_.keyColumns[i]]));
-            appendListed(keys, "k.value ->> " + std::to_string(i));
+            const std::string column = comparable(step_.columns[step_.keyColumns[i]]);
+            const std::string key = "k.value ->> " + std::to_string(i);
+            const std::string name = "foreshard_key_" + std::to_string(i);
+            appendListed(columns, column);
+            appendListed(keys, key);
+            appendListed(selected, column);
+            selected.append(" AS ").append(name);
+            equal.append(" AND m.").append(name).append(" = ").append(key);
         }
-        return "SELECT " + selected + " FROM " + quotedIdentifier(address_.table) + " t WHERE ("
-               + columns + ") IN (SELECT " + keys + " FROM json_each(?) k) LIMIT "
-               + std::to_string(kRowsMax + 1);
+        const std::string limit = " LIMIT " + std::to_string(kRowsMax + 1);
+        return "WITH foreshard_matches AS MATERIALIZED (SELECT "
+               + (selected.empty() ? "1" : selected) + " FROM " + quotedIdentifier(address_.table)
+               + " t WHERE (" + columns + ") IN (SELECT " + keys + " FROM json_each(?1) k)" + limit
+               + ") SELECT k.key, m.* FROM json_each(?1) k CROSS JOIN foreshard_matches m ON "
+               + equal + limit;
     }
 
     LookupAddress address_;

@@ -8,14 +8,15 @@ namespace foreshard::sql {
 // A table in a database. One thread at a time; it connects when it needs to.
 class DatabaseRows {
 public:
-    using TakeRow = std::function<void(std::span<const BytesView>)>;
+    using TakeRow = std::function<void(std::size_t key, std::span<const BytesView>)>;
     // Of one query.
     static constexpr std::size_t kKeysMax = 1000;
     static constexpr std::size_t kRowsMax = 1'000'000;
 
     virtual ~DatabaseRows() = default;
-    // `keys` is a JSON array with an array for each key. Passes on the LookupStep::columns of each
-    // matching row, and stops one row after kRowsMax.
+    // `keys` is a JSON array with an array of scalars for each key. The database decides what is
+    // equal. Passes on the position of the key and the LookupStep::columns for each match, and
+    // stops one match after kRowsMax.
     virtual Status select(const std::string& keys, const TakeRow& take) = 0;
 };
 

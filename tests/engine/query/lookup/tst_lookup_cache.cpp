@@ -10,7 +10,7 @@ namespace {
 
 using Queries = std::vector<std::string>;
 
-// Answers every query with the row of key 1.
+// Has rows only for key 1, which the tests ask for first.
 struct ScriptedRows final : DatabaseRows {
     Queries queries;
     std::size_t copies = 1;
@@ -20,8 +20,8 @@ struct ScriptedRows final : DatabaseRows {
     {
         if (down) return Error{Errc::kUnavailable, "down"};
         queries.push_back(keys);
-        for (std::size_t i = 0; i < copies; ++i)
-            take(std::array<BytesView, 2>{"1", "one"});
+        for (std::size_t i = 0; i < copies && keys.starts_with("[[1]"); ++i)
+            take(0, std::array<BytesView, 2>{"1", "one"});
         return {};
     }
 };
