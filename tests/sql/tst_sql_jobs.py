@@ -133,6 +133,47 @@ class SqlJobs(JobTest):
         self.assertIn(SUMS, self.read("data/roster"))
         self.assertNotIn("sesame", self.read("data/roster"))
 
+    def init_with_unused_table(self, options, data, code):
+        self.append(f"{data}.sql", f"CREATE TABLE u (k TEXT) WITH ({options}); {TABLE}{SUMS}")
+        return self.call("cluster", "init", "--data", data, "--address", "127.0.0.1:7001",
+                         "--checkpoints", f"dir:{self.folder}/{data}.checkpoints",
+                         "--sql", f"{data}.sql", code=code).stderr
+
+    def test_a_cluster_accepts_addresses_without_a_password(self):
+        for number, options in enumerate((
+                "url = 'postgresql://ann@localhost:1/d'", "url = 'jdbc:postgresql://ann@[::1]:1/d'",
+                "url = 'postgres://localhost:1/d?user=ann@shop'", "url = 'host=::1 user=ann@shop'",
+                "url = 'postgres://ann:${P}@localhost/d'", "url = 'user=ann password=${P}'",
+                "'properties.sasl.oauthbearer.token.endpoint.url' = 'https://localhost:1/token'")):
+            with self.subTest(options):
+                self.init_with_unused_table(options, f"data{number}", 0)
+
+    def test_a_cluster_refuses_a_password_in_an_address(self):
+        for number, options in enumerate((
+                "url = 'postgres://ann:sesame@localhost/d'", "url = 'nats://sesame@localhost'",
+                "url = 'postgres://ann:sesame@${HOST}/d'", "url = 'host=${H} password = sesame'",
+                "uri = 'nats:localhost/S?auth.token=sesame'", "password 'sesame' user = 'ann'",
+                "'properties.bearer.auth.token' = 'sesame'")):
+            with self.subTest(options):
+                said = self.init_with_unused_table(options, f"data{number}", 2)
+                self.assertIn("${NAME}", said)
+                self.assertNotIn("sesame", said)
+
+    def test_an_error_in_the_options_shows_no_password(self):
+        for options in ("password 'sesame'", "password sesame", "pasword 'sesame'",
+                        "password: 'sesame'", "password:sesame", "'password=sesame'",
+                        "password'sesame'", "password = 'a' 'sesame'", "password = a,sesame",
+                        "password = 'it'sesame''", "password == 'sesame'", 'password "sesame"',
+                        "password 1sesame", "url 'postgres://ann:sesame@localhost/d'",
+                        "user = 'ann, password = 'sesame', table = t'",
+                        "connector = 'postgres://ann:sesame@localhost/d'",
+                        "'properties.sasl.password' 'sesame'"):
+            with self.subTest(options):
+                query = f"{TABLE} CREATE TABLE o WITH ({options}); INSERT INTO o SELECT k FROM t"
+                said = self.call("explain", "--query", query, code=2).stderr
+                self.assertRegex(said, r":\d+:\d+: ")
+                self.assertNotIn("sesame", said.lower())
+
 
 class Flags(JobTest):
     def test_a_job_of_flags_is_explained_as_one_stage(self):

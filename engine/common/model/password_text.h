@@ -6,6 +6,14 @@
 
 namespace foreshard {
 
+// For the name of an option, in lower case.
+inline bool mentionsSecret(std::string_view name)
+{
+    for (const char* part : {"pass", "pwd", "secret", "token", "user.info", "key.pem"})
+        if (name.find(part) != std::string_view::npos) return true;
+    return false;
+}
+
 // True for "password=", "Pwd :" and the like, and for "USER:PASSWORD@HOST".
 inline bool mayContainPassword(std::string_view text)
 {

@@ -1,5 +1,6 @@
 #include "engine/query/sql/syntax.h"
 
+#include "engine/common/model/password_text.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/sql/dialect.h"
 #include "engine/query/sql/supported_syntax.h"
@@ -42,6 +43,28 @@ void quoteNewKeywords(Tokens& tokens)
             if (token.is(word) && at != std::string::npos && (at == 0 || token.sql[at - 1] != '"'))
                 token.sql.replace(at, token.text.size(), inQuotes(word, '"'));
     }
+}
+
+// A misplaced quote can turn a password into any kind of token. So outside of queries, no string is
+// shown, and nothing after a string or the name of a secret option.
+bool mayBeSecret(const Tokens& tokens, std::size_t index)
+{
+    const Token& token = tokens[index];
+    if (token.kind == Token::Kind::kEnd || token.is(",") || token.is(")")) return false;
+    if (token.depth == 0 && (token.is("select") || token.is("create") || token.is("insert")))
+        return false;
+    bool secret = false;
+    for (std::size_t i = 0; i <= index; ++i) {
+        if (tokens[i].is("select") && !secret) return mayContainPassword(token.text);
+        const std::string name = lowerCase(tokens[i].text);
+        const bool isColumn = tokens[i + 1].is("text") || tokens[i + 1].is("string")
+                              || tokens[i + 1].is("varchar") || tokens[i + 1].is("bigint");
+        const bool isOption = (tokens[i].depth > 0 || tokens[0].is("set")) && !isColumn;
+        secret = secret || tokens[i].kind == Token::Kind::kString || mayContainPassword(name)
+                 || name == "password"
+                 || (isOption && (mentionsSecret(name) || name == "url" || name == "uri"));
+    }
+    return secret;
 }
 
 class StatementParser {
@@ -111,6 +134,9 @@ private:
         const Token& token = tokens_[index];
         if (message.starts_with("memory exhausted"))
             return tooLargeAt(token.at, "the statement", kSyntaxDepthMax, "levels of nesting");
+        if (mayBeSecret(tokens_, index))
+            return invalidAt(token.at, "syntax error at text that may contain a password")
+                .withAdvice("check the quotes and commas, and write each option as name = 'value'");
         if (!message.starts_with("syntax error")) return invalidAt(token.at, message);
         return invalidAt(token.at,
                          "syntax error at "
@@ -129,6 +155,7 @@ private:
         const Token& before = tokens_[index > 0 ? index - 1 : 0];
         if (before.is(",") && (token.is("from") || token.is(")")))
             return "remove the comma before it";
+        if (index > 0 && mayBeSecret(tokens_, index - 1)) return "check the commas and parentheses";
         // A misspelled keyword often parses as an alias, so that the next token fails.
         for (const Token* word : {&before, &token}) {
             const std::string near = nearestName(word->text, sqlKeywords());

@@ -1,6 +1,7 @@
 #include "engine/query/sql/table_definition.h"
 
 #include "engine/common/model/connectors/registry.h"
+#include "engine/common/model/password_text.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
@@ -60,8 +61,13 @@ bool TableDefinition::isDatabase() const
 Status TableDefinition::addOption(const Syntax& option)
 {
     const std::string name = lowerCase(option["defname"].text);
-    if (option["arg"].type != "String")
-        return invalidAt(option.at, "option '" + name + "' has no value: add = 'value'");
+    const bool hasValue = option["arg"].type == "String";
+    // After a typing mistake, the name may be a part of a password.
+    const auto isSecret = [](const auto& other) { return mentionsSecret(other.first); };
+    if (mayContainPassword(name)
+        || (!hasValue && (mentionsSecret(name) || std::ranges::any_of(table_.options, isSecret))))
+        return invalidAt(option.at, "an option has no value: write it as name = 'value'");
+    if (!hasValue) return invalidAt(option.at, "option '" + name + "' has no value: add = 'value'");
     if (table_.options.emplace(name, option["arg"].text).second) return {};
     return invalidAt(option.at, "option '" + name + "' is given twice: remove one");
 }

@@ -1,6 +1,7 @@
 #include "engine/common/model/connectors/table_option_reader.h"
 
 #include "engine/common/base/hex.h"
+#include "engine/common/model/password_text.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>
@@ -78,8 +79,9 @@ std::string TableOptionReader::choose(const std::string& name, const Names& choi
     if (value.empty())
         fail("the option '" + canonicalOption(name) + "' is missing: " + adviceOn("", choices));
     else if (std::ranges::count(choices, value) == 0)
-        fail(canonicalOption(name) + " '" + printable(value) + "' is not supported for this "
-             + connectorRoleName(role_) + ": " + adviceOn(value, choices));
+        fail(canonicalOption(name) + " '" + (mayContainPassword(value) ? "***" : printable(value))
+             + "' is not supported for this " + connectorRoleName(role_) + ": "
+             + adviceOn(value, choices));
     return value;
 }
 

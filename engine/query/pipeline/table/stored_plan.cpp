@@ -15,7 +15,8 @@ constexpr char kHiddenValue[] = "***";
 
 struct WrittenOption {
     std::string name;
-    std::string_view value;  // one word of it
+    std::string_view value;       // one word of it
+    bool hasValueInName = false;  // after a missing =
 };
 
 struct SplitStatements {
@@ -35,12 +36,16 @@ SplitStatements splitOptions(std::string_view text)
         if (!inTable || word != "with" || i + 1 == words.size() || words[i + 1] != "(") continue;
         std::string name;
         bool inValue = false;
+        bool mistyped = false;
         for (i += 2; i < words.size() && words[i] != ")"; ++i) {
             if (words[i] == ",") name.clear();
+            if (!inValue && words[i] != "=" && !name.empty() && words[i] != "."
+                && !name.ends_with('.'))
+                mistyped = true;
             if (words[i] == "," || words[i] == "=")
                 inValue = words[i] == "=";
             else if (inValue)
-                split.options.push_back({name, words[i]});
+                split.options.push_back({name, words[i], mistyped || mayContainPassword(name)});
             else
                 name += lowerCaseWord(unquotedWord(words[i]));
         }
@@ -48,12 +53,51 @@ SplitStatements splitOptions(std::string_view text)
     return split;
 }
 
-bool mentionsSecret(std::string_view text)
+// Not an option that only says where a secret is, or how to get one.
+bool holdsSecret(std::string_view name)
 {
-    static constexpr const char* kParts[] = {"pass",  "pwd",       "secret",
-                                             "token", "user.info", "key.pem"};
-    return std::ranges::any_of(
-        kParts, [text](const char* part) { return text.find(part) != std::string_view::npos; });
+    for (const char* ending : {"file", ".location", ".url"})
+        if (name.ends_with(ending)) return false;
+    return mentionsSecret(name);
+}
+
+// Whether the value at the start of `text` is neither empty nor from the environment.
+bool isLiteralValue(std::string_view text)
+{
+    text.remove_prefix(std::min(text.size(), text.find_first_not_of(" '\"")));
+    text = text.substr(0, text.find_first_of(" &"));
+    return !text.empty() && text.find("${") == std::string_view::npos;
+}
+
+bool hasSecretParameter(std::string_view value)
+{
+    for (const std::string_view name :
+         {"password", "passwd", "pass", "pwd", "secret", "token", "user.info"}) {
+        for (auto at = value.find(name); at != std::string_view::npos;
+             at = value.find(name, at + 1)) {
+            const std::size_t sign = value.find_first_not_of(' ', at + name.size());
+            if (sign == std::string_view::npos) break;
+            const bool assigns =
+                value[sign] == '=' || (value[sign] == ':' && name.starts_with('p'));
+            if (assigns && isLiteralValue(value.substr(sign + 1))) return true;
+        }
+    }
+    return false;
+}
+
+// USER:PASSWORD@HOST. Except for PostgreSQL, a single word before the @ is a token.
+bool hasSecretLogin(std::string_view value)
+{
+    constexpr auto kNone = std::string_view::npos;
+    const std::size_t equals = value.find('=');
+    if (value.find('?') < equals && equals != kNone) value = value.substr(0, value.find('?'));
+    const std::size_t slashes = value.find("://");
+    if (slashes == kNone && value.find("user=") != kNone) return false;  // libpq's NAME=VALUE form
+    const std::size_t at = value.rfind('@');
+    const bool isPostgres = slashes != kNone && value.find("postgres") < slashes;
+    const std::size_t colon = value.rfind(':', at);
+    if (at == kNone || colon == kNone || (isPostgres && colon == slashes)) return false;
+    return value.substr(colon, at - colon).find("${") == kNone;
 }
 
 bool mustBeHidden(const std::string& name, const std::string& value)
@@ -123,7 +167,7 @@ Plan redactedPlan(Plan plan)
     const std::string bare = withoutComments(plan.text);
     plan.text.clear();
     const char* copied = bare.data();
-    for (const auto& [name, value] : splitOptions(bare).options) {
+    for (const auto& [name, value, hasValueInName] : splitOptions(bare).options) {
         if (!mustBeHidden(name, unquotedWord(value))) continue;
         plan.text.append(copied, value.data()).append(quotedWord(kHiddenValue, '\''));
         copied = value.data() + value.size();
@@ -134,10 +178,14 @@ Plan redactedPlan(Plan plan)
 
 std::string optionWithPassword(const std::string& text)
 {
-    for (const auto& [name, word] : splitOptions(text).options) {
-        const std::string value = unquotedWord(word);
-        if (!mustBeHidden(name, value) || value.find("${") != std::string::npos) continue;
-        if (mentionsSecret(name) || mayContainPassword(value)) return name;
+    for (const auto& [name, word, hasValueInName] : splitOptions(text).options) {
+        if (!mustBeHidden(name, unquotedWord(word))) continue;
+        std::string value = unquotedWord(word);
+        for (char& c : value)
+            c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        if ((holdsSecret(name) && value.find("${") == std::string::npos)
+            || hasSecretParameter(value) || hasSecretLogin(value))
+            return hasValueInName ? kHiddenValue : name;
     }
     return {};
 }
