@@ -168,6 +168,7 @@ class Kubernetes(ElasticTest):
         self.assertEqual(len(paths), 2)
         for pod, enrolling in [(pod, enroll(pod)) for pod in self.machines]:
             self.assertEqual(enrolling.wait(120), 0)
+            self.host.run("chmod", "-R", "g+rw", pod.data)  # the kubelet applies fsGroup again
             self.assertEqual(enroll(pod).wait(60), 0)  # a restarted pod
             pod.start("--metrics", pod.host.at("metrics"))
             self.wait_for(lambda: all(answers(pod, path) for path in paths))
