@@ -47,10 +47,10 @@ private Q_SLOTS:
         CoordinatorRig rig;
         const Agent& agent = rig.machines.at('d').machine.agent();
         QCOMPARE(agent.whyNotReady(), "");
-        rig.script.brokerless = {'d'};
+        rig.brokerless = {'d'};
         rig.world.runFor(2s);
         QVERIFY(agent.whyNotReady().ends_with("is starting or failing."));
-        rig.script.brokerless.clear();
+        rig.brokerless.clear();
         rig.world.runFor(2s);
         QCOMPARE(agent.whyNotReady(), "");
     }
@@ -60,8 +60,8 @@ private Q_SLOTS:
         CoordinatorRig rig;
         rig.crash('d');
         rig.world.runFor(3s);
-        rig.script.crashing = {'d'};
-        rig.start('d');
+        rig.crashing = {'d'};
+        rig.boot('d');
         const Agent& agent = rig.machines.at('d').machine.agent();
         for (int step = 0; step < 400; ++step) {
             QVERIFY(!agent.whyNotReady().empty());
@@ -76,7 +76,7 @@ private Q_SLOTS:
         QVERIFY(rig.ask({.body = DrainCommand{rig.machines.at('d').self.node}}).ok);
         rig.world.runFor(3s);
         rig.crash('d');
-        rig.start('d');
+        rig.boot('d');
         rig.world.runFor(Agent::kShareWait + 5s);
         QVERIFY(rig.machines.at('d').running.empty());
         QCOMPARE(rig.machines.at('d').machine.agent().whyNotReady(), "");
