@@ -1,5 +1,6 @@
 fs_add_module(app_partition
-    SOURCES folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
+    SOURCES broker_watch.cpp
+        folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
     DEPENDS fs_app_machine fs_engine_broker_logs fs_engine_partition_coordinator
         fs_partition_log fs_engine_partition_shuffle)

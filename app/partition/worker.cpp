@@ -1,6 +1,7 @@
 #include "app/partition/worker.h"
 
 #include "app/host/partition_hooks.h"
+#include "app/partition/broker_watch.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/urgent_checkpoints.h"
 #include "app/partition/worker_advice.h"
@@ -77,7 +78,9 @@ private:
         FS_TRY(EngineHostOptions options, partitionOptions(words, here.roster, partition_));
         options.control.log = machine_.log;
         options.edge.doors->onTracesAtRisk = [this] { checkpoints_.request(); };
+        watch_ = std::make_unique<BrokerWatch>(options.edge, machine_.log);
         FS_TRY_STATUS(restore(options, here.roster));
+        watch_->measureNow();
         hooks_.stream = partitionStream(here.roster.cluster, partition_);
         hooks_.wrapNetwork = [this](Network& inner) {
             return std::make_unique<RelayNetwork>(inner,
@@ -101,6 +104,7 @@ private:
             if (!log_) {
                 FS_TRY(PartitionLogOptions log, partitionLogOptions(disk_, options));
                 log.epoch = epoch_.value;
+                log.budget = options.edge.budget;
                 log.onLostInput = std::bind_front(&PartitionWorker::noteLoss, this);
                 log_.emplace(disk_, random_, *options.edge.logs, std::move(log));
             }
@@ -211,6 +215,7 @@ private:
     PosixDisk disk_;
     SystemRandom random_;
     std::optional<PartitionLog> log_;
+    std::unique_ptr<BrokerWatch> watch_;
     PartitionHooks hooks_;
     UrgentCheckpoints checkpoints_;
     std::atomic<std::uint64_t> lostRecords_{0};

@@ -16,6 +16,14 @@ struct LogExtent {
     std::uint64_t end = 0;    // of the next append
 };
 
+// What a broker tells about a log's storage. Sizes are those of one replica; 0: unknown or none.
+struct LogStorage {
+    std::uint32_t replicas = 0;
+    std::uint64_t logBytesMax = 0;
+    std::uint64_t quotaBytes = 0;  // for all streams together, including those of other programs
+    std::uint64_t usedBytes = 0;   // of that quota
+};
+
 // One thread at a time uses a handle, and its calls block for a few seconds at most. A strand uses
 // workLater(). kNotFound: the log was never created, or was deleted.
 class BrokerLog {
@@ -37,6 +45,7 @@ public:
                                                  Nanos wait) = 0;
     // Covers every append that has succeeded.
     virtual Result<LogExtent> extent() = 0;
+    virtual Result<LogStorage> storage() { return LogStorage{}; }
     // Allows the broker to drop messages. A log may trim in the background, and then reports a
     // failure to a later call.
     virtual Status trim(std::uint64_t before) = 0;
@@ -71,6 +80,8 @@ public:
     virtual std::unique_ptr<BrokerLog> open(const std::string& name) = 0;
     // For people, without credentials.
     virtual std::string describe() const = 0;
+    // How many appends of this process the broker has refused for lack of space.
+    virtual std::uint64_t refusedAppends() const { return 0; }
 };
 
 }  // namespace foreshard

@@ -34,6 +34,16 @@ bool shufflesRecords(const StreamSchema& schema, std::uint32_t partitions)
            && !partitionedKeyPart(schema, partitions);
 }
 
+std::size_t countShuffles(const StreamSchema& schema, std::uint32_t partitions)
+{
+    const auto plan = sql::planOf(schema);
+    if (!plan.ok() || !*plan) return shufflesRecords(schema, partitions) ? 1 : 0;
+    std::size_t count = 0;
+    for (const sql::Stage& stage : (*plan)->stages)
+        count += stage.shuffle ? 1U : 0U;
+    return count;
+}
+
 Result<PartitionedJob> partitionJob(StreamSchema schema, std::uint32_t partitions)
 {
     FS_TRY(const auto whole, sql::planOf(schema));

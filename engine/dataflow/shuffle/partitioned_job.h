@@ -14,6 +14,9 @@ struct PartitionedJob {
 // and EdgeOptions::logs. kUnsupported names what cannot run in several partitions.
 Result<PartitionedJob> partitionJob(StreamSchema schema, std::uint32_t partitions);
 
+// How many inboxes each partition has. REQUIRES: `schema` is from partitionJob().
+std::size_t countShuffles(const StreamSchema& schema, std::uint32_t partitions);
+
 // Whether this is a job made of flags whose input is not partitioned by its key.
 bool shufflesRecords(const StreamSchema& schema, std::uint32_t partitions);
 

@@ -1,7 +1,9 @@
 #include "engine/cluster/partition/log/log_summary.h"
 
+#include "engine/common/wire/envelope.h"
 #include "engine/common/wire/varint.h"
 #include "engine/storage/box/box_store.h"
+#include "engine/storage/control_log/control_reader.h"
 #include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
@@ -151,6 +153,24 @@ void Summary::expire(const FrameNumbers& floors, std::uint64_t bytes, Nanos age)
     // The messages of the newest snapshot name the previous one as their anchor.
     while (marks.size() > 2 && expired(marks[1]) && suffices(marks[1], floors))
         marks.erase(marks.begin());
+}
+
+void Summary::forgetBefore(std::uint64_t position)
+{
+    while (marks.size() > 1 && marks.front().cursor.position < position)
+        marks.erase(marks.begin());
+}
+
+Result<ControlState> controlStateOf(BytesView journal)
+{
+    ControlReader reader(DataDirectory::names().controlLog());
+    for (std::uint64_t position = 0; position < journal.size();) {
+        const Result<EnvelopeView> envelope = openEnvelope(journal.substr(position));
+        if (!envelope.ok()) return invalid("a control log entry");
+        FS_TRY_STATUS(reader.take({1, position}, journal.substr(position, envelope->size)));
+        position += envelope->size;
+    }
+    return reader.state();
 }
 
 Bytes encodeSummary(const Summary& summary)

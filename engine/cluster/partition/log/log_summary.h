@@ -59,8 +59,12 @@ struct Summary {
     void addMark(const Cursor& cursor, WallMillis now);
     // Drops the marks that are beyond either limit (0: none) and that recovery does not need.
     void expire(const FrameNumbers& floors, std::uint64_t bytes, Nanos age);
+    // Drops the marks that the log no longer has, except the newest.
+    void forgetBefore(std::uint64_t position);
 };
 
+// Of Summary::control.
+Result<ControlState> controlStateOf(BytesView journal);
 Bytes encodeSummary(const Summary& summary);
 Result<Summary> decodeSummary(BytesView bytes);
 

@@ -2,6 +2,7 @@
 // The durable state of one partition in its broker log (docs/internals/partitions.md). Nothing here
 // sleeps or takes a lock, so the simulation runs the same code.
 #include "engine/common/base/log.h"
+#include "engine/common/env/broker_budget.h"
 #include "engine/common/env/broker_log.h"
 #include "engine/connectors/source/source_doors.h"
 #include "engine/dataflow/edge/box_replica.h"
@@ -19,6 +20,7 @@ struct PartitionLogOptions {
     SourceDoors doors;
     std::uint64_t retainBytes = 0;  // as in BoxStore::Options; both 0: a bounded default
     Nanos retainAge{};
+    std::shared_ptr<const BrokerBudget> budget = std::make_shared<BrokerBudget>();
     std::uint32_t keepCheckpoints = 0;  // these two as in ControlOptions
     std::uint64_t logSnapshotBytesMin = SingleControlLog::kSnapshotBytesMin;
     std::uint64_t snapshotBytes = 1U << 20U;  // of the log between snapshots; small in simulations

@@ -1,9 +1,7 @@
 #include "engine/cluster/partition/log/partition_restore.h"
 
-#include "engine/common/wire/envelope.h"
 #include "engine/connectors/source/source_file.h"
 #include "engine/storage/box/box_segments.h"
-#include "engine/storage/control_log/control_reader.h"
 
 #include <algorithm>
 
@@ -12,18 +10,6 @@ namespace {
 
 constexpr std::uint32_t kClaimMagic = 0x4F505346;  // "FSPO"
 constexpr const char* kClaimFile = "partition.owner";
-
-Result<ControlState> controlStateOf(BytesView journal)
-{
-    ControlReader reader(DataDirectory::names().controlLog());
-    for (std::uint64_t position = 0; position < journal.size();) {
-        const Result<EnvelopeView> envelope = openEnvelope(journal.substr(position));
-        if (!envelope.ok()) return invalid("a control log entry");
-        FS_TRY_STATUS(reader.take({1, position}, journal.substr(position, envelope->size)));
-        position += envelope->size;
-    }
-    return reader.state();
-}
 
 Status removeFiles(Disk& disk, const DataDirectory& folder)
 {
@@ -121,8 +107,7 @@ Status PartitionRestore::prepareBoxes()
     Disk& disk = context_.disk;
     const DataDirectory& data = context_.data;
     // An operator or the broker may have deleted history.
-    while (summary_.marks.size() > 1 && summary_.marks.front().cursor.position < extent_->first)
-        summary_.marks.erase(summary_.marks.begin());
+    summary_.forgetBefore(extent_->first);
     FS_TRY(const ControlState state, controlStateOf(summary_.control));
     FS_TRY_STATUS(disk.createDirectories(data.path()));
     if (disk.open(data.seal(), OpenMode::kRead).ok()) {

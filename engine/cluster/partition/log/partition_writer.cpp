@@ -17,6 +17,15 @@ constexpr std::uint64_t kSnapshotMessages = 256;
 constexpr WallMillis kSnapshotMs = 600'000;
 constexpr std::uint64_t kDefaultHistoryBytes = 256U << 20U;
 
+// 0: no limit.
+std::uint64_t historyBytesOf(const PartitionLogOptions& options)
+{
+    const bool isSet = options.retainBytes > 0 || options.retainAge.count() > 0;
+    const std::uint64_t wanted = isSet ? options.retainBytes : kDefaultHistoryBytes;
+    const std::uint64_t allowed = options.budget->historyBytes;
+    return wanted == 0 || allowed == 0 ? std::max(wanted, allowed) : std::min(wanted, allowed);
+}
+
 bool isFinal(Errc code)
 {
     return code == Errc::kStale || code == Errc::kCorrupt || code == Errc::kUnsupported;
@@ -91,6 +100,7 @@ void PartitionWriter::propose(ControlChange change, LogIndex expectVersion, Done
 {
     const CheckpointInfo* old = revivedBy(change, state());
     if (old == nullptr) return journal_->propose(std::move(change), expectVersion, std::move(done));
+    summary_.forgetBefore(options_.budget->logStart);
     // The local boxes may reach further back than the log, but a successor has only the log.
     if (old->n < frameOf(summary_.marks.front().frames, old->shard)) {
         return done(Error{Errc::kStale,
@@ -154,10 +164,9 @@ Bytes PartitionWriter::snapshotIfDue()
     for (const auto& [shard, owner] : state().assignment.ended)
         summary_.end.frames.erase(shard);
     summary_.addMark(cursor_, now);
-    const bool limited = options_.retainBytes > 0 || options_.retainAge.count() > 0;
+    summary_.forgetBefore(options_.budget->logStart);
     if (holds_ == 0)
-        summary_.expire(Floors(state()).kept, limited ? options_.retainBytes : kDefaultHistoryBytes,
-                        options_.retainAge);
+        summary_.expire(Floors(state()).kept, historyBytesOf(options_), options_.retainAge);
     Bytes snapshot = encodeSummary(summary_);
     snapshotBytes_ = snapshot.size();
     return snapshot;

@@ -1,4 +1,5 @@
 #include "engine/cluster/partition/log/log_summary.h"
+#include "engine/cluster/partition/log/space_keeper.h"
 #include "engine/cluster/replica/replica_format.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/connectors/source/source_file.h"
@@ -248,6 +249,29 @@ private Q_SLOTS:
         back.info.setsBack = true;
         second->propose(back);
         QVERIFY(textOf(second->refusal).contains(u"choose a newer checkpoint"));
+    }
+
+    void fullBroker_losesOnlyHistory_andTheOwnerIsNotDisturbed()
+    {
+        LogRig rig;
+        rig.options.retainBytes = 0;
+        const auto first = started(rig, 0, 1);
+        first->work(100);
+        first->propose(SavepointChanged{"kept", ShardId{0},
+                                        first->state().checkpoints.newest(ShardId{0})->id});
+        first->work(100);
+        const LogExtent before = rig.log->extent().value();
+        SpaceKeeper other(rig.broker.logs(), std::make_shared<BrokerBudget>(), {{1, 2}});
+
+        QVERIFY(other.makeRoom().ok());
+
+        QCOMPARE(before.first, 0U);
+        QVERIFY(rig.log->extent()->first > before.end / 4);
+        QCOMPARE(rig.log->extent()->end, before.end);
+        first->work(20);
+        QVERIFY(first->failure.ok());
+        QCOMPARE(started(rig, 1, 2)->boxes->span().wholeFrom, 101U);
+        QCOMPARE(rig.violation, "");
     }
 
     void batches_shareMessages_andWaitThroughAnOutage()

@@ -1,0 +1,32 @@
+#pragma once
+// BrokerWatch runs a worker's SpaceKeeper on a thread of its own, also during the restore.
+#include "engine/cluster/partition/log/space_keeper.h"
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/dataflow/edge/edge_options.h"
+
+namespace foreshard {
+
+class BrokerWatch {
+public:
+    // Sets `edge.budget`.
+    BrokerWatch(EdgeOptions& edge, const LogSink& log);
+
+    // Any thread, as is the next. For a partition log that has just been created.
+    void measureNow();
+    // Of the partition log; 0: not known yet.
+    std::uint32_t replicas() const { return replicas_; }
+
+private:
+    void tick();
+    void measure();
+
+    std::shared_ptr<BrokerLogs> logs_;
+    std::shared_ptr<BrokerBudget> budget_ = std::make_shared<BrokerBudget>();
+    SpaceKeeper keeper_;
+    std::uint64_t refusals_ = 0;  // that were answered
+    Instant measureAt_;
+    std::atomic<std::uint32_t> replicas_{0};
+    StrandThread strand_{"fs-broker-watch"};
+};
+
+}  // namespace foreshard
