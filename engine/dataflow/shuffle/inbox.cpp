@@ -1,5 +1,8 @@
 #include "engine/dataflow/shuffle/inbox.h"
 
+#include "engine/dataflow/shuffle/inbox_share.h"
+#include "engine/dataflow/shuffle/shuffle_progress.h"
+
 namespace foreshard {
 namespace {
 
@@ -46,7 +49,10 @@ Status Inbox::Reader::maintain(BrokerLog& log, std::uint64_t released)
 Status Inbox::Reader::add(const LogMessage& message)
 {
     FS_TRY(std::optional<Parcel> parcel, assembler.add(message.bytes));
-    if (parcel) parcels.push_back(std::move(*parcel));
+    if (!parcel) return {};
+    const std::uint64_t resumeAt = parcel->after.next;
+    pinnedAt = resumeAt < assembler.next() ? std::optional(resumeAt) : std::nullopt;
+    parcels.push_back(std::move(*parcel));
     return {};
 }
 
@@ -57,6 +63,38 @@ Status Inbox::Reader::read(BrokerLog& log, std::size_t bytesMax)
     for (const LogMessage& message : messages)
         FS_TRY_STATUS(add(message));
     return {};
+}
+
+// The parcel of a writer that died in an append expires only after many further messages, which
+// senders with a full share would never send. Parcels without content take their place.
+Status Inbox::Reader::unpin(BrokerLog& log, const ShuffleLink& link)
+{
+    constexpr std::size_t kEmptyRoundsBytes = 4;
+    Bytes payload;
+    SenderMark{}.write(payload);
+    if (link.stage == 0) payload.append(kEmptyRoundsBytes, '\0');
+    const Bytes message = encodeParcel({link.job, link.partition.index}, payload).front();
+    FS_TRY_STATUS(log.append(std::vector<Bytes>(parcelSpanMax(1), message)));
+    return {};
+}
+
+bool Inbox::isStuck(Instant now)
+{
+    if (pinnedSince_.first != reader_.pinnedAt) pinnedSince_ = {reader_.pinnedAt, now};
+    return reader_.pinnedAt && caughtUp_ && now - pinnedSince_.second >= kInboxTrimEvery;
+}
+
+// Senders wait for the trim once their share is full.
+bool Inbox::isTrimDue(Instant now) const
+{
+    return now >= maintainAt_ || untrimmedBytes_ >= link_.shareBytes() / 4;
+}
+
+void Inbox::release(InboxPosition position)
+{
+    released_ = position.next;
+    for (; !steps_.empty() && steps_.front().next <= released_; steps_.pop_front())
+        untrimmedBytes_ += steps_.front().bytes;
 }
 
 Status Inbox::poll()
@@ -78,13 +116,18 @@ Status Inbox::poll()
     }
     wakePosted_ = false;
     readAt_ = now + kInboxReadEvery;
-    const bool maintains = reader_.isOpen && now >= maintainAt_;
-    if (maintains) maintainAt_ = now + kInboxTrimEvery;
-    call_.start([this, maintains, released = released_](BrokerLog& log) -> Status {
-        if (!reader_.isOpen) return reader_.open(log);
-        if (maintains) FS_TRY_STATUS(reader_.maintain(log, released));
-        return reader_.read(log, readAheadBytes_ / 2 + 1);
-    });
+    const bool maintains = reader_.isOpen && isTrimDue(now);
+    if (maintains) {
+        maintainAt_ = now + kInboxTrimEvery;
+        untrimmedBytes_ = 0;
+    }
+    call_.start(
+        [this, maintains, stuck = isStuck(now), released = released_](BrokerLog& log) -> Status {
+            if (!reader_.isOpen) return reader_.open(log);
+            if (maintains) FS_TRY_STATUS(reader_.maintain(log, released));
+            if (stuck) FS_TRY_STATUS(Reader::unpin(log, link_));
+            return reader_.read(log, readAheadBytes_ / 2 + 1);
+        });
     return {};
 }
 
@@ -95,6 +138,9 @@ Parcel Inbox::take()
     parcels_.pop_front();
     FS_CHECK(bytes_ >= parcel.payload.size());
     bytes_ -= parcel.payload.size();
+    takenBytes_ += parcel.payload.size();
+    if (takenBytes_ >= InboxShare::stepOf(link_.shareBytes()))
+        steps_.push_back({parcel.after.next, std::exchange(takenBytes_, 0)});
     return parcel;
 }
 

@@ -18,9 +18,12 @@ public:
     // REQUIRES: !isEmpty().
     Parcel take();
     // No owner of the partition will resume before this position.
-    void release(InboxPosition position) { released_ = position.next; }
-    // So many messages lie before `position` that it is worth a batch of its own.
-    bool needsRelease(InboxPosition position) const { return position.next > released_ + 1024; }
+    void release(InboxPosition position);
+    // So much lies before `position` that it is worth a batch of its own.
+    bool needsRelease(InboxPosition position) const
+    {
+        return position.next > released_ + (steps_.empty() ? 1024 : 0);
+    }
     // The last read found nothing, and all parcels were taken.
     bool isCaughtUp() const { return caughtUp_ && isEmpty(); }
     const std::string& problem() const { return call_.problem(); }
@@ -32,18 +35,33 @@ private:
         Status maintain(BrokerLog& log, std::uint64_t released);
         Status read(BrokerLog& log, std::size_t bytesMax);
         Status add(const LogMessage& message);
+        static Status unpin(BrokerLog& log, const ShuffleLink& link);
 
         ParcelAssembler assembler;
         bool isOpen = false;
         bool foundNothing = false;
         std::vector<Parcel> parcels = {};
+        // Where an incomplete parcel holds the resume position while later parcels arrive.
+        std::optional<std::uint64_t> pinnedAt = {};
     };
+    // Taken parcels that together reach InboxShare::stepOf().
+    struct Step {
+        std::uint64_t next = 0;
+        std::uint64_t bytes = 0;
+    };
+
+    bool isTrimDue(Instant now) const;
+    bool isStuck(Instant now);
 
     ShuffleLink link_;
     std::size_t readAheadBytes_;
     std::deque<Parcel> parcels_;
     std::size_t bytes_ = 0;
     std::uint64_t released_;
+    std::deque<Step> steps_;            // not yet released
+    std::uint64_t takenBytes_ = 0;      // after the last step
+    std::uint64_t untrimmedBytes_ = 0;  // released
+    std::pair<std::optional<std::uint64_t>, Instant> pinnedSince_;
     bool caughtUp_ = false;
     bool wakePosted_ = false;
     Instant readAt_;

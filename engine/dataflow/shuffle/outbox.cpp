@@ -2,7 +2,7 @@
 
 namespace foreshard {
 
-Outbox::Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew)
+Outbox::Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew) : link_(link)
 {
     for (std::size_t i = 0; i < link.partition.count; ++i) {
         Destination& to = destinations_.emplace_back(link, i);
@@ -15,8 +15,9 @@ void Outbox::Destination::start()
 {
     call.startAppend(
         [this](BrokerLog& log) { return prepare(log); },
-        [](BrokerLog&, const std::vector<std::uint64_t>& positions) -> Status {
+        [this](BrokerLog&, const std::vector<std::uint64_t>& positions) -> Status {
             FS_CHECK(!positions.empty());
+            lastPosition = positions.back();
             if (positions.back() - positions.front() <= parcelSpanMax(positions.size())) return {};
             return Error{
                 Errc::kUnavailable,
@@ -48,21 +49,73 @@ void Outbox::send(std::vector<Bytes> payloads)
     }
 }
 
+void Outbox::Destination::measure()
+{
+    measures = true;
+    call.startAppend(
+        [this](BrokerLog& log) -> Result<std::vector<Bytes>> {
+            FS_TRY(const LogExtent extent, log.extent());
+            share.update(extent);
+            return std::vector<Bytes>();
+        },
+        [](BrokerLog&, const std::vector<std::uint64_t>&) { return Status{}; });
+}
+
+void Outbox::measureShares()
+{
+    constexpr Nanos kPauseMax = 1s;
+    measureAt_.reset();
+    measurePause_ = std::min(measurePause_ + measurePause_ / 4 + kRoundEvery, kPauseMax);
+    for (Destination& to : destinations_) {
+        if (to.share.bytes() < link_.shareBytes() / 2) continue;
+        ++unstored_;
+        to.measure();
+    }
+}
+
+void Outbox::endRound()
+{
+    full_ = std::ranges::any_of(destinations_, [most = link_.shareBytes()](const Destination& to) {
+        return to.share.bytes() >= most;
+    });
+    if (!full_) {
+        measureAt_.reset();
+        measurePause_ = {};
+    } else if (!measureAt_) {
+        measureAt_ = link_.strand.now() + measurePause_;
+        link_.strand.postAfter(measurePause_, link_.wake);
+    } else if (link_.strand.now() >= *measureAt_) {
+        measureShares();  // rounds of marks must not crowd this out
+        full_ = !isIdle();
+    }
+}
+
 Status Outbox::poll()
 {
-    if (isIdle()) return {};
+    if (isIdle()) {
+        if (!measureAt_ || link_.strand.now() < *measureAt_) return {};
+        measureShares();
+    }
     for (Destination& to : destinations_) {
-        if (to.payload.empty() || to.call.isRunning()) continue;
+        if ((to.payload.empty() && !to.measures) || to.call.isRunning()) continue;
         FS_TRY(const bool stored, to.call.outcome());
+        if (std::exchange(to.measures, false)) {
+            --unstored_;
+            continue;
+        }
         if (!stored) {
             to.start();
             continue;
         }
         FS_CHECK(unstored_ > 0);
         --unstored_;
+        // The receiver counts payloads, and must not count less than the sender.
+        to.share.add(to.lastPosition, std::min<std::uint64_t>(to.storedBytes, to.payload.size()),
+                     InboxShare::stepOf(link_.shareBytes()));
         bytesSent_ += std::exchange(to.storedBytes, 0);
         to.payload.clear();
     }
+    if (isIdle()) endRound();
     return {};
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Outbox appends one round of parcels at a time to the inboxes of all partitions, and retries until
 // they are stored. So every parcel in an inbox follows a copy of each of its predecessors.
+#include "engine/dataflow/shuffle/inbox_share.h"
 #include "engine/dataflow/shuffle/parcel.h"
 #include "engine/dataflow/shuffle/shuffle_link.h"
 
@@ -21,6 +22,9 @@ public:
     void send(std::vector<Bytes> payloads);
     Status poll();
     bool isIdle() const { return unstored_ == 0; }
+    // This sender has used up its share of an inbox, and may send marks but no rows. poll() then
+    // runs rounds of its own that ask how far the receiver has trimmed.
+    bool isFull() const { return full_; }
     std::uint64_t bytesSent() const { return bytesSent_; }
     std::string problem() const;
 
@@ -28,18 +32,29 @@ private:
     struct Destination {
         Destination(const ShuffleLink& link, std::size_t partition) : call(link, partition) {}
         void start();
+        void measure();
         Result<std::vector<Bytes>> prepare(BrokerLog& log);
 
         ParcelLabel label;
         Bytes payload;
         std::uint64_t storedBytes = 0;
         bool creates = false;
+        bool measures = false;
+        std::uint64_t lastPosition = 0;
+        InboxShare share;
         InboxCall call;
     };
 
+    void measureShares();
+    void endRound();
+
+    ShuffleLink link_;
     std::deque<Destination> destinations_;
     std::size_t unstored_ = 0;
     std::uint64_t bytesSent_ = 0;
+    bool full_ = false;
+    Nanos measurePause_{0};
+    std::optional<Instant> measureAt_;
 };
 
 }  // namespace foreshard

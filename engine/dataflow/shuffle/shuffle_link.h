@@ -2,6 +2,7 @@
 // What the sender and the receiver of one shuffle share. Each is used by one thread at a time,
 // which need not be the strand's, and never blocks.
 #include "engine/common/base/partition_share.h"
+#include "engine/common/env/broker_budget.h"
 #include "engine/common/env/broker_log.h"
 
 #include <atomic>
@@ -16,7 +17,14 @@ struct ShuffleLink {
     std::size_t stage = 0;      // the number of the stage that sends; 0: a job made of flags
     std::uint64_t job = 0;      // see ParcelLabel
     Strand::Task wake = [] {};  // runs on the strand when poll() has work
+    std::shared_ptr<const BrokerBudget> budget = {};  // null: the default
 
+    // What one sender may have in one inbox.
+    std::uint64_t shareBytes() const
+    {
+        return (budget ? budget->inboxBytes.load() : BrokerBudget::kInboxBytesMax)
+               / partition.count;
+    }
     std::string inboxName(std::size_t of) const
     {
         return "s-" + std::to_string(stage) + '-' + std::to_string(of);

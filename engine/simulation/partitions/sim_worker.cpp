@@ -126,6 +126,10 @@ Status SimWorker::startEngine()
         options.edge.replica = log_->replica();
         options.edge.partition = doors_->partition;
         options.edge.logs = logs_;
+        // Small enough for senders to reach.
+        const auto budget = std::make_shared<BrokerBudget>();
+        budget->inboxBytes = 32U << 10U;
+        options.edge.budget = budget;
     };
     engine.onState = [this](EngineState state, const Error* error) {
         if (error != nullptr) fail(*error);

@@ -52,7 +52,7 @@ Result<std::shared_ptr<RecordSender::Block>> RecordSender::poll(std::size_t byte
     sent.swap(block_);
     if (sent) state_ = {state_.generation, round_, sent->after};
     if (now < roundAt_) return sent;
-    if (!input_.ended) FS_TRY_STATUS(readBlock(bytesMax, now));
+    if (!input_.ended && !outbox_.isFull()) FS_TRY_STATUS(readBlock(bytesMax, now));
     send(block_ ? divide(*block_) : std::vector<Bytes>(partition_.count), now);
     return sent;
 }
@@ -171,7 +171,7 @@ SenderMark RecordSender::mark() const
 
 bool RecordSender::isBusy() const
 {
-    return !isCommitted() || !outbox_.isIdle()
+    return !isCommitted() || !outbox_.isIdle() || (outbox_.isFull() && !input_.ended)
            || std::ranges::any_of(destinations_, [own = mark()](const Destination& to) {
                   return to.mark != own || to.committed < to.withRows;
               });

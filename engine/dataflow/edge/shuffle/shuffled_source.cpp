@@ -291,7 +291,8 @@ Result<std::unique_ptr<Source>> openShuffledSource(const Env& env, const EdgeOpt
     const std::uint64_t job = textHash(std::to_string(partition.count) + '\n' + schema.keyField
                                        + '\n' + schema.valueField + '\n' + schema.aggregates);
     auto source = std::make_unique<ShuffledSource>(
-        ShuffleLink{*options.logs, env.strand, partition, 0, job}, options, resumeAt, cursor);
+        ShuffleLink{*options.logs, env.strand, partition, 0, job, [] {}, options.budget}, options,
+        resumeAt, cursor);
     FS_TRY_STATUS(source->sender().open(
         {schema, cursor.sender.source.position, options.ratePerSecond, options.finishAtEnd, help},
         env.disk));

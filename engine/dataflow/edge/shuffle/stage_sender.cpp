@@ -82,7 +82,7 @@ Result<std::vector<StageOutput>> StageSender::poll()
 
 bool StageSender::wantsRound(bool isFull) const
 {
-    return isIdle() && (isFull || link_.strand.now() >= roundAt_);
+    return isIdle() && !outbox_.isFull() && (isFull || link_.strand.now() >= roundAt_);
 }
 
 bool StageSender::hasSent(const SenderMark& mark) const

@@ -47,9 +47,9 @@ StageShuffles::StageShuffles(Context context) : context_(std::move(context))
         for (const sql::StageInput& input : context_.plan.stages[stage].inputs)
             usesArrival_ = usesArrival_ || input.clock == sql::Clock::kArrival;
         if (!context_.plan.stages[stage].shuffle) continue;
-        const ShuffleLink link{*context_.options.logs,     context_.env.strand,
-                               context_.options.partition, stage + 1,
-                               context_.progress.planHash, context_.wake};
+        const ShuffleLink link{
+            *context_.options.logs,     context_.env.strand, context_.options.partition, stage + 1,
+            context_.progress.planHash, context_.wake,       context_.options.budget};
         shuffles_.try_emplace(stage, context_, link).first->second.batches = {loggedOf(stage)};
         noteSenders(stage);
     }
@@ -146,6 +146,12 @@ bool StageShuffles::hasUnloggedProgress() const
             || shuffle.inbox.needsRelease(shuffle.progress.inbox))
             return true;
     return !stored_.empty();
+}
+
+bool StageShuffles::isFull() const
+{
+    return std::ranges::any_of(shuffles_,
+                               [](const auto& one) { return one.second.sender.outbox().isFull(); });
 }
 
 bool StageShuffles::wantsBatch() const

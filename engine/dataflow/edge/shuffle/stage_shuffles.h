@@ -37,6 +37,8 @@ public:
     // The stage's oldest block joins the batch.
     void appended(std::size_t stage);
 
+    // A receiver is too far behind, so the source has to wait.
+    bool isFull() const;
     bool wantsBatch() const;
     // Adds the outputs that the inboxes have stored. Call it for every batch.
     void addStored(std::map<ShardId, FrameNo>& outputs);

@@ -63,8 +63,11 @@ public:
     void fill(BatchCore::Cut& batch, Instant dueAt, const Input& input, SourcePosition& position);
     // The oldest of those batches is durable.
     void onDurable();
-    // A shard holds outputs in its state, so the source has to wait.
-    bool overflows() const { return watermarks_.overflowsFrom(0); }
+    // A shard holds outputs in its state, or an inbox is full, so the source has to wait.
+    bool overflows() const
+    {
+        return watermarks_.overflowsFrom(0) || (shuffles_ && shuffles_->isFull());
+    }
     // The input is over, and every stage has applied and passed on all its rows.
     bool finished() const { return finished_; }
 

@@ -90,6 +90,37 @@ class ShuffleTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void sender_pausesAtItsShare_untilTheReceiverTrims_evenAfterAnIncompleteParcel()
+    {
+        for (const bool writerDied : {false, true}) {
+            Loopback loop;
+            const auto budget = std::make_shared<BrokerBudget>();
+            budget->inboxBytes = 100'000;
+            loop.link.budget = budget;
+            loop.restart();
+            const auto log = loop.logs->open("s-1-0");
+            QVERIFY(log->create().ok());
+            const Bytes half = encodeParcel({kJob, 0, 9, 1}, noise(0, 300'000)).front();
+            if (writerDied) QVERIFY(log->append({half}).ok());
+            Outbox outbox(loop.link, 8, false);
+            std::uint64_t sent = 0;
+            const auto offer = [&] {
+                FS_CHECK(outbox.poll().ok());
+                if (outbox.isIdle() && !outbox.isFull() && sent < 50)
+                    outbox.send({noise(++sent, 10'000)});
+            };
+
+            for (int step = 0; step < 200; ++step, loop.world.runFor(100ms))
+                offer();
+            QCOMPARE(sent, 10U);
+            for (int step = 0; step < 300; ++step, offer())
+                QVERIFY(loop.run(100ms).ok());
+
+            QCOMPARE(sent, 50U);
+            QVERIFY(loop.received.back() == noise(50, 10'000));
+        }
+    }
+
     void plan_shufflesOnlyWhereKeysAreDivided()
     {
         const std::pair<const char*, const char*> cases[] = {
