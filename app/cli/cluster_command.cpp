@@ -367,7 +367,8 @@ Status settings(ClusterFlags& flags)
 std::string healthOf(const ClusterSnapshot& snapshot)
 {
     std::string text = summaryLine(snapshot) + '\n';
-    if (!snapshot.partitions.empty()) return text + '\n' + partitionLines(snapshot);
+    if (!snapshot.partitions.empty())
+        return text + replicationLine(snapshot) + '\n' + partitionLines(snapshot);
     for (const std::string& problem : {snapshot.source.problem, snapshot.sink.problem})
         if (!problem.empty()) text += "PROBLEM: " + printable(problem) + '\n';
     const auto away = std::ranges::count_if(

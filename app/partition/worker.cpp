@@ -174,6 +174,7 @@ private:
         checkpoints_.update(engine, status);
         ClusterSnapshot summary = summarizeWorker(std::move(status));
         PartitionSnapshot& row = summary.partitions.front();
+        row.logReplicas = watch_->replicas();
         if (lostRecords_ > 0 && row.problem.empty())
             row.problem = "up to " + std::to_string(lostRecords_.load())
                           + " records are lost: the source's broker deleted them before a "

@@ -32,6 +32,7 @@ nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot)
                        {"restores", one.restores},
                        {"restarts", one.restarts},
                        {"uptime_seconds", one.uptimeSeconds},
+                       {"log_replicas", one.logReplicas},
                        {"problem", one.problem}});
     }
     return all;
@@ -57,10 +58,20 @@ std::string partitionLines(const ClusterSnapshot& snapshot)
     return alignedTable(std::move(rows)) + problems;
 }
 
+std::string replicationLine(const ClusterSnapshot& snapshot)
+{
+    std::uint32_t least = 0;
+    for (const PartitionSnapshot& one : snapshot.partitions)
+        if (one.logReplicas > 0 && (least == 0 || one.logReplicas < least)) least = one.logReplicas;
+    if (least == 0) return {};
+    return "the partition logs have a replication factor of " + std::to_string(least)
+           + (least == 1 ? ": the broker has only one copy\n" : "\n");
+}
+
 std::string partitionedStatusText(const ClusterSnapshot& snapshot)
 {
-    return summaryLine(snapshot) + "\n\n" + machinesTable(snapshot) + '\n'
-           + partitionLines(snapshot);
+    return summaryLine(snapshot) + "\n\n" + machinesTable(snapshot) + replicationLine(snapshot)
+           + '\n' + partitionLines(snapshot);
 }
 
 }  // namespace foreshard

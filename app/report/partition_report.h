@@ -11,5 +11,7 @@ nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot);
 std::string partitionLines(const ClusterSnapshot& snapshot);
 // The summary, the machines and the partitions.
 std::string partitionedStatusText(const ClusterSnapshot& snapshot);
+// The lowest replication factor of the partition logs; empty until a worker has reported one.
+std::string replicationLine(const ClusterSnapshot& snapshot);
 
 }  // namespace foreshard

@@ -27,6 +27,7 @@ FS_DESCRIBE(PartitionSnapshot)
     FS_DETAIL(restarts, Restarts);
     FS_DETAIL(uptimeSeconds, UptimeSeconds);
     FS_DETAIL(problem, Problem);
+    FS_DETAIL(logReplicas, LogReplicas);
 }
 
 FS_DESCRIBE(MovePartitionCommand)

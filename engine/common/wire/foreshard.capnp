@@ -1828,6 +1828,7 @@ struct PartitionSnapshot {
   restarts @17 :UInt32;
   uptimeSeconds @18 :Float64;
   problem @19 :Text;
+  logReplicas @20 :UInt32;
 }
 
 struct MovePartitionCommand {

@@ -39,6 +39,7 @@ struct PartitionSnapshot {
     std::uint32_t restarts = 0;  // of the worker, in this epoch
     double uptimeSeconds = 0;    // of the current worker
     std::string problem = {};
+    std::uint32_t logReplicas = 0;  // of the partition log in the broker; 0: unknown
     friend bool operator==(const PartitionSnapshot&, const PartitionSnapshot&) = default;
 };
 
