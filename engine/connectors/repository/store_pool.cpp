@@ -6,6 +6,7 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
+#include <set>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -17,6 +18,7 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t kPutThreads = 6;
 constexpr std::size_t kWorkThreads = 4;
+constexpr Nanos kSpareThreadLife = 1s;  // without a task; the first thread of each kind stays
 constexpr std::size_t kIdleMax = 6;  // connections that are kept for readers
 // What may wait to be put. While nothing gets through, puts whose owners are gone would pile up;
 // else these are the states of shards that are saved together.
@@ -41,14 +43,9 @@ public:
     // std::system_error when there are too many threads.
     void start()
     {
-        for (std::size_t i = 0; i < kPutThreads + kWorkThreads; ++i) {
-            threads_.push_back(startHelperThread("fs-repository", [self = shared_from_this(), i] {
-                i < kPutThreads ? self->servePuts(i) : self->serveWork();
-                const std::lock_guard lock(self->mutex_);
-                ++self->ended_;
-                self->ends_.notify_all();
-            }));
-        }
+        const std::lock_guard lock(mutex_);
+        startThread(putters_, 0);
+        startThread(workers_, 0);
     }
 
     // Afterwards nothing is posted to any strand.
@@ -56,13 +53,15 @@ public:
     {
         std::unique_lock lock(mutex_);
         ending_ = true;
-        for (std::condition_variable* wake : {&hasPuts_, &hasWork_, &ends_})
+        for (std::condition_variable* wake : {&putters_.wake, &workers_.wake, &ends_})
             wake->notify_all();
-        const bool all =
-            ends_.wait_for(lock, kEndPatience, [&] { return ended_ == threads_.size(); });
+        const bool all = ends_.wait_for(lock, kEndPatience, [this] {
+            return putters_.running.empty() && workers_.running.empty();
+        });
         lock.unlock();
-        for (std::thread& thread : threads_)
-            all ? thread.join() : thread.detach();
+        for (Threads* group : {&putters_, &workers_})
+            for (std::thread& thread : group->slots)
+                if (thread.joinable()) all ? thread.join() : thread.detach();
     }
 
     void put(const std::string& name, Pieces data, Strand& strand, File::Done done) override
@@ -76,7 +75,7 @@ public:
         }
         waitingBytes_ += sizeOf(data);
         puts_.push_back({name, std::move(data), &strand, std::move(done)});
-        hasPuts_.notify_one();
+        dispatch(putters_, puts_.size());
     }
 
     Result<Bytes> get(const std::string& name) override
@@ -106,7 +105,7 @@ public:
     {
         const std::lock_guard lock(mutex_);
         work_.emplace_back(std::move(work), &strand);
-        hasWork_.notify_one();
+        dispatch(workers_, work_.size());
     }
 
     std::string trouble() const override
@@ -122,6 +121,56 @@ private:
         Strand* strand = nullptr;
         File::Done done;
     };
+
+    struct Threads {
+        explicit Threads(std::size_t most) : slots(most) {}
+
+        std::vector<std::thread> slots;
+        std::set<std::size_t> running;
+        std::size_t waiting = 0;
+        std::condition_variable wake;
+    };
+
+    // REQUIRES: the lock, as do the next two.
+    void startThread(Threads& group, std::size_t slot)
+    {
+        if (group.slots[slot].joinable()) group.slots[slot].join();
+        const auto serve = [self = shared_from_this(), &group, slot] {
+            &group == &self->putters_ ? self->servePuts(slot) : self->serveWork(slot);
+            const std::lock_guard lock(self->mutex_);
+            group.running.erase(slot);
+            self->ends_.notify_all();
+        };
+        group.slots[slot] = startHelperThread("fs-repository", serve);
+        group.running.insert(slot);
+    }
+
+    void dispatch(Threads& group, std::size_t queued)
+    {
+        group.wake.notify_one();
+        if (ending_ || queued <= group.waiting) return;
+        try {
+            for (std::size_t slot = 0; slot < group.slots.size(); ++slot)
+                if (!group.running.contains(slot)) return startThread(group, slot);
+        } catch (const std::system_error&) {
+            return;  // the running threads serve the queue
+        }
+    }
+
+    // False: the thread is to end.
+    template <class Queue>
+    bool awaitTask(Threads& group, std::size_t slot, const Queue& queue,
+                   std::unique_lock<std::mutex>& lock)
+    {
+        const auto isDue = [&] { return ending_ || !queue.empty(); };
+        ++group.waiting;
+        if (slot == 0)
+            group.wake.wait(lock, isDue);
+        else
+            group.wake.wait_for(lock, kSpareThreadLife, isDue);
+        --group.waiting;
+        return !ending_ && !queue.empty();
+    }
 
     Error unavailable(const std::string& why) const
     {
@@ -178,11 +227,9 @@ private:
 
     void servePuts(std::size_t thread)
     {
-        const std::unique_ptr<ObjectStore> store = make_(ending_);
+        std::unique_ptr<ObjectStore> store = borrow();
         std::unique_lock lock(mutex_);
-        for (;;) {
-            hasPuts_.wait(lock, [this] { return ending_ || !puts_.empty(); });
-            if (ending_) return;
+        while (awaitTask(putters_, thread, puts_, lock)) {
             Put put = std::move(puts_.front());
             puts_.pop_front();
             const Status status = putWithRetries(*store, put, stuck_[thread], lock);
@@ -192,6 +239,8 @@ private:
             waitingBytes_ -= sizeOf(put.data);
             put.strand->post([done = std::move(put.done), status] { done(status); });
         }
+        lock.unlock();
+        giveBack(std::move(store));
     }
 
     // Returns when the put has succeeded or cannot succeed, or when the pool ends.
@@ -213,12 +262,10 @@ private:
         }
     }
 
-    void serveWork()
+    void serveWork(std::size_t thread)
     {
         std::unique_lock lock(mutex_);
-        for (;;) {
-            hasWork_.wait(lock, [this] { return ending_ || !work_.empty(); });
-            if (ending_) return;
+        while (awaitTask(workers_, thread, work_, lock)) {
             const auto [work, strand] = std::move(work_.front());
             work_.pop_front();
             lock.unlock();
@@ -230,12 +277,12 @@ private:
 
     const std::string place_;
     const MakeStore make_;
-    std::vector<std::thread> threads_;
 
     mutable std::mutex mutex_;  // guards all below it
     std::atomic<bool> ending_ = false;
-    std::size_t ended_ = 0;  // threads
-    std::condition_variable hasPuts_, hasWork_, ends_;
+    Threads putters_{kPutThreads};
+    Threads workers_{kWorkThreads};
+    std::condition_variable ends_;
     std::deque<Put> puts_;
     std::uint64_t waitingBytes_ = 0;  // of those, and of what is under way
     std::deque<std::pair<std::function<Disk::Then(Repository&)>, Strand*>> work_;
