@@ -100,7 +100,7 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
     node.outputs.mode = options.sink.mode;
     node.outputs.pendingBytesMax = outputBytesMax(control.shards);
     node.sharesEdgeMemory = true;
-    node.rssBytes = [] { return readProcessStats().rssBytes; };
+    node.rssBytes = readRssBytes;
     limitStateMemory(engine, options.stateMemory);
     return engine;
 }

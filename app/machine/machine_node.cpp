@@ -106,7 +106,7 @@ Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
     options.watch = operatorWatchOf(witness_->slot(options_.id));
     options.beat = &beat_;
     options.outputs = {job.stream != 0, job.sinkMode, job.stream, job.outputBytesMax};
-    options.rssBytes = [] { return readProcessStats().rssBytes; };
+    options.rssBytes = readRssBytes;
     options.spill = makeSpillStore(job.stateMemory, options_.dataDirectory);
     if (options.spill) options.spill->setEnabled(false);  // until a frame shows the data format
     options.edgeAhead = &door.edgeAhead();

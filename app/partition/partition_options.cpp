@@ -162,6 +162,7 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
     FS_TRY_STATUS(checkConnectors(options));
     FS_TRY(PartitionedJob job, partitionJob(options.edge.schema, roster.partitions));
     options.edge.schema = std::move(job.schema);
+    options.edge.feedsPredictor = words.predictor != "off";
     options.edge.ratePerSecond /= roster.partitions;
     if (words.shards == 0) options.control.shards = kShardsOfAPartition;
     options.shardsGiven = false;

@@ -81,6 +81,22 @@ Status filesThere(const LogWriter& log, Disk& disk, const ControlOptions& option
     return {};
 }
 
+// False for what an idle engine also sends. Updates `frames` from a report of the edge.
+bool showsWork(const Message& message, std::uint64_t& frames)
+{
+    if (const auto* report = std::get_if<EdgeReport>(&message)) {
+        const std::uint64_t before = std::exchange(frames, 0);
+        for (const EdgeShardReport& shard : report->shards)
+            frames += shard.lastN;
+        return frames != before;
+    }
+    return !std::holds_alternative<NodeReport>(message)
+           && !std::holds_alternative<PredictReply>(message)
+           && !std::holds_alternative<SinkStatus>(message)
+           && !std::holds_alternative<ScrubReply>(message)
+           && !std::holds_alternative<Retained>(message);
+}
+
 }  // namespace
 
 ControlDriver::ControlDriver(Env& env, NodeSupervisor& supervisor, ControlOptions options)
@@ -222,6 +238,7 @@ void ControlDriver::stop()
 {
     if (!core_) return;
     Effects effects;
+    ticks_.timer.noteWork();
     core_->stop(effects);
     perform(std::move(effects));
 }
@@ -229,6 +246,7 @@ void ControlDriver::stop()
 void ControlDriver::nodeGone(NodeId node)
 {
     Effects effects;
+    ticks_.timer.noteWork();
     core_->nodeGone(env_.strand.now(), node, effects);
     perform(std::move(effects));
 }
@@ -256,6 +274,7 @@ void ControlDriver::take(const std::string& from, const std::string& to, const B
             if (cluster_ && state_ == EngineState::kRunning && cluster_->take(from, *command))
                 return;
         }
+        if (showsWork(*message, ticks_.frames)) ticks_.timer.noteWork();
         core_->message(now, from, *message, effects);
         // Even before the first shard map is committed: that append may wait for the space.
         if (const auto* report = std::get_if<EdgeReport>(&*message)) updateReserve(*report);
@@ -293,11 +312,8 @@ void ControlDriver::tick()
         core_->snapshots().sample(now);
         publish(now);
     }
-    env_.strand.postAfter(early ? kEarlyTick : kTick,
-                          lifetime_.guard([this, count = ticks_.usual + ticks_.early] {
-                              if (ticks_.usual + ticks_.early == count)
-                                  tick();  // else an extra tick has replaced this one
-                          }));
+    if (state_ != EngineState::kRunning || shown_.last) ticks_.timer.noteWork();
+    ticks_.timer.schedule(early ? kEarlyTick : kTick);
 }
 
 void ControlDriver::perform(Effects effects)

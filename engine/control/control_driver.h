@@ -11,6 +11,7 @@
 #include "engine/control/space_reserve.h"
 #include "engine/control/view/effects.h"
 #include "engine/common/env/env.h"
+#include "engine/common/env/tick_timer.h"
 
 #include <deque>
 #include <memory>
@@ -103,9 +104,11 @@ private:
         std::optional<ClusterSnapshot> last;  // that was published: what changes build on
     } shown_;
     struct Ticks {
+        TickTimer timer;
+        std::uint64_t frames = 0;  // of all shards, in the edge's last report
         std::uint64_t usual = 0;
         std::uint64_t early = 0;
-    } ticks_;
+    } ticks_{{env_.strand, options_.slowsWhenIdle, [this] { tick(); }}};
 };
 
 }  // namespace foreshard

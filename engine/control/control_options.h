@@ -94,6 +94,7 @@ struct ControlOptions {
     std::uint64_t moveBytesPerSecond = 0;  // that plans may bring to other nodes; 0: no limit
     Nanos silence = 1s;                    // a node that shows no life for so long is restarted
     Nanos recordPatience{0};               // how long the operator may take for one record
+    bool slowsWhenIdle = false;            // see TickTimer
     std::string predictorName = "predictor";
     OnPoison onPoison = OnPoison::kSkip;
     // Records on which the operator ended the process before this one, and what to call once they

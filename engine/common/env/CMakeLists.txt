@@ -1,1 +1,1 @@
-fs_add_module(engine_env SOURCES durable_appender.cpp DEPENDS fs_engine_base)
+fs_add_module(engine_env SOURCES durable_appender.cpp tick_timer.cpp DEPENDS fs_engine_base)

@@ -23,6 +23,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kTick = 100ms;
+constexpr std::uint32_t kIdlePace = TickTimer::kIdlePeriod / kTick;
 constexpr std::uint64_t kRetentionTicks = 50;
 constexpr std::uint64_t kWatchTicks = 10;  // files are looked after once a second
 
@@ -89,6 +90,7 @@ Status EdgeDriver::openIntake()
 
 void EdgeDriver::onDurable(std::uint64_t byte, const std::vector<ShardId>& shards)
 {
+    if (!shards.empty()) timer_.noteWork();
     delivery_->deliver(shards);
     if (intake_ && !options_.acknowledgesEarly()) intake_->durable(byte);
 }
@@ -114,6 +116,7 @@ void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
                    [this](const RouteTable& m) { onRoutes(m); },
                    [this](const Subscribe& m) { delivery_->onSubscribe(m); },
                    [this](const Applied& m) {
+                       timer_.noteWork();
                        delivery_->onApplied(m);
                        ingest_->heard(m);
                    },
@@ -121,7 +124,10 @@ void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
                    [this](const Retain& m) { delivery_->onRetain(m); },
                    [this](const HoldFrames& m) { boxes_->retention().holds().set(m); },
                    [this](const RecordCosts& m) { ingest_->batches().price(m.costs); },
-                   [this](const Stop&) { ingest_->stop(); },
+                   [this](const Stop&) {
+                       timer_.noteWork();
+                       ingest_->stop();
+                   },
                    [](const auto&) {},  // meant for other receivers
                },
                *decoded);
@@ -149,6 +155,7 @@ void EdgeDriver::onRoutes(const RouteTable& routes)
         routes_.version = adopted;
         return fail(status.error().during("take over shard map " + std::to_string(routes.version)));
     }
+    timer_.noteWork();
     pace_ = slowPace(routes_.shards.size());
     delivery_->assign(routes_);
 }
@@ -157,12 +164,13 @@ void EdgeDriver::tick()
 {
     const Instant now = env_.strand.now();
     delivery_->serveSilentAgain(now);
-    if (tick_ % std::max<std::uint64_t>(1, kRetentionTicks / pace_) == 0) boxes_->applyRetention();
+    const std::uint64_t pace = timer_.isIdle() ? std::max(pace_, kIdlePace) : pace_;
+    if (tick_ % std::max<std::uint64_t>(1, kRetentionTicks / pace) == 0) boxes_->applyRetention();
     if (replica_) replica_->passRetentionOn();
     ingest_->tick(now);
     watchFiles();
     sendReport(now);
-    env_.strand.postAfter(kTick * pace_, lifetime_.guard([this] { tick(); }));
+    timer_.schedule(kTick * pace_);
 }
 
 void EdgeDriver::watchFiles()

@@ -7,6 +7,7 @@
 #include "engine/dataflow/edge/delivery.h"
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/common/env/env.h"
+#include "engine/common/env/tick_timer.h"
 #include "engine/common/model/message.h"
 
 #include <cstdint>
@@ -70,6 +71,8 @@ private:
     RouteTable routes_;
     std::uint64_t tick_ = 0;
     Instant lastTick_;
+    TickTimer timer_{env_.strand, options_.partition.isPartitioned() && !options_.feedsPredictor,
+                     [this] { tick(); }};
     std::uint32_t pace_ = 1;    // see slowPace()
     bool saidDrained_ = false;  // in the last report
     std::optional<Error> failure_;

@@ -35,6 +35,7 @@ struct EdgeOptions {
     bool finishAtEnd = false;               // the end of the source is the end of the stream
     bool keepOpen = false;                  // the end of the stream does not close windows
     std::int64_t idleMs = 0;                // see OperatorPlan
+    bool feedsPredictor = false;            // so even an idle partition reports at the usual period
     BoxStore::Options boxes;                // `directory` is set by the edge
     std::uint64_t batchBytes = 1U << 20U;   // of input, about, in one batch over all boxes
     std::uint64_t frameBytes = 64U << 10U;  // of packed records; one frame holds little more

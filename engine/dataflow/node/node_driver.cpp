@@ -117,6 +117,7 @@ void NodeDriver::onMessage(const std::string& from, SharedBytes message)
     const Result<EnvelopeHead> head = peekEnvelope(message);
     if (!head.ok()) return;  // damaged or foreign: a sender repeats what is not answered
     if (!maySay(from, address_, static_cast<WireType>(head->type))) return;
+    ticks_.timer.noteWork();
     if (isFrameType(head->type)) {
         inbox_.push(std::move(message));
         if (inbox_.size() == 1) env_.strand.post(lifetime_.guard([this] { applyNextFrame(); }));
@@ -362,7 +363,8 @@ void NodeDriver::tick()
     const bool due = now - ticks_.report >= std::min(every, most);
     if (due && now - ticks_.sent >= most / 10 - kReportEveryMax / 10) sendReport(now);
     clock_.resume(inbox_.empty() ? std::min(open, kIdleCostMax) : open);
-    env_.strand.postAfter(kTick, lifetime_.guard([this] { tick(); }));
+    if (!inbox_.empty() || !loading_.empty()) ticks_.timer.noteWork();
+    ticks_.timer.schedule(kTick);
 }
 
 bool NodeDriver::tickShards(Instant now)

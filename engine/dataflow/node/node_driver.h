@@ -3,6 +3,7 @@
 // it, and reports every 50 ms. Destroying it is what a crash of the node looks like to everybody
 // else: nothing is said and nothing is saved. Lives on its own strand.
 #include "engine/dataflow/node/frame_inbox.h"
+#include "engine/common/env/tick_timer.h"
 #include "engine/dataflow/node/pack_queue.h"
 #include "engine/dataflow/node/recent_messages.h"
 #include "engine/dataflow/node/shard_runner.h"
@@ -41,6 +42,7 @@ struct NodeOptions {
     bool sharesEdgeMemory = false;
     std::shared_ptr<SpillStore> spill = {};  // of this process; null: state stays in memory
     ParkedShards* parked = nullptr;          // null: the node never outlives its edge
+    bool slowsWhenIdle = false;              // see TickTimer
 };
 
 class NodeDriver {
@@ -116,11 +118,12 @@ private:
         Nanos used;  // by the strand, before this node
     } const begin_;
     struct Ticks {
-        Instant report;  // the last one; zero: there is news, a tick reports soon
-        Instant sent;    // when it was, in any case
-        Instant costs;
-        ShardId next;  // where the next tick begins
-    } ticks_;
+        TickTimer timer;
+        Instant report = {};  // the last one; zero: there is news, a tick reports soon
+        Instant sent = {};    // when it was, in any case
+        Instant costs = {};
+        ShardId next = {};  // where the next tick begins
+    } ticks_{{env_.strand, options_.slowsWhenIdle, [this] { tick(); }}};
     std::set<ShardId> withSeams_;  // split or merged before: they may store others' first states
     std::uint64_t netBytes_ = 0;
     std::optional<Error> failure_;

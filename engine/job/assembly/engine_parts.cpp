@@ -12,6 +12,8 @@ EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
     FS_CHECK(nodes_.size() == (seats_.nodesElsewhere != nullptr ? 0 : nodeSeats(options_.control)));
     options_.control.boxes = std::max({options_.edge.boxes.boxes, options_.control.nodes,
                                        static_cast<std::uint32_t>(nodes_.size())});
+    options_.control.slowsWhenIdle = options_.edge.partition.isPartitioned();
+    options_.node.slowsWhenIdle = options_.control.slowsWhenIdle;
     options_.control.recordPatience = options_.operatorTimeout;
 }
 

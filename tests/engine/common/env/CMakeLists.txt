@@ -1,1 +1,2 @@
 fs_add_test(tst_durable_appender SOURCES tst_durable_appender.cpp DEPENDS fs_engine_env fs_engine_env_sim)
+fs_add_test(tst_tick_timer SOURCES tst_tick_timer.cpp DEPENDS fs_engine_env fs_engine_env_sim)

@@ -1,0 +1,31 @@
+#include "engine/common/env/tick_timer.h"
+
+#include <utility>
+
+namespace foreshard {
+
+TickTimer::TickTimer(Strand& strand, bool slowsWhenIdle, Strand::Task tick)
+    : strand_(strand), slowsWhenIdle_(slowsWhenIdle), tick_(std::move(tick)), workAt_(strand.now())
+{
+}
+
+void TickTimer::schedule(Nanos period)
+{
+    period_ = period;
+    isSlow_ = period < kIdlePeriod && isIdle();
+    strand_.postAfter(isSlow_ ? kIdlePeriod : period,
+                      lifetime_.guard([this, number = ++scheduled_] {
+                          if (number != scheduled_) return;
+                          isSlow_ = false;
+                          tick_();
+                      }));
+}
+
+void TickTimer::noteWork()
+{
+    if (!slowsWhenIdle_) return;
+    workAt_ = strand_.now();
+    if (isSlow_) schedule(period_);
+}
+
+}  // namespace foreshard
