@@ -102,7 +102,8 @@ Status takeParameters(std::string_view query, BrokerAddress& out)
     for (const std::string_view part : splitAt(query, '&')) {
         const std::size_t equals = part.find('=');
         const std::string_view name = part.substr(0, equals);
-        auto& into = name.find('.') == kNowhere ? out.options : out.settings;
+        const bool isSetting = name.find('.') != kNowhere || name == "acks" || name == "retries";
+        auto& into = isSetting ? out.settings : out.options;
         // Options are shown, and a setting behind a second ? would be with them.
         if (&into == &out.options && part.find('?') != kNowhere)
             return invalid(out, "there is a second ?");

@@ -12,6 +12,9 @@ Result<std::unique_ptr<Store>> makeKafkaStore(const SinkUri& uri, const OutputLa
                                               const std::string& writer)
 {
     FS_TRY(BrokerAddress address, brokerOfSink(uri));
+    // An address has it among its options, because a source gives the name another meaning.
+    if (auto partitioner = address.options.extract("partitioner"))
+        address.settings["partitioner"] = partitioner.mapped();
     return kafkaStore(std::move(address), layout, writer);
 }
 

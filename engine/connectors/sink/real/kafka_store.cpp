@@ -322,10 +322,12 @@ private:
 
     Status openProducer()
     {
-        // The partitioner is that of Java's clients.
+        // The partitioner is that of Java's clients. A transaction's rows are sent within
+        // milliseconds, so a sticky choice would put all that have no key into one partition.
         const KafkaRole writes{
             RD_KAFKA_PRODUCER,
-            {{"partitioner", "murmur2"},
+            {{"partitioner", "murmur2_random"},
+             {"sticky.partitioning.linger.ms", "0"},
              {"enable.sparse.connections", "false"},
              {"batch.size", std::to_string(batchBytes_)}},
             {{"transactional.id", transactionalId_}, {"allow.auto.create.topics", "false"}}};
