@@ -24,7 +24,8 @@ from cpu_group import CpuGroup, cpu_seconds
 from hosts import Namespace, has_namespaces
 from kafka_broker import KafkaBroker
 from machines import Service, reviews
-from partitioned import PartitionedTest, worker_pids
+from partition_cost import TwoShufflesTest
+from partitioned import KafkaOrders, NatsOrders, PartitionedTest, worker_pids
 from program import PROGRAM, rows_of
 from trials import asked, spread, tell
 
@@ -368,6 +369,26 @@ class PartitionFaults(Trial):
         lines = self.survive(f"{brokers}/in?format=json", f"{brokers}/copies",
                              "--checkpoints", f"dir:{self.folder}/checkpoints")
         self.assert_copied_once(lambda: (one.value for one in self.kafka.read("copies")), lines)
+
+
+class PartitionCost(TwoShufflesTest):
+    """24 idle partitions on one machine. FORESHARD_KAFKA may name the Kafka cluster."""
+
+    def measure(self, orders, *flags):
+        self.start_job(orders(self, inputs=24, keyed=False), *flags)
+        time.sleep(15)  # for the last checkpoints and trims
+        cost = self.cost(30)
+        print(f"per partition: {cost}")
+        self.assertLessEqual(cost.connections, 12)
+        self.assertLessEqual(cost.threads, 60)
+        self.assertLessEqual(cost.percent, 1)
+        self.assert_counts_more()
+
+    def test_jetstream(self):
+        self.measure(NatsOrders)
+
+    def test_kafka(self):
+        self.measure(KafkaOrders, "--checkpoints", f"dir:{self.folder}/checkpoints")
 
 
 if __name__ == "__main__":
