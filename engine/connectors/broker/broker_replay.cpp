@@ -187,7 +187,7 @@ Result<ParsedBatch> BrokerReplay::next()
         if (run.literal.empty()) FS_TRY_STATUS(await(run));
     ++next_;
     ParsedBatch out;
-    out.fromCut = true;
+    out.trace = std::make_shared<InputTrace>(trace);
     Piece piece;
     std::span<const TimeDecision> decisions = trace.decisions;
     for (const InputRun& run : trace.runs) {

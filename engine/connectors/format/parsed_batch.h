@@ -63,7 +63,6 @@ struct ParsedBatch {
     std::uint64_t letBytes = 0;  // that lets add to the records, if that can be much: let_budget.h
     // See source/shares/input_trace.h. Whoever adds, removes or changes rows must reset it.
     std::shared_ptr<InputTrace> trace = {};
-    bool fromCut = false;  // read again from a trace; it must give the same frames as before
 
     const std::string& originOf(std::size_t rejectedRow) const
     {

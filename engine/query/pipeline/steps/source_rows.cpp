@@ -113,8 +113,8 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
         std::vector<std::size_t> invalid;
         if (!column.type.isText())
             invalid = cells.read(from, records, texts.records, timeColumn == i, column);
-        // Only release 0.3.0 made cuts of such a source, and it rejected these values.
-        if (hasRegistry && !block.fromCut) readDecodedValues(from, invalid, column);
+        // Only release 0.3.0 made traces of such a source, and it rejected these values.
+        if (hasRegistry && !block.trace) readDecodedValues(from, invalid, column);
         if (column.type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
             invalid = checkJsonTexts(from);
         for (const std::size_t row : invalid)
