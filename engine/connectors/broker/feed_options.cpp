@@ -78,7 +78,7 @@ Status takeRegistry(const Option& option, FeedOptions& out)
         const bool isHttp = url.starts_with("http://") || url.starts_with("https://");
         if (!isHttp || !isName(url, " ?#"))
             return invalid(option, "http or https URLs, separated by commas");
-        out.registry.append(out.registry.empty() ? "" : ",").append(url);
+        out.registry.urls.push_back(url.substr(0, url.find_last_not_of('/') + 1));
     }
     return {};
 }
@@ -87,10 +87,11 @@ Status takeReaderSchema(const Option& option, FeedOptions& out)
 {
     if (!out.address.options.contains("registry"))
         return invalid(option, "it with registry=http://HOST:8081");
-    out.readerSchema.latest = option.second == "latest";
-    if (out.readerSchema.latest || option.second == "writer") return {};
+    out.registry.readerIsLatest = option.second == "latest";
+    if (out.registry.readerIsLatest || option.second == "writer") return {};
     const std::string_view text = option.second;
-    const auto [end, error] = std::from_chars(text.begin(), text.end(), out.readerSchema.id.emplace());
+    const auto [end, error] =
+        std::from_chars(text.begin(), text.end(), out.registry.readerId.emplace());
     if (error == std::errc{} && end == text.end()) return {};
     return invalid(option, "latest, writer or a schema id");
 }

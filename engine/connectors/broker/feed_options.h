@@ -32,10 +32,14 @@ struct NatsRanges {
     NameRange subjects;
 };
 
-// Avro's reader schema. With neither, each message is read as it was written.
-struct ReaderSchemaChoice {
-    bool latest = true;
-    std::optional<std::uint32_t> id = {};
+struct RegistryOptions {
+    std::vector<std::string> urls;
+    // Avro's reader schema. With neither, each message is read as it was written.
+    bool readerIsLatest = true;
+    std::optional<std::uint32_t> readerId = {};
+    bool readsRecordName = false;  // the job uses kRecordNameField
+
+    bool empty() const { return urls.empty(); }
 };
 
 struct FeedOptions {
@@ -52,14 +56,12 @@ struct FeedOptions {
     std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
-    std::string registry;  // URLs; if set, messages are converted to JSON before `format` applies
-    ReaderSchemaChoice readerSchema;
+    RegistryOptions registry;  // if set, messages are converted to JSON before `format` applies
     NatsRanges ranges;
     Partitioning partitioning;
     bool replay = true;  // false: the partition log stores whole frames
 
     // These are not from the URI.
-    bool readsRecordName = false;  // the job uses kRecordNameField
     PartitionShare share;
     std::map<PartitionId, std::uint64_t> until;  // of a replay: what it reads, and up to where
     bool simulated = false;                      // see FeedFactory
@@ -75,7 +77,10 @@ struct FeedOptions {
         return until.empty() ? end : std::min(end, until.at(id));
     }
     // Decoded rows depend on the registry and its latest schemas, so the log stores the rows.
-    bool makesTraces() const { return share.isPartitioned() && replay && registry.empty() && until.empty(); }
+    bool makesTraces() const
+    {
+        return share.isPartitioned() && replay && registry.empty() && until.empty();
+    }
 };
 
 // kInvalid.

@@ -57,7 +57,8 @@ Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& req
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
     if (request.help.doors != nullptr) options.share = request.help.doors->partition;
     FS_TRY(const RowShaper shaper, RowShaper::make(request.schema, which, EmptyFields::kMissing));
-    options.readsRecordName = std::ranges::count(shaper.inputs(), BytesView(kRecordNameField)) > 0;
+    options.registry.readsRecordName =
+        std::ranges::count(shaper.inputs(), BytesView(kRecordNameField)) > 0;
     options.simulated = feeds.simulated;
     return FeedSetup{std::move(options), std::move(rows), feeds.make};
 }

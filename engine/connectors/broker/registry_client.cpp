@@ -71,10 +71,10 @@ std::string pathSegment(BytesView text)
 }  // namespace
 
 RegistryClient::RegistryClient(const FeedOptions& options, std::function<bool()> isClosed)
-    : settings_(options.address.settings), isClosed_(std::move(isClosed))
+    : urls_(options.registry.urls),
+      settings_(options.address.settings),
+      isClosed_(std::move(isClosed))
 {
-    for (const std::string_view one : splitAt(options.registry, ','))
-        urls_.emplace_back(one.substr(0, one.find_last_not_of('/') + 1));
     const bool hasLogin = std::ranges::any_of(
         settings_, [](const auto& setting) { return setting.first.ends_with(kRegistryLogin); });
     const std::string_view token = environmentValue("FORESHARD_REGISTRY_TOKEN");

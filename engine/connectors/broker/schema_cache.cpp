@@ -10,10 +10,10 @@ constexpr std::size_t kCachedSchemasMax = 4096;
 }  // namespace
 
 SchemaCache::SchemaCache(const FeedOptions& options, std::function<bool()> isClosed)
-    : registry_(options, std::move(isClosed)), choice_(options.readerSchema)
+    : registry_(options, std::move(isClosed)), options_(options.registry)
 {
     rules_.forCut = !options.until.empty();
-    rules_.namesRoot = options.readsRecordName && !rules_.forCut;
+    rules_.namesRoot = options_.readsRecordName && !rules_.forCut;
 }
 
 Result<MessageReader*> SchemaCache::readerOf(std::uint32_t id, BytesView topic, bool isKey)
@@ -45,8 +45,8 @@ Status SchemaCache::load(std::uint32_t id, const std::string& topic, bool isKey,
     if (!reader.ok()) return reader.error().withCode(Errc::kUnsupported);
     entry.reader = std::move(*reader);
     if (!isAvro || isKey || rules_.forCut) return {};
-    if (choice_.id) return resolveAgainstId(*choice_.id, subject, entry);
-    return choice_.latest ? resolveAgainstLatest(topic, entry) : Status{};
+    if (options_.readerId) return resolveAgainstId(*options_.readerId, subject, entry);
+    return options_.readerIsLatest ? resolveAgainstLatest(topic, entry) : Status{};
 }
 
 Status SchemaCache::resolveAgainstId(std::uint32_t id, const std::string& subject, Entry& entry)

@@ -32,7 +32,7 @@ private:
 
     RegistryClient registry_;
     DecodingRules rules_;
-    ReaderSchemaChoice choice_;
+    RegistryOptions options_;
     // By topic too, because each context of a registry has its own ids.
     std::map<std::tuple<std::uint32_t, bool, std::string>, Entry, std::less<>> entries_;
 };

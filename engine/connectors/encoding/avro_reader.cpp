@@ -100,8 +100,7 @@ void AvroDecoder::read(const AvroType& type, bool outermost, bool withName)
 void AvroDecoder::readInteger(const AvroType& type)
 {
     const std::int64_t value = takeLong();
-    if (!type.time || (rules_.forCut && type.time->kind > LogicalTime::Kind::kLocal))
-        return out_.number(value);
+    if (!type.time) return out_.number(value);
     // Databases write such times for "infinity". As a number, it could be read in another unit.
     const std::optional<std::string> time = type.time->text(value);
     out_.text(time ? *time : "out of range: " + std::to_string(value));
