@@ -104,6 +104,24 @@ class OfDatabases(OfEveryTable):
         self.execute('BEGIN; DROP TABLE IF EXISTS names; CREATE TABLE names (id INT, "Name" TEXT);'
                      f"INSERT INTO names VALUES {values}; COMMIT")
 
+    def joined(self, kind, keys, value="v BIGINT", table="names"):
+        """The value that each key finds, or an empty text."""
+        name = f"run{len(list(self.folder.iterdir()))}"
+        self.append(f"{name}.jsonl", *(json.dumps({"seq": n, "k": k}) for n, k in enumerate(keys)))
+        self.call("run", "--data", name, "--until-end", "--nodes", 1, "--shards", 1, "--query", f"""
+            CREATE TABLE o (seq BIGINT, k {kind}) WITH (path = '{name}.jsonl');
+            CREATE TABLE names (k {kind}, {value}) WITH ({self.options}, table = '{table}');
+            SELECT seq, v FROM o LEFT JOIN names n ON n.k = o.k""")
+        return [row[1] for row in rows_of(self.call("results", "--data", name).stdout)[1:]]
+
+    def check_keys(self, *cases):
+        for column, stored, declared, equal, different in cases:
+            with self.subTest(column=column, declared=declared):
+                self.execute(f"""DROP TABLE IF EXISTS names; CREATE TABLE names (k {column}, v INT);
+                                 INSERT INTO names VALUES ('{stored}', 1)""")
+                self.assertEqual(self.joined(declared, different + equal),
+                                 [""] * len(different) + ["1"] * len(equal))
+
     def test_values_keep_their_types(self):
         uuid = "0f8fad5b-d9cb-469f-a165-70867728950e"
         columns = "f DOUBLE PRECISION, d DECIMAL(9, 2), b BOOLEAN, t TIMESTAMP, j JSON, e TEXT"
@@ -133,6 +151,13 @@ class Sqlite(OfDatabases, ProgramTest):
             database.execute("BEGIN EXCLUSIVE")
             yield
 
+    def test_keys_are_compared_as_the_column_does(self):
+        self.check_keys(("TEXT", "a", "TEXT", ["a"], ["A", "a\0", "a\0b"]),
+                        ("TEXT COLLATE NOCASE", "Ann", "TEXT", ["ANN", "ann"], ["an"]),
+                        ("INTEGER", "7", "TEXT", ["7", "007"], ["7x"]),
+                        ("TEXT", "7", "BIGINT", [7], [8]),
+                        ("REAL", "0.1", "DOUBLE", [0.1], [0.2]))
+
     def test_a_missing_database_is_not_created(self):
         self.append("o.csv", "seq,k,s")
         self.assertIn("n.db", self.finish(*self.job(), code=2).stderr)
@@ -157,6 +182,60 @@ class Postgresql(OfDatabases, ProgramTest):
             yield
         finally:
             self.server.start()
+
+    def test_keys_are_compared_as_the_column_does(self):
+        self.execute("""CREATE SCHEMA extensions; CREATE EXTENSION citext SCHEMA extensions;
+            CREATE TYPE "Mood" AS ENUM ('up', 'down'); CREATE DOMAIN feeling AS "Mood";
+            CREATE DOMAIN code AS char(2) NOT NULL CHECK (VALUE > 'a'); CREATE DOMAIN own code""")
+        uuid = "0f8fad5b-d9cb-469f-a165-70867728950e"
+        self.check_keys(
+            ("text", "a", "TEXT", ["a"], ["A", "a\0", "a "]),
+            ("uuid", uuid, "UUID", [uuid, uuid.upper(), uuid.replace("-", "")], ["", "x", "\0"]),
+            ("extensions.citext", "Ann", "TEXT", ["ANN", "ann"], ["an"]),
+            ("varchar(2)", "ab", "TEXT", ["ab"], ["abc"]),
+            ("own", "ab", "TEXT", ["ab", "ab "], ["a", "abc"]),
+            ("feeling", "up", "TEXT", ["up"], ["down", "sideways"]),
+            ("inet", "::1", "TEXT", ["0::1"], ["::2", "home"]),
+            ("real", "0.1", "DOUBLE", [0.1], [0.2, 1e300]),
+            ("numeric(4, 1)", "1.5", "DECIMAL(9, 2)", [1.5], [1.54, 99999]),
+            ("smallint", "7", "TEXT", ["7", "07"], ["70000", "seven"]),
+            ("int", "7", "DOUBLE", [7], [7.2, 1e300]),
+            ("text", "7", "BIGINT", [7], [8]),
+            ("point", "(1,2)", "TEXT", ["(1,2)"], ["x"]),
+            ("date", "2024-05-17", "TIMESTAMP", ["2024-05-17T00:00:00Z"], ["2024-05-17T01:00:00Z"]))
+
+    def test_results_do_not_depend_on_the_settings_of_the_server(self):
+        self.addCleanup(self.execute, "ALTER ROLE reader RESET ALL")
+        for setting in ("TimeZone = 'Asia/Tokyo'", "DateStyle = 'German, DMY'",
+                        "IntervalStyle = iso_8601", "extra_float_digits = -5"):
+            self.execute(f"ALTER ROLE reader SET {setting}")
+        self.execute("""CREATE VIEW styles AS SELECT timestamptz '2024-05-07 00:00Z' AS k,
+            ROW(date '2024-05-07', interval '90s', 0.1::float8 + 0.2)::text AS v""")
+        for kind in ("TIMESTAMP", "DATE", "TEXT"):
+            self.assertEqual(self.joined(kind, ["2024-05-07 00:00:00"], "v TEXT", "styles"),
+                             ["(2024-05-07,00:01:30,0.30000000000000004)"])
+
+    def test_schemas_name_case_partitions_and_views(self):
+        self.execute("""CREATE SCHEMA "Sales";
+            CREATE TABLE "Sales"."All Parts" ("K" INT, "V" INT) PARTITION BY LIST ("K");
+            CREATE TABLE part_one PARTITION OF "Sales"."All Parts" FOR VALUES IN (1);
+            CREATE TABLE part_two PARTITION OF "Sales"."All Parts" FOR VALUES IN (2);
+            INSERT INTO "Sales"."All Parts" VALUES (1, 10), (2, 20);
+            CREATE VIEW "Parts" AS TABLE "Sales"."All Parts";
+            CREATE MATERIALIZED VIEW stock AS TABLE "Parts" """)
+        for table in ('"Sales"."All Parts"', "Sales.All Parts", "parts", "PUBLIC.STOCK"):
+            self.assertEqual(self.joined("BIGINT", [1, 2, 3], table=table), ["10", "20", ""])
+
+    def test_an_index_is_used(self):
+        for number, (column, declared) in enumerate((
+                ("char(8)", "TEXT"), ("varchar(8)", "TEXT"), ("int", "TEXT"), ("int", "DOUBLE"),
+                ("numeric", "DOUBLE"))):
+            table = f"indexed{number}"
+            self.execute(f"""CREATE TABLE {table} (k {column} PRIMARY KEY, v INT);
+                INSERT INTO {table} SELECT n, n FROM generate_series(1, 5000) n; ANALYZE {table}""")
+            self.assertEqual(self.joined(declared, ["7"], table=table), ["7"])
+        self.wait_for(lambda: self.server.sql("""SELECT count(*) FROM pg_stat_user_tables
+            WHERE relname LIKE 'indexed%' AND idx_scan > 0 AND seq_tup_read = 0""") == "5\n")
 
 
 if __name__ == "__main__":

@@ -31,7 +31,8 @@ constexpr char kDescribeLookupColumns[] = R"sql(
              WHEN typtype IN ('e', 'r', 'm') OR t.oid = 'cidr'::regtype THEN 'pg_catalog'
              ELSE (SELECT min(opcnamespace::regnamespace::text)
                    FROM pg_opclass o JOIN pg_am m ON m.oid = opcmethod
-                   WHERE opcintype = t.oid AND opcdefault AND amname = 'btree') END) ORDER BY attnum)
+                   WHERE opcintype = t.oid AND opcdefault AND amname = 'btree') END)
+        ORDER BY attnum)
     FROM a JOIN pg_type t ON t.oid = atttypid WHERE typtype <> 'd')sql";
 
 struct ServerColumn {

@@ -52,7 +52,7 @@ private:
                     values[i] = plainDecimal(number);
                 texts[i] = values[i];
             }
-            take(static_cast<std::size_t>(rows.integer(0)), texts);
+            take(static_cast<std::size_t>(rows.number(0)), texts);
         });
     }
 
