@@ -20,7 +20,15 @@ for value in eval(sys.stdin.read()):
 
 def record(name, **fields):
     return {"type": "record", "name": name,
-            "fields": [{"name": field, "type": kind} for field, kind in fields.items()]}
+            "fields": [field(*one) for one in fields.items()]}
+
+
+def field(name, kind, **attributes):
+    return {"name": name, "type": kind, **attributes}
+
+
+def record_of(name, *fields, **attributes):
+    return {"type": "record", "name": name, "fields": list(fields), **attributes}
 
 
 def avro(schema, *values):
@@ -40,13 +48,20 @@ class Handler(http.server.BaseHTTPRequestHandler):
         registry = self.server
         path = tuple(map(urllib.parse.unquote, self.path.split("?")[0].split("/")[1:]))
         registry.requests.append(path)
-        login = base64.b64decode(self.headers.get("Authorization", "")[6:]).decode()
+        login = self.headers.get("Authorization", "")
+        if login.startswith("Basic "):
+            login = base64.b64decode(login[6:]).decode()
+        subject = urllib.parse.parse_qs(self.path.partition("?")[2]).get("subject", [])
+        if (*path, *subject) in registry.pages:  # an id in the context of that subject
+            path = (*path, *subject)
         if registry.outage == "closed":
             return
         if registry.outage:
             status, body = registry.outage, {"error_code": 50001, "message": "Store error"}
         elif login != registry.login:
             status, body = 401, {"error_code": 401, "message": "Unauthorized"}
+        elif path[0] in registry.forbidden:
+            status, body = 403, {"error_code": 40301, "message": "Denied"}
         elif path in registry.pages:
             status, body = 200, registry.pages[path]
         else:
@@ -68,6 +83,7 @@ class Registry(http.server.HTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.pages, self.requests, self.login, self.outage = {}, [], "", None
+        self.forbidden = ()
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
         test.addCleanup(self.server_close)
         test.addCleanup(self.shutdown)
@@ -82,10 +98,11 @@ class Registry(http.server.HTTPServer):
             page["references"] = [{"name": one, "subject": one, "version": 1} for one in references]
         self.pages["schemas", "ids", str(number)] = page
         if subject:
-            self.pages["subjects", subject, "versions", "1"] = dict(
-                page, subject=subject, version=1, id=number)
+            for version in ("1", "latest"):
+                self.pages["subjects", subject, "versions", version] = dict(
+                    page, subject=subject, version=1, id=number)
         return number.to_bytes(5, "big")
 
-    def avro(self, schema, *values):
-        head = self.add(schema)
+    def avro(self, schema, *values, subject=None):
+        head = self.add(schema, subject=subject)
         return [head + body for body in avro(schema, *values)]

@@ -120,7 +120,7 @@ class RegistryFormats(BrokerSourceTest):
         self.assertEqual(self.select("id BIGINT PRIMARY KEY, n BIGINT, note TEXT",
                                      "format = 'avro', envelope = 'upsert'"),
                          [["0", "1", ""], ["1", str(2**40), "y"]])
-        self.assertEqual(len(self.registry.requests), 3)
+        self.assertEqual([path[0] for path in self.registry.requests].count("schemas"), 3)
 
     def test_debezium_in_avro(self):
         row = record("Value", total=MONEY,
