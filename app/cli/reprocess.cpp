@@ -172,7 +172,6 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     build.stateMemory = words.stateMemory;
     build.historyBytes = 0;
     FS_TRY(EngineHostOptions options, engineOptions(build, schema));
-    options.edge.idleMs = 0;
     options.noRestart = "reprocessing starts from the beginning, and the old job is unchanged";
     return options;
 }
@@ -182,6 +181,8 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
     const ReplayProgress& progress = replay.progress;
     replay.mergesFiles = mergesFiles(replay.wanted, *options.edge.doors);
     replay.files = options.edge.doors->files.get();
+    // Event time must not follow the clock during the replay.
+    replay.holdMs = TimeRules{std::exchange(options.edge.idleMs, {})}.holdMs(0);
     FS_TRY(const auto messages, messageRowsOf(replay.wanted, 0));
     if (messages) replay.messageHeader = messages->headerLine();
     options.edge.doors->openInstead = [&replay](const SourceRequest& request) {
@@ -227,7 +228,7 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     build.edge.openLookup = options.edge.openLookup;
     ReplayProgress progress;
     ReplayRequest replay{disk, data, archive, change.stored, build.edge.schema, progress};
-    replay.finishAtEnd = words.untilEnd;
+    replay.finishAtEnd = words.untilEnd && !words.keepOpen;
     FS_TRY_STATUS(buildState(std::move(replay), std::move(build), rejects));
     FS_TRY(const std::vector<std::uint64_t> numbers, nextStreamNumbers(disk, data));
     FS_TRY_STATUS(storeStreamNumbers(disk, folder, numbers));

@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/query/pipeline/table/table_options.h"
 
 #include <fstream>
 #include <utility>
@@ -113,6 +114,10 @@ Result<EngineHostOptions> pipelineOptions(RunWords words)
     std::erase(words.sinks, SinkUri{}.uri);
     words.sinks.insert(words.sinks.begin(), job.sinks.begin(), job.sinks.end());
     FS_TRY(EngineHostOptions options, engineOptions(words, job.schema));
+    options.edge.idleMs.clear();
+    for (const sql::SourceTable& table : job.plan.sources) {
+        FS_TRY(options.edge.idleMs.emplace_back(), sql::idleOfTable(table.options));
+    }
     // The engine runs the stored plan, which has neither passwords nor current addresses.
     std::map<std::string, sql::Options> tables;
     for (const sql::LookupStep* lookup : sql::lookupsOf(job.plan))

@@ -197,7 +197,7 @@ Status fitToJob(const RunWords& words, EdgeOptions& edge)
     if (words.routing == "class" && !job.mergesKeys())
         return invalid("--routing", "class",
                        "keyed, because this operator needs all records of a key in one shard");
-    edge.idleMs = job.idleMs;
+    edge.idleMs = {job.idleMs};
     std::uint64_t rows = 0;
     for (const OperatorPlan& plan : job.operators) {
         if (plan.kind == OperatorKind::kJoin) rows += kRowsOfAJoin;

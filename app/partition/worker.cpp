@@ -11,6 +11,7 @@
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/common/env/real/worker_pool.h"
+#include "engine/common/wire/partition_codec.h"
 #include "engine/common/wire/senders.h"
 
 #include <sys/socket.h>
@@ -135,6 +136,10 @@ private:
             WorkerPool::defaultCount() / engine.edge.partition.count, 1, kParserThreadsMax);
         engine.edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
         engine.edge.replica = log_->replica();
+        engine.edge.clusterTimes = [this] {
+            const std::lock_guard lock(timesMutex_);
+            return times_;
+        };
         engine.control.member = &log_->member();
         return EngineHost::runOn(control, [&] {
             return log_->start(control, [this](const Error& error) { fail(error); });
@@ -151,11 +156,21 @@ private:
                 engine->stop();
                 stopAsked_ = true;
                 stopAsked_.notify_all();
+            } else if (message->kind == WorkerMessage::Kind::kTimes) {
+                takeTimes(message->body);
             } else if (engine != nullptr) {
                 engine->network().send(message->label, kOutsideDoor, message->body);
             }
         }
         ::_exit(0);
+    }
+
+    void takeTimes(BytesView bytes)
+    {
+        Result<PartitionMessage> message = decodePartitionMessage(bytes);
+        auto* const update = message.ok() ? std::get_if<TableUpdate>(&message->body) : nullptr;
+        const std::lock_guard lock(timesMutex_);
+        if (update != nullptr) times_ = std::move(update->times);
     }
 
     // Waits for the control strand, so that the machine kills a worker that hangs.
@@ -223,6 +238,8 @@ private:
     std::atomic<EngineHost*> engine_{nullptr};
     std::atomic<bool> stopAsked_{false};
     std::mutex sending_;
+    std::mutex timesMutex_;
+    std::vector<TableTime> times_;
     StrandThread reporter_{"fs-report"};
     std::string problem_;  // on reporter_
 };

@@ -14,6 +14,7 @@ struct WorkerMessage {
         kStop,
         kRelayed,  // label: the client
         kSummary,
+        kTimes,   // body: a TableUpdate without rows
         kFailure  // label: the epoch that fenced the worker, or 0; body: the reason
     };
     Kind kind = Kind::kStop;

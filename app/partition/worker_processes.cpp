@@ -3,7 +3,7 @@
 #include "app/partition/worker_channel.h"
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/common/env/real/posix_io.h"
-#include "engine/common/wire/codec.h"
+#include "engine/common/wire/partition_codec.h"
 
 #include <charconv>
 #include <csignal>
@@ -113,6 +113,14 @@ void WorkerProcesses::relay(std::uint32_t partition, const std::string& client, 
         sendWorkerMessage(child->second.channel.get(),
                           {WorkerMessage::Kind::kRelayed, client, Bytes(BytesView(command))},
                           false);
+}
+
+void WorkerProcesses::sendTimes(std::uint32_t partition, const std::vector<TableTime>& times)
+{
+    const auto child = children_.find(partition);
+    if (child == children_.end()) return;
+    const Bytes body = encodePartitionMessage({TableUpdate{.times = times}});
+    sendWorkerMessage(child->second.channel.get(), {WorkerMessage::Kind::kTimes, {}, body}, false);
 }
 
 }  // namespace foreshard

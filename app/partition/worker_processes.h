@@ -22,6 +22,7 @@ public:
     void stop(std::uint32_t partition) override;
     void kill(std::uint32_t partition) override;
     void relay(std::uint32_t partition, const std::string& client, SharedBytes command) override;
+    void sendTimes(std::uint32_t partition, const std::vector<TableTime>& times) override;
 
 private:
     struct Child {

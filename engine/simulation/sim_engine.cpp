@@ -67,7 +67,7 @@ EngineOptions SimEngine::engineOptions() const
     edge.finishAtEnd = !options_.replay;
     edge.doors = options_.replay;
     edge.openLookup = simulatedLookup(options_.seed, 20);
-    edge.idleMs = options_.idleMs;
+    edge.idleMs = {options_.idleMs};
     edge.wrapSource = options_.wrapSource;
     edge.boxes.segmentBytesMax = shape.segmentBytesMax;
     edge.boxes.cacheBytesMax = shape.cacheBytesMax;

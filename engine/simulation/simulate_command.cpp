@@ -153,6 +153,7 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
     static constexpr std::pair<Mutant, const char*> kFaults[] = {
         {Mutant::kDuplicateStageOutput, "all,pipelines"},
         {Mutant::kEarlyWatermark, "all,pipelines"},
+        {Mutant::kIgnoreQuietInput, kPartitioned},
         {Mutant::kIgnoreFence, kPartitioned},
         {Mutant::kApplyParcelTwice, kPartitioned},
         {Mutant::kLoseTombstone, "all,pipelines,spill"}};

@@ -35,6 +35,7 @@ enum class Mutant : std::uint8_t {
     kSnapshotDropsCheckpoint,   // a snapshot of the control log drops one listed checkpoint
     kDuplicateStageOutput,      // a shard's newest output is accepted again when it is resent
     kEarlyWatermark,            // a watermark overtakes rows that the previous stage still holds
+    kIgnoreQuietInput,          // an input without a backlog does not hold the watermark
     kIgnoreFence,               // a writer of a partition log continues after a successor's claim
     kApplyParcelTwice,          // the rows of a repeated parcel are not dropped
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
@@ -58,7 +59,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 20> kMutantNames{{
+inline constexpr std::array<MutantName, 21> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -76,6 +77,7 @@ inline constexpr std::array<MutantName, 20> kMutantNames{{
     {Mutant::kSnapshotDropsCheckpoint, "snapshot-drops-checkpoint"},
     {Mutant::kDuplicateStageOutput, "duplicate-stage-output"},
     {Mutant::kEarlyWatermark, "early-watermark"},
+    {Mutant::kIgnoreQuietInput, "ignore-quiet-input"},
     {Mutant::kIgnoreFence, "ignore-fence"},
     {Mutant::kApplyParcelTwice, "apply-parcel-twice"},
     {Mutant::kLoseTombstone, "lose-tombstone"},

@@ -2,6 +2,7 @@
 // What the edge says of its source: a part of the cluster snapshot.
 #include "engine/common/model/record.h"
 #include "engine/common/model/status_codes.h"
+#include "engine/common/model/table_time.h"
 
 #include <cstdint>
 #include <string>
@@ -40,6 +41,7 @@ struct SourceSight {
     std::uint64_t partCount = 0;    // set by the edge, of all parts
     std::uint64_t lag = 0;          // likewise
     ShuffleSight shuffle = {};
+    std::vector<TableTime> times = {};  // by source; empty if the job does not use event time
 };
 
 struct RejectSample {

@@ -57,6 +57,7 @@ FS_DESCRIBE(TableUpdate)
     FS_DETAIL(version, Version);
     FS_DETAIL(rows, Rows);
     FS_DETAIL(dismissed, Dismissed);
+    FS_DETAIL(times, Times);
 }
 
 FS_DESCRIBE(Relayed)

@@ -25,6 +25,18 @@ FS_DESCRIBE(ShuffleSight)
     FS_DETAIL(slowest, Slowest);
 }
 
+FS_DESCRIBE(TableTime)
+{
+    FS_DETAIL(table, Table);
+    FS_DETAIL(streamMs, StreamMs);
+    FS_DETAIL(latestMs, LatestMs);
+    FS_DETAIL(awaitedMs, AwaitedMs);
+    FS_DETAIL(quietMs, QuietMs);
+    FS_DETAIL(active, Active);
+    FS_DETAIL(input, Input);
+    FS_DETAIL(inputQuietMs, InputQuietMs);
+}
+
 FS_DESCRIBE(SourceSight)
 {
     FS_DETAIL(parts, Parts);
@@ -33,6 +45,7 @@ FS_DESCRIBE(SourceSight)
     FS_DETAIL(partCount, PartCount);
     FS_DETAIL(lag, Lag);
     FS_DETAIL(shuffle, Shuffle);
+    FS_DETAIL(times, Times);
 }
 
 FS_DESCRIBE(RejectSample)

@@ -1049,6 +1049,17 @@ struct ShuffleSight {
   slowest @4 :UInt32;
 }
 
+struct TableTime {
+  table @0 :Text;
+  streamMs @1 :Int64;
+  latestMs @2 :Int64;
+  awaitedMs @3 :Int64;
+  quietMs @4 :Int64;
+  active @5 :Bool;
+  input @6 :Text;
+  inputQuietMs @7 :Int64;
+}
+
 struct SourceSight {
   parts @0 :List(SourcePart);
   unit @1 :Text;
@@ -1056,6 +1067,7 @@ struct SourceSight {
   partCount @3 :UInt64;
   lag @4 :UInt64;
   shuffle @5 :ShuffleSight;
+  times @6 :List(TableTime);
 }
 
 struct RejectSample {
@@ -1883,6 +1895,7 @@ struct TableUpdate {
   version @3 :UInt64;
   rows @4 :List(PartitionAssignment);
   dismissed @5 :Bool;
+  times @6 :List(TableTime);
 }
 
 struct Relayed {

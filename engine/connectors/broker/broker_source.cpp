@@ -1,6 +1,7 @@
 #include "engine/connectors/broker/broker_source.h"
 
 #include "engine/connectors/broker/feed_runner.h"
+#include "engine/connectors/broker/partition_times.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/source/pacer.h"
 #include "engine/connectors/source/time_check.h"
@@ -13,7 +14,6 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kSightEvery = 100ms;
-constexpr Nanos kReleaseAfter = 500ms;
 
 // Checks each run of one partition's rows. A broker's rows are never held back for later ones.
 class PartitionTimeChecks {
@@ -41,8 +41,6 @@ private:
     std::map<std::size_t, TimeCheck> checks_;
 };
 
-bool hasMore(const LogPartition& one) { return one.waits || one.place.next < one.end; }
-
 // At a start, the retention under which earlier batches were traced is unknown.
 bool endangersTraces(const FeedState& before, const FeedState& now)
 {
@@ -59,8 +57,7 @@ public:
           times_(check, request.help.wallNow),
           pacer_(request.ratePerSecond),
           position_(request.resumeAt),
-          newestMs_(position_.latestMs),
-          streamTimeMs_(position_.streamTimeMs)
+          holds_(request, state_)
     {
         traits_.wallNow = request.help.wallNow;
         if (request.help.doors != nullptr)
@@ -90,9 +87,7 @@ private:
     void takeEntries(std::size_t rowsMax, ParsedBatch& out);
     void trace(Entries entries, ParsedBatch& out) const;
     void addHeader(ParsedBatch& out);
-    void releaseTime(ParsedBatch& out);
     void follow(Entries entries, std::size_t firstRow, ParsedBatch& out);
-    std::int64_t heldBackAt(std::size_t reading) const;
     SourceSight sight() const;
 
     std::string uri_;
@@ -100,14 +95,10 @@ private:
     PartitionTimeChecks times_;
     Pacer pacer_;
     SourcePosition position_;
-    std::int64_t newestMs_;      // of all records
-    std::int64_t streamTimeMs_;  // that they were given
-    Instant nextRelease_;
-    Offset releases_ = 0;  // bookmarks that the feed has not counted
     Bytes headerLine_;
     Traits traits_;
-    FeedState state_;                     // with the places of what was handed to the edge
-    std::vector<std::int64_t> latestMs_;  // of each partition
+    FeedState state_;  // with the places of what was handed to the edge
+    PartitionTimes holds_;
     FeedChunk chunk_;
     Entries entriesLeft_;  // of chunk_
     BytesView rowsLeft_;   // likewise
@@ -137,25 +128,22 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     batch.due = pacer_.due(now);
     const RecordColumns& records = batch.parsed.records;
     const std::uint64_t begin = position_.byte;
-    const std::int64_t beginMs = streamTimeMs_;
     while (hasEntries() && records.size() < rowsMax && position_.byte - begin < bytesMax)
         takeEntries(rowsMax - records.size(), batch.parsed);
     pacer_.take(records.size());
-    if (streamTimeMs_ > beginMs) nextRelease_ = now + kReleaseAfter;
-    if (now >= nextRelease_ && !state_.outcome && latestMs_.size() > 1) {
-        nextRelease_ = now + kReleaseAfter;
-        releaseTime(batch.parsed);
-    }
+    batch.times.push_back(holds_.passTime(now));
     if (entriesLeft_.empty() && state_.outcome) {
         batch.end = state_.outcome->ok();
         if (!batch.end && records.empty()) return state_.outcome->error();
     }
     if (!records.empty()) position_.cursor = encodeCursor(state_.partitions);
     batch.after = position_;
-    if (traits_.isShare && state_.waitingFor.empty() && !batch.end) {
+    if (traits_.isShare && state_.waitingFor.empty()) {
         // A partition that seems idle adopts the stream time of the others.
-        batch.hasBacklog = !state_.surveyed || std::ranges::any_of(state_.partitions, hasMore);
-        batch.noInput = state_.surveyed && state_.partitions.empty();
+        const bool hasMore = std::ranges::any_of(state_.partitions, PartitionTimes::hasMore);
+        batch.hasBacklog = !batch.end && (!state_.surveyed || hasMore);
+        if (state_.surveyed && state_.partitions.empty())
+            batch.times.front().inputs = InputTime::Inputs::kAbsent;
     }
     batch.timesChecked = true;
     batch.parsed.absentField = reader_.format().absentField();
@@ -168,9 +156,7 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
 
 void BrokerSource::durable(const SourcePosition& position)
 {
-    SourcePosition ofFeed = position;
-    ofFeed.nextOffset -= std::min(releases_, position.nextOffset);
-    feed_.queue().setDurable(ofFeed);
+    feed_.queue().setDurable(position);
 }
 
 bool BrokerSource::hasEntries()
@@ -184,8 +170,8 @@ bool BrokerSource::hasEntries()
         state_.partitions.resize(theirs.size());
         for (std::size_t i = 0; i < theirs.size(); ++i)
             theirs[i].place = state_.partitions[i].place;
-        latestMs_.resize(theirs.size(), kNoTime);
         state_ = std::move(*taken.state);
+        holds_.noteState();
     }
     if (taken.chunk) {
         chunk_ = std::move(*taken.chunk);
@@ -258,19 +244,6 @@ void BrokerSource::addHeader(ParsedBatch& out)
     pass(position_, header.raw, {});
 }
 
-// When what held the stream time back is over and no message moves it, a bookmark does.
-void BrokerSource::releaseTime(ParsedBatch& out)
-{
-    const std::int64_t ms = std::min(newestMs_, heldBackAt(FeedChunk::kNoPartition));
-    if (ms <= streamTimeMs_) return;
-    trace(std::array{FeedChunk::Entry{{}, FeedChunk::kNoPartition, 1, RejectReason::kBlankLine}},
-          out);
-    cuts_.assign(1, {1, RejectReason::kBlankLine, true, traits_.rowsAreJson});
-    reader_.read(out.arena.store("\n"), cuts_, position_, out);
-    out.records.streamTimes.set(out.records.size() - 1, streamTimeMs_ = ms);
-    ++releases_;
-}
-
 // Moves the partitions on, and gives each record what depends on its partition.
 void BrokerSource::follow(Entries entries, std::size_t firstRow, ParsedBatch& out)
 {
@@ -295,23 +268,10 @@ void BrokerSource::follow(Entries entries, std::size_t firstRow, ParsedBatch& ou
         const std::int64_t ms = records.streamTimes[row];
         if (ms == kNoTime) continue;
         if (std::exchange(heldFor, entry.partition) != entry.partition)
-            heldAtMs = heldBackAt(heldFor);
-        latestMs_[heldFor] = std::max(latestMs_[heldFor], ms);
-        newestMs_ = std::max(newestMs_, ms);
+            heldAtMs = holds_.heldBackAtMs(heldFor);
+        holds_.noteRow(heldFor, ms);
         records.streamTimes.set(row, std::min(ms, heldAtMs));
-        streamTimeMs_ = std::max(streamTimeMs_, records.streamTimes[row]);
     }
-}
-
-// A backlog comes in long runs of one partition, which must not make the others' records late.
-std::int64_t BrokerSource::heldBackAt(std::size_t reading) const
-{
-    std::int64_t ms = INT64_MAX;
-    for (std::size_t i = 0; i < state_.partitions.size(); ++i) {
-        const LogPartition& other = state_.partitions[i];
-        if (i != reading && (other.active || hasMore(other))) ms = std::min(ms, latestMs_[i]);
-    }
-    return ms;
 }
 
 SourceSight BrokerSource::sight() const

@@ -6,6 +6,7 @@ fs_add_module(engine_source
         file_names.cpp
         file_reader.cpp
         file_set_source.cpp
+        input_time.cpp
         interleaved_source.cpp
         joined_files.cpp
         merge_queue.cpp

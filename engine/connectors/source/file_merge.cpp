@@ -18,8 +18,62 @@ FileMerge::FileMerge(const SourceRequest& request, const TimeCheck& check, FileL
       ledger_(ledger),
       shelf_(shelf),
       latestMs_(request.resumeAt.latestMs),
-      merge_(*this, TimeMerge::Kind::kFiles, latestMs_)
+      merge_(*this, TimeMerge::Kind::kFiles, latestMs_),
+      finishAtEnd_(request.finishAtEnd),
+      holdMs_(help_.time.holdMs(help_.only.value_or(0)))
 {
+}
+
+void FileMerge::noteStart()
+{
+    changedAtMs_.clear();
+    if (finishAtEnd_ && !help_.time.keepOpen) return;
+    const WallMillis nowMs = help_.wallNow();
+    for (const auto& [number, mark] : ledger_.marks())
+        changedAtMs_[number] = std::min<std::int64_t>(0, Nanos{mark.file.modifiedNs} / 1ms - nowMs);
+}
+
+void FileMerge::noteChanged(FileLedger::Number number)
+{
+    if (!finishAtEnd_ || help_.time.keepOpen) changedAtMs_[number] = clock_.quietMs();
+}
+
+void FileMerge::passTime(Instant now)
+{
+    clock_.noteRead(!finishAtEnd_, now);
+    std::erase_if(changedAtMs_, [this](const auto& file) {
+        if (!ledger_.marks().contains(file.first)) return true;
+        const FileMark& mark = ledger_.at(file.first);
+        return mark.gone || mark.skipped || clock_.quietMs() - file.second >= holdMs_;
+    });
+}
+
+std::optional<FileLedger::Number> FileMerge::slowest() const
+{
+    std::optional<FileLedger::Number> found;
+    std::int64_t leastMs = kNeverMs;
+    for (const auto& [number, changedAtMs] : changedAtMs_) {
+        const auto mark = ledger_.marks().find(number);
+        if (mark == ledger_.marks().end() || mark->second.latestMs >= leastMs) continue;
+        if (mark->second.rotated() || merge_.has(number)) continue;
+        leastMs = mark->second.latestMs;
+        found = number;
+    }
+    return found;
+}
+
+InputTime FileMerge::time() const
+{
+    InputTime time;
+    if (isDrained()) time.streamMs = latestMs_;
+    if (changedAtMs_.empty()) time.inputs = InputTime::Inputs::kQuiet;
+    if (const auto number = slowest()) {
+        const FileMark& mark = ledger_.at(*number);
+        time.streamMs = std::min(time.streamMs, mark.latestMs);
+        time.slowest = mark.file.path;
+        time.slowestQuietMs = clock_.quietMs() - changedAtMs_.at(*number);
+    }
+    return time;
 }
 
 void FileMerge::wake(FileLedger::Number number)
@@ -83,7 +137,8 @@ Result<ParsedBatch> FileMerge::read(const ReadFile& readFile, std::size_t bytesM
     if (rows.parts.empty()) return parsed;
     FS_TRY(const Bytes cursor, ledger_.cursor(rows.parts.back().input));
     position.cursor = withRowOrigins(cursor, rows.origins(), position.nextOffset);
-    std::move(rows).finish(parsed, kNeverMs, help_.deferBytesMin);
+    if (const auto number = slowest()) rows.holdBackAt(ledger_.at(*number).latestMs);
+    std::move(rows).finish(parsed, help_.deferBytesMin);
     return parsed;
 }
 

@@ -123,7 +123,9 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
     FS_TRY(batch.parsed,
            merge_ ? readMerged(bytesMax, recordsMax, now) : readInTurn(bytesMax, recordsMax, now));
     batch.timesChecked = merge_.has_value();
-    batch.noInput = rules_.share && ledger_.marks().empty() && !mustLook_;
+    if (merge_ && !mustLook_) batch.times = {merge_->time()};
+    if (rules_.share && ledger_.marks().empty() && !mustLook_)
+        batch.times = {{.inputs = InputTime::Inputs::kQuiet}};
     batch.hasBacklog = merge_ && !merge_->isDrained();
     batch.parsed.records.renumber(position_.nextOffset);
     position_.nextOffset += batch.parsed.records.size();
@@ -167,6 +169,7 @@ Result<ParsedBatch> FileSetSource::readMerged(std::size_t bytesMax, std::size_t 
                                               Instant now)
 {
     using Next = MergeInputs::Next;
+    merge_->passTime(now);
     for (; !round_.empty(); round_.pop_back())
         merge_->wake(round_.back().number);
     const auto readOne = [this, now](Number number,
@@ -196,7 +199,6 @@ Status FileSetSource::look(Instant now)
     // A column may exist only in the files of other partitions.
     if (position_.nextOffset == 0 && !outcome.changed.empty() && !rules_.share)
         FS_TRY_STATUS(shelf_.checkColumns(ledger_));
-    lookedAt_ = now;
     hinted_ = false;
     mustLook_ = !outcome.settled || outcome.edited;
     rules_.first = rules_.first && !outcome.settled;
@@ -204,7 +206,10 @@ Status FileSetSource::look(Instant now)
         Watch& watch = watches_[number];
         // A stream that is to end does not run after a file that grows.
         watch = {now, watch.caughtUp && rules_.finishAtEnd};
+        if (merge_) merge_->noteChanged(number);
     }
+    if (merge_ && !lookedAt_) merge_->noteStart();
+    lookedAt_ = now;
     return judge(std::move(outcome), now);
 }
 

@@ -1,7 +1,6 @@
 #include "engine/connectors/source/interleaved_source.h"
 
 #include "engine/common/model/job_rules.h"
-#include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/source/file_set_source.h"
 #include "engine/connectors/source/pacer.h"
 #include "engine/connectors/source/push_queue.h"
@@ -18,8 +17,7 @@ public:
         : help_(request.help),
           finishAtEnd_(request.finishAtEnd),
           pacer_(request.ratePerSecond),
-          position_(request.resumeAt),
-          streamTimeMs_(position_.streamTimeMs)
+          position_(request.resumeAt)
     {
     }
     Status open(const SourceRequest& request, Disk& disk);
@@ -41,10 +39,10 @@ public:
     bool continues() const override { return false; }
 
 private:
-    bool mustWait(const SourceLane& lane, Instant now) const;
-    std::int64_t heldBackAtMs(const SourceLane* except, Instant now) const;
+    bool holdsBack(const SourceLane& other, const SourceLane& lane) const;
+    bool mustWait(const SourceLane& lane) const;
+    std::int64_t heldBackAtMs(const SourceLane& lane) const;
     Result<ParsedBatch> readLane(SourceLane& lane, std::size_t bytesMax, Instant now);
-    void releaseTime(ParsedBatch& out, Instant now);
     void append(RecordColumns& records, const RowOrigins& origins);
     SourceSight sight() const;
 
@@ -53,7 +51,6 @@ private:
     bool finishAtEnd_;
     Pacer pacer_;
     SourcePosition position_;
-    std::int64_t streamTimeMs_;  // the latest that a record was given
     std::size_t turn_ = 0;
     Instant nextSight_;
 };
@@ -72,21 +69,28 @@ Status InterleavedSource::open(const SourceRequest& request, Disk& disk)
     return {};
 }
 
+bool InterleavedSource::holdsBack(const SourceLane& other, const SourceLane& lane) const
+{
+    return &other != &lane && other.holdsTime()
+           && help_.time.areCombined(other.index(), lane.index());
+}
+
 // A source does not run ahead of one that can catch up, so that windows and joins stay small.
-bool InterleavedSource::mustWait(const SourceLane& lane, Instant now) const
+bool InterleavedSource::mustWait(const SourceLane& lane) const
 {
     return lane.isTimed() && std::ranges::any_of(lanes_, [&](const SourceLane& other) {
                const bool hasMore =
                    other.hasBacklog() || (finishAtEnd_ && other.source().replayable());
-               return hasMore && other.holdsTime(now) && other.timeMs() < lane.timeMs();
+               return hasMore && !other.hasEnded() && holdsBack(other, lane)
+                      && other.timeMs() < lane.timeMs();
            });
 }
 
-std::int64_t InterleavedSource::heldBackAtMs(const SourceLane* except, Instant now) const
+std::int64_t InterleavedSource::heldBackAtMs(const SourceLane& lane) const
 {
     std::int64_t ms = kNeverMs;
-    for (const SourceLane& lane : lanes_)
-        if (&lane != except && lane.holdsTime(now)) ms = std::min(ms, lane.timeMs());
+    for (const SourceLane& other : lanes_)
+        if (holdsBack(other, lane)) ms = std::min(ms, other.timeMs());
     return ms;
 }
 
@@ -97,14 +101,14 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
     const std::size_t rowsMax = pacer_.allowed(now);
     if (rowsMax < bytesMax / kPacedRowBytes) bytesMax = rowsMax * kPacedRowBytes;
     batch.due = pacer_.due(now);
-    releaseTime(batch.parsed, now);
     for (std::size_t i = 0; i < lanes_.size() && rowsMax > 0 && batch.parsed.records.empty(); ++i) {
         FS_TRY(batch.parsed, readLane(lanes_[turn_++ % lanes_.size()], bytesMax, now));
     }
     batch.after = position_;
     batch.timesChecked = true;
     batch.end = std::ranges::all_of(lanes_, &SourceLane::hasEnded);
-    batch.noInput = std::ranges::all_of(lanes_, &SourceLane::hasNoInput);
+    for (SourceLane& lane : lanes_)
+        batch.times.push_back(lane.takeTime());
     batch.hasBacklog = std::ranges::any_of(
         lanes_, [](const SourceLane& lane) { return lane.hasBacklog() && !lane.hasEnded(); });
     if (now >= nextSight_ || batch.end) {
@@ -116,40 +120,22 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
 
 Result<ParsedBatch> InterleavedSource::readLane(SourceLane& lane, std::size_t bytesMax, Instant now)
 {
-    if (lane.hasEnded() || mustWait(lane, now)) {
+    if (lane.hasEnded() || mustWait(lane)) {
         lane.pause();
         return ParsedBatch{};
     }
     const SourcePosition& own = lane.cursor().position;
     const std::uint64_t byte = own.byte;
     const std::uint64_t line = own.line;
-    FS_TRY(ParsedBatch parsed, lane.read(bytesMax, now, help_.wallNow(), heldBackAtMs(&lane, now)));
+    FS_TRY(ParsedBatch parsed, lane.read(bytesMax, now, help_.wallNow(), heldBackAtMs(lane)));
     RecordColumns& records = parsed.records;
     if (records.empty()) return parsed;
     position_.byte += own.byte - byte;
     position_.line += own.line - line;
     if (lane.kind() == SourceKind::kPushed) help_.pushed->mapByte(position_.byte, own.byte);
-    // The edge ignores the stream time of a rejected row; releaseTime() then repeats it.
-    if (const std::size_t last = records.size() - 1; records.timeOf(last) != kNoTime)
-        streamTimeMs_ = std::max(streamTimeMs_, records.streamTimes[last]);
     pacer_.take(records.size());
     append(records, lane.origins());
     return parsed;
-}
-
-// When a source ends or becomes idle, a record without bytes carries the time that it held back.
-void InterleavedSource::releaseTime(ParsedBatch& out, Instant now)
-{
-    const std::int64_t latestMs =
-        std::ranges::max_element(lanes_, {}, &SourceLane::timeMs)->timeMs();
-    const std::int64_t ms = std::min(latestMs, heldBackAtMs(nullptr, now));
-    if (ms <= streamTimeMs_) return;
-    RecordView bookmark;
-    reject(bookmark, RejectReason::kBlankLine);
-    bookmark.streamTimeMs = streamTimeMs_ = ms;
-    out.records.append(bookmark);
-    out.lines = {position_.line};
-    append(out.records, {{RowOrigin{}}, {0}});
 }
 
 void InterleavedSource::append(RecordColumns& records, const RowOrigins& origins)

@@ -1,7 +1,7 @@
 #pragma once
 // Several sources of any kinds as one stream. Brokers, producers and file sets have a position only
-// after a whole batch, so the sources take turns by batch. The stream time is the least of their
-// times, so that no source makes another's rows late. FORMAT.md describes the cursor.
+// after a whole batch, so the sources take turns by batch. A row's stream time does not pass that
+// of a source that it is combined with. FORMAT.md describes the cursor.
 #include "engine/connectors/source/source_doors.h"
 
 namespace foreshard {

@@ -2,7 +2,6 @@
 
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/table_fields.h"
-#include "engine/common/model/job.h"
 #include "engine/connectors/source/pacer.h"
 #include "engine/connectors/source/source_cursors.h"
 #include "engine/connectors/source/source_doors.h"
@@ -22,7 +21,6 @@ struct Feed {
     SourcePart part;
     bool timed = true;
     bool ended = false;
-    std::optional<Instant> quietSince;
 
     // Moves the position past rows that were merged, and returns the number of their lines.
     std::uint64_t pass(const MergedRows::Part& rows)
@@ -42,13 +40,12 @@ struct Feed {
 
 class MergedSource final : public Source, private MergeInputs {
 public:
-    MergedSource(std::vector<Feed> feeds, const SourceRequest& request, std::int64_t idleMs)
+    MergedSource(std::vector<Feed> feeds, const SourceRequest& request)
         : feeds_(std::move(feeds)),
           position_(request.resumeAt),
           pacer_(request.ratePerSecond),
           waits_(request.finishAtEnd),
           help_(request.help),
-          idleMs_(idleMs),
           merge_(*this, TimeMerge::Kind::kSources, position_.latestMs)
     {
         for (std::size_t i = 0; i < feeds_.size(); ++i)
@@ -70,14 +67,14 @@ public:
 private:
     Result<Rows> readInput(std::uint64_t input, std::size_t bytesMax) override;
     bool rewindInput(std::uint64_t /*input*/) override { return false; }
-    std::int64_t heldBackAtMs() const;
+    std::int64_t heldBackAtMs(std::size_t source) const;
+    std::vector<InputTime> timesAfter(const MergedRows& rows) const;
 
     std::vector<Feed> feeds_;
     SourcePosition position_;
     Pacer pacer_;
     bool waits_;  // for a file that has nothing for now
     SourceHelp help_;
-    std::int64_t idleMs_;
     Instant now_;
     TimeMerge merge_;
 };
@@ -89,23 +86,40 @@ Result<MergeInputs::Rows> MergedSource::readInput(std::uint64_t input, std::size
     if (batch.sight) feed.part = batch.sight->parts.front();
     feed.ended = batch.end;
     const bool empty = batch.parsed.records.empty();
-    feed.quietSince = empty ? std::optional(feed.quietSince.value_or(now_)) : std::nullopt;
     const Next next = batch.end || (empty && !waits_) ? Next::kCaughtUp
                       : empty                         ? Next::kBlocked
                                                       : Next::kMore;
     return Rows{std::move(batch.parsed), 0, next};
 }
 
-std::int64_t MergedSource::heldBackAtMs() const
+std::int64_t MergedSource::heldBackAtMs(std::size_t source) const
 {
     std::int64_t ms = kNeverMs;
     for (std::size_t i = 0; i < feeds_.size(); ++i) {
         const Feed& feed = feeds_[i];
-        const bool idle = idleMs_ > 0 && (now_ - feed.quietSince.value_or(now_)) / 1ms >= idleMs_;
-        if (feed.timed && merge_.isDrained(i) && !feed.ended && !idle)
-            ms = std::min(ms, feed.position.latestMs);
+        const bool mayGrow = !feed.ended || help_.time.keepOpen;
+        if (feed.timed && mayGrow && merge_.isDrained(i) && help_.time.areCombined(i, source))
+            ms = std::min(ms, merge_.queue(i).latestMs());
     }
     return ms;
+}
+
+std::vector<InputTime> MergedSource::timesAfter(const MergedRows& rows) const
+{
+    std::vector<InputTime> times(feeds_.size());
+    for (std::size_t i = 0; i < times.size(); ++i) {
+        times[i].streamMs = merge_.reachedMs(i);
+        times[i].latestMs = merge_.queue(i).latestMs();
+        times[i].caughtUp = merge_.isDrained(i);
+        times[i].ended = feeds_[i].ended && merge_.isDrained(i);
+    }
+    for (const MergedRows::Part& part : rows.parts) {
+        InputTime& time = times[part.input];
+        time.caughtUp = false;
+        for (std::size_t row = part.first; row < part.end && !time.hasRows; ++row)
+            time.hasRows = part.chunk->parsed.records.timeOf(row) != kNoTime;
+    }
+    return times;
 }
 
 Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
@@ -120,8 +134,13 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
     batch.parsed.records.renumber(position_.nextOffset);
     position_.nextOffset += rows.picks.size();
     position_.byte += rows.bytes;
-    for (const MergedRows::Part& part : rows.parts)
-        position_.line += feeds_[part.input].pass(part);
+    for (MergedRows::Part& part : rows.parts) {
+        Feed& feed = feeds_[part.input];
+        position_.line += feed.pass(part);
+        part.floorMs = feed.position.latestMs;
+        part.heldBackAtMs = heldBackAtMs(part.input);
+    }
+    batch.times = timesAfter(rows);
     pacer_.take(rows.picks.size());
     position_.cursor.clear();
     batch.sight.emplace().unit = "bytes";
@@ -132,7 +151,7 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
         appendSourceCursor(position_.cursor, {feed.position, merge_.queue(i).insideLongLine()});
         batch.sight->parts.push_back(feed.part);
     }
-    std::move(rows).finish(batch.parsed, heldBackAtMs(), help_.deferBytesMin);
+    std::move(rows).finish(batch.parsed, help_.deferBytesMin);
     batch.timesChecked = true;
     batch.hasBacklog = !merge_.isDrained();
     batch.end = !batch.hasBacklog && std::ranges::all_of(feeds_, &Feed::ended);
@@ -171,11 +190,11 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
         feed.timed = mayHaveEventTime(schema, i);
         FS_TRY(feed.check, TimeCheck::of(schema, i));
         // After reprocessing, the cursor has the times of the old job.
-        feed.check.setLatest(std::min(feed.position.latestMs, resumeAt.latestMs));
+        feed.position.latestMs = std::min(feed.position.latestMs, resumeAt.latestMs);
+        feed.check.setLatest(feed.position.latestMs);
     }
-    FS_TRY(const Job job, jobOf(schema));
     const SourceRequest request{schema, resumeAt, ratePerSecond, finishAtEnd, help};
-    return {std::make_unique<MergedSource>(std::move(feeds), request, job.idleMs)};
+    return {std::make_unique<MergedSource>(std::move(feeds), request)};
 }
 
 }  // namespace foreshard

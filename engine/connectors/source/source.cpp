@@ -55,6 +55,16 @@ Result<std::unique_ptr<Source>> openBroker(const SourceRequest& request)
 
 }  // namespace
 
+std::vector<InputTime> Source::Batch::takeTimes()
+{
+    if (times.size() <= 1) {
+        times.resize(1);
+        times.front().caughtUp = parsed.records.empty() && !hasBacklog;
+        times.front().ended = end;
+    }
+    return std::exchange(times, {});
+}
+
 Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& disk,
                                            const SourcePosition& resumeAt, double ratePerSecond,
                                            StoredStream* stored, bool finishAtEnd,

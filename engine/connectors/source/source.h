@@ -9,6 +9,7 @@
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/common/model/record.h"
 #include "engine/common/model/source_snapshot.h"
+#include "engine/connectors/source/input_time.h"
 #include "engine/connectors/source/source_fingerprint.h"
 
 #include <cstddef>
@@ -45,6 +46,7 @@ struct SourceHelp {
     const SourceDoors* doors = nullptr;    // null: one file, by its position, and no broker
     // For any thread.
     std::function<WallMillis()> wallNow = [] { return WallMillis{0}; };
+    TimeRules time = {};
 };
 
 class Source {
@@ -57,8 +59,11 @@ public:
         std::optional<SourceSight> sight = {};  // about ten times a second, and at the end
         bool timesChecked = false;              // the edge need not apply a TimeCheck
         bool hasBacklog = false;                // more input waits, even if this batch is empty
-        // No input partition or file is in this partition's share, so it holds no watermark back.
-        bool noInput = false;
+        // By source. A single source sets only what its records and the fields above do not show.
+        std::vector<InputTime> times = {};
+
+        // Completes and returns `times`, except for what follows from the records.
+        std::vector<InputTime> takeTimes();
     };
 
     virtual ~Source() = default;

@@ -16,7 +16,7 @@ Status SourceLane::open(const SourceRequest& request, const SourceCursor& at)
     FS_TRY(const SourceUri uri, parseSourceUri(named_.uri));
     FS_TRY(const Job job, jobOf(schema));
     kind_ = uri.kind;
-    idleMs_ = job.idleMs;
+    keepOpen_ = request.help.time.keepOpen;
     timed_ = job.reachMs() > 0 && mayHaveEventTime(schema, index_);
     at_ = at;
     // After reprocessing, the cursor has the times of the old job.
@@ -48,10 +48,14 @@ Status SourceLane::loadPrefix()
     return {};
 }
 
-bool SourceLane::holdsTime(Instant now) const
+InputTime SourceLane::takeTime()
 {
-    const bool idle = idleMs_ > 0 && (now - quietSince_.value_or(now)) / 1ms >= idleMs_;
-    return timed_ && !ended_ && !idle && !noInput_;
+    InputTime time = time_;
+    time.streamMs = timeMs();
+    time.latestMs = at_.position.latestMs;
+    time.caughtUp = time.caughtUp || time.ended;
+    time_.hasRows = false;
+    return time;
 }
 
 Result<ParsedBatch> SourceLane::read(std::size_t bytesMax, Instant now, WallMillis wallMs,
@@ -65,10 +69,10 @@ Result<ParsedBatch> SourceLane::read(std::size_t bytesMax, Instant now, WallMill
     ParsedBatch& parsed = batch->parsed;
     const std::size_t rows = parsed.records.size();
     if (batch->sight) sight_ = std::move(*batch->sight);
-    ended_ = batch->end;
-    noInput_ = batch->noInput;
+    time_ = std::move(batch->takeTimes().front());
+    time_.caughtUp = time_.caughtUp && sight_.waitingFor.empty();
     backlog_ = batch->hasBacklog || batch->after.byte > at_.position.byte + bytesMax / 2;
-    quietSince_ = rows == 0 && !backlog_ ? std::optional(quietSince_.value_or(now)) : std::nullopt;
+    if (rows == 0 && timed_) advanceTime(parsed.records, heldBackAtMs);
     if (rows == 0) return std::move(parsed);
 
     FS_TRY_STATUS(fingerprint(*batch));
@@ -125,12 +129,16 @@ void SourceLane::findOrigins(const Source::Batch& batch)
 void SourceLane::advanceTime(RecordColumns& records, std::int64_t heldBackAtMs)
 {
     SourcePosition& at = at_.position;
+    std::int64_t latestMs = kNoTime;
     std::int64_t* const streamTimes = records.streamTimes.materialize(records.size());
     for (std::size_t row = 0; row < records.size(); ++row) {
-        at.latestMs = std::max(at.latestMs, records.timeOf(row));
+        latestMs = std::max(latestMs, records.timeOf(row));
         at.streamTimeMs = std::max(at.streamTimeMs, streamTimes[row]);
         streamTimes[row] = std::min(at.streamTimeMs, heldBackAtMs);
     }
+    time_.hasRows = latestMs != kNoTime;
+    at.latestMs = std::max(at.latestMs, latestMs);
+    at.streamTimeMs = std::max(at.streamTimeMs, time_.streamMs);
 }
 
 }  // namespace foreshard

@@ -21,18 +21,20 @@ public:
     // Of the records that read() has just returned.
     const RowOrigins& origins() const { return origins_; }
     // The lane is not read for now, which does not make it idle.
-    void pause() { quietSince_.reset(); }
+    void pause() { time_.caughtUp = false; }
 
     Source& source() const { return *source_; }
     SourceKind kind() const { return kind_; }
     const SourceCursor& cursor() const { return at_; }
     const SourceSight& sight() const { return sight_; }
-    bool hasEnded() const { return ended_; }
+    bool hasEnded() const { return time_.ended; }
     bool hasBacklog() const { return backlog_; }
-    bool hasNoInput() const { return noInput_; }
     bool isTimed() const { return timed_; }
     std::int64_t timeMs() const { return at_.position.streamTimeMs; }
-    bool holdsTime(Instant now) const;
+    bool holdsTime() const { return timed_ && (keepOpen_ || !time_.ended); }
+    std::size_t index() const { return index_; }
+    // Reports each read with rows once.
+    InputTime takeTime();
 
 private:
     Status loadPrefix();
@@ -51,12 +53,10 @@ private:
     TimeCheck check_;
     RowOrigins origins_;
     SourceSight sight_;
-    std::int64_t idleMs_ = 0;
-    std::optional<Instant> quietSince_;
+    InputTime time_;
     bool timed_ = false;
-    bool ended_ = false;
     bool backlog_ = false;
-    bool noInput_ = false;
+    bool keepOpen_ = false;
 };
 
 }  // namespace foreshard

@@ -12,7 +12,7 @@ constexpr std::size_t kReadsPerBatch = 2048;
 // With more lanes, one whose turn has not come keeps only its first time.
 constexpr std::size_t kWaitingLanesMax = 64;
 
-void gatherMerged(const MergedRows& rows, std::int64_t heldBackAtMs, RecordColumns& records)
+void gatherMerged(const MergedRows& rows, RecordColumns& records)
 {
     std::vector<const RecordColumns*> batches;
     batches.reserve(rows.parts.size());
@@ -24,10 +24,15 @@ void gatherMerged(const MergedRows& rows, std::int64_t heldBackAtMs, RecordColum
     };
     if (rows.ofSources)
         std::ranges::transform(rows.picks, records.sources.materialize(records.size()), sourceOf);
-    if (heldBackAtMs == kNeverMs) return;
-    for (std::int64_t& ms :
-         std::span(records.streamTimes.materialize(0), records.streamTimes.stored()))
-        ms = std::min(ms, heldBackAtMs);
+    const auto isBounded = [](const MergedRows::Part& part) {
+        return part.floorMs != kNoTime || part.heldBackAtMs != kNeverMs;
+    };
+    if (std::ranges::none_of(rows.parts, isBounded)) return;
+    std::int64_t* const times = records.streamTimes.materialize(0);
+    for (std::size_t row = 0; row < records.streamTimes.stored(); ++row) {
+        const MergedRows::Part& part = rows.parts[rows.picks[row].batch];
+        times[row] = std::min(std::max(times[row], part.floorMs), part.heldBackAtMs);
+    }
 }
 
 }  // namespace
@@ -53,7 +58,13 @@ RowOrigins MergedRows::origins() const
     return all;
 }
 
-void MergedRows::finish(ParsedBatch& out, std::int64_t heldBackAtMs, std::size_t deferBytesMin) &&
+void MergedRows::holdBackAt(std::int64_t ms)
+{
+    for (Part& part : parts)
+        part.heldBackAtMs = ms;
+}
+
+void MergedRows::finish(ParsedBatch& out, std::size_t deferBytesMin) &&
 {
     for (const Part& part : parts) {
         const ParsedBatch& from = part.chunk->parsed;
@@ -65,16 +76,21 @@ void MergedRows::finish(ParsedBatch& out, std::int64_t heldBackAtMs, std::size_t
         out.timesUnreadable += from.timesUnreadable;
         out.repeated.seen = out.repeated.seen || from.repeated.seen;
     }
-    if (bytes < deferBytesMin) return gatherMerged(*this, heldBackAtMs, out.records);
-    out.deferred.emplace_back([rows = std::move(*this), heldBackAtMs](ParsedBatch& batch) {
-        gatherMerged(rows, heldBackAtMs, batch.records);
-    });
+    if (bytes < deferBytesMin) return gatherMerged(*this, out.records);
+    out.deferred.emplace_back(
+        [rows = std::move(*this)](ParsedBatch& batch) { gatherMerged(rows, batch.records); });
 }
 
 MergeQueue& TimeMerge::add(std::uint64_t input, const TimeCheck& check)
 {
     const std::size_t bytes = kind_ == Kind::kFiles ? kChunkBytesMin : kMergeBudgetBytes;
     return lanes_.emplace(input, Lane{input, MergeQueue(check), bytes}).first->second.queue;
+}
+
+std::int64_t TimeMerge::reachedMs(std::uint64_t input) const
+{
+    const auto due = std::ranges::find(due_, input, &Due::input);
+    return due == due_.end() ? queue(input).latestMs() : std::min(due->turnMs, latestMs_);
 }
 
 void TimeMerge::wake(std::uint64_t input)

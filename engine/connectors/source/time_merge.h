@@ -36,12 +36,15 @@ struct MergedRows {
         std::shared_ptr<const MergeChunk> chunk;
         std::size_t first = 0;  // rows of the chunk
         std::size_t end = 0;
+        std::int64_t floorMs = kNoTime;  // bounds of the rows' stream times; the upper one wins
+        std::int64_t heldBackAtMs = kNeverMs;
     };
 
     RowOrigins origins() const;
-    // Gives the batch its fields, now or in a deferred step. Stream times stay at or below
-    // `heldBackAtMs`.
-    void finish(ParsedBatch& out, std::int64_t heldBackAtMs, std::size_t deferBytesMin) &&;
+    // Keeps the stream times of all rows at or below `ms`.
+    void holdBackAt(std::int64_t ms);
+    // Gives the batch its fields, now or in a deferred step.
+    void finish(ParsedBatch& out, std::size_t deferBytesMin) &&;
 
     std::vector<Part> parts;
     std::vector<PickedRow> picks;  // one for each record
@@ -78,6 +81,8 @@ public:
     // It has caught up, and all its rows are merged.
     bool isDrained(std::uint64_t input) const { return !lanes_.at(input).active; }
     bool isDrained() const { return due_.empty() && unprepared_.empty(); }
+    // The input's latest time, or as far towards its next row as the merge has come.
+    std::int64_t reachedMs(std::uint64_t input) const;
 
     // Appends the next rows to `out`, which needs MergedRows::finish(). An input's error is
     // returned after the rows that were read before it. REQUIRES: `out` is empty.

@@ -308,6 +308,24 @@ BlockTimes accumulateStreamTimes(RecordColumns& records)
     return {latestMs, streamMs, firstMs, stepMaxMs};
 }
 
+BlockTimes accumulateTableTimes(RecordColumns& records)
+{
+    const std::size_t rows = records.size();
+    std::int64_t* const streamTimes = records.streamTimes.materialize(rows);
+    const std::int64_t* const eventTimes = records.eventTimes.materialize(rows);
+    std::vector<std::int64_t> bySource(UINT8_MAX + 1, kNoTime);
+    std::int64_t latestMs = kNoTime;
+    for (std::size_t row = 0; row < rows; ++row) {
+        std::int64_t& streamMs = bySource[records.sources[row]];
+        const bool timed = eventTimes[row] != 0 || records.isData(row);
+        if (timed) latestMs = std::max(latestMs, eventTimes[row]);
+        if (timed || records.reasons[row] == RejectReason::kBlankLine)
+            streamMs = std::max(streamMs, streamTimes[row]);
+        streamTimes[row] = streamMs;
+    }
+    return {latestMs, std::ranges::max(bySource)};
+}
+
 CutBlock cutBlock(RecordColumns& records, const Routing& routing)
 {
     CutBlock out;

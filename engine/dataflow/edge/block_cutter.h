@@ -71,6 +71,8 @@ struct CutBlock {
 
 // Turns the stream times that the source allows into their running maximum.
 BlockTimes accumulateStreamTimes(RecordColumns& records);
+// The same for each source separately. Returns only the latest times of all sources.
+BlockTimes accumulateTableTimes(RecordColumns& records);
 
 // The samples point into `records`. May be repeated with other tables.
 CutBlock cutBlock(RecordColumns& records, const Routing& routing);

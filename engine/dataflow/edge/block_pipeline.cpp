@@ -21,9 +21,11 @@ BlockPipeline::BlockPipeline(Env& env, const EdgeOptions& options, Heard heard)
 
 BlockPipeline::~BlockPipeline() { workers_->cancel(); }
 
-Status BlockPipeline::open(BoxStore& boxes, PushQueue* pushed)
+Status BlockPipeline::open(BoxStore& boxes, PushQueue* pushed, TimeRules time)
 {
-    FS_TRY_STATUS(reader_.open(boxes, pushed, [this] { return strand_.wallNow(); }));
+    FS_TRY_STATUS(reader_.open(boxes, {.pushed = pushed,
+                                       .wallNow = [this] { return strand_.wallNow(); },
+                                       .time = std::move(time)}));
     FS_TRY(placement_, PlacementCheck::of(options_.schema, options_.partition));
     FS_TRY(TimeCheck check, TimeCheck::of(options_.schema));
     check.setLatest(boxes.sourcePosition().latestMs);
@@ -66,7 +68,9 @@ void BlockPipeline::readBlock(const Routing& routing)
                   read.batch.due};
     std::shared_ptr<Block> block;
     if (records > 0 || news.last)
-        block = std::make_shared<Block>(Block{std::move(read.batch), read.status});
+        block = std::make_shared<Block>(Block{std::move(read.batch), read.status, strand_.now()});
+    else
+        news.times = read.batch.takeTimes();
     if (records > 0) crashPoint("source.taken");
     strand_.post(lifetime_.guard([this, news = std::move(news), block]() mutable {
         onRead(std::move(news), std::move(block));

@@ -21,6 +21,7 @@ public:
     struct Block {
         Source::Batch batch;
         Status status;
+        Instant readAt = {};
         CutBlock cut = {};
         std::shared_ptr<const BlockRecipe> recipe = {};
     };
@@ -35,6 +36,7 @@ public:
         std::optional<SourceSight> sight;
         bool hasBacklog = false;
         SourceTiming due = {};
+        std::vector<InputTime> times = {};  // of a read without a block
     };
     // Called on the strand.
     struct Heard {
@@ -50,7 +52,7 @@ public:
     BlockPipeline& operator=(const BlockPipeline&) = delete;
 
     // As SourceReader::open().
-    Status open(BoxStore& boxes, PushQueue* pushed);
+    Status open(BoxStore& boxes, PushQueue* pushed, TimeRules time);
     // REQUIRES: !reading().
     SourceReader& reader() { return reader_; }
     bool reading() const { return reading_; }

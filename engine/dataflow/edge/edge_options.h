@@ -4,6 +4,7 @@
 #include "engine/storage/box/box_store.h"
 #include "engine/common/model/output.h"
 #include "engine/common/model/record.h"
+#include "engine/common/model/table_time.h"
 
 #include <cstdint>
 #include <functional>
@@ -34,7 +35,7 @@ struct EdgeOptions {
     double ratePerSecond = 0;               // 0: as fast as the boxes take it
     bool finishAtEnd = false;               // the end of the source is the end of the stream
     bool keepOpen = false;                  // the end of the stream does not close windows
-    std::int64_t idleMs = 0;                // see OperatorPlan
+    std::vector<std::int64_t> idleMs = {};  // see TimeRules
     bool feedsPredictor = false;            // so even an idle partition reports at the usual period
     BoxStore::Options boxes;                // `directory` is set by the edge
     std::uint64_t batchBytes = 1U << 20U;   // of input, about, in one batch over all boxes
@@ -62,6 +63,8 @@ struct EdgeOptions {
     // Of a partitioned job.
     PartitionShare partition = {};
     std::shared_ptr<BrokerLogs> logs = {};
+    // The coordinator's last TableUpdate::times. Called on any thread.
+    std::function<std::vector<TableTime>()> clusterTimes = [] { return std::vector<TableTime>(); };
     // A restore may have given up frames, so a shard may not repeat all of its earlier outputs.
     bool skipsLostInput = false;
     // Called on the edge's strand before the first record is read. An error ends the start.

@@ -75,9 +75,12 @@ void acknowledge(BlockPipeline& pipeline, const SourcePosition& after)
     pipeline.betweenReads([&pipeline, after] { pipeline.reader().durable(after); });
 }
 
-bool hasEventTime(const sql::Plan& plan)
+// The RecordSender of a shuffled source decides when time passes.
+EdgeOptions withoutOwnTime(EdgeOptions options)
 {
-    return std::ranges::any_of(plan.sources, [](auto& one) { return one.timeColumn.has_value(); });
+    options.idleMs.clear();
+    options.partition = {};
+    return options;
 }
 
 }  // namespace
@@ -100,22 +103,24 @@ Ingest::Ingest(Env& env, const EdgeOptions& options, BoxStore& boxes, BacklogCor
 Status Ingest::open(PushQueue* pushed)
 {
     position_ = boxes_.sourcePosition();
-    FS_TRY_STATUS(pipeline_.open(boxes_, pushed));
     reading_.shuffled = needsShuffledSource(options_);
     notes_.begin(options_.schema.source, position_.nextOffset);
     FS_TRY(const Job job, jobOf(options_.schema));
     FS_TRY(stages_, StageDriver::open({env_, options_, boxes_.core(), backlog_, batches_,
                                        pipeline_.workers(), [this] { pollStages(); }},
                                       position_));
-    if (!stages_ || hasEventTime(stages_->cutter().plan()))
-        time_ = StreamTimeCore(job.reachMs(), position_);
+    const sql::Plan* const plan = stages_ ? &stages_->cutter().plan() : nullptr;
+    FS_TRY_STATUS(pipeline_.open(boxes_, pushed, timeRulesOf(options_, plan)));
+    FS_TRY(reading_.clocks, TableClocks::of(reading_.shuffled ? withoutOwnTime(options_) : options_,
+                                            plan, position_));
+    if (!stages_) time_ = StreamTimeCore(job.reachMs(), position_);
     if (time_.on() || stages_) bringTime();
     return {};
 }
 
 Routing Ingest::routing()
 {
-    Routing tables = batches_.routing(time_.on());
+    Routing tables = batches_.routing(reading_.clocks.on());
     tables.asRows = options_.mayWriteColumns && !options_.mayWriteColumns();
     tables.compress = boxes_.span().last < compressUntil_ && !tables.asRows;
     if (!stages_) return tables;
@@ -222,7 +227,12 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
                              !pipeline_.reader().replayable(), news.bytes});
     if (news.sight) notes_.saw(std::move(*news.sight));
     const bool waits = reading_.holds || !notes_.report().sight.waitingFor.empty();
-    reading_.quiet.noteRead(news.records == 0 && !waits && !news.hasBacklog, env_.strand.now());
+    // Time must not overtake a block. The next read repeats what this one has found.
+    if (!news.times.empty() && pipeline_.blocks() == 0 && !stopped_) {
+        if (waits && news.times.size() == 1) news.times.front().caughtUp = false;
+        reading_.clocks.take(news.times, {}, env_.strand.now());
+        advanceClocks();
+    }
     if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
@@ -241,6 +251,15 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
                                             : Nanos{0};
     if (!readScheduled_ && !news.last) readSoon(std::max(pause, least));
     appendBlocks();
+}
+
+void Ingest::advanceClocks()
+{
+    TableClocks& clocks = reading_.clocks;
+    const StageShuffles* const shuffles = stages_ ? stages_->shuffles() : nullptr;
+    clocks.advance(env_.strand.wallNow(), shuffles != nullptr ? shuffles->sendersMs() : kNoTime);
+    // A frame names the stream's newest record, so there is none before the first record.
+    if (time_.on() && position_.nextOffset > 0) time_.take(clocks.latestMs(), clocks.leastMs());
 }
 
 void Ingest::appendBlocks()
@@ -267,9 +286,9 @@ void Ingest::appendBlocks()
 StageDriver::Input Ingest::stageInput() const
 {
     const bool reads = pipeline_.reading() || pipeline_.blocks() > 0 || reading_.holds;
-    return {time_.nowMs(),    pipeline_.oldestArrivalMs(),
-            time_.hasEnded(), isOver() && !reads,
-            stopped_,         time_.latestMs()};
+    const TableClocks& clocks = reading_.clocks;
+    return {clocks.leastMs(), pipeline_.oldestArrivalMs(), time_.hasEnded(), isOver() && !reads,
+            stopped_,         clocks.latestMs(),           clocks.byTable()};
 }
 
 void Ingest::pollStages()
@@ -293,15 +312,15 @@ Status Ingest::append(BlockPipeline::Block& block)
     FS_TRY_STATUS(block.status);
     const Source::Batch& batch = block.batch;
     const bool hasRecords = !batch.parsed.records.empty();
-    const std::int64_t beforeMs = time_.nowMs();
+    const std::int64_t beforeMs = reading_.clocks.leastMs();
+    reading_.clocks.take(block.batch.takeTimes(), block.cut.times, block.readAt);
     if (hasRecords) {
-        time_.take(block.cut.times.latestMs, block.cut.times.streamMs);
-        if (block.cut.times.latestMs != kNoTime) reading_.quiet.noteData();
         notes_.taken(batch.parsed);
         position_ = batch.after;
         position_.stageProgress.clear();  // a reprocessed stream has that of the old job
-        time_.note(position_);
+        reading_.clocks.note(position_);
     }
+    advanceClocks();
     notes_.ended(batch.end);
     if (batch.end && !options_.keepOpen) time_.end();
     if (!hasRecords) return {};
@@ -331,13 +350,6 @@ void Ingest::bringTime()
     env_.strand.postAfter(pause, lifetime_.guard([this] { bringTime(); }));
     if (!routed_ || halted_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();
-    const std::int64_t quietMs = pipeline_.blocks() == 0 ? reading_.quiet.quietMs() : 0;
-    if (!isOver() && stages_ && stages_->shuffles() != nullptr) {
-        const std::int64_t othersMs = stages_->shuffles()->follow(quietMs);
-        time_.take(othersMs, othersMs);
-    }
-    if (!stopped_ && !reading_.shuffled && options_.idleMs > 0 && quietMs >= options_.idleMs)
-        time_.idle(quietMs, env_.strand.wallNow() - options_.idleMs);
     if (stages_) {
         appendBlocks();  // a lookup may be due again
         return pollStages();
@@ -345,7 +357,7 @@ void Ingest::bringTime()
     if (stopped_) return;
     const std::vector<ShardId> shards = time_.waiting(now, backlog_.bytes() == 0);
     if (shards.empty() || backlog_.bytes() > options_.backlogBytesMax || spaceIsLow()) return;
-    time_.note(position_);
+    reading_.clocks.note(position_);
     position_.cursor = Bytes(withoutRowOrigins(position_.cursor));
     const Status status =
         append(batches_.cutTime(shards, position_), {now}, position_.nextOffset - 1);
@@ -355,7 +367,7 @@ void Ingest::bringTime()
 Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
 {
     if (stages_) {
-        time_.note(position_);
+        reading_.clocks.note(position_);
         stages_->fill(cut, due.first, stageInput(), position_);
     }
     stampFrames(cut.frames, boxes_.core(), {position_, env_.strand.wallNow(), due, first});
@@ -430,6 +442,9 @@ void Ingest::closeTick(Nanos span, EdgeReport& report)
     report.offer = reading_.offer.report(env_.strand.now(), notes_.hasEnded());
     report.source.blockedNanos = reading_.blocked.count();
     report.offer.busy = batches_.busiest();
+    if (!reading_.shuffled) report.source.sight.times = reading_.clocks.describe();
+    // Time that closes no window needs no batch.
+    if (batchesInFlight() == 0) report.source.streamTimeMs = reading_.clocks.leastMs();
     if (stages_) stages_->closeTick(report);
 }
 

@@ -10,12 +10,12 @@
 #include "engine/dataflow/edge/block_pipeline.h"
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/dataflow/edge/offer_counter.h"
-#include "engine/dataflow/edge/quiet_timer.h"
 #include "engine/dataflow/edge/read_gate.h"
 #include "engine/dataflow/edge/source_notes.h"
 #include "engine/dataflow/edge/space_watch.h"
 #include "engine/dataflow/edge/stages/stage_driver.h"
 #include "engine/dataflow/edge/stream_time_core.h"
+#include "engine/dataflow/edge/table_clocks.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/message.h"
 #include "engine/connectors/source/source.h"
@@ -76,6 +76,7 @@ private:
     // True when the disk has no room for more input; says so in the report.
     bool spaceIsLow();
     void onRead(BlockPipeline::ReadNews news);
+    void advanceClocks();
     // Hands the finished blocks to the boxes, in order.
     void appendBlocks();
     Status append(BlockPipeline::Block& block);
@@ -107,7 +108,7 @@ private:
         std::optional<Instant> blockedAt;  // by backpressure
         Nanos blocked{0};
         Instant activeAt;  // of the last read that found records
-        QuietTimer quiet;
+        TableClocks clocks;
         OfferCounter offer;
     };
 

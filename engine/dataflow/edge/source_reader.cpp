@@ -12,15 +12,15 @@ SourceReader::SourceReader(const Env& env, const EdgeOptions& options)
 {
 }
 
-Status SourceReader::open(BoxStore& boxes, PushQueue* pushed, std::function<WallMillis()> wallNow)
+Status SourceReader::open(BoxStore& boxes, SourceHelp help)
 {
     // The fields of a smaller block are not worth a copy of the parser.
     constexpr std::size_t kDeferredShare = 16;
     const SourcePosition& position = boxes.sourcePosition();
     byte_ = position.byte;
     FS_TRY_STATUS(memory_.load(boxes, options_.schema.recordBytesMax));
-    const SourceHelp help{
-        pushed, options_.batchBytes / kDeferredShare, {}, options_.doors.get(), std::move(wallNow)};
+    help.deferBytesMin = options_.batchBytes / kDeferredShare;
+    help.doors = options_.doors.get();
     FS_TRY(source_, needsShuffledSource(options_)
                         ? openShuffledSource(env_, options_, position, help)
                         : openSource(options_.schema, env_.disk, position, options_.ratePerSecond,

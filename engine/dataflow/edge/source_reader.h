@@ -26,8 +26,8 @@ public:
     // Both outlive it.
     SourceReader(const Env& env, const EdgeOptions& options);
 
-    // Opens the source after what the boxes have. `pushed`: see openSource().
-    Status open(BoxStore& boxes, PushQueue* pushed, std::function<WallMillis()> wallNow);
+    // Opens the source after what the boxes have. Completes `help` from the options.
+    Status open(BoxStore& boxes, SourceHelp help);
     bool replayable() const { return source_->replayable(); }
     // The batch's fields may be deferred.
     Read read(Instant now);

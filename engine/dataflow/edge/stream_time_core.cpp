@@ -49,19 +49,6 @@ void StreamTimeCore::end()
         shard.forget();
 }
 
-void StreamTimeCore::idle(std::int64_t quietMs, std::int64_t clockMs)
-{
-    if (latestMs_ == kNoTime) return;
-    const std::int64_t reached = std::max(latestMs_ + quietMs, clockMs);
-    nowMs_ = std::max(nowMs_, std::min(reached, latestMs_ + reachMs_));
-}
-
-void StreamTimeCore::note(SourcePosition& position) const
-{
-    position.latestMs = latestMs_;
-    position.streamTimeMs = nowMs_;
-}
-
 void StreamTimeCore::grant(FrameHeader& frame, Instant now)
 {
     if (!on()) return;

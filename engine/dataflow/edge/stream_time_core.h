@@ -22,17 +22,12 @@ public:
 
     bool on() const { return reachMs_ > 0; }
     std::int64_t nowMs() const { return nowMs_; }
-    std::int64_t latestMs() const { return latestMs_; }
     bool hasEnded() const { return ended_; }
     void assign(const RouteTable& routes);
-    // The next block has these times (block_cutter.h).
+    // The times of TableClocks.
     void take(std::int64_t latestMs, std::int64_t streamMs);
     // The source has ended: time goes on until everything is closed.
     void end();
-    // The source has had no record for `quietMs`. Time advances by that much, or to `clockMs` if
-    // that is later, but no further than is needed to close everything.
-    void idle(std::int64_t quietMs, std::int64_t clockMs);
-    void note(SourcePosition& position) const;
     // For every frame, once it has its number.
     void grant(FrameHeader& frame, Instant now);
     void heard(const Applied& applied);

@@ -2,6 +2,8 @@
 
 #include "engine/common/wire/varint.h"
 
+#include <algorithm>
+
 namespace foreshard {
 
 void SenderMark::raise(const SenderMark& other)
@@ -25,16 +27,17 @@ SenderMark SenderMark::read(NumberReader& in)
             in.take<std::uint8_t>() != 0};
 }
 
-SenderMark ShuffleProgress::combined() const
+SenderMark ShuffleProgress::combined(bool keepOpen) const
 {
     SenderMark all;
     std::int64_t leastMs = kNeverMs;
     for (const SenderProgress& sender : senders) {
         all.raise(sender.mark);
-        if (!sender.mark.ended) leastMs = std::min(leastMs, sender.mark.watermarkMs);
+        if (!sender.mark.ended || (keepOpen && sender.mark.watermarkMs != kNoTime))
+            leastMs = std::min(leastMs, sender.mark.watermarkMs);
     }
     all.watermarkMs = std::min(all.watermarkMs, leastMs);
-    all.ended = leastMs == kNeverMs;
+    all.ended = std::ranges::all_of(senders, &SenderMark::ended, &SenderProgress::mark);
     return all;
 }
 

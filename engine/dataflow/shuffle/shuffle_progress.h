@@ -36,16 +36,15 @@ struct ShuffleProgress {
     std::uint64_t rowsSent = 0;
 
     // The least watermark of the senders that have not ended, or else the highest; and the highest
-    // of the other times.
-    SenderMark combined() const;
+    // of the other times. With `keepOpen`, a sender that has ended with a watermark still counts.
+    SenderMark combined(bool keepOpen = false) const;
     // See ShuffleSight::slowest.
     std::uint32_t slowest() const;
     void write(Bytes& out) const;
     static ShuffleProgress read(NumberReader& in);
 };
 
-// A partition whose source is quiet adopts the stream time of the others, as an input partition
-// without a backlog does in one process.
+// Delays the stream time that a quiet partition adopts from the others.
 class TimeFollower {
 public:
     // Rows that were produced together with those of other partitions have so long to arrive.

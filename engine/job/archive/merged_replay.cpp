@@ -4,6 +4,7 @@
 #include "engine/connectors/source/file_ledger.h"
 #include "engine/connectors/source/file_names.h"
 #include "engine/connectors/source/merged_source.h"
+#include "engine/connectors/source/source_cursors.h"
 #include "engine/connectors/source/time_merge.h"
 #include "engine/job/archive/row_reparser.h"
 
@@ -83,7 +84,9 @@ Result<std::vector<std::uint64_t>> unfinishedOrigins(const ReplayRequest& reques
     FS_TRY_STATUS(ledger.load(cursor));
     for (const auto& [number, mark] : ledger.marks()) {
         if (mark.gone || mark.skipped) continue;
-        if (!mark.finished || hasOtherSize(request.disk, mark.file.path, mark.file.size))
+        const bool isRecent = request.nowMs - Nanos{mark.file.modifiedNs} / 1ms < request.holdMs;
+        if (!mark.finished || (isRecent && !request.finishAtEnd)
+            || hasOtherSize(request.disk, mark.file.path, mark.file.size))
             numbers.push_back(number);
     }
     FS_TRY(const bool hasUnread, hasUnreadFile(request, ledger));
@@ -126,6 +129,7 @@ private:
     // Valid until the next call.
     Result<const SortedBatch*> load(Frames frames);
     std::int64_t heldBackAtMs() const;
+    Result<Bytes> cursorWithNewTimes() const;
 
     RowReparser rows_;
     std::vector<FrameEntry> allFrames_;
@@ -214,6 +218,25 @@ std::int64_t MergedReplay::heldBackAtMs() const
     return ms;
 }
 
+// Each table resumes at the times in the cursor, and the new job may have other time columns.
+Result<Bytes> MergedReplay::cursorWithNewTimes() const
+{
+    std::vector<std::int64_t> latestMs(rows_.request().wanted.sources.size(), kNoTime);
+    if (latestMs.empty()) return end_.cursor;
+    for (const auto& [origin, track] : tracks_) {
+        std::int64_t& ms = latestMs.at(sourceOfOrigin(origin));
+        ms = std::max(ms, merge_.queue(origin).latestMs());
+    }
+    FS_TRY(auto sources, readSourceCursors(end_.cursor, latestMs.size()));
+    Bytes cursor(isInterleaved(end_.cursor) ? kInterleavedMagic : BytesView());
+    for (std::size_t i = 0; i < sources.size(); ++i) {
+        SourcePosition& at = sources[i].position;
+        if (std::exchange(at.latestMs, latestMs[i]) != latestMs[i]) at.streamTimeMs = kNoTime;
+        appendSourceCursor(cursor, sources[i]);
+    }
+    return cursor;
+}
+
 Result<Source::Batch> MergedReplay::read(std::size_t bytesMax, Instant now)
 {
     Batch batch;
@@ -226,10 +249,12 @@ Result<Source::Batch> MergedReplay::read(std::size_t bytesMax, Instant now)
     bytesLeft_ -= std::min(bytesLeft_, rows.bytes);
     batch.after = end_;
     batch.after.byte -= std::min(bytesLeft_, end_.byte);
-    batch.after.cursor = withRowOrigins(end_.cursor, rows.origins(), records);
+    FS_TRY(const Bytes cursor, cursorWithNewTimes());
+    batch.after.cursor = withRowOrigins(cursor, rows.origins(), records);
     batch.parsed.records.renumber(records);
     batch.after.nextOffset = records += rows.picks.size();
-    std::move(rows).finish(batch.parsed, heldBackAtMs(), 0);
+    rows.holdBackAt(heldBackAtMs());
+    std::move(rows).finish(batch.parsed, 0);
     if (merge_.isDrained()) FS_TRY_STATUS(rows_.finish());
     return batch;
 }

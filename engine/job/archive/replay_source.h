@@ -27,9 +27,10 @@ struct ReplayRequest {
     ReplayProgress& progress;
     WallMillis nowMs = 0;
     bool mergesFiles = false;   // the new job merges the files of its set by event time
-    bool finishAtEnd = false;   // of the run that continues
+    bool finishAtEnd = false;   // the run that continues closes all windows
     Bytes messageHeader = {};   // of a broker's CSV rows
     FileTree* files = nullptr;  // finds the files of the set that are still unread
+    std::int64_t holdMs = 0;    // see TimeRules
 };
 
 // The source never ends, because an end would close all windows. Offsets start at 0. REQUIRES: the

@@ -50,6 +50,10 @@ public:
     }
     void stop(std::uint32_t partition) override { host_.workers_.at(partition)->stop(); }
     void kill(std::uint32_t partition) override { host_.workers_.at(partition)->exit("killed"); }
+    void sendTimes(std::uint32_t partition, const std::vector<TableTime>& times) override
+    {
+        if (host_.workers_.contains(partition)) host_.workers_[partition]->setTimes(times);
+    }
     void relay(std::uint32_t partition, const std::string& client, SharedBytes command) override
     {
         if (host_.workers_.contains(partition))

@@ -125,6 +125,7 @@ Status SimWorker::startEngine()
         options.edge.boxes.syncEvery = Nanos::max();  // as in a real worker
         options.edge.replica = log_->replica();
         options.edge.partition = doors_->partition;
+        options.edge.clusterTimes = [this] { return times_; };
         options.edge.logs = logs_;
         // Small enough for senders to reach.
         const auto budget = std::make_shared<BrokerBudget>();

@@ -1,6 +1,7 @@
 #pragma once
 // One worker process of a simulated partitioned cluster. It restores its partition from the
 // partition log, runs an engine and a sink on a network of its own, and reports to the agent.
+#include "engine/common/model/table_time.h"
 #include "engine/simulation/partitions/cluster_context.h"
 
 namespace foreshard {
@@ -31,6 +32,7 @@ public:
     void stop();
     void exit(const std::string& reason, Epoch fencedBy = {});
     void relay(const std::string& client, SharedBytes command);
+    void setTimes(const std::vector<TableTime>& times) { times_ = times; }
 
     const Options& options() const { return options_; }
     ProcessId process() const { return process_; }
@@ -63,6 +65,7 @@ private:
     std::unique_ptr<Disk> disk_;  // has the repository
     Env control_;
     std::string problem_;  // of the restore
+    std::vector<TableTime> times_;
     std::unique_ptr<PartitionLog> log_;
     std::unique_ptr<SinkDriver> sink_;
     std::unique_ptr<SimEngine> engine_;

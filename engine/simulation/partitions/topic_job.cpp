@@ -58,6 +58,8 @@ public:
         }
         for (std::size_t table = 0; table < topics_.size(); ++table)
             close(table, nowMs + 300'000);
+        for (auto& [input, log] : job_.topics)
+            if (random_.chance(250)) stall(log);
         return std::move(rows_);
     }
 
@@ -89,10 +91,24 @@ private:
         ++job_.records;
     }
 
+    // The stall ends before any input can have been quiet for TimeRules::kDefaultHoldMs.
+    void stall(std::vector<TopicMessage>& log)
+    {
+        const Instant from = World::kStart + 1ms * below(3000);
+        const Instant until = from + 1ms * below(5000);
+        for (TopicMessage& message : log)
+            if (message.at >= from) message.at = std::max(message.at, until);
+    }
+
     void close(std::size_t table, std::int64_t timeMs)
     {
         const Topic& topic = topics_[table];
         std::set<PartitionId> closed;
+        // An input that stays quiet has to follow the others.
+        if (topic.inputs > 1 && random_.chance(150)) {
+            const PartitionId quiet = inputOfKey(topic.name, "k0", topic.inputs);
+            if (job_.topics.contains(quiet)) closed.insert(quiet);
+        }
         for (int i = 0; closed.size() < topic.inputs; ++i) {
             const DrawnRow row{table, 'z' + std::to_string(i), kClosingGroup, 1, timeMs};
             const PartitionId input = inputOfKey(topic.name, row.k, topic.inputs);

@@ -14,6 +14,7 @@ constexpr Nanos kFirstRetry = 100ms;
 constexpr std::uint32_t kRetryDoublingsMax = 6;
 constexpr Nanos kStableAfter = 30s;  // a worker that runs this long clears its failures
 constexpr Nanos kDrainNeedsAnswerWithin = 3s;
+constexpr Nanos kTimesExpireAfter = 1s;
 
 bool servesPartition(const ClusterSnapshot& summary)
 {
@@ -53,6 +54,7 @@ void Agent::tick()
     }
     if (drained_ && now - coordinatorHeard_ > kDrainNeedsAnswerWithin)
         std::exchange(drained_, {})(false);
+    if (now - coordinatorHeard_ > kTimesExpireAfter) takeTimes({});
     reconcile();
 }
 
@@ -72,6 +74,7 @@ void Agent::adopt(const TableUpdate& update)
 {
     if (update.process != header_.process || update.term < header_.term) return;
     coordinatorHeard_ = env_.strand.now();
+    takeTimes(update.times);
     const bool newTerm = update.term > header_.term;
     const LogIndex has = newTerm ? 0 : header_.version;
     if (update.base <= has && (newTerm || update.version > has)) {
@@ -89,6 +92,15 @@ void Agent::adopt(const TableUpdate& update)
         reconcile();
     }
     if (update.dismissed && drained_) std::exchange(drained_, {})(true);
+}
+
+// A new stream time is passed on at once, and the rest in reply to each summary.
+void Agent::takeTimes(const std::vector<TableTime>& times)
+{
+    const auto stream = &TableTime::streamMs;
+    if (std::ranges::equal(std::exchange(times_, times), times, {}, stream, stream)) return;
+    for (const auto& [id, worker] : workers_)
+        if (worker.report.alive) processes_.sendTimes(id, times_);
 }
 
 void Agent::reconcile()
@@ -150,6 +162,7 @@ void Agent::workerReported(std::uint32_t partition, ClusterSnapshot summary)
     if (found == workers_.end() || !found->second.report.alive) return;
     Worker& worker = found->second;
     worker.heard = env_.strand.now();
+    if (!summary.source.sight.times.empty()) processes_.sendTimes(partition, times_);
     if (summary.state == EngineState::kRunning) worker.report.problem.clear();
     hasRun_ = hasRun_ || servesPartition(summary);
     worker.summary.clear();

@@ -61,6 +61,7 @@ private:
     void tick();
     void take(const SharedBytes& bytes);
     void adopt(const TableUpdate& update);
+    void takeTimes(const std::vector<TableTime>& times);
     void reconcile();
     void reconcile(Worker& worker, Instant now);
     void stop(Worker& worker);
@@ -74,6 +75,7 @@ private:
     AgentReport header_;  // of the next report
     Instant lastTick_;
     Instant coordinatorHeard_;
+    std::vector<TableTime> times_;
     std::function<void(bool)> drained_;
     Strand::Task stopped_;
     bool stopping_ = false;

@@ -145,8 +145,8 @@ void Coordinator::sendTable(const CoordinatorView::Host& host)
 {
     TableUpdate update = view_.updateFor(host);
     const AgentReport& has = host.report;
-    if (has.ended || (has.term == update.term && has.version == update.version && !has.leaving))
-        return;
+    const bool isCurrent = has.term == update.term && has.version == update.version;
+    if (has.ended || (isCurrent && !has.leaving && update.times.empty())) return;
     update.dismissed = has.leaving && core_.isDrained(host.machine.name);
     env_.network.send(kCoordinator, kAgent + host.machine.name,
                       encodePartitionMessage({std::move(update)}));

@@ -60,6 +60,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
         if (!partition.failingSince) partition.failingSince = now_;
         suspect(row.owner, kProbationAfterFailure);
     }
+    times_ = mergeTableTimes(summaries());
 }
 
 void CoordinatorView::setState(Host& host, NodeState state)
@@ -206,6 +207,7 @@ TableUpdate CoordinatorView::updateFor(const Host& host) const
 {
     const LogIndex base = host.report.term == term_ ? host.report.version : 0;
     TableUpdate update{host.report.process, term_, base, table_.version};
+    update.times = times_;
     for (const PartitionAssignment& row : table_.rows)
         if (row.version > base) update.rows.push_back(row);
     return update;
@@ -235,13 +237,18 @@ PartitionSnapshot CoordinatorView::describe(std::uint32_t partition) const
     return row;
 }
 
+std::vector<const ClusterSnapshot*> CoordinatorView::summaries() const
+{
+    std::vector<const ClusterSnapshot*> all;
+    all.reserve(partitions_.size());
+    for (const Partition& partition : partitions_)
+        all.push_back(&partition.summary);
+    return all;
+}
+
 ClusterSnapshot CoordinatorView::snapshot() const
 {
-    std::vector<const ClusterSnapshot*> summaries;
-    summaries.reserve(partitions_.size());
-    for (const Partition& partition : partitions_)
-        summaries.push_back(&partition.summary);
-    ClusterSnapshot all = mergeSummaries(summaries);
+    ClusterSnapshot all = mergeSummaries(summaries());
     addCounters(all, retired_);
     // A worker cannot tell a move from a failure.
     all.recoveriesDone = table_.failovers + workerFailures_;

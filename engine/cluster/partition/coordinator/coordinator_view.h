@@ -66,6 +66,7 @@ private:
     void setState(Host& host, NodeState state);
     void takeWorker(const std::string& machine, WorkerReport& report);
     void takeSummary(std::uint32_t id, ClusterSnapshot summary);
+    std::vector<const ClusterSnapshot*> summaries() const;
 
     Term term_;
     PartitionTable table_;
@@ -76,6 +77,7 @@ private:
     ClusterSnapshot retired_;  // the counters of replaced workers
     std::uint64_t workerFailures_ = 0;
     std::vector<Say> events_;
+    std::vector<TableTime> times_;  // as of the last tick
 };
 
 }  // namespace foreshard

@@ -4,6 +4,9 @@
 // reported from within a call.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/shared_bytes.h"
+#include "engine/common/model/table_time.h"
+
+#include <vector>
 
 namespace foreshard {
 
@@ -19,6 +22,8 @@ public:
     // Delivers `command` to the engine's kOutsideDoor with the sender `client`, a name that begins
     // with "peer:" and includes the client's role. The message may be dropped.
     virtual void relay(std::uint32_t partition, const std::string& client, SharedBytes command) = 0;
+    // For EdgeOptions::clusterTimes. The message may be dropped.
+    virtual void sendTimes(std::uint32_t partition, const std::vector<TableTime>& times) = 0;
 };
 
 }  // namespace foreshard

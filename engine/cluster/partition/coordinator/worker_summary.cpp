@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 namespace foreshard {
 namespace {
@@ -104,6 +105,17 @@ std::uint32_t mostAwaited(const std::vector<const ClusterSnapshot*>& summaries)
         if (count > votes[most]) most = slowest;
     }
     return most;
+}
+
+void mergeTableTime(TableTime& total, TableTime one)
+{
+    const auto rank = [](const TableTime& time) {
+        return std::tuple(time.active, time.active ? ~time.streamMs : time.streamMs,
+                          !time.input.empty(), ~time.quietMs);
+    };
+    if (rank(one) > rank(total)) std::swap(total, one);
+    maxMembers(total, one, &TableTime::latestMs, &TableTime::awaitedMs);
+    total.quietMs = std::min(total.quietMs, one.quietMs);
 }
 
 void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
@@ -221,6 +233,13 @@ void markStopped(ClusterSnapshot& summary)
     summary.source.problemCode = ProblemCode::kUnknown;
     summary.source.sight.waitingFor.clear();
     summary.source.sight.shuffle.slowest = 0;
+    // Rows may be waiting in inputs that nobody reads.
+    for (TableTime& time : summary.source.sight.times) {
+        time.active = true;
+        time.quietMs = time.inputQuietMs = 0;
+        if (!summary.partitions.empty() && summary.partitions.front().inputCount > 0)
+            time.input = summary.partitions.front().inputs;
+    }
     summary.sink.problem.clear();
     summary.nodes.clear();
     for (StageSnapshot& stage : summary.stages)
@@ -250,6 +269,19 @@ void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one)
         rejects[i] += one.source.rejectsByReason[i];
 }
 
+std::vector<TableTime> mergeTableTimes(const std::vector<const ClusterSnapshot*>& summaries)
+{
+    if (summaries.empty()) return {};
+    std::vector<TableTime> total = summaries.front()->source.sight.times;
+    for (const ClusterSnapshot* one : summaries) {
+        const std::vector<TableTime>& times = one->source.sight.times;
+        if (times.size() != total.size()) return {};
+        for (std::size_t i = 0; i < total.size(); ++i)
+            mergeTableTime(total[i], times[i]);
+    }
+    return total;
+}
+
 ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summaries)
 {
     // Only an engine that has started describes the job.
@@ -261,6 +293,7 @@ ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summar
         if (one != *first) mergeInto(total, *one);
     keepMostLagging(total.source.sight.parts, SourceSight::kPartsMax);
     total.source.sight.shuffle.slowest = mostAwaited(summaries);
+    total.source.sight.times = mergeTableTimes(summaries);
     total.state = EngineState::kRunning;
     total.failure.clear();
     total.partitions.clear();

@@ -15,6 +15,9 @@ ClusterSnapshot startingSummary(const std::string& problem = {});
 void markStopped(ClusterSnapshot& summary);
 // Adds the counters that restart with each worker.
 void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one);
+// Each table's time is the least of the partitions where it is active, or else the highest. Empty
+// until every partition has reported its times.
+std::vector<TableTime> mergeTableTimes(const std::vector<const ClusterSnapshot*>& summaries);
 // Counters and rates are sums. Latencies, lag in time and watermarks are the worst partition's.
 ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summaries);
 

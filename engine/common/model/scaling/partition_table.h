@@ -60,7 +60,8 @@ struct TableUpdate {
     LogIndex base = 0;
     LogIndex version = 0;
     std::vector<PartitionAssignment> rows = {};
-    bool dismissed = false;  // a leaving machine has nothing more to wait for
+    bool dismissed = false;             // a leaving machine has nothing more to wait for
+    std::vector<TableTime> times = {};  // of the whole cluster; empty: unknown
 };
 
 // A client's command for a worker, or the worker's answer.

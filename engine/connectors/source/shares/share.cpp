@@ -26,7 +26,7 @@ public:
         Batch batch;
         batch.after = position_;
         batch.end = ends_;
-        batch.noInput = true;
+        batch.times = {{.inputs = InputTime::Inputs::kAbsent}};
         if (now < nextCheck_) return batch;
         nextCheck_ = now + 1s;
         if (isEmpty()) return batch;

@@ -1,6 +1,5 @@
 #include "engine/dataflow/edge/shuffle/record_sender.h"
 
-#include "engine/common/model/job.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/format/row_reader.h"
@@ -29,13 +28,12 @@ RecordSender::RecordSender(const ShuffleLink& link, const State& stored, bool is
     FS_CHECK(partition_.index < partition_.count);
 }
 
-Status RecordSender::open(const SourceRequest& request, Disk& disk)
+Status RecordSender::open(const SourceRequest& request, Disk& disk, const EdgeOptions& options)
 {
     const SourcePosition& at = state_.source.position;
-    FS_TRY(const Job job, jobOf(request.schema));
     FS_TRY(input_.check, TimeCheck::of(request.schema));
     input_.check.setLatest(at.latestMs);
-    input_.time = StreamTimeCore(job.reachMs(), at);
+    FS_TRY(input_.time, TableClocks::of(options, nullptr, at));
     input_.wallNow = request.help.wallNow;
     input_.stored.insideLongLine = state_.source.insideLongLine;
     FS_TRY(input_.source, openSource(request.schema, disk, at, request.ratePerSecond,
@@ -64,8 +62,7 @@ Status RecordSender::readBlock(std::size_t bytesMax, Instant now)
     RecordColumns& records = batch.parsed.records;
     input_.ended = batch.end;
     if (batch.sight) input_.sight = std::move(*batch.sight);
-    input_.quiet.noteRead(records.empty() && !batch.hasBacklog && input_.sight.waitingFor.empty(),
-                          now);
+    if (records.empty()) takeTimes(batch, now);
     if (records.empty()) return {};
     const std::uint64_t from = state_.source.position.byte;
     if (batch.after.byte < from + bytesMax / 2) roundAt_ = now + Outbox::kRoundEvery;
@@ -76,20 +73,25 @@ Status RecordSender::readBlock(std::size_t bytesMax, Instant now)
         batch.after.hash = input_.stored.fingerprint.hash();
     }
     batch.parsed.readFields();
-    if (input_.time.on()) {
-        if (!batch.timesChecked)
-            input_.check.check(batch.parsed, 0, records.size(), {{}, true, input_.wallNow()});
-        const BlockTimes times = accumulateStreamTimes(records);
-        input_.time.take(times.latestMs, times.streamMs);
-        if (times.latestMs != kNoTime) input_.quiet.noteData();
-    }
+    takeTimes(batch, now);
     records.streamTimes.clear();
-    input_.time.note(batch.after);
     batch.after.cursor = Bytes(withoutRowOrigins(batch.after.cursor));
     const SourceCursor after{batch.after, endsInsideLongLine(records.back())};
     block_ = std::make_shared<Block>(Block{std::move(batch.parsed), {}, 0, after, batch.due});
     ++round_.number;
     return {};
+}
+
+void RecordSender::takeTimes(Source::Batch& batch, Instant now)
+{
+    if (!input_.time.on()) return input_.time.note(batch.after);
+    RecordColumns& records = batch.parsed.records;
+    if (!batch.timesChecked)
+        input_.check.check(batch.parsed, 0, records.size(), {{}, true, input_.wallNow()});
+    batch.hasBacklog = batch.hasBacklog || !input_.sight.waitingFor.empty();
+    input_.time.take(batch.takeTimes(), accumulateStreamTimes(records), now);
+    input_.time.note(batch.after);
+    input_.time.advance(input_.wallNow(), input_.sendersMs);
 }
 
 std::vector<Bytes> RecordSender::divide(Block& block) const
@@ -145,15 +147,6 @@ void RecordSender::send(std::vector<Bytes> payloads, Instant now)
     outbox_.send(std::move(payloads));
 }
 
-void RecordSender::passTime(std::int64_t othersMs, std::int64_t idleMs)
-{
-    if (!input_.time.on()) return;
-    const std::int64_t quietMs = input_.quiet.quietMs();
-    const std::int64_t ms = input_.follower.follow(othersMs, quietMs);
-    input_.time.take(ms, ms);
-    if (idleMs > 0 && quietMs >= idleMs) input_.time.idle(quietMs, input_.wallNow() - idleMs);
-}
-
 void RecordSender::durable(State state)
 {
     if (state.round != durable_.round) input_.source->durable(state.source.position);
@@ -162,11 +155,9 @@ void RecordSender::durable(State state)
 
 SenderMark RecordSender::mark() const
 {
-    SourcePosition at{.latestMs = durable_.source.position.latestMs,
-                      .streamTimeMs = durable_.source.position.streamTimeMs};
-    if (isCommitted()) input_.time.note(at);
-    return {at.streamTimeMs, std::min(at.streamTimeMs, at.latestMs), kNoTime,
-            input_.ended && isCommitted()};
+    const std::int64_t ms =
+        isCommitted() ? input_.time.leastMs() : durable_.source.position.streamTimeMs;
+    return {ms, std::min(ms, input_.time.latestMs()), kNoTime, input_.ended && isCommitted()};
 }
 
 bool RecordSender::isBusy() const
@@ -180,6 +171,7 @@ bool RecordSender::isBusy() const
 SourceSight RecordSender::sight() const
 {
     SourceSight seen = input_.sight;
+    seen.times = input_.time.describe();
     if (seen.waitingFor.empty()) seen.waitingFor = outbox_.problem();
     seen.shuffle.bytesSent = outbox_.bytesSent();
     return seen;

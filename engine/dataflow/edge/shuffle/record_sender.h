@@ -5,8 +5,7 @@
 #include "engine/connectors/source/source_cursors.h"
 #include "engine/connectors/source/source_doors.h"
 #include "engine/connectors/source/time_check.h"
-#include "engine/dataflow/edge/quiet_timer.h"
-#include "engine/dataflow/edge/stream_time_core.h"
+#include "engine/dataflow/edge/table_clocks.h"
 #include "engine/dataflow/shuffle/outbox.h"
 #include "engine/dataflow/shuffle/shuffle_progress.h"
 
@@ -39,12 +38,12 @@ public:
 
     RecordSender(const ShuffleLink& link, const State& stored, bool isNew);
     // Errors as openSource().
-    Status open(const SourceRequest& request, Disk& disk);
+    Status open(const SourceRequest& request, Disk& disk, const EdgeOptions& options);
 
     // Returns a block once it is sent, or null. The next batch must store it with state().
     Result<std::shared_ptr<Block>> poll(std::size_t bytesMax, Instant now);
-    // Lets time pass while the source is quiet. `othersMs`: see TimeFollower.
-    void passTime(std::int64_t othersMs, std::int64_t idleMs);
+    // The highest stream time of all senders.
+    void heardSenders(std::int64_t ms) { input_.sendersMs = ms; }
     const State& state() const { return state_; }
     void durable(State state);
 
@@ -59,9 +58,8 @@ private:
         std::unique_ptr<Source> source;
         std::function<WallMillis()> wallNow;
         TimeCheck check;
-        StreamTimeCore time;
-        QuietTimer quiet;
-        TimeFollower follower;
+        TableClocks time;
+        std::int64_t sendersMs = kNoTime;
         SourceSight sight;
         bool ended = false;
     };
@@ -72,6 +70,7 @@ private:
     };
 
     Status readBlock(std::size_t bytesMax, Instant now);
+    void takeTimes(Source::Batch& batch, Instant now);
     std::vector<Bytes> divide(Block& block) const;
     void send(std::vector<Bytes> payloads, Instant now);
     bool isCommitted() const { return !block_ && durable_.round == state_.round; }

@@ -162,8 +162,8 @@ public:
         }
         FS_TRY_STATUS(receive(bytesMax, rows));
         progress_.senders[options_.partition.index].mark.raise(sender_.mark());
-        const SenderMark all = progress_.combined();
-        sender_.passTime(all.streamMs, options_.idleMs);
+        const SenderMark all = progress_.combined(options_.keepOpen);
+        sender_.heardSenders(all.streamMs);
         const bool advances = all.watermarkMs > position_.streamTimeMs;
         if (advances || block || rows.size() > 0 || !begun_
             || (isDurable() && inbox_.needsRelease(progress_.inbox))) {
@@ -254,7 +254,7 @@ private:
     {
         SourceSight seen = sender_.sight();
         if (seen.waitingFor.empty()) seen.waitingFor = inbox_.problem();
-        const SenderMark all = progress_.combined();
+        const SenderMark all = progress_.combined(options_.keepOpen);
         const bool busy = sender_.isBusy() || !isDurable() || !inbox_.isCaughtUp()
                           || all.watermarkMs < all.streamMs;
         seen.shuffle = {durable_.rowsSent, durable_.rowsReceived, seen.shuffle.bytesSent,
@@ -295,7 +295,7 @@ Result<std::unique_ptr<Source>> openShuffledSource(const Env& env, const EdgeOpt
         resumeAt, cursor);
     FS_TRY_STATUS(source->sender().open(
         {schema, cursor.sender.source.position, options.ratePerSecond, options.finishAtEnd, help},
-        env.disk));
+        env.disk, options));
     return {std::move(source)};
 }
 

@@ -64,7 +64,7 @@ StageShuffles::Logged StageShuffles::loggedOf(std::size_t stage) const
 
 void StageShuffles::noteSenders(std::size_t stage)
 {
-    const SenderMark all = shuffles_.at(stage).progress.combined();
+    const SenderMark all = shuffles_.at(stage).progress.combined(context_.options.keepOpen);
     context_.watermarks.received(stage, all.watermarkMs, all.ended);
     others_.raise(all);
 }

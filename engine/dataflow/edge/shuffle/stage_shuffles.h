@@ -49,11 +49,8 @@ public:
     // Limits the arrival clock, so that it causes few messages, and none once all windows are
     // closed.
     std::int64_t arrivalClock(std::int64_t ms) const;
-    // See TimeFollower.
-    std::int64_t follow(std::int64_t quietMs)
-    {
-        return follower_.follow(others_.streamMs, quietMs);
-    }
+    // The highest stream time of all senders.
+    std::int64_t sendersMs() const { return others_.streamMs; }
     // No rows are on their way through this edge. After a stop, the inboxes keep the rest.
     bool isDrained(bool stopped) const;
     void describe(SourceSnapshot& source, bool finished) const;
@@ -88,7 +85,6 @@ private:
     std::uint64_t storedBytes_ = 0;
     Instant batchAt_;
     SenderMark others_;
-    TimeFollower follower_;
     bool usesArrival_ = false;
     bool trailsOthers_ = false;
 };

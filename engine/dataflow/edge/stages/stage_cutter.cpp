@@ -92,7 +92,9 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing) cons
 {
     CutBlock out;
     std::vector<sql::RowBatch> tables = sourceRows_.read(block);
-    if (routing.timed) out.times = accumulateStreamTimes(block.records);
+    if (routing.timed)
+        out.times = plan_->sources.size() > 1 ? accumulateTableTimes(block.records)
+                                              : accumulateStreamTimes(block.records);
     addSourceFrames(block.records, routing, out);
     out.status = feed(std::move(tables), &block.records, routing, out);
     return out;

@@ -230,6 +230,7 @@ void StageDriver::advanceWatermarks(const Input& input)
         clocks.finalArrivalMs = progress_.arrivalMs + cutter_.plan().reachMs;
     if (shuffles_) clocks.arrivalMs = shuffles_->arrivalClock(clocks.arrivalMs);
     clocks.awaitsSenders = (input.over || input.closesWindows) && !input.stopped;
+    clocks.tableMs = input.tableMs;
     watermarks_.advance(clocks);
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
         progress_.stages[stage].watermarkMs = watermarks_.watermarkMs(stage);

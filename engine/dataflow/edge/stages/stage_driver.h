@@ -30,7 +30,8 @@ public:
         bool closesWindows = false;
         bool over = false;  // no block will follow
         bool stopped = false;
-        std::int64_t latestMs = kNoTime;  // event time
+        std::int64_t latestMs = kNoTime;             // event time
+        std::span<const std::int64_t> tableMs = {};  // streamMs is the least of these
     };
 
     StageDriver(Context context, StageCutter cutter, StageProgress progress);

@@ -105,6 +105,7 @@ void WatermarkCore::probeSilent(const std::function<FrameNo(ShardId)>& confirmed
 std::int64_t WatermarkCore::inputWatermark(const sql::StageInput& input, const Clocks& clocks) const
 {
     std::int64_t ms = input.fromSource ? clocks.streamMs : stages_[input.from].completeMs;
+    if (input.fromSource && !clocks.tableMs.empty()) ms = clocks.tableMs[input.from];
     if (!input.fromSource && plan_.stages[input.from].shuffle) ms = stages_[input.from].receivedMs;
     if (input.clock == sql::Clock::kArrival) {
         // Rows keep arriving from a stage until it has finished.

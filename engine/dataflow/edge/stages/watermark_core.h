@@ -9,6 +9,7 @@
 
 #include <deque>
 #include <functional>
+#include <span>
 
 namespace foreshard {
 
@@ -20,6 +21,7 @@ public:
         // At the end of the input: the arrival time that closes every window.
         std::int64_t finalArrivalMs = kNoTime;
         bool awaitsSenders = false;  // nothing after a shuffle is settled before they have ended
+        std::span<const std::int64_t> tableMs = {};  // empty: streamMs applies to every table
     };
     struct SentFrame {
         FrameNo n = 0;

@@ -74,6 +74,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         if (running.erase(partition) == 0) return;
         env.strand.post([=, this] { machine.agent().workerEnded(partition, why, fencedBy); });
     }
+    void sendTimes(std::uint32_t, const std::vector<TableTime>&) override {}
     void relay(std::uint32_t partition, const std::string& client, SharedBytes bytes) override
     {
         const auto command = std::get<Command>(decode(bytes).value());

@@ -314,13 +314,14 @@ struct FileRig {
         int withInput = 0;
         for (std::size_t i = 0; i < sources.size(); ++i) {
             for (int left = 20; left >= 0; --left) {
-                const Source::Batch batch = sources[i]->read(1U << 20U, now = now + 300ms).value();
+                Source::Batch batch = sources[i]->read(1U << 20U, now = now + 300ms).value();
                 for (const RecordView record : batch.parsed.records)
                     if (record.kind == RecordKind::kData) ++counts[Bytes(record.key)];
                 if (!batch.parsed.records.empty()) stored[i] = batch.after;
                 for (const SourcePart& part : batch.sight.value_or(SourceSight{}).parts)
                     if (part.state == kEndsInsideRow) abandoned.insert(part.name.substr(at.size()));
-                if (left == 0 && !batch.noInput) ++withInput;
+                if (left == 0 && batch.takeTimes().front().inputs == InputTime::Inputs::kPresent)
+                    ++withInput;
             }
         }
         return withInput;

@@ -20,7 +20,7 @@ public:
     std::int64_t quietMs() const { return emptyAt_ ? quiet_ / 1ms : 0; }
 
 private:
-    static constexpr Nanos kStepMax = 100ms;  // a longer gap means that reading was paused
+    static constexpr Nanos kStepMax = 250ms;  // a longer gap means that reading was paused
 
     std::optional<Instant> emptyAt_;
     Nanos quiet_{0};

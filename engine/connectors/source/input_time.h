@@ -1,0 +1,46 @@
+#pragma once
+// What sources and the edge tell each other about event time. An input is a partition, a stream or
+// a file of one source. docs/reference/operators/event_time.md states the rules. Pure.
+#include "engine/common/model/event_time.h"
+
+#include <vector>
+
+namespace foreshard {
+
+using SourceSet = std::uint32_t;  // one bit for each source
+constexpr bool hasSource(SourceSet set, std::size_t source) { return (set >> source & 1U) != 0; }
+
+struct TimeRules {
+    static constexpr std::int64_t kDefaultHoldMs = 10'000;
+
+    std::vector<std::int64_t> idleMs = {};         // by source; 0 or missing: not set
+    std::vector<SourceSet> groups = {UINT32_MAX};  // the sources that feed each result
+    bool keepOpen = false;                         // a source that ends may continue in a later run
+
+    // Whether some result depends on both sources.
+    bool areCombined(std::size_t one, std::size_t other) const;
+    // The source's own `idle`, or else the longest of the sources that it is combined with.
+    std::int64_t idleOf(std::size_t source) const;
+    // For how long a quiet input holds the watermark.
+    std::int64_t holdMs(std::size_t source) const;
+};
+
+// One source's event time after a batch.
+struct InputTime {
+    enum class Inputs : std::uint8_t {
+        kPresent,
+        kQuiet,  // all are known to have been quiet for TimeRules::holdMs()
+        kAbsent  // other partitions of the cluster read them all
+    };
+
+    std::int64_t streamMs = kNoTime;  // no input holds the time below this
+    std::int64_t latestMs = kNoTime;
+    Inputs inputs = Inputs::kPresent;
+    bool hasRows = false;   // the batch has a row of the source with an event time
+    bool caughtUp = false;  // the source is reachable and had nothing to read
+    bool ended = false;
+    std::string slowest = {};  // the input that holds the time, if the source has several
+    std::int64_t slowestQuietMs = 0;
+};
+
+}  // namespace foreshard
