@@ -8,6 +8,7 @@
 #include "app/report/machine_report.h"
 #include "app/report/partition_report.h"
 #include "app/report/report_json.h"
+#include "app/report/source_report.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
 #include "app/settings/config_line.h"
@@ -371,6 +372,7 @@ std::string healthOf(const ClusterSnapshot& snapshot)
         return text + replicationLine(snapshot) + '\n' + partitionLines(snapshot);
     for (const std::string& problem : {snapshot.source.problem, snapshot.sink.problem})
         if (!problem.empty()) text += "PROBLEM: " + printable(problem) + '\n';
+    text += watermarkLines(snapshot.source);
     const auto away = std::ranges::count_if(
         snapshot.shards, [](const auto& shard) { return shard.state != ShardState::kLive; });
     if (away > 0)

@@ -2,6 +2,7 @@
 
 #include "app/report/machine_report.h"
 #include "app/report/report_json.h"
+#include "app/report/source_report.h"
 #include "app/report/text_line.h"
 #include "engine/common/model/plain_text.h"
 
@@ -55,7 +56,7 @@ std::string partitionLines(const ClusterSnapshot& snapshot)
         if (!one.problem.empty())
             problems += "PROBLEM: " + partitionName(one.id) + ": " + printable(one.problem) + '\n';
     }
-    return alignedTable(std::move(rows)) + problems;
+    return alignedTable(std::move(rows)) + problems + watermarkLines(snapshot.source);
 }
 
 std::string replicationLine(const ClusterSnapshot& snapshot)

@@ -495,7 +495,7 @@ std::string statusText(const ClusterSnapshot& s)
            + " (for --expect-version)\npredictor: " + s.predictor.gate + scoreText(s.predictor)
            + "\nintervals: " + textOf(s.policy) + promiseText(s) + "\nplanner: " + nameOf(s.balance)
            + openProposal(s) + capacitySummary(s.capacity) + sourceLines(s.source)
-           + sinkLine(s.sink) + "\n" + operatorLines(s)
+           + sinkLine(s.sink) + "\n" + watermarkLines(s.source) + operatorLines(s)
            + (s.machines.empty() ? "" : "\n" + machinesTable(s)) + "\n" + nodeLines(s) + "\n"
            + shardLines(s);
 }

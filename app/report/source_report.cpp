@@ -61,7 +61,34 @@ std::string shuffleLine(const ShuffleSight& shuffle)
            + " has the lowest watermark";
 }
 
+Json eventTimeJson(const std::vector<TableTime>& times)
+{
+    const auto moment = [](std::int64_t ms) { return ms == kNoTime ? Json() : Json(ms); };
+    Json tables = Json::array();
+    for (const TableTime& time : times)
+        tables.push_back({{"table", time.table},
+                          {"stream_time_ms", moment(time.streamMs)},
+                          {"held_by", time.isHeldBack() ? Json(time.input) : Json()},
+                          {"quiet_ms", time.isHeldBack() ? Json(time.inputQuietMs) : Json()}});
+    return tables;
+}
+
 }  // namespace
+
+std::string watermarkLines(const SourceSnapshot& source)
+{
+    std::string text;
+    for (const TableTime& time : source.sight.times) {
+        if (!time.isHeldBack()) continue;
+        text += "watermark" + (time.table.empty() ? "" : " of " + printable(time.table))
+                + ": held back by " + printable(time.input);
+        if (isEventTime(time.streamMs)) text += " at event time " + isoMoment(time.streamMs);
+        if (const std::int64_t seconds = time.inputQuietMs / 1000; seconds > 0)
+            text += ", quiet for " + std::to_string(seconds) + " s";
+        text += time.active ? "\n" : "; the option idle limits this wait\n";
+    }
+    return text;
+}
 
 Json sourceJson(const SourceSnapshot& source)
 {
@@ -92,6 +119,7 @@ Json sourceJson(const SourceSnapshot& source)
             {"unit", source.sight.unit},
             {"lag", source.sight.lag},
             {"shuffle", shuffleJson(source.sight.shuffle)},
+            {"watermarks", eventTimeJson(source.sight.times)},
             {"part_count", source.sight.partCount},
             {"parts", parts}};
 }

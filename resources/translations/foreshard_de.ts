@@ -1705,6 +1705,8 @@
     <message><source>State size, MB</source><translation>Zustandsgröße, MB</translation></message>
     <message><source>Backpressure, %</source><translation>Rückstau, %</translation></message>
     <message><source>%1 reads %2: %3</source><translation>%1 liest %2: %3</translation></message>
+    <message><source>The watermark waits for %1.</source><translation>Die Wassermarke wartet auf %1.</translation></message>
+    <message><source>The watermark of %1 waits for %2.</source><translation>Die Wassermarke von %1 wartet auf %2.</translation></message>
     <message><source>△ Ignored retractions of unknown rows: %1</source><translation>△ Ignorierte Rücknahmen unbekannter Zeilen: %1</translation></message>
     <message><source>Latency</source><translation>Latenz</translation></message>
     <message><source>Stages</source><translation>Stufen</translation></message>

@@ -32,4 +32,19 @@ inline QString stageWatermarkText(const StageSnapshot& stage)
     return formatEventTime(stage.watermarkMs).left(kUpToSeconds);
 }
 
+// A further line for each table whose watermark is held back.
+inline QString heldWatermarksText(const SourceSnapshot& source)
+{
+    QString text;
+    for (const TableTime& time : source.sight.times) {
+        if (!time.isHeldBack()) continue;
+        const QString input = plainText(time.input, 120);
+        text += u'\n';
+        text += time.table.empty() ? QObject::tr("The watermark waits for %1.").arg(input)
+                                   : QObject::tr("The watermark of %1 waits for %2.")
+                                         .arg(plainText(time.table, 40), input);
+    }
+    return text;
+}
+
 }  // namespace foreshard::ui

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/job.h"
 #include "ui/bridge/partition_texts.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -338,6 +339,8 @@ void OperatorsView::showChosen(const ClusterSnapshot& snapshot)
         late_->setText(tr("\u25B3 Late records for %1: %2. They are missing from results that had "
                           "already closed; a longer lateness would include them.")
                            .arg(name, formatCount(one.figures.late)));
+    if (one.timed && bridge_.live())
+        late_->setText(late_->text() + heldWatermarksText(snapshot.source));
     operator_->setFigures({plainText(one.text, 160).replace(u'&', QStringLiteral(" &")),
                            one.timed ? formatSpan(one.latenessMs) : unknownText(),
                            whatIsOpen(one)});

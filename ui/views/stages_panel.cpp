@@ -140,7 +140,9 @@ void StagesPanel::showChosen()
     const auto row = static_cast<std::size_t>(table_->currentIndex().row());
     if (!bridge_.snapshot() || row >= bridge_.snapshot()->stages.size()) return;
     const StageSnapshot& stage = bridge_.snapshot()->stages[row];
-    details_->setText(stageDetails(stage));
+    const bool waits = stage.timed && bridge_.live();
+    details_->setText(stageDetails(stage)
+                      + (waits ? heldWatermarksText(bridge_.snapshot()->source) : QString()));
     view_ = stage.output;
     results_->setEnabled(stage.materialized);
     results_->setHidden(isPartitioned(bridge_.newest().get()));
