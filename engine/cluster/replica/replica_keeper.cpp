@@ -1,5 +1,6 @@
 #include "engine/cluster/replica/replica_keeper.h"
 
+#include "engine/connectors/broker/stream_settings.h"
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/cluster/replica/follower.h"
 #include "engine/cluster/replica/publisher.h"
@@ -29,12 +30,7 @@ Result<BrokerAddress> addressOf(const std::string& uri)
                         "jetstream:nats://HOST:PORT[,nats://HOST:PORT][?settings=FILE], with %XX "
                         "for each of / ? & , @ % inside a password"};
     if (!uri.starts_with(kScheme)) return invalid;
-    const std::size_t question = std::min(uri.find('?'), uri.size());
-    const std::string servers = uri.substr(kScheme.size(), question - kScheme.size());
-    Result<BrokerAddress> address =
-        parseBrokerAddress("nats:" + servers + "/-" + uri.substr(question));
-    if (!address.ok() || address->target != "-" || !address->options.empty()) return invalid;
-    return address;
+    return parseInternalAddress(uri, invalid);
 }
 
 Result<std::vector<SourceAid>> aidsOnDisk(const Context& context)

@@ -60,17 +60,19 @@ Streams::Streams(const Context& context) : context_(context)
     char hex[17];
     std::snprintf(hex, sizeof hex, "%016llx",
                   static_cast<unsigned long long>(context.options.cluster));
-    cluster_ = hex;
+    const StreamSettings settings = streamSettingsOf(context.address);
+    namePrefix_ = settings.streamPrefixOr("FS") + '_' + hex;
+    subjectPrefix_ = settings.prefixOr("fs") + '.' + hex;
 }
 
 std::string Streams::nameOf(std::size_t stream) const
 {
-    return "FS_" + cluster_ + "_BOX_" + std::to_string(stream);
+    return namePrefix_ + "_BOX_" + std::to_string(stream);
 }
 
 std::string Streams::subjectOf(std::size_t stream, const std::string& topic) const
 {
-    return "fs." + cluster_ + ".box." + std::to_string(stream) + "." + topic;
+    return subjectPrefix_ + ".box." + std::to_string(stream) + "." + topic;
 }
 
 Status Streams::connect()
@@ -108,6 +110,7 @@ Result<std::int64_t> Streams::createOne(std::size_t stream)
 {
     jetstream::StreamSpec spec{
         .name = nameOf(stream), .subjects = subjectOf(stream, "*"), .allowDirect = true};
+    spec.settings = streamSettingsOf(context_.address);
     if (stream == kAidStream || stream == kMarkStream) spec.keepNewest = kMessagesKept;
     JetStreamInfo info;
     const natsStatus status =
@@ -356,7 +359,7 @@ Status Streams::want(std::uint64_t batch)
 {
     FS_TRY_STATUS(connect());
     const natsStatus status =
-        natsConnection_PublishString(client_.connection.get(), ("fs." + cluster_ + ".want").c_str(),
+        natsConnection_PublishString(client_.connection.get(), (subjectPrefix_ + ".want").c_str(),
                                      std::to_string(batch).c_str());
     if (status != NATS_OK) return failed("take a message", natsReason(status));
     return {};
@@ -368,7 +371,7 @@ Result<std::uint64_t> Streams::nextWanted(std::chrono::milliseconds wait)
     natsStatus status = NATS_OK;
     if (!wants_)
         status = natsConnection_SubscribeSync(Into(wants_), client_.connection.get(),
-                                              ("fs." + cluster_ + ".want").c_str());
+                                              (subjectPrefix_ + ".want").c_str());
     NatsMessage message;
     if (status == NATS_OK)
         status = natsSubscription_NextMsg(Into(message), wants_.get(), wait.count());

@@ -99,7 +99,8 @@ private:
     std::string subjectOf(std::size_t stream, const std::string& topic) const;
 
     const Context& context_;
-    std::string cluster_;  // in hex
+    std::string namePrefix_;  // both end with the cluster id
+    std::string subjectPrefix_;
     NatsClient client_;
     std::string inbox_;
     NatsSubscription answers_;

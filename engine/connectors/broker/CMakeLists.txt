@@ -1,5 +1,6 @@
 # Kafka and NATS JetStream: addresses and clients, for sources and sinks.
-fs_add_module(engine_broker SOURCES broker_address.cpp jetstream_api.cpp kafka_client.cpp kafka_topics.cpp nats_client.cpp
+fs_add_module(engine_broker SOURCES stream_settings.cpp jetstream_trial.cpp
+        broker_address.cpp jetstream_api.cpp kafka_client.cpp kafka_topics.cpp nats_client.cpp
     DEPENDS fs_engine_model
     PRIVATE_DEPENDS fs_engine_source PkgConfig::RDKAFKA PkgConfig::NATS)
 fs_add_module(engine_broker_source

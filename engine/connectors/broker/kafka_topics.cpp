@@ -1,11 +1,14 @@
 #include "engine/connectors/broker/kafka_topics.h"
 
+#include "engine/connectors/format/readable.h"
+
 #include <array>
 
 namespace foreshard {
 
 rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name, int partitions,
-                                     int replicas, const BrokerSettings& settings)
+                                     int replicas, const BrokerSettings& settings,
+                                     std::string* explanation)
 {
     std::array<char, 256> unused{};
     const Handle<rd_kafka_NewTopic_t, rd_kafka_NewTopic_destroy> wanted(
@@ -25,7 +28,19 @@ rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name
         rd_kafka_event_CreateTopics_result(answer.get()), &count);
     const auto code =
         count == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_topic_result_error(*results);
+    const char* const text = count == 0 ? nullptr : rd_kafka_topic_result_error_string(*results);
+    if (explanation != nullptr && text != nullptr) *explanation = readable(text, 400);
     return code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
+}
+
+void deleteKafkaTopic(rd_kafka_t* client, const std::string& name)
+{
+    const Handle<rd_kafka_DeleteTopic_t, rd_kafka_DeleteTopic_destroy> request(
+        rd_kafka_DeleteTopic_new(name.c_str()));
+    rd_kafka_DeleteTopic_t* one = request.get();
+    const KafkaQueue answers(rd_kafka_queue_new(client));
+    rd_kafka_DeleteTopics(client, &one, 1, nullptr, answers.get());
+    const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
 }
 
 }  // namespace foreshard

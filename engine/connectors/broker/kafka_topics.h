@@ -5,8 +5,11 @@
 namespace foreshard {
 
 // Blocks for socket.timeout.ms at most. An existing topic is no error. -1 stands for the brokers'
-// default number of partitions or replicas.
+// default number of partitions or replicas. `explanation` gets the broker's own words, escaped.
 rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name, int partitions,
-                                     int replicas, const BrokerSettings& settings);
+                                     int replicas, const BrokerSettings& settings,
+                                     std::string* explanation = nullptr);
+// Blocks as long, and ignores a failure.
+void deleteKafkaTopic(rd_kafka_t* client, const std::string& name);
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/sha256.h"
 #include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/broker/jetstream_trial.h"
 #include "engine/connectors/broker/shared_nats.h"
 #include "engine/connectors/repository/piece_reader.h"
 #include "engine/common/wire/little_endian.h"
@@ -26,13 +27,23 @@ Error damaged(const std::string& name)
                                   "changed a part of it: check their disks"};
 }
 
+std::string objectStreamOf(const BrokerAddress& address, const std::string& cluster)
+{
+    return streamSettingsOf(address).streamPrefixOr("FORESHARD") + "_CK_" + cluster;
+}
+
+std::string objectSubjectsOf(const BrokerAddress& address, const std::string& cluster)
+{
+    return streamSettingsOf(address).prefixOr("foreshard") + ".ck." + cluster + '.';
+}
+
 class JetStreamStore final : public ObjectStore {
 public:
     JetStreamStore(std::shared_ptr<SharedNats> nats, const std::string& cluster,
                    const std::atomic<bool>& ending)
         : nats_(std::move(nats)),
-          stream_("FORESHARD_CK_" + cluster),
-          prefix_("foreshard.ck." + cluster + "."),
+          stream_(objectStreamOf(nats_->address(), cluster)),
+          prefix_(objectSubjectsOf(nats_->address(), cluster)),
           ending_(ending)
     {
     }
@@ -153,9 +164,11 @@ private:
         if (std::exchange(link_, link) != link) streamKnown_ = false;
         if (streamKnown_) return {};
         JetStreamInfo info;
-        const natsStatus status = jetstream::ensureStream(
-            info, js(), {.name = stream_, .subjects = prefix_ + ">", .keepPerSubject = 1},
-            elections_);
+        const jetstream::StreamSpec spec{.name = stream_,
+                                         .subjects = prefix_ + ">",
+                                         .keepPerSubject = 1,
+                                         .settings = streamSettingsOf(nats_->address())};
+        const natsStatus status = jetstream::ensureStream(info, js(), spec, elections_);
         if (status != NATS_OK) return failed("open", status);
         streamKnown_ = true;
         return {};
@@ -234,6 +247,15 @@ Result<MakeStore> jetStreamStore(BrokerAddress address, const std::string& clust
     return MakeStore([nats, cluster](const std::atomic<bool>& ending) {
         return std::make_unique<JetStreamStore>(nats, cluster, ending);
     });
+}
+
+Status tryJetStreamStore(BrokerAddress address, const std::string& cluster, std::uint64_t streams)
+{
+    FS_TRY(address, withSettingsFile(std::move(address)));
+    const std::string name = cluster + "-trial";
+    FS_TRY_STATUS(tryJetStream(
+        address, {objectStreamOf(address, name), objectSubjectsOf(address, name) + 'm', streams}));
+    return {};
 }
 
 }  // namespace foreshard

@@ -9,5 +9,7 @@ namespace foreshard {
 
 // `cluster`: in hex. kInvalid: a setting; kNotFound: the settings file.
 Result<MakeStore> jetStreamStore(BrokerAddress address, const std::string& cluster);
+// As tryJetStream().
+Status tryJetStreamStore(BrokerAddress address, const std::string& cluster, std::uint64_t streams);
 
 }  // namespace foreshard

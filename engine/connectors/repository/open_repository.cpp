@@ -2,6 +2,7 @@
 
 #include "engine/common/base/hex.h"
 #include "engine/common/base/overloaded.h"
+#include "engine/connectors/broker/stream_settings.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/repository/folder_store.h"
 #include "engine/connectors/repository/jetstream_store.h"
@@ -21,21 +22,17 @@ struct Folder {
 };
 using Place = std::variant<Folder, BrokerAddress, S3Address>;
 
-Result<Place> parseServers(std::string_view text)
+Result<Place> parseServers(std::string_view uri)
 {
-    const std::size_t question = std::min(text.find('?'), text.size());
-    // A broker's address names something behind its servers.
-    const Result<BrokerAddress> address =
-        parseBrokerAddress("nats:" + std::string(text.substr(0, question)) + "/-"
-                           + std::string(text.substr(question)));
+    const Error invalid{
+        Errc::kInvalid,
+        "the jetstream: URI is invalid: it may contain only servers and settings: write "
+        "jetstream:nats://HOST:PORT,nats://HOST:PORT?settings=/FULL/PATH, with %XX for "
+        "each of / ? & , @ % inside a password"};
+    FS_TRY(BrokerAddress address, parseInternalAddress(uri, invalid));
     // Other programs read the same URI in other folders.
-    if (address.ok() && address->target == "-" && address->options.empty()
-        && (address->settingsFile.empty() || address->settingsFile.starts_with('/')))
-        return Place{*address};
-    return Error{Errc::kInvalid,
-                 "the jetstream: URI is invalid: it may contain only servers and settings: write "
-                 "jetstream:nats://HOST:PORT,nats://HOST:PORT?settings=/FULL/PATH, with %XX for "
-                 "each of / ? & , @ % inside a password"};
+    if (!address.settingsFile.empty() && !address.settingsFile.starts_with('/')) return invalid;
+    return Place{std::move(address)};
 }
 
 Result<Place> parse(std::string_view uri)
@@ -45,7 +42,7 @@ Result<Place> parse(std::string_view uri)
     const std::string_view scheme = plain ? uri.substr(0, uri.find(':') + 1) : "";
     const std::string_view rest = uri.substr(scheme.size());
     if (scheme == "dir:" && !rest.empty()) return Place{Folder{std::string(rest)}};
-    if (scheme == "jetstream:") return parseServers(rest);
+    if (scheme == "jetstream:") return parseServers(uri);
     if (scheme == "s3:") {
         FS_TRY(S3Address address, parseS3Address(rest));
         return Place{std::move(address)};
@@ -70,6 +67,13 @@ Status checkRepositoryUri(const std::string& uri)
 {
     FS_TRY_STATUS(parse(uri));
     return {};
+}
+
+Status tryRepositoryStreams(const std::string& uri, std::uint64_t cluster, std::uint64_t count)
+{
+    FS_TRY(const Place place, parse(uri));
+    const auto* servers = std::get_if<BrokerAddress>(&place);
+    return servers == nullptr ? Status{} : tryJetStreamStore(*servers, hexOf(cluster), count);
 }
 
 std::string publicRepositoryUri(const std::string& uri)

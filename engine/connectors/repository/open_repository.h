@@ -17,6 +17,10 @@ class Repository;
 // Of its syntax only. kInvalid.
 Status checkRepositoryUri(const std::string& uri);
 
+// For a new cluster with so many repositories. Blocks. Errors are as those of tryJetStream(); other
+// kinds of repository pass.
+Status tryRepositoryStreams(const std::string& uri, std::uint64_t cluster, std::uint64_t count);
+
 // The place that it names, without any secret and escaped: fit to be shown.
 std::string publicRepositoryUri(const std::string& uri);
 

@@ -1,5 +1,6 @@
 #include "engine/connectors/broker/logs/jetstream_log.h"
 
+#include "engine/connectors/broker/logs/jetstream_quota.h"
 #include "engine/connectors/broker/logs/jetstream_reader.h"
 #include "engine/connectors/broker/logs/log_creation.h"
 #include "engine/connectors/broker/logs/log_thread.h"
@@ -14,6 +15,7 @@ namespace {
 using jetstream::leadingNumber;
 using jetstream::memberOf;
 using jetstream::payloadOf;
+using RefusalCount = std::atomic<std::uint64_t>;
 using LogClock = std::chrono::steady_clock;
 constexpr std::size_t kRequestsMax = 128;  // without a reply
 constexpr std::size_t kRequestBytesMax = 4U << 20U;
@@ -45,12 +47,14 @@ Bytes decodeBase64(std::string_view text)
 class JetStreamLog final : public BrokerLog {
 public:
     JetStreamLog(std::shared_ptr<SharedNats> nats, std::shared_ptr<AppendThreads> threads,
-                 const std::string& cluster, const std::string& name)
+                 std::shared_ptr<RefusalCount> refusals, const std::string& cluster,
+                 const std::string& name)
         : nats_(std::move(nats)),
           address_(nats_->address()),
-          stream_("FS_" + cluster + '_' + name),
-          subject_("fs." + cluster + ".log." + name),
-          wakeSubject_("fs." + cluster + ".new." + name),
+          refusals_(std::move(refusals)),
+          stream_(logStreamOf(address_, cluster, name).name),
+          subject_(logStreamOf(address_, cluster, name).subjects),
+          wakeSubject_(streamSettingsOf(address_).prefixOr("fs") + '.' + cluster + ".new." + name),
           thread_(*this, std::move(threads), std::bind_front(&JetStreamLog::send, this))
     {
     }
@@ -60,7 +64,9 @@ public:
         const Result<LogExtent> found = extent();
         if (found.ok()) return {};
         if (found.error().code != Errc::kNotFound) return found.error();
-        return createLogStream(address_, jetStream(), {stream_, subject_}, elections_);
+        const jetstream::StreamSpec spec{
+            .name = stream_, .subjects = subject_, .settings = streamSettingsOf(address_)};
+        return createLogStream(address_, jetStream(), spec, elections_);
     }
 
     Positions append(const std::vector<Bytes>& messages) override
@@ -100,6 +106,14 @@ public:
         if (info->State.LastSeq < end_) session_->reader.reset();  // it may hold lost messages
         end_ = info->State.LastSeq;
         return LogExtent{std::max<std::uint64_t>(info->State.FirstSeq, 1) - 1, end_};
+    }
+
+    Result<LogStorage> storage() override
+    {
+        FS_TRY_STATUS(findLeader());
+        JetStreamInfo info;
+        FS_TRY_STATUS(check(leaderStreamInfo(info, jetStream(), stream_)));
+        return quota_.measure(connection(), *info);
     }
 
     Status trim(std::uint64_t before) override
@@ -251,7 +265,13 @@ private:
         return {Errc::kUnavailable, "stream " + stream_ + " at " + serverList(address_)
                                         + " is unavailable: " + reason + ": " + advice};
     }
-    Error refused(const NatsMessage& reply) { return failed(jetstream::refusalOf(reply)); }
+    Error refused(const NatsMessage& reply)
+    {
+        if (!jetstream::isFull(reply)) return failed(jetstream::refusalOf(reply));
+        ++*refusals_;
+        return failed(jetstream::refusalOf(reply),
+                      "the broker is full: if this lasts, free space or raise the storage limit");
+    }
     Status check(natsStatus status)
     {
         if (status == NATS_MAX_PAYLOAD)
@@ -323,6 +343,8 @@ private:
 
     std::shared_ptr<SharedNats> nats_;
     const BrokerAddress& address_;
+    std::shared_ptr<RefusalCount> refusals_;
+    JetStreamQuota quota_;
     std::string stream_;
     std::string subject_;
     std::string wakeSubject_;
@@ -347,13 +369,15 @@ public:
 
     std::unique_ptr<BrokerLog> open(const std::string& name) override
     {
-        return std::make_unique<JetStreamLog>(nats_, threads_, cluster_, name);
+        return std::make_unique<JetStreamLog>(nats_, threads_, refusals_, cluster_, name);
     }
+    std::uint64_t refusedAppends() const override { return *refusals_; }
     std::string describe() const override { return "JetStream at " + serverList(nats_->address()); }
 
 private:
     std::shared_ptr<SharedNats> nats_;
     std::shared_ptr<AppendThreads> threads_ = std::make_shared<AppendThreads>();
+    std::shared_ptr<RefusalCount> refusals_ = std::make_shared<RefusalCount>(0);
     std::string cluster_;
 };
 

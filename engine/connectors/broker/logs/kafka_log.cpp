@@ -1,5 +1,6 @@
 #include "engine/connectors/broker/logs/kafka_log.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/connectors/broker/logs/kafka_consumers.h"
 #include "engine/connectors/broker/logs/kafka_producers.h"
 #include "engine/connectors/broker/logs/kafka_trimmer.h"
@@ -111,6 +112,14 @@ public:
         return LogExtent{static_cast<std::uint64_t>(first), end_};
     }
 
+    // Kafka has no storage quota, so max-bytes is only a budget.
+    Result<LogStorage> storage() override
+    {
+        FS_TRY_STATUS(find());
+        return LogStorage{static_cast<std::uint32_t>(replicas_),
+                          static_cast<std::uint64_t>(streamSettingsOf(logs_->address()).bytesMax)};
+    }
+
     Status trim(std::uint64_t before) override
     {
         return check(logs_->trimmer().trim(name_, before));
@@ -133,8 +142,11 @@ private:
         if (code == kNoError) return {};
         found_ = false;
         const std::string advice =
-            "check the brokers, the login, and the permissions for the prefix foreshard-";
-        return Error{Errc::kUnavailable, advice + logs_->producer().loginAdvice()}
+            "check the brokers, the login, and the permissions for the prefix "
+            + streamSettingsOf(logs_->address()).prefixOr("foreshard") + '-';
+        const bool forbidden = code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
+        return Error{Errc::kUnavailable, advice + logs_->producer().loginAdvice(),
+                     forbidden ? ErrorReason::kBrokerRefused : ErrorReason::kUnspecified}
             .during(rd_kafka_err2str(code))
             .during("topic " + name_ + " in " + logs_->describe() + " is unavailable");
     }
@@ -149,6 +161,8 @@ private:
             return Error{Errc::kNotFound, "topic " + name_ + " does not exist"};
         found_ = true;
         brokers_ = metadata->broker_cnt;
+        if (metadata->topics->partition_cnt > 0)
+            replicas_ = metadata->topics->partitions->replica_cnt;
         if (metadata->topics->partition_cnt > 0) leader_ = metadata->topics->partitions->leader;
         return check(metadata->topics->err);
     }
@@ -189,6 +203,7 @@ private:
     std::unique_ptr<LogFetcher> consumer_;
     std::int32_t leader_ = -1;
     int brokers_ = 1;
+    int replicas_ = 0;
     std::uint64_t end_ = 0;  // the topic reaches at least this far
     bool found_ = false;
     bool hasSent_ = false;
@@ -198,7 +213,7 @@ private:
 
 std::unique_ptr<BrokerLog> KafkaLogs::open(const std::string& name)
 {
-    return std::make_unique<KafkaLog>(shared_from_this(), "foreshard-" + cluster_ + '-' + name);
+    return std::make_unique<KafkaLog>(shared_from_this(), logTopicOf(address_, cluster_, name));
 }
 
 }  // namespace

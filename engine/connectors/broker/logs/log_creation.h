@@ -5,6 +5,12 @@
 
 namespace foreshard {
 
+jetstream::StreamSpec logStreamOf(const BrokerAddress& address, const std::string& cluster,
+                                  const std::string& name);
+std::string logTopicOf(const BrokerAddress& address, const std::string& cluster,
+                       const std::string& name);
+
+// Errors are as those of jetstream::creationError().
 Status createLogStream(const BrokerAddress& address, jsCtx* context,
                        const jetstream::StreamSpec& spec, ElectionWatch& elections);
 Status createLogTopic(const BrokerAddress& address, KafkaClient& client, const std::string& name);
