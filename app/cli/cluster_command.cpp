@@ -5,6 +5,7 @@
 #include "app/machine/machine_host.h"
 #include "app/machine/take_over.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/server_trials.h"
 #include "app/report/machine_report.h"
 #include "app/report/partition_report.h"
 #include "app/report/report_json.h"
@@ -55,6 +56,7 @@ struct ClusterFlags {
     std::uint32_t timeout = 30;
     std::uint32_t statusTimeout = 3;
     bool revoke = false;
+    bool ignoreRefusals = false;
     bool json = false;
     std::function<std::string()> configFile;
 };
@@ -169,6 +171,19 @@ Status tryEtcd(const Roster& roster)
     return {};
 }
 
+Status checkServers(const ClusterFlags& flags, const EngineHostOptions& engine)
+{
+    const ServerAnswers answers = tryServers(flags.roster, engine, !holdsRun(flags.folder));
+    for (const std::string& warning : answers.warnings)
+        say(warning, Tone::kWarning);
+    for (const Error& refusal : answers.refusals) {
+        if (!flags.ignoreRefusals)
+            return refusal.withSuffix("; --ignore-refusals creates the cluster anyway");
+        say(refusal.message, Tone::kWarning);
+    }
+    return {};
+}
+
 MachineRoles rolesOfToken(const Roster& roster)
 {
     const MachineRoles edge = roster.replica.empty() ? 0 : bitOf(MachineRole::kEdge);
@@ -244,6 +259,7 @@ Status init(ClusterFlags& flags)
     tryBucket(blank);
     FS_TRY_STATUS(tryEtcd(blank));
     FS_TRY(const Machine first, machineOf(flags, *parseRoles("edge,node")));
+    FS_TRY_STATUS(checkServers(flags, engine));
     const CurvePair token = newCurvePair();
     const WallMillis now = StrandThread("fs-clock").wallNow();
     blank.invitations = {{toHex(token.open), rolesOfToken(blank), now + kUsualHours * kHourMs}};
@@ -444,7 +460,10 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "replicate the buffer boxes so that another edge can take over: "
               "jetstream:nats://a:4222,nats://b:4222,nats://c:4222; with --partitions, the broker "
-              "for the partition logs (default: that of the source)");
+              "for the partition logs (default: that of the source); options: "
+              "?prefix=NAME&replicas=N&max-bytes=SIZE&topic-config=NAME=VALUE");
+    command.add_flag("--ignore-refusals", flags.ignoreRefusals,
+                     "only warn if the broker or a sink refuses what the cluster needs");
     addOption(
         command, "--ack replicated|local", flags.ack,
         "acknowledge a record once it is in both copies (replicated) or on the edge's disk (local)")

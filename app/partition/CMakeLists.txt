@@ -1,5 +1,5 @@
 fs_add_module(app_partition
-    SOURCES broker_watch.cpp
+    SOURCES broker_watch.cpp server_trials.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
     DEPENDS fs_app_machine fs_engine_broker_logs fs_engine_partition_coordinator
