@@ -15,6 +15,7 @@ namespace foreshard {
 
 class BoxReplica;
 class BrokerLogs;
+struct BrokerBudget;
 class Source;
 class Workers;
 struct SourceDoors;
@@ -63,6 +64,7 @@ struct EdgeOptions {
     // Of a partitioned job.
     PartitionShare partition = {};
     std::shared_ptr<BrokerLogs> logs = {};
+    std::shared_ptr<const BrokerBudget> budget = {};  // null: the default
     // The coordinator's last TableUpdate::times. Called on any thread.
     std::function<std::vector<TableTime>()> clusterTimes = [] { return std::vector<TableTime>(); };
     // A restore may have given up frames, so a shard may not repeat all of its earlier outputs.
