@@ -226,6 +226,7 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     FS_TRY(EngineHostOptions build,
            buildOptions(disk, words, change.stored, options.edge.schema, hasSink));
     build.edge.openLookup = options.edge.openLookup;
+    build.edge.skipsBadChanges = options.edge.skipsBadChanges;
     ReplayProgress progress;
     ReplayRequest replay{disk, data, archive, change.stored, build.edge.schema, progress};
     replay.finishAtEnd = words.untilEnd && !words.keepOpen;

@@ -114,6 +114,7 @@ Result<EngineHostOptions> pipelineOptions(RunWords words)
     std::erase(words.sinks, SinkUri{}.uri);
     words.sinks.insert(words.sinks.begin(), job.sinks.begin(), job.sinks.end());
     FS_TRY(EngineHostOptions options, engineOptions(words, job.schema));
+    options.edge.skipsBadChanges = words.onBadChange == "skip";
     options.edge.idleMs.clear();
     for (const sql::SourceTable& table : job.plan.sources) {
         FS_TRY(options.edge.idleMs.emplace_back(), sql::idleOfTable(table.options));

@@ -47,6 +47,7 @@ struct RunWords {
     std::string capacityModel;
     std::vector<std::string> modelKeys;  // files of keys that a model must be signed with
     std::string onPoison = "skip";
+    std::string onBadChange;  // empty: stop
     double operatorTimeout = 10;  // seconds
     std::uint64_t stateMemory = 0;  // 0: no limit
     bool untilEnd = false;

@@ -28,7 +28,7 @@ std::vector<HelpGroup> jobOptionGroups()
          "--no-header --columns --union-by-name --null --decimal --thousands --encoding "
          "--time-format --time-zone --time-year"},
         {"Input limits and bad records",
-         "--rate --record-max --max-rejects --max-late --max-future --on-poison "
+         "--rate --record-max --max-rejects --max-late --max-future --on-poison --on-bad-change "
          "--operator-timeout"},
         {"Changing a job", "--dry-run --reprocess --accept-partial --prepare --adopt-source"},
         {"Nodes and shards", "--nodes --shards --partitions --routing --balance --move-bytes"},

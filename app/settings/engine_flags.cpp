@@ -223,6 +223,9 @@ void addEngineOptions(CLI::App& command, RunWords& words)
     addOption(command, "--on-poison skip|stop", words.onPoison,
               "action when the operator fails 3 times on a record (default: skip): write it to the "
               "dead-letter log, or stop the engine");
+    addOption(command, "--on-bad-change stop|skip", words.onBadChange,
+              "action when a changelog table cannot apply a change (default: stop)")
+        ->check(CLI::IsMember({"stop", "skip"}));
     addOption(command, "--operator-timeout SECONDS", words.operatorTimeout,
               "seconds the operator may spend on one record (default: 10); exceeding this counts "
               "as a failure")

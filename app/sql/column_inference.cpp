@@ -118,8 +118,11 @@ sql::Fields jsonColumns(BytesView text, bool debezium)
     for (BytesView object = nextObject(text); !object.empty(); object = nextObject(text)) {
         const auto parsed = nlohmann::ordered_json::parse(object, nullptr, false);
         const nlohmann::ordered_json* row = &parsed;
-        for (const char* member : {"payload", "after"})
-            if (debezium && row->contains(member)) row = &row->at(member);
+        if (debezium && row->contains("payload")) row = &row->at("payload");
+        if (debezium && row->contains("after"))
+            row = &row->at("after");
+        else if (debezium && row->contains("op"))
+            continue;
         if (!row->is_object()) continue;
         for (const auto& member : row->items()) {
             auto column = std::ranges::find(columns, member.key(), &sql::Field::name);

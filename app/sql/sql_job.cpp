@@ -77,8 +77,11 @@ Result<SqlJob> jobOfPlan(sql::Plan plan)
     SqlJob job;
     std::vector<NamedSource> sources;
     std::int64_t idleMs = 0;
-    for (const sql::SourceTable& table : plan.sources) {
+    for (sql::SourceTable& table : plan.sources) {
         FS_TRY(sources.emplace_back(), sql::sourceOfTable(table.options));
+        FS_TRY(const SourceUri uri, parseSourceUri(sources.back().uri));
+        table.readsConnectJson =
+            uri.format == RecordFormatKind::kJsonl || uri.format == RecordFormatKind::kJson;
         job.sources.push_back(sources.back().uri);
         sources.back().uri = withoutSecrets(job.sources.back());
         FS_TRY(const std::int64_t ownIdleMs, sql::idleOfTable(table.options));

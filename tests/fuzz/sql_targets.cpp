@@ -1,10 +1,13 @@
 // SQL text, stored plans, and the rows that travel between stages.
 #include "engine/common/wire/little_endian.h"
+#include "engine/connectors/format/record_parser.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/stage_frame.h"
+#include "engine/query/pipeline/steps/source_rows.h"
+#include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/query/sql/compile.h"
 #include "tests/fuzz/fuzz_target.h"
@@ -233,11 +236,56 @@ Bytes hugeConstantBatch()
     return batch;
 }
 
+void runChangesAs(const std::string& keyAndOptions, BytesView lines)
+{
+    sql::Plan plan = sql::compileSql(
+                         "CREATE TABLE c (k BIGINT, s TEXT, j JSON, d DECIMAL(9,2), t TIMESTAMP, "
+                         "i INTERVAL"
+                         + keyAndOptions + "; SELECT * FROM c")
+                         .value();
+    plan.sources[0].readsConnectJson = true;
+    const StreamSchema schema = sql::schemaOfPlan(plan, {{"c", "jsonl:c"}}, 0);
+    const auto parser = makeParser(schema, RecordFormatKind::kJsonl, 0);
+    ParsedBatch block;
+    if (!parser.value()->feed(lines, true, block).ok()) return;
+    block.readFields();
+    const auto run = sql::LocalRun::start(plan);
+    Status badChange;
+    const Status fed =
+        run.value()->feed(sql::SourceRows::make(plan, schema).value().read(block, &badChange), 0);
+    FS_CHECK(fed.ok());
+    FS_CHECK(run.value()->rows(0).size() <= block.records.size());
+    FS_CHECK(plan.sources[0].primaryKey.empty() || run.value()->unmatched() == 0);
+}
+
+void runChanges(BytesView lines)
+{
+    for (const char* table :
+         {", PRIMARY KEY (k)) WITH (envelope = 'debezium', source_table = 'c*')",
+          ", PRIMARY KEY (k)) WITH (envelope = 'upsert')", ") WITH (envelope = 'debezium')"})
+        runChangesAs(table, lines);
+}
+
+std::vector<Bytes> changeSeeds()
+{
+    return {R"({"op":"c","after":{"k":1,"s":"a","t":5,"i":"P1Y2DT3.5S"},"source":{"table":"c"}}
+{"_header.__debezium.oldkey":"1","op":"c","source":{"table":"c","lsn":5},)"
+            R"("after":{"k":2,"s":"__debezium_unavailable_value","d":{"scale":1,"value":"AQ=="}}}
+{"_header.__debezium.newkey":"2","op":"d","before":{"k":1},"source":{"table":"c","lsn":5}}
+{"_key":"{\"k\":2}","_tombstone":true,"_topic":"c","_partition":0,"_offset":3}
+{"op":"t","source":{"table":"c","lsn":9},"ts_ms":4}
+{"op":"r","after":{"k":3},"source":{"table":"c","lsn":11,"snapshot":"last","sequence":"[null"}})",
+            (R"({"schema":{"fields":[{"field":"j","type":"array","items":{"name":"date"}},)"
+             R"({"field":"d","name":"org.apache.kafka.connect.data.Decimal","parameters":)"
+             R"({"scale":"1"}}]},"payload":{"k":1,"j":[1,null],"d":"AQ=="}})")};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> sqlTargets()
 {
     return {{"sql", runSqlText, sqlSeeds},
+            {"changes", runChanges, changeSeeds},
             {"stored-plan", runStoredPlan, planSeeds, planRegressions()},
             {"stage-rows", runStageRows, stageRowSeeds, {hugeConstantBatch()}}};
 }

@@ -59,7 +59,7 @@ const FolderTable kConnectors = {
       "connectors/sink", "connectors/sink/real", "connectors/source"}},
     {"connectors/encoding", {"common/wire"}},
     {"connectors/expression", {}},
-    {"connectors/format", {"common/wire", "connectors/expression"}},
+    {"connectors/format", {"common/wire", "connectors/encoding", "connectors/expression"}},
     {"connectors/repository",
      {"common/env", "common/env/real", "common/wire", "connectors/broker", "connectors/format",
       "connectors/source"}},

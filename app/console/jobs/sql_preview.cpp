@@ -7,6 +7,7 @@
 #include "engine/connectors/format/source_uri.h"
 #include "engine/job/directory/format_detection.h"
 #include "engine/query/lookup/lookup_tables.h"
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/steps/source_rows.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -111,10 +112,12 @@ private:
 
     Status feedRows(const std::vector<sql::RowBatch>& tables, Offset first, Offset last)
     {
-        const std::uint64_t before = trial_.rowsRead;
+        bool hasRows = false;
         std::vector<sql::RowBatch> parts;
         for (std::size_t i = 0; i < tables.size(); ++i) {
             const std::vector<std::uint64_t>& origins = tables[i].origins;
+            const std::optional<sql::ChangeRules>& rules = plan_.sources[i].rules;
+            const bool hasChanges = rules && rules->buckets > 0;
             std::vector<std::uint32_t> rows;
             for (auto at = std::ranges::lower_bound(origins, first);
                  at != origins.end() && *at <= last; ++at) {
@@ -122,12 +125,14 @@ private:
                 if (taken_[i] >= kPreviewRows && (rows.empty() || *at != origins[rows.back()]))
                     break;
                 rows.push_back(static_cast<std::uint32_t>(at - origins.begin()));
+                if (hasChanges && sql::changeAt(tables[i], rows.back()).isForTable()) continue;
                 ++taken_[i];
+                ++trial_.rowsRead;
             }
-            trial_.rowsRead += rows.size();
+            hasRows = hasRows || !rows.empty();
             parts.push_back(tables[i].select(rows));
         }
-        return trial_.rowsRead == before ? Status() : run_.feed(std::move(parts), previewClock());
+        return !hasRows ? Status() : run_.feed(std::move(parts), previewClock());
     }
 
     const sql::Plan& plan_;

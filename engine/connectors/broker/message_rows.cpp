@@ -77,6 +77,11 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     const std::optional<TableFields> table = TableFields::of(schema, source);
     rows.keepsTombstones_ = table && table->has(kTombstoneField, TableFields::Kind::kEnvelope);
     if (rows.keepsTombstones_) rows.fields_.push_back({Kind::kTombstone, kTombstoneField});
+    for (Field& field : rows.fields_) {
+        if (!table || !table->has(field.name, TableFields::Kind::kEnvelope)) continue;
+        const bool identifies = field.kind == Kind::kKey || field.kind == Kind::kTombstone;
+        field.isOptional = !identifies || table->has("payload.op", TableFields::Kind::kEnvelope);
+    }
     if (options.format != ValueFormat::kCsv) return rows;
     rows.valueColumns_ = options.columns.size();
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
@@ -106,9 +111,9 @@ bool MessageRows::hasKey() const
 bool MessageRows::canReadRowsOf(const MessageRows& stored) const
 {
     const auto isStored = [&stored](const Field& field) {
-        return std::ranges::count(stored.fields_, field.name, &Field::name) > 0;
+        return field.isOptional || std::ranges::count(stored.fields_, field.name, &Field::name) > 0;
     };
-    return headerLine_ == stored.headerLine_ && keepsTombstones_ == stored.keepsTombstones_
+    return headerLine_ == stored.headerLine_ && (keepsTombstones_ || !stored.keepsTombstones_)
            && std::ranges::all_of(fields_, isStored);
 }
 

@@ -60,6 +60,7 @@ private:
         Kind kind;
         std::string name;
         std::size_t header = 0;
+        bool isOptional = false;  // a changelog can be read without it
     };
 
     // False: a message has no such field.
@@ -71,7 +72,7 @@ private:
 
     ValueFormat format_ = ValueFormat::kJson;
     std::size_t rowBytesMax_ = 0;
-    bool keepsTombstones_ = false;  // as rows of an upsert table
+    bool keepsTombstones_ = false;  // as rows of a changelog
     std::size_t valueColumns_ = 0;  // of CSV
     std::vector<Field> fields_;
     std::vector<std::string> headerNames_;

@@ -5,6 +5,7 @@
 // object. As text for an aggregate true, false, objects and arrays count as they are written;
 // null is no value. Where a number is wanted, only null is none: anything else but a number rejects
 // the record.
+#include "engine/connectors/format/connect_json.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/json_columns.h"
 #include "engine/connectors/format/json_scan.h"
@@ -102,6 +103,7 @@ public:
     {
         for (std::size_t i = 0; i < values_.count(); ++i)
             seen_->each[i] = values_.isTableField(values_.name(i), TableFields::Kind::kEnvelope);
+        if (values_.readsConnectJson()) prepareEnvelope();
     }
 
     RowEnd findEnd(BytesView pending, ScanState& state, Beyond beyond) const override
@@ -151,6 +153,9 @@ private:
     std::optional<BytesView> valueText(std::size_t i) const;
     RejectReason shape(RecordView& record, ParsedBatch& out);
     void noteValues();
+    void prepareEnvelope();
+    void findEnvelopes(std::span<const BytesView> rows, std::span<RowPath> paths);
+    bool readEnvelope(BytesView raw, ByteArena& arena);
     void noteColumns(std::span<const RowPath> paths);
 
     bool items_;  // records end with their braces, not with their lines
@@ -161,6 +166,8 @@ private:
     bool allSeen_ = false;
     std::optional<ColumnShaper> shaper_;
     JsonColumns columns_;
+    std::optional<ConnectEnvelope> envelope_;
+    std::vector<FieldText> unwrapped_;  // by value; empty unless the record is an envelope
 };
 
 RejectReason readKey(const JsonScan::Captured& key)
@@ -180,6 +187,7 @@ RejectReason JsonlFormat::readPlainValue(double& value) const
 
 std::optional<BytesView> JsonlFormat::valueText(std::size_t i) const
 {
+    if (!unwrapped_.empty() && unwrapped_[i]) return unwrapped_[i];
     const JsonScan::Captured& field = scan_.at(kValue + i);
     const bool there = field.isPlain() || field.found == JsonScan::Found::kOther;
     return there ? std::optional<BytesView>(field.text) : std::nullopt;
@@ -192,6 +200,56 @@ RejectReason JsonlFormat::shape(RecordView& record, ParsedBatch& out)
         const FieldText text = valueText(i);
         return text && scan_.at(kValue + i).decoded ? out.arena.store(*text) : text;
     });
+}
+
+// A table whose columns are all within `payload` or `schema` reads the envelope itself. Names with
+// a leading underscore may be message fields, which are outside of the payload.
+bool isOutsidePayload(const std::string& name)
+{
+    const BytesView member = BytesView(name).substr(0, name.find('.'));
+    const auto is = [member](BytesView word) {
+        return std::ranges::equal(member, word, {}, JsonRules::folded);
+    };
+    return name.starts_with('_') || is("payload") || is("schema");
+}
+
+void JsonlFormat::prepareEnvelope()
+{
+    std::vector<std::string> names(values_.count());
+    for (std::size_t i = 0; i < names.size(); ++i)
+        names[i] = values_.name(i);
+    if (!std::ranges::all_of(names, isOutsidePayload)) envelope_.emplace(names, rules(0));
+}
+
+// Leaves the rows that may be envelopes to parse(). Any other row usually has its first column.
+void JsonlFormat::findEnvelopes(std::span<const BytesView> rows, std::span<RowPath> paths)
+{
+    std::vector<const TextColumn*> inner;
+    for (std::size_t i = 0; i < shaper_->inputNames().size(); ++i)
+        if (!isOutsidePayload(shaper_->inputNames()[i])) inner.push_back(&shaper_->inputs()[i]);
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+        const auto lacks = [row](const TextColumn* column) { return isNull((*column)[row]); };
+        if (paths[row] == RowPath::kFast && std::ranges::all_of(inner, lacks)
+            && rows[row].find("\"payload\"") != BytesView::npos)
+            paths[row] = RowPath::kSlow;
+    }
+}
+
+bool JsonlFormat::readEnvelope(BytesView raw, ByteArena& arena)
+{
+    for (std::size_t i = 0; i < values_.count(); ++i)
+        if (scan_.at(kValue + i).found != JsonScan::Found::kNothing
+            && !isOutsidePayload(values_.name(i)))
+            return false;
+    if (!envelope_->read(raw)) return false;
+    unwrapped_.resize(values_.count());
+    for (std::size_t i = 0; i < unwrapped_.size(); ++i) {
+        FieldText& text = unwrapped_[i];
+        const bool isNumber = values_.isTableField(values_.name(i), TableFields::Kind::kNumber);
+        text = envelope_->value(i, isNumber);
+        if (text && !text->empty() && !liesWithin(*text, raw)) text = arena.store(*text);
+    }
+    return true;
 }
 
 void JsonlFormat::noteValues()
@@ -222,6 +280,7 @@ void JsonlFormat::parseColumns(const RowRun& run, ParsedBatch& out)
     if (!shaper_) return RecordFormat::parseColumns(run, out);
     const auto rows = std::span(out.records.raw).subspan(run.firstRecord(), run.paths.size());
     columns_.read(rows, 0, run.paths, shaper_->inputs(), out.arena);
+    if (envelope_) findEnvelopes(rows, run.paths);
     // As in parse(): with a RowShaper every readable row counts, else only accepted rows do.
     if (values_.shapes()) noteColumns(run.paths);
     shaper_->shape(run, out);
@@ -244,6 +303,7 @@ RejectReason JsonlFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
     for (std::size_t i = 0; i < values_.count(); ++i)
         twice = twice || scan_.at(kValue + i).twice;
     if (twice) return RejectReason::kFieldTwice;
+    if (envelope_ && !readEnvelope(raw, out.arena)) unwrapped_.clear();
     if (values_.shapes()) return shape(record, out);
     const JsonScan::Captured& key = scan_.at(kKey);
     if (const RejectReason reason = readKey(key); reason != RejectReason::kNone) return reason;

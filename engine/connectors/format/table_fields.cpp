@@ -13,6 +13,7 @@ std::optional<TableFields> TableFields::of(const StreamSchema& schema, std::size
     TableFields table;
     const std::string prefix = std::to_string(source) + ':';
     for (const std::string& field : schema.operators.front().texts) {
+        if (field == connectMark(source)) table.readsConnectJson = true;
         if (!field.starts_with(prefix) || field.size() < prefix.size() + 2) continue;
         table.kinds.push_back(static_cast<Kind>(field[prefix.size()]));
         table.names.push_back(field.substr(prefix.size() + 2));
@@ -23,6 +24,11 @@ std::optional<TableFields> TableFields::of(const StreamSchema& schema, std::size
 std::string TableFields::stored(std::size_t source, Kind kind, const std::string& name)
 {
     return std::to_string(source) + ':' + static_cast<char>(kind) + ':' + name;
+}
+
+std::string TableFields::connectMark(std::size_t source)
+{
+    return "connect:" + std::to_string(source);
 }
 
 bool TableFields::has(const std::string& name, Kind kind) const

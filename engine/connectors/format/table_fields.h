@@ -23,11 +23,14 @@ struct TableFields {
     // Nothing: the job is not a pipeline.
     static std::optional<TableFields> of(const StreamSchema& schema, std::size_t source);
     static std::string stored(std::size_t source, Kind kind, const std::string& name);
+    // Stored among the fields to set readsConnectJson.
+    static std::string connectMark(std::size_t source);
 
     bool has(const std::string& name, Kind kind) const;
 
     std::vector<std::string> names;
     std::vector<Kind> kinds;
+    bool readsConnectJson = false;
 };
 
 // False for a table without a time column and for a changelog. Such a source neither advances nor

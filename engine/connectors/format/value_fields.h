@@ -71,6 +71,7 @@ public:
     // the record.
     bool shapes() const { return shaper_.has_value(); }
     bool isTable() const { return table_.has_value(); }
+    bool readsConnectJson() const { return table_ && table_->readsConnectJson; }
     bool isTableField(const std::string& field, TableFields::Kind kind) const
     {
         return table_ && table_->has(field, kind);

@@ -61,6 +61,7 @@ struct EdgeOptions {
     // Opens the lookup tables of a pipeline (sql::OpenLookup); may be empty.
     std::function<Result<std::shared_ptr<sql::LookupTable>>(const sql::LookupStep&)> openLookup =
         {};
+    bool skipsBadChanges = false;  // that a changelog table cannot apply
     // Of a partitioned job.
     PartitionShare partition = {};
     std::shared_ptr<BrokerLogs> logs = {};

@@ -1,5 +1,6 @@
 #include "engine/job/archive/row_trail.h"
 
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/packed_row.h"
 
 #include <algorithm>
@@ -7,11 +8,18 @@
 namespace foreshard {
 namespace {
 
+sql::ColumnList keyOfRows(const sql::Stage& stage, std::size_t input)
+{
+    const sql::ChangeTable* const table = sql::changeTableOf(stage);
+    if (table == nullptr) return stage.inputs[input].key;
+    return table->key.empty() ? sql::allColumns(stage.emitted.size() - 1) : table->key;
+}
+
 // Operators merge the changes of a key within a frame, under the origin of the key's last row.
 std::uint64_t lastOriginOfKey(const sql::Stage& stage, const sql::StageFrame& frame,
                               std::size_t input, std::size_t row)
 {
-    const sql::ColumnList& key = stage.inputs[input].key;
+    const sql::ColumnList key = keyOfRows(stage, input);
     const bool inStreamOrder = std::ranges::all_of(stage.inputs, &sql::StageInput::fromSource);
     const std::uint64_t hash = sql::hashRows(frame.inputs[input], key)[row];
     std::uint64_t origin = 0;
@@ -57,10 +65,10 @@ RowTrail::RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::s
         return;
     }
     const bool upserts = std::holds_alternative<sql::UpsertOperator>(stage.operation);
-    for (const std::size_t column : upserts ? from.key : sql::allColumns(rows.columns.size())) {
+    const sql::ColumnList key = keyOfRows(stage, input);
+    for (const std::size_t column : upserts ? key : sql::allColumns(rows.columns.size())) {
         expectValue(column, rows.columns[column], row);
-        tests_.back().identifies =
-            column == from.timeColumn || std::ranges::count(from.key, column) > 0;
+        tests_.back().identifies = column == from.timeColumn || std::ranges::count(key, column) > 0;
     }
     if (emitsInputOnTimers(stage))
         origins_.clear();

@@ -153,9 +153,21 @@ struct OverOperator {
     bool withPeers = false;                       // later rows with equal sort keys count too
     std::vector<Aggregation> calls = {};
 };
+// The rows of a Debezium table. The input is as change_rows.h says. The stage emits the table's
+// columns and a text, which is NULL unless the row reports a change that cannot be applied.
+struct ChangeTable {
+    std::string name;
+    ColumnList key = {};  // empty: equal rows are counted
+    bool isSharded = false;
+    bool hasOneSource = false;         // changes of a second database table are faults
+    std::uint64_t deletedKeysMax = 0;  // that a bucket remembers, to detect repeated events
+};
 // Keeps the newest row of each key and retracts the one that it replaces. A retraction deletes
 // the key's row, whatever its other columns hold.
-struct UpsertOperator {};
+struct UpsertOperator {
+    std::vector<std::string> placeholders = {};  // texts that stand for the stored value
+    std::optional<ChangeTable> changes = {};
+};
 using Operator = std::variant<PassOperator, GroupOperator, JoinOperator, TopOperator, OverOperator,
                               UpsertOperator>;
 
@@ -163,6 +175,16 @@ enum class Envelope : std::uint8_t {
     kNone,
     kDebezium,  // retracts `before` and inserts `after`
     kUpsert     // a tombstone is a retraction that has only the primary key
+};
+
+// How a changelog is read.
+struct ChangeRules {
+    static constexpr std::uint32_t kBucketsMax = 4096;
+    std::string tables = {};                     // the option source_table
+    std::vector<std::string> placeholders = {};  // of an unchanged value; the shortest is first
+    std::vector<std::uint8_t> timeDigits = {};   // by column: its declared precision, or 0
+    // Above 0, the table's last columns are those of change_rows.h, and it feeds a ChangeTable.
+    std::uint32_t buckets = 0;
 };
 
 struct SourceTable {
@@ -173,6 +195,9 @@ struct SourceTable {
     ColumnList primaryKey = {};
     std::optional<std::size_t> timeColumn = {};
     Envelope envelope = Envelope::kNone;
+    // Plans before version 4 have neither, and keep their rules, so that a replay is exact.
+    std::optional<ChangeRules> rules = {};
+    bool readsConnectJson = false;  // a record may be a `payload` with its `schema`
 };
 
 enum class Clock : std::uint8_t {

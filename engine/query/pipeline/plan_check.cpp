@@ -2,6 +2,7 @@
 
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/event_time.h"
+#include "engine/query/pipeline/change_rows.h"
 
 #include <algorithm>
 #include <utility>
@@ -179,13 +180,40 @@ CheckedRow joinedRow(const JoinOperator& join, const StageInput& left, const Sta
                  join.kind >= JoinKind::kSemi ? row : both);
 }
 
+CheckedRow withoutChangeColumns(const RowKinds& row)
+{
+    RowKinds declared = row;
+    declared.resize(row.size() - std::min(row.size(), kChangeColumns));
+    return rowIf(extended(declared, kindsOf(changeFields())) == row, declared);
+}
+
+CheckedRow upsertedRow(const UpsertOperator& upsert, const StageInput& input)
+{
+    const RowKinds row = kindsOf(input.columns);
+    if (!upsert.changes) return row;
+    const CheckedRow declared = withoutChangeColumns(row);
+    if (!declared) return {};
+    return rowIf(fitsRow(upsert.changes->key, *declared) && input.key == ColumnList{row.size() - 1},
+                 extended(*declared, {TypeKind::kText}));
+}
+
+// Without the columns of a change.
+CheckedRow declaredRow(const SourceTable& table)
+{
+    const RowKinds row = kindsOf(table.columns);
+    if (!table.rules || table.rules->buckets == 0) return row;
+    if (table.envelope != Envelope::kDebezium || table.rules->buckets > ChangeRules::kBucketsMax)
+        return {};
+    return withoutChangeColumns(row);
+}
+
 CheckedRow emittedRow(const Operator& operation, const StageInput& left, const StageInput* right)
 {
     const RowKinds row = kindsOf(left.columns);
     if (std::holds_alternative<JoinOperator>(operation) != (right != nullptr)) return {};
     return std::visit(
         Overloaded{[&](const PassOperator&) { return CheckedRow(row); },
-                   [&](const UpsertOperator&) { return CheckedRow(row); },
+                   [&](const UpsertOperator& one) { return upsertedRow(one, left); },
                    [&](const GroupOperator& one) { return groupedRow(one, left); },
                    [&](const JoinOperator& one) { return joinedRow(one, left, *right); },
                    [&](const TopOperator& one) {
@@ -227,7 +255,8 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
     if (sides[0] == nullptr
         || emittedRow(stage.operation, *sides[0], sides[1]) != kindsOf(stage.emitted))
         return "the operator does not match its columns";
-    if (!stepsFit(stage.emitted, stage.steps, stage.columns))
+    if (!stepsFit(stage.emitted, stage.steps, stage.columns)
+        || (changeTableOf(stage) != nullptr && !stage.steps.empty()))
         return "a step does not match its columns";
     const RowKinds row = kindsOf(stage.columns);
     if (stage.output
@@ -247,9 +276,9 @@ std::string problemOfPlan(const Plan& plan)
         return "it must have 1 to 32 stages";
     if (!isBoundedMs(plan.reachMs)) return "the span of its windows is out of range";
     for (const SourceTable& table : plan.sources) {
-        const RowKinds row = kindsOf(table.columns);
-        if (!fitsRow(table.required, row) || !fitsRow(table.primaryKey, row)
-            || !timeColumnFits(table.timeColumn, row))
+        const CheckedRow row = declaredRow(table);
+        if (!row || !fitsRow(table.required, *row) || !fitsRow(table.primaryKey, *row)
+            || !timeColumnFits(table.timeColumn, *row))
             return "table " + table.name + " lacks a column";
     }
     for (std::size_t i = 0; i < plan.stages.size(); ++i)

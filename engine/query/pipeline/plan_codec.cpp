@@ -214,10 +214,29 @@ void transfer(PlanStream& stream, OverOperator& value)
     transferAll(stream, order, preceding, withPeers, calls);
 }
 
+void transfer(PlanStream& stream, ChangeTable& value)
+{
+    auto& [name, key, isSharded, hasOneSource, deletedKeysMax] = value;
+    transferAll(stream, name, key, isSharded, hasOneSource, deletedKeysMax);
+}
+
+void transfer(PlanStream& stream, UpsertOperator& value)
+{
+    auto& [placeholders, changes] = value;
+    if (stream.version >= 4) transferAll(stream, placeholders, changes);
+}
+
+void transfer(PlanStream& stream, ChangeRules& value)
+{
+    auto& [tables, placeholders, timeDigits, buckets] = value;
+    transferAll(stream, tables, placeholders, timeDigits, buckets);
+}
+
 void transfer(PlanStream& stream, SourceTable& value)
 {
-    auto& [name, options, columns, required, primaryKey, time, envelope] = value;
+    auto& [name, options, columns, required, primaryKey, time, envelope, rules, connect] = value;
     transferAll(stream, name, options, columns, required, primaryKey, time, envelope);
+    if (stream.version >= 4) transferAll(stream, rules, connect);
 }
 
 void transfer(PlanStream& stream, StageInput& value)
@@ -268,6 +287,11 @@ bool addsShortDecimals(const Stage& stage)
 // An older program refuses only the plans that it cannot run.
 std::int64_t lowestVersionOf(const Plan& plan)
 {
+    for (const SourceTable& table : plan.sources)
+        if (table.rules || table.readsConnectJson) return 4;
+    for (const Stage& stage : plan.stages)
+        if (const auto* const upsert = std::get_if<UpsertOperator>(&stage.operation))
+            if (upsert->changes || !upsert->placeholders.empty()) return 4;
     if (std::ranges::any_of(plan.stages, addsShortDecimals)) return 3;
     const auto shuffles = [](const Stage& stage) { return static_cast<bool>(stage.shuffle); };
     return std::ranges::any_of(plan.stages, shuffles) ? 2 : 1;

@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/branch.h"
+#include "engine/query/sql/change_rules.h"
 #include "engine/query/sql/explain.h"
 #include "engine/query/sql/fuse_stages.h"
 
@@ -55,6 +56,16 @@ Definitions positionsIn(const Scalars& row)
     return positions;
 }
 
+std::vector<std::uint8_t> timeDigitsAt(const ScanNode& scan, const Scalars& row)
+{
+    std::vector<std::uint8_t> digits(row.size());
+    for (std::size_t i = 0; i < row.size(); ++i) {
+        const auto place = std::ranges::find(scan.columns, idOf(row[i])) - scan.columns.begin();
+        digits[i] = scan.table.rules->timeDigits.at(static_cast<std::size_t>(place));
+    }
+    return digits;
+}
+
 // Visits one node, and makes its flow from those of its inputs.
 class Lowering {
 public:
@@ -101,6 +112,8 @@ public:
         if (table.timeColumn) place(*table.timeColumn);
         table.columns = fieldsOf(row);
         flow_ = {Branch(true, plan_.sources.size(), row.size(), positionsIn(row))};
+        if (table.rules) table.rules->timeDigits = timeDigitsAt(scan, row);
+        if (keepsChangedRows(table)) FS_TRY_STATUS(addChangeStage(table, row));
         plan_.sources.push_back(std::move(table));
         return {};
     }
@@ -259,10 +272,11 @@ public:
 
     Status operator()(const UpsertNode& upsert)
     {
+        if (upsert.isApplied) return {};
         InputRow row = neededOf(*node_.inputs[0], node_.needed);
         row.addKey(upsert.key);
         addSide(*node_.inputs[0], row, std::nullopt);
-        return addStage(UpsertOperator{}, row.values);
+        return addStage(UpsertOperator{upsert.placeholders}, row.values);
     }
 
 private:
@@ -281,6 +295,18 @@ private:
             fields.push_back(isColumn(value) ? graph_.field(idOf(value))
                                              : Field{graph_.describe(value), value.type});
         return fields;
+    }
+
+    // Its readers drop the rows that report a fault, after the edge has seen them.
+    Status addChangeStage(SourceTable& table, const Scalars& row)
+    {
+        if (plan_.stages.size() == Plan::kStagesMax)
+            return tooLargeAt(node_.at, "the job", Plan::kStagesMax, "stages");
+        FS_TRY(Scalar isRow, makeCall("is_null", {Scalar::column(row.size(), {TypeKind::kText})}));
+        flow_ = {Branch(false, plan_.stages.size(), row.size() + 1, positionsIn(row))};
+        flow_[0].addStep(FilterStep{std::move(isRow)});
+        plan_.stages.push_back(planChangeStage(table, plan_.sources.size()));
+        return {};
     }
 
     Status defineWindowTime(const WindowNode& window)

@@ -1,6 +1,7 @@
 #include "engine/query/sql/explain.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -92,9 +93,14 @@ struct Describer {
     {
         return {"select", "pass rows through"};
     }
-    Description operator()(const UpsertOperator& /*upsert*/) const
+    Description operator()(const UpsertOperator& upsert) const
     {
-        return {"upsert", "latest row per " + key, "one row per key, until it is deleted"};
+        const std::optional<ChangeTable>& table = upsert.changes;
+        if (table && table->key.empty())
+            return {"upsert", "rows of " + table->name, "each distinct row, until it is deleted"};
+        return {"upsert", "latest row per " + (table ? namesText(input.columns, table->key) : key),
+                std::string("one row per key, until it is deleted")
+                    + (table && !table->isSharded ? "; all in one shard, for key changes" : "")};
     }
 
     Description operator()(const GroupOperator& group) const
@@ -259,7 +265,7 @@ std::string explainPlan(const Plan& plan)
 {
     std::string text;
     for (const SourceTable& source : plan.sources) {
-        text += "Source " + source.name + " " + planner::typedText(source.columns);
+        text += "Source " + source.name + " " + planner::typedText(declaredColumns(source));
         if (source.timeColumn) text += "; event time " + source.columns[*source.timeColumn].name;
         text += source.envelope == Envelope::kNone ? "\n" : "; changelog\n";
     }

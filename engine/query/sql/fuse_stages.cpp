@@ -1,5 +1,6 @@
 #include "engine/query/sql/fuse_stages.h"
 
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/sql/branch.h"
 
 namespace foreshard::sql::planner {
@@ -40,6 +41,7 @@ bool handOverOutput(Plan& plan, const Stage& pass)
         if (std::holds_alternative<ArrivalStep>(step) || std::holds_alternative<LookupStep>(step))
             return false;
     Stage& producer = plan.stages[input.from];
+    if (changeTableOf(producer) != nullptr) return false;  // its faults must reach the edge
     producer.steps = input.steps;
     producer.columns = pass.columns;
     producer.output = pass.output;
@@ -56,7 +58,7 @@ void fuseStages(Plan& plan)
     for (std::size_t i = 0; i < plan.stages.size(); ++i) {
         Stage& stage = plan.stages[i];
         const std::vector<StageInput*> consumers = consumersOf(plan, i);
-        while (beginAlike(consumers)) {
+        while (changeTableOf(stage) == nullptr && beginAlike(consumers)) {
             const StageInput& first = *consumers[0];
             stage.steps.push_back(first.steps[0]);
             stage.columns = first.steps.size() == 1 ? first.columns

@@ -113,6 +113,8 @@ struct TopNode {
 };
 struct UpsertNode {
     Scalars key;
+    bool isApplied = false;  // by the stage that follows the scan of a Debezium table
+    std::vector<std::string> placeholders = {};
 };
 using Operation =
     std::variant<ScanNode, FilterNode, ProjectNode, UnionNode, UnnestNode, WindowNode, ArrivalNode,

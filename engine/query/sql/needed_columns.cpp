@@ -38,6 +38,10 @@ struct ColumnUse {
     {
         if (!timed) scan.table.timeColumn.reset();
         if (scan.table.timeColumn) node.needed.insert(scan.columns[*scan.table.timeColumn]);
+        // The job would otherwise store every NOT NULL column of a Debezium table.
+        if (scan.table.envelope == Envelope::kDebezium)
+            std::erase_if(scan.table.required,
+                          [&](std::size_t i) { return !node.needed.contains(scan.columns[i]); });
         for (const std::size_t i : scan.table.required)
             node.needed.insert(scan.columns[i]);
     }

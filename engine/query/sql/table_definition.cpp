@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
+#include "engine/query/sql/change_rules.h"
 
 #include <algorithm>
 
@@ -22,6 +23,14 @@ Result<Scalar> bindComputed(const Syntax& column, Relation& stored, Catalog& cat
            ExpressionBinder(catalog, stored).bind(column["constraints"].items[0]["raw_expr"]));
     if (column["typeName"]["names"].items[0].text == "$computed") return value;
     return bindCast(std::move(value), column["typeName"]);
+}
+
+std::uint8_t timeDigitsOf(const Syntax& typeName, DataType type)
+{
+    if (type.kind != TypeKind::kTimestamp || typeName["typmods"].items.empty()) return 0;
+    const std::string& digits = typeName["typmods"].items[0]["ival"].text;
+    if (digits.size() > 1 || digits > "6") return 9;
+    return digits > "3" ? 6 : 3;
 }
 
 }  // namespace
@@ -97,6 +106,7 @@ Status TableDefinition::addColumn(const Syntax& column)
     if (dimensions == 1) elementTypes_[table_.columns.size()] = type;
     if (dimensions > 0) type = {TypeKind::kJson};
     table_.columns.push_back({column["colname"].text, type});
+    timeDigits_.push_back(timeDigitsOf(column["typeName"], type));
     for (const Syntax& constraint : constraints)
         FS_TRY_STATUS(addConstraint(constraint, column["colname"]));
     return {};
@@ -162,6 +172,10 @@ Result<Relation> TableDefinition::scan(Catalog& catalog) const
     if (table.envelope == Envelope::kUpsert && key_.empty())
         return invalidAt(at_,
                          "the upsert table " + table.name + " has no key: add PRIMARY KEY (...)");
+    FS_TRY(ChangeRules rules, located(at_, changeRulesOf(table)));
+    rules.timeDigits = timeDigits_;
+    rules.timeDigits.resize(table.columns.size());
+    if (table.envelope != Envelope::kNone) table.rules = std::move(rules);
     ColumnSet required(table.required.begin(), table.required.end());
     required.insert(table.primaryKey.begin(), table.primaryKey.end());
     table.required.assign(required.begin(), required.end());
@@ -182,6 +196,8 @@ Result<Relation> TableDefinition::scanOf(SourceTable table, Catalog& catalog) co
     for (const std::size_t place : table.primaryKey)
         if (table.envelope != Envelope::kNone)
             upsert.key.push_back(graph.column(stored.columns[place].id));
+    upsert.isApplied = keepsChangedRows(table);
+    if (table.rules) upsert.placeholders = table.rules->placeholders;
     Node* const source = graph.add(ScanNode{std::move(table), stored.ids()}, {}, at_);
     stored.node = upsert.key.empty() ? source : graph.add(std::move(upsert), {source}, at_);
 

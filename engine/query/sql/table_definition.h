@@ -29,6 +29,7 @@ private:
 
     SourceTable table_;
     TextPosition at_;
+    std::vector<std::uint8_t> timeDigits_;  // see ChangeRules
     std::vector<Syntax> key_;
     std::vector<Syntax> watermark_;                 // the column and the expression
     std::map<std::size_t, Syntax> computed_;        // by position among all columns

@@ -1,9 +1,11 @@
 #include "engine/dataflow/edge/stages/stage_cutter.h"
 
 #include "engine/common/base/split_mix.h"
+#include "engine/common/model/plain_text.h"
 #include "engine/common/model/stage_slots.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
 
@@ -65,6 +67,22 @@ Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows)
     return {};
 }
 
+Error withSkipAdvice(const Error& badChange)
+{
+    return badChange.withAdvice(
+        "to resume without such changes, add --on-bad-change skip, or on-bad-change = \"skip\" "
+        "to a cluster's settings");
+}
+
+// The outputs stay unconfirmed, so the shard reports the fault again after every restart.
+Status checkAppliedChanges(const sql::Stage& stage, const sql::RowBatch& rows)
+{
+    if (sql::changeTableOf(stage) == nullptr) return {};
+    for (const BytesView fault : rows.columns.back().texts)
+        if (!isNull(fault)) return withSkipAdvice({Errc::kInvalid, printable(Bytes(fault))});
+    return {};
+}
+
 }  // namespace
 
 Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
@@ -91,7 +109,12 @@ Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
 CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing) const
 {
     CutBlock out;
-    std::vector<sql::RowBatch> tables = sourceRows_.read(block);
+    std::vector<sql::RowBatch> tables =
+        sourceRows_.read(block, stopsAtBadChanges_ ? &out.status : nullptr);
+    if (!out.status.ok()) {
+        out.status = withSkipAdvice(out.status.error());
+        return out;
+    }
     if (routing.timed)
         out.times = plan_->sources.size() > 1 ? accumulateTableTimes(block.records)
                                               : accumulateStreamTimes(block.records);
@@ -108,6 +131,8 @@ CutBlock StageCutter::cutOutputs(std::size_t stage, std::span<const StageOutput>
     std::vector<sql::RowBatch> rows(plan_->stages.size());
     rows[stage] = sql::RowBatch(plan_->stages[stage].columns);
     out.status = decodeOutputs(outputs, rows[stage]);
+    if (out.status.ok() && stopsAtBadChanges_)
+        out.status = checkAppliedChanges(plan_->stages[stage], rows[stage]);
     if (out.status.ok()) out.status = feed(std::move(rows), nullptr, routing, out);
     return out;
 }

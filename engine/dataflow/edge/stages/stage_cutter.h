@@ -14,6 +14,8 @@ public:
     static Result<StageCutter> make(std::shared_ptr<const sql::Plan> plan,
                                     const StreamSchema& schema, const sql::OpenLookup& open);
 
+    // From now on, a cut fails if a changelog table cannot apply one of its changes.
+    void stopAtBadChanges() { stopsAtBadChanges_ = true; }
     const sql::Plan& plan() const { return *plan_; }
     // REQUIRES: block.readFields() has run.
     CutBlock cutSource(ParsedBatch& block, const Routing& routing) const;
@@ -34,6 +36,7 @@ private:
     std::shared_ptr<const sql::Plan> plan_;
     sql::SourceRows sourceRows_;
     std::vector<std::vector<Input>> inputs_;  // by stage
+    bool stopsAtBadChanges_ = false;
 };
 
 }  // namespace foreshard

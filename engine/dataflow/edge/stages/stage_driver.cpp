@@ -84,6 +84,7 @@ Result<std::unique_ptr<StageDriver>> StageDriver::open(Context context,
     FS_TRY(const auto plan, sql::planOf(options.schema));
     if (!plan) return std::unique_ptr<StageDriver>();
     FS_TRY(StageCutter cutter, StageCutter::make(plan, options.schema, options.openLookup));
+    if (!options.skipsBadChanges) cutter.stopAtBadChanges();
     FS_TRY(StageProgress progress, decodeProgress(position.stageProgress, plan->stages.size()));
     FS_TRY_STATUS(StageShuffles::bind(*plan, options, progress));
     return std::make_unique<StageDriver>(std::move(context), std::move(cutter),

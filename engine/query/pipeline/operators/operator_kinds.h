@@ -24,5 +24,6 @@ MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation)
 MadeOperator makeTopOperator(const Stage& stage, const TopOperator& operation);
 MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation);
 MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation);
+MadeOperator makeChangeOperator(const Stage& stage, const ChangeTable& table);
 
 }  // namespace foreshard::sql

@@ -1,30 +1,37 @@
 // Turns upserts and deletes by key into a changelog. A key's entry holds its packed row.
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
+
+#include <algorithm>
 
 namespace foreshard::sql {
 namespace {
 
 class Upserts final : public StageOperator {
 public:
-    explicit Upserts(const StageInput& input)
-        : key_(input.key), columns_(allColumns(input.columns.size()))
+    Upserts(const StageInput& input, const UpsertOperator& operation)
+        : key_(input.key),
+          columns_(allColumns(input.columns.size())),
+          placeholders_(operation.placeholders)
     {
     }
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
         FS_CHECK(sides.size() == 1);
-        const RowBatch& rows = sides.front();
+        RowBatch& rows = sides.front();
         const KeyGroups groups(rows, key_, 0);
         Bytes packed;
         for (std::size_t group = 0; group < groups.size(); ++group) {
             groups.prefetchAfter(group, work.state.table());
             const RowList last = groups.rows(group).last(1);
-            packed.clear();
-            if (rows.retracts[last[0]] == 0) packRow(rows, last[0], columns_, packed);
             KeyEntry& entry = work.state.open(groups.key(group), groups.hash(group));
             Bytes& stored = EntryStore::bytesToWrite(entry);
+            packed.clear();
+            if (rows.retracts[last[0]] == 0
+                && fillUnchanged(rows, groups.rows(group), stored, work))
+                packRow(rows, last[0], columns_, packed);
             if (stored != packed) {
                 emit(stored, true, rows, last[0], work);
                 emit(packed, false, rows, last[0], work);
@@ -35,6 +42,34 @@ public:
     }
 
 private:
+    // Debezium's flattened events keep their placeholders. Replaces those in the last of a key's
+    // changes. False: no earlier row has the value.
+    bool fillUnchanged(RowBatch& rows, RowList changes, BytesView stored, StageWork& work) const
+    {
+        for (const std::size_t i : columns_) {
+            TextColumn& texts = rows.columns[i].texts;
+            if (texts.empty() || !isPlaceholder(texts[changes.back()], placeholders_)) continue;
+            const auto earlier = std::find_if(changes.rbegin(), changes.rend(), [&](auto row) {
+                return rows.retracts[row] != 0 || !isPlaceholder(texts[row], placeholders_);
+            });
+            if (earlier == changes.rend() ? stored.empty() : rows.retracts[*earlier] != 0) {
+                work.values.errors.add(
+                    "a row was dropped, because it has Debezium's placeholder and its key has no "
+                    "earlier value: read the unflattened events, or set REPLICA IDENTITY FULL");
+                return false;
+            }
+            if (earlier != changes.rend()) {
+                texts[changes.back()] = texts[*earlier];
+                continue;
+            }
+            RowBatch old = rows.select({});
+            BytesView packed = work.values.keep(stored);
+            unpackRow(packed, old.columns);
+            texts[changes.back()] = old.columns[i].texts.front();
+        }
+        return true;
+    }
+
     static void emit(BytesView packed, bool retraction, const RowBatch& rows, std::size_t cause,
                      StageWork& work)
     {
@@ -46,13 +81,16 @@ private:
 
     ColumnList key_;
     ColumnList columns_;
+    std::vector<std::string> placeholders_;
 };
 
 }  // namespace
 
-MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& /*operation*/)
+MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation)
 {
-    return std::unique_ptr<StageOperator>(std::make_unique<Upserts>(stage.inputs.front()));
+    if (operation.changes) return makeChangeOperator(stage, *operation.changes);
+    return std::unique_ptr<StageOperator>(
+        std::make_unique<Upserts>(stage.inputs.front(), operation));
 }
 
 }  // namespace foreshard::sql

@@ -2,4 +2,5 @@
 fs_add_module(engine_pipeline_steps
     SOURCES selection.cpp step_chain.cpp cell_reader.cpp change_events.cpp source_rows.cpp
         decoded_values.cpp
+        debezium_events.cpp debezium_source.cpp debezium_values.cpp message_key.cpp
     DEPENDS fs_engine_pipeline_scalar fs_engine_format fs_engine_encoding)

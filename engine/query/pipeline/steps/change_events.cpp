@@ -5,6 +5,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/json_scan.h"
 #include "engine/connectors/format/readable.h"
+#include "engine/query/pipeline/steps/message_key.h"
 
 namespace foreshard::sql {
 namespace {
@@ -174,6 +175,17 @@ BytesView DebeziumReader::decodedNumber(std::size_t column, BytesView text)
     return kNullText;
 }
 
+BytesView textOfKeyPart(const SourceTable& table, const MessageKey& key, std::size_t position,
+                        ByteArena& arena)
+{
+    const MessageKey::Part part = key.part(position);
+    if (isNull(part.text) || (table.rules && key.isOpaque())) return kNullText;
+    if (part.text.empty()) return kZeroLengthText;
+    if (!table.rules || (part.isNumber && part.type.scale)) return arena.store(part.text);
+    const bool asNumber = table.columns[table.primaryKey[position]].type.kind == TypeKind::kBigint;
+    return arena.store(part.type.decode(part.text, asNumber).value_or(Bytes(part.text)));
+}
+
 }  // namespace
 
 void readDebezium(const SourceTable& table, const Dialect& dialect, ParsedBatch& block,
@@ -186,15 +198,7 @@ void readDebezium(const SourceTable& table, const Dialect& dialect, ParsedBatch&
 
 void readUpserts(const SourceTable& table, ParsedBatch& block, TableTexts& texts)
 {
-    // The key is wrapped in an object, so that one scan finds a column in any of these places.
-    const std::size_t places = table.primaryKey.size() == 1 ? 4 : 2;
-    std::vector<std::string> paths;
-    for (const std::size_t column : table.primaryKey)
-        for (const char* prefix : {"k.", "k.payload."})
-            paths.push_back(prefix + table.columns[column].name);
-    paths.insert(paths.end(), {"k.payload", "k"});
-    JsonScan scan(paths, {true});
-    Bytes wrapped;
+    MessageKey parsed(table);
     for (std::size_t row = 0; row < texts.records.size(); ++row) {
         const BytesView key = block.records.texts[table.columns.size()][texts.records[row]];
         if (block.records.texts[table.columns.size() + 1][texts.records[row]] == "true")
@@ -202,14 +206,8 @@ void readUpserts(const SourceTable& table, ParsedBatch& block, TableTexts& texts
         for (std::size_t part = 0; part < table.primaryKey.size(); ++part) {
             BytesView& text = texts.columns[table.primaryKey[part]][row];
             if (!isNull(text)) continue;
-            const bool isJson = (key.starts_with('{') || key.starts_with('"'))
-                                && scan.read(wrapped.assign("{\"k\":").append(key) += '}');
-            if (!isJson && table.primaryKey.size() == 1) text = key;
-            for (std::size_t i = 0; isJson && i < places && isNull(text); ++i) {
-                const JsonScan::Captured& field = scan.at(2 * part + i);
-                if (field.isPlain() || (i < 2 && field.found == JsonScan::Found::kOther))
-                    text = field.text.empty() ? kZeroLengthText : block.arena.store(field.text);
-            }
+            parsed.read(key);
+            text = textOfKeyPart(table, parsed, part, block.arena);
         }
     }
 }

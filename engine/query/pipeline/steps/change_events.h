@@ -1,6 +1,6 @@
 #pragma once
-// Turns the records of a changelog table into insertions and retractions. The rules are in
-// docs/reference/connectors/changelogs.md. Pure.
+// Turns the records of an upsert table into insertions and retractions, and also Debezium's events
+// for plans before version 4, whose frames recovery must rebuild unchanged. Pure.
 #include "engine/connectors/format/dialect.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/query/pipeline/plan.h"

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/steps/source_rows.h"
 
+#include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/json_scan.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/record_parser.h"
@@ -8,7 +9,10 @@
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/cell_reader.h"
 #include "engine/query/pipeline/steps/change_events.h"
+#include "engine/query/pipeline/steps/debezium_events.h"
 #include "engine/query/pipeline/steps/decoded_values.h"
+
+#include <atomic>
 
 namespace foreshard::sql {
 namespace {
@@ -64,6 +68,27 @@ void rejectInBlock(std::size_t row, RejectReason reason, ParsedBatch& block)
     block.records.reasons.set(row, reason);
 }
 
+std::string placeOfRecord(const ParsedBatch& block, std::size_t row)
+{
+    // The broker's source writes these members first, so even a damaged record has them.
+    JsonScan scan({kMessagePlaceFields.begin(), kMessagePlaceFields.end()});
+    scan.read(block.records.raw[row]);
+    if (scan.at(0).isPlain() && scan.at(1).isPlain() && scan.at(2).isPlain())
+        return "topic " + readable(scan.at(0).text, 256) + ", partition "
+               + readable(scan.at(1).text) + ", offset " + readable(scan.at(2).text);
+    const std::string& origin = block.originOf(row);
+    return "line " + std::to_string(block.lines.at(row))
+           + (origin.empty() ? "" : " of " + readable(origin, 256));
+}
+
+// The user has already accepted a loss of input, and `null` is a tombstone in a topic's dump.
+bool losesChange(const RecordColumns& records, std::size_t row)
+{
+    const RejectReason reason = records.reasons[row];
+    return isFault(reason) && reason != RejectReason::kLostInput
+           && trimmed(withoutLineEnd(records.raw[row])) != "null";
+}
+
 }  // namespace
 
 struct SourceRows::Tables {
@@ -75,12 +100,17 @@ struct SourceRows::Tables {
         // Of `texts.records`. Rows with a fault are still in the result.
         RowBatch read(ParsedBatch& block, TableTexts& texts) const;
         void checkNotNull(const RowBatch& rows, std::size_t column, TableTexts& texts) const;
+        void noteAbsent(const TableTexts& texts, ParsedBatch& block) const;
 
         RecordFormatKind format = RecordFormatKind::kCsv;
         Dialect dialect = {};
         CellReader cells = {};
+        // By column, and then for any row: an event of this run has had it.
+        std::shared_ptr<std::vector<std::atomic<bool>>> seen = {};
         bool hasRegistry = false;
     };
+
+    Status checkChanges(const ParsedBatch& block, const std::vector<TableTexts>& texts) const;
 
     StreamSchema schema;
     std::vector<Table> all;
@@ -92,7 +122,10 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
     if (texts.records.empty()) return rows;
     const RecordColumns& records = block.records;
     texts.columns.resize(columns.size());
-    if (envelope == Envelope::kDebezium) readDebezium(*this, dialect, block, texts);
+    if (envelope == Envelope::kDebezium && rules)
+        readDebeziumEvents(*this, *rules, dialect, block, texts);
+    else if (envelope == Envelope::kDebezium)
+        readDebezium(*this, dialect, block, texts);
     if (envelope == Envelope::kUpsert) {
         for (std::size_t i = 0; i < columns.size(); ++i)
             gatherField(records.texts[i], texts.records, texts.columns[i]);
@@ -118,9 +151,9 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
         if (column.type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
             invalid = checkJsonTexts(from);
         for (const std::size_t row : invalid)
-            texts.reject(texts.records[row], RejectReason::kColumnType,
-                         "column " + columns[i].name + ": '" + readable(from[row])
-                             + "' is not a valid " + typeText(column.type));
+            texts.rejectValue(row, RejectReason::kColumnType,
+                              "column " + columns[i].name + ": '" + readable(from[row])
+                                  + "' is not a valid " + typeText(column.type));
         checkNotNull(rows, i, texts);
     }
     return rows;
@@ -133,11 +166,40 @@ void SourceRows::Tables::Table::checkNotNull(const RowBatch& rows, std::size_t c
     if (!isKey && std::ranges::count(required, column) == 0) return;
     const bool retractionsNeedIt = isKey || primaryKey.empty();
     for (std::size_t row = 0; row < rows.size(); ++row) {
-        if (rows.columns[column].isNullAt(row) && (retractionsNeedIt || rows.retracts[row] == 0))
-            texts.reject(texts.records[row], RejectReason::kColumnNull,
-                         "column " + columns[column].name + " has no value, but is "
-                             + (isKey ? "part of the primary key" : "NOT NULL"));
+        if (rows.columns[column].isNullAt(row) && (retractionsNeedIt || rows.retracts[row] == 0)
+            && !texts.isUnchanged(row, column))
+            texts.rejectValue(row, RejectReason::kColumnNull,
+                              "column " + columns[column].name + " has no value, but is "
+                                  + (isKey ? "part of the primary key" : "NOT NULL"));
     }
+}
+
+void SourceRows::Tables::Table::noteAbsent(const TableTexts& texts, ParsedBatch& block) const
+{
+    for (std::size_t i = 0; i < texts.present.size(); ++i)
+        if (texts.present[i]) (*seen)[i] = true;
+    if (!texts.present.empty()) seen->back() = true;
+    for (std::size_t i = 0; seen->back() && i < columns.size(); ++i) {
+        if ((*seen)[i]) continue;
+        block.absentField += (block.absentField.empty() ? "" : "' or '") + columns[i].name;
+    }
+}
+
+Status SourceRows::Tables::checkChanges(const ParsedBatch& block,
+                                        const std::vector<TableTexts>& texts) const
+{
+    const RecordColumns& records = block.records;
+    for (std::uint32_t row = 0; !records.reasons.empty() && row < records.size(); ++row) {
+        const std::size_t source = records.sources[row];
+        if (!all[source].rules || !losesChange(records, row)) continue;
+        const auto fault = texts[source].faults.find(row);
+        return Error{Errc::kInvalid, "table " + all[source].name + " cannot apply the change at "
+                                         + placeOfRecord(block, row) + ": "
+                                         + (fault != texts[source].faults.end()
+                                                ? fault->second.detail
+                                                : rejectReasonText(records.reasons[row]))};
+    }
+    return {};
 }
 
 std::vector<std::string> sourceFields(const Plan& plan)
@@ -145,17 +207,22 @@ std::vector<std::string> sourceFields(const Plan& plan)
     std::vector<std::string> fields;
     for (std::size_t source = 0; source < plan.sources.size(); ++source) {
         const SourceTable& table = plan.sources[source];
-        if (table.envelope == Envelope::kDebezium) {
-            for (const char* name : kDebeziumFields)
+        const auto addEnvelope = [&](const auto& names) {
+            for (const auto& name : names)
                 fields.push_back(TableFields::stored(source, TableFields::Kind::kEnvelope, name));
+        };
+        if (table.envelope == Envelope::kDebezium) {
+            table.rules ? addEnvelope(debeziumEventFields()) : addEnvelope(kDebeziumFields);
+            if (table.rules) addEnvelope(kMessagePlaceFields);
             continue;
         }
         for (std::size_t i = 0; i < table.columns.size(); ++i)
             fields.push_back(
                 TableFields::stored(source, fieldKindOf(table, i), table.columns[i].name));
+        if (table.readsConnectJson) fields.push_back(TableFields::connectMark(source));
         if (table.envelope != Envelope::kUpsert) continue;
-        for (const char* name : {kMessageKeyField, kTombstoneField})
-            fields.push_back(TableFields::stored(source, TableFields::Kind::kEnvelope, name));
+        addEnvelope(std::array<const char*, 2>{kMessageKeyField, kTombstoneField});
+        if (table.readsConnectJson) addEnvelope(kMessagePlaceFields);
     }
     return fields;
 }
@@ -172,6 +239,8 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
     for (std::size_t i = 0; i < plan.sources.size(); ++i) {
         FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, i)));
         Tables::Table table{plan.sources[i], uri.format};
+        table.columns = declaredColumns(table);
+        table.seen = std::make_shared<std::vector<std::atomic<bool>>>(table.columns.size() + 1);
         table.hasRegistry = usesSchemaRegistry(sourceText(schema, i));
         FS_TRY(table.dialect, dialectOf(schema, i));
         FS_TRY(table.cells, CellReader::of(table.dialect));
@@ -186,7 +255,7 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
     return rows;
 }
 
-std::vector<RowBatch> SourceRows::read(ParsedBatch& block) const
+std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange) const
 {
     const RecordColumns& records = block.records;
     std::vector<TableTexts> texts(tables_->all.size());
@@ -199,7 +268,11 @@ std::vector<RowBatch> SourceRows::read(ParsedBatch& block) const
     }
     std::vector<RowBatch> batches;
     for (std::size_t i = 0; i < texts.size(); ++i) {
-        RowBatch& rows = batches.emplace_back(tables_->all[i].read(block, texts[i]));
+        const Tables::Table& table = tables_->all[i];
+        RowBatch& rows = batches.emplace_back(table.read(block, texts[i]));
+        if (table.rules && table.rules->buckets > 0)
+            addChangeColumns(table, *table.rules, texts[i], rows);
+        table.noteAbsent(texts[i], block);
         if (texts[i].faults.empty()) continue;
         for (const auto& [record, fault] : texts[i].faults)
             rejectInBlock(record, fault.reason, block);
@@ -207,6 +280,7 @@ std::vector<RowBatch> SourceRows::read(ParsedBatch& block) const
         std::erase_if(kept, [&](auto row) { return !records.isData(texts[i].records[row]); });
         rows = rows.select(kept);
     }
+    if (badChange != nullptr) *badChange = tables_->checkChanges(block, texts);
     return batches;
 }
 

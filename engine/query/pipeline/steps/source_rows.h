@@ -18,7 +18,8 @@ public:
 
     // One batch for each source table, with origins; the texts live as long as `block`. A record
     // with an unusable value is rejected in `block`. REQUIRES: block.readFields() has run.
-    std::vector<RowBatch> read(ParsedBatch& block) const;
+    // `badChange`, if given, gets an error that locates the first rejected record of a changelog.
+    std::vector<RowBatch> read(ParsedBatch& block, Status* badChange = nullptr) const;
     // Names the column and value for which a stored record was rejected. `header` is the header
     // line of its CSV file. Empty: the reject reason says all that is known.
     std::string explain(const RecordView& rejected, BytesView header) const;

@@ -2,6 +2,7 @@
 // TableTexts holds one table's rows of a block before their values are converted.
 #include "engine/common/model/record.h"
 #include "engine/common/model/sparse_column.h"
+#include "engine/query/pipeline/change_rows.h"
 
 #include <map>
 
@@ -17,6 +18,21 @@ struct TableTexts {
     std::vector<TextColumn> columns = {};
     SparseColumn<std::uint8_t> retracts{};
     std::map<std::uint32_t, RecordFault> faults = {};  // the first of each record
+    // Of Debezium events: one change for each row, and for each column whether an `after` has it.
+    std::vector<RowChange> changes = {};
+    std::vector<bool> present = {};
+
+    // The stage checks a message key itself, because only the stage knows whether it is needed.
+    void rejectValue(std::size_t row, RejectReason reason, std::string detail)
+    {
+        if (changes.empty() || changes[row].kind <= ChangeKind::kDelete)
+            reject(records[row], reason, std::move(detail));
+    }
+    bool isUnchanged(std::size_t row, std::size_t column) const
+    {
+        return !changes.empty() && !changes[row].unchanged.empty()
+               && changes[row].unchanged[column] == '1';
+    }
 
     void reject(std::uint32_t record, RejectReason reason, std::string detail)
     {

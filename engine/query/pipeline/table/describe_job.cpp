@@ -44,6 +44,11 @@ JobDescription describeJob(const sql::Plan& plan)
             {output.name, output.materialized, sql::goesToSink(output), sink.ok() ? *sink : ""});
     }
     for (const sql::SourceTable& table : plan.sources) {
+        if (table.envelope == sql::Envelope::kDebezium && !table.rules)
+            job.warnings.push_back(
+                "table " + table.name
+                + " rejects truncations and unchanged TOAST values: release 0.3.0 planned this "
+                  "job: add the option source_table, and run with --reprocess");
         if (table.envelope != sql::Envelope::kDebezium || !table.primaryKey.empty()) continue;
         job.warnings.push_back(
             "table " + table.name

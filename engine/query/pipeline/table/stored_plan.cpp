@@ -113,6 +113,14 @@ bool mustBeHidden(const std::string& name, const std::string& value)
 
 std::string encodedStages(Plan plan)
 {
+    // The same statements get these from a newer compiler. isSameQuery() compares what options set.
+    for (SourceTable& table : plan.sources) {
+        table.readsConnectJson = false;
+        if (table.envelope == Envelope::kUpsert) table.rules.reset();
+    }
+    for (Stage& stage : plan.stages)
+        if (auto* upsert = std::get_if<UpsertOperator>(&stage.operation))
+            upsert->placeholders.clear();
     plan.text.clear();
     for (Options* options : tableOptionsOf(plan))
         options->clear();
@@ -121,6 +129,15 @@ std::string encodedStages(Plan plan)
             for (Aggregation& call : group->calls)
                 call.function = standardAggregate(call.function);
     return encodePlan(plan);
+}
+
+bool readsSameChanges(const SourceTable& one, const SourceTable& other)
+{
+    const ChangeRules a = one.rules.value_or(ChangeRules{});
+    const ChangeRules b = other.rules.value_or(ChangeRules{});
+    if (one.envelope != other.envelope || a.tables != b.tables) return false;
+    return !one.rules || !other.rules
+           || (a.buckets == b.buckets && a.placeholders == b.placeholders);
 }
 
 std::vector<std::string_view> comparableWords(std::string_view text)
@@ -192,8 +209,7 @@ std::string optionWithPassword(const std::string& text)
 
 bool isSameQuery(const Plan& one, const Plan& other)
 {
-    const auto envelope = &SourceTable::envelope;
-    if (!std::ranges::equal(one.sources, other.sources, {}, envelope, envelope)
+    if (!std::ranges::equal(one.sources, other.sources, readsSameChanges)
         || !std::ranges::equal(one.outputs, other.outputs, {}, goesToSink, goesToSink))
         return false;
     return (!one.text.empty() && comparableWords(one.text) == comparableWords(other.text))

@@ -13,6 +13,8 @@ Result<NamedSource> sourceOfTable(const Options& options)
     NamedSource source{{}, reader.address()};
     reader.choose("envelope", {"none", "debezium", "upsert"}, "none");
     reader.take("idle");
+    for (const char* name : {"source-table", "state", "unavailable-value"})
+        reader.take(name);
     const auto add = [&source](const std::string& name, const std::string& value) {
         if (!value.empty()) source.options.push_back(name + '=' + value);
     };

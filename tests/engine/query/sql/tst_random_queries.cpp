@@ -89,7 +89,8 @@ constexpr std::array<std::string_view, 5> kWords = {"", "a", "ab", "b",
 constexpr const char* kTables =
     "CREATE TABLE a (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP, WATERMARK FOR t AS t);\n"
     "CREATE TABLE b (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP, WATERMARK FOR t AS t - @6);\n"
-    "CREATE TABLE c (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP) WITH (envelope = 'debezium');\n"
+    "CREATE TABLE c (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP) WITH (envelope = 'debezium', "
+    "state = 'none');\n"
     "CREATE TABLE u (k BIGINT PRIMARY KEY, v BIGINT, s TEXT, t TIMESTAMP) WITH (envelope = "
     "'upsert');\n";
 

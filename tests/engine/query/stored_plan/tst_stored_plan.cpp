@@ -83,7 +83,7 @@ private Q_SLOTS:
 
     void newerVersion_isUnsupported()
     {
-        QCOMPARE(decodePlan("foreshard-plan 4 x").error().code, Errc::kUnsupported);
+        QCOMPARE(decodePlan("foreshard-plan 5 x").error().code, Errc::kUnsupported);
     }
 
     void truncatedPlan_isCorrupt()

@@ -1,0 +1,412 @@
+// Applies Debezium's changes to the rows of a table. docs/internals/changelogs.md explains the
+// rules for repeated events, key changes and the order of input partitions.
+#include "engine/common/wire/little_endian.h"
+#include "engine/query/pipeline/operators/change_bucket.h"
+#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/operator_kinds.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard::sql {
+namespace {
+
+// Two measures must agree, because a restored database reuses LSNs and a clock can step back.
+bool happenedBefore(const ChangePosition& a, const ChangePosition& b)
+{
+    if (a.committedUs > b.committedUs) return false;
+    if (a.lsn != 0 && b.lsn != 0) return a.lsn < b.lsn;
+    if (a.emittedUs != 0 && b.emittedUs != 0 && a.emittedUs != b.emittedUs)
+        return a.emittedUs < b.emittedUs;
+    return a.committedUs != 0 && a.committedUs < b.committedUs;
+}
+
+// A transaction that was open during the snapshot has lower LSNs too, but is emitted later.
+bool isReplacedBySnapshot(const ChangePosition& change, const ChangePosition& snapshot)
+{
+    return change.lsn != 0 && change.lsn < snapshot.lsn && change.emittedUs < snapshot.emittedUs;
+}
+
+// What a bucket knows of one table in the database.
+struct TableHistory {
+    auto numbers()
+    {
+        return std::array{&truncated.lsn,   &truncated.committedUs, &truncated.emittedUs,
+                          &snapshot.lsn,    &snapshot.emittedUs,    &lowestLsn,
+                          &highestPartition};
+    }
+
+    ChangePosition truncated;
+    ChangePosition snapshot;  // the end of the newest complete one
+    std::int64_t lowestLsn = 0;
+    std::int64_t highestPartition = 0;
+};
+
+BytesView takePackedCell(BytesView& packed, DataType type)
+{
+    std::size_t size = sizeof(std::int64_t);
+    if (type.isText()) {
+        const auto length = loadNumber<std::uint32_t>(packed.data());
+        size = sizeof length + (length == UINT32_MAX ? 0 : length);
+    }
+    return std::exchange(packed, packed.substr(size)).substr(0, size);
+}
+
+void clearIfNoneMissing(TableRow& row)
+{
+    if (row.missing.find('1') == Bytes::npos) row.missing.clear();
+}
+
+// Copies the values that `row` lacks and `from` has.
+void fillMissing(TableRow& row, const TableRow& from, const Fields& columns)
+{
+    if (row.isComplete() || from.copies == 0) return;
+    Bytes merged;
+    BytesView own = row.cells;
+    BytesView other = from.cells;
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+        const BytesView ownCell = takePackedCell(own, columns[i].type);
+        const BytesView otherCell = takePackedCell(other, columns[i].type);
+        const bool takes = row.missing[i] == '1' && (from.isComplete() || from.missing[i] != '1');
+        merged += takes ? otherCell : ownCell;
+        if (takes) row.missing[i] = '0';
+    }
+    row.cells = std::move(merged);
+    clearIfNoneMissing(row);
+}
+
+// The cells of a deleted key are not empty, which tells it from a key that was never seen.
+void markDeleted(TableRow& row) { row = {.at = row.at, .table = row.table, .cells = "-"}; }
+
+// The changes of one bucket in one frame.
+class BucketChanges {
+public:
+    BucketChanges(const ChangeTable& table, const Fields& columns, const RowBatch& rows,
+                  std::size_t firstRow, StageWork& work)
+        : table_(table),
+          columns_(columns),
+          rows_(rows),
+          work_(work),
+          bucket_(work, rows.slots[firstRow], changeAt(rows, firstRow).bucket)
+    {
+    }
+
+    void apply(std::size_t row);
+    void finish();
+
+private:
+    bool selectTable();
+    void storeHistory();
+    void applyToRow();
+    void count();
+    void write(TableRow& stored);
+    void takeOldRow(TableRow& row);
+    void followLinks(TableRow& row, const Bytes& key);
+    void remove(TableRow& stored);
+    void handOver(const TableRow& old);
+    void applyTombstone();
+    void truncate();
+    void endSnapshot();
+    void checkComplete(const TableRow& row);
+    void fault(const std::string& cause);
+
+    // Both halves of a key change have the same LSN.
+    std::int64_t link() const { return change_.at.lsn != 0 ? change_.at.lsn : change_.oldKey; }
+
+    const ChangeTable& table_;
+    const Fields& columns_;
+    const RowBatch& rows_;
+    StageWork& work_;
+    ChangeBucket bucket_;
+    ColumnList all_ = allColumns(columns_.size());
+    std::size_t row_ = 0;
+    RowChange change_;
+    Bytes key_;
+    std::optional<BytesView> tableName_;  // of tableId_ and history_
+    std::int64_t tableId_ = 0;
+    TableHistory history_;
+};
+
+void BucketChanges::apply(std::size_t row)
+{
+    row_ = row;
+    change_ = changeAt(rows_, row);
+    bucket_.setOrigin(rows_.origins[row]);
+    key_.clear();
+    packRow(rows_, row, table_.key.empty() ? all_ : table_.key, key_);
+    if (change_.hasMessageKey()) return applyTombstone();
+    if (tableName_ != change_.table && !selectTable()) return;
+    if (change_.kind == ChangeKind::kTruncate) return truncate();
+    if (change_.kind == ChangeKind::kSnapshotEnd) return endSnapshot();
+    if (!change_.isForTable()) applyToRow();
+}
+
+void BucketChanges::finish()
+{
+    storeHistory();
+    bucket_.flush(table_.key.empty() ? 0 : table_.deletedKeysMax);
+}
+
+bool BucketChanges::selectTable()
+{
+    if (table_.hasOneSource && !change_.table.empty()) {
+        const Bytes first = bucket_.note(BucketNote::kTableName);
+        if (first.empty()) {
+            bucket_.setNote(BucketNote::kTableName, 0, change_.table);
+        } else if (first != change_.table) {
+            fault("the stream has changes of both " + first + " and " + Bytes(change_.table)
+                  + ": select tables with the option source_table, and run with --reprocess");
+            return false;
+        }
+    }
+    storeHistory();
+    tableName_ = change_.table;
+    tableId_ = table_.hasOneSource ? 0 : static_cast<std::int64_t>(textHash(change_.table));
+    const Bytes stored = bucket_.note(BucketNote::kHistory, tableId_);
+    NumberReader in(stored);
+    for (std::int64_t* const number : history_.numbers())
+        *number = in.take<std::int64_t>();
+    return true;
+}
+
+void BucketChanges::storeHistory()
+{
+    if (!tableName_) return;
+    Bytes stored;
+    for (const std::int64_t* const number : history_.numbers())
+        appendNumber(stored, *number);
+    bucket_.setNote(BucketNote::kHistory, tableId_, stored);
+}
+
+void BucketChanges::applyToRow()
+{
+    const ChangePosition& at = change_.at;
+    history_.highestPartition = std::max(history_.highestPartition, change_.partition);
+    if (happenedBefore(at, history_.truncated) || isReplacedBySnapshot(at, history_.snapshot)) {
+        if (change_.oldKey == 0) return;
+        bucket_.takeNote(BucketNote::kOldRow, link());
+        bucket_.takeNote(BucketNote::kWaitingKey, link());
+        return;
+    }
+    if (at.lsn != 0 && (history_.lowestLsn == 0 || at.lsn < history_.lowestLsn))
+        history_.lowestLsn = at.lsn;
+    if (change_.nonFinite > 0) work_.values.errors.add("NaN or infinity in table " + table_.name);
+    if (table_.key.empty()) return count();
+    TableRow& stored = bucket_.open(key_);
+    const bool reads =
+        change_.kind == ChangeKind::kRead || change_.kind == ChangeKind::kSnapshotRead;
+    const bool isRepeated = !reads && !stored.fromSnapshot && stored.table == tableId_
+                            && at.lsn != 0 && stored.at.lsn != 0 && happenedBefore(at, stored.at);
+    if (isRepeated) return;
+    change_.kind == ChangeKind::kDelete ? remove(stored) : write(stored);
+    stored.at = at;
+    stored.table = tableId_;
+    stored.fromSnapshot = reads;
+}
+
+void BucketChanges::count()
+{
+    Bytes cells = key_;
+    appendNumber(key_, tableId_);
+    TableRow& row = bucket_.open(key_);
+    if (change_.kind == ChangeKind::kSnapshotRead && isReplacedBySnapshot(row.at, change_.at))
+        row.copies = 0;
+    if (row.copies == 0 || !happenedBefore(change_.at, row.at)) row.at = change_.at;
+    row.link = row.copies == 0 ? change_.at.lsn : std::min(row.link, change_.at.lsn);
+    row.table = tableId_;
+    row.cells = std::move(cells);
+    // Messages without a key are spread over the input partitions, so the insertion may follow.
+    if (change_.kind != ChangeKind::kDelete)
+        ++row.copies;
+    else if (--row.copies < 0)
+        ++work_.unmatched;
+}
+
+void BucketChanges::write(TableRow& stored)
+{
+    TableRow row{.copies = 1, .at = change_.at};
+    packRow(rows_, row_, all_, row.cells);
+    if (change_.unchanged.size() == all_.size()) row.missing = change_.unchanged;
+    clearIfNoneMissing(row);
+    const bool mayRepeat = !stored.cells.empty() && change_.at.lsn <= stored.at.lsn;
+    if (stored.copies != 0 && (change_.kind != ChangeKind::kInsert || mayRepeat)) {
+        fillMissing(row, stored, columns_);
+        row.link = stored.link;
+    } else if (change_.kind == ChangeKind::kInsert && !table_.isSharded) {
+        takeOldRow(row);
+    }
+    // The cell of an unchanged column holds the value from `before`, if that has one.
+    for (std::size_t i = 0; i < row.missing.size(); ++i)
+        if (!rows_.columns[i].isNullAt(row_)) row.missing[i] = '0';
+    clearIfNoneMissing(row);
+    // Without LSNs, only its missing values reveal a repeated change of a deleted row.
+    if (!row.isComplete() && row.link == 0 && stored.copies == 0 && mayRepeat) return;
+    stored = std::move(row);
+    checkComplete(stored);
+}
+
+// Only the second half of a key change inserts a row with placeholders.
+void BucketChanges::takeOldRow(TableRow& row)
+{
+    if (!row.isComplete()) {
+        const TableRow last = TableRow::decode(bucket_.note(BucketNote::kLastDeleted));
+        const bool wasTombstone = last.link != 0 && last.at.lsn == 0;
+        if (last.copies != 0
+            && (wasTombstone ? last.link == change_.oldKey : last.at.lsn == change_.at.lsn)) {
+            bucket_.setNote(BucketNote::kLastDeleted, 0, {});
+            return fillMissing(row, last, columns_);
+        }
+    }
+    if (change_.oldKey == 0) return;
+    row.link = link();
+    followLinks(row, key_);
+    if (row.link != 0 && !row.isComplete() && history_.highestPartition == 0)
+        work_.values.errors.add("a row of table " + table_.name
+                                + " has a new key, and is withheld until the deletion of its old "
+                                  "key supplies its unchanged values");
+}
+
+// The old row may itself have been waiting for an earlier key change.
+void BucketChanges::followLinks(TableRow& row, const Bytes& key)
+{
+    while (row.link != 0) {
+        const Bytes stored = bucket_.takeNote(BucketNote::kOldRow, row.link);
+        if (stored.empty()) return bucket_.setNote(BucketNote::kWaitingKey, row.link, key);
+        const TableRow old = TableRow::decode(stored);
+        fillMissing(row, old, columns_);
+        row.link = old.link;
+    }
+}
+
+void BucketChanges::remove(TableRow& stored)
+{
+    const bool isRepeated =
+        stored.copies == 0 && !stored.cells.empty() && change_.at.lsn == stored.at.lsn;
+    if (isRepeated) return;
+    TableRow old = std::exchange(stored, {});
+    markDeleted(stored);
+    if (table_.isSharded) return;
+    if (change_.kind == ChangeKind::kDelete && change_.oldKey != 0) return handOver(old);
+    // Files have no headers, and compaction may leave only the tombstone of the old key.
+    old.at = change_.at;
+    old.link = change_.oldKey;
+    bucket_.setNote(BucketNote::kLastDeleted, 0, old.encode());
+}
+
+void BucketChanges::handOver(const TableRow& old)
+{
+    if (old.link != 0) bucket_.takeNote(BucketNote::kWaitingKey, old.link);
+    bucket_.setNote(BucketNote::kLastDeleted, 0, {});
+    const Bytes key = bucket_.takeNote(BucketNote::kWaitingKey, link());
+    if (key.empty()) return bucket_.setNote(BucketNote::kOldRow, link(), old.encode());
+    TableRow& row = bucket_.open(key);
+    if (row.link != link()) return;
+    fillMissing(row, old, columns_);
+    row.link = old.link;
+    followLinks(row, key);
+    checkComplete(row);
+}
+
+void BucketChanges::applyTombstone()
+{
+    Bytes message;
+    appendNumber(message, change_.message);
+    if (change_.kind == ChangeKind::kAnnounceTombstone)
+        return bucket_.setNote(BucketNote::kTombstone, change_.partition, message);
+    if (table_.key.empty()
+        || bucket_.takeNote(BucketNote::kTombstone, change_.partition) == message)
+        return;
+    for (const std::size_t column : table_.key)
+        if (rows_.columns[column].isNullAt(row_))
+            return fault("the key of a tombstone has no valid value for column "
+                         + columns_[column].name
+                         + ": declare the columns of the message key as PRIMARY KEY");
+    TableRow& stored = bucket_.open(key_);
+    if (stored.copies == 0) return;
+    if (change_.kind == ChangeKind::kTombstone) return remove(stored);
+    fault(
+        "a tombstone follows no deletion, and its key does not name its table: keep "
+        "key.enforce.uniqueness enabled in the connector's topic routing");
+}
+
+void BucketChanges::truncate()
+{
+    if (happenedBefore(change_.at, history_.truncated)) return;
+    history_.truncated = change_.at;
+    for (const Bytes& key : bucket_.keys()) {
+        TableRow& row = bucket_.open(key);
+        if (row.table != tableId_) continue;
+        if (!happenedBefore(change_.at, row.at))
+            markDeleted(row);
+        else if (table_.key.empty() && row.link < change_.at.lsn)
+            fault(
+                "equal rows from before and after a truncation arrived ahead of it: declare a "
+                "PRIMARY KEY, or use a topic with one partition");
+    }
+}
+
+// Debezium sends no deletions for the time between two snapshots.
+void BucketChanges::endSnapshot()
+{
+    if (isReplacedBySnapshot(change_.at, history_.snapshot)) return;
+    history_.snapshot = change_.at;
+    if (history_.lowestLsn >= change_.at.lsn) return;
+    for (const Bytes& key : bucket_.keys()) {
+        TableRow& row = bucket_.open(key);
+        if (row.table == tableId_ && isReplacedBySnapshot(row.at, change_.at)) markDeleted(row);
+    }
+}
+
+void BucketChanges::checkComplete(const TableRow& row)
+{
+    if (row.isComplete() || row.link != 0) return;
+    const bool movedAway = table_.isSharded && change_.kind == ChangeKind::kInsert;
+    fault("column " + columns_[row.missing.find('1')].name
+          + ": the database did not log this value, and the job has no earlier row with it: "
+          + (movedAway ? "set state = 'single'" : "read the topic from its snapshot")
+          + ", or set REPLICA IDENTITY FULL");
+}
+
+void BucketChanges::fault(const std::string& cause)
+{
+    const std::string place = change_.offset == kNullCell
+                                  ? "record offset " + std::to_string(rows_.origins[row_])
+                                  : "partition " + std::to_string(change_.partition) + ", offset "
+                                        + std::to_string(change_.offset);
+    bucket_.emitFault("table " + table_.name + " cannot apply the change at " + place + ": "
+                      + cause);
+}
+
+class TableChanges final : public StageOperator {
+public:
+    TableChanges(const Stage& stage, ChangeTable table)
+        : table_(std::move(table)), columns_(stage.emitted.begin(), stage.emitted.end() - 1)
+    {
+    }
+
+    void apply(std::span<RowBatch> sides, StageWork& work) const override
+    {
+        FS_CHECK(sides.size() == 1);
+        const RowBatch& rows = sides.front();
+        const KeyGroups buckets(rows, {rows.columns.size() - 1}, 0);
+        for (std::size_t i = 0; i < buckets.size(); ++i) {
+            BucketChanges changes(table_, columns_, rows, buckets.rows(i).front(), work);
+            for (const std::uint32_t row : buckets.rows(i))
+                changes.apply(row);
+            changes.finish();
+        }
+    }
+
+private:
+    ChangeTable table_;
+    Fields columns_;
+};
+
+}  // namespace
+
+MadeOperator makeChangeOperator(const Stage& stage, const ChangeTable& table)
+{
+    return std::unique_ptr<StageOperator>(std::make_unique<TableChanges>(stage, table));
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,404 @@
+#include "engine/query/pipeline/steps/debezium_events.h"
+
+#include "engine/common/base/split_mix.h"
+#include "engine/connectors/encoding/json_document.h"
+#include "engine/connectors/format/readable.h"
+#include "engine/connectors/format/table_fields.h"
+#include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/steps/debezium_source.h"
+#include "engine/query/pipeline/steps/debezium_values.h"
+
+#include <set>
+
+namespace foreshard::sql {
+namespace {
+
+// The members of an event come twice: bare, and within `payload`.
+enum EventField : std::size_t {
+    kEventOp,
+    kEventBefore,
+    kEventAfter,
+    kEventSource,
+    kEventMicros,
+    kEventMillis,
+    kEventMembers,
+    kEventSchema = 2 * kEventMembers,
+    kEventKey,
+    kEventTombstone,
+    kOldKeyHeader,
+    kNewKeyHeader,
+    kEventTopic,
+    kEventPartition,
+    kEventOffset
+};
+
+using EventImage = std::vector<MessageKey::Part>;
+
+std::vector<std::string> columnPaths(const Fields& columns, const std::string& prefix)
+{
+    std::vector<std::string> paths;
+    paths.reserve(columns.size());
+    for (const Field& column : columns)
+        paths.push_back(prefix + column.name);
+    return paths;
+}
+
+// Never 0 or NULL.
+std::int64_t mixedHash(std::int64_t seed, BytesView text)
+{
+    const std::uint64_t mixed =
+        SplitMix64(static_cast<std::uint64_t>(seed)).next() ^ textHash(text);
+    return static_cast<std::int64_t>(mixed | 1U);
+}
+
+// Why a record without `op` needs no action: kNone if it is not one of Debezium's other messages.
+RejectReason reasonToIgnore(BytesView raw)
+{
+    const JsonDocument record = JsonDocument::parse(raw).value_or(JsonDocument{});
+    const bool isWrapped = !record["payload"].name.empty();
+    const JsonDocument& body = isWrapped ? record["payload"] : record;
+    const auto has = [&body](const char* name) { return !body[name].name.empty(); };
+    const auto members = std::ranges::count_if(
+        body.items, [](const JsonDocument& one) { return !one.name.starts_with('_'); });
+    if (members == 0
+        && (isWrapped ? body.text.empty() : has("_value") && body["_value"].text.empty()))
+        return RejectReason::kTombstone;
+    const bool isHeartbeat = members == 1 && has("ts_ms");
+    const bool isTransaction = has("status") && has("event_count");
+    const bool isSchemaChange = has("source") && has("ddl");
+    return isHeartbeat || isTransaction || isSchemaChange ? RejectReason::kFiltered
+                                                          : RejectReason::kNone;
+}
+
+class DebeziumEvents {
+public:
+    DebeziumEvents(const SourceTable& table, const ChangeRules& rules, bool choosesUnits,
+                   ParsedBatch& block, TableTexts& out)
+        : table_(table),
+          rules_(rules),
+          block_(block),
+          out_(out),
+          scan_(columnPaths(table.columns, ""), {true}),
+          schema_(columnPaths(table.columns, "after.")),
+          key_(table),
+          values_(table.columns, choosesUnits, block.arena, out)
+    {
+    }
+
+    void read(const std::vector<std::uint32_t>& records);
+
+private:
+    BytesView field(std::size_t which) const { return block_.records.texts[which][record_]; }
+    BytesView member(EventField which) const { return field(which + membersAt_); }
+    bool hasKey() const { return !table_.primaryKey.empty(); }
+
+    void select(std::uint32_t record);
+    std::set<std::uint32_t> pairTombstones(const std::vector<std::uint32_t>& records);
+    void readEvent(bool announcesTombstone);
+    void nameTable();
+    void readRows(BytesView op);
+    bool readImage(EventField which, EventImage& image);
+    BytesView markUnchanged();
+    void readTombstone();
+    void addMessageKey(ChangeKind kind);
+    std::int64_t hashOfKey(const EventImage& image) const;
+    void readKey(BytesView key, EventImage& image);
+    void addRow(ChangeKind kind, const EventImage& image);
+    void addToBuckets(ChangeKind kind, std::uint32_t buckets);
+    void refuse(std::string detail)
+    {
+        out_.reject(record_, RejectReason::kInvalidChange, std::move(detail));
+    }
+
+    const SourceTable& table_;
+    const ChangeRules& rules_;
+    ParsedBatch& block_;
+    TableTexts& out_;
+    JsonScan scan_;
+    ConnectSchema schema_;
+    MessageKey key_;
+    DebeziumSource source_;
+    DebeziumValues values_;
+    std::set<BytesView> tableNames_;
+    std::uint32_t record_ = 0;
+    std::size_t membersAt_ = 0;
+    RowChange change_;
+    EventImage before_;
+    EventImage after_;
+};
+
+void DebeziumEvents::select(std::uint32_t record)
+{
+    record_ = record;
+    membersAt_ = isNull(field(kEventOp)) ? std::size_t{kEventMembers} : 0;
+}
+
+void DebeziumEvents::read(const std::vector<std::uint32_t>& records)
+{
+    const std::set<std::uint32_t> lastDeletions = pairTombstones(records);
+    for (const std::uint32_t record : records) {
+        select(record);
+        change_ = {.partition = wholeInteger(field(kEventPartition)).value_or(kNullCell),
+                   .offset = wholeInteger(field(kEventOffset)).value_or(kNullCell)};
+        const RejectReason ignored = field(kEventTombstone) == "true" ? RejectReason::kTombstone
+                                     : isNull(member(kEventOp))
+                                         ? reasonToIgnore(block_.records.raw[record])
+                                         : RejectReason::kNone;
+        if (ignored == RejectReason::kNone)
+            readEvent(lastDeletions.contains(record));
+        else if (ignored != RejectReason::kTombstone || !hasKey() || isNull(field(kEventKey)))
+            out_.reject(record, ignored, {});
+        else if (!out_.faults.contains(record))
+            readTombstone();
+    }
+    values_.finish(rules_.timeDigits);
+}
+
+// A tombstone names neither its table nor its position, so one that follows its deletion is
+// dropped. Returns the deletions whose tombstone may be in the next block.
+std::set<std::uint32_t> DebeziumEvents::pairTombstones(const std::vector<std::uint32_t>& records)
+{
+    if (!hasKey()) return {};
+    std::map<std::pair<BytesView, BytesView>, std::uint32_t> deletions;  // by input partition
+    for (const std::uint32_t record : records) {
+        select(record);
+        if (isNull(field(kEventKey))) continue;
+        const std::pair input(field(kEventTopic), field(kEventPartition));
+        const auto previous = deletions.extract(input);
+        if (member(kEventOp) == "d")
+            deletions[input] = record;
+        else if (!previous.empty() && isNull(member(kEventOp))
+                 && block_.records.texts[kEventKey][previous.mapped()] == field(kEventKey))
+            out_.reject(record, RejectReason::kTombstone, {});
+    }
+    std::set<std::uint32_t> last;
+    for (const auto& deletion : deletions)
+        last.insert(deletion.second);
+    return last;
+}
+
+void DebeziumEvents::readEvent(bool announcesTombstone)
+{
+    const BytesView op = member(kEventOp);
+    if (isNull(op)) return refuse("there is no \"op\": this is not a Debezium change event");
+    if (announcesTombstone) addMessageKey(ChangeKind::kAnnounceTombstone);
+    source_.read(member(kEventSource));
+    if (op == "m"
+        || (!rules_.tables.empty() && !matchesSourceTable(source_.table(), rules_.tables))) {
+        if (op != "m" && source_.table().empty())
+            refuse("the event has no source.table: remove the option source_table");
+        if (!announcesTombstone) out_.reject(record_, RejectReason::kFiltered, {});
+        return;
+    }
+    change_.at = {source_.lsn(), source_.committedUs(),
+                  eventMicros(member(kEventMicros), member(kEventMillis))};
+    nameTable();
+    if (op == "c" || op == "r" || op == "u" || op == "d") return readRows(op);
+    if (op != "t") return refuse("op '" + readable(op) + "' is not one of c, r, u, d, t and m");
+    if (rules_.buckets == 0)
+        return refuse("a truncation needs the table's rows: remove the option state = 'none'");
+    addToBuckets(ChangeKind::kTruncate, rules_.buckets);
+}
+
+// The first bucket learns every name, so that it detects a second table. All buckets learn the
+// stream's first name, so that they agree on the table to keep.
+void DebeziumEvents::nameTable()
+{
+    if (source_.table().empty()) return;
+    const auto known = tableNames_.find(source_.table());
+    if (known != tableNames_.end()) {
+        change_.table = *known;
+        return;
+    }
+    change_.table = *tableNames_.insert(block_.arena.store(source_.table())).first;
+    if (rules_.buckets <= 1 || !rules_.tables.empty()) return;
+    const bool isFirst =
+        tableNames_.size() == 1 && (block_.records.firstOffset == 0 || change_.offset == 0);
+    addToBuckets(ChangeKind::kNameTable, isFirst ? rules_.buckets : 1);
+}
+
+void DebeziumEvents::readRows(BytesView op)
+{
+    schema_.use(field(kEventSchema));
+    before_.assign(table_.columns.size(), {});
+    const bool retracts = op == "u" || op == "d";
+    const bool hasBefore = retracts && !isNull(member(kEventBefore));
+    if (hasBefore && !readImage(kEventBefore, before_)) return;
+    if (retracts && !hasBefore && (!hasKey() || (op == "d" && isNull(field(kEventKey)))))
+        return refuse(
+            "\"before\" is missing: set REPLICA IDENTITY FULL in the database; for updates, a "
+            "PRIMARY KEY in CREATE TABLE is enough");
+    const auto isInBefore = [this](std::size_t i) { return !isNull(before_[i].text); };
+    const bool hasOldKey = std::ranges::all_of(table_.primaryKey, isInBefore);
+    if (op == "d") {
+        if (!hasOldKey) readKey(field(kEventKey), before_);
+        if (!isNull(field(kNewKeyHeader))) change_.oldKey = hashOfKey(before_);
+        return addRow(ChangeKind::kDelete, before_);
+    }
+    if (!readImage(kEventAfter, after_)) return;
+    if (op == "r") {
+        const bool isFull = source_.isInFullSnapshot();
+        addRow(isFull ? ChangeKind::kSnapshotRead : ChangeKind::kRead, after_);
+        if (isFull && source_.isLastOfSnapshot())
+            addToBuckets(ChangeKind::kSnapshotEnd, rules_.buckets);
+        return;
+    }
+    const BytesView unchanged = markUnchanged();
+    const bool replaces =
+        hasBefore && hasOldKey && (!hasKey() || hashOfKey(before_) != hashOfKey(after_));
+    if (replaces) addRow(ChangeKind::kDelete, before_);
+    if (!isNull(field(kOldKeyHeader))) {
+        readKey(field(kOldKeyHeader), before_);
+        change_.oldKey = hashOfKey(before_);
+    }
+    change_.unchanged = unchanged;
+    addRow(op == "c" || replaces ? ChangeKind::kInsert : ChangeKind::kUpdate, after_);
+}
+
+bool DebeziumEvents::readImage(EventField which, EventImage& image)
+{
+    if (!scan_.read(member(which))) {
+        refuse(std::string(which == kEventBefore ? "\"before\"" : "\"after\"")
+               + " is not an object");
+        return false;
+    }
+    image.assign(table_.columns.size(), {});
+    if (which == kEventAfter) out_.present.resize(image.size());
+    for (std::size_t i = 0; i < image.size(); ++i) {
+        const JsonScan::Captured& value = scan_.at(i);
+        if (value.found == JsonScan::Found::kNothing) continue;
+        if (which == kEventAfter) out_.present[i] = true;
+        if (value.found == JsonScan::Found::kNull) continue;
+        if (which == kEventBefore && isPlaceholder(value.text, rules_.placeholders)) {
+            if (!hasKey())
+                refuse("column " + table_.columns[i].name
+                       + ": the database did not log this value: set REPLICA IDENTITY FULL");
+            continue;
+        }
+        image[i] = {value.decoded ? block_.arena.store(value.text) : value.text,
+                    value.found == JsonScan::Found::kNumber, schema_.type(i)};
+    }
+    return true;
+}
+
+// Replaces each placeholder with the value from `before`, or NULL. Returns RowChange::unchanged.
+BytesView DebeziumEvents::markUnchanged()
+{
+    Bytes marks;
+    for (std::size_t i = 0; i < after_.size(); ++i) {
+        if (!isPlaceholder(after_[i].text, rules_.placeholders)) continue;
+        after_[i] = before_[i].text.empty() ? MessageKey::Part{} : before_[i];
+        if (hasKey() && std::ranges::count(table_.primaryKey, i) == 0) {
+            marks.resize(after_.size(), '0');
+            marks[i] = '1';
+        } else if (isNull(after_[i].text)) {
+            refuse("column " + table_.columns[i].name
+                   + ": the database did not log this value: set REPLICA IDENTITY FULL");
+        }
+    }
+    return marks.empty() ? kNullText : block_.arena.store(marks);
+}
+
+void DebeziumEvents::readTombstone()
+{
+    if (rules_.tables.empty()) return addMessageKey(ChangeKind::kTombstone);
+    key_.read(field(kEventKey));
+    const BytesView topic = field(kEventTopic);
+    const BytesView name = key_.tableName().empty() ? topic : key_.tableName();
+    if (matchesSourceTopic(name, rules_.tables)) return addMessageKey(ChangeKind::kTombstone);
+    if (name == topic) return addMessageKey(ChangeKind::kUnnamedTombstone);
+    out_.reject(record_, RejectReason::kTombstone, {});
+}
+
+void DebeziumEvents::addMessageKey(ChangeKind kind)
+{
+    readKey(field(kEventKey), before_);
+    addRow(kind, before_);
+    RowChange& added = out_.changes.back();
+    const bool follows = kind != ChangeKind::kAnnounceTombstone && added.offset > 0;
+    added.message = mixedHash(added.offset - (follows ? 1 : 0), field(kEventKey));
+    if (!isNull(field(kNewKeyHeader))) added.oldKey = hashOfKey(before_);
+}
+
+std::int64_t DebeziumEvents::hashOfKey(const EventImage& image) const
+{
+    std::int64_t hash = 0;
+    for (const std::size_t column : table_.primaryKey)
+        hash = mixedHash(hash, image[column].text);
+    return hash;
+}
+
+void DebeziumEvents::readKey(BytesView key, EventImage& image)
+{
+    image.assign(table_.columns.size(), {});
+    key_.read(key);
+    for (std::size_t i = 0; i < table_.primaryKey.size() && !key_.isOpaque(); ++i) {
+        MessageKey::Part& part = image[table_.primaryKey[i]] = key_.part(i);
+        if (isNull(part.text)) continue;
+        part.text = part.text.empty() ? kZeroLengthText : block_.arena.store(part.text);
+    }
+}
+
+void DebeziumEvents::addRow(ChangeKind kind, const EventImage& image)
+{
+    const bool deletes = kind == ChangeKind::kDelete;
+    out_.retracts.set(out_.records.size(), deletes ? 1 : 0);
+    out_.records.push_back(record_);
+    RowChange& added = out_.changes.emplace_back(change_);
+    added.kind = kind;
+    for (std::size_t i = 0; i < image.size(); ++i) {
+        if (deletes && hasKey() && std::ranges::count(table_.primaryKey, i) == 0)
+            out_.columns[i].push_back(kNullText);
+        else if (!values_.append(i, image[i]) && !deletes)
+            ++added.nonFinite;
+    }
+}
+
+void DebeziumEvents::addToBuckets(ChangeKind kind, std::uint32_t buckets)
+{
+    const EventImage empty(table_.columns.size());
+    for (std::uint32_t bucket = 0; bucket < buckets; ++bucket) {
+        addRow(kind, empty);
+        out_.changes.back().bucket = bucket;
+    }
+}
+
+}  // namespace
+
+std::vector<std::string> debeziumEventFields()
+{
+    std::vector<std::string> names;
+    for (const char* prefix : {"", "payload."})
+        for (const char* name : {"op", "before", "after", "source", "ts_us", "ts_ms"})
+            names.push_back(std::string(prefix) + name);
+    names.insert(names.end(), {"schema", kMessageKeyField, kTombstoneField,
+                               "_header.__debezium.oldkey", "_header.__debezium.newkey"});
+    return names;
+}
+
+void readDebeziumEvents(const SourceTable& table, const ChangeRules& rules, const Dialect& dialect,
+                        ParsedBatch& block, TableTexts& texts)
+{
+    DebeziumEvents(table, rules, dialect.timeFormats.empty(), block, texts)
+        .read(std::exchange(texts.records, {}));
+}
+
+void addChangeColumns(const SourceTable& table, const ChangeRules& rules, const TableTexts& texts,
+                      RowBatch& rows)
+{
+    const std::vector<std::uint64_t> hashes = hashRows(
+        rows, table.primaryKey.empty() ? allColumns(rows.columns.size()) : table.primaryKey);
+    for (const Field& field : changeFields())
+        rows.columns.push_back({field.type});
+    // Tables with one bucket would otherwise all be in the same partition.
+    const auto first = static_cast<std::int64_t>(textHash(table.name) % ChangeRules::kBucketsMax);
+    for (std::size_t row = 0; row < hashes.size(); ++row) {
+        RowChange change = texts.changes[row];
+        if (!change.isForTable())
+            change.bucket = static_cast<std::int64_t>(hashes[row] % rules.buckets);
+        change.bucket += first;
+        appendChange(change, rows);
+    }
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,87 @@
+#include "engine/query/sql/change_rules.h"
+
+#include "engine/connectors/format/connect_json.h"
+#include "engine/query/pipeline/change_rows.h"
+#include "engine/query/sql/problem.h"
+
+#include <algorithm>
+
+namespace foreshard::sql::planner {
+namespace {
+
+constexpr std::uint32_t kShardedBuckets = 256;
+constexpr std::uint64_t kRememberedDeletions = 1U << 18U;
+
+std::string changeOption(const SourceTable& table, std::string name)
+{
+    if (!table.options.contains(name)) std::ranges::replace(name, '_', '-');
+    return table.options.contains(name) ? table.options.at(name) : "";
+}
+
+std::string stateOption(const SourceTable& table)
+{
+    return lowerCase(changeOption(table, "state"));
+}
+
+// A key change takes its unchanged values from the old key's row, so both need the same bucket.
+bool mayMoveUnchangedValues(const SourceTable& table)
+{
+    for (std::size_t i = 0; i < table.columns.size(); ++i)
+        if (table.columns[i].type.isText() && std::ranges::count(table.primaryKey, i) == 0)
+            return !table.primaryKey.empty();
+    return false;
+}
+
+}  // namespace
+
+Result<ChangeRules> changeRulesOf(const SourceTable& table)
+{
+    const std::string placeholder = changeOption(table, "unavailable_value");
+    ChangeRules rules{
+        .tables = changeOption(table, "source_table"),
+        .placeholders = placeholderForms(placeholder.empty() ? kDefaultPlaceholder : placeholder)};
+    const std::string state = stateOption(table);
+    if (table.envelope != Envelope::kDebezium && (!state.empty() || !rules.tables.empty()))
+        return Error{Errc::kInvalid,
+                     "the options state and source_table need Debezium events: remove them"};
+    if (!state.empty() && state != "single" && state != "sharded" && state != "none")
+        return Error{Errc::kInvalid,
+                     "unknown state '" + state + "': use 'single', 'sharded' or 'none'"};
+    if (state == "none" && !table.primaryKey.empty())
+        return Error{Errc::kInvalid,
+                     "a table with a PRIMARY KEY keeps its rows: remove state = 'none'"};
+    return rules;
+}
+
+bool keepsChangedRows(const SourceTable& table)
+{
+    return table.envelope == Envelope::kDebezium && stateOption(table) != "none";
+}
+
+Stage planChangeStage(SourceTable& table, std::size_t source)
+{
+    FS_CHECK(table.rules.has_value());
+    ChangeRules& rules = *table.rules;
+    const std::string state = stateOption(table);
+    const bool isSharded = state.empty() ? !mayMoveUnchangedValues(table) : state == "sharded";
+    rules.buckets = isSharded ? kShardedBuckets : 1;
+    Stage stage;
+    stage.operation =
+        UpsertOperator{{},
+                       ChangeTable{table.name, table.primaryKey, isSharded, rules.tables.empty(),
+                                   kRememberedDeletions / rules.buckets}};
+    stage.emitted = table.columns;
+    stage.emitted.push_back({"$fault", {TypeKind::kText}});
+    stage.columns = stage.emitted;
+    stage.retracts = true;
+    const Fields added = changeFields();
+    table.columns.insert(table.columns.end(), added.begin(), added.end());
+    stage.inputs.push_back({.fromSource = true,
+                            .from = source,
+                            .columns = table.columns,
+                            .key = {table.columns.size() - 1},
+                            .retracts = true});
+    return stage;
+}
+
+}  // namespace foreshard::sql::planner

@@ -1,0 +1,18 @@
+#pragma once
+// Plans how a changelog table is read and where its rows are kept.
+#include "engine/common/base/result.h"
+#include "engine/query/pipeline/plan.h"
+
+namespace foreshard::sql::planner {
+
+// From the table's options. `buckets` and `timeDigits` are left to the caller. kInvalid.
+Result<ChangeRules> changeRulesOf(const SourceTable& table);
+
+// Whether a stage with a ChangeTable keeps the table's rows.
+bool keepsChangedRows(const SourceTable& table);
+
+// Chooses the buckets, appends the columns of a change to `table`, and returns that stage.
+// REQUIRES: keepsChangedRows(table), and `table` has only the columns that the job uses.
+Stage planChangeStage(SourceTable& table, std::size_t source);
+
+}  // namespace foreshard::sql::planner
