@@ -5,6 +5,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/lz4_block.h"
+#include "engine/connectors/broker/stream_settings.h"
 #include "engine/dataflow/edge/shuffle/stage_sender.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/storage/spill/state_manifest.h"
@@ -263,6 +264,22 @@ Bytes sampleManifest(const SlotRanges& slots)
     return StateManifest{{2, 30, 2, 30}, {SortedRun{ref, ref}, SortedRun{ref}}}.encode();
 }
 
+void runInternalAddress(BytesView input)
+{
+    const auto address = parseInternalAddress(input, {Errc::kInvalid, "malformed"});
+    if (!address.ok()) return;
+    const StreamSettings settings = streamSettingsOf(*address);
+    // The prefix becomes part of subjects and of JSON.
+    FS_CHECK(settings.streamPrefixOr("FS").find_first_of(" .*>\"\\") == Bytes::npos);
+    FS_CHECK(settings.bytesMax >= 0 && !settings.topicConfig.contains("retention.ms"));
+}
+
+std::vector<Bytes> internalAddressSeeds()
+{
+    return {"jetstream:nats://u:p@a:1,b:2?prefix=team.x&max-bytes=1GB",
+            "kafka:a:1?replicas=2&topic-config=segment.bytes=1,min.insync.replicas="};
+}
+
 std::vector<Bytes> spillManifestSeeds() { return {sampleManifest({{0, 5}, {9, kSlotCount}})}; }
 
 }  // namespace
@@ -270,6 +287,7 @@ std::vector<Bytes> spillManifestSeeds() { return {sampleManifest({{0, 5}, {9, kS
 std::vector<FuzzTarget> stageTargets()
 {
     std::vector<FuzzTarget> all = sqlTargets();
+    all.push_back({"internal-address", runInternalAddress, internalAddressSeeds, {}});
     all.push_back({"parcels", runParcels, parcelSeeds, {emptyParcel()}});
     all.push_back({"partition-log",
                    runPartitionLog,

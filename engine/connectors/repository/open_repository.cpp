@@ -81,7 +81,9 @@ std::string publicRepositoryUri(const std::string& uri)
     const Result<Place> place = parse(uri);
     if (!place.ok()) return "an invalid repository";
     const auto* servers = std::get_if<BrokerAddress>(&*place);
-    return readable(servers == nullptr ? uri : "jetstream:" + serverList(*servers), kUriBytesMax);
+    if (servers == nullptr) return readable(uri, kUriBytesMax);
+    const std::string prefix = streamSettingsOf(*servers).prefix;
+    return "jetstream:" + serverList(*servers) + (prefix.empty() ? "" : "?prefix=" + prefix);
 }
 
 Result<std::shared_ptr<Repository>> openRepository(const std::string& uri, std::uint64_t cluster)
