@@ -75,6 +75,15 @@ void acknowledge(BlockPipeline& pipeline, const SourcePosition& after)
     pipeline.betweenReads([&pipeline, after] { pipeline.reader().durable(after); });
 }
 
+void advanceClocks(TableClocks& clocks, StreamTimeCore& timers, const StageDriver* stages,
+                   const SourcePosition& position, WallMillis wallMs)
+{
+    const StageShuffles* const shuffles = stages != nullptr ? stages->shuffles() : nullptr;
+    clocks.advance(wallMs, shuffles != nullptr ? shuffles->sendersMs() : kNoTime);
+    // A frame names the stream's newest record, so there is none before the first record.
+    if (timers.on() && position.nextOffset > 0) timers.take(clocks.latestMs(), clocks.leastMs());
+}
+
 // The RecordSender of a shuffled source decides when time passes.
 EdgeOptions withoutOwnTime(EdgeOptions options)
 {
@@ -231,7 +240,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     if (!news.times.empty() && pipeline_.blocks() == 0 && !stopped_) {
         if (waits && news.times.size() == 1) news.times.front().caughtUp = false;
         reading_.clocks.take(news.times, {}, env_.strand.now());
-        advanceClocks();
+        advanceClocks(reading_.clocks, time_, stages_.get(), position_, env_.strand.wallNow());
     }
     if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
@@ -251,15 +260,6 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
                                             : Nanos{0};
     if (!readScheduled_ && !news.last) readSoon(std::max(pause, least));
     appendBlocks();
-}
-
-void Ingest::advanceClocks()
-{
-    TableClocks& clocks = reading_.clocks;
-    const StageShuffles* const shuffles = stages_ ? stages_->shuffles() : nullptr;
-    clocks.advance(env_.strand.wallNow(), shuffles != nullptr ? shuffles->sendersMs() : kNoTime);
-    // A frame names the stream's newest record, so there is none before the first record.
-    if (time_.on() && position_.nextOffset > 0) time_.take(clocks.latestMs(), clocks.leastMs());
 }
 
 void Ingest::appendBlocks()
@@ -320,7 +320,7 @@ Status Ingest::append(BlockPipeline::Block& block)
         position_.stageProgress.clear();  // a reprocessed stream has that of the old job
         reading_.clocks.note(position_);
     }
-    advanceClocks();
+    advanceClocks(reading_.clocks, time_, stages_.get(), position_, env_.strand.wallNow());
     notes_.ended(batch.end);
     if (batch.end && !options_.keepOpen) time_.end();
     if (!hasRecords) return {};

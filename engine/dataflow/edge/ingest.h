@@ -76,7 +76,6 @@ private:
     // True when the disk has no room for more input; says so in the report.
     bool spaceIsLow();
     void onRead(BlockPipeline::ReadNews news);
-    void advanceClocks();
     // Hands the finished blocks to the boxes, in order.
     void appendBlocks();
     Status append(BlockPipeline::Block& block);
