@@ -53,6 +53,19 @@ std::string failureOf(const JobLog& log)
     return "the engine exited with code " + std::to_string(*log.exitCode) + ": see the job's log";
 }
 
+// Whether the job was run, reprocessed or given a rewritten sink outside the console afterwards.
+bool isOutdated(const JobLog& log, const ui::JobDraft& job)
+{
+    const auto isNewer = [&job](const std::string& path) {
+        const QFileInfo file(QString::fromStdString(path));
+        return file.exists() && file.lastModified() > QFileInfo(logFileOf(job.file)).lastModified();
+    };
+    const DataDirectory data = job.data;
+    // Without an exit code, the logged run may have written the other two files itself.
+    return isNewer(data.seal())
+           || (log.exitCode && (isNewer(data.streamNumbers()) || isNewer(data.sinkBinding(0))));
+}
+
 }  // namespace
 
 ui::JobStatus directoryStatus(const std::string& data)
@@ -98,10 +111,7 @@ ui::JobStatus JobRunner::status(const ui::JobDraft& job) const
     if (stopping_) status.state = JobState::kStopping;
     if (status.active()) return status;
     const JobLog log = readJobLog(logFileOf(job.file));
-    const QFileInfo seal(QString::fromStdString(DataDirectory(job.data).seal()));
-    const bool ranSince =
-        seal.exists() && seal.lastModified() > QFileInfo(logFileOf(job.file)).lastModified();
-    if (!log.exists || ranSince) return status;
+    if (!log.exists || isOutdated(log, job)) return status;
     status.error = failureOf(log);
     if (!status.error.empty())
         status.state = JobState::kFailed;
