@@ -281,6 +281,8 @@ Status EngineHost::openDirectory()
         wanted.membersElsewhere = !options_.membersEndpoint.empty();
         wanted.reserveBytes = control.reserveBytes;
         FS_TRY_STATUS(prepareDirectory(*disk_, random_, wanted, directory_));
+        if (options_.partition != nullptr && options_.partition->repository)
+            disk_->useRepository(options_.partition->repository);
         options_.members = directory_.members;
         control.endedWell = directory_.wasSealed;
         // There is a box for every node that an earlier start allowed.
@@ -508,6 +510,7 @@ Status EngineHost::startSink()
         options.onFailure = [this](const Error& e) { stateChanged(EngineState::kFailed, &e); };
         if (!options_.machine && options_.partition == nullptr)
             options.aheadMarker = DataDirectory(settings.dataDirectory).at(kResinkMarker);
+        if (options_.partition != nullptr) options.aheadMarker = options_.partition->aheadMarker;
         sink_ = std::make_unique<SinkDriver>(*sinkEnv_, std::move(options));
         return sink_->start();
     });

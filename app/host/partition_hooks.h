@@ -8,6 +8,8 @@ namespace foreshard {
 struct PartitionHooks {
     std::uint64_t stream = 0;  // by which the sinks know the partition
     std::function<std::unique_ptr<Network>(Network&)> wrapNetwork;
+    std::shared_ptr<Repository> repository;  // replaces that of the directory; may be null
+    std::string aheadMarker;                 // see SinkDriver::Options
     // Adds the control log and the replica, before any part starts. May block.
     std::function<Status(Env& control, EngineOptions&)> complete;
 };

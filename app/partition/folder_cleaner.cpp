@@ -63,12 +63,11 @@ Status FolderCleaner::sweep()
     if (unused.empty()) return {};
     const Result<ClusterSnapshot> status = askStatus(options_.folder, kLeaderPatience);
     if (!status.ok() || status->partitions.size() != partitions_) return {};
-    for (const std::uint32_t id : unused) {
-        const PartitionSnapshot& row = status->partitions[id];
-        const bool runs =
-            row.state == PartitionState::kRunning || row.state == PartitionState::kDone;
-        if (runs && row.owner != machine_) FS_TRY_STATUS(discard(id));
-    }
+    // Any partition may still need the local copy of what this one has sent.
+    for (const PartitionSnapshot& row : status->partitions)
+        if (row.state != PartitionState::kRunning && row.state != PartitionState::kDone) return {};
+    for (const std::uint32_t id : unused)
+        if (status->partitions[id].owner != machine_) FS_TRY_STATUS(discard(id));
     return {};
 }
 

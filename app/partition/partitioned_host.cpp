@@ -6,10 +6,13 @@
 #include "app/machine/leader_admin.h"
 #include "app/monitor/metrics_page.h"
 #include "app/partition/folder_cleaner.h"
+#include "app/partition/partition_options.h"
 #include "app/partition/worker_processes.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/common/env/real/crash_handler.h"
+#include "engine/connectors/broker/logs/open_logs.h"
+#include "engine/connectors/repository/open_repository.h"
 #include "engine/job/directory/data_format.h"
 
 #include <sys/wait.h>
@@ -22,6 +25,36 @@ constexpr Nanos kHostStep = 100ms;
 constexpr Nanos kSampleEvery = 1s;
 constexpr Nanos kLeadTransferMax = 2s;
 constexpr Nanos kFlushTakes = 300ms;  // of the last messages and the history
+
+RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster& roster)
+{
+    RepairDriver::Options options;
+    options.partitions = roster.partitions;
+    options.endsFile = DataDirectory(machine.folder.path).at("log.ends");
+    options.folderOf = std::bind_front(partitionFolder, machine.folder.path);
+    // The stored roster has the current addresses and logins.
+    options.openLogs = [&machine]() -> Result<std::shared_ptr<BrokerLogs>> {
+        FS_TRY(const Membership now, machine.folder.read());
+        return openBrokerLogs(now.roster.replica, now.roster.cluster);
+    };
+    options.openRepository = [&machine](std::uint32_t id) -> Result<std::shared_ptr<Repository>> {
+        FS_TRY(const Membership now, machine.folder.read());
+        return reopenRepository(now.roster.checkpoints, partitionStream(now.roster.cluster, id));
+    };
+    options.log = machine.log;
+    return options;
+}
+
+struct Repairs {
+    Repairs(Env& env, Agent& agent, const MachineOptions& machine, const Roster& roster)
+        : driver(env.strand, {strand, env.disk, env.network, env.random}, agent.losses(),
+                 repairOptions(machine, roster))
+    {
+    }
+
+    StrandThread strand{"fs-repair"};
+    RepairDriver driver;
+};
 
 class PartitionedHost {
 public:
@@ -130,7 +163,9 @@ private:
         if (history_)
             machine.onHistory = std::bind_front(&HistoryDriver::record, &*history_->writer);
         machine_.emplace(*env_, std::move(machine), workers_);
-        workers_.reportTo(machine_->agent());
+        repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
+        repairs_->driver.start();
+        workers_.reportTo(machine_->agent(), repairs_->driver);
         FS_TRY_STATUS(machine_->start());
         sample(strand_.wallNow(), now_.self.is(MachineRole::kNode));
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
@@ -210,6 +245,7 @@ private:
     std::unique_ptr<History> history_;
     WorkerProcesses workers_{options_, strand_};
     std::optional<PartitionMachine> machine_;
+    std::unique_ptr<Repairs> repairs_;
     std::optional<FolderCleaner> cleaner_;
     MemberLog member_;
     RosterKeeper* keeper_ = nullptr;

@@ -6,8 +6,10 @@
 #include "app/partition/urgent_checkpoints.h"
 #include "app/partition/worker_advice.h"
 #include "app/partition/worker_channel.h"
+#include "app/partition/worker_losses.h"
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/common/env/real/worker_pool.h"
@@ -22,6 +24,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kRestoreAgain = 100ms;
+constexpr Nanos kRepairTakes = 400ms;
 constexpr std::size_t kParserThreadsMax = 4;
 
 // Diverts what the engine sends to its clients.
@@ -62,7 +65,10 @@ public:
         EngineHost& engine = *engine_;
         while (!engine.waitUntilOver(1h)) {
         }
-        if (const Status outcome = engine.outcome(); !outcome.ok()) fail(outcome.error());
+        if (const Status outcome = engine.outcome(); !outcome.ok()) {
+            losses_.storeSinkMarker(*logs_);
+            fail(outcome.error());
+        }
         // An engine that has reached the end of its input still answers.
         stopAsked_.wait(false);
         sendSummary(summarizeWorker(engine.snapshot()));
@@ -82,6 +88,8 @@ private:
         watch_ = std::make_unique<BrokerWatch>(options.edge, machine_.log);
         FS_TRY_STATUS(restore(options, here.roster));
         watch_->measureNow();
+        FS_TRY_STATUS(losses_.addHooks(hooks_, here.roster));
+        logs_ = options.edge.logs;
         hooks_.stream = partitionStream(here.roster.cluster, partition_);
         hooks_.wrapNetwork = [this](Network& inner) {
             return std::make_unique<RelayNetwork>(inner,
@@ -109,16 +117,19 @@ private:
                 log.onLostInput = std::bind_front(&PartitionWorker::noteLoss, this);
                 log_.emplace(disk_, random_, *options.edge.logs, std::move(log));
             }
-            return log_->restore();
+            return losses_.restore(*log_);
         };
         for (;; std::this_thread::sleep_for(kRestoreAgain)) {
             Status status = attempt();
-            const bool again = !status.ok() && status.error().code == Errc::kUnavailable;
+            const bool isLost = !status.ok() && status.error().reason == ErrorReason::kBrokerLoss;
+            const bool again =
+                isLost || (!status.ok() && status.error().code == Errc::kUnavailable);
             reporter_.post([this, problem = again ? status.error().message : ""] {
                 if (problem_.empty() && !problem.empty()) machine_.log(LogLevel::kWarning, problem);
                 problem_ = problem;
             });
             if (!again) return status;
+            if (isLost) std::this_thread::sleep_for(kRepairTakes);
         }
     }
 
@@ -136,6 +147,7 @@ private:
             WorkerPool::defaultCount() / engine.edge.partition.count, 1, kParserThreadsMax);
         engine.edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
         engine.edge.replica = log_->replica();
+        engine.edge.parcelCopy = losses_.parcelCopy();
         engine.edge.clusterTimes = [this] {
             const std::lock_guard lock(timesMutex_);
             return times_;
@@ -158,6 +170,8 @@ private:
                 stopAsked_.notify_all();
             } else if (message->kind == WorkerMessage::Kind::kTimes) {
                 takeTimes(message->body);
+            } else if (message->kind == WorkerMessage::Kind::kLosses) {
+                losses_.takeReply(*message);
             } else if (engine != nullptr) {
                 engine->network().send(message->label, kOutsideDoor, message->body);
             }
@@ -179,6 +193,10 @@ private:
         EngineHost* const engine = engine_;
         const ClusterSnapshot summary =
             engine != nullptr ? summaryOf(*engine) : startingSummary(problem_);
+        // A starting worker needs the reply.
+        const WorkerMessage losses = losses_.report();
+        if (std::exchange(lastLosses_, losses.body) != losses.body || engine == nullptr)
+            send(losses);
         sendSummary(summary);
         reporter_.postAfter(nextSummaryIn(summary), [this] { report(); });
     }
@@ -242,6 +260,12 @@ private:
     std::vector<TableTime> times_;
     StrandThread reporter_{"fs-report"};
     std::string problem_;  // on reporter_
+    Bytes lastLosses_;     // on reporter_
+    std::shared_ptr<BrokerLogs> logs_;
+    WorkerLosses losses_{
+        disk_,
+        reporter_,
+        {partitionFolder(machine_.folder.path, partition_), partition_, random_.next()}};
 };
 
 }  // namespace

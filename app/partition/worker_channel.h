@@ -15,6 +15,7 @@ struct WorkerMessage {
         kRelayed,  // label: the client
         kSummary,
         kTimes,   // body: a TableUpdate without rows
+        kLosses,  // body: an AgentReport with only losses; the label of a reply: the log's end
         kFailure  // label: the epoch that fenced the worker, or 0; body: the reason
     };
     Kind kind = Kind::kStop;

@@ -73,6 +73,8 @@ void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
         strand_.post([this, partition, message = std::move(*next)] {
             if (message.kind == WorkerMessage::Kind::kRelayed)
                 return agent_->workerAnswered(partition, message.label, message.body);
+            if (message.kind == WorkerMessage::Kind::kLosses)
+                return takeLosses(partition, message.body);
             Result<Message> decoded = decode(message.body);
             if (auto* summary = decoded.ok() ? std::get_if<ClusterSnapshot>(&*decoded) : nullptr)
                 agent_->workerReported(partition, std::move(*summary));
@@ -88,11 +90,23 @@ void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
     strand_.post([this, partition, process, failure] {
         ::waitpid(process, nullptr, 0);
         children_.erase(partition);
+        repairs_->workerEnded(partition);
         Epoch fencedBy;
         const std::string& digits = failure.label;
         std::from_chars(digits.data(), digits.data() + digits.size(), fencedBy.value);
         agent_->workerEnded(partition, failure.body, fencedBy);
     });
+}
+
+void WorkerProcesses::takeLosses(std::uint32_t partition, BytesView body)
+{
+    const Result<PartitionMessage> message = decodePartitionMessage(body);
+    LossBoard& board = agent_->losses();
+    if (const auto* report = message.ok() ? std::get_if<AgentReport>(&message->body) : nullptr)
+        board.takeFromWorker(partition, report->losses);
+    sendWorkerMessage(children_.at(partition).channel.get(),
+                      {WorkerMessage::Kind::kLosses, std::to_string(board.logEnd(partition))},
+                      false);
 }
 
 void WorkerProcesses::stop(std::uint32_t partition)

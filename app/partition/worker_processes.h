@@ -4,6 +4,7 @@
 // Lives as long as the process.
 #include "app/machine/machine_setup.h"
 #include "engine/cluster/partition/coordinator/agent.h"
+#include "engine/cluster/partition/repair/repair_driver.h"
 
 namespace foreshard {
 
@@ -14,7 +15,11 @@ public:
     {
     }
     // REQUIRES: called before start().
-    void reportTo(Agent& agent) { agent_ = &agent; }
+    void reportTo(Agent& agent, RepairDriver& repairs)
+    {
+        agent_ = &agent;
+        repairs_ = &repairs;
+    }
     bool isIdle() const { return children_.empty(); }
     bool runs(std::uint32_t partition) const { return children_.contains(partition); }
 
@@ -33,10 +38,12 @@ private:
     Result<Child> spawn(std::uint32_t partition, Epoch epoch) const;
     // On a thread of its own, until the worker has exited.
     void watch(std::uint32_t partition, pid_t process, int channel);
+    void takeLosses(std::uint32_t partition, BytesView body);
 
     const MachineOptions& options_;
     Strand& strand_;
     Agent* agent_ = nullptr;
+    RepairDriver* repairs_ = nullptr;
     std::map<std::uint32_t, Child> children_;
 };
 

@@ -11,4 +11,4 @@ fs_add_module(engine_simulation
         partitions/sim_machine.cpp partitions/sim_topics.cpp partitions/sim_worker.cpp partitions/topic_job.cpp
     DEPENDS fs_engine_env_sim fs_engine_assembly fs_engine_sink fs_engine_simulation_raft fs_engine_sql
     PRIVATE_DEPENDS nlohmann_json::nlohmann_json fs_engine_broker_source fs_engine_partition_coordinator
-        fs_partition_log)
+        fs_partition_log fs_partition_repair)

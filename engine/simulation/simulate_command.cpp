@@ -16,6 +16,8 @@ namespace {
 constexpr int kExitSurvived = 1;
 constexpr const char* kLogAlone = "raft";
 constexpr const char* kPartitioned = "partitions";
+constexpr const char* kLostTails = "lost-tails";
+constexpr const char* kLostCopies = "lost-copies";
 
 struct Totals {
     std::uint64_t seeds = 0;
@@ -106,6 +108,9 @@ SimulationReport simulateLog(std::uint64_t seed)
 SimulationReport runWorld(const SimulateCommand& command, const SimulationOptions& options)
 {
     if (command.faults == kPartitioned) return simulatePartitions(options);
+    if (command.faults == kLostTails) return simulatePartitions(options, BrokerLoss::kTails);
+    if (command.faults == kLostCopies)
+        return simulatePartitions(options, BrokerLoss::kTailsAndCopies);
     return command.faults == kLogAlone ? simulateLog(options.seed) : simulate(options);
 }
 
@@ -156,6 +161,9 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kIgnoreQuietInput, kPartitioned},
         {Mutant::kIgnoreFence, kPartitioned},
         {Mutant::kApplyParcelTwice, kPartitioned},
+        {Mutant::kIgnoreLogEnd, kLostTails},
+        {Mutant::kIgnoreParcelGap, kLostTails},
+        {Mutant::kCopyWithoutSync, kLostTails},
         {Mutant::kLoseTombstone, "all,pipelines,spill"}};
     for (const auto& [bug, faults] : kFaults)
         if (bug == planted && command.faults == "all") command.faults = faults;
@@ -239,7 +247,8 @@ std::string summaryJson(const Totals& totals, Nanos real)
 
 Status checkSimulateCommand(const SimulateCommand& command)
 {
-    if (command.faults != kLogAlone && command.faults != kPartitioned)
+    if (command.faults != kLogAlone && command.faults != kPartitioned
+        && command.faults != kLostTails && command.faults != kLostCopies)
         FS_TRY_STATUS(checkFaultSet(command.faults));
     if (command.mutant.empty()) return {};
     if (!kMutantsBuilt)

@@ -38,6 +38,9 @@ enum class Mutant : std::uint8_t {
     kIgnoreQuietInput,          // an input without a backlog does not hold the watermark
     kIgnoreFence,               // a writer of a partition log continues after a successor's claim
     kApplyParcelTwice,          // the rows of a repeated parcel are not dropped
+    kIgnoreLogEnd,              // a worker claims a log that is shorter than it is known to be
+    kIgnoreParcelGap,           // a receiver accepts a parcel whose predecessor is lost
+    kCopyWithoutSync,           // an entry takes effect before its local copy is durable
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
@@ -59,7 +62,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 21> kMutantNames{{
+inline constexpr std::array<MutantName, 24> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -80,6 +83,9 @@ inline constexpr std::array<MutantName, 21> kMutantNames{{
     {Mutant::kIgnoreQuietInput, "ignore-quiet-input"},
     {Mutant::kIgnoreFence, "ignore-fence"},
     {Mutant::kApplyParcelTwice, "apply-parcel-twice"},
+    {Mutant::kIgnoreLogEnd, "ignore-log-end"},
+    {Mutant::kIgnoreParcelGap, "ignore-parcel-gap"},
+    {Mutant::kCopyWithoutSync, "copy-without-sync"},
     {Mutant::kLoseTombstone, "lose-tombstone"},
 }};
 

@@ -95,7 +95,8 @@ enum class EventCode : std::uint8_t {
     kInputLost,
     kRowsLate,
     kValueErrors,
-    kRetractionsUnmatched
+    kRetractionsUnmatched,
+    kBrokerRepaired
 };
 template <>
 inline constexpr std::array kNames<EventCode> = {"unknown",
@@ -184,6 +185,7 @@ inline constexpr std::array kNames<EventCode> = {"unknown",
                                                  "input-lost",
                                                  "rows-late",
                                                  "value-errors",
-                                                 "retractions-unmatched"};
+                                                 "retractions-unmatched",
+                                                 "broker-repaired"};
 
 }  // namespace foreshard

@@ -88,6 +88,7 @@ enum class WireType : std::uint16_t {
     kSegmentMark = 202,    // engine/storage/journal/FORMAT.md
     kCleanSeal = 203,      // engine/storage/journal/FORMAT.md
     kReplicaMark = 210,    // engine/cluster/replica/FORMAT.md
+    kTailRecord = 215,     // engine/cluster/partition/repair/FORMAT.md
     kSegmentSummary = 230,  // engine/storage/correlation/FORMAT.md
 };
 

@@ -24,6 +24,7 @@ FS_MESSAGE(PartitionTable)
     FS_DETAIL(balance, Balance);
     FS_DETAIL(moves, Moves);
     FS_DETAIL(failovers, Failovers);
+    FS_DETAIL(logEnds, LogEnds);
 }
 
 FS_DESCRIBE(WorkerReport)
@@ -38,6 +39,29 @@ FS_DESCRIBE(WorkerReport)
     FS_DETAIL(summary, Summary);
 }
 
+FS_DESCRIBE(ParcelNumber)
+{
+    FS_DETAIL(claim, Claim);
+    FS_DETAIL(count, Count);
+}
+
+FS_DESCRIBE(RepairRequest)
+{
+    FS_DETAIL(partition, Partition);
+    FS_DETAIL(id, Id);
+    FS_DETAIL(objects, Objects);
+    FS_DETAIL(inbox, Inbox);
+    FS_DETAIL(after, After);
+    FS_DETAIL(last, Last);
+}
+
+FS_DESCRIBE(LossReport)
+{
+    FS_DETAIL(logEnds, LogEnds);
+    FS_DETAIL(requests, Requests);
+    FS_DETAIL(repairs, Repairs);
+}
+
 FS_DESCRIBE(AgentReport)
 {
     FS_DETAIL(process, Process);
@@ -47,6 +71,7 @@ FS_DESCRIBE(AgentReport)
     FS_DETAIL(leaving, Leaving);
     FS_DETAIL(ended, Ended);
     FS_DETAIL(workers, Workers);
+    FS_DETAIL(losses, Losses);
 }
 
 FS_DESCRIBE(TableUpdate)
@@ -58,6 +83,7 @@ FS_DESCRIBE(TableUpdate)
     FS_DETAIL(rows, Rows);
     FS_DETAIL(dismissed, Dismissed);
     FS_DETAIL(times, Times);
+    FS_DETAIL(losses, Losses);
 }
 
 FS_DESCRIBE(Relayed)

@@ -1865,6 +1865,7 @@ struct PartitionTable {
   balance @5 :UInt8;
   moves @6 :UInt64;
   failovers @7 :UInt64;
+  logEnds @8 :List(UInt64);
 }
 
 struct WorkerReport {
@@ -1878,6 +1879,26 @@ struct WorkerReport {
   summary @7 :List(ClusterSnapshot);
 }
 
+struct ParcelNumber {
+  claim @0 :UInt64;
+  count @1 :UInt64;
+}
+
+struct RepairRequest {
+  partition @0 :UInt32;
+  id @1 :UInt64;
+  objects @2 :Bool;
+  inbox @3 :Text;
+  after @4 :ParcelNumber;
+  last @5 :ParcelNumber;
+}
+
+struct LossReport {
+  logEnds @0 :List(UInt64);
+  requests @1 :List(RepairRequest);
+  repairs @2 :List(Text);
+}
+
 struct AgentReport {
   process @0 :UInt64;
   seq @1 :UInt64;
@@ -1886,6 +1907,7 @@ struct AgentReport {
   leaving @4 :Bool;
   ended @5 :Bool;
   workers @6 :List(WorkerReport);
+  losses @7 :LossReport;
 }
 
 struct TableUpdate {
@@ -1896,6 +1918,7 @@ struct TableUpdate {
   rows @4 :List(PartitionAssignment);
   dismissed @5 :Bool;
   times @6 :List(TableTime);
+  losses @7 :LossReport;
 }
 
 struct Relayed {

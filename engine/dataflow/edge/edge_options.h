@@ -13,6 +13,8 @@
 
 namespace foreshard {
 
+class ParcelCopy;
+
 class BoxReplica;
 class BrokerLogs;
 struct BrokerBudget;
@@ -65,6 +67,7 @@ struct EdgeOptions {
     // Of a partitioned job.
     PartitionShare partition = {};
     std::shared_ptr<BrokerLogs> logs = {};
+    std::shared_ptr<ParcelCopy> parcelCopy = {};  // see ShuffleLink
     std::shared_ptr<const BrokerBudget> budget = {};  // null: the default
     // The coordinator's last TableUpdate::times. Called on any thread.
     std::function<std::vector<TableTime>()> clusterTimes = [] { return std::vector<TableTime>(); };

@@ -9,16 +9,29 @@ namespace {
 constexpr Nanos kInboxWait = 200ms;      // a stop waits for the running read
 constexpr Nanos kInboxReadEvery = 10ms;  // without a backlog, so that parcels share a batch
 constexpr Nanos kInboxTrimEvery = 5s;
+constexpr Nanos kInboxIdleWait = 1s;
+constexpr Nanos kReportGapAfter = 3s;
+
+std::vector<ParcelReceipt> receiptsOf(const std::vector<SenderProgress>& senders, std::size_t count)
+{
+    std::vector<ParcelReceipt> receipts(std::max(count, senders.size()));
+    std::ranges::transform(senders, receipts.begin(), &SenderProgress::receipt);
+    return receipts;
+}
 
 }  // namespace
 
-Inbox::Inbox(const ShuffleLink& link, InboxPosition from, std::size_t readAheadBytes)
+Inbox::Inbox(const ShuffleLink& link, InboxPosition from, std::size_t readAheadBytes,
+             const std::vector<SenderProgress>& senders)
     : link_(link),
       readAheadBytes_(readAheadBytes),
       released_(from.next),
-      reader_{ParcelAssembler(link.job, from)},
+      reader_{ParcelAssembler(link.job, from),
+              ParcelOrder(receiptsOf(senders, link.partition.count))},
       call_(link, link.partition.index)
 {
+    reader_.hasRows = std::ranges::any_of(
+        senders, [](const SenderProgress& one) { return !one.received.empty(); });
 }
 
 Status Inbox::Reader::open(BrokerLog& log)
@@ -42,26 +55,54 @@ Status Inbox::Reader::maintain(BrokerLog& log, std::uint64_t released)
     FS_TRY(const LogExtent extent, log.extent());
     if (extent.end < assembler.next() || extent.first > assembler.next())
         return Error{Errc::kGap, {}};
+    // A position from before a loss may lie beyond unread parcels.
+    released = std::min(released, order.limit({assembler.next()}).next);
     // The next owner compares the last released message.
     return released > extent.first + 1 ? log.trim(released - 1) : Status{};
 }
 
 Status Inbox::Reader::add(const LogMessage& message)
 {
+    if (message.position != assembler.next()) return {};  // after seek()
     FS_TRY(std::optional<Parcel> parcel, assembler.add(message.bytes));
     if (!parcel) return {};
     const std::uint64_t resumeAt = parcel->after.next;
     pinnedAt = resumeAt < assembler.next() ? std::optional(resumeAt) : std::nullopt;
+    FS_TRY(const bool gapClosed, order.admit(*parcel));
+    if (gapClosed) seek(parcel->after);
     parcels.push_back(std::move(*parcel));
     return {};
 }
 
 Status Inbox::Reader::read(BrokerLog& log, std::size_t bytesMax)
 {
-    FS_TRY(const auto messages, log.read(assembler.next(), bytesMax, kInboxWait));
+    FS_TRY(const auto messages,
+           log.read(assembler.next(), bytesMax, foundNothing ? kInboxIdleWait : kInboxWait));
     foundNothing = messages.empty();
     for (const LogMessage& message : messages)
         FS_TRY_STATUS(add(message));
+    return {};
+}
+
+void Inbox::Reader::seek(InboxPosition position)
+{
+    assembler.seek(position);
+    order.forgetGaps();
+    pinnedAt.reset();
+    foundNothing = false;
+}
+
+Status Inbox::Reader::recover(BrokerLog& log, const Status& status)
+{
+    if (status.ok()) return {};
+    isOpen = false;  // the broker may have restarted
+    if (status.error().code != Errc::kGap && status.error().code != Errc::kNotFound) return status;
+    // Nobody can repeat parcels without stamps.
+    if (hasRows && !order.hasStamps()) return Error{Errc::kGap, {}};
+    FS_TRY_STATUS(log.create());
+    FS_TRY(const LogExtent extent, log.extent());
+    seek({extent.first});
+    isOpen = true;
     return {};
 }
 
@@ -103,11 +144,11 @@ Status Inbox::poll()
     FS_TRY(const bool succeeded, call_.outcome());
     caughtUp_ = succeeded && reader_.foundNothing;
     for (Parcel& parcel : std::exchange(reader_.parcels, {})) {
-        if (parcel.sender >= link_.partition.count) return damagedParcel();
         bytes_ += parcel.payload.size();
         parcels_.push_back(std::move(parcel));
     }
     const Instant now = link_.strand.now();
+    requestMissing(now);
     if (hasBacklog()) readAt_ = now;
     if (bytes_ >= readAheadBytes_) return {};
     if (now < readAt_) {
@@ -123,12 +164,37 @@ Status Inbox::poll()
     }
     call_.start(
         [this, maintains, stuck = isStuck(now), released = released_](BrokerLog& log) -> Status {
-            if (!reader_.isOpen) return reader_.open(log);
-            if (maintains) FS_TRY_STATUS(reader_.maintain(log, released));
-            if (stuck) FS_TRY_STATUS(Reader::unpin(log, link_));
-            return reader_.read(log, readAheadBytes_ / 2 + 1);
+            const Status status = work(log, maintains, stuck, released);
+            return link_.copy ? reader_.recover(log, status) : status;
         });
     return {};
+}
+
+Status Inbox::work(BrokerLog& log, bool maintains, bool stuck, std::uint64_t released)
+{
+    if (!reader_.isOpen) return reader_.open(log);
+    if (maintains) FS_TRY_STATUS(reader_.maintain(log, released));
+    if (stuck) FS_TRY_STATUS(Reader::unpin(log, link_));
+    return reader_.read(log, readAheadBytes_ / 2 + 1);
+}
+
+void Inbox::requestMissing(Instant now)
+{
+    const std::string name = link_.inboxName(link_.partition.index);
+    std::vector<RepairRequest> missing = reader_.order.missing(name);
+    caughtUp_ = caughtUp_ && missing.empty();
+    if (missing == missing_) return;
+    missing_ = std::move(missing);
+    missingSince_ = now;
+    if (link_.copy) link_.copy->request(name, missing_);
+}
+
+std::string Inbox::problem() const
+{
+    if (missing_.empty() || link_.strand.now() - missingSince_ < kReportGapAfter)
+        return call_.problem();
+    return "rows from partition " + std::to_string(missing_.front().partition) + " are missing in " + missing_.front().inbox
+           + ": the broker has lost acknowledged messages: start every machine that ran that partition recently, so that its local copy repairs the stream, or restore the broker's data";
 }
 
 Parcel Inbox::take()
@@ -138,7 +204,10 @@ Parcel Inbox::take()
     parcels_.pop_front();
     FS_CHECK(bytes_ >= parcel.payload.size());
     bytes_ -= parcel.payload.size();
-    takenBytes_ += parcel.payload.size();
+    takenBytes_ += parcel.sentBytes;
+    // Positions fall after a loss.
+    for (; !steps_.empty() && steps_.back().next > parcel.after.next; steps_.pop_back())
+        takenBytes_ += steps_.back().bytes;
     if (takenBytes_ >= InboxShare::stepOf(link_.shareBytes()))
         steps_.push_back({parcel.after.next, std::exchange(takenBytes_, 0)});
     return parcel;

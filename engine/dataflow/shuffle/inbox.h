@@ -1,8 +1,9 @@
 #pragma once
-// Inbox reads the parcels for this partition ahead, in order, and trims the log. Parcels may
-// repeat.
-#include "engine/dataflow/shuffle/parcel.h"
+// Inbox reads the parcels for this partition ahead, in order, and trims the log. Parcels
+// without stamps may repeat. Lost parcels with stamps are requested again.
+#include "engine/dataflow/shuffle/parcel_order.h"
 #include "engine/dataflow/shuffle/shuffle_link.h"
+#include "engine/dataflow/shuffle/shuffle_progress.h"
 
 #include <deque>
 
@@ -10,7 +11,8 @@ namespace foreshard {
 
 class Inbox {
 public:
-    Inbox(const ShuffleLink& link, InboxPosition from, std::size_t readAheadBytes);
+    Inbox(const ShuffleLink& link, InboxPosition from, std::size_t readAheadBytes,
+          const std::vector<SenderProgress>& senders = {});
 
     Status poll();
     bool isEmpty() const { return parcels_.empty(); }
@@ -22,11 +24,11 @@ public:
     // So much lies before `position` that it is worth a batch of its own.
     bool needsRelease(InboxPosition position) const
     {
-        return position.next > released_ + (steps_.empty() ? 1024 : 0);
+        return position.next < released_ || position.next > released_ + (steps_.empty() ? 1024 : 0);
     }
     // The last read found nothing, and all parcels were taken.
     bool isCaughtUp() const { return caughtUp_ && isEmpty(); }
-    const std::string& problem() const { return call_.problem(); }
+    std::string problem() const;
 
 private:
     // Belongs to the running call.
@@ -35,9 +37,14 @@ private:
         Status maintain(BrokerLog& log, std::uint64_t released);
         Status read(BrokerLog& log, std::size_t bytesMax);
         Status add(const LogMessage& message);
+        // Starts at the first message if `status` shows that the inbox has lost the position.
+        Status recover(BrokerLog& log, const Status& status);
+        void seek(InboxPosition position);
         static Status unpin(BrokerLog& log, const ShuffleLink& link);
 
         ParcelAssembler assembler;
+        ParcelOrder order;
+        bool hasRows = false;  // from before this start
         bool isOpen = false;
         bool foundNothing = false;
         std::vector<Parcel> parcels = {};
@@ -52,6 +59,8 @@ private:
 
     bool isTrimDue(Instant now) const;
     bool isStuck(Instant now);
+    Status work(BrokerLog& log, bool maintains, bool stuck, std::uint64_t released);
+    void requestMissing(Instant now);
 
     ShuffleLink link_;
     std::size_t readAheadBytes_;
@@ -66,6 +75,8 @@ private:
     bool wakePosted_ = false;
     Instant readAt_;
     Instant maintainAt_;
+    std::vector<RepairRequest> missing_;
+    Instant missingSince_;
     Reader reader_;
     InboxCall call_;
 };

@@ -2,11 +2,14 @@
 
 namespace foreshard {
 
-Outbox::Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew) : link_(link)
+Outbox::Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew,
+               const ShuffleProgress& logged)
+    : link_(link)
 {
     for (std::size_t i = 0; i < link.partition.count; ++i) {
         Destination& to = destinations_.emplace_back(link, i);
-        to.label = {link.job, link.partition.index, writer};
+        to.label = {link.job, link.partition.index, writer, 0, link.copy != nullptr};
+        if (i < logged.senders.size()) to.sent = logged.senders[i].sent;
         to.creates = isNew;
     }
 }
@@ -32,6 +35,7 @@ Result<std::vector<Bytes>> Outbox::Destination::prepare(BrokerLog& log)
     creates = false;
     ++label.attempt;
     std::vector<Bytes> messages = encodeParcel(label, payload);
+    if (std::exchange(needsCopy, false)) copy->keep(name, sending, messages);
     storedBytes = 0;
     for (const Bytes& message : messages)
         storedBytes += message.size();
@@ -41,12 +45,43 @@ Result<std::vector<Bytes>> Outbox::Destination::prepare(BrokerLog& log)
 void Outbox::send(std::vector<Bytes> payloads)
 {
     FS_CHECK(isIdle() && payloads.size() == destinations_.size());
+    const Instant now = link_.strand.now();
     for (std::size_t i = 0; i < payloads.size(); ++i) {
-        if (payloads[i].empty()) continue;
+        Destination& to = destinations_[i];
+        if (payloads[i].empty() && now < to.probeAt) continue;
         ++unstored_;
-        destinations_[i].payload = std::move(payloads[i]);
-        destinations_[i].start();
+        to.payload = std::move(payloads[i]);
+        if (to.copy) to.stamp(now);
+        to.start();
     }
+}
+
+void Outbox::Destination::stamp(Instant now)
+{
+    constexpr Nanos kFirstProbe = 2s;
+    constexpr Nanos kProbePauseMax = 60s;
+    const bool isFirst = probePause == 0ns;
+    needsCopy = !payload.empty();
+    ParcelStamp made = copy->stamp(isFirst);
+    made.receipt.number.count = (isFirst ? 0 : sent.count) + (needsCopy ? 1 : 0);
+    made.previous = sent;
+    made.appendTo(payload);
+    sending = made.receipt.number;
+    probePause = needsCopy ? kFirstProbe : std::min(3 * probePause, kProbePauseMax);
+    probeAt = now + probePause;
+}
+
+bool Outbox::isProbeDue() const
+{
+    return std::ranges::any_of(destinations_, [now = link_.strand.now()](const Destination& to) {
+        return now >= to.probeAt;
+    });
+}
+
+void Outbox::addSent(ShuffleProgress& progress) const
+{
+    for (std::size_t i = 0; i < destinations_.size(); ++i)
+        progress.senders.at(i).sent = destinations_[i].sent;
 }
 
 void Outbox::Destination::measure()
@@ -104,6 +139,7 @@ Status Outbox::poll()
             continue;
         }
         if (!stored) {
+            to.creates = to.creates || to.copy;  // the inbox may have been deleted
             to.start();
             continue;
         }
@@ -112,7 +148,8 @@ Status Outbox::poll()
         // The receiver counts payloads, and must not count less than the sender.
         to.share.add(to.lastPosition, std::min<std::uint64_t>(to.storedBytes, to.payload.size()),
                      InboxShare::stepOf(link_.shareBytes()));
-        bytesSent_ += std::exchange(to.storedBytes, 0);
+        if (!to.copy || to.sending != to.sent) bytesSent_ += to.storedBytes;
+        to.sent = to.sending;
         to.payload.clear();
     }
     if (isIdle()) endRound();

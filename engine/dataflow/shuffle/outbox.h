@@ -4,6 +4,7 @@
 #include "engine/dataflow/shuffle/inbox_share.h"
 #include "engine/dataflow/shuffle/parcel.h"
 #include "engine/dataflow/shuffle/shuffle_link.h"
+#include "engine/dataflow/shuffle/shuffle_progress.h"
 
 #include <deque>
 
@@ -16,11 +17,17 @@ public:
     static constexpr Nanos kMarkEvery = 100ms;
 
     // `isNew`: no rows were ever sent, so a missing inbox is created instead of being an error.
-    Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew);
+    Outbox(const ShuffleLink& link, std::uint64_t writer, bool isNew,
+           const ShuffleProgress& logged = {});
 
     // One payload for each partition; an empty one is not sent. REQUIRES: isIdle().
     void send(std::vector<Bytes> payloads);
     Status poll();
+    // send() adds a probe for each inbox that has had no parcel for a while. From a probe, a
+    // receiver learns that the newest parcels are lost.
+    bool isProbeDue() const;
+    // Notes the newest parcel that each inbox has stored.
+    void addSent(ShuffleProgress& progress) const;
     bool isIdle() const { return unstored_ == 0; }
     // This sender has used up its share of an inbox, and may send marks but no rows. poll() then
     // runs rounds of its own that ask how far the receiver has trimmed.
@@ -30,9 +37,13 @@ public:
 
 private:
     struct Destination {
-        Destination(const ShuffleLink& link, std::size_t partition) : call(link, partition) {}
+        Destination(const ShuffleLink& link, std::size_t partition)
+            : copy(link.copy), name(link.inboxName(partition)), call(link, partition)
+        {
+        }
         void start();
         void measure();
+        void stamp(Instant now);
         Result<std::vector<Bytes>> prepare(BrokerLog& log);
 
         ParcelLabel label;
@@ -42,6 +53,13 @@ private:
         bool measures = false;
         std::uint64_t lastPosition = 0;
         InboxShare share;
+        std::shared_ptr<ParcelCopy> copy;
+        std::string name;
+        ParcelNumber sent;
+        ParcelNumber sending;  // the same for a probe
+        bool needsCopy = false;
+        Nanos probePause{0};  // 0: this writer has sent nothing
+        Instant probeAt = Instant::max();
         InboxCall call;
     };
 

@@ -9,6 +9,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kParcelVersion = 1;
+constexpr std::uint32_t kStampedVersion = 2;
 constexpr std::size_t kParcelCrcBytes = sizeof(std::uint32_t);
 // Leaves room for the header and for bytes that do not compress.
 constexpr std::size_t kPartBytesMax = BrokerLog::kMessageBytesMax - 2048;
@@ -30,7 +31,8 @@ Error damagedParcel()
 {
     return {Errc::kCorrupt,
             "a shuffle message is invalid: the broker's data is damaged, or another program has "
-            "written to the stream: restore the stream, or create a new cluster"};
+            "written to the stream: restore the stream, or delete it, so that the senders repeat "
+            "its messages from their local copies"};
 }
 
 std::vector<Bytes> encodeParcel(const ParcelLabel& label, BytesView payload)
@@ -39,7 +41,8 @@ std::vector<Bytes> encodeParcel(const ParcelLabel& label, BytesView payload)
     for (std::size_t i = 0; i < messages.size(); ++i) {
         const BytesView part = payload.substr(i * kPartBytesMax, kPartBytesMax);
         Bytes& out = messages[i];
-        for (const std::uint32_t number : {0U, kParcelVersion, label.sender})
+        for (const std::uint32_t number :
+             {0U, label.isStamped ? kStampedVersion : kParcelVersion, label.sender})
             appendNumber(out, number);
         for (const std::uint64_t number : {label.job, label.writer, label.attempt})
             appendNumber(out, number);
@@ -55,6 +58,17 @@ std::vector<Bytes> encodeParcel(const ParcelLabel& label, BytesView payload)
         storeNumber(out.data(), crc32c(BytesView(out).substr(kParcelCrcBytes)));
     }
     return messages;
+}
+
+Result<Bytes> relabelParcel(BytesView message, std::uint64_t writer, std::uint64_t attempt)
+{
+    constexpr std::size_t kWriterAt = 20;
+    if (message.size() < kWriterAt + sizeof writer + sizeof attempt) return damagedParcel();
+    Bytes out(message);
+    storeNumber(out.data() + kWriterAt, writer);
+    storeNumber(out.data() + kWriterAt + sizeof writer, attempt);
+    storeNumber(out.data(), crc32c(BytesView(out).substr(kParcelCrcBytes)));
+    return out;
 }
 
 bool ParcelAssembler::follows(BytesView message) const
@@ -75,7 +89,8 @@ Result<std::optional<Parcel>> ParcelAssembler::add(BytesView message)
     NumberReader in(message);
     const auto crc = in.take<std::uint32_t>();
     if (in.rest().empty() || crc != crc32c(in.rest())) return damagedParcel();
-    if (in.take<std::uint32_t>() != kParcelVersion)
+    const auto version = in.take<std::uint32_t>();
+    if (version != kParcelVersion && version != kStampedVersion)
         return Error{Errc::kUnsupported,
                      "a shuffle message has an unknown format: a newer Foreshard wrote it: upgrade "
                      "this machine"};
@@ -106,6 +121,9 @@ Result<std::optional<Parcel>> ParcelAssembler::add(BytesView message)
     if (++parcel.received < parcel.messages) return whole;
     Bytes payload = std::move(incomplete_.extract(found).mapped().payload);
     whole = Parcel{sender, std::move(payload), before, resumePosition()};
+    whole->sentBytes = whole->payload.size();
+    if (version == kStampedVersion && !whole->stamp.takeFrom(whole->payload))
+        return damagedParcel();
     return whole;
 }
 

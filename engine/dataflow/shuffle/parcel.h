@@ -2,6 +2,7 @@
 // A parcel is what one partition sends to another in one append. It may take several messages, and
 // is received whole or not at all. FORMAT.md gives the bytes. Pure.
 #include "engine/common/env/broker_log.h"
+#include "engine/dataflow/shuffle/parcel_stamp.h"
 
 #include <map>
 
@@ -12,6 +13,7 @@ struct ParcelLabel {
     std::uint32_t sender = 0;
     std::uint64_t writer = 0;   // random for each start of the sender
     std::uint64_t attempt = 0;  // rises with each append of the writer
+    bool isStamped = false;     // the payload ends with a ParcelStamp
 };
 
 // Where a reader resumes.
@@ -23,12 +25,18 @@ struct InboxPosition {
 
 struct Parcel {
     std::uint32_t sender = 0;
-    Bytes payload;
+    Bytes payload;         // empty: the parcel only advances the position
     InboxPosition before;  // a reader that resumes here gets this parcel and all later ones
     InboxPosition after;   // here, all later ones, and possibly some earlier ones again
+    std::size_t sentBytes = 0;
+    ParcelStamp stamp = {};            // all zero if the sender writes none
+    ParcelReceipt receiptBefore = {};  // to store with `before` and `after`
+    ParcelReceipt receiptAfter = {};
 };
 
 std::vector<Bytes> encodeParcel(const ParcelLabel& label, BytesView payload);
+// The same message from another writer. kCorrupt.
+Result<Bytes> relabelParcel(BytesView message, std::uint64_t writer, std::uint64_t attempt);
 // A parcel whose messages lie further apart is dropped by the reader and repeated by the writer.
 // Otherwise a writer that died in an append would keep the inbox from being trimmed.
 constexpr std::uint64_t parcelSpanMax(std::uint64_t messages) { return 512 * messages; }
@@ -41,6 +49,7 @@ public:
     // Takes the inbox's next message. kCorrupt; kUnsupported for another version or job.
     Result<std::optional<Parcel>> add(BytesView message);
     std::uint64_t next() const { return at_.next; }
+    void seek(InboxPosition position) { *this = {job_, position}; }
     // Whether this is the message before next().
     bool follows(BytesView message) const;
 

@@ -52,12 +52,11 @@ Result<bool> InboxCall::outcome()
     }
     const Error error = status_.error().during(task_);
     if (error.code == Errc::kCorrupt || error.code == Errc::kUnsupported) return error;
-    if (error.code == Errc::kNotFound || error.code == Errc::kGap)
+    if ((error.code == Errc::kNotFound && !link_.copy) || error.code == Errc::kGap)
         return Error{Errc::kGap,
                      task_
                          + ": rows are missing: the stream was deleted, purged or shortened by a "
-                           "retention limit: restore the stream, or create a new cluster that "
-                           "reads the source again"};
+                           "retention limit before the cluster kept local copies: restore the stream"};
     const Instant now = link_.strand.now();
     if (!failingSince_) failingSince_ = now;
     if (now - *failingSince_ >= kReportAfter) problem_ = error.message;

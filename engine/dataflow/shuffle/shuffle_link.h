@@ -4,6 +4,7 @@
 #include "engine/common/base/partition_share.h"
 #include "engine/common/env/broker_budget.h"
 #include "engine/common/env/broker_log.h"
+#include "engine/dataflow/shuffle/parcel_stamp.h"
 
 #include <atomic>
 #include <optional>
@@ -18,6 +19,7 @@ struct ShuffleLink {
     std::uint64_t job = 0;      // see ParcelLabel
     Strand::Task wake = [] {};  // runs on the strand when poll() has work
     std::shared_ptr<const BrokerBudget> budget = {};  // null: the default
+    std::shared_ptr<ParcelCopy> copy = {};  // null: parcels have no stamps, and a loss is final
 
     // What one sender may have in one inbox.
     std::uint64_t shareBytes() const

@@ -5,6 +5,11 @@
 #include <algorithm>
 
 namespace foreshard {
+namespace {
+
+constexpr std::uint64_t kHasStamps = 1U << 13U;  // added to the number of senders
+
+}  // namespace
 
 void SenderMark::raise(const SenderMark& other)
 {
@@ -56,8 +61,12 @@ std::uint32_t ShuffleProgress::slowest() const
 
 void ShuffleProgress::write(Bytes& out) const
 {
+    const bool hasStamps = std::ranges::any_of(senders, [](const SenderProgress& one) {
+        return one.receipt.number.claim != 0 || one.sent.claim != 0;
+    });
     appendNumber(out, inbox.previousCrc);
-    for (const std::uint64_t number : {inbox.next, rowsReceived, rowsSent, senders.size()})
+    for (const std::uint64_t number :
+         {inbox.next, rowsReceived, rowsSent, senders.size() + (hasStamps ? kHasStamps : 0)})
         appendVarint(out, number);
     for (const SenderProgress& sender : senders) {
         sender.mark.write(out);
@@ -66,6 +75,9 @@ void ShuffleProgress::write(Bytes& out) const
             appendVarint(out, of);
             appendVarint(out, newest);
         }
+        if (!hasStamps) continue;
+        sender.receipt.write(out);
+        appendParcelNumber(out, sender.sent);
     }
 }
 
@@ -75,13 +87,17 @@ ShuffleProgress ShuffleProgress::read(NumberReader& in)
     progress.inbox.previousCrc = in.take<std::uint32_t>();
     for (std::uint64_t* number : {&progress.inbox.next, &progress.rowsReceived, &progress.rowsSent})
         *number = takeVarint(in);
-    for (std::uint64_t count = takeVarint(in); count > 0 && in.ok(); --count) {
+    const std::uint64_t head = takeVarint(in);
+    for (std::uint64_t count = head & ~kHasStamps; count > 0 && in.ok(); --count) {
         SenderProgress& sender = progress.senders.emplace_back();
         sender.mark = SenderMark::read(in);
         for (std::uint64_t left = takeVarint(in); left > 0 && in.ok(); --left) {
             const std::uint64_t of = takeVarint(in);
             sender.received[of] = takeVarint(in);
         }
+        if ((head & kHasStamps) == 0) continue;
+        sender.receipt = ParcelReceipt::read(in);
+        sender.sent = takeParcelNumber(in);
     }
     return progress;
 }

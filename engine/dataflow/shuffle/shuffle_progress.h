@@ -27,6 +27,8 @@ struct SenderProgress {
     // The newest output that was received of each shard. In a job made of flags: the newest round
     // of the sender's newest generation.
     std::map<std::uint64_t, std::uint64_t> received;
+    ParcelReceipt receipt = {};
+    ParcelNumber sent = {};  // the other direction: the newest parcel to that partition
 };
 
 struct ShuffleProgress {

@@ -16,6 +16,9 @@ struct ClusterContext {
     Roster roster = {};
     SimBroker broker{world, ~world.seed()};
     SharedSink sink{job.sinkRows};
+    bool losesTails = false;     // the broker may
+    bool losesCopies = false;    // then the job may stop, with an error that names the loss
+    std::string namedLoss = {};  // the last such error
     Violations violations = {};
     std::map<std::string, std::uint64_t> counts = {};  // of what has happened
     std::map<std::uint32_t, Epoch> newestEpochs = {};  // with which each partition was started

@@ -30,7 +30,7 @@ constexpr std::array kClusterFaultNames = {
 
 class PartitionRun {
 public:
-    explicit PartitionRun(const SimulationOptions& options)
+    PartitionRun(const SimulationOptions& options, BrokerLoss loss)
         : random_(options.seed ^ 0x7061727473ULL),
           length_(options.length > 0s ? options.length : 5s),
           changesLeader_(random_.chance(150)),
@@ -42,6 +42,8 @@ public:
                    std::vector(partitions_, drawEngine()), options.onLine},
           cluster_(context_, machines_, below(2))
     {
+        context_.losesTails = loss != BrokerLoss::kNone;
+        context_.losesCopies = loss == BrokerLoss::kTailsAndCopies;
         const std::size_t outputBytes = 50 + below(500);
         if (!context_.job.schema.keyField.empty() || random_.chance(800)) return;
         for (ClusterShape& shape : context_.shapes)
@@ -54,9 +56,10 @@ public:
             world_.runFor(1s);
         else if (cluster_.await("progress", [this] { return cluster_.checkRunning(); }))
             cluster_.changeLeader(random_.chance(700));
-        runFaults();
+        context_.losesTails ? loseTails() : runFaults();
         for (const auto& [input, messages] : context_.job.topics)
             if (!context_.violations.any()) world_.runUntil(messages.back().at);
+        if (context_.losesCopies && hasStopped()) return report();
         cluster_.await("progress", [this] { return cluster_.checkCaughtUp(); });
         cluster_.await("results", [this] { return cluster_.checkResults(); });
         // A duplicate may still be on its way.
@@ -128,6 +131,64 @@ private:
         world_.note("the faults end");
         world_.network().setFaults({});
         context_.broker.setFaults({});
+    }
+
+    // Whether the job keeps naming a loss.
+    bool hasStopped()
+    {
+        world_.runFor(20s);
+        context_.namedLoss.clear();
+        for (int step = 0; step < 100 && context_.namedLoss.empty(); ++step)
+            world_.runFor(100ms);
+        if (context_.namedLoss.empty()) return false;
+        world_.note("the job has stopped: " + context_.namedLoss);
+        ++context_.counts["stopped_by_loss"];
+        return true;
+    }
+
+    void loseTails()
+    {
+        BrokerFaults broker;
+        if (random_.chance(500)) broker.delayMax = 1ms * (1 + below(30));
+        if (random_.chance(300)) broker.failPerMille = broker.shortReadPerMille = below(30);
+        broker.lateMax = 100ms;
+        context_.broker.setFaults(broker);
+        for (std::uint32_t left = 1 + below(3); left > 0 && !context_.violations.any(); --left) {
+            world_.runFor(1ms * below(2000));
+            constexpr std::array kBefore = {ClusterFault::kMovePartition, ClusterFault::kKillWorker,
+                                            ClusterFault::kReshard};
+            for (const ClusterFault fault : kBefore)
+                if (random_.chance(400)) inject(fault, cluster_.leader(), below(partitions_), 0s);
+            world_.runFor(1ms * below(1500));
+            cutPower();
+        }
+        context_.broker.setFaults({});
+        context_.counts["messages_lost"] = context_.broker.counts().lostMessages;
+        context_.counts["objects_lost"] = context_.broker.counts().lostObjects;
+    }
+
+    // Of the broker, and sometimes of all machines.
+    void cutPower()
+    {
+        const bool ofMachines = context_.losesCopies || random_.chance(500);
+        const Nanos outage = random_.chance(300) ? 0ms : 1ms * below(1000);
+        world_.note(ofMachines ? "fault: all lose power" : "fault: the broker loses power");
+        ++context_.counts[ofMachines ? "power_cuts" : "broker_restarts"];
+        context_.broker.loseTails(random_.chance(500) ? 1000 : 400, 100ms * (1U << below(7)));
+        if (random_.chance(150)) {
+            const std::string kind = std::array{"p-", "s-0-", "s-1-"}.at(below(3));
+            const std::string name = kind + std::to_string(below(partitions_));
+            world_.note("fault: " + name + " is deleted");
+            context_.broker.removeLog(name);
+        }
+        if (context_.losesCopies) cluster_.machines()[below(machines_)].loseDisk();
+        for (std::uint32_t i = 0; i < machines_; ++i) {
+            context_.broker.cutOff(i, outage);
+            if (!ofMachines) continue;
+            SimMachine& machine = cluster_.machines()[i];
+            machine.kill(Ending::kPowerCut);
+            world_.at(world_.now() + 1ms * below(1000), [&machine] { machine.start(); });
+        }
     }
 
     void inject(ClusterFault fault, std::uint32_t index, std::uint32_t partition, Nanos span)
@@ -226,9 +287,9 @@ private:
 
 }  // namespace
 
-SimulationReport simulatePartitions(const SimulationOptions& options)
+SimulationReport simulatePartitions(const SimulationOptions& options, BrokerLoss loss)
 {
-    return PartitionRun(options).run();
+    return PartitionRun(options, loss).run();
 }
 
 }  // namespace foreshard::sim

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/cluster/partition/repair/repair_driver.h"
 #include "engine/common/wire/codec.h"
 #include "engine/storage/control_log/control_member.h"
 
@@ -19,7 +20,10 @@ public:
           id_(world_.startProcess(self_.name, {&host.logDisk_, &world_.sites().addNetwork()})),
           local_(world_.env(world_.strand(id_, "machine"))),
           env_{local_.strand, local_.disk, *this, local_.random},
-          machine_(env_, options(), *this)
+          machine_(env_, options(), *this),
+          repairId_(world_.startProcess(self_.name + " repair", {host.dataDisk_})),
+          repairs_(env_.strand, world_.env(world_.strand(repairId_, "repair")),
+                   machine_.agent().losses(), repairOptions())
     {
         env_.strand.post([this] {
             if (const Status status = boot(); !status.ok()) fail(status.error());
@@ -45,8 +49,10 @@ public:
         FS_CHECK(!worker);
         worker = std::make_unique<SimWorker>(
             cluster_, SimWorker::Options{partition, epoch, host_.index_, *host_.dataDisk_,
-                                         env_.strand, machine_.agent(),
-                                         [this, partition] { host_.workers_.erase(partition); }});
+                                         env_.strand, machine_.agent(), [this, partition] {
+                                             host_.workers_.erase(partition);
+                                             repairs_.workerEnded(partition);
+                                         }});
     }
     void stop(std::uint32_t partition) override { host_.workers_.at(partition)->stop(); }
     void kill(std::uint32_t partition) override { host_.workers_.at(partition)->exit("killed"); }
@@ -73,8 +79,23 @@ private:
         return made;
     }
 
+    RepairDriver::Options repairOptions()
+    {
+        RepairDriver::Options made;
+        made.partitions = cluster_.roster.partitions;
+        made.endsFile = "log.ends";
+        made.folderOf = [this](std::uint32_t id) { return self_.name + "/p" + std::to_string(id); };
+        made.openLogs = [logs = cluster_.broker.logs(repairId_, host_.index_)] { return logs; };
+        made.openRepository = [this](std::uint32_t id) {
+            return cluster_.broker.repository(id, repairId_, host_.index_);
+        };
+        made.log = options().log;
+        return made;
+    }
+
     Status boot()
     {
+        repairs_.start();
         FS_TRY_STATUS(machine_.start());
         FS_TRY_STATUS(open(kOperator, env_.strand, [this](const auto&, const SharedBytes& bytes) {
             const Result<Message> message = decode(bytes);
@@ -122,6 +143,8 @@ private:
     Env local_;
     Env env_;
     PartitionMachine machine_;
+    ProcessId repairId_;  // a simulated process has one disk
+    RepairDriver repairs_;
     std::unique_ptr<ControlMember> member_;
     bool leads_ = false;
     bool stopping_ = false;
@@ -147,6 +170,7 @@ void SimMachine::kill(Ending ending)
 {
     if (!process_) return;
     cluster_.world.crash(process_->id_, ending);
+    cluster_.world.crash(process_->repairId_, Ending::kKilled);
     workers_.clear();
     dataDisk_->processGone(process_->id_, ending);
     process_.reset();

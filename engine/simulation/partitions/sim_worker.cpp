@@ -3,6 +3,7 @@
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/cluster/partition/repair/copied_repository.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/forwarding_disk.h"
 #include "engine/common/wire/codec.h"
@@ -47,7 +48,10 @@ SimWorker::SimWorker(ClusterContext& cluster, Options options)
       doors_(topicDoors(
           {cluster.world, cluster.job.topics, isReachable_, cluster.counts["cuts_read_again"]})),
       plain_(cluster.world.env(cluster.world.strand(process_, "worker"))),
-      disk_(std::make_unique<WorkerDisk>(plain_.disk, *repository_)),
+      copied_(std::make_unique<CopiedRepository>(
+          *repository_, plain_.disk, plain_.strand,
+          CopiedRepository::Options{directory_, options_.partition, plain_.random.next()})),
+      disk_(std::make_unique<WorkerDisk>(plain_.disk, *copied_)),
       control_{cluster.world.strand(process_, "control"), *disk_, plain_.network, plain_.random}
 {
     ++cluster.counts["workers_started"];
@@ -89,10 +93,13 @@ Status SimWorker::openLog()
 void SimWorker::restore()
 {
     Status status = log_ ? Status{} : openLog();
-    if (status.ok()) status = log_->restore();
-    if (!status.ok() && status.error().code == Errc::kUnavailable) {
+    if (status.ok()) status = log_->restore(options_.agent.losses().logEnd(options_.partition));
+    const bool isLost =
+        !status.ok() && cluster_.losesTails && status.error().reason == ErrorReason::kBrokerLoss;
+    if (isLost) cluster_.namedLoss = status.error().message;
+    if (isLost || (!status.ok() && status.error().code == Errc::kUnavailable)) {
         problem_ = status.error().message;
-        return plain_.strand.postAfter(50ms, [this] { restore(); });
+        return plain_.strand.postAfter(isLost ? 300ms : 50ms, [this] { restore(); });
     }
     if (status.ok()) status = startEngine();
     if (!status.ok()) fail(status.error());
@@ -102,6 +109,7 @@ Status SimWorker::startEngine()
 {
     const auto failed = [this](const Error& error) { fail(error); };
     FS_TRY_STATUS(log_->start(control_, failed));
+    FS_TRY_STATUS(copied_->start(log_->member().state().checkpoints.all()));
     SinkDriver::Options sink;
     sink.open = [this](Env& env, SinkTarget::Events events) {
         return cluster_.sink.open(options_.partition, env.strand, std::move(events), isReachable_);
@@ -114,9 +122,7 @@ Status SimWorker::startEngine()
     engine.shape = cluster_.shapes[options_.partition];
     engine.schema = cluster_.job.schema;
     engine.seed = plain_.random.next();
-    engine.doors.disk = [this](Disk& disk) {
-        return std::make_unique<WorkerDisk>(disk, *repository_);
-    };
+    engine.doors.disk = [this](Disk& disk) { return std::make_unique<WorkerDisk>(disk, *copied_); };
     engine.host = {process_, &control_, &log_->member(),
                    [](Env&, const auto& work) { return work(); }};
     engine.replay = doors_;
@@ -127,6 +133,9 @@ Status SimWorker::startEngine()
         options.edge.partition = doors_->partition;
         options.edge.clusterTimes = [this] { return times_; };
         options.edge.logs = logs_;
+        options.edge.parcelCopy = log_->parcelCopy();
+        if (cluster_.losesCopies)
+            options.edge.opened = [this](const BoxEnds& ends) { return sink_->checkAgainst(ends); };
         // Small enough for senders to reach.
         const auto budget = std::make_shared<BrokerBudget>();
         budget->inboxBytes = 32U << 10U;
@@ -145,7 +154,11 @@ void SimWorker::report()
     ClusterSnapshot made =
         engine_ ? summarizeWorker(engine_->snapshot()) : startingSummary(problem_);
     control_.strand.postAfter(nextSummaryIn(made), [this] { report(); });
-    options_.parent.post([this, summary = std::move(made)]() mutable {
+    LossReport losses = log_ ? log_->losses() : LossReport{};
+    if (engine_ && !losses.requests.empty()) cluster_.namedLoss = made.source.problem;
+    copied_->addRequest(losses);
+    options_.parent.post([this, losses, summary = std::move(made)]() mutable {
+        options_.agent.losses().takeFromWorker(options_.partition, losses);
         options_.agent.workerReported(options_.partition, std::move(summary));
     });
 }
@@ -164,7 +177,11 @@ void SimWorker::fail(const Error& error)
     // The late claim of an earlier worker of the same epoch also fences.
     const bool fenced = error.reason == ErrorReason::kFenced;
     if (fenced) ++cluster_.counts["workers_fenced"];
-    if (!fenced && !isZombie() && error.code != Errc::kNoSpace && error.code != Errc::kUnavailable)
+    const bool isLoss = (cluster_.losesTails && error.reason == ErrorReason::kBrokerLoss)
+                        || (cluster_.losesCopies && error.reason == ErrorReason::kNeedsResink);
+    if (isLoss) cluster_.namedLoss = error.message;
+    if (!fenced && !isLoss && !isZombie() && error.code != Errc::kNoSpace
+        && error.code != Errc::kUnavailable)
         cluster_.violations.report("worker", directory_ + " has failed: " + error.message);
     exit(error.message, Epoch{fenced ? log_->fencedBy() : 0});
 }
@@ -197,6 +214,7 @@ void SimWorker::observe(const std::string& from, const std::string& to, BytesVie
         cluster_.explain(stamp(cluster_.world.now()) + directory_ + ' ' + from + " -> " + to + ' '
                          + describeSealed(message));
     const auto compare = [this](bool output, ShardId shard, FrameNo n, std::uint64_t digest) {
+        if (cluster_.losesCopies) return;  // a lost frame may have had no effect yet
         if (cluster_.digests.try_emplace({options_.partition, output, shard, n}, digest)
                 .first->second
             == digest)

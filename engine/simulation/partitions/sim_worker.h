@@ -6,6 +6,7 @@
 
 namespace foreshard {
 class Agent;
+class CopiedRepository;
 class PartitionLog;
 class SinkDriver;
 }  // namespace foreshard
@@ -62,6 +63,7 @@ private:
     std::function<bool()> isReachable_;  // the broker
     std::shared_ptr<SourceDoors> doors_;
     Env plain_;
+    std::unique_ptr<CopiedRepository> copied_;
     std::unique_ptr<Disk> disk_;  // has the repository
     Env control_;
     std::string problem_;  // of the restore

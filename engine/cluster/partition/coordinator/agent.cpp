@@ -75,6 +75,7 @@ void Agent::adopt(const TableUpdate& update)
     if (update.process != header_.process || update.term < header_.term) return;
     coordinatorHeard_ = env_.strand.now();
     takeTimes(update.times);
+    losses_.take(update.losses);
     const bool newTerm = update.term > header_.term;
     const LogIndex has = newTerm ? 0 : header_.version;
     if (update.base <= has && (newTerm || update.version > has)) {
@@ -149,6 +150,7 @@ void Agent::report()
 {
     ++header_.seq;
     AgentReport next = header_;
+    next.losses = losses_.report(env_.strand.now());
     for (auto& [id, worker] : workers_) {
         WorkerReport& one = next.workers.emplace_back(worker.report);
         if (std::exchange(worker.unsent, false)) one.summary = worker.summary;

@@ -2,6 +2,7 @@
 // Agent starts and stops one machine's workers according to the last partition table it received,
 // restarts workers that exit, and reports to the coordinator. The agent needs no leader to keep its
 // workers running. Lives on the machine's strand.
+#include "engine/cluster/partition/coordinator/loss_board.h"
 #include "engine/cluster/partition/coordinator/partition_workers.h"
 #include "engine/common/base/log.h"
 #include "engine/common/env/env.h"
@@ -36,6 +37,7 @@ public:
 
     // Why the machine does not serve its partitions yet, or any more; empty if it does.
     std::string whyNotReady() const;
+    LossBoard& losses() { return losses_; }
 
     // For new settings.
     void restartWorkers();
@@ -73,6 +75,7 @@ private:
     LogSink log_;
     std::map<std::uint32_t, Worker> workers_;
     AgentReport header_;  // of the next report
+    LossBoard losses_;
     Instant lastTick_;
     Instant coordinatorHeard_;
     std::vector<TableTime> times_;

@@ -145,7 +145,11 @@ void Coordinator::sendTable(const CoordinatorView::Host& host)
 {
     TableUpdate update = view_.updateFor(host);
     const AgentReport& has = host.report;
-    const bool isCurrent = has.term == update.term && has.version == update.version;
+    // An agent of an older version reports no log ends.
+    const LogEnds& ends = has.losses.logEnds;
+    const bool knowsLosses =
+        ends.empty() || (ends == update.losses.logEnds && update.losses.requests.empty());
+    const bool isCurrent = has.term == update.term && has.version == update.version && knowsLosses;
     if (has.ended || (isCurrent && !has.leaving && update.times.empty())) return;
     update.dismissed = has.leaving && core_.isDrained(host.machine.name);
     env_.network.send(kCoordinator, kAgent + host.machine.name,

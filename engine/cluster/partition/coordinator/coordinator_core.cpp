@@ -239,6 +239,7 @@ std::optional<CoordinatorCore::Change> CoordinatorCore::takeChange()
 {
     if (draft_ == proposed_ && events_.empty()) return std::nullopt;
     ++draft_.version;
+    draft_.logEnds = view_.logEnds();
     for (PartitionAssignment& row : draft_.rows)
         if (row != proposed_.rows[row.partition]) row.version = draft_.version;
     proposed_ = draft_;

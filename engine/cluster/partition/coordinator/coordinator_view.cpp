@@ -22,7 +22,10 @@ void markReplaced(CoordinatorView::Partition& partition)
 }  // namespace
 
 CoordinatorView::CoordinatorView(Term term, PartitionTable table)
-    : term_(term), table_(std::move(table)), partitions_(table_.rows.size())
+    : term_(term),
+      table_(std::move(table)),
+      partitions_(table_.rows.size()),
+      logEnds_(table_.logEnds)
 {
     for (Partition& partition : partitions_)
         partition.summary = startingSummary();
@@ -90,6 +93,7 @@ bool CoordinatorView::heard(const std::string& machine, AgentReport report)
     }
     for (WorkerReport& worker : report.workers)
         takeWorker(machine, worker);
+    takeLosses(one, report.losses);
     one.report = std::move(report);
     if (one.report.ended) {
         setState(one, NodeState::kDead);
@@ -115,6 +119,15 @@ void CoordinatorView::takeWorker(const std::string& machine, WorkerReport& repor
     partition.worker = report;
     if (!summary.empty() && summary.front().partitions.size() == 1)
         takeSummary(id, std::move(summary.front()));
+}
+
+void CoordinatorView::takeLosses(const Host& host, const LossReport& losses)
+{
+    if (losses.logEnds.size() <= partitions_.size()) raiseLogEnds(logEnds_, losses.logEnds);
+    for (const std::string& text : losses.repairs)
+        if (std::ranges::count(host.report.losses.repairs, text) == 0)
+            events_.push_back({EventSeverity::kWarning, EventCode::kBrokerRepaired,
+                               text + " on " + host.machine.name});
 }
 
 void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
@@ -210,6 +223,11 @@ TableUpdate CoordinatorView::updateFor(const Host& host) const
     update.times = times_;
     for (const PartitionAssignment& row : table_.rows)
         if (row.version > base) update.rows.push_back(row);
+    update.losses.logEnds = logEnds_;
+    for (const auto& [name, one] : hosts_)
+        if (one.state != NodeState::kDead)
+            std::ranges::copy(one.report.losses.requests,
+                              std::back_inserter(update.losses.requests));
     return update;
 }
 

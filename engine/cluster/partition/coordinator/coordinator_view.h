@@ -50,6 +50,7 @@ public:
     const PartitionTable& table() const { return table_; }  // committed
     const std::map<std::string, Host>& hosts() const { return hosts_; }
     const std::vector<Partition>& partitions() const { return partitions_; }
+    const LogEnds& logEnds() const { return logEnds_; }
     const Host* host(const std::string& name) const;
     bool isLost(const std::string& name) const;
     bool isLeaving(const Host& host) const;
@@ -65,6 +66,7 @@ public:
 private:
     void setState(Host& host, NodeState state);
     void takeWorker(const std::string& machine, WorkerReport& report);
+    void takeLosses(const Host& host, const LossReport& losses);
     void takeSummary(std::uint32_t id, ClusterSnapshot summary);
     std::vector<const ClusterSnapshot*> summaries() const;
 
@@ -74,6 +76,7 @@ private:
     bool hearsQuorum_ = false;
     std::map<std::string, Host> hosts_;
     std::vector<Partition> partitions_;
+    LogEnds logEnds_;
     ClusterSnapshot retired_;  // the counters of replaced workers
     std::uint64_t workerFailures_ = 0;
     std::vector<Say> events_;

@@ -11,30 +11,8 @@ namespace foreshard::partition_log {
 namespace {
 
 constexpr std::uint32_t kMessageMagic = 0x4C505346;  // "FSPL"
-constexpr std::size_t kPieceBytes = BrokerLog::kMessageBytesMax - 256;
 constexpr std::size_t kPiecesPerCall = 16;
 constexpr Nanos kReadWait = 1s;
-constexpr const char* kNextStep = ": restore the broker's data, or create a new cluster";
-
-struct Piece {
-    Cursor writer;  // what the writer had read; for a claim, with the claimant's epoch
-    Cursor anchor;
-    std::uint64_t claimant = 0;  // 0: not a claim
-    std::uint64_t index = 0;
-    std::uint64_t count = 0;
-    BytesView bytes = {};
-};
-
-Bytes encodePiece(const Piece& piece)
-{
-    Bytes body;
-    appendCursor(body, piece.writer);
-    appendCursor(body, piece.anchor);
-    for (const std::uint64_t number : {piece.claimant, piece.index, piece.count})
-        appendVarint(body, number);
-    body += piece.bytes;
-    return sealSourceFile(kMessageMagic, body);
-}
 
 Result<Piece> decodePiece(BytesView bytes, std::uint64_t position)
 {
@@ -49,10 +27,13 @@ Result<Piece> decodePiece(BytesView bytes, std::uint64_t position)
     if (!in.ok() || piece.anchor.position > piece.writer.position
         || (piece.claimant == 0 && !hasData))
         return invalid(name);
-    if (piece.writer.position > position)
-        return lostMessages(name + " was written after message "
-                            + std::to_string(piece.writer.position - 1));
     return piece;
+}
+
+std::uint32_t checksumOfMessage(BytesView message)
+{
+    message.remove_prefix(message.size() - std::min(message.size(), sizeof(std::uint32_t)));
+    return NumberReader(message).take<std::uint32_t>();
 }
 
 Result<std::vector<LogMessage>> readStored(BrokerLog& log, std::uint64_t from, std::size_t bytes)
@@ -67,6 +48,17 @@ Result<std::vector<LogMessage>> readStored(BrokerLog& log, std::uint64_t from, s
 
 }  // namespace
 
+Bytes encodePiece(const Piece& piece)
+{
+    Bytes body;
+    appendCursor(body, piece.writer);
+    appendCursor(body, piece.anchor);
+    for (const std::uint64_t number : {piece.claimant, piece.index, piece.count})
+        appendVarint(body, number);
+    body += piece.bytes;
+    return sealSourceFile(kMessageMagic, body);
+}
+
 void appendCursor(Bytes& out, const Cursor& cursor)
 {
     for (const std::uint64_t number : {cursor.position, cursor.entry, cursor.owner, cursor.epoch})
@@ -80,13 +72,17 @@ Cursor takeCursor(NumberReader& in)
 
 Error invalid(const std::string& what)
 {
-    return {Errc::kCorrupt, what + " is invalid: the log is damaged" + kNextStep};
+    return {Errc::kCorrupt, what + " is invalid: the log is damaged: restore the broker's data, or delete this log, which the machines then rebuild from their local copies"};
 }
 
 Error lostMessages(const std::string& evidence)
 {
-    return {Errc::kCorrupt,
-            evidence + ": the log was deleted or has lost acknowledged messages" + kNextStep};
+    return Error{Errc::kCorrupt,
+                 evidence + ": the log was deleted or has lost acknowledged messages",
+                 ErrorReason::kBrokerLoss}
+        .withAdvice(
+            "start every machine that ran the partition recently, so that its local copy repairs "
+            "the log, or restore the broker's data");
 }
 
 Error fenced(std::uint64_t epoch)
@@ -97,26 +93,69 @@ Error fenced(std::uint64_t epoch)
                  ErrorReason::kFenced};
 }
 
-Result<Cursor> FencedLog::findAnchor(BrokerLog& log, LogExtent extent)
+Result<Cursor> FencedLog::findAnchor(BrokerLog& log, LogExtent extent, std::uint64_t belowEntry)
 {
     // The last messages may be those of a fenced writer, whose anchor is valid but old.
     for (std::uint64_t position = extent.end; position-- > extent.first;) {
         FS_TRY(const auto messages, readStored(log, position, 1));
         FS_TRY(const Piece piece, decodePiece(messages.front().bytes, position));
-        if (piece.anchor.position >= extent.first) return piece.anchor;
+        if (piece.writer.position <= position && piece.anchor.position >= extent.first
+            && piece.anchor.entry < belowEntry)
+            return piece.anchor;
     }
-    if (extent.end == 0) return Cursor{};
+    if (extent.first == 0) return Cursor{};
     FS_TRY(const LogExtent again, log.extent());
     if (again.end > extent.end) return Error{Errc::kUnavailable, "the log is being trimmed"};
     return lostMessages("no snapshot is left");
 }
 
+Result<Cursor> FencedLog::findRestart(BrokerLog& log, LogExtent extent)
+{
+    // Late messages may precede those of the repair.
+    const std::uint64_t end = std::min(extent.end, extent.first + 4);
+    for (std::uint64_t position = extent.first; position < end; ++position) {
+        FS_TRY(const auto messages, readStored(log, position, 1));
+        FS_TRY(const Piece piece, decodePiece(messages.front().bytes, position));
+        if (piece.anchor.position == extent.first) return piece.anchor;
+    }
+    return Cursor{};
+}
+
+Status FencedLog::checkReaches(std::uint64_t entries) const
+{
+    const std::uint64_t end = std::max(entries, announced_);
+    if (cursor_.entry >= end) return {};
+    return lostMessages("entries " + std::to_string(cursor_.entry) + " to "
+                        + std::to_string(end - 1) + " are missing");
+}
+
+// After a loss, other messages may have filled the log up to the cursor again.
+Result<std::vector<std::uint64_t>> FencedLog::appendAfterCursor(BrokerLog& log,
+                                                                const std::vector<Bytes>& messages)
+{
+    const bool failedBefore = std::exchange(hasFailed_, true);
+    FS_TRY(auto positions, log.append(messages));
+    FS_CHECK(positions.size() == messages.size());
+    if (positions.front() < cursor_.position) return lostMessages("the log has become shorter");
+    if (cursor_.previousCrc != 0 && (failedBefore || positions.front() > cursor_.position)) {
+        FS_TRY(const auto last, readStored(log, cursor_.position - 1, 1));
+        if (checksumOfMessage(last.front().bytes) != cursor_.previousCrc)
+            return lostMessages("message " + std::to_string(cursor_.position - 1) + " has changed");
+    }
+    hasFailed_ = false;
+    return positions;
+}
+
 Status FencedLog::take(BytesView bytes, const Visit& visit)
 {
     FS_TRY(const Piece piece, decodePiece(bytes, cursor_.position));
-    if (piece.writer.entry > cursor_.entry)
-        return lostMessages("entry " + std::to_string(cursor_.entry) + " is missing");
+    const bool followsLoss =
+        piece.writer.entry > cursor_.entry || piece.writer.position > cursor_.position;
+    // A claimant may have read an entry that no local copy has, and that therefore had no effect.
+    if (piece.claimant == 0) announced_ = std::max(announced_, piece.writer.entry);
     ++cursor_.position;
+    cursor_.previousCrc = checksumOfMessage(bytes);
+    if (followsLoss) return {};
     if (piece.writer.owner != cursor_.owner || piece.writer.epoch < cursor_.epoch) return {};
     if (piece.claimant != 0) {
         cursor_.owner = piece.claimant;
@@ -153,14 +192,12 @@ Status FencedLog::readUntil(BrokerLog& log, std::uint64_t end, const Visit& visi
 }
 
 Result<std::uint64_t> FencedLog::claim(BrokerLog& log, std::uint64_t owner, std::uint64_t epoch,
-                                       const Cursor& anchor) const
+                                       const Cursor& anchor)
 {
     FS_CHECK(owner != 0 && owner != cursor_.owner);
     Piece piece{cursor_, anchor, owner};
     piece.writer.epoch = epoch;
-    FS_TRY(const auto positions, log.append({encodePiece(piece)}));
-    FS_CHECK(positions.size() == 1);
-    if (positions.front() < cursor_.position) return lostMessages("the log has become shorter");
+    FS_TRY(const auto positions, appendAfterCursor(log, {encodePiece(piece)}));
     return positions.front() + 1;
 }
 
@@ -172,26 +209,23 @@ Status FencedLog::appendPieces(BrokerLog& log, BytesView entry, const Cursor& an
     for (std::uint64_t i = piece_; i < count && messages.size() < kPiecesPerCall; ++i)
         messages.push_back(
             encodePiece({start, anchor, 0, i, count, entry.substr(i * kPieceBytes, kPieceBytes)}));
-    FS_TRY(const auto positions, log.append(messages));
-    FS_CHECK(positions.size() == messages.size());
-    if (positions.front() < start.position) return lostMessages("the log has become shorter");
+    FS_TRY(const auto positions, appendAfterCursor(log, messages));
     // An earlier attempt may complete the entry. The next append then reads past the repeats.
-    for (std::size_t i = 0; i < messages.size() && cursor_.entry == start.entry;) {
-        const Status taken =
-            cursor_.position == positions[i] ? take(messages[i++], {}) : step(log, {});
-        if (taken.ok()) continue;
-        // Only a successor trims beyond this writer's cursor.
-        return taken.error().code == Errc::kGap ? fenced(cursor_.epoch) : taken.error();
-    }
+    for (std::size_t i = 0; i < messages.size() && cursor_.entry == start.entry;)
+        FS_TRY_STATUS(cursor_.position == positions[i] ? take(messages[i++], {}) : step(log, {}));
     if (mutant(Mutant::kIgnoreFence)) return {};
-    return cursor_.owner == start.owner ? Status{} : fenced(cursor_.epoch);
+    return cursor_.owner == start.owner ? checkReaches(0) : fenced(cursor_.epoch);
 }
 
 Status FencedLog::append(BrokerLog& log, BytesView entry, const Cursor& anchor)
 {
     FS_CHECK(!entry.empty());
-    for (const std::uint64_t number = cursor_.entry; cursor_.entry == number;)
-        FS_TRY_STATUS(appendPieces(log, entry, anchor));
+    for (const std::uint64_t number = cursor_.entry; cursor_.entry == number;) {
+        const Status appended = appendPieces(log, entry, anchor);
+        if (appended.ok()) continue;
+        // Only a successor trims beyond this writer's cursor.
+        return appended.error().code == Errc::kGap ? fenced(cursor_.epoch) : appended.error();
+    }
     return {};
 }
 

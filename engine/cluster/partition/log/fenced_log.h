@@ -14,10 +14,24 @@ struct Cursor {
     std::uint64_t entry = 0;  // the number of the next entry; claims count as entries
     std::uint64_t owner = 0;  // 0: never claimed
     std::uint64_t epoch = 0;
+    std::uint32_t previousCrc = 0;  // of the message before; not stored; 0: unknown
     friend bool operator==(const Cursor&, const Cursor&) = default;
 };
 void appendCursor(Bytes& out, const Cursor& cursor);
 Cursor takeCursor(NumberReader& in);
+
+inline constexpr std::size_t kPieceBytes = BrokerLog::kMessageBytesMax - 256;
+
+// One message.
+struct Piece {
+    Cursor writer;  // what the writer had read; for a claim, with the claimant's epoch
+    Cursor anchor;
+    std::uint64_t claimant = 0;  // 0: not a claim
+    std::uint64_t index = 0;
+    std::uint64_t count = 0;
+    BytesView bytes = {};
+};
+Bytes encodePiece(const Piece& piece);
 
 Error invalid(const std::string& what);
 Error lostMessages(const std::string& evidence);
@@ -33,26 +47,37 @@ public:
     explicit FencedLog(const Cursor& start = {}) : cursor_(start) {}
 
     // The newest anchor that is not trimmed. An anchor is a cursor that a writer has recommended.
-    static Result<Cursor> findAnchor(BrokerLog& log, LogExtent extent);
+    static Result<Cursor> findAnchor(BrokerLog& log, LogExtent extent,
+                                     std::uint64_t belowEntry = UINT64_MAX);
+    // The anchor at the first message, where a repair has restarted the log; else all zero.
+    static Result<Cursor> findRestart(BrokerLog& log, LogExtent extent);
 
     const Cursor& cursor() const { return cursor_; }
+    // How many entries the messages so far prove to have existed.
+    std::uint64_t announced() const { return announced_; }
+    // An error if the cursor has passed fewer entries than these, or than announced.
+    Status checkReaches(std::uint64_t entries) const;
     // Reads one message. REQUIRES: the log has one at the cursor.
     Status step(BrokerLog& log, const Visit& visit);
     Status readUntil(BrokerLog& log, std::uint64_t end, const Visit& visit);
     // Asks to succeed the cursor's owner. Returns the position up to which the caller must read to
     // learn the outcome. REQUIRES: `owner` has never owned the log.
     Result<std::uint64_t> claim(BrokerLog& log, std::uint64_t owner, std::uint64_t epoch,
-                                const Cursor& anchor) const;
+                                const Cursor& anchor);
     // Appends the owner's next entry. kStale: fenced; the entry may or may not count.
     // REQUIRES: `entry` is not empty, and is the same until a call succeeds.
     Status append(BrokerLog& log, BytesView entry, const Cursor& anchor);
 
 private:
     Status take(BytesView bytes, const Visit& visit);
+    Result<std::vector<std::uint64_t>> appendAfterCursor(BrokerLog& log,
+                                                         const std::vector<Bytes>& messages);
     Status appendPieces(BrokerLog& log, BytesView entry, const Cursor& anchor);
 
     Cursor cursor_;
     std::uint64_t piece_ = 0;  // the next one of the unfinished entry
+    std::uint64_t announced_ = 0;
+    bool hasFailed_ = false;  // the last append
     Bytes unfinished_;
     std::deque<LogMessage> readAhead_;
 };

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/partition/log/partition_restore.h"
 #include "engine/cluster/partition/log/partition_writer.h"
+#include "engine/common/base/error_reason.h"
 
 #include <atomic>
 
@@ -78,7 +79,9 @@ struct PartitionLog::Parts {
           log(partition_log::openLog(logs, options.partition)),
           restore({disk, random, *log, options}),
           port(std::make_shared<partition_log::EdgePort>(logs.describe(), options.log)),
-          writer(std::make_shared<partition_log::PartitionWriter>(*log, options))
+          copy(std::make_shared<partition_log::TailCopy>(options)),
+          writer(std::make_shared<partition_log::PartitionWriter>(*log, *copy, options)),
+          requestId(random.next())
     {
     }
 
@@ -87,7 +90,10 @@ struct PartitionLog::Parts {
     std::unique_ptr<BrokerLog> log;
     partition_log::PartitionRestore restore;
     std::shared_ptr<partition_log::EdgePort> port;
+    std::shared_ptr<partition_log::TailCopy> copy;
     std::shared_ptr<partition_log::PartitionWriter> writer;
+    std::uint64_t requestId;
+    std::atomic<bool> needsRepair{false};
 };
 
 PartitionLog::PartitionLog(Disk& disk, Random& random, BrokerLogs& logs,
@@ -98,9 +104,22 @@ PartitionLog::PartitionLog(Disk& disk, Random& random, BrokerLogs& logs,
 
 PartitionLog::~PartitionLog() = default;
 
-Status PartitionLog::restore()
+Status PartitionLog::restore(std::uint64_t knownEnd)
 {
-    return parts_->restore.run().during("restore from " + parts_->name);
+    const Status status = parts_->restore.run(knownEnd);
+    if (status.ok() || status.error().reason == ErrorReason::kBrokerLoss)
+        parts_->needsRepair = !status.ok();
+    return status.during("restore from " + parts_->name);
+}
+
+std::shared_ptr<ParcelCopy> PartitionLog::parcelCopy() { return parts_->copy; }
+
+LossReport PartitionLog::losses() const
+{
+    LossReport report = parts_->copy->report();
+    if (parts_->needsRepair)
+        report.requests.push_back({parts_->options.partition, parts_->requestId});
+    return report;
 }
 
 Status PartitionLog::start(Env& control, std::function<void(const Error&)> failed)
@@ -122,6 +141,16 @@ Status PartitionLog::start(Env& control, std::function<void(const Error&)> faile
 std::shared_ptr<BoxReplica> PartitionLog::replica() { return parts_->port; }
 
 ReplicatedLog& PartitionLog::member() { return *parts_->writer; }
+
+Result<bool> PartitionLog::isOwner(BrokerLogs& logs) const
+{
+    const auto log = partition_log::openLog(logs, parts_->options.partition);
+    FS_TRY(const LogExtent extent, log->extent());
+    FS_TRY(const auto anchor, partition_log::FencedLog::findAnchor(*log, extent));
+    partition_log::FencedLog reader(anchor);
+    FS_TRY_STATUS(reader.readUntil(*log, extent.end, {}));
+    return reader.cursor().owner == parts_->restore.cursor().owner;
+}
 
 std::uint64_t PartitionLog::fencedBy() const
 {

@@ -1,14 +1,17 @@
 #pragma once
 // The durable state of one partition in its broker log (docs/internals/partitions.md). Nothing here
-// sleeps or takes a lock, so the simulation runs the same code.
+// sleeps, so the simulation runs the same code.
 #include "engine/common/base/log.h"
 #include "engine/common/env/broker_budget.h"
 #include "engine/common/env/broker_log.h"
+#include "engine/common/model/scaling/loss_report.h"
 #include "engine/connectors/source/source_doors.h"
 #include "engine/dataflow/edge/box_replica.h"
 #include "engine/storage/control_log/replicated_log.h"
 
 namespace foreshard {
+
+class ParcelCopy;
 
 struct PartitionLogOptions {
     std::string dataDirectory;  // of the partition
@@ -24,7 +27,8 @@ struct PartitionLogOptions {
     std::uint32_t keepCheckpoints = 0;  // these two as in ControlOptions
     std::uint64_t logSnapshotBytesMin = SingleControlLog::kSnapshotBytesMin;
     std::uint64_t snapshotBytes = 1U << 20U;  // of the log between snapshots; small in simulations
-    LogSink log;                              // may be empty
+    std::uint64_t copySegmentBytes = 4U << 20U;  // the unit of the local copy's bounds
+    LogSink log;                                 // may be empty
     // Called for each batch whose records a restore gives up; may be empty.
     std::function<void(std::uint64_t records, const std::string& cause)> onLostInput;
 };
@@ -40,13 +44,21 @@ public:
     // Claims the log, then makes the control log, buffer boxes and source aid files of the
     // directory agree with it. Blocks; any thread. kUnavailable: call again, which resumes.
     // kStale: another worker owns the partition. REQUIRES: nothing has those files open.
-    Status restore();
+    // ErrorReason::kBrokerLoss: the log has lost entries, or has fewer than `knownEnd`; call again
+    // after a repair.
+    Status restore(std::uint64_t knownEnd = 0);
     // On the control strand, after restore() and before EngineParts::start(). `failed` is called
     // once, on that strand, when the log can never be written again; kStale: fenced.
     Status start(Env& control, std::function<void(const Error&)> failed);
     // For EdgeOptions::replica and ControlOptions::member. Valid from construction on.
     std::shared_ptr<BoxReplica> replica();
     ReplicatedLog& member();
+    // For EdgeOptions::parcelCopy. Usable after start().
+    std::shared_ptr<ParcelCopy> parcelCopy();
+    // For the machine's LossBoard. Any thread.
+    LossReport losses() const;
+    // Whether no worker has claimed the log since restore(). Blocks; any thread.
+    Result<bool> isOwner(BrokerLogs& logs) const;
     // After kStale: the epoch of the newest claim that this worker has seen.
     std::uint64_t fencedBy() const;
 

@@ -1,5 +1,7 @@
 #include "engine/cluster/partition/log/partition_restore.h"
 
+#include "engine/cluster/partition/log/tail_records.h"
+#include "engine/common/base/mutant.h"
 #include "engine/connectors/source/source_file.h"
 #include "engine/storage/box/box_segments.h"
 
@@ -40,6 +42,9 @@ Status PartitionRestore::writeLocalClaim(const Cursor& claim) const
 
 Status PartitionRestore::findEnd()
 {
+    if (!context_.copy) {
+        FS_TRY(copiedEnd_, syncTail(context_.disk, context_.data));
+    }
     const Result<LogExtent> found = context_.log.extent();
     if (!found.ok() && found.error().code != Errc::kNotFound) return found.error();
     const LogExtent extent = found.ok() ? *found : LogExtent{};
@@ -54,6 +59,8 @@ Status PartitionRestore::findEnd()
     FS_TRY(const Cursor anchor, FencedLog::findAnchor(context_.log, extent));
     reader_ = FencedLog(anchor);
     summary_ = {};
+    entryStart_ = anchor;
+    uncopied_.clear();
     extent_ = extent;
     return {};
 }
@@ -62,21 +69,33 @@ Status PartitionRestore::readToEnd()
 {
     FS_CHECK(extent_.has_value());
     return reader_.readUntil(context_.log, extent_->end, [this](BytesView bytes) -> Status {
-        if (bytes.empty()) {
-            summary_.claimed(cursor().owner);
-            return {};
+        FS_TRY(const Entry entry, bytes.empty() ? Result<Entry>(Entry{}) : decodeLogEntry(bytes));
+        const Cursor before = std::exchange(entryStart_, cursor());
+        if (!context_.copy && before.entry >= copiedEnd_) {
+            if (!entry.snapshot.empty() && sizeOf(uncopied_) > context_.options.copySegmentBytes)
+                uncopied_.clear();
+            std::ranges::move(recordsOfEntry(before, cursor(), bytes, !entry.snapshot.empty()),
+                              std::back_inserter(uncopied_));
         }
-        FS_TRY(const Entry entry, decodeLogEntry(bytes));
-        return summary_.apply(entry, bytes.size());
+        if (!bytes.empty()) return summary_.apply(entry, bytes.size());
+        summary_.claimed(cursor().owner);
+        return {};
     });
 }
 
 // The directory has only claims and control entries that the broker has acknowledged.
 Status PartitionRestore::checkNothingIsLost() const
 {
+    if (!mutant(Mutant::kIgnoreLogEnd))
+        FS_TRY_STATUS(reader_.checkReaches(std::max(knownEnd_, copiedEnd_)));
+    if (cursor().entry > 0 && summary_.owners.empty())
+        return lostMessages("the newest snapshot is missing");
+    if (context_.copy) return {};
     FS_TRY(const ControlState logged, controlStateOf(summary_.control));
     const Result<ControlState> local = SingleControlLog::read(context_.disk, context_.data);
-    if (localClaim().entry > cursor().entry || (local.ok() && local->index > logged.index))
+    const Cursor claimed = localClaim();
+    if (claimed.entry > cursor().entry || claimed.epoch > cursor().epoch
+        || (local.ok() && local->index > logged.index))
         return lostMessages(context_.data.path() + " is ahead of the log");
     return {};
 }
@@ -85,10 +104,7 @@ Status PartitionRestore::claim()
 {
     FS_CHECK(extent_ && !context_.copy);
     const std::uint64_t epoch = context_.options.epoch;
-    if (owner_ == 0) {
-        FS_TRY_STATUS(checkNothingIsLost());
-        owner_ = context_.random.next() | 1U;
-    }
+    if (owner_ == 0) owner_ = context_.random.next() | 1U;
     // Repeats only if another claim arrived first.
     while (cursor().owner != owner_) {
         if (cursor().epoch > epoch
@@ -97,7 +113,29 @@ Status PartitionRestore::claim()
         FS_TRY(extent_->end,
                reader_.claim(context_.log, owner_, epoch, summary_.marks.back().cursor));
         FS_TRY_STATUS(readToEnd());
+        FS_TRY_STATUS(reader_.checkReaches(0));
     }
+    return copyEntries();
+}
+
+// The previous owner may have died before it copied its last entry, which now takes effect.
+Status PartitionRestore::copyEntries()
+{
+    if (uncopied_.empty()) return {};
+    const std::string folder = tailJournal(context_.data);
+    FS_TRY(const auto segments, listSegments(context_.disk, folder));
+    return writeSegment(context_, folder, segments.empty() ? 1 : segments.back().number + 1,
+                        std::exchange(uncopied_, {}));
+}
+
+// Marks that seem to be trimmed are valid if a repair has appended their entries again.
+Status PartitionRestore::followRestart()
+{
+    if (!extent_ || summary_.marks.front().cursor.position >= extent_->first) return {};
+    FS_TRY(const Cursor restart, FencedLog::findRestart(context_.log, *extent_));
+    for (Mark& mark : summary_.marks)
+        if (mark.cursor.entry >= restart.entry)
+            mark.cursor.position = std::max(mark.cursor.position, restart.position);
     return {};
 }
 
@@ -122,8 +160,8 @@ Status PartitionRestore::prepareBoxes()
         if (summary_.startFor(Floors(state).required) == nullptr) {
             return Error{Errc::kCorrupt,
                          "recovery needs records that were trimmed: checkpoints are damaged, or "
-                         "another program trimmed the log: restore the broker's data, or create a "
-                         "new cluster"};
+                         "another program trimmed the log: move the partition to the machine that "
+                         "ran it last, or restore the broker's data"};
         }
         if (std::exchange(local.owner, 0) != 0) FS_TRY_STATUS(writeLocalClaim(local));
         FS_TRY(const std::uint32_t count, BoxSegments(disk, data).count());
@@ -164,6 +202,8 @@ Status PartitionRestore::advance()
 {
     if (!extent_) FS_TRY_STATUS(findEnd());
     FS_TRY_STATUS(readToEnd());
+    if (!boxes_) FS_TRY_STATUS(checkNothingIsLost());
+    if (!boxes_) FS_TRY_STATUS(followRestart());
     if (!context_.copy) FS_TRY_STATUS(claim());
     if (!boxes_) FS_TRY_STATUS(prepareBoxes());
     FS_TRY_STATUS(boxes_->run());
@@ -180,12 +220,17 @@ Status PartitionRestore::advance()
     return writeLocalClaim(cursor());
 }
 
-Status PartitionRestore::run()
+Status PartitionRestore::run(std::uint64_t knownEnd)
 {
+    // What a resumed attempt has read may be older than this number.
+    if (!extent_) knownEnd_ = knownEnd;
     Status status = advance();
     if (!status.ok() && status.error().code == Errc::kUnavailable) return status;
     boxes_.reset();
     extent_.reset();
+    if (!status.ok() && status.error().code == Errc::kNotFound && !context_.copy
+        && !context_.log.extent().ok())
+        return lostMessages("the log does not exist");
     if (status.ok() || status.error().code != Errc::kGap) return status;
     return Error{Errc::kUnavailable, "the log was trimmed while it was being read: try again"};
 }

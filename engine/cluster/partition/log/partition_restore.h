@@ -10,7 +10,7 @@ public:
     explicit PartitionRestore(RestoreContext context) : context_(std::move(context)) {}
 
     // As PartitionLog::restore().
-    Status run();
+    Status run(std::uint64_t knownEnd = 0);
     // Changes whenever run() gets further.
     std::uint64_t progress() const { return cursor().position + (boxes_ ? boxes_->progress() : 0); }
     const Cursor& cursor() const { return reader_.cursor(); }
@@ -21,6 +21,8 @@ private:
     Status findEnd();
     Status readToEnd();
     Status checkNothingIsLost() const;
+    Status followRestart();
+    Status copyEntries();
     Status claim();
     Status prepareBoxes();
     Status writeControlLog() const;
@@ -33,6 +35,10 @@ private:
     std::optional<LogExtent> extent_;
     FencedLog reader_;
     Summary summary_;
+    std::uint64_t knownEnd_ = 0;
+    std::uint64_t copiedEnd_ = 0;
+    Cursor entryStart_;
+    Pieces uncopied_;          // the records of the entries from copiedEnd_ on
     std::uint64_t owner_ = 0;  // 0: no claim was sent
     std::unique_ptr<BoxRestore> boxes_;
 };

@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/log/partition_writer.h"
 
+#include "engine/cluster/partition/log/tail_records.h"
 #include "engine/storage/box/whole_batches.h"
 
 #include <algorithm>
@@ -11,6 +12,7 @@ namespace {
 constexpr Nanos kGroupSpacing = 5ms;
 constexpr Nanos kGroupBurst = 8 * kGroupSpacing;
 constexpr Nanos kRetryStep = 20ms;
+constexpr Nanos kIdleCheckEvery = 5s;
 constexpr int kRetryStepsMax = 16;
 constexpr int kQuietFailures = 2;
 constexpr std::uint64_t kSnapshotMessages = 256;
@@ -50,6 +52,8 @@ struct PartitionWriter::Group {
     std::vector<ReplicaBatch> batches;
     Bytes encoded = {};
     int failures = 0;
+    Cursor before = writer.cursor();
+    Pieces records = {};  // for the local copy
 
     Status appendTo(BrokerLog& log)
     {
@@ -60,6 +64,8 @@ struct PartitionWriter::Group {
             FS_TRY(encoded, encodeLogEntry(entry));
         }
         Status status = writer.append(log, encoded, anchor);
+        if (status.ok())
+            records = recordsOfEntry(before, writer.cursor(), encoded, !entry.snapshot.empty());
         if (status.ok() || status.error().code != Errc::kNotFound) return status;
         return lostMessages("the log does not exist");
     }
@@ -81,7 +87,28 @@ Status PartitionWriter::start(Env& env, const Cursor& claimed, Summary summary, 
         return Status{};
     };
     journal_->replicateBy(replicate, [this] { return term(); });
-    return {};
+    checkWhileIdle(0);
+    return copy_.start(env, claimed, summary_, [this](const Error& error) { fail(error); });
+}
+
+// Without appends, a loss would stay unnoticed until the local copy may be gone too.
+void PartitionWriter::checkWhileIdle(std::uint64_t lastPosition)
+{
+    auto back = lifetime_.guard([this, position = cursor_.position](bool isLost) {
+        if (isLost) return fail(lostMessages("the log has become shorter"));
+        strand_->postAfter(kIdleCheckEvery,
+                           lifetime_.guard([this, position] { checkWhileIdle(position); }));
+    });
+    if (sending_ || cursor_.position != lastPosition) return back(false);
+    log_.workLater(
+        [lastPosition, back](BrokerLog& log) mutable -> Disk::Then {
+            const Result<LogExtent> extent = log.extent();
+            const bool isLost = extent.ok()
+                                    ? extent->end < lastPosition || extent->first == extent->end
+                                    : extent.error().code == Errc::kNotFound;
+            return [back, isLost]() mutable { back(isLost); };
+        },
+        *strand_);
 }
 
 void PartitionWriter::publish(ReplicaBatch batch)
@@ -144,8 +171,10 @@ void PartitionWriter::flushWhenDue()
     sending_ = true;
     const Cursor anchor = summary_.marks.back().cursor;
     Entry entry{snapshotIfDue(), std::exchange(control_, {}), {}};
-    send(std::make_shared<Group>(
-        Group{FencedLog(cursor_), anchor, std::move(entry), std::exchange(batches_, {})}));
+    const auto group = std::make_shared<Group>(
+        Group{FencedLog(cursor_), anchor, std::move(entry), std::exchange(batches_, {})});
+    // Once the log records a parcel as sent, only the local copy can send it again.
+    copy_.afterParcels(lifetime_.guard([this, group] { send(group); }));
 }
 
 Bytes PartitionWriter::snapshotIfDue()
@@ -197,6 +226,13 @@ void PartitionWriter::sent(const std::shared_ptr<Group>& group, const Status& st
     const Entry& entry = group->entry;
     if (const Status applied = summary_.apply(entry, group->encoded.size()); !applied.ok())
         return fail(applied.error());
+    copy_.keepEntry(std::move(group->records), summary_.end.batch,
+                    lifetime_.guard([this, group] { commit(group->entry); }));
+}
+
+void PartitionWriter::commit(const Entry& entry)
+{
+    if (failed_) return;
     if (!entry.batches.empty()) events_.committed(summary_.end.batch);
     if (!entry.control.empty()) {
         journal_->takeCommitted(entry.control, [this](const Status& stored) {

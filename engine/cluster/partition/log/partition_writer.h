@@ -4,6 +4,7 @@
 // log's thread.
 #include "engine/cluster/partition/log/log_summary.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/cluster/partition/log/tail_copy.h"
 
 namespace foreshard::partition_log {
 
@@ -15,9 +16,9 @@ public:
         std::function<void(const Error&)> failed;
     };
 
-    // Borrows both.
-    PartitionWriter(BrokerLog& log, const PartitionLogOptions& options)
-        : log_(log), options_(options)
+    // Borrows all three.
+    PartitionWriter(BrokerLog& log, TailCopy& copy, const PartitionLogOptions& options)
+        : log_(log), copy_(copy), options_(options)
     {
     }
 
@@ -43,10 +44,13 @@ private:
     Bytes snapshotIfDue();
     void send(const std::shared_ptr<Group>& group);
     void sent(const std::shared_ptr<Group>& group, const Status& status);
+    void commit(const Entry& entry);
+    void checkWhileIdle(std::uint64_t lastPosition);
     void trim();
     void fail(const Error& error);
 
     BrokerLog& log_;
+    TailCopy& copy_;
     const PartitionLogOptions& options_;
     Strand* strand_ = nullptr;
     Events events_;

@@ -9,6 +9,7 @@ struct SimBroker::State {
     struct Log {
         std::uint64_t first = 0;
         std::deque<Bytes> messages;
+        std::vector<Instant> storedAt;                  // by position
         std::map<std::uint64_t, Bytes> late;            // by ticket
         std::map<std::uint64_t, Strand::Task> readers;  // that wait for a message
 
@@ -29,6 +30,7 @@ struct SimBroker::State {
         Log& log = logs.at(name);
         if (tap) tap(name, message);
         log.messages.push_back(std::move(message));
+        log.storedAt.push_back(world.now());
         for (const auto& [ticket, wake] : std::exchange(log.readers, {}))
             wake();
         return log.end() - 1;
@@ -45,6 +47,7 @@ struct SimBroker::State {
     BrokerFaults faults;
     std::map<std::string, Log> logs = {};
     std::map<std::uint64_t, std::map<std::string, Bytes>> repositories = {};
+    std::map<std::uint64_t, std::map<std::string, Instant>> objectTimes = {};
     std::map<std::uint32_t, Instant> cutOffUntil = {};
     std::function<void(const std::string&, BytesView)> tap = {};
     BrokerCounts counts = {};
@@ -228,7 +231,9 @@ private:
 class SimRepository final : public Repository {
 public:
     SimRepository(BrokerClient client, std::uint64_t stream)
-        : client_(std::move(client)), objects_(client_.broker->repositories[stream])
+        : client_(std::move(client)),
+          objects_(client_.broker->repositories[stream]),
+          times_(client_.broker->objectTimes[stream])
     {
     }
 
@@ -241,6 +246,7 @@ public:
             if (objects_.contains(name) && objects_[name] != bytes)
                 client_.broker->counts.overwritten = name;
             objects_[name] = std::move(bytes);
+            times_[name] = client_.broker->world.now();
             strand.postAfter(client_.broker->delay(), [done] { done({}); });
         };
         strand.postAfter(reached ? client_.broker->delay() : kBrokerTimeout,
@@ -279,6 +285,7 @@ public:
 private:
     BrokerClient client_;
     std::map<std::string, Bytes>& objects_;
+    std::map<std::string, Instant>& times_;
     Lifetime lifetime_;
 };
 
@@ -315,6 +322,28 @@ bool SimBroker::isReachable(std::uint32_t machine) const
 }
 
 void SimBroker::removeLog(const std::string& name) { state_->logs.erase(name); }
+
+void SimBroker::loseTails(std::uint32_t perMille, Nanos span)
+{
+    State& state = *state_;
+    const auto drawSync = [&] {
+        return state.random.chance(perMille) ? state.world.now() - state.upTo(span)
+                                             : Instant::max();
+    };
+    for (auto& [name, log] : state.logs) {
+        log.late.clear();
+        for (const Instant synced = drawSync();
+             !log.messages.empty() && log.storedAt.back() >= synced; ++state.counts.lostMessages) {
+            log.messages.pop_back();
+            log.storedAt.pop_back();
+        }
+    }
+    for (auto& [stream, objects] : state.repositories) {
+        const Instant synced = drawSync();
+        for (const auto& [name, at] : state.objectTimes[stream])
+            if (at >= synced) state.counts.lostObjects += objects.erase(name);
+    }
+}
 
 void SimBroker::setTap(std::function<void(const std::string&, BytesView)> tap)
 {

@@ -22,6 +22,8 @@ struct BrokerFaults {
 struct BrokerCounts {
     std::uint64_t failedAppends = 0;
     std::uint64_t lateMessages = 0;
+    std::uint64_t lostMessages = 0;
+    std::uint64_t lostObjects = 0;
     std::string overwritten;  // a repository object that was written again with other content
 };
 
@@ -42,6 +44,9 @@ public:
     void cutOff(std::uint32_t machine, Nanos span);
     bool isReachable(std::uint32_t machine) const;
     void removeLog(const std::string& name);
+    // As after a power cut: each log and repository forgets its newest writes, with this
+    // probability and independently of the others. `span` bounds their age.
+    void loseTails(std::uint32_t perMille, Nanos span);
     // Sees every message when it is stored.
     void setTap(std::function<void(const std::string& log, BytesView message)> tap);
     const BrokerCounts& counts() const;

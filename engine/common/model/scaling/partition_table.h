@@ -2,6 +2,7 @@
 // The partition table, and the messages between the coordinator and the agents. Values only; the
 // rules are in engine/cluster/partition/coordinator.
 #include "engine/common/base/shared_bytes.h"
+#include "engine/common/model/scaling/loss_report.h"
 #include "engine/common/model/snapshot.h"
 
 #include <variant>
@@ -28,6 +29,7 @@ struct PartitionTable {
     BalanceMode balance = BalanceMode::kOff;
     std::uint64_t moves = 0;
     std::uint64_t failovers = 0;
+    LogEnds logEnds;  // as of this version
     friend bool operator==(const PartitionTable&, const PartitionTable&) = default;
 };
 
@@ -51,6 +53,7 @@ struct AgentReport {
     bool leaving = false;
     bool ended = false;
     std::vector<WorkerReport> workers = {};
+    LossReport losses = {};
 };
 
 // Coordinator to agent: the rows that changed after version `base`.
@@ -62,6 +65,7 @@ struct TableUpdate {
     std::vector<PartitionAssignment> rows = {};
     bool dismissed = false;             // a leaving machine has nothing more to wait for
     std::vector<TableTime> times = {};  // of the whole cluster; empty: unknown
+    LossReport losses = {};
 };
 
 // A client's command for a worker, or the worker's answer.

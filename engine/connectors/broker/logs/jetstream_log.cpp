@@ -29,8 +29,7 @@ constexpr Nanos kMissingPatience = 10s;
 constexpr const char* kOutageAdvice =
     "check that most NATS servers are running and have free space";
 constexpr const char* kMissingAdvice =
-    "wait if a NATS server is starting; otherwise restore the broker's data, or create a new "
-    "cluster";
+    "wait: a starting NATS server loads the stream, or else the machines repair it";
 
 // Empty if `text` is invalid.
 Bytes decodeBase64(std::string_view text)

@@ -17,12 +17,13 @@ void ShuffleRound::write(Bytes& out) const
 
 ShuffleRound ShuffleRound::read(NumberReader& in) { return {takeVarint(in), takeVarint(in)}; }
 
-RecordSender::RecordSender(const ShuffleLink& link, const State& stored, bool isNew)
+RecordSender::RecordSender(const ShuffleLink& link, const State& stored,
+                           const ShuffleProgress& logged)
     : partition_(link.partition),
       state_{stored.generation + 1, stored.round, stored.source},
       durable_(stored),
       round_{state_.generation},
-      outbox_(link, state_.generation, isNew),
+      outbox_(link, state_.generation, logged.rowsSent == 0, logged),
       destinations_(partition_.count)
 {
     FS_CHECK(partition_.index < partition_.count);

@@ -36,7 +36,7 @@ public:
         SourceTiming due = {};
     };
 
-    RecordSender(const ShuffleLink& link, const State& stored, bool isNew);
+    RecordSender(const ShuffleLink& link, const State& stored, const ShuffleProgress& logged);
     // Errors as openSource().
     Status open(const SourceRequest& request, Disk& disk, const EdgeOptions& options);
 
@@ -50,6 +50,7 @@ public:
     SenderMark mark() const;
     bool isBusy() const;
     SourceSight sight() const;
+    const Outbox& outbox() const { return outbox_; }
     const Source& source() const { return *input_.source; }
 
 private:

@@ -143,8 +143,8 @@ public:
           progress_(cursor.progress),
           durable_{progress_.rowsSent, progress_.rowsReceived},
           held_(link.partition.count),
-          sender_(link, cursor.sender, progress_.rowsSent == 0),
-          inbox_(link, progress_.inbox, 2 * options.batchBytes)
+          sender_(link, cursor.sender, progress_),
+          inbox_(link, progress_.inbox, 2 * options.batchBytes, progress_.senders)
     {
     }
 
@@ -169,6 +169,7 @@ public:
             || (isDurable() && inbox_.needsRelease(progress_.inbox))) {
             position_.streamTimeMs = std::max(position_.streamTimeMs, all.watermarkMs);
             if (advances || rows.size() == 0) rows.addMarker(position_.streamTimeMs);
+            sender_.outbox().addSent(progress_);
             batch.parsed = std::move(rows).finish(
                 ShuffleCursor{progress_, sender_.state()}.encode(), position_);
             begun_ = true;
@@ -210,7 +211,11 @@ private:
              !inbox_.isEmpty() && rows.bytes() < end;) {
             Parcel parcel = inbox_.take();
             progress_.inbox = parcel.after;
-            FS_TRY_STATUS(take(std::move(parcel), rows));
+            ParcelReceipt& receipt = progress_.senders.at(parcel.sender).receipt;
+            const auto& held = held_.at(parcel.sender);
+            receipt = parcel.receiptAfter;
+            if (!parcel.payload.empty()) FS_TRY_STATUS(take(std::move(parcel), rows));
+            if (!held.empty()) receipt = held.begin()->second.receiptBefore;
         }
         progress_.rowsReceived += rows.size() - own;
         for (const auto& rounds : held_)
@@ -290,9 +295,10 @@ Result<std::unique_ptr<Source>> openShuffledSource(const Env& env, const EdgeOpt
     FS_TRY(const ShuffleCursor cursor, ShuffleCursor::of(resumeAt, partition.count));
     const std::uint64_t job = textHash(std::to_string(partition.count) + '\n' + schema.keyField
                                        + '\n' + schema.valueField + '\n' + schema.aggregates);
-    auto source = std::make_unique<ShuffledSource>(
-        ShuffleLink{*options.logs, env.strand, partition, 0, job, [] {}, options.budget}, options,
-        resumeAt, cursor);
+    auto source =
+        std::make_unique<ShuffledSource>(ShuffleLink{*options.logs, env.strand, partition, 0, job,
+                                                     [] {}, options.budget, options.parcelCopy},
+                                         options, resumeAt, cursor);
     FS_TRY_STATUS(source->sender().open(
         {schema, cursor.sender.source.position, options.ratePerSecond, options.finishAtEnd, help},
         env.disk, options));

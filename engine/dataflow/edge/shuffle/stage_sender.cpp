@@ -46,6 +46,9 @@ Status receiveOutputs(const Parcel& parcel, ShuffleProgress& progress,
 {
     NumberReader in(parcel.payload);
     SenderProgress& sender = progress.senders.at(parcel.sender);
+    progress.inbox = parcel.after;
+    sender.receipt = parcel.receiptAfter;
+    if (parcel.payload.empty()) return {};
     const SenderMark mark = SenderMark::read(in);
     while (in.ok() && !in.rest().empty()) {
         const ShardId shard{in.take<std::uint32_t>()};
@@ -59,16 +62,15 @@ Status receiveOutputs(const Parcel& parcel, ShuffleProgress& progress,
         outputs.push_back({shard, n, rows, Bytes(packed)});
     }
     sender.mark.raise(mark);
-    progress.inbox = parcel.after;
     return in.ok() ? Status{} : damagedParcel();
 }
 
 StageSender::StageSender(const ShuffleLink& link, const sql::Stage& stage, Workers& workers,
-                         std::uint64_t writer, bool isNew)
+                         std::uint64_t writer, const ShuffleProgress& logged)
     : link_(link),
       stage_(stage),
       workers_(workers),
-      outbox_(link, writer, isNew),
+      outbox_(link, writer, logged.rowsSent == 0, logged),
       marks_(link.partition.count)
 {
 }
@@ -94,7 +96,7 @@ void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
 {
     FS_CHECK(isIdle());
     if (outputs.empty()) {
-        if (link_.strand.now() >= marksAt_ && !hasSent(mark))
+        if ((link_.strand.now() >= marksAt_ && !hasSent(mark)) || outbox_.isProbeDue())
             append(std::vector<Bytes>(marks_.size()), mark);
         return;
     }

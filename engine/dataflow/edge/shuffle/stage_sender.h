@@ -18,9 +18,9 @@ Status receiveOutputs(const Parcel& parcel, ShuffleProgress& progress,
 
 class StageSender {
 public:
-    // The stage outlives the sender. `writer` and `isNew`: see Outbox.
+    // The stage outlives the sender. `writer`: see Outbox.
     StageSender(const ShuffleLink& link, const sql::Stage& stage, Workers& workers,
-                std::uint64_t writer, bool isNew);
+                std::uint64_t writer, const ShuffleProgress& logged);
 
     // Returns the outputs that all inboxes have stored since the last call.
     Result<std::vector<StageOutput>> poll();

@@ -35,8 +35,8 @@ Status StageShuffles::bind(const sql::Plan& plan, const EdgeOptions& options,
 StageShuffles::Shuffle::Shuffle(const Context& context, const ShuffleLink& link)
     : progress(context.progress.shuffles.at(link.stage - 1)),
       sender(link, context.plan.stages[link.stage - 1], context.workers, context.env.random.next(),
-             progress.rowsSent == 0),
-      inbox(link, progress.inbox, context.options.batchBytes)
+             progress),
+      inbox(link, progress.inbox, context.options.batchBytes, progress.senders)
 {
 }
 
@@ -47,9 +47,10 @@ StageShuffles::StageShuffles(Context context) : context_(std::move(context))
         for (const sql::StageInput& input : context_.plan.stages[stage].inputs)
             usesArrival_ = usesArrival_ || input.clock == sql::Clock::kArrival;
         if (!context_.plan.stages[stage].shuffle) continue;
-        const ShuffleLink link{
-            *context_.options.logs,     context_.env.strand, context_.options.partition, stage + 1,
-            context_.progress.planHash, context_.wake,       context_.options.budget};
+        const ShuffleLink link{*context_.options.logs,     context_.env.strand,
+                               context_.options.partition, stage + 1,
+                               context_.progress.planHash, context_.wake,
+                               context_.options.budget,    context_.options.parcelCopy};
         shuffles_.try_emplace(stage, context_, link).first->second.batches = {loggedOf(stage)};
         noteSenders(stage);
     }
@@ -165,6 +166,8 @@ void StageShuffles::addStored(std::map<ShardId, FrameNo>& outputs)
     for (const auto& [shard, n] : std::exchange(stored_, {}))
         context_.progress.shards[shard].outputN = outputs[shard] = n;
     storedBytes_ = 0;
+    for (auto& [stage, shuffle] : shuffles_)
+        shuffle.sender.outbox().addSent(shuffle.progress);
 }
 
 void StageShuffles::closeBatch()
