@@ -2,7 +2,7 @@
 add_library(fs_fuzz_stage_targets STATIC fuzz_target.cpp partition_targets.cpp sql_targets.cpp)
 target_link_libraries(fs_fuzz_stage_targets
     PUBLIC fs_engine_wire
-    PRIVATE fs_common fs_engine_pipeline_stage fs_engine_sql fs_partition_cuts fs_partition_log)
+    PRIVATE fs_common fs_engine_broker fs_engine_pipeline_stage fs_engine_sql fs_partition_cuts fs_partition_log)
 
 add_library(fs_fuzz_targets STATIC all_targets.cpp message_targets.cpp mutator.cpp store_targets.cpp text_targets.cpp
     wire_targets.cpp)
