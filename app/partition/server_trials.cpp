@@ -17,7 +17,8 @@ void noteAnswer(ServerAnswers& answers, const std::string& server, const Status&
     if (answer.ok()) return;
     const Error& error = answer.error();
     const bool mayPass = error.code == Errc::kUnavailable || error.code == Errc::kTimeout
-                         || error.code == Errc::kBusy || error.code == Errc::kNotFound;
+                         || error.code == Errc::kBusy || error.code == Errc::kNotFound
+                         || error.reason == ErrorReason::kNoCredentials;
     if (mayPass && error.reason != ErrorReason::kBrokerRefused)
         answers.warnings.push_back(server + " is not usable yet: " + error.message);
     else

@@ -163,7 +163,7 @@ class BrokerLimitsTest(PartitionedTest):
         self.assertIn("the broker is not usable yet", said)
         self.assertIn("a sink is not usable yet", said)
 
-    def test_init_refuses_a_table_that_does_not_fit(self):
+    def test_init_refuses_a_table_that_does_not_fit_but_needs_no_password(self):
         self.start_nats("")
         server = Postgres(type(self))
         subprocess.run([BIN / "psql", "-qd", server.conninfo, "-c", "CREATE TABLE t (other int)"],
@@ -171,6 +171,9 @@ class BrokerLimitsTest(PartitionedTest):
         self.assertIn("a sink cannot be used",
                       self.try_init("--partitions", 1, "--replica", self.replica,
                                     sink=f"postgres:{server.conninfo}?table=t"))
+        self.assertIn("no password supplied",
+                      self.try_init("--partitions", 1, "--replica", self.replica, code=0,
+                                    sink=f"postgres:{server.conninfo} user=ann?table=t"))
 
 
 if __name__ == "__main__":
