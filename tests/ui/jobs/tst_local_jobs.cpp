@@ -344,6 +344,23 @@ private Q_SLOTS:
         QVERIFY(desk.starts(JobNeed::kStart) && desk.becomes(JobState::kFinished));
     }
 
+    void failedJob_repairedOnTheCommandLine_isStopped()
+    {
+        Desk desk;
+        desk.draft.untilEnd = true;
+        QVERIFY(desk.starts(JobNeed::kStart) && desk.becomes(JobState::kFinished));
+        QVERIFY(QFile::resize(QString::fromStdString(desk.at("out")), 1));
+        QVERIFY(desk.starts(JobNeed::kResume) && desk.becomes(JobState::kFailed));
+
+        const QStringList resink{QStringLiteral("resink"), QStringLiteral("--data"),
+                                 QString::fromStdString(desk.draft.data)};
+        QStringList reprocess = QStringLiteral("run --reprocess --prepare --config").split(u' ');
+        for (const QStringList& command : {resink, reprocess << desk.entry.where}) {
+            QCOMPARE(QProcess::execute(kProgram, command), 0);
+            QCOMPARE(desk.jobs->status(desk.entry).state, JobState::kStopped);
+        }
+    }
+
     void reprocessing_warnsOnlyAfterRetentionHasDeletedRows()
     {
         for (const bool deletes : {false, true}) {
