@@ -460,8 +460,8 @@ void addLimitOptions(CLI::App& command, RunFlags& flags)
 void addChangeOptions(CLI::App& command, ReprocessWords& words)
 {
     command.add_flag("--reprocess", words.reprocess,
-                     "rebuild the state from the stored rows and rewrite the sinks; needed after "
-                     "a change of key, filter, aggregates or operator");
+                     "rebuild the state from the stored rows and replace the sinks' rows; "
+                     "needed after a change of key, filter, aggregates or operator");
     command.add_flag("--accept-partial", words.acceptPartial,
                      "reprocess although retention has deleted the oldest rows");
     command.add_flag("--prepare", words.prepare,

@@ -36,7 +36,8 @@ Error mostRejectedError(const SourceSnapshot& source)
                            + std::to_string(source.recordsRejected) + " of "
                            + std::to_string(rows)
                            + ": the job's fields or the format do not match the source: correct "
-                             "them, and run with --reprocess or a new data directory"};
+                             "them, and run with --reprocess "
+                             "(replaces the sinks' rows) or a new data directory"};
 }
 
 // Only where the comma cannot be the row's delimiter.
@@ -117,14 +118,16 @@ Status checkOperators(const ClusterSnapshot& last, const RowLimit& late)
                      "stage " + to_string(stage.number) + ": " + to_string(stage.figures.late)
                          + " of " + to_string(stage.figures.rowsIn)
                          + " rows were late, more than --max-late " + late.text
-                         + ": increase the interval of WATERMARK FOR, and run with --reprocess"};
+                         + ": increase the interval of WATERMARK FOR, and run with --reprocess "
+                           "(replaces the sinks' rows)"};
     }
     for (const OperatorSnapshot& one : last.operators) {
         if (!late.isPassed(one.figures.late, last.recordsApplied)) continue;
         return Error{Errc::kIo, "operator " + one.name + ": " + to_string(one.figures.late) + " of "
                                     + to_string(last.recordsApplied)
                                     + " records were late, more than --max-late " + late.text
-                                    + ": increase its &lateness=, and run with --reprocess"};
+                                    + ": increase its &lateness=, and run with --reprocess "
+                                      "(replaces the sinks' rows)"};
     }
     return {};
 }
@@ -161,7 +164,8 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data, bool sql
                 + ": " + rejectReasonText(source.firstReject.reason)
                 + (one ? "" : ", the last one at " + source.lastReject)
                 + ": list rejects with `foreshard rejects --data " + data
-                + (sql ? "`, or correct the table and run with --reprocess"
+                + (sql ? "`, or correct the table and run with --reprocess "
+                         "(replaces the sinks' rows)"
                        : "`, or reprocess them with `foreshard retry --rejects --data " + data
                              + '`'),
             Tone::kWarning);
@@ -200,7 +204,8 @@ void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& d
         say("this row would make the following rows late: " + row
             + ": if its time is correct, raise " + settingName("max-future", sql)
             + " or set it to off" + (sql ? "" : "; otherwise correct it with --let")
-            + "; then run with --reprocess");
+            + "; then run with --reprocess "
+              "(replaces the sinks' rows)");
     if (const std::string row = sampleOf(RejectReason::kValueNotANumber);
         hasCommaInNumber(row) && !isGiven("decimal=") && !isGiven("thousands="))
         say("a number may contain a comma in " + row + ": specify "

@@ -55,7 +55,8 @@ std::string latenessAdvice(const std::string& data)
         && archive->rebuild(std::max(archive->begin(), end - std::min(end, kLookedAt)), end, look)
                .ok();
     const std::string next =
-        ", and run with --reprocess; `foreshard rejects --late --data " + data + "` lists them";
+        ", and run with --reprocess (replaces the sinks' rows); `foreshard rejects --late --data "
+        + data + "` lists them";
     if (!read || behind(worst) == 0) return "they are out of order: increase &lateness=" + next;
     if (closedEarly)
         return "the end of an earlier run, or &idle=, had closed their windows: use --keep-open "

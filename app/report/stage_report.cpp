@@ -174,20 +174,23 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
             warnings.push_back(stageTitle(stage) + " dropped " + amountOf(figures.late, "late row")
                                + ": the watermark had already passed: increase the interval of "
                                + "WATERMARK FOR, or use --keep-open for a source that grows "
-                               + "between runs; then run with --reprocess");
+                               + "between runs; then run with --reprocess "
+                                 "(replaces the sinks' rows)");
         }
         if (figures.valueErrors > 0) {
             warnings.push_back(
                 stageTitle(stage) + " used NULL for " + amountOf(figures.valueErrors, "value")
                 + " that could not be computed; the first: " + printable(figures.firstError)
-                + ": guard the expression with CASE or NULLIF, and run with --reprocess");
+                + ": guard the expression with CASE or NULLIF, and run with --reprocess "
+                  "(replaces the sinks' rows)");
         }
         if (figures.unmatched > 0) {
             warnings.push_back(stageTitle(stage) + " received "
                                + amountOf(figures.unmatched, "unmatched retraction")
                                + ": a deleted row was never inserted or has expired, so "
                                + "results may be wrong: declare a PRIMARY KEY on the "
-                               + "changelog table, and run with --reprocess");
+                               + "changelog table, and run with --reprocess "
+                                 "(replaces the sinks' rows)");
         }
     }
     return warnings;

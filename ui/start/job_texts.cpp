@@ -70,8 +70,9 @@ QString jobPlanText(JobPlan plan)
                 "added sink receives the earlier results.");
         case JobNeed::kReprocess:
             return QObject::tr(
-                "Reprocessing is needed: the results are rebuilt from the stored rows, the sinks "
-                "are rewritten, and older checkpoints and savepoints are dropped.");
+                "Reprocessing is needed: the results are rebuilt from the stored rows, the rows "
+                "in the sinks are deleted and rewritten, and older checkpoints and savepoints are "
+                "dropped.");
     }
     return {};
 }

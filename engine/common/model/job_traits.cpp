@@ -17,7 +17,8 @@ constexpr JobTraits::Unsupported kUnsupportedWithFlags[] = {
 constexpr JobTraits::Unsupported kUnsupportedWithSql[] = {
     {JobCommand::kRetry, Errc::kUnsupported,
      "the rejected rows of a SQL job cannot be retried: its tables define how rows are "
-     "read: correct the table's types or options, and use `foreshard run --reprocess`"},
+     "read: correct the table's types or options, and use `foreshard run --reprocess` "
+     "(replaces the sinks' rows)"},
     {JobCommand::kIsolate, Errc::kUnsupported,
      "isolate is not available for a SQL job: each stage has its own key: "
      "split the busy shard instead"},

@@ -121,7 +121,9 @@ Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uin
             options.dataDirectory + " was created with" + wordsOf(stored) + ", not with"
                 + wordsOf(options.sinks)
                 + ": outputs would be missing or duplicated: use the same --sink, or another --data"
-                + (bound.empty() ? "" : "; `foreshard resink --sink` changes the sink"),
+                + (bound.empty() ? ""
+                                 : "; `foreshard resink --sink` changes the sink, and replaces the "
+                                   "job's rows in it"),
             bound.empty() ? ErrorReason::kUnspecified : ErrorReason::kNeedsResink};
     }
     const std::uint64_t stream = sinks.kept.empty() ? 0 : sinks.kept.at(0).stream;

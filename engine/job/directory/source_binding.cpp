@@ -66,7 +66,8 @@ Error pipelineDifference(const StreamSchema& stored, const StreamSchema& wanted,
                      " was created with a different query or table definition: its state does not "
                      "fit this one"}
             .withAdvice(
-                "add --reprocess to rebuild the state from the stored rows, or use another --data; "
+                "add --reprocess to rebuild the state from the stored rows, which deletes and "
+                "rewrites the rows of the sinks, or use another --data; "
                 "`foreshard explain --data` shows the stored job");
     return differentJob(" has read " + sourcesOf(stored) + ", not " + sourcesOf(wanted))
         .withAdvice(moved ? kAdoptAdvice : "use another --data");
@@ -93,7 +94,7 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
                         + describe(wanted))
         .withAdvice(
             "use the same arguments, or another --data; `run --reprocess` changes the job of the "
-            "same source");
+            "same source, and deletes and rewrites the rows of its sinks");
 }
 
 }  // namespace

@@ -128,7 +128,8 @@ public:
     {
         if (const std::uint32_t stage = stageOfOutput(plan_->plan(), name); stage > 0)
             return SinkOutput{sql::layoutOfOutput(*plan_->compiled(stage).output()), stage};
-        return Error{Errc::kInvalid, "the stored job has no output " + name + ": use --reprocess"};
+        return Error{Errc::kInvalid, "the stored job has no output " + name + ": use --reprocess "
+                                                                              "(replaces the sinks' rows)"};
     }
 
     Result<PackedOutput> resultsForSink(KeyedState& state, std::uint32_t stage,
@@ -155,7 +156,8 @@ public:
             return Error{
                 Errc::kInvalid,
                 "the job keeps no results: INSERT INTO only writes to its sink: read the sink, "
-                "or add a CREATE MATERIALIZED VIEW and run with --reprocess"};
+                "or add a CREATE MATERIALIZED VIEW and run with --reprocess "
+                "(replaces the sinks' rows)"};
         for (std::size_t i = 0; i < results_.size(); ++i)
             if (name.empty() || sql::lowerCaseWord(results_[i].name) == sql::lowerCaseWord(name))
                 return i;

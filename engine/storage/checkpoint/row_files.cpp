@@ -54,7 +54,8 @@ Result<Bytes> readRowFile(Disk& disk, const DataDirectory& data, const std::stri
                              ErrorReason::kFileLost}
                            .withAdvice("restore it from a backup");
     if (repository != nullptr) return lost.withPrefix("the repository's object " + rowObject(name));
-    return lost.withPrefix(path).withSuffix(", or use `run --reprocess` if all input is retained");
+    return lost.withPrefix(path).withSuffix(
+        ", or use `run --reprocess` (replaces the sinks' rows) if all input is retained");
 }
 
 std::string RowFileWriter::add(Bytes rows)

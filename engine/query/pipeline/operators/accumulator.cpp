@@ -220,7 +220,8 @@ Status Accumulators::check(const std::vector<Aggregation>& calls, const Fields& 
             return Error{Errc::kCorrupt,
                          call.function
                              + " has the wrong result type: the job's plan is damaged: run the "
-                               "job again with --reprocess"};
+                               "job again with --reprocess "
+                               "(replaces the sinks' rows)"};
     }
     return {};
 }
