@@ -18,6 +18,7 @@
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_change.h"
+#include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/directory/unused_directory.h"
 #include "engine/job/migration/migration.h"
@@ -96,7 +97,9 @@ Result<std::vector<std::uint64_t>> nextStreamNumbers(Disk& disk, const DataDirec
     return numbers;
 }
 
-Status checkReprocessable(Disk& disk, const JobChange& change, const EngineHostOptions& options)
+// Returns what reprocessing deletes in the sinks, each part after "; ".
+Result<std::string> checkReprocessable(Disk& disk, const JobChange& change,
+                                       const EngineHostOptions& options)
 {
     const auto refuse = [](const std::string& cause, const char* next = "use another --data") {
         return Error{Errc::kUnsupported, "the job cannot be reprocessed: " + cause + ": " + next};
@@ -121,12 +124,14 @@ Status checkReprocessable(Disk& disk, const JobChange& change, const EngineHostO
     }
     if (options.sink.kind == SinkUri::Kind::kZmq)
         return refuse("a zmq: sink cannot be rewritten", "use another --sink");
-    // Sinks are written only after the switch, so their usual faults are looked for before.
     FS_TRY(const std::vector<std::uint64_t> numbers, nextStreamNumbers(disk, data));
     const SinkSettings settings = sinkSettingsOf(options);
-    for (const SinkUri& sink : settings.sinks)
-        FS_TRY_STATUS(checkAddable(disk, settings, sink, numbers));
-    return {};
+    std::string deletions;
+    for (const SinkUri& sink : settings.sinks) {
+        FS_TRY(const std::string one, previewFilling(disk, settings, sink, numbers));
+        if (!one.empty()) deletions += "; " + one;
+    }
+    return deletions;
 }
 
 std::string partialNote(const Archive& archive)
@@ -212,7 +217,8 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
         + std::to_string(source.recordsRejected) + " rejected");
     if (progress.retried > 0 && source.recordsRejected > 0)
         say("corrections by `foreshard retry` are not repeated: add the same flags to the job, "
-            "and run with --reprocess again",
+            "and run with --reprocess "
+            "(replaces the sinks' rows) again",
             Tone::kWarning);
     return {};
 }
@@ -232,6 +238,8 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     replay.finishAtEnd = words.untilEnd && !words.keepOpen;
     FS_TRY_STATUS(buildState(std::move(replay), std::move(build), rejects));
     FS_TRY(const std::vector<std::uint64_t> numbers, nextStreamNumbers(disk, data));
+    // Sinks are written only after the switch, when the old job is gone.
+    FS_TRY_STATUS(rehearseFilling(disk, sinkSettingsOf(options), folder, numbers));
     FS_TRY_STATUS(storeStreamNumbers(disk, folder, numbers));
     for (const auto& [slot, sink] : change.sinks.omitted)
         say("sink " + sink.uri + " is detached and keeps the old job's outputs", Tone::kWarning);
@@ -267,18 +275,25 @@ Status reprocessJob(Disk& disk, const RunWords& words, const EngineHostOptions& 
 }
 
 constexpr char kLimitsNote[] =
-    "the new lateness or keep applies from now on; --reprocess also applies it to earlier rows";
+    "the new lateness or keep applies from now on; --reprocess also applies it to earlier rows, "
+    "and replaces the sinks' rows";
 
-DryRunOutcome describeImmediate(const JobChange& change)
+Result<DryRunOutcome> describeImmediate(Disk& disk, const JobChange& change,
+                                        const SinkSettings& settings)
 {
+    FS_TRY(const auto numbers, streamNumbersOf(disk, settings.dataDirectory));
     std::string text;
-    for (const SinkUri& sink : change.sinks.added)
+    for (const SinkUri& sink : change.sinks.added) {
         text += "; sink " + sink.uri + " is added";
+        const Result<std::string> deletions = previewFilling(disk, settings, sink, numbers);
+        const std::string& note = deletions.ok() ? *deletions : deletions.error().message;
+        if (!note.empty()) text += "; " + note;
+    }
     for (const auto& [slot, sink] : change.sinks.omitted)
         text += "; sink " + sink.uri + " is detached";
     if (change.ofLimits) text.append("; ").append(kLimitsNote);
-    if (text.empty()) return {"resume", "the job is unchanged"};
-    return {"apply", text.substr(2)};
+    if (text.empty()) return DryRunOutcome{"resume", "the job is unchanged"};
+    return DryRunOutcome{"apply", text.substr(2)};
 }
 
 }  // namespace
@@ -290,8 +305,9 @@ Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool r
     unchanging.adoptSource = false;
     FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, unchanging));
     if (!change) return DryRunOutcome{"new", "the data directory holds no records"};
-    if (!change->needsReprocessing() && !reprocess) return describeImmediate(*change);
-    FS_TRY_STATUS(checkReprocessable(disk, *change, options));
+    if (!change->needsReprocessing() && !reprocess)
+        return describeImmediate(disk, *change, sinkSettingsOf(options));
+    FS_TRY(const std::string deletions, checkReprocessable(disk, *change, options));
     FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
     FS_TRY(const ControlState old, SingleControlLog::read(disk, options.control.dataDirectory));
     DryRunOutcome outcome{.action = "reprocess",
@@ -303,6 +319,7 @@ Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool r
     if (!reprocess) outcome.message += "; this needs --reprocess";
     if (outcome.releasesSavepoints) outcome.message += "; all savepoints are released";
     if (outcome.partial) outcome.message += "; " + partialNote(archive);
+    outcome.message += deletions;
     return outcome;
 }
 

@@ -162,6 +162,8 @@ int runResink(PartitionResink request)
     const Result<ResinkReport> report = resinkDirectoryOrCluster(request);
     progress.clear();
     if (!report.ok()) return reportError(report.error());
+    if (options.dryRun)
+        return printOut(shown(report->sink) + " can be rewritten; nothing was changed\n");
     return printOut(std::to_string(report->rows) + " outputs written to " + shown(report->sink)
                     + "\n");
 }
@@ -213,7 +215,10 @@ void addResinkCommand(CLI::App& app, int& exitCode)
               "as in `run`; required for a server or rotation; a different sink permanently "
               "replaces the previous one");
     command->add_flag("--force", options->force,
-                      "also overwrite files or tables that may belong to another data directory");
+                      "also delete the rows of a file or table that this data directory did not "
+                      "write");
+    command->add_flag("--dry-run", options->dryRun,
+                      "check the sink and say what would be deleted, without changing it");
     command->add_flag("--from-checkpoints", options->fromCheckpoints,
                       "fill tables from the latest checkpoints, without replaying records");
     addOption(*command, "--partition N", request->only,

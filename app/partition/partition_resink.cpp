@@ -39,9 +39,9 @@ Status checkResink(const PartitionResink& request, const SinkUri& sink, std::uin
     if (request.only && isSharedSink(sink))
         return Error{Errc::kInvalid, "all partitions share " + sink.uri + ": omit --partition"};
     if (request.options.fromCheckpoints && !holdsResults(sink))
-        return Error{
-            Errc::kInvalid,
-            "--from-checkpoints fills only tables of results: omit it, or use --start-empty"};
+        return Error{Errc::kInvalid,
+                     "--from-checkpoints fills only tables of results: omit it, or use "
+                     "--start-empty, which deletes the sink's rows"};
     return {};
 }
 
@@ -60,7 +60,7 @@ Result<std::uint64_t> loggedMessages(const Roster& roster)
 
 Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sink,
                                    std::uint64_t cluster, const PartitionResink& request,
-                                   SinkFilling::Step step)
+                                   SinkFilling::Step step, std::unique_ptr<Store>& rewrite)
 {
     ResinkOptions options = request.options;
     options.data = copy.path;
@@ -70,7 +70,9 @@ Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sin
     SinkFilling filling{.stream = stream,
                         .owner = stream,
                         .inUse = step == SinkFilling::Step::kCheck,
-                        .lastStep = step};
+                        .lastStep = step,
+                        .announces = step == SinkFilling::Step::kCheck,
+                        .rewrite = &rewrite};
     if (options.fromCheckpoints) filling.content = SinkFilling::Content::kResults;
     if (request.startEmpty || tookNoStream(disk, copy.path))
         filling.content = SinkFilling::Content::kNothing;
@@ -78,7 +80,8 @@ Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sin
     if (rows.ok()) return rows;
     Error error = rows.error();
     if (error.code == Errc::kGap)
-        error = error.withSuffix("; --start-empty gives up the earlier outputs");
+        error = error.withSuffix(
+            "; --start-empty deletes the sink's rows and gives up the earlier outputs");
     return error.during("resink " + partitionName(copy.partition));
 }
 
@@ -100,18 +103,24 @@ Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Members
     FS_TRY(const auto copies, copyPartitions(folder, here, words, request.only,
                                              replays ? Reading::kRecords : Reading::kState));
     ResinkReport report{sink.uri};
-    // Partition 0 empties a shared sink. Clearing all progress before any row is written fences
-    // running workers, and lets every partition notice an interrupted run.
+    // All partitions rewrite a database in one transaction. For a topic, clearing all progress
+    // before any row is written fences running workers, and lets every partition notice an
+    // interrupted run.
+    std::unique_ptr<Store> rewrite;
     for (const Step step : {Step::kCheck, Step::kClear, Step::kFill}) {
-        if (step == Step::kClear && !isSharedSink(sink)) continue;
+        if (step != Step::kCheck && request.options.dryRun) break;
+        if (step == Step::kClear && (!isSharedSink(sink) || sink.kind == SinkKind::kDatabase))
+            continue;
         for (const PartitionCopy& copy : copies) {
-            FS_TRY(const auto rows, fillFromCopy(copy, sink, roster.cluster, request, step));
+            FS_TRY(const auto rows,
+                   fillFromCopy(copy, sink, roster.cluster, request, step, rewrite));
             report.rows += rows;
         }
         FS_TRY(const std::uint64_t after, loggedMessages(roster));
         if (after != before)
             return Error{Errc::kBusy, std::string("a worker is still running") + kStopFirst};
     }
+    if (rewrite) FS_TRY_STATUS(rewrite->endRewrite(true).during("resink " + sink.uri));
     return report;
 }
 

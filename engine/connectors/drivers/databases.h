@@ -5,7 +5,7 @@
 
 namespace foreshard {
 
-// Checks the table and its form, and returns them as the end of SinkUri::uri.
+// Checks the options, and returns the table and its form as the end of SinkUri::uri.
 Result<std::string> resolveTable(const SinkUri& uri, const std::string& table);
 
 Result<std::unique_ptr<Store>> databaseStore(std::unique_ptr<SqlConnection> connection,

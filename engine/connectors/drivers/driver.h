@@ -36,6 +36,9 @@ struct SinkFunctions {
     // progress of a cluster's partitions.
     Result<std::unique_ptr<Store>> (*makeStore)(const SinkUri& uri, const OutputLayout& layout,
                                                 const std::string& writer) = nullptr;
+    // For a store whose connect() changes something. Returns null if the store does not exist.
+    Result<std::unique_ptr<Store>> (*makeReadOnlyStore)(Disk& disk, const SinkUri& uri,
+                                                        const OutputLayout& layout) = nullptr;
     // For SinkKind::kFile.
     Result<std::unique_ptr<SinkTarget>> (*open)(Env& env, const TargetOptions& options,
                                                 SinkTarget::Events events) = nullptr;

@@ -3,6 +3,7 @@
 #include "engine/connectors/drivers/connection_tests.h"
 #include "engine/connectors/drivers/databases.h"
 #include "engine/connectors/drivers/parameters.h"
+#include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 
 namespace foreshard {
@@ -54,7 +55,7 @@ Result<std::string> storePostgresSecrets(const std::string& uri, const StoreSecr
     for (const char* name : {"service", "host", "port", "dbname"})
         server.insert(settings.extract(name));
     for (const auto& [name, value] : sink.parameters)
-        if (sink.connector().sink->hasOption(name)) settings[name] = value;
+        if (sink.connector().sink->hasOption(name)) settings[name] = percentDecoded(value);
     if (sink.mode != SinkMode::kCommitted) settings["mode"] = nameOf(sink.mode);
     std::string visible = "postgres:" + publicConninfo(server);
     for (const auto& [name, value] : settings)

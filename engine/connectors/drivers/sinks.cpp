@@ -4,6 +4,7 @@
 #include "engine/connectors/sink/fan_out_target.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/connectors/sink/real/store_target.h"
+#include "engine/connectors/sink/sink_file.h"
 
 #include <filesystem>
 
@@ -55,6 +56,36 @@ Result<std::unique_ptr<Store>> makeStore(const SinkUri& uri, const OutputLayout&
     return sharedStore(uri, std::move(own), std::move(first));
 }
 
+Result<std::unique_ptr<Store>> makeRewritingStore(const SinkUri& uri, const OutputLayout& layout,
+                                                  std::unique_ptr<Store>& rewrite)
+{
+    if (!rewrite) {
+        FS_TRY(rewrite, makeStore(uri, layout));
+    }
+    FS_TRY(std::unique_ptr<Store> store, rewrite->joinRewrite(uri.writerSuffix()));
+    FS_CHECK(store != nullptr);
+    if (uri.partition == 0) return store;
+    return sharedStore(uri, std::move(store), nullptr);
+}
+
+Result<std::string> previewSink(Disk& disk, const SinkUri& uri, const OutputLayout& layout,
+                                const StoreClaim& claim)
+{
+    std::string deletions;
+    if (hasStore(uri)) {
+        const auto readOnly = sinkFunctionsOf(uri).makeReadOnlyStore;
+        FS_TRY(const auto store,
+               readOnly != nullptr ? readOnly(disk, uri, layout) : makeStore(uri, layout));
+        FS_TRY(deletions, store ? previewClaim(*store, claim) : std::string());
+    } else if (std::error_code missing, unknown; isOnDisk(uri)) {
+        const std::uintmax_t bytes = std::filesystem::file_size(uri.target, missing);
+        if (!missing || std::filesystem::exists(sinkProgressPath(uri.target), unknown))
+            deletions = "deletes the file (" + std::to_string(missing ? 0 : bytes)
+                        + " bytes) and any files rotated from it";
+    }
+    return deletions.empty() ? deletions : "rewriting sink " + uri.uri + ' ' + deletions;
+}
+
 Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env& env,
                                                SinkTarget::Events events)
 {
@@ -63,7 +94,8 @@ Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env
     const MakeStore make = [uri = options.uri](const OutputLayout& layout) {
         return makeStore(uri, layout);
     };
-    return openStoreTarget(env, options.uri.uri, make, options.description, std::move(events));
+    return openStoreTarget(env, options.uri.uri, make, options.description, std::move(events),
+                           options.log);
 }
 
 Result<std::unique_ptr<SinkTarget>> openTargets(const std::vector<SinkUri>& uris,

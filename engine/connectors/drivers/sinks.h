@@ -5,7 +5,7 @@
 #include "engine/common/env/env.h"
 #include "engine/connectors/sink/sink_target.h"
 #include "engine/connectors/sink/sink_uri.h"
-#include "engine/connectors/sink/store.h"
+#include "engine/connectors/sink/store_session.h"
 
 #include <memory>
 
@@ -27,8 +27,18 @@ bool holdsResults(const SinkUri& uri);
 // REQUIRES: `uri` is resolved.
 Result<std::uint64_t> testSink(Disk& disk, const SinkUri& uri, const OutputLayout& layout);
 
+// Checks that the sink can be emptied and filled under that claim, and changes nothing. Returns
+// "rewriting sink S deletes ...", or an empty string. Does not check whose rows a file has.
+Result<std::string> previewSink(Disk& disk, const SinkUri& uri, const OutputLayout& layout,
+                                const StoreClaim& claim);
+
 // REQUIRES: `uri` is resolved, and hasStore(uri).
 Result<std::unique_ptr<Store>> makeStore(const SinkUri& uri, const OutputLayout& layout);
+
+// The same as a part of the rewrite in `rewrite`, which is started if it is null.
+// REQUIRES: a database, and partition 0 comes first.
+Result<std::unique_ptr<Store>> makeRewritingStore(const SinkUri& uri, const OutputLayout& layout,
+                                                  std::unique_ptr<Store>& rewrite);
 
 struct TargetOptions {
     SinkUri uri;                                   // resolved; neither null: nor zmq:

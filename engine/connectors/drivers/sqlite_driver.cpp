@@ -12,16 +12,22 @@ namespace {
 std::string sqliteTableOf(const SinkUri& uri) { return uri.parameter("table", "results"); }
 
 // A writing connection would create the file, or switch the user's database to WAL mode.
-Result<std::uint64_t> testSqlite(Disk& disk, const SinkUri& uri, const OutputLayout& layout)
+Result<std::unique_ptr<Store>> readOnlySqlite(Disk& disk, const SinkUri& uri,
+                                              const OutputLayout& layout)
 {
-    if (!disk.open(uri.target, OpenMode::kRead).ok()) return std::uint64_t{0};
+    if (!disk.open(uri.target, OpenMode::kRead).ok()) return std::unique_ptr<Store>();
     // A reader looks for the WAL next to the path, so the path must not be a link.
     std::error_code error;
     std::string file = std::filesystem::canonical(uri.target, error).string();
     if (error) file = uri.target;
-    FS_TRY(const auto store, databaseStore(sqliteConnection(file, SqliteAccess::kRead), uri,
-                                           sqliteTableOf(uri), layout, uri.writerSuffix()));
-    return ownerOfStore(*store);
+    return databaseStore(sqliteConnection(file, SqliteAccess::kRead), uri, sqliteTableOf(uri),
+                         layout, uri.writerSuffix());
+}
+
+Result<std::uint64_t> testSqlite(Disk& disk, const SinkUri& uri, const OutputLayout& layout)
+{
+    FS_TRY(const auto store, readOnlySqlite(disk, uri, layout));
+    return store ? ownerOfStore(*store) : std::uint64_t{0};
 }
 
 }  // namespace
@@ -30,6 +36,7 @@ ConnectorDriver sqliteDriver()
 {
     ConnectorDriver driver;
     driver.sink.test = testSqlite;
+    driver.sink.makeReadOnlyStore = readOnlySqlite;
     driver.sink.resolve = [](const SinkUri& uri) -> Result<std::string> {
         FS_TRY(const std::string table, resolveTable(uri, sqliteTableOf(uri)));
         return uri.uri + table;

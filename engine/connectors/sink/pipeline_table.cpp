@@ -17,31 +17,8 @@ namespace {
 
 using namespace sql_values;
 using TableColumns = std::vector<SqlTable::Column>;
-
-struct RowChange {
-    const OutputBatch* batch = nullptr;
-    std::uint32_t i = 0;
-    OutputRow row = {};
-    std::string hash = {};
-};
 using RowChanges = std::vector<const RowChange*>;
-
-TableColumns keyColumnsOf(const SqlTable& table)
-{
-    TableColumns key = table.columns;
-    std::erase_if(key, [](const SqlTable::Column& column) { return !column.primary; });
-    return key;
-}
-
-bool hasRowHash(const SqlTable& table)
-{
-    return table.columns.back().from == SqlTable::From::kHash;
-}
-
-std::string columnList(const TableColumns& columns)
-{
-    return listOf(columns, [](const SqlTable::Column& column) { return sqlName(column.name); });
-}
+using RowAction = RowChange::Action;
 
 Bytes packedCells(const TableColumns& columns, const OutputRow& row)
 {
@@ -68,58 +45,123 @@ std::optional<BytesView> bytesOfCell(const Cell& cell)
     return std::nullopt;
 }
 
+std::size_t bytesPerKeyColumn(const SqlTable& table)
+{
+    return table.keyBytesMax / std::max<std::size_t>(1, table.key().size());
+}
+
+SqlValue valueAt(const SqlTable::Column& column, const RowChange& change, std::size_t keyBytesMax)
+{
+    if (column.from == SqlTable::From::kHash) return change.hash;
+    if (column.from == SqlTable::From::kShard) return std::int64_t{change.batch->shard.value};
+    if (column.from == SqlTable::From::kFrame) return static_cast<std::int64_t>(change.batch->n);
+    if (column.from == SqlTable::From::kRow) return std::int64_t{change.i};
+    const Cell& cell = change.row.cells[column.place];
+    const std::optional<BytesView> text = bytesOfCell(cell);
+    if (text && column.primary) return distinctText(*text, keyBytesMax);
+    if (text && column.from == SqlTable::From::kWholeKey && !isShortened(*text, keyBytesMax))
+        return {};
+    return valueOf(cell, column.type);
+}
+
+std::vector<RowChange> newestByKey(std::vector<RowChange>& changes, const SqlTable& table)
+{
+    const TableColumns key = table.key();
+    std::map<Bytes, RowChange*> newest;
+    for (RowChange& change : changes)
+        newest[packedCells(key, change.row)] = &change;
+    std::vector<RowChange> net;
+    net.reserve(newest.size());
+    for (const auto& [packed, change] : newest) {
+        if (isRetraction(table.effect, change->row)) change->action = RowAction::kDelete;
+        net.push_back(std::move(*change));
+    }
+    return net;
+}
+
+// Equal rows stay next to each other.
+std::vector<RowChange> balanceByRow(std::vector<RowChange>& changes, const SqlTable& table)
+{
+    std::map<BytesView, std::pair<RowChange*, std::int64_t>> balance;
+    for (RowChange& change : changes) {
+        change.hash = rowHashOf(packedCells(table.columns, change.row));
+        if (const std::uint32_t partition = change.batch->shard.value / kShardsPerPartition)
+            change.hash += '.' + std::to_string(partition);
+        auto& [row, copies] = balance[change.hash];
+        row = &change;
+        copies += isRetraction(table.effect, change.row) ? -1 : 1;
+    }
+    std::vector<RowChange> net;
+    for (const auto& entry : balance) {
+        const auto [row, copies] = entry.second;
+        if (copies < 0) row->action = RowAction::kDelete;
+        net.insert(net.end(), static_cast<std::size_t>(std::abs(copies)), *row);
+    }
+    return net;
+}
+
+// A deletion and an insertion with the same key of the table become an update, which keeps the
+// row's other columns and the rows that refer to it.
+void pairUpdates(std::vector<RowChange>& changes, const TableColumns& key)
+{
+    std::map<Bytes, RowChange*> deleted;
+    for (RowChange& change : changes) {
+        const auto isNull = [&](const SqlTable::Column& column) {
+            return std::holds_alternative<std::monostate>(change.row.cells[column.place]);
+        };
+        if (change.action == RowAction::kDelete && std::ranges::none_of(key, isNull))
+            deleted[packedCells(key, change.row)] = &change;
+    }
+    for (RowChange& change : changes) {
+        if (change.action != RowAction::kWrite) continue;
+        const auto old = deleted.extract(packedCells(key, change.row));
+        if (!old) continue;
+        old.mapped()->batch = nullptr;
+        change.action = RowAction::kReplace;
+    }
+    std::erase_if(changes, [](const RowChange& change) { return change.batch == nullptr; });
+}
+
 class ChangeWriter {
 public:
     ChangeWriter(const SqlTable& table, const SqlDialect& dialect)
-        : table_(table), dialect_(dialect), name_(sqlName(table.name)), key_(keyColumnsOf(table))
+        : table_(table),
+          dialect_(dialect),
+          name_(table.target.sql),
+          key_(table.key()),
+          keyBytesMax_(bytesPerKeyColumn(table))
     {
     }
 
-    std::vector<SqlStatement> write(std::vector<RowChange>& changes) &&
+    std::vector<SqlStatement> write(std::span<const RowChange> changes) &&
     {
-        if (!key_.empty()) {
-            writeByKey(changes);
-        } else if (hasRowHash(table_)) {
-            writeByHash(changes);
+        const auto having = [changes](RowAction action) {
+            RowChanges rows;
+            for (const RowChange& change : changes)
+                if (change.action == action) rows.push_back(&change);
+            return rows;
+        };
+        if (key_.empty()) {
+            deleteEqualRows(having(RowAction::kDelete));
+            upsert(table_.columns, table_.target.uniqueKey, having(RowAction::kReplace));
+            insert(table_.columns, having(RowAction::kWrite));
         } else {
-            RowChanges all(changes.size());
-            std::ranges::transform(changes, all.begin(), [](auto& one) { return &one; });
-            insert(table_.columns, all);
+            deleteByKey(changes);
+            writeByKey(having(RowAction::kWrite));
         }
         return std::move(statements_);
     }
 
 private:
-    std::size_t keyBytesMax() const { return dialect_.keyBytesMax / key_.size(); }
-
-    SqlValue valueAt(const SqlTable::Column& column, const RowChange& change) const
-    {
-        if (column.from == SqlTable::From::kHash) return change.hash;
-        if (column.from == SqlTable::From::kShard) return std::int64_t{change.batch->shard.value};
-        if (column.from == SqlTable::From::kFrame)
-            return static_cast<std::int64_t>(change.batch->n);
-        if (column.from == SqlTable::From::kRow) return std::int64_t{change.i};
-        const Cell& cell = change.row.cells[column.place];
-        const std::optional<BytesView> text = bytesOfCell(cell);
-        if (text && column.primary) return distinctText(*text, keyBytesMax());
-        if (text && column.from == SqlTable::From::kWholeKey && !isShortened(*text, keyBytesMax()))
-            return {};
-        if (dialect_.castsText && std::holds_alternative<Boolean>(cell)) return csvCell(cell);
-        return valueOf(cell, column.type);
-    }
-
     bool isNull(const SqlTable::Column& column, const RowChange& change) const
     {
-        return std::holds_alternative<std::monostate>(valueAt(column, change));
+        return std::holds_alternative<std::monostate>(valueAt(column, change, keyBytesMax_));
     }
 
     std::string bind(SqlStatement& statement, const SqlTable::Column& column,
                      const RowChange& change) const
     {
-        std::string text = dialect_.add(statement, valueAt(column, change));
-        if (dialect_.castsText && column.type > CellType::kTime)
-            text.append("::").append(dialect_.types.at(static_cast<std::size_t>(column.type)));
-        return text;
+        return bindValue(statement, column, valueAt(column, change, keyBytesMax_), dialect_);
     }
 
     // As many statements "BEFORE VALUES (...),(...) AFTER" as the rows need.
@@ -140,11 +182,38 @@ private:
 
     void insert(const TableColumns& columns, const RowChanges& rows, const std::string& after = {})
     {
-        addWithValues("INSERT INTO " + name_ + " (" + columnList(columns) + ") ", columns, rows,
-                      after);
+        addWithValues(insertInto(table_, columns), columns, rows, after);
     }
 
-    void upsert(const RowChanges& rows)
+    void upsert(const TableColumns& columns, const TableColumns& key, const RowChanges& rows)
+    {
+        const std::string updates = listOf(columns, [&key](const SqlTable::Column& column) {
+            const bool inKey = std::ranges::count(key, column.name, &SqlTable::Column::name) > 0;
+            return inKey ? "" : sqlName(column.name) + "=excluded." + sqlName(column.name);
+        });
+        insert(columns, rows,
+               " ON CONFLICT (" + columnList(key) + ") DO "
+                   + (updates.empty() ? "NOTHING" : "UPDATE SET " + updates));
+    }
+
+    // An upsert for a table that has no unique index on the key. Each key has only one writer.
+    void updateOrInsert(const TableColumns& columns, const RowChanges& rows)
+    {
+        std::string updates, match;
+        for (std::size_t i = 0; i < columns.size(); ++i) {
+            const std::string pair = sqlName(columns[i].name) + "=k.column" + std::to_string(i + 1);
+            if (columns[i].primary)
+                match.append(match.empty() ? " WHERE u." : " AND u.").append(pair);
+            else
+                updates.append(updates.empty() ? " AS u SET " : ",").append(pair);
+        }
+        if (!updates.empty())
+            addWithValues("UPDATE " + name_ + updates + " FROM (", columns, rows, ") AS k" + match);
+        addWithValues(insertInto(table_, columns) + "SELECT * FROM (", columns, rows,
+                      ") AS k WHERE NOT EXISTS (SELECT 1 FROM " + name_ + " AS u" + match + ')');
+    }
+
+    void writeByKey(const RowChanges& rows)
     {
         TableColumns columns = table_.columns;
         for (const SqlTable::Column& whole : table_.wholeKeys) {
@@ -152,81 +221,81 @@ private:
             statements_.push_back(addIfMissing(table_, whole));
             columns.push_back(whole);
         }
-        const std::string updates = listOf(columns, [](const SqlTable::Column& column) {
-            return column.primary ? "" : sqlName(column.name) + "=excluded." + sqlName(column.name);
-        });
-        insert(columns, rows,
-               " ON CONFLICT (" + columnList(key_) + ") DO "
-                   + (updates.empty() ? "NOTHING" : "UPDATE SET " + updates));
+        if (table_.target.allowsOnConflict) return upsert(columns, key_, rows);
+        updateOrInsert(columns, rows);
     }
 
-    // A key with a NULL never conflicts, and is in no IN list.
-    void deleteNullKey(const RowChange& change)
+    void appendMatch(SqlStatement& statement, const TableColumns& columns,
+                     const RowChange& change) const
     {
-        SqlStatement& statement = statements_.emplace_back(SqlStatement{"DELETE FROM " + name_});
-        for (const SqlTable::Column& column : key_) {
-            statement.text += (&column == key_.data() ? " WHERE " : " AND ") + sqlName(column.name);
+        for (const SqlTable::Column& column : columns) {
+            const SqlColumnType& type = column.stored;
+            const bool lacksEquality =
+                type.category == 'G' || type.sql == "json" || type.sql == "xml";
+            const std::string cast = lacksEquality ? "::text" : "";
             statement.text +=
-                isNull(column, change) ? " IS NULL" : '=' + bind(statement, column, change);
+                (&column == columns.data() ? " WHERE " : " AND ") + sqlName(column.name) + cast;
+            statement.text +=
+                isNull(column, change) ? " IS NULL" : '=' + bind(statement, column, change) + cast;
         }
     }
 
-    void writeByKey(const std::vector<RowChange>& changes)
+    void deleteByKey(std::span<const RowChange> changes)
     {
-        std::map<Bytes, const RowChange*> newest;
-        for (const RowChange& change : changes)
-            newest[packedCells(key_, change.row)] = &change;
-        RowChanges deleted, written;
-        for (const auto& entry : newest) {
-            const RowChange& change = *entry.second;
-            const bool retracts = isRetraction(table_.effect, change.row);
+        RowChanges deleted;
+        for (const RowChange& change : changes) {
+            // A key with a NULL never conflicts, and is in no IN list.
             if (std::ranges::any_of(key_, [&](auto& column) { return isNull(column, change); }))
-                deleteNullKey(change);
-            else if (retracts)
+                appendMatch(statements_.emplace_back(SqlStatement{"DELETE FROM " + name_}), key_,
+                            change);
+            else if (change.action == RowAction::kDelete)
                 deleted.push_back(&change);
-            if (!retracts) written.push_back(&change);
         }
         addWithValues(
             "DELETE FROM " + name_ + " WHERE (" + columnList(key_) + ") IN (SELECT * FROM (", key_,
             deleted, ") AS k)");
-        upsert(written);
     }
 
     // A retraction deletes only one of several equal rows.
-    void writeByHash(std::vector<RowChange>& changes)
+    void deleteEqualRows(const RowChanges& rows)
     {
-        std::map<BytesView, std::pair<const RowChange*, std::int64_t>> balance;
-        for (RowChange& change : changes) {
-            change.hash = rowHashOf(packedCells(table_.columns, change.row));
-            if (const std::uint32_t partition = change.batch->shard.value / kShardsPerPartition)
-                change.hash += '.' + std::to_string(partition);
-            auto& [row, copies] = balance[change.hash];
-            row = &change;
-            copies += isRetraction(table_.effect, change.row) ? -1 : 1;
-        }
-        const TableColumns hash = {table_.columns.back()};
-        const std::string remove = "DELETE FROM " + name_ + " WHERE " + dialect_.rowId + " IN ";
-        const std::string find = "(SELECT " + dialect_.rowId + " FROM " + name_ + " AS t WHERE "
-                                 + columnList(hash) + '=';
-        RowChanges deleted, written;
-        for (const auto& entry : balance) {
-            const auto [row, copies] = entry.second;
-            if (copies > 0) written.insert(written.end(), static_cast<std::size_t>(copies), row);
-            if (copies == -1) deleted.push_back(row);
-            if (copies >= -1) continue;
+        if (rows.empty()) return;
+        const std::string& rowId = table_.target.rowId;
+        const bool hashed = table_.hasRowHash();
+        // Without the hash, two partitions could choose the same one of their equal rows.
+        if (!hashed && dialect_.isPostgres && table_.target.uniqueKey.empty())
+            statements_.push_back(
+                {"SELECT pg_advisory_xact_lock(hashtext('foreshard'),hashtext($1))", {name_}});
+        const bool batches =
+            hashed && (dialect_.isPostgres || rowId.find(',') == std::string::npos);
+        const TableColumns match = hashed ? TableColumns{table_.columns.back()} : table_.columns;
+        const std::string remove = "DELETE FROM " + name_ + " WHERE (" + rowId + ") IN ";
+        const std::string find = "(SELECT " + rowId + " FROM " + name_ + " AS t";
+        RowChanges single;
+        for (std::size_t i = 0, end = 0; i < rows.size(); i = end) {
+            while (end < rows.size() && rows[end]->hash == rows[i]->hash)
+                ++end;
+            if (batches && end - i == 1) {
+                single.push_back(rows[i]);
+                continue;
+            }
             SqlStatement& statement = statements_.emplace_back(SqlStatement{remove + find});
-            statement.text +=
-                bind(statement, hash[0], *row) + " LIMIT " + std::to_string(-copies) + ')';
+            appendMatch(statement, match, *rows[i]);
+            statement.text += " LIMIT " + std::to_string(end - i) + ')';
         }
-        addWithValues(remove + "(SELECT " + find + "k.column1 LIMIT 1) FROM (", hash, deleted,
-                      ") AS k)");
-        insert(table_.columns, written);
+        const std::string one = find + " WHERE " + columnList(match) + "=k.column1 LIMIT 1)";
+        if (dialect_.isPostgres)
+            addWithValues(remove + "(SELECT r.* FROM (", match, single,
+                          ") AS k, LATERAL " + one + " AS r)");
+        else
+            addWithValues(remove + "(SELECT " + one + " FROM (", match, single, ") AS k)");
     }
 
     const SqlTable& table_;
     const SqlDialect& dialect_;
     std::string name_;
     TableColumns key_;
+    std::size_t keyBytesMax_;
     std::vector<SqlStatement> statements_;
 };
 
@@ -236,6 +305,7 @@ SqlTable pipelineTable(const OperatorLayout& rows, const std::string& name, bool
 {
     using Origin = SqlTable::From;
     SqlTable table{name, log ? RowEffect::kAppends : rows.effect};
+    table.hasPrimaryKey = false;
     if (log)
         table.columns = {{"_shard", Origin::kShard}, {"_n", Origin::kFrame}, {"_i", Origin::kRow}};
     if (log && rows.effect == RowEffect::kChanges)
@@ -247,42 +317,41 @@ SqlTable pipelineTable(const OperatorLayout& rows, const std::string& name, bool
             table.wholeKeys.push_back(
                 {"_whole_" + column.name, Origin::kWholeKey, CellType::kText, column.place});
     }
-    if (table.effect == RowEffect::kChanges && keyColumnsOf(table).empty())
+    if (table.effect == RowEffect::kChanges && table.key().empty())
         table.columns.push_back({"_hash", Origin::kHash, CellType::kText});
     return table;
 }
 
-std::vector<std::string> pipelineTableCreation(const SqlTable& table, const SqlDialect& dialect)
+void keepNetChanges(std::vector<RowChange>& changes, const SqlTable& table)
 {
-    const std::string name = sqlName(table.name);
-    const std::string columns = listOf(table.columns, [&dialect](const SqlTable::Column& column) {
-        return sqlName(column.name)
-            .append(" ")
-            .append(dialect.types.at(static_cast<std::size_t>(column.type)));
-    });
-    std::vector<std::string> statements = {"CREATE TABLE IF NOT EXISTS " + name + " (" + columns
-                                           + ')'};
-    // Unlike a primary key, a unique index allows NULL.
-    const std::string index =
-        "INDEX IF NOT EXISTS " + sqlName(table.name + ":key") + " ON " + name + " (";
-    if (const TableColumns key = keyColumnsOf(table); !key.empty())
-        statements.push_back("CREATE UNIQUE " + index + columnList(key) + ')');
-    if (hasRowHash(table))
-        statements.push_back("CREATE " + index + sqlName(table.columns.back().name) + ')');
+    if (!table.changesRows()) return;
+    changes = table.key().empty() ? balanceByRow(changes, table) : newestByKey(changes, table);
+    if (!table.target.uniqueKey.empty()) pairUpdates(changes, table.target.uniqueKey);
+    std::ranges::stable_partition(
+        changes, [](const RowChange& one) { return one.action == RowAction::kDelete; });
+}
+
+std::vector<SqlStatement> pipelineStatements(const SqlTable& table,
+                                             std::span<const RowChange> changes,
+                                             const SqlDialect& dialect)
+{
+    std::vector<SqlStatement> statements = ChangeWriter(table, dialect).write(changes);
+    if (table.target.ledger.empty()) return statements;
+    const SqlTable ledger{.name = table.name,
+                          .columns = table.key(),
+                          .keyBytesMax = table.keyBytesMax,
+                          .target = {table.target.ledger}};
+    std::ranges::move(ChangeWriter(ledger, dialect).write(changes), std::back_inserter(statements));
     return statements;
 }
 
-std::vector<SqlStatement> pipelineTableChanges(const SqlTable& table,
-                                               std::span<const OutputBatch> batches,
-                                               const SqlDialect& dialect)
+std::vector<SqlValue> pipelineValues(const SqlTable& table, const RowChange& change)
 {
-    std::vector<RowChange> changes;
-    for (const OutputBatch& batch : batches) {
-        OutputUnpacker rows(batch.packed);
-        for (RowChange change{&batch, 1}; rows.next(change.row); ++change.i)
-            changes.push_back(change);
-    }
-    return ChangeWriter(table, dialect).write(changes);
+    std::vector<SqlValue> values;
+    values.reserve(table.columns.size());
+    for (const SqlTable::Column& column : table.columns)
+        values.push_back(valueAt(column, change, bytesPerKeyColumn(table)));
+    return values;
 }
 
 }  // namespace foreshard

@@ -7,10 +7,11 @@ namespace foreshard {
 
 // `log`: the table lists the changes instead of applying them.
 SqlTable pipelineTable(const OperatorLayout& rows, const std::string& name, bool log);
-std::vector<std::string> pipelineTableCreation(const SqlTable& table, const SqlDialect& dialect);
-// REQUIRES: the batches are sound.
-std::vector<SqlStatement> pipelineTableChanges(const SqlTable& table,
-                                               std::span<const OutputBatch> batches,
-                                               const SqlDialect& dialect);
+// These three implement the methods of SqlTables for such a table.
+void keepNetChanges(std::vector<RowChange>& changes, const SqlTable& table);
+std::vector<SqlStatement> pipelineStatements(const SqlTable& table,
+                                             std::span<const RowChange> changes,
+                                             const SqlDialect& dialect);
+std::vector<SqlValue> pipelineValues(const SqlTable& table, const RowChange& change);
 
 }  // namespace foreshard

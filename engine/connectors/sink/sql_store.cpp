@@ -1,146 +1,246 @@
 #include "engine/connectors/sink/sql_store.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/connectors/sink/table_binding.h"
+
+#include <algorithm>
 
 namespace foreshard {
 namespace {
 
 std::string filledMark(std::size_t table) { return "filled." + std::to_string(table); }
 
+// The same for a table with retractions. Its value is the writer's id, because earlier releases
+// carry the mark along without maintaining it.
+constexpr const char* kOccupiedMark = "occupied";
+
+bool isOccupied(const StoreProgress& progress)
+{
+    const auto mark = progress.marks.find(kOccupiedMark);
+    return mark != progress.marks.end() && mark->second == progress.writer;
+}
+
 }  // namespace
 
-Error tableChanged(const std::string& why)
+SqlStore::SqlStore(std::shared_ptr<SqlConnection> connection, std::string name, SqlTables tables,
+                   SqlStoreOptions options)
+    : connection_(std::move(connection)), name_(std::move(name)), tables_(std::move(tables)),
+      options_(std::move(options)),
+      progress_(*connection_, {options_.schema, name_}, options_.progressSchema, options_.writer)
 {
-    return Error{Errc::kGap,
-                 why + ": a table was dropped or altered: undo that, or " + kResinkAdvice
-                     + ", with --force for an altered table",
-                 ErrorReason::kNeedsResink};
 }
 
-Result<std::string> SqlStore::read()
+Status SqlStore::connect()
 {
-    SqlStatement select{"SELECT progress FROM foreshard_progress WHERE name="};
-    select.text += tables_.dialect().add(select, name_);
-    const Result<std::string> found = connection_->run(select);
-    if (!found.ok() && found.error().code != Errc::kGap) return found.error();
-    known_ = found.ok() ? *found : "";
-    return known_;
+    bound_.clear();
+    return rewriting_ ? Status{} : connection_->connect();
 }
 
-Result<bool> SqlStore::hasRows(const SqlTable& table)
+RefusedRows SqlStore::refusedRows()
 {
-    FS_TRY(const std::string one,
-           connection_->run({"SELECT 1 FROM " + sqlName(table.name) + " LIMIT 1"}));
-    return !one.empty();
+    return {*connection_, progress_, tables_, options_.setsRowsAside.value_or(false)};
 }
 
-SqlStatement SqlStore::onProgressOfPartitions(const std::string& verb) const
+Result<CatalogTable> SqlStore::readCatalog(const SqlTable& table)
 {
-    SqlStatement statement{verb + " FROM foreshard_progress WHERE (name="};
-    statement.text += tables_.dialect().add(statement, firstName_);
-    statement.text += " OR rtrim(name,'0123456789')=";
-    statement.text += tables_.dialect().add(statement, firstName_ + ".p") + ')';
-    return statement;
+    return readCatalogTable(*connection_, {options_.schema, table.name, options_.quoted});
 }
 
-Result<bool> SqlStore::hasAnyPartitionFilled(std::size_t table)
+Result<TablePlan> SqlStore::plan(const SqlTable& table, const std::string& records, Clearing clearing)
 {
-    if (firstName_.empty()) return false;
-    SqlStatement select = onProgressOfPartitions("SELECT 1");
-    select.text += " AND progress LIKE '%" + filledMark(table) + " %' LIMIT 1";
-    FS_TRY(const std::string one, connection_->run(select));
-    return !one.empty();
+    FS_TRY(const CatalogTable stored, readCatalog(table));
+    // A changed job may want a table, such as T_late, that the previous job never wrote.
+    const bool predatesRecords = records.empty() && !progress_.known().empty()
+                                 && (table.name == name_ || stored.column("_offset") != nullptr);
+    return planTable(*connection_, {table, stored, TableRecord(records, table.name), tables_.dialect()},
+                     {clearing, options_.keepsExistingRows, predatesRecords});
+}
+
+Result<std::string> SqlStore::preview(Clearing clearing)
+{
+    FS_TRY_STATUS(progress_.creation());
+    FS_TRY_STATUS(refusedRows().creation());
+    FS_TRY(const std::string records, progress_.readRecords());
+    std::string deletions;
+    for (const SqlTable& table : tables_.all()) {
+        FS_TRY(const TablePlan planned, plan(table, records, clearing));
+        if (!planned.deletions.empty()) deletions += (deletions.empty() ? "" : ", ") + planned.deletions;
+    }
+    return deletions;
 }
 
 Status SqlStore::begin(Clearing clearing)
 {
-    FS_TRY_STATUS(connection_->beginTransaction());
-    FS_TRY_STATUS(
-        connection_->run({"CREATE TABLE IF NOT EXISTS foreshard_progress (name TEXT PRIMARY KEY, "
-                          "progress TEXT NOT NULL)"}));
-    // What was judged by that progress may be cleared, and nothing newer.
-    if (!known_.empty()) FS_TRY_STATUS(replaceProgress(known_));
-    // Otherwise, after an interruption, a partition's progress would describe deleted rows.
-    if (!firstName_.empty() && (clearing == Clearing::kRows || clearing == Clearing::kTables)) {
-        FS_TRY_STATUS(connection_->run(onProgressOfPartitions("DELETE")));
-        known_.clear();
-    }
+    bound_.clear();
+    if (!rewriting_) FS_TRY_STATUS(connection_->beginTransaction());
+    FS_TRY_STATUS(progress_.locate());
+    FS_TRY(const std::string creation, progress_.creation());
+    if (!creation.empty()) FS_TRY_STATUS(connection_->run({creation}));
+    // `clearing` was decided for this progress, and not for a newer one.
+    if (!progress_.known().empty()) FS_TRY_STATUS(progress_.replace(progress_.known()));
+    if (const auto old = parseProgress(progress_.known());
+        old.ok() && clearing == Clearing::kRows && old->marks.contains(kRefusedMark))
+        options_.setsRowsAside = options_.setsRowsAside.value_or(true);
+    FS_TRY(const std::string previous, progress_.readRecords());
+    std::vector<TablePlan> plans;
     for (const SqlTable& table : tables_.all()) {
-        const std::string name = sqlName(table.name);
-        if (clearing == Clearing::kTables)
-            FS_TRY_STATUS(connection_->run({"DROP TABLE IF EXISTS " + name}));
-        FS_TRY_STATUS(connection_->run({tables_.creation(table).front()}));
-        if (clearing == Clearing::kRows) FS_TRY_STATUS(connection_->run({"DELETE FROM " + name}));
-        FS_TRY(const bool filled, hasRows(table));
-        if (filled)
-            return Error{Errc::kInvalid,
-                "table " + name
-                + " has rows without a progress entry: another program wrote them, or "
-                  "foreshard_progress was changed: use another ?table=, or " + kResinkAdvice
-                + " and --force", ErrorReason::kNeedsResink};
-        if (clearing == Clearing::kEmptyTables)
-            FS_TRY_STATUS(connection_->run({"DROP TABLE " + name}));
-        for (const std::string& statement : tables_.creation(table))
-            FS_TRY_STATUS(connection_->run({statement}));
+        FS_TRY(TablePlan planned, plan(table, previous, clearing));
+        plans.push_back(std::move(planned));
     }
-    FS_TRY_STATUS(connection_->run({"COMMIT"}));
+    // Blocks the other partitions before their rows are deleted.
+    if (options_.partitioned && deletesRows(clearing))
+        FS_TRY_STATUS(progress_.deleteAllPartitions());
+    std::string records = previous;
+    for (std::size_t i = 0; i < plans.size(); ++i) {
+        for (const std::string& statement : plans[i].statements)
+            FS_TRY_STATUS(connection_->run({statement}));
+        FS_TRY(const CatalogTable stored, readCatalog(tables_.all()[i]));
+        if (plans[i].createdByJob) plans[i].record.add(TableRecord::kCreated, stored.identity);
+        FS_TRY_STATUS(bindTable(tables_.all()[i], stored, plans[i].record));
+        records = plans[i].record.replaceIn(records);
+    }
+    FS_TRY_STATUS(progress_.writeRecords(records));
+    if (deletesRows(clearing)) FS_TRY_STATUS(refusedRows().clear());
+    return rewriting_ ? Status{} : connection_->runAll({{"COMMIT"}});
+}
+
+Status SqlStore::bindTables()
+{
+    if (!bound_.empty()) return {};
+    FS_TRY_STATUS(progress_.locate());
+    FS_TRY(std::string records, progress_.readRecords());
+    FS_TRY(setup_, refusedRows().creation());
+    std::vector<SqlTable> bound;
+    for (const SqlTable& table : tables_.all()) {
+        FS_TRY(const CatalogTable stored, readCatalog(table));
+        TableRecord record(records, table.name);
+        // The option was added after the job's first start. `resink` may be run without it.
+        if (options_.keepsExistingRows && !record.has(TableRecord::kShared)) {
+            if (record.empty()) record.add(TableRecord::kUnknown);
+            record.add(TableRecord::kShared);
+            records = record.replaceIn(records);
+            FS_TRY_STATUS(progress_.writeRecords(records));
+        }
+        FS_TRY(bound.emplace_back(), bindTable(table, stored, record));
+        // The publication is newer than the table, or the table is from an earlier release.
+        if (stored.needsReplicaIdentity && stored.mayAlter && table.changesRows())
+            setup_.push_back({fullReplicaIdentity(stored.sql())});
+    }
+    bound_ = std::move(bound);
+    return {};
+}
+
+// Any partition's mark counts, so that this writer's first row cannot hide the loss of the others'.
+Status SqlStore::checkNotEmptied()
+{
+    for (std::size_t i = 0; i < bound_.size(); ++i) {
+        const SqlTable::Target& target = bound_[i].target;
+        if (!target.readable) continue;
+        FS_TRY(const auto texts, progress_.readIfEmpty(target.sql, options_.partitioned));
+        for (const std::string& text : texts)
+            if (const auto one = parseProgress(text);
+                one.ok() && (one->marks.contains(filledMark(i)) || isOccupied(*one)))
+                return Error{Errc::kGap, "table " + target.sql + " has lost its rows: it was emptied: " + kResinkAdvice,
+                             ErrorReason::kNeedsResink};
+    }
     return {};
 }
 
 Status SqlStore::compare(StoreProgress& progress)
 {
-    for (std::size_t i = 0; i < tables_.all().size(); ++i) {
-        const SqlTable& table = tables_.all()[i];
-        FS_TRY(const bool filled, hasRows(table));
-        if (!filled && progress.marks.contains(filledMark(i)))
-            return Error{Errc::kGap,
-                         "table " + sqlName(table.name)
-                             + " has lost its rows: it was emptied: " + kResinkAdvice,
-                         ErrorReason::kNeedsResink};
-    }
+    if (!isOccupied(progress)) progress.marks.erase(kOccupiedMark);
+    FS_TRY_STATUS(bindTables());
+    return checkNotEmptied();
+}
+
+// `complete`: none of the changes was refused.
+Status SqlStore::markFilled(std::size_t table, const std::vector<RowChange>& changes, bool complete,
+                            StoreProgress& progress)
+{
+    const SqlTable::Target& target = bound_[table].target;
+    const bool retracts = bound_[table].effect == RowEffect::kChanges;
+    const std::string mark = retracts ? kOccupiedMark : filledMark(table);
+    const bool wrote = complete && !changes.empty() && changes.back().action != RowChange::Action::kDelete;
+    const bool deleted = !changes.empty() && changes.front().action == RowChange::Action::kDelete;
+    if (deleted && !wrote) progress.marks.erase(mark);
+    if (progress.marks.contains(mark) || !target.readable) return {};
+    // The remaining rows may belong to another writer, which may delete them.
+    if (!wrote && (options_.partitioned || target.shared || (!retracts && changes.empty()))) return {};
+    FS_TRY(const std::string one, connection_->run({"SELECT 1 FROM " + target.sql + " LIMIT 1"}));
+    if (!one.empty()) progress.marks[mark] = retracts ? progress.writer : 1;
     return {};
 }
 
-Status SqlStore::replaceProgress(const std::string& text)
+Status SqlStore::write(const Changes& changes, StoreProgress& progress, bool findsRefusedRows)
 {
-    SqlStatement swap;
-    const std::string progress = tables_.dialect().add(swap, text);
-    const std::string name = tables_.dialect().add(swap, name_);
-    if (known_.empty())
-        swap.text = "INSERT INTO foreshard_progress (progress,name) VALUES (" + progress + ','
-                    + name + ") ON CONFLICT DO NOTHING";
-    else
-        swap.text = "UPDATE foreshard_progress SET progress=" + progress + " WHERE name=" + name
-                    + " AND progress=" + tables_.dialect().add(swap, known_);
-    swap.text += " RETURNING 1";
-    FS_TRY(const std::string swapped, connection_->run(swap));
-    if (swapped.empty())
-        return Error{
-            Errc::kUnavailable,
-            "its progress has changed: another program is writing to it: run only one writer"};
-    known_ = text;
-    return {};
+    if (progress.marks.contains(kOccupiedMark)) progress.marks[kOccupiedMark] = progress.writer;
+    const auto marks = progress.marks;
+    FS_TRY_STATUS(progress_.replace(progressText(progress)));
+    FS_TRY_STATUS(connection_->runAll(setup_));
+    if (!rewriting_) FS_TRY_STATUS(checkNotEmptied());
+    for (std::size_t i = 0; i < bound_.size(); ++i) {
+        std::uint64_t refused = 0;
+        if (findsRefusedRows) {
+            FS_TRY(refused, refusedRows().write(bound_[i], changes[i]));
+        } else {
+            FS_TRY_STATUS(connection_->runAll(tables_.statementsFor(bound_[i], changes[i])));
+        }
+        if (refused > 0) progress.marks[kRefusedMark] += refused;
+        FS_TRY_STATUS(markFilled(i, changes[i], refused == 0, progress));
+    }
+    return progress.marks == marks ? Status{} : progress_.replace(progressText(progress));
+}
+
+Status SqlStore::transact(const Changes& changes, StoreProgress& progress, bool findsRefusedRows)
+{
+    FS_TRY_STATUS(connection_->beginTransaction());
+    // Otherwise a deferred constraint fails only at the commit, for no row in particular.
+    if (findsRefusedRows && tables_.dialect().isPostgres)
+        FS_TRY_STATUS(connection_->run({"SET CONSTRAINTS ALL IMMEDIATE"}));
+    FS_TRY_STATUS(write(changes, progress, findsRefusedRows));
+    return connection_->runAll({{"COMMIT"}});
 }
 
 Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& progress)
 {
-    const std::vector<std::vector<SqlStatement>> byTable = tables_.insertion(batches);
-    StoreProgress before{.marks = progress.marks};
-    for (std::size_t i = 0; i < byTable.size(); ++i) {
-        if (byTable[i].empty() || tables_.all()[i].effect == RowEffect::kChanges) continue;
-        if (!progress.marks.emplace(filledMark(i), 1).second) continue;
-        // This writer's first row must not hide the loss of another partition's rows.
-        FS_TRY(const bool filled, hasAnyPartitionFilled(i));
-        if (filled) before.marks[filledMark(i)] = 1;
+    FS_TRY_STATUS(bindTables());
+    const Changes changes = tables_.changesOf(batches, bound_);
+    const std::string known = progress_.known();
+    const auto marks = progress.marks;
+    Status status = rewriting_ ? write(changes, progress, true) : transact(changes, progress, false);
+    if (!status.ok() && !rewriting_ && connection_->refusal()) {
+        // Fails if SQLite has rolled back already. BEGIN reports any other cause.
+        static_cast<void>(connection_->run({"ROLLBACK"}));
+        progress_.rolledBackTo(known);
+        progress.marks = marks;
+        status = transact(changes, progress, true);
     }
-    FS_TRY_STATUS(connection_->beginTransaction());
-    FS_TRY_STATUS(replaceProgress(progressText(progress)));
-    FS_TRY_STATUS(compare(before));
-    for (const std::vector<SqlStatement>& statements : byTable)
-        for (const SqlStatement& statement : statements)
-            FS_TRY_STATUS(connection_->run(statement));
-    FS_TRY_STATUS(connection_->run({"COMMIT"}));
-    return {};
+    if (status.ok()) setup_.clear();
+    return status;
+}
+
+Result<std::unique_ptr<Store>> SqlStore::joinRewrite(const std::string& writer)
+{
+    if (!rewriting_) {
+        FS_TRY_STATUS(connect());
+        FS_TRY_STATUS(connection_->beginTransaction());
+        // Computing the next rows can take long.
+        if (tables_.dialect().isPostgres)
+            FS_TRY_STATUS(connection_->run({"SET LOCAL idle_in_transaction_session_timeout=0"}));
+        rewriting_ = true;
+    }
+    SqlStoreOptions options = options_;
+    options.writer = writer;
+    auto store = std::make_unique<SqlStore>(connection_, name_, tables_, std::move(options));
+    store->rewriting_ = true;
+    return {std::move(store)};
+}
+
+Status SqlStore::endRewrite(bool keep)
+{
+    rewriting_ = false;
+    if (tables_.dialect().isPostgres) FS_TRY_STATUS(connection_->run({"SET CONSTRAINTS ALL IMMEDIATE"}));
+    return connection_->runAll({{keep ? "COMMIT" : "ROLLBACK"}});
 }
 
 }  // namespace foreshard

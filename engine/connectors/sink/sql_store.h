@@ -1,64 +1,58 @@
 #pragma once
-// SqlStore is tables as a Store. A transaction replaces the progress only if that is still the one
-// that was read: so neither another writer nor a commit that was in doubt can come between.
-#include "engine/connectors/sink/sql_tables.h"
-#include "engine/connectors/sink/store.h"
+// SqlStore is the tables of one sink as a Store. It commits rows and progress in one transaction.
+#include "engine/connectors/sink/refused_rows.h"
+#include "engine/connectors/sink/table_plan.h"
 
 #include <memory>
 
 namespace foreshard {
 
-// kGap, behind the database's own words.
-Error tableChanged(const std::string& why);
-
-// One connection. Threads and errors are as of Store; kGap: a table or column is not as it was
-// made.
-class SqlConnection {
-public:
-    virtual ~SqlConnection() = default;
-    virtual SqlDialect dialect() const = 0;
-    // A transaction of the former connection is rolled back.
-    virtual Status connect() = 0;
-    // The first column of the first row, as text; empty: there is none.
-    virtual Result<std::string> run(const SqlStatement& statement) = 0;
-    virtual Status beginTransaction()
-    {
-        FS_TRY_STATUS(run({"BEGIN"}));
-        return {};
-    }
+struct SqlStoreOptions {
+    std::string schema = {};
+    bool quoted = false;       // the table's name
+    bool partitioned = false;  // the partitions of a cluster share the tables
+    std::string writer = {};   // SinkUri::writerSuffix()
+    std::string progressSchema = {};
+    bool keepsExistingRows = false;
+    std::optional<bool> setsRowsAside = {};  // by default, only `resink` of a sink that has done so
 };
 
 class SqlStore final : public Store {
 public:
-    // `name`: under which the progress is kept. `firstName`: that of partition 0, if the partitions
-    // of a cluster share the tables.
-    SqlStore(std::unique_ptr<SqlConnection> connection, std::string name, SqlTables tables,
-             std::string firstName = {})
-        : connection_(std::move(connection)),
-          name_(std::move(name)),
-          firstName_(std::move(firstName)),
-          tables_(std::move(tables))
-    {
-    }
+    SqlStore(std::shared_ptr<SqlConnection> connection, std::string name, SqlTables tables,
+             SqlStoreOptions options = {});
 
-    Status connect() override { return connection_->connect(); }
-    Result<std::string> read() override;
+    Status connect() override;
+    Result<std::string> read() override { return progress_.read(); }
     Status fence() override { return {}; }
+    Result<std::string> preview(Clearing clearing) override;
     Status begin(Clearing clearing) override;
     Status compare(StoreProgress& progress) override;
     Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) override;
+    Result<std::unique_ptr<Store>> joinRewrite(const std::string& writer) override;
+    Status endRewrite(bool keep) override;
 
 private:
-    Result<bool> hasRows(const SqlTable& table);
-    SqlStatement onProgressOfPartitions(const std::string& verb) const;
-    Result<bool> hasAnyPartitionFilled(std::size_t table);
-    Status replaceProgress(const std::string& text);
+    using Changes = std::vector<std::vector<RowChange>>;
 
-    std::unique_ptr<SqlConnection> connection_;
+    RefusedRows refusedRows();
+    Result<CatalogTable> readCatalog(const SqlTable& table);
+    Result<TablePlan> plan(const SqlTable& table, const std::string& records, Clearing clearing);
+    Status bindTables();
+    Status checkNotEmptied();
+    Status markFilled(std::size_t table, const std::vector<RowChange>& changes, bool complete,
+                      StoreProgress& progress);
+    Status write(const Changes& changes, StoreProgress& progress, bool findsRefusedRows);
+    Status transact(const Changes& changes, StoreProgress& progress, bool findsRefusedRows);
+
+    std::shared_ptr<SqlConnection> connection_;
     std::string name_;
-    std::string firstName_;
     SqlTables tables_;
-    std::string known_;  // the progress that was read or committed last
+    SqlStoreOptions options_;
+    ProgressTable progress_;
+    std::vector<SqlTable> bound_;     // as the database has them; empty: not read yet
+    std::vector<SqlStatement> setup_;  // for the next transaction
+    bool rewriting_ = false;           // a transaction is open until endRewrite()
 };
 
 }  // namespace foreshard

@@ -20,13 +20,6 @@ using Values = std::vector<SqlValue>;
 
 constexpr std::size_t kTableBytesMax = 57;  // PostgreSQL's 63, less what the name of an index adds
 
-std::string lowered(std::string text)
-{
-    for (char& c : text)
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    return text;
-}
-
 // The sink's own columns keep their names.
 void makeNamesDistinct(SqlTable& table, const SqlDialect& dialect)
 {
@@ -119,26 +112,22 @@ BytesView textOf(const Cell& cell)
     return text == nullptr ? BytesView{} : *text;
 }
 
-struct Output {
-    const OutputBatch* batch = nullptr;
-    std::uint32_t i = 0;
-    OutputRow row = {};
-};
+using Output = RowChange;
 
-bool shortensKey(const SqlTable& table, BytesView key, const SqlDialect& dialect)
+bool shortensKey(const SqlTable& table, BytesView key)
 {
-    if (table.keyColumns == 0 || dialect.keyBytesMax == SIZE_MAX) return false;
+    if (table.keyColumns == 0 || table.keyBytesMax == SIZE_MAX) return false;
     const auto isCut = [&](BytesView part) {
-        return isShortened(part, dialect.keyBytesMax / table.keyColumns);
+        return isShortened(part, table.keyBytesMax / table.keyColumns);
     };
     return isCut(key) && (table.keyColumns == 1 || std::ranges::any_of(splitList(key), isCut));
 }
 
-Values valuesOf(const SqlTable& table, const Output& output, const SqlDialect& dialect)
+Values resultValues(const SqlTable& table, const Output& output)
 {
     const OutputRow& row = output.row;
     const std::size_t bytesMax =
-        table.keyColumns == 0 ? SIZE_MAX : dialect.keyBytesMax / table.keyColumns;
+        table.keyColumns == 0 ? SIZE_MAX : table.keyBytesMax / table.keyColumns;
     std::vector<std::string> parts;
     if (table.keyColumns > 1) parts = splitList(row.key);
     parts.resize(table.keyColumns);
@@ -215,21 +204,24 @@ std::string ownName(const SqlTable& table, std::size_t i)
 }
 
 // "VALUES (...),(...)", with the first `count` values of each row.
-SqlStatement tuplesOf(const std::vector<Values>& rows, std::size_t count, const SqlDialect& dialect)
+SqlStatement tuplesOf(const SqlTable& table, const std::vector<Values>& rows, std::size_t count,
+                      const SqlDialect& dialect)
 {
     SqlStatement tuples;
-    const auto add = [&](const SqlValue& value) { return dialect.add(tuples, value); };
     const auto tuple = [&](const Values& row) {
-        return '(' + listOf(std::span(row).first(count), add) + ')';
+        std::string text;
+        for (std::size_t i = 0; i < count; ++i)
+            text.append(i == 0 ? "(" : ",")
+                .append(bindValue(tuples, table.columns[i], row[i], dialect));
+        return text + ')';
     };
     tuples.text = "VALUES " + listOf(rows, tuple);
     return tuples;
 }
 
-SqlStatement insertInto(const SqlTable& table, SqlStatement rows)
+SqlStatement upsertInto(const SqlTable& table, SqlStatement rows)
 {
-    rows.text.insert(0, "INSERT INTO " + sqlName(table.name) + " AS t ("
-                            + namesOf(table, table.columns.size()) + ") ");
+    rows.text.insert(0, insertInto(table, table.columns));
     if (!replaces(table)) return rows;
     const auto assignment = [](const Column& column) {
         return column.primary ? "" : sqlName(column.name) + "=excluded." + sqlName(column.name);
@@ -239,16 +231,18 @@ SqlStatement insertInto(const SqlTable& table, SqlStatement rows)
     rows.text += hasWindows(table)
                      ? " WHERE (excluded._row='final',excluded._offset)>=(t._row='final',t._offset)"
                      : " WHERE excluded._offset>=t._offset";
+    if (table.target.shared) rows.text += " OR t._offset IS NULL";
     return rows;
 }
 
 // Removes the rows of these keys that others have displaced.
 void addSweep(std::vector<SqlStatement>& out, const SqlTable& table, const SqlStatement& keys)
 {
-    const std::string name = sqlName(table.name);
+    const std::string& name = table.target.sql;
     const std::string key = namesOf(table, table.keyColumns, "t.");
     const std::string ofKeys =
-        " FROM " + name + " AS t WHERE (" + key + ") IN (SELECT * FROM (" + keys.text + ") AS k)";
+        " FROM " + name + " AS t WHERE (" + key + ") IN (SELECT * FROM (" + keys.text + ") AS k)"
+        + (table.target.shared ? " AND t._offset IS NOT NULL" : "");
     const std::string first = ownName(table, 0);
     const std::string second = ownName(table, 1);
     if (table.effect == RowEffect::kReplacesSessions) {
@@ -272,25 +266,26 @@ void addSweep(std::vector<SqlStatement>& out, const SqlTable& table, const SqlSt
         {"DELETE" + ofKeys + " AND " + first + '>' + std::to_string(table.top), keys.values});
 }
 
-std::vector<SqlStatement> statementsFor(const SqlTable& table, const std::vector<Output>& outputs,
-                                        const SqlDialect& dialect)
+std::vector<SqlStatement> resultStatements(const SqlTable& table, std::span<const Output> outputs,
+                                           const SqlDialect& dialect)
 {
     std::vector<SqlStatement> statements;
     std::vector<Values> rows;
     for (const Output& output : outputs) {
-        rows.push_back(valuesOf(table, output, dialect));
+        rows.push_back(resultValues(table, output));
         if (rows.size() * table.columns.size() < kValuesAtOnce && &output != &outputs.back())
             continue;
-        statements.push_back(insertInto(table, tuplesOf(rows, table.columns.size(), dialect)));
+        statements.push_back(
+            upsertInto(table, tuplesOf(table, rows, table.columns.size(), dialect)));
         if (table.effect == RowEffect::kReplacesSessions || table.effect == RowEffect::kRanks)
-            addSweep(statements, table, tuplesOf(rows, table.keyColumns, dialect));
+            addSweep(statements, table, tuplesOf(table, rows, table.keyColumns, dialect));
         rows.clear();
     }
     return statements;
 }
 
 std::vector<SqlStatement> statementsWithWholeKeys(SqlTable table,
-                                                  const std::vector<Output>& outputs,
+                                                  std::span<const Output> outputs,
                                                   const SqlDialect& dialect)
 {
     std::vector<SqlStatement> statements;
@@ -298,7 +293,7 @@ std::vector<SqlStatement> statementsWithWholeKeys(SqlTable table,
         statements.push_back(addIfMissing(table, column));
         table.columns.push_back(column);
     }
-    std::ranges::move(statementsFor(table, outputs, dialect), std::back_inserter(statements));
+    std::ranges::move(resultStatements(table, outputs, dialect), std::back_inserter(statements));
     return statements;
 }
 
@@ -307,7 +302,7 @@ std::vector<SqlStatement> statementsWithWholeKeys(SqlTable table,
 std::string SqlDialect::add(SqlStatement& statement, SqlValue value) const
 {
     statement.values.push_back(std::move(value));
-    return numbersValues ? '$' + std::to_string(statement.values.size()) : "?";
+    return isPostgres ? '$' + std::to_string(statement.values.size()) : "?";
 }
 
 std::string sqlName(std::string_view name)
@@ -316,6 +311,18 @@ std::string sqlName(std::string_view name)
     for (const char c : name)
         quoted.append(c == '"' ? 2 : 1, c);
     return quoted + '"';
+}
+
+std::vector<SqlTable::Column> SqlTable::key() const
+{
+    std::vector<Column> key;
+    std::ranges::copy_if(columns, std::back_inserter(key), &Column::primary);
+    return key;
+}
+
+bool SqlTable::changesRows() const
+{
+    return effect != RowEffect::kAppends || (!hasPrimaryKey && !key().empty());
 }
 
 Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bool log,
@@ -329,14 +336,14 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
     } else {
         for (const OperatorLayout& one : layout.operators)
             made.tables_.push_back(resultTable(
-                layout, one, layout.operators.size() > 1 ? name + '_' + one.name : name));
+                layout, one, layout.operators.size() > 1 ? name + '_' + lowered(one.name) : name));
         if (layout.timed)
             made.tables_.push_back(resultTable(layout, lateRows(layout), name + "_late"));
     }
-    std::set<std::string> names = {"foreshard_progress"};
+    std::set<std::string> names = {"foreshard_progress", "foreshard_refused"};
     for (SqlTable& table : made.tables_) {
-        table.name = lowered(table.name);
-        if (table.name.size() > kTableBytesMax || !names.insert(table.name).second)
+        table.keyBytesMax = dialect.keyBytesMax;
+        if (table.name.size() > kTableBytesMax || !names.insert(lowered(table.name)).second)
             return Error{Errc::kInvalid,
                 "cannot create table " + printable(table.name)
                 + ": the name is taken, or longer than 57 bytes: use another ?table=, or rename "
@@ -346,27 +353,6 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
     made.layout_ = std::move(layout);
     made.dialect_ = dialect;
     return made;
-}
-
-std::vector<std::string> SqlTables::creation(const SqlTable& table) const
-{
-    if (!layout_.output.empty()) return pipelineTableCreation(table, dialect_);
-    const auto declaration = [this](const Column& column) {
-        return sqlName(column.name)
-            .append(" ")
-            .append(dialect_.types.at(static_cast<std::size_t>(column.type)));
-    };
-    std::vector<std::string> statements = {"CREATE TABLE IF NOT EXISTS " + sqlName(table.name)
-                                           + " (" + listOf(table.columns, declaration)
-                                           + ",PRIMARY KEY (" + primaryKeyOf(table) + "))"};
-    if (table.effect != RowEffect::kReplacesSessions) return statements;
-    const auto index = [&table](const char* suffix, const std::string& column) {
-        return "CREATE INDEX IF NOT EXISTS " + sqlName(table.name + suffix) + " ON "
-               + sqlName(table.name) + " (" + namesOf(table, table.keyColumns) + ',' + column + ')';
-    };
-    statements.push_back(index(":early", "_row") + " WHERE _row='early'");
-    statements.push_back(index(":end", ownName(table, 1)));
-    return statements;
 }
 
 std::size_t SqlTables::tableOf(const OutputRow& row) const
@@ -380,26 +366,35 @@ std::size_t SqlTables::tableOf(const OutputRow& row) const
     return i;
 }
 
-std::vector<std::vector<SqlStatement>> SqlTables::insertion(
-    std::span<const OutputBatch> batches) const
+std::vector<std::vector<RowChange>> SqlTables::changesOf(std::span<const OutputBatch> batches,
+                                                         const std::vector<SqlTable>& bound) const
 {
-    if (!layout_.output.empty()) return {pipelineTableChanges(tables_.front(), batches, dialect_)};
     std::vector<std::vector<Output>> outputs(tables_.size());
     for (const OutputBatch& batch : batches) {
         OutputUnpacker rows(batch.packed);
         for (Output output{&batch, 1}; rows.next(output.row); ++output.i)
             outputs[tableOf(output.row)].push_back(output);
     }
-    std::vector<std::vector<SqlStatement>> statements;
-    for (std::size_t i = 0; i < tables_.size(); ++i) {
-        if (replaces(tables_[i])) keepNewest(outputs[i], tables_[i], layout_);
-        const bool shortens = std::ranges::any_of(outputs[i], [&](const Output& output) {
-            return shortensKey(tables_[i], output.row.key, dialect_);
-        });
-        statements.push_back(shortens ? statementsWithWholeKeys(tables_[i], outputs[i], dialect_)
-                                      : statementsFor(tables_[i], outputs[i], dialect_));
+    for (std::size_t i = 0; i < bound.size(); ++i) {
+        if (!layout_.output.empty()) keepNetChanges(outputs[i], bound[i]);
+        if (replaces(bound[i])) keepNewest(outputs[i], bound[i], layout_);
     }
-    return statements;
+    return outputs;
+}
+
+std::vector<SqlStatement> SqlTables::statementsFor(const SqlTable& table,
+                                                   std::span<const RowChange> changes) const
+{
+    if (!layout_.output.empty()) return pipelineStatements(table, changes, dialect_);
+    const bool shortens = std::ranges::any_of(
+        changes, [&](const RowChange& change) { return shortensKey(table, change.row.key); });
+    return shortens ? statementsWithWholeKeys(table, changes, dialect_)
+                    : resultStatements(table, changes, dialect_);
+}
+
+std::vector<SqlValue> SqlTables::valuesOf(const SqlTable& table, const RowChange& change) const
+{
+    return layout_.output.empty() ? resultValues(table, change) : pipelineValues(table, change);
 }
 
 }  // namespace foreshard

@@ -7,15 +7,22 @@
 
 #include <array>
 #include <chrono>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <variant>
 
 namespace foreshard {
 
+// A value in PostgreSQL's text form, with the OID of its type.
+struct SqlTypedText {
+    std::uint32_t type = 0;
+    std::optional<std::string> text = {};  // nothing: NULL
+};
+
 // Texts are UTF-8 without NUL.
-using SqlValue =
-    std::variant<std::monostate, std::int64_t, double, std::string, std::chrono::milliseconds>;
+using SqlValue = std::variant<std::monostate, std::int64_t, double, std::string,
+                              std::chrono::milliseconds, SqlTypedText>;
 
 struct SqlStatement {
     std::string text;
@@ -24,18 +31,27 @@ struct SqlStatement {
 
 struct SqlDialect {
     std::array<std::string_view, 8> types;        // by CellType
-    bool numbersValues = false;                   // $1, $2 stand for them, else ?
+    bool isPostgres = false;
     std::size_t keyBytesMax = SIZE_MAX;           // that an index takes
     std::size_t nameBytesMax = SIZE_MAX;          // of a column
     std::vector<std::string> systemColumns = {};  // that every table has
-    std::string rowId = "_rowid_";
-    bool castsText = false;  // decimals, booleans and dates are sent as text, and need a cast
 
+    std::string_view typeOf(CellType type) const
+    {
+        return types.at(static_cast<std::size_t>(type));
+    }
     // Adds the value; gives what stands for it in the text.
     std::string add(SqlStatement& statement, SqlValue value) const;
 };
 
 std::string sqlName(std::string_view name);
+
+// The type of a column in PostgreSQL.
+struct SqlColumnType {
+    std::uint32_t oid = 0;  // 0: values are sent as they are
+    char category = 0;      // pg_type.typcategory
+    std::string sql = {};
+};
 
 struct SqlTable {
     enum class From : std::uint8_t {
@@ -55,6 +71,18 @@ struct SqlTable {
         CellType type = CellType::kWhole;
         std::size_t place = 0;  // of the part or cell
         bool primary = false;
+        SqlColumnType stored = {};
+    };
+    // The table in the database; see bindTable().
+    struct Target {
+        std::string sql = {};  // the qualified and quoted name
+        std::string rowId = {};
+        std::string ledger = {};             // the table that lists the job's keys, if there is one
+        std::vector<Column> uniqueKey = {};  // of the table, for retractions without key or hash
+        bool allowsOnConflict = true;        // on the job's key
+        bool overridesIdentity = false;
+        bool readable = true;
+        bool shared = false;  // with rows that are not the job's
     };
 
     std::string name;
@@ -63,6 +91,29 @@ struct SqlTable {
     std::size_t keyColumns = 0;  // these come first, then the operator's
     std::vector<Column> columns = {};
     std::vector<Column> wholeKeys = {};  // added to the table with its first shortened key
+    std::size_t keyBytesMax = SIZE_MAX;
+    bool hasPrimaryKey = true;  // false: the key, if there is one, is a unique index
+    Target target = {};
+
+    std::vector<Column> key() const;
+    bool hasRowHash() const { return columns.back().from == From::kHash; }
+    // Whether the job updates or deletes rows.
+    bool changesRows() const;
+};
+
+// One row to write or delete. Refers to the bytes of its batch.
+struct RowChange {
+    enum class Action : std::uint8_t {
+        kDelete,
+        kReplace,  // the row with the same SqlTable::Target::uniqueKey
+        kWrite
+    };
+
+    const OutputBatch* batch = nullptr;
+    std::uint32_t i = 0;
+    Action action = Action::kWrite;
+    OutputRow row = {};
+    std::string hash = {};
 };
 
 class SqlTables {
@@ -73,10 +124,15 @@ public:
 
     const SqlDialect& dialect() const { return dialect_; }
     const std::vector<SqlTable>& all() const { return tables_; }
-    // Of the table, then of its indexes. They leave what is there.
-    std::vector<std::string> creation(const SqlTable& table) const;
-    // For each of all(). REQUIRES: the batches are sound.
-    std::vector<std::vector<SqlStatement>> insertion(std::span<const OutputBatch> batches) const;
+    // The net changes for each of `bound`, which are all() after bindTable(). Deletions come first.
+    // REQUIRES: the batches are sound.
+    std::vector<std::vector<RowChange>> changesOf(std::span<const OutputBatch> batches,
+                                                  const std::vector<SqlTable>& bound) const;
+    // `changes`: any consecutive part of a table's net changes.
+    std::vector<SqlStatement> statementsFor(const SqlTable& table,
+                                            std::span<const RowChange> changes) const;
+    // By column.
+    std::vector<SqlValue> valuesOf(const SqlTable& table, const RowChange& change) const;
 
 private:
     SqlTables() = default;

@@ -49,7 +49,7 @@ Result<StoreProgress> parseProgress(const std::string& text)
     return Error{
         Errc::kCorrupt,
         std::string("its progress cannot be read: it was edited, or is from a newer version: ")
-            + kResinkAdvice + " and --force",
+            + kForcedResinkAdvice,
         ErrorReason::kNeedsResink};
 }
 

@@ -6,6 +6,7 @@
 // error is final. No error holds a password.
 #include "engine/connectors/sink/stream_description.h"
 
+#include <memory>
 #include <span>
 #include <string>
 
@@ -19,6 +20,9 @@ struct StoreProgress {
     std::map<std::string, std::uint64_t> marks = {};  // the store's own; names without blanks
 };
 
+// The mark that counts the rows which a store has set aside.
+inline constexpr const char* kRefusedMark = "refused";
+
 // As FORMAT.md gives it.
 std::string progressText(const StoreProgress& progress);
 // kCorrupt.
@@ -27,10 +31,11 @@ Result<StoreProgress> parseProgress(const std::string& text);
 // What may be removed from a database. From a broker nothing ever is.
 enum class Clearing : std::uint8_t {
     kNothing,
-    kEmptyTables,
-    kRows,
-    kTables
+    kRows,        // those of this stream
+    kEarlierJob,  // the rows of an earlier job of the data directory
+    kAnyRows
 };
+inline bool deletesRows(Clearing clearing) { return clearing != Clearing::kNothing; }
 
 class Store {
 public:
@@ -45,6 +50,13 @@ public:
     virtual Status fence() = 0;
     // The refusal of begin(), for a store whose fence() would harm another writer. Changes nothing.
     virtual Status checkMayBegin() { return {}; }
+    // Fails as begin() would, or says what begin() would delete; empty: nothing. Changes nothing.
+    // REQUIRES: read() was called.
+    virtual Result<std::string> preview(Clearing /*clearing*/)
+    {
+        FS_TRY_STATUS(checkMayBegin());
+        return std::string();
+    }
     // Makes it ready for a first row. kInvalid: it holds rows that must stay.
     virtual Status begin(Clearing clearing) = 0;
     // In place of begin(), where another partition has prepared the table or topic.
@@ -54,6 +66,15 @@ public:
     // `progress` has the frames of the batches already, and gets the store's marks. REQUIRES: the
     // batches are sound, and follow what was read or committed last.
     virtual Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) = 0;
+
+    // A rewrite is one transaction for everything that the returned stores do, one store for each
+    // SinkUri::writerSuffix(). Null: the store has no such transactions.
+    virtual Result<std::unique_ptr<Store>> joinRewrite(const std::string& /*writer*/)
+    {
+        return std::unique_ptr<Store>();
+    }
+    // Commits the rewrite, or checks it and rolls it back.
+    virtual Status endRewrite(bool /*keep*/) { return {}; }
 };
 
 }  // namespace foreshard

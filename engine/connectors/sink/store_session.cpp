@@ -13,11 +13,42 @@ Error ofAnotherStream()
         Errc::kInvalid,
         std::string("it contains the outputs of another data directory: the outputs would be "
                     "mixed: use a separate sink for this one, or ")
-            + kResinkAdvice + " and --force",
+            + kForcedResinkAdvice,
         ErrorReason::kNeedsResink};
 }
 
+Result<Clearing> readClearing(Store& store, const StoreClaim& claim)
+{
+    FS_TRY_STATUS(store.connect());
+    FS_TRY(const std::string text, store.read());
+    if (claim.force) return Clearing::kAnyRows;
+    if (text.empty()) return Clearing::kNothing;
+    FS_TRY(const StoreProgress found, parseProgress(text));
+    if (claim.stream == 0 && found.frames.empty()) return Clearing::kNothing;
+    if (found.stream == claim.stream) return Clearing::kRows;
+    if (found.stream == claim.owner) return Clearing::kEarlierJob;
+    return ofAnotherStream();
+}
+
 }  // namespace
+
+Result<std::string> previewClaim(Store& store, const StoreClaim& claim)
+{
+    FS_TRY(const Clearing clearing, readClearing(store, claim));
+    return store.preview(clearing);
+}
+
+std::string refusedRowsNote(std::uint64_t count)
+{
+    return std::to_string(count) + (count == 1 ? " refused row has" : " refused rows have")
+           + " been set aside so far: see the table foreshard_refused";
+}
+
+std::uint64_t StoreSession::refusedRows() const
+{
+    const auto mark = progress_.marks.find(kRefusedMark);
+    return mark == progress_.marks.end() ? 0 : mark->second;
+}
 
 StoreSession::StoreSession(std::unique_ptr<Store> store, const StreamDescription& description,
                            std::uint64_t writer)
@@ -54,20 +85,13 @@ Status StoreSession::open()
     for (const auto& [shard, n] : progress_.frames)
         FS_TRY_STATUS(checkHolds(shard, frameOf(found.frames, shard), n));
     if (found.stream == progress_.stream) return claim(std::move(found));
-    FS_TRY_STATUS(store_->begin(found.stream == 0 ? Clearing::kNothing : Clearing::kEmptyTables));
+    FS_TRY_STATUS(store_->begin(Clearing::kNothing));
     return claim({});
 }
 
-Status StoreSession::openAnew(bool force)
+Status StoreSession::openAnew(std::uint64_t owner, bool force)
 {
-    FS_TRY_STATUS(store_->connect());
-    FS_TRY(const std::string text, store_->read());
-    Clearing clearing = force ? Clearing::kTables : Clearing::kNothing;
-    if (!force && !text.empty()) {
-        FS_TRY(const StoreProgress found, parseProgress(text));
-        if (found.stream != progress_.stream) return ofAnotherStream();
-        clearing = Clearing::kRows;
-    }
+    FS_TRY(const Clearing clearing, readClearing(*store_, {progress_.stream, owner, force}));
     FS_TRY_STATUS(store_->checkMayBegin());
     FS_TRY_STATUS(store_->fence());
     FS_TRY_STATUS(store_->begin(clearing));

@@ -9,6 +9,19 @@
 
 namespace foreshard {
 
+// Whose rows a stream may replace.
+struct StoreClaim {
+    std::uint64_t stream = 0;  // 0: a job that has not started, and replaces nothing
+    std::uint64_t owner = 0;   // the same stream, or an earlier one of its data directory
+    bool force = false;        // anybody's
+};
+
+// Connects, and returns Store::preview() for that claim.
+Result<std::string> previewClaim(Store& store, const StoreClaim& claim);
+
+// For the user, if `count` rows have been set aside.
+std::string refusedRowsNote(std::uint64_t count);
+
 class StoreSession {
 public:
     // `writer`: a number that no other session has.
@@ -20,13 +33,14 @@ public:
     // REQUIRES: the batches are sound, and each is the next one of its shard.
     Status write(std::vector<OutputBatch>& batches);
 
-    // Opens the store without its rows. `force`: also if they are not known to be this stream's.
-    Status openAnew(bool force);
+    // Opens the store without its rows. The arguments are those of StoreClaim.
+    Status openAnew(std::uint64_t owner, bool force);
     // Commits the batches, whatever their frames are. REQUIRES: it is open.
     Status commit(std::span<const OutputBatch> batches);
 
     // What is committed.
     const ShardFrames& frames() const { return progress_.frames; }
+    std::uint64_t refusedRows() const;
 
 private:
     Status open();

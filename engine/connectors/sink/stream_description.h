@@ -24,7 +24,10 @@ std::optional<StreamDescription> unpackDescription(BytesView message);
 
 // The next step of an error with ErrorReason::kNeedsResink.
 inline constexpr const char* kResinkAdvice =
-    "rewrite it from the data directory with `foreshard resink`";
+    "rewrite it from the data directory with `foreshard resink`, which first deletes the rows of a "
+    "table or file";
+inline constexpr const char* kForcedResinkAdvice =
+    "run `foreshard resink --force`, which deletes all rows of a table or file, whoever wrote them";
 
 // kGap when the target has less of the shard than it had confirmed.
 Status checkHolds(ShardId shard, FrameNo has, FrameNo confirmed);

@@ -141,13 +141,12 @@ Status removeRows(Disk& disk, const std::string& path)
     return syncData(file.get(), path);
 }
 
-// With its closed files. The progress goes last: it says whose they are.
-Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool force)
+// Returns the closed files that are removed with the file.
+Result<std::vector<std::string>> checkRemovable(Disk& disk, const SinkUri& uri,
+                                                std::uint64_t stream, bool force)
 {
     const std::string& path = uri.target;
-    const Result<std::unique_ptr<File>> file = disk.open(path, OpenMode::kAppend);
-    if (!file.ok() && file.error().code != Errc::kNotFound) return file.error();
-    FS_TRY(const std::shared_ptr<void> lock, disk.lock(path + ".lock"));
+    const Result<std::unique_ptr<File>> file = disk.open(path, OpenMode::kRead);
     const bool filled = file.ok() && (*file)->size() > 0;
     const std::optional<SinkProgress> own = ownProgress(disk, path, stream);
     // Just behind a rotation the file of another stream is empty.
@@ -156,17 +155,42 @@ Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool
         return Error{Errc::kInvalid,
             path
             + " may not belong to this data directory: it has other contents, or its .progress "
-              "file is lost: use another --sink, or overwrite it with --force"};
-    FS_TRY(const std::vector<std::string> closed, ownClosedFiles(disk, uri, own));
-    if (filled) FS_TRY_STATUS(removeRows(disk, path));
+              "file is lost: use another --sink, or --force, which deletes its contents"};
+    return ownClosedFiles(disk, uri, own);
+}
+
+// With its closed files. The progress goes last: it says whose they are.
+Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool force)
+{
+    const std::string& path = uri.target;
+    const Result<std::unique_ptr<File>> file = disk.open(path, OpenMode::kAppend);
+    if (!file.ok() && file.error().code != Errc::kNotFound) return file.error();
+    FS_TRY(const std::shared_ptr<void> lock, disk.lock(path + ".lock"));
+    FS_TRY(const std::vector<std::string> closed, checkRemovable(disk, uri, stream, force));
+    if (file.ok() && (*file)->size() > 0) FS_TRY_STATUS(removeRows(disk, path));
     for (const std::string& one : closed)
         FS_TRY_STATUS(disk.remove(one));
     FS_TRY_STATUS(disk.remove(sinkProgressPath(path)));
     return disk.syncDirectory(folderOf(path));
 }
 
+Status announceDeletions(Disk& disk, const SinkUri& uri, const OutputLayout& layout,
+                         const ResinkOptions& options, const SinkFilling& filling)
+{
+    // Partition 0 empties a shared sink.
+    if (!options.log || filling.resumes || uri.partition != 0) return {};
+    FS_TRY(const std::string deletions,
+           previewSink(disk, uri, layout, {filling.stream, filling.owner, options.force}));
+    if (deletions.empty()) return {};
+    if (uri.kind == SinkKind::kFile)
+        FS_TRY_STATUS(checkRemovable(disk, uri, filling.owner, options.force));
+    options.log(LogLevel::kInfo, deletions);
+    return {};
+}
+
 Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& description,
-                       const ResinkOptions& options, const SinkFilling& filling)
+                       const ResinkOptions& options, const SinkFilling& filling,
+                       std::unique_ptr<Store>& rewrite)
 {
     if (uri.kind == SinkUri::Kind::kFile) {
         FS_TRY_STATUS(removeSinkFile(disk, uri, filling.owner, options.force));
@@ -174,16 +198,23 @@ Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& 
         FS_TRY_STATUS(file->open({uri, {}, options.log, std::chrono::days(1)}, description));
         return Write([file](const auto& batches) { return file->write(batches); });
     }
-    FS_TRY(std::unique_ptr<Store> store, makeStore(uri, description.layout));
+    FS_TRY(std::unique_ptr<Store> store,
+           uri.kind == SinkKind::kDatabase ? makeRewritingStore(uri, description.layout, rewrite)
+                                           : makeStore(uri, description.layout));
     const auto session =
         std::make_shared<StoreSession>(std::move(store), description, SystemRandom().next() | 1U);
     if (filling.resumes) {
         return Write(
             [session](std::vector<OutputBatch> batches) { return session->write(batches); });
     }
-    // The tables of an earlier job have other columns.
-    FS_TRY_STATUS(session->openAnew(options.force || filling.owner != filling.stream));
-    return Write([session](const auto& batches) { return session->commit(batches); });
+    FS_TRY_STATUS(session->openAnew(filling.owner, options.force));
+    return Write([session, &options, &uri](const auto& batches) -> Status {
+        const std::uint64_t before = session->refusedRows();
+        FS_TRY_STATUS(session->commit(batches));
+        if (const std::uint64_t now = session->refusedRows(); now > before && options.log)
+            options.log(LogLevel::kWarning, "sink " + uri.uri + ": " + refusedRowsNote(now));
+        return {};
+    });
 }
 
 Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& binding)
@@ -272,12 +303,18 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
         FS_TRY_STATUS(archive ? archive->rebuild(0, archive->end(), discard)
                               : replay.results(disk, data, layout, discard));
     }
+    if (filling.announces) FS_TRY_STATUS(announceDeletions(disk, uri, layout, options, filling));
     if (filling.lastStep == SinkFilling::Step::kCheck) return std::uint64_t{0};
-    FS_TRY(Write write, openAnew(disk, uri, {filling.stream, layout, {}}, options, filling));
+    std::unique_ptr<Store> rewrite;
+    const auto commit = [&rewrite] { return rewrite ? rewrite->endRewrite(true) : Status{}; };
+    FS_TRY(Write write, openAnew(disk, uri, {filling.stream, layout, {}}, options, filling,
+                                 filling.rewrite != nullptr ? *filling.rewrite : rewrite));
     if (filling.lastStep == SinkFilling::Step::kClear) return std::uint64_t{0};
-    if (filling.inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
+    if (filling.inUse && uri.kind != SinkKind::kDatabase)
+        FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
     if (filling.content == SinkFilling::Content::kNothing) {
         FS_TRY_STATUS(skipToCheckpoints(disk, uri, known, std::move(write)));
+        FS_TRY_STATUS(commit());
         return std::uint64_t{0};
     }
     WorkCount work(options.watch);
@@ -290,7 +327,9 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
         return archive ? replay.all(*archive, renumbered, work)
                        : replay.results(disk, data, layout, take);
     };
-    return pour(outputs, layout, write);
+    FS_TRY(const std::uint64_t written, pour(outputs, layout, write));
+    FS_TRY_STATUS(commit());
+    return written;
 }
 
 Result<ResinkReport> resink(const ResinkOptions& options)
@@ -323,8 +362,10 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     SinkFilling filling{binding.stream, binding.stream};
     if (options.fromCheckpoints) filling.content = SinkFilling::Content::kResults;
     filling.inUse = apart || named != bound.end();
+    if (options.dryRun) filling.lastStep = SinkFilling::Step::kCheck;
     FS_TRY(const std::uint64_t rows,
            fillSink(disk, options, uri, filling).during("resink " + uri.uri));
+    if (options.dryRun) return ResinkReport{uri.uri};
     binding.uri = storedSinkName(uri.uri);
     if (!apart) FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(slot), encodeSinkBinding(binding)));
     FS_TRY_STATUS(disk.remove(data.at(kResinkMarker)));

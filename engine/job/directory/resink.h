@@ -7,9 +7,12 @@
 #include "engine/common/env/env.h"
 #include "engine/connectors/sink/sink_uri.h"
 
+#include <memory>
 #include <string>
 
 namespace foreshard {
+
+class Store;
 
 // In the data directory, while its sink is being written.
 inline constexpr const char* kResinkMarker = "stream.resink";
@@ -21,6 +24,7 @@ struct ResinkOptions {
     bool fromCheckpoints = false;
     LogSink log = {};      // any thread
     WorkWatch watch = {};  // in bytes
+    bool dryRun = false;   // only checks, and logs what would be deleted
 };
 
 struct ResinkReport {
@@ -39,7 +43,7 @@ struct SinkFilling {
         kNothing   // the sink starts at the newest checkpoints
     };
     enum class Step : std::uint8_t {
-        kCheck,  // that the content is available
+        kCheck,  // that the content is available and the sink can take it
         kClear,
         kFill
     };
@@ -50,6 +54,10 @@ struct SinkFilling {
     bool inUse = false;    // the next engine would write to the sink, whether this ends or not
     bool resumes = false;  // a broker keeps what it has of the stream
     Step lastStep = Step::kFill;
+    bool announces = true;  // logs what is about to be deleted
+    // A database is rewritten in one transaction. If this is set, the caller ends the transaction,
+    // and several calls can share it.
+    std::unique_ptr<Store>* rewrite = nullptr;
 };
 
 // The part of resink() that writes; returns the number of rows. REQUIRES: the directory is locked.

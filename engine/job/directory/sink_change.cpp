@@ -5,6 +5,7 @@
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/archive/archive.h"
 #include "engine/job/directory/resink.h"
+#include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/source_guard.h"
 
@@ -28,9 +29,9 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
     if (filling.content == Content::kNothing && owner == filling.stream)
         return Error{Errc::kGap, "sink " + sink.uri + " cannot be added again: retention has "
 "deleted records that it may lack: use another --sink"};
-    FS_TRY(
-        const std::uint64_t rows,
-        fillSink(disk, {options.dataDirectory, {}}, sink, filling).during("add sink " + sink.uri));
+    FS_TRY(const std::uint64_t rows,
+           fillSink(disk, {.data = options.dataDirectory, .sink = {}, .log = log}, sink, filling)
+               .during("add sink " + sink.uri));
     crashPoint("change.sink.filled");
     if (filling.content == Content::kNothing)
         log(LogLevel::kWarning, "sink " + sink.uri + " receives only new outputs: retention has "
@@ -121,6 +122,8 @@ Status changeSinks(Disk& disk, Random& random, const SinkSettings& options, cons
         numbers = {random.next() | 1U};
         FS_TRY_STATUS(storeStreamNumbers(disk, data, numbers));
     }
+    for (const SinkUri& sink : sinks.added)
+        FS_TRY_STATUS(previewFilling(disk, options, sink, numbers));
     // A sink that cannot be added leaves the bindings as they are.
     for (const SinkUri& sink : sinks.added)
         FS_TRY_STATUS(fillAddedSink(disk, options, sink, numbers, log));

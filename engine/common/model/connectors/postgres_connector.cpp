@@ -21,6 +21,7 @@ Connector postgresConnector()
     connector.login = {"user", "password"};
 
     SinkDescriptor& sink = connector.sink.emplace(databaseSinkDescriptor());
+    sink.options.push_back({"progress-schema", "jobs"});
     sink.prefixes = {"postgres:", "postgresql:"};
     sink.usage = "postgres:CONNINFO?table=T";
     sink.uriOfTable = postgresSinkOfTable;

@@ -68,7 +68,8 @@ SinkDescriptor databaseSinkDescriptor()
 {
     SinkDescriptor sink;
     sink.kind = SinkKind::kDatabase;
-    sink.options = {{"table", "totals"}, {"form", "log"}};
+    sink.options = {
+        {"table", "totals"}, {"form", "log"}, {"existing-rows", "keep"}, {"on-refused", "skip"}};
     return sink;
 }
 

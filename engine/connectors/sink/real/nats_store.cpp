@@ -92,15 +92,23 @@ public:
 
     Status fence() override { return {}; }
 
-    Status begin(Clearing /*clearing*/) override
+    Status checkMayBegin() override
     {
         FS_TRY_STATUS(findStream());
-        if (!stream_) FS_TRY_STATUS(createStream());
+        if (!stream_) return {};
         FS_TRY_STATUS(findLast());
         if (last_ != 0)
             return Error{Errc::kInvalid,
                          "the subject already has messages: outputs would be duplicated or mixed "
                          "with others: purge it, or use another subject"};
+        return {};
+    }
+
+    Status begin(Clearing /*clearing*/) override
+    {
+        FS_TRY_STATUS(findStream());
+        if (!stream_) FS_TRY_STATUS(createStream());
+        FS_TRY_STATUS(checkMayBegin());
         if (bucket_) return {};
         kvConfig config;
         kvConfig_Init(&config);

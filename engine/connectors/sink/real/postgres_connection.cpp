@@ -5,6 +5,7 @@
 #include "engine/connectors/broker/handle.h"
 #include "engine/common/model/password_text.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/connectors/sink/table_binding.h"
 
 #include <algorithm>
 #include <bit>
@@ -15,8 +16,10 @@ namespace {
 
 // A value in the binary form of the protocol: exact, whatever the session's settings are.
 struct Binary {
-    Oid type = 0;  // 0: null
+    Oid type = 0;  // 0: the server chooses
     std::string bytes = {};
+    bool isNull = false;
+    bool isText = false;  // in the text form instead
 };
 
 Binary bigEndian(Oid type, std::int64_t value)
@@ -36,7 +39,10 @@ Binary binaryOf(const SqlValue& value)
     static constexpr std::int64_t kYear2000Ms = 946'684'800'000;
     return std::visit(
         Overloaded{
-            [](std::monostate) { return Binary{}; },
+            [](std::monostate) { return Binary{.isNull = true}; },
+            [](const SqlTypedText& typed) {
+                return Binary{typed.type, typed.text.value_or(""), !typed.text, true};
+            },
             [](const std::string& text) {
                 return Binary{kText, text};
             },
@@ -68,9 +74,7 @@ public:
                 true,
                 2000,
                 63,
-                {"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"},
-                "ctid",
-                true};
+                {"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"}};
     }
 
     Status connect() override
@@ -91,9 +95,12 @@ public:
     // timeout releases the locks of a writer that freezes.
     Status beginTransaction() override
     {
+        refusal_.reset();
         const Handle<PGresult, PQclear> result(
             PQexec(connection_.get(),
                    "BEGIN; SET LOCAL idle_in_transaction_session_timeout='10s'; "
+                   "SET LOCAL timezone='UTC'; SET LOCAL datestyle='ISO,YMD'; "
+                   "SET LOCAL intervalstyle='postgres'; "
                    "SELECT set_config('synchronous_commit','on',true) "
                    "WHERE current_setting('synchronous_commit')='off'"));
         if (PQresultStatus(result.get()) != PGRES_TUPLES_OK) return errorOf(result.get());
@@ -102,18 +109,20 @@ public:
 
     Result<std::string> run(const SqlStatement& statement) override
     {
+        refusal_.reset();
         std::vector<Binary> binaries(statement.values.size());
         std::transform(statement.values.begin(), statement.values.end(), binaries.begin(),
                        binaryOf);
         std::vector<Oid> types;
         std::vector<const char*> values;
         std::vector<int> lengths;
+        std::vector<int> areBinary;
         for (const Binary& binary : binaries) {
             types.push_back(binary.type);
-            values.push_back(binary.type == 0 ? nullptr : binary.bytes.data());
+            values.push_back(binary.isNull ? nullptr : binary.bytes.data());
+            areBinary.push_back(binary.isText ? 0 : 1);
             lengths.push_back(static_cast<int>(binary.bytes.size()));
         }
-        const std::vector<int> areBinary(values.size(), 1);
         const Handle<PGresult, PQclear> result(
             PQexecParams(connection_.get(), statement.text.c_str(), static_cast<int>(values.size()),
                          types.data(), values.data(), lengths.data(), areBinary.data(), 0));
@@ -121,6 +130,8 @@ public:
         if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) return errorOf(result.get());
         return std::string(PQntuples(result.get()) > 0 ? PQgetvalue(result.get(), 0, 0) : "");
     }
+
+    std::optional<SqlRefusal> refusal() const override { return refusal_; }
 
 private:
     Status logIn()
@@ -158,7 +169,7 @@ private:
     }
 
     // By SQLSTATE: appendix A of PostgreSQL's manual.
-    Error errorOf(const PGresult* result) const
+    Error errorOf(const PGresult* result)
     {
         const char* const state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
         if (state == nullptr || PQstatus(connection_.get()) != CONNECTION_OK) return away();
@@ -174,13 +185,24 @@ private:
         if (isOf({"42P07", "42710"})
             || (schema != nullptr && std::string_view(schema) == "pg_catalog"))
             return away();
-        if (isOf({"23", "42P01", "42703", "42804", "42P10"})) return tableChanged(reason());
+        if (isOf({"42P01", "42703", "42804", "42P10"})) return tableChanged(reason());
+        const auto field = [result](int code) {
+            const char* const text = PQresultErrorField(result, code);
+            return std::string(text == nullptr ? "" : text);
+        };
+        std::string words = printable(field(PG_DIAG_MESSAGE_PRIMARY));
+        for (const int code : {PG_DIAG_MESSAGE_DETAIL, PG_DIAG_MESSAGE_HINT})
+            if (!field(code).empty()) words += " (" + printable(field(code)) + ')';
+        // Equal keys, a value, a constraint, a view's check, a row's size, a trigger's exception.
+        if (isOf({"21", "22", "23", "44", "54000", "P0001"}))
+            refusal_ = {words, field(PG_DIAG_COLUMN_NAME), field(PG_DIAG_CONSTRAINT_NAME)};
         return {Errc::kInvalid,
-                reason() + ": PostgreSQL refused the statement: fix the cause, and restart"};
+                words + ": PostgreSQL refused the statement: fix the cause, and restart"};
     }
 
     PostgresSettings settings_;
     Handle<PGconn, PQfinish> connection_;
+    std::optional<SqlRefusal> refusal_;
 };
 
 bool isPostgresHost(std::string_view host)

@@ -5,6 +5,7 @@
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/sqlite/sqlite.h"
+#include "engine/connectors/sink/table_binding.h"
 
 #include <sqlite3.h>
 
@@ -18,6 +19,9 @@ void bindValue(SqliteStatement& statement, const SqlValue& value)
     std::visit(
         Overloaded{[&](std::monostate) { statement.bindNull(); },
                    [&](std::chrono::milliseconds time) { statement.bind(isoMoment(time.count())); },
+                   [&](const SqlTypedText& typed) {
+                       typed.text ? statement.bind(*typed.text) : statement.bindNull();
+                   },
                    [&](const auto& plain) { statement.bind(plain); }},
         value);
 }
@@ -38,7 +42,8 @@ public:
     {
         prepared_.reset();
         database_.reset();
-        FS_TRY(database_, Sqlite::open(path_, {readOnly_, kLockPatienceMs, explain}));
+        const auto explainer = std::bind_front(&SqliteConnection::explain, this);
+        FS_TRY(database_, Sqlite::open(path_, {readOnly_, kLockPatienceMs, explainer}));
         if (readOnly_) return {};
         FS_TRY_STATUS(run({"PRAGMA journal_mode=WAL"}));
         FS_TRY_STATUS(run({"PRAGMA synchronous=FULL"}));
@@ -49,6 +54,7 @@ public:
 
     Result<std::string> run(const SqlStatement& statement) override
     {
+        refusal_.reset();
         if (!database_) return Error{Errc::kUnavailable, "the database is not open"};
         if (database_->hasMoved())
             return Error{
@@ -72,18 +78,27 @@ public:
         return first;
     }
 
+    std::optional<SqlRefusal> refusal() const override { return refusal_; }
+    // A transaction that reads first cannot wait for the write lock later.
+    Status beginTransaction() override { return runAll({{"BEGIN IMMEDIATE"}}); }
+
 private:
-    static Error explain(int code, const std::string& message)
+    Error explain(int code, const std::string& message)
     {
         const std::string why = printable(message);
         if (code == SQLITE_BUSY || code == SQLITE_LOCKED || code == SQLITE_PROTOCOL)
             return Error{Errc::kUnavailable,
                          why + ": another program is writing to the database: end its transaction"};
         if (code == SQLITE_FULL) return Error{Errc::kUnavailable, why + ": free some space"};
-        if (code == SQLITE_ERROR || code == SQLITE_CONSTRAINT) return tableChanged(why);
+        if (code == SQLITE_ERROR) return tableChanged(why);
+        if (code == SQLITE_CONSTRAINT || code == SQLITE_MISMATCH) {
+            refusal_ = SqlRefusal{why};
+            return Error{Errc::kInvalid,
+                         why + ": SQLite refused the statement: fix the cause, and restart"};
+        }
         if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB)
             return Error{Errc::kCorrupt,
-                         why + ": use another file, or delete it and " + kResinkAdvice,
+                         why + ": use another file, or move this one away and " + kResinkAdvice,
                          ErrorReason::kNeedsResink};
         return Error{Errc::kIo, why + ": check its folder, its permissions and the disk"};
     }
@@ -91,6 +106,7 @@ private:
     std::string path_;
     bool readOnly_;
     std::unique_ptr<Sqlite> database_;
+    std::optional<SqlRefusal> refusal_;
     std::string preparedText_;
     std::optional<SqliteStatement> prepared_;  // the last one: long ones come in runs
 };

@@ -32,6 +32,7 @@ struct Shared {
     std::deque<OutputBatch> queue;
     std::uint64_t underWayBytes = 0;
     ShardFrames durable;
+    std::uint64_t refusedRows = 0;
     SinkStatus status;
     std::optional<Clock::time_point> busySince;
     std::optional<Error> failure;
@@ -84,6 +85,7 @@ void serve(Shared& shared, StoreSession& session)
         }
         shared.open = true;
         shared.durable = session.frames();
+        shared.refusedRows = session.refusedRows();
         shared.status.rows += work.rows;
         shared.status.bytes += work.bytes;
         shared.underWayBytes -= work.bytes;
@@ -105,8 +107,12 @@ bool isSound(const OutputBatch& batch, std::size_t cells)
 
 class StoreTarget final : public SinkTarget {
 public:
-    StoreTarget(Env& env, std::string name, MakeStore make, Events events)
-        : env_(env), name_(std::move(name)), make_(std::move(make)), events_(std::move(events))
+    StoreTarget(Env& env, std::string name, MakeStore make, Events events, LogSink log)
+        : env_(env),
+          name_(std::move(name)),
+          make_(std::move(make)),
+          events_(std::move(events)),
+          log_(std::move(log))
     {
     }
 
@@ -224,13 +230,26 @@ private:
     void onNews()
     {
         if (const Status there = stillThere(); !there.ok()) return fail(there.error());
+        warnOfRefusedRows();
         events_.onDurable();
+    }
+    // Whenever their number has doubled.
+    void warnOfRefusedRows()
+    {
+        std::unique_lock lock(shared_->mutex);
+        const std::uint64_t refused = shared_->refusedRows;
+        lock.unlock();
+        if (refused < nextWarning_ || !log_) return;
+        nextWarning_ = 2 * refused;
+        log_(LogLevel::kWarning, "sink " + name_ + ": " + refusedRowsNote(refused));
     }
 
     Env& env_;
     std::string name_;
     MakeStore make_;
     Events events_;
+    LogSink log_;
+    std::uint64_t nextWarning_ = 1;
     Lifetime lifetime_;
     std::string columns_;
     std::size_t cells_ = 0;
@@ -244,11 +263,11 @@ private:
 
 Result<std::unique_ptr<SinkTarget>> openStoreTarget(
     Env& env, std::string name, MakeStore make, const std::optional<StreamDescription>& description,
-    SinkTarget::Events events)
+    SinkTarget::Events events, LogSink log)
 {
     const std::string task = "sink " + name;
-    auto target =
-        std::make_unique<StoreTarget>(env, std::move(name), std::move(make), std::move(events));
+    auto target = std::make_unique<StoreTarget>(env, std::move(name), std::move(make),
+                                                std::move(events), std::move(log));
     if (description) {
         FS_TRY_STATUS(target->start(*description).during(task));
         target->awaitFirstAttempt();

@@ -1,0 +1,236 @@
+#include "engine/connectors/sink/table_catalog.h"
+
+#include "engine/common/model/plain_text.h"
+#include "engine/connectors/sink/sql_values.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace foreshard {
+namespace {
+
+using namespace sql_values;
+using CatalogRow = std::vector<std::string>;
+
+// SqlConnection returns one value, so queries join their fields with the ASCII unit separator (31),
+// their rows with the record separator (30) and lists with the group separator (29).
+Result<std::vector<CatalogRow>> catalogRows(SqlConnection& connection, const SqlStatement& query,
+                                            std::size_t fields)
+{
+    FS_TRY(const std::string text, connection.run(query));
+    std::vector<CatalogRow> rows;
+    for (const std::string& row : piecesOf(text, '\x1e'))
+        rows.emplace_back(piecesOf(row, '\x1f')).resize(fields);
+    return rows;
+}
+
+bool isSet(const std::string& field) { return field == "t" || field == "1"; }
+
+constexpr const char* kPostgresSchema = R"(
+SELECT concat_ws(chr(31), nspname, has_schema_privilege(oid, 'CREATE'))
+FROM pg_namespace
+WHERE lower(nspname) = lower(coalesce(nullif($1, '')::name, current_schema()))
+  AND has_schema_privilege(oid, 'USAGE')
+ORDER BY nspname = coalesce(nullif($1, '')::name, current_schema()) DESC, nspname DESC LIMIT 1)";
+
+constexpr const char* kPostgresTable = R"(
+SELECT concat_ws(chr(31), c.oid, nspname, relname, relkind,
+  has_schema_privilege(n.oid, 'CREATE'), pg_has_role(relowner, 'USAGE'),
+  EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal),
+  relkind = 'r' AND relreplident <> 'f' AND pg_get_replica_identity_index(c.oid) IS NULL
+    AND EXISTS (SELECT FROM pg_publication_tables JOIN pg_publication USING (pubname)
+                WHERE schemaname = nspname AND tablename = relname AND (pubupdate OR pubdelete)),
+  ARRAY(SELECT p FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p
+        WHERE NOT CASE p WHEN 'DELETE' THEN has_table_privilege(c.oid, p)
+                  ELSE has_any_column_privilege(c.oid, p) END),
+  (SELECT string_agg(DISTINCT conrelid::regclass::text, ', ') FROM pg_constraint
+   WHERE confrelid = c.oid AND conrelid <> c.oid AND confdeltype IN ('c', 'n', 'd')))
+FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+WHERE relkind IN ('r', 'p', 'v', 'f', 'm')
+  AND (relname = $2 OR $3 = 0 AND lower(relname) = lower($2::name))
+  AND (nspname = $1 OR $1 = '' AND nspname <> 'pg_catalog' AND pg_table_is_visible(c.oid))
+ORDER BY relname = $2 DESC, relname DESC LIMIT 1)";
+
+// A domain counts as its base type. Its constraints are checked when a value is assigned.
+constexpr const char* kPostgresColumns = R"(
+WITH RECURSIVE base(number, type, modifier) AS (
+  SELECT attnum, atttypid, atttypmod FROM pg_attribute
+  WHERE attrelid = $1::oid AND attnum > 0 AND NOT attisdropped
+  UNION ALL
+  SELECT number, typbasetype, greatest(modifier, typtypmod)
+  FROM base JOIN pg_type t ON t.oid = type WHERE typtype = 'd')
+SELECT string_agg(concat_ws(chr(31), attname, type, typcategory,
+    format_type(type, CASE typcategory WHEN 'A' THEN -1 ELSE modifier END),
+    attnotnull AND NOT atthasdef AND attidentity = '' AND type = atttypid,
+    attgenerated <> '', attidentity = 'a',
+    atthasdef OR attacl IS NOT NULL OR col_description(attrelid, attnum) IS NOT NULL
+      OR attnotnull AND NOT EXISTS (SELECT FROM pg_index
+           WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (indkey)),
+    coalesce(users, ''), viewed), chr(30) ORDER BY attnum)
+FROM base JOIN pg_type t ON t.oid = type AND typtype <> 'd'
+  JOIN pg_attribute ON attrelid = $1::oid AND attnum = number,
+  LATERAL (SELECT string_agg(DISTINCT coalesce('view ' || ev_class::regclass::text,
+                    pg_describe_object(classid, objid, 0)), ', ') AS users,
+                  bool_or(ev_class IS NOT NULL) AS viewed
+    FROM pg_depend LEFT JOIN pg_rewrite r ON classid = 'pg_rewrite'::regclass AND r.oid = objid
+    WHERE refclassid = 'pg_class'::regclass AND refobjid = attrelid AND refobjsubid = attnum
+      AND classid <> 'pg_attrdef'::regclass
+      AND NOT EXISTS (SELECT FROM pg_class i WHERE i.oid = objid AND relname ~ ':(key|early|end)$')
+      AND NOT EXISTS (SELECT FROM pg_constraint k WHERE k.oid = objid AND contype IN ('p', 'n'))
+  ) dependents)";
+
+constexpr const char* kPostgresIndexes = R"(
+SELECT string_agg(concat_ws(chr(31), relname, indisunique, indisprimary, NOT indimmediate,
+    (SELECT string_agg(attname, chr(29)) FROM pg_attribute
+     WHERE attrelid = indrelid AND attnum = ANY (indkey[0:indnkeyatts - 1]))),
+  chr(30) ORDER BY indisprimary DESC, relname)
+FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+WHERE indrelid = $1::oid AND indisvalid AND indpred IS NULL AND indexprs IS NULL)";
+
+constexpr const char* kSqliteTable = R"(
+SELECT m.name || char(31) || m.type || char(31) || wr || char(31) || sql
+FROM sqlite_master m JOIN pragma_table_list l ON l.name = m.name
+WHERE m.type IN ('table', 'view') AND m.name = ? COLLATE NOCASE)";
+
+constexpr const char* kSqliteColumns = R"(
+SELECT group_concat(name || char(31) || ("notnull" AND dflt_value IS NULL AND NOT hidden
+    AND NOT (pk AND type LIKE 'integer')) || char(31) || (hidden > 1) || char(31) || (pk > 0),
+  char(30))
+FROM pragma_table_xinfo(?))";
+
+constexpr const char* kSqliteIndexes = R"(
+SELECT group_concat(l.name || char(31) || "unique" || char(31) || char(31) || char(31)
+    || (SELECT group_concat(coalesce(name, '()'), char(29)) FROM pragma_index_info(l.name)),
+  char(30))
+FROM pragma_index_list(?) l WHERE NOT partial AND origin <> 'pk')";
+
+constexpr const char* kSqliteDependents = R"(
+SELECT group_concat(type || char(31) || name || char(31) || (tbl_name = ?1 COLLATE NOCASE)
+    || char(31) || sql, char(30))
+FROM sqlite_master
+WHERE type <> 'table' AND name NOT IN (?1, ?1 || ':key', ?1 || ':early', ?1 || ':end'))";
+
+Status readIndexes(SqlConnection& connection, const SqlStatement& query, CatalogTable& table)
+{
+    FS_TRY(const auto rows, catalogRows(connection, query, 5));
+    for (const CatalogRow& row : rows)
+        table.indexes.push_back(
+            {row[0], isSet(row[1]), isSet(row[2]), isSet(row[3]), piecesOf(row[4], '\x1d')});
+    return {};
+}
+
+Status readPostgresColumns(SqlConnection& connection, CatalogTable& table)
+{
+    FS_TRY(const auto rows, catalogRows(connection, {kPostgresColumns, {table.identity}}, 10));
+    for (const CatalogRow& row : rows) {
+        SqlColumnType type{0, row[2][0], row[3]};
+        std::from_chars(row[1].data(), row[1].data() + row[1].size(), type.oid);
+        table.columns.push_back({row[0], type, isSet(row[4]), isSet(row[5]), isSet(row[6]),
+                                 isSet(row[7]), row[8], isSet(row[9])});
+    }
+    return {};
+}
+
+Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, CatalogTable& table)
+{
+    FS_TRY(const auto schemas, catalogRows(connection, {kPostgresSchema, {name.schema}}, 2));
+    if (schemas.empty())
+        return Error{Errc::kInvalid,
+                     "the schema "
+                         + (name.schema.empty() ? "in search_path" : printable(name.schema))
+                         + " cannot be used: it is missing, or the role lacks USAGE on it"}
+            .withAdvice("create the schema, or grant the privilege");
+    table.schema = schemas[0][0];
+    table.mayCreateInSchema = isSet(schemas[0][1]);
+    const SqlStatement query{
+        kPostgresTable,
+        {name.schema.empty() ? name.schema : table.schema, name.table, std::int64_t{name.quoted}}};
+    FS_TRY(const auto found, catalogRows(connection, query, 10));
+    if (found.empty()) return {};
+    const CatalogRow& row = found[0];
+    table.exists = true;
+    table.identity = row[0];
+    table.schema = row[1];
+    table.name = row[2];
+    table.partitioned = row[3] == "p";
+    const bool storesRows = table.partitioned || row[3] == "r";
+    table.mayCreateInSchema = isSet(row[4]);
+    table.mayAlter = storesRows && isSet(row[5]);
+    table.hasTriggers = isSet(row[6]);
+    table.needsReplicaIdentity = isSet(row[7]);
+    table.deniedPrivileges = row[8];
+    table.cascadesTo = row[9];
+    // A ctid is unique only within one partition or child table.
+    if (storesRows) table.rowId = "tableoid,ctid";
+    FS_TRY_STATUS(readPostgresColumns(connection, table));
+    return readIndexes(connection, {kPostgresIndexes, {table.identity}}, table);
+}
+
+// SQLite does not track dependencies, so an object counts if it names both table and column.
+Status readSqliteDependents(SqlConnection& connection, CatalogTable& table)
+{
+    FS_TRY(const auto rows, catalogRows(connection, {kSqliteDependents, {table.name}}, 4));
+    for (const CatalogRow& row : rows) {
+        if (isSet(row[2])) table.attachments.push_back(row[3]);
+        if (!mentionsName(row[3], table.name)) continue;
+        for (CatalogColumn& column : table.columns)
+            if (mentionsName(row[3], column.name))
+                column.usedBy += (column.usedBy.empty() ? "" : ", ") + row[0] + ' ' + row[1];
+    }
+    return {};
+}
+
+Status readSqliteTable(SqlConnection& connection, const SqlTableName& name, CatalogTable& table)
+{
+    FS_TRY(const auto found, catalogRows(connection, {kSqliteTable, {name.table}}, 4));
+    if (found.empty()) return {};
+    table.exists = true;
+    table.name = found[0][0];
+    table.mayAlter = found[0][1] == "table";
+    table.definition = found[0][3];
+    if (table.definition.find(kCreatorComment) != std::string::npos) table.identity = "comment";
+    FS_TRY(const auto columns, catalogRows(connection, {kSqliteColumns, {table.name}}, 4));
+    CatalogIndex primary{"", true, true};
+    for (const CatalogRow& row : columns) {
+        table.columns.push_back({row[0], {}, isSet(row[1]), isSet(row[2])});
+        if (isSet(row[3])) primary.columns.push_back(row[0]);
+    }
+    if (!primary.columns.empty()) table.indexes.push_back(primary);
+    // A column hides the alias of the same name.
+    for (const char* alias : {"oid", "rowid", "_rowid_"})
+        if (table.mayAlter && table.column(alias) == nullptr) table.rowId = alias;
+    if (isSet(found[0][2])) table.rowId = listOf(primary.columns, sqlName);
+    FS_TRY_STATUS(readSqliteDependents(connection, table));
+    return readIndexes(connection, {kSqliteIndexes, {table.name}}, table);
+}
+
+}  // namespace
+
+std::string CatalogTable::sql(const char* suffix) const
+{
+    return (schema.empty() ? "" : sqlName(schema) + '.') + sqlName(name + suffix);
+}
+
+bool CatalogTable::may(const char* privilege) const
+{
+    return deniedPrivileges.find(privilege) == std::string::npos;
+}
+
+const CatalogColumn* CatalogTable::column(const std::string& wanted) const
+{
+    auto found = std::ranges::find(columns, wanted, &CatalogColumn::name);
+    if (found == columns.end())
+        found = std::ranges::find(columns, lowered(wanted),
+                                  [](const CatalogColumn& one) { return lowered(one.name); });
+    return found == columns.end() ? nullptr : &*found;
+}
+
+Result<CatalogTable> readCatalogTable(SqlConnection& connection, const SqlTableName& name)
+{
+    CatalogTable table{.name = name.quoted ? name.table : lowered(name.table)};
+    FS_TRY_STATUS(connection.dialect().isPostgres ? readPostgresTable(connection, name, table)
+                                                  : readSqliteTable(connection, name, table));
+    return table;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,74 @@
+#include "engine/job/directory/sink_check.h"
+
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/job/directory/resink.h"
+#include "engine/job/directory/sink_change.h"
+#include "engine/job/directory/sink_output.h"
+
+#include <filesystem>
+#include <unistd.h>
+
+namespace foreshard {
+namespace {
+
+Result<std::string> previewForJob(Disk& disk, const SinkSettings& settings, const SinkUri& sink,
+                                  const StoreClaim& claim)
+{
+    FS_TRY(SinkOutput rows, sinkOutputOf(settings.schema, sink.output));
+    rows.layout.byShard = settings.routing == RoutingMode::kClass;
+    return previewSink(disk, sink, rows.layout, claim).during("sink " + sink.uri);
+}
+
+bool isNewSinkFile(const SinkUri& sink)
+{
+    std::error_code unknown;
+    return isOnDisk(sink) && !std::filesystem::exists(sink.target, unknown);
+}
+
+Status checkSinkIsWritable(const SinkUri& sink)
+{
+    if (!isOnDisk(sink)) return {};
+    std::error_code unknown;
+    const auto folder = std::filesystem::absolute(sink.target, unknown).parent_path();
+    if (::access(folder.c_str(), W_OK) == 0
+        && (isNewSinkFile(sink) || ::access(sink.target.c_str(), W_OK) == 0))
+        return {};
+    return Error{Errc::kReadOnly,
+                 "sink " + sink.uri + " cannot be written: the file or its folder is read-only"}
+        .withAdvice("change the permissions, or use another path");
+}
+
+}  // namespace
+
+Status checkNewSinks(Disk& disk, const SinkSettings& settings)
+{
+    for (const SinkUri& sink : settings.sinks)
+        if (hasStore(sink)) FS_TRY_STATUS(previewForJob(disk, settings, sink, {}));
+    return {};
+}
+
+Result<std::string> previewFilling(Disk& disk, const SinkSettings& settings, const SinkUri& sink,
+                                   const std::vector<std::uint64_t>& numbers)
+{
+    FS_TRY(const std::uint64_t owner, checkAddable(disk, settings, sink, numbers));
+    FS_TRY_STATUS(checkSinkIsWritable(sink));
+    // A broker keeps what it has of the stream.
+    if (sink.kind == SinkKind::kBroker && owner != 0) return std::string();
+    return previewForJob(disk, settings, sink, {numbers.empty() ? 0 : numbers.back(), owner});
+}
+
+Status rehearseFilling(Disk& disk, const SinkSettings& settings, const DataDirectory& built,
+                       const std::vector<std::uint64_t>& numbers)
+{
+    for (const SinkUri& sink : settings.sinks) {
+        if (sink.kind != SinkKind::kDatabase || isNewSinkFile(sink)) continue;
+        FS_TRY(const std::uint64_t owner, checkAddable(disk, settings, sink, numbers));
+        std::unique_ptr<Store> rewrite;
+        const SinkFilling filling{.stream = numbers.back(), .owner = owner, .rewrite = &rewrite};
+        FS_TRY_STATUS(fillSink(disk, {built.path(), {}}, sink, filling).during("sink " + sink.uri));
+        FS_TRY_STATUS(rewrite->endRewrite(false).during("sink " + sink.uri));
+    }
+    return {};
+}
+
+}  // namespace foreshard

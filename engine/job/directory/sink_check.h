@@ -1,0 +1,21 @@
+#pragma once
+// Checks sinks before a job starts to use them. Connects to their servers, blocks, and leaves every
+// sink as it is. kUnavailable: a server cannot be reached.
+#include "engine/job/directory/sink_binding.h"
+
+namespace foreshard {
+
+// Whether the databases and brokers can take the outputs of a new job.
+Status checkNewSinks(Disk& disk, const SinkSettings& settings);
+
+// Whether the sink can take all outputs of the stream numbers.back(). Returns what filling it
+// deletes, as previewSink() does.
+Result<std::string> previewFilling(Disk& disk, const SinkSettings& settings, const SinkUri& sink,
+                                   const std::vector<std::uint64_t>& numbers);
+
+// Writes the outputs of the job in `built` to each database sink and rolls them back. This finds
+// what no catalog shows, such as a row that violates a constraint.
+Status rehearseFilling(Disk& disk, const SinkSettings& settings, const DataDirectory& built,
+                       const std::vector<std::uint64_t>& numbers);
+
+}  // namespace foreshard
