@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/real/postgres_connection.h"
 
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/broker/handle.h"
@@ -152,8 +153,11 @@ private:
             const PGPing ping = PQpingParams(names.data(), values.data(), 0);
             if (ping == PQPING_REJECT || ping == PQPING_NO_RESPONSE) return away();
         }
+        const char* const password = PQpass(connection_.get());
+        const bool hasPassword = password != nullptr && *password != '\0';
         return Error{Errc::kInvalid,
-                     reason() + ": check database, user, password and the other settings"};
+                     reason() + ": check database, user, password and the other settings",
+                     hasPassword ? ErrorReason::kUnspecified : ErrorReason::kNoCredentials};
     }
 
     std::string reason() const
