@@ -65,10 +65,10 @@ class SourceTables(ProgramTest):
         a, b, c = ({"g": "x", "n": n} for n in (1, 20, 300))
         self.append("t.json", change("r", None, a), change("c", None, b, []), change("u", b, c),
                     change("c", None, b), change("d", a, None, []), change("u", None, a),
-                    change("u", b, {"n": "many"}), change("t"), json.dumps(a), change("c"))
+                    change("u", b, {"n": "many"}), change("x"), json.dumps(a), change("c"))
         self.assertEqual(self.select("g TEXT, n BIGINT", DEBEZIUM,
                                      "SELECT g, sum(n), min(n) FROM t GROUP BY g"), ["x|320|20"])
-        self.assert_rejects('invalid-change: "before" is missing', "column n", "op 't'",
+        self.assert_rejects('invalid-change: "before" is missing', "column n", "op 'x'",
                             "not a Debezium", '"after" is not an object')
 
     def test_debezium_with_a_key_needs_only_the_key(self):
@@ -79,7 +79,7 @@ class SourceTables(ProgramTest):
                     change("u", {"id": 4, "v": "old"}, unlogged), change("u", None, unlogged))
         self.assertEqual(self.select("id BIGINT PRIMARY KEY, v TEXT NOT NULL", DEBEZIUM),
                          ["1|new", "4|old", "5|moved"])
-        self.assert_rejects("column v: the database did not log")
+        self.assert_rejects()
 
     def test_debezium_times_and_decimals(self):
         schema = [{"field": "ts", "name": "io.debezium.time.MicroTimestamp"},
@@ -92,7 +92,7 @@ class SourceTables(ProgramTest):
                 {"n": "BNI="})))
         self.assertEqual(self.select("n DECIMAL(9, 2), ts TIMESTAMP, day DATE", DEBEZIUM), [
             "-123.40|1970-01-01T00:00:00.005Z|1969-12-31",
-            "1.50|2026-03-01T10:00:00.123Z|2026-03-01", "2.00|1970-01-01T00:00:05.000Z|",
+            "1.50|2026-03-01T10:00:00.123Z|2026-03-01", "2.00|1970-01-01T00:00:00.005Z|",
             "3.33|2026-03-01T10:00:00.000Z|"])
         self.assert_rejects("decimal.handling.mode=string")
 

@@ -48,7 +48,7 @@ JobDescription describeJob(const sql::Plan& plan)
             job.warnings.push_back(
                 "table " + table.name
                 + " rejects truncations and unchanged TOAST values: release 0.3.0 planned this "
-                  "job: add the option source_table, and run with --reprocess "
+                  "job: run it once with --reprocess "
                   "(replaces the sinks' rows)");
         if (table.envelope != sql::Envelope::kDebezium || !table.primaryKey.empty()) continue;
         job.warnings.push_back(
