@@ -128,8 +128,8 @@ public:
     {
         if (const std::uint32_t stage = stageOfOutput(plan_->plan(), name); stage > 0)
             return SinkOutput{sql::layoutOfOutput(*plan_->compiled(stage).output()), stage};
-        return Error{Errc::kInvalid, "the stored job has no output " + name + ": use --reprocess "
-                                                                              "(replaces the sinks' rows)"};
+        return Error{Errc::kInvalid, "the stored job has no output " + name
+                                         + ": use --reprocess (replaces the sinks' rows)"};
     }
 
     Result<PackedOutput> resultsForSink(KeyedState& state, std::uint32_t stage,
