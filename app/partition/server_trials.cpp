@@ -4,6 +4,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
+#include "engine/connectors/sink/partition_sink.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/job/directory/sink_check.h"
 
@@ -60,7 +61,11 @@ ServerAnswers tryServers(const Roster& roster, const EngineHostOptions& job, boo
     // One at a time, so that an unreachable sink does not hide another's refusal.
     SinkSettings settings = sinkSettingsOf(job);
     for (const SinkUri& sink : std::exchange(settings.sinks, {})) {
-        settings.sinks = {sink};
+        settings.sinks.clear();
+        for (std::uint32_t i = 0;
+             i < roster.partitions && sink.connector().sink->targetPerPartition; ++i)
+            settings.sinks.push_back(sinkOfPartition(sink, roster.cluster, i));
+        if (settings.sinks.empty()) settings.sinks = {sink};
         noteAnswer(answers, "a sink", checkNewSinks(disk, settings));
     }
     return answers;
