@@ -63,14 +63,43 @@ class PartitionSinksTest(PartitionedTest):
         self.alter_sink("DELETE FROM results")
         self.assert_loss_is_reported_until_resink(machine, "partition 0: .*has lost its rows")
 
-    def test_resink_removes_the_progress_of_all_partitions_with_the_rows(self):
+    def test_resink_that_fails_in_one_partition_changes_nothing(self):
         machine = self.stop_with_rows_of_partition_1()
         for change in ("INSERT", "UPDATE"):
             self.alter_sink(f"""CREATE TRIGGER on_{change} BEFORE {change} ON foreshard_progress
                 WHEN new.name = 'results.p1' BEGIN SELECT raise(ABORT, 'fault'); END""")
         self.assertIn("resink partition 1", machine.call("resink", check=False).stderr)
         self.alter_sink("DROP TRIGGER on_INSERT; DROP TRIGGER on_UPDATE")
-        self.assert_loss_is_reported_until_resink(machine, "partition 1: .*but had confirmed")
+        self.assertEqual(self.counted(), 2)
+        self.send_one(1)
+        machine.start()
+        self.wait_for(lambda: self.counted() == 3)
+
+    def test_partitions_of_a_sql_job_share_a_table_of_the_user(self):
+        server = Postgres(type(self))
+        server.sql("""CREATE SCHEMA shop; CREATE TABLE shop.totals (
+                id serial, shop varchar(3) PRIMARY KEY CHECK (shop <> 's0'), n int);
+            INSERT INTO shop.totals (shop, n) VALUES ('old', 1000);
+            CREATE VIEW board AS SELECT sum(n) FROM shop.totals""")
+        self.start_cluster(roles=("edge",), partitions=2, query=f"""
+            CREATE TABLE t (shop TEXT) WITH (uri = '{self.orders.uri}');
+            CREATE TABLE o WITH (connector = 'postgres', url = '{server.conninfo}',
+                table = 'shop.totals', existing_rows = 'keep', on_refused = 'skip');
+            INSERT INTO o SELECT shop, count(*) AS n FROM t GROUP BY shop""")
+        machine, = self.machines
+        self.orders.send(70)
+        self.wait_for(lambda: server.sql("TABLE board") == "1060\n")
+        self.assertEqual(machine.end(signal.SIGTERM), 0)
+
+        self.assertIn("deletes the job's 6 rows", machine.call("resink").stderr)
+
+        self.orders.send(70)
+        machine.start()
+        self.wait_for(lambda: server.sql("TABLE board") == "1120\n")
+        self.wait_for(lambda: "1\n" == server.sql(
+            "SELECT count(*) FROM shop.foreshard_refused WHERE row_json LIKE '%:20}'"))
+        server.sql("TRUNCATE shop.totals")
+        self.wait_for(lambda: re.search("emptied.*stop all machines first", machine.said()))
 
     def test_the_successor_of_a_frozen_worker_says_who_has_the_file(self):
         self.start_cluster(partitions=2, sink=f"jsonl:{self.folder}/out.jsonl", **self.job)
@@ -121,9 +150,9 @@ class PartitionSinksTest(PartitionedTest):
     def test_only_a_long_wait_for_partition_0_is_a_problem(self):
         path = self.folder / "out.db"
         with contextlib.closing(sqlite3.connect(path, timeout=60)) as sink:
-            sink.executescript("CREATE TABLE results (other); INSERT INTO results VALUES (1)")
             machine = self.add(self.hosts(1)[0], "edge", "--partitions", 2, shards=None,
                                sink=f"sqlite:{path}", **self.job)
+            sink.executescript("CREATE TABLE results (other); INSERT INTO results VALUES (1)")
             started = time.monotonic()
             machine.start()
 
@@ -178,7 +207,7 @@ class PartitionSinksTest(PartitionedTest):
         machine.start()
         finish(lost)
 
-    def test_interrupted_resink_of_postgres_is_reported_and_can_be_repeated(self):
+    def test_interrupted_resink_of_postgres_keeps_the_rows_and_can_be_repeated(self):
         server = Postgres(type(self))
         self.orders.send(300)
         self.start_cluster(roles=("edge",), partitions=2,
@@ -197,11 +226,8 @@ class PartitionSinksTest(PartitionedTest):
         server.sql(f"ALTER TABLE results ADD CONSTRAINT fault CHECK (key <> '{key}') NOT VALID")
         self.assertIn("resink partition 1", machine.call("resink", check=False).stderr)
         server.sql("ALTER TABLE results DROP CONSTRAINT fault")
-        self.assertFalse(is_complete())
+        self.assertTrue(is_complete())
 
-        machine.start()
-        self.wait_for(lambda: "stop all machines first" in machine.said())
-        machine.end(signal.SIGTERM)
         machine.call("resink")
         self.assertTrue(is_complete())
         self.orders.send(300)

@@ -24,7 +24,9 @@ bool isOccupied(const StoreProgress& progress)
 
 SqlStore::SqlStore(std::shared_ptr<SqlConnection> connection, std::string name, SqlTables tables,
                    SqlStoreOptions options)
-    : connection_(std::move(connection)), name_(std::move(name)), tables_(std::move(tables)),
+    : connection_(std::move(connection)),
+      name_(std::move(name)),
+      tables_(std::move(tables)),
       options_(std::move(options)),
       progress_(*connection_, {options_.schema, name_}, options_.progressSchema, options_.writer)
 {
@@ -46,13 +48,15 @@ Result<CatalogTable> SqlStore::readCatalog(const SqlTable& table)
     return readCatalogTable(*connection_, {options_.schema, table.name, options_.quoted});
 }
 
-Result<TablePlan> SqlStore::plan(const SqlTable& table, const std::string& records, Clearing clearing)
+Result<TablePlan> SqlStore::plan(const SqlTable& table, const std::string& records,
+                                 Clearing clearing)
 {
     FS_TRY(const CatalogTable stored, readCatalog(table));
     // A changed job may want a table, such as T_late, that the previous job never wrote.
     const bool predatesRecords = records.empty() && !progress_.known().empty()
                                  && (table.name == name_ || stored.column("_offset") != nullptr);
-    return planTable(*connection_, {table, stored, TableRecord(records, table.name), tables_.dialect()},
+    return planTable(*connection_,
+                     {table, stored, TableRecord(records, table.name), tables_.dialect()},
                      {clearing, options_.keepsExistingRows, predatesRecords});
 }
 
@@ -64,7 +68,8 @@ Result<std::string> SqlStore::preview(Clearing clearing)
     std::string deletions;
     for (const SqlTable& table : tables_.all()) {
         FS_TRY(const TablePlan planned, plan(table, records, clearing));
-        if (!planned.deletions.empty()) deletions += (deletions.empty() ? "" : ", ") + planned.deletions;
+        if (!planned.deletions.empty())
+            deletions += (deletions.empty() ? "" : ", ") + planned.deletions;
     }
     return deletions;
 }
@@ -140,8 +145,10 @@ Status SqlStore::checkNotEmptied()
         for (const std::string& text : texts)
             if (const auto one = parseProgress(text);
                 one.ok() && (one->marks.contains(filledMark(i)) || isOccupied(*one)))
-                return Error{Errc::kGap, "table " + target.sql + " has lost its rows: it was emptied: " + kResinkAdvice,
-                             ErrorReason::kNeedsResink};
+                return Error{
+                    Errc::kGap,
+                    "table " + target.sql + " has lost its rows: it was emptied: " + kResinkAdvice,
+                    ErrorReason::kNeedsResink};
     }
     return {};
 }
@@ -153,19 +160,20 @@ Status SqlStore::compare(StoreProgress& progress)
     return checkNotEmptied();
 }
 
-// `complete`: none of the changes was refused.
-Status SqlStore::markFilled(std::size_t table, const std::vector<RowChange>& changes, bool complete,
-                            StoreProgress& progress)
+Status SqlStore::markFilled(std::size_t table, const std::vector<RowChange>& changes,
+                            std::uint64_t refused, StoreProgress& progress)
 {
     const SqlTable::Target& target = bound_[table].target;
     const bool retracts = bound_[table].effect == RowEffect::kChanges;
     const std::string mark = retracts ? kOccupiedMark : filledMark(table);
-    const bool wrote = complete && !changes.empty() && changes.back().action != RowChange::Action::kDelete;
-    const bool deleted = !changes.empty() && changes.front().action == RowChange::Action::kDelete;
-    if (deleted && !wrote) progress.marks.erase(mark);
+    const auto deleted = static_cast<std::size_t>(
+        std::ranges::count(changes, RowChange::Action::kDelete, &RowChange::action));
+    const bool wrote = changes.size() > deleted + refused;
+    if (deleted > 0 && !wrote) progress.marks.erase(mark);
     if (progress.marks.contains(mark) || !target.readable) return {};
     // The remaining rows may belong to another writer, which may delete them.
-    if (!wrote && (options_.partitioned || target.shared || (!retracts && changes.empty()))) return {};
+    if (!wrote && (options_.partitioned || target.shared || (!retracts && changes.empty())))
+        return {};
     FS_TRY(const std::string one, connection_->run({"SELECT 1 FROM " + target.sql + " LIMIT 1"}));
     if (!one.empty()) progress.marks[mark] = retracts ? progress.writer : 1;
     return {};
@@ -186,7 +194,7 @@ Status SqlStore::write(const Changes& changes, StoreProgress& progress, bool fin
             FS_TRY_STATUS(connection_->runAll(tables_.statementsFor(bound_[i], changes[i])));
         }
         if (refused > 0) progress.marks[kRefusedMark] += refused;
-        FS_TRY_STATUS(markFilled(i, changes[i], refused == 0, progress));
+        FS_TRY_STATUS(markFilled(i, changes[i], refused, progress));
     }
     return progress.marks == marks ? Status{} : progress_.replace(progressText(progress));
 }
@@ -207,10 +215,13 @@ Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& pro
     const Changes changes = tables_.changesOf(batches, bound_);
     const std::string known = progress_.known();
     const auto marks = progress.marks;
-    Status status = rewriting_ ? write(changes, progress, true) : transact(changes, progress, false);
+    Status status =
+        rewriting_ ? write(changes, progress, true) : transact(changes, progress, false);
     if (!status.ok() && !rewriting_ && connection_->refusal()) {
-        // Fails if SQLite has rolled back already. BEGIN reports any other cause.
-        static_cast<void>(connection_->run({"ROLLBACK"}));
+        // kGap: SQLite has rolled back already.
+        if (Status undone = connection_->runAll({{"ROLLBACK"}});
+            !undone.ok() && undone.error().code != Errc::kGap)
+            return undone;
         progress_.rolledBackTo(known);
         progress.marks = marks;
         status = transact(changes, progress, true);
@@ -239,7 +250,8 @@ Result<std::unique_ptr<Store>> SqlStore::joinRewrite(const std::string& writer)
 Status SqlStore::endRewrite(bool keep)
 {
     rewriting_ = false;
-    if (tables_.dialect().isPostgres) FS_TRY_STATUS(connection_->run({"SET CONSTRAINTS ALL IMMEDIATE"}));
+    if (tables_.dialect().isPostgres)
+        FS_TRY_STATUS(connection_->run({"SET CONSTRAINTS ALL IMMEDIATE"}));
     return connection_->runAll({{keep ? "COMMIT" : "ROLLBACK"}});
 }
 

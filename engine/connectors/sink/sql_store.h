@@ -40,8 +40,8 @@ private:
     Result<TablePlan> plan(const SqlTable& table, const std::string& records, Clearing clearing);
     Status bindTables();
     Status checkNotEmptied();
-    Status markFilled(std::size_t table, const std::vector<RowChange>& changes, bool complete,
-                      StoreProgress& progress);
+    Status markFilled(std::size_t table, const std::vector<RowChange>& changes,
+                      std::uint64_t refused, StoreProgress& progress);
     Status write(const Changes& changes, StoreProgress& progress, bool findsRefusedRows);
     Status transact(const Changes& changes, StoreProgress& progress, bool findsRefusedRows);
 

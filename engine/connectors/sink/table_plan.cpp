@@ -139,8 +139,13 @@ private:
         if (!keepsRows_) return {};
         if (!shared_) {
             FS_TRY(const std::string count, countRows({}));
-            Error error = refuse("has " + countedRows(count) + " without a progress entry: another program wrote to it, or foreshard_progress was changed",
-                "keep the rows with existing_rows = 'keep' (in --sink: &existing-rows=keep), or use another table; `foreshard resink --force` deletes all of them");
+            const std::string cause =
+                " without a progress entry: another program wrote to it, or foreshard_progress was "
+                "changed";
+            Error error = refuse(
+                "has " + countedRows(count) + cause,
+                "keep the rows with existing_rows = 'keep' (in --sink: &existing-rows=keep), or "
+                "use another table; `foreshard resink --force` deletes all of them");
             error.reason = ErrorReason::kNeedsResink;
             return error;
         }

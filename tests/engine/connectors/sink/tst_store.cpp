@@ -26,6 +26,10 @@ public:
         if (--left_ == 0) return Error{Errc::kUnavailable, "lost"};
         return answer;
     }
+    std::optional<SqlRefusal> refusal() const override
+    {
+        return left_ == 0 ? std::nullopt : real_->refusal();
+    }
 
 private:
     std::unique_ptr<SqlConnection> real_;
@@ -59,20 +63,23 @@ Status deliver(StoreSession& session, const OutputBatch& batch)
 
 class Database {
 public:
-    StoreSession session(RowEffect effect, int lost = 0)
+    StoreSession session(RowEffect effect, int lost = 0, const SqlStoreOptions& options = {})
     {
         auto connection = std::make_unique<LosingConnection>(path_, lost);
         SqlTables tables =
             SqlTables::of(streamOf(effect).layout, "t", false, connection->dialect()).value();
-        return {std::make_unique<SqlStore>(std::move(connection), "t", std::move(tables)),
+        return {std::make_unique<SqlStore>(std::move(connection), "t", std::move(tables), options),
                 streamOf(effect), ++writers_};
     }
-    std::string rows() const
+    std::string ask(const std::string& sql) const
     {
         const auto reader = sqliteConnection(path_);
         FS_CHECK(reader->connect().ok());
-        return reader->run({"SELECT group_concat(a||'-'||b) FROM (SELECT * FROM t ORDER BY a)"})
-            .value();
+        return reader->run({sql}).value();
+    }
+    std::string rows() const
+    {
+        return ask("SELECT group_concat(a||'-'||b) FROM (SELECT * FROM t ORDER BY a)");
     }
 
 private:
@@ -100,6 +107,7 @@ class StoreTest : public QObject {
 private Q_SLOTS:
     void rows_inAnyOrderOfShards_makeTheSameTable();
     void answer_lostAtAnyStatement_doublesNothing();
+    void refusedRow_withAnyAnswerLost_isSetAsideOnce();
     void writer_withASuccessor_getsNoRowIn();
     void description_cutAnywhere_isNone();
 };
@@ -129,6 +137,23 @@ void StoreTest::answer_lostAtAnyStatement_doublesNothing()
             QVERIFY(deliver(session, batch).ok());
         }
         QCOMPARE(database.rows(), std::string("1-1,2-2"));
+    }
+}
+
+void StoreTest::refusedRow_withAnyAnswerLost_isSetAsideOnce()
+{
+    for (int lost = 1, doubts = 0; doubts == lost - 1; ++lost) {
+        Database database;
+        database.ask("CREATE TABLE t (key, a CHECK (a <> 2), b, _offset, _shard, _n, _i)");
+        StoreSession session = database.session(RowEffect::kAppends, lost, {.setsRowsAside = true});
+        std::vector batches{row(1, "final", 1, 1), row(2, "final", 2, 2), row(3, "final", 3, 3)};
+        if (!session.write(batches).ok()) {
+            ++doubts;
+            QVERIFY(session.write(batches).ok());
+        }
+        QCOMPARE(database.rows(), std::string("1-1,3-3"));
+        QCOMPARE(database.ask("SELECT group_concat(shard) FROM foreshard_refused"), "2");
+        QCOMPARE(session.refusedRows(), 1U);
     }
 }
 
