@@ -6,7 +6,8 @@ set(FORESHARD_ENGINE_FOLDERS
     storage/box storage/checkpoint storage/consensus storage/control_log storage/correlation
         storage/history storage/journal storage/spill
     connectors/broker connectors/broker/logs connectors/drivers connectors/encoding
-        connectors/expression connectors/format connectors/repository connectors/sink
+        connectors/expression connectors/format connectors/repository connectors/repository/copies
+        connectors/sink
         connectors/sink/real connectors/source
     query/compiled
         query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar

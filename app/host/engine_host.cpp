@@ -281,8 +281,6 @@ Status EngineHost::openDirectory()
         wanted.membersElsewhere = !options_.membersEndpoint.empty();
         wanted.reserveBytes = control.reserveBytes;
         FS_TRY_STATUS(prepareDirectory(*disk_, random_, wanted, directory_));
-        if (options_.partition != nullptr && options_.partition->repository)
-            disk_->useRepository(options_.partition->repository);
         options_.members = directory_.members;
         control.endedWell = directory_.wasSealed;
         // There is a box for every node that an earlier start allowed.
@@ -372,7 +370,7 @@ Status EngineHost::startParts()
     prepareNodes();
     EngineOptions engine = engineOptions();
     if (const auto* hooks = options_.partition)
-        FS_TRY_STATUS(hooks->complete(*controlEnv_, engine));
+        FS_TRY_STATUS(hooks->complete(*disk_, *controlEnv_, engine));
     parts_ = std::make_unique<EngineParts>(std::move(engine), seats());
     // Parts that may refuse start before the edge takes a record; early commands get kBusy.
     FS_TRY_STATUS(startSink());

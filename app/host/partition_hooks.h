@@ -1,6 +1,7 @@
 #pragma once
 // What a worker of a partitioned cluster adds to its engine. Such an engine is never closed: the
 // worker exits instead.
+#include "engine/common/env/real/posix_disk.h"
 #include "engine/job/assembly/engine_parts.h"
 
 namespace foreshard {
@@ -8,10 +9,9 @@ namespace foreshard {
 struct PartitionHooks {
     std::uint64_t stream = 0;  // by which the sinks know the partition
     std::function<std::unique_ptr<Network>(Network&)> wrapNetwork;
-    std::shared_ptr<Repository> repository;  // replaces that of the directory; may be null
-    std::string aheadMarker;                 // see SinkDriver::Options
+    std::string aheadMarker;  // see SinkDriver::Options
     // Adds the control log and the replica, before any part starts. May block.
-    std::function<Status(Env& control, EngineOptions&)> complete;
+    std::function<Status(PosixDisk&, Env& control, EngineOptions&)> complete;
 };
 
 }  // namespace foreshard

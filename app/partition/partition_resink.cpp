@@ -1,6 +1,7 @@
 #include "app/partition/partition_resink.h"
 
 #include "app/partition/partition_options.h"
+#include "app/partition/worker_losses.h"
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/drivers/sinks.h"
@@ -85,6 +86,16 @@ Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sin
     return error.during("resink " + partitionName(copy.partition));
 }
 
+Status removeSinkMarkers(const std::vector<PartitionCopy>& copies)
+{
+    for (const PartitionCopy& copy : copies) {
+        PosixDisk disk;
+        FS_TRY_STATUS(attachRepository(disk, copy.path));
+        FS_TRY_STATUS(disk.repository()->remove(kSinkAheadObject));
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Membership& here,
@@ -121,6 +132,7 @@ Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Members
             return Error{Errc::kBusy, std::string("a worker is still running") + kStopFirst};
     }
     if (rewrite) FS_TRY_STATUS(rewrite->endRewrite(true).during("resink " + sink.uri));
+    if (!request.options.dryRun) FS_TRY_STATUS(removeSinkMarkers(copies));
     return report;
 }
 

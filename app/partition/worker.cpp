@@ -141,13 +141,13 @@ private:
         checkpoints_.request();
     }
 
-    Status complete(Env& control, EngineOptions& engine)
+    Status complete(PosixDisk& disk, Env& control, EngineOptions& engine)
     {
         const auto threads = std::clamp<std::size_t>(
             WorkerPool::defaultCount() / engine.edge.partition.count, 1, kParserThreadsMax);
         engine.edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
         engine.edge.replica = log_->replica();
-        engine.edge.parcelCopy = losses_.parcelCopy();
+        losses_.addCopies(disk, engine.edge);
         engine.edge.clusterTimes = [this] {
             const std::lock_guard lock(timesMutex_);
             return times_;

@@ -12,7 +12,7 @@ WorkerMessage WorkerLosses::report() const
 {
     AgentReport made;
     if (const PartitionLog* log = log_) made.losses = log->losses();
-    if (const CopiedRepository* repository = repository_) repository->addRequest(made.losses);
+    if (const auto repository = repository_.load()) repository->addRequest(made.losses);
     return {WorkerMessage::Kind::kLosses, {}, encodePartitionMessage({std::move(made)})};
 }
 
@@ -44,10 +44,15 @@ Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
     if (!roster.checkpoints.starts_with("jetstream:")) return {};
     const auto copied =
         std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
-    hooks.repository = copied;
-    repository_ = copied.get();
+    repository_ = copied;
     FS_TRY(const ControlState state, SingleControlLog::read(disk_, options_.dataDirectory));
     return copied->start(state.checkpoints.all());
+}
+
+void WorkerLosses::addCopies(PosixDisk& disk, EdgeOptions& edge) const
+{
+    edge.parcelCopy = parcelCopy_;
+    if (const auto repository = repository_.load()) disk.useRepository(repository);
 }
 
 std::string WorkerLosses::markerPath() const

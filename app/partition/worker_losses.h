@@ -3,8 +3,8 @@
 #include "app/host/partition_hooks.h"
 #include "app/partition/worker_channel.h"
 #include "engine/cluster/partition/log/partition_log.h"
-#include "engine/cluster/partition/repair/copied_repository.h"
 #include "engine/common/model/cluster.h"
+#include "engine/connectors/repository/copies/copied_repository.h"
 
 #include <atomic>
 
@@ -28,7 +28,8 @@ public:
     // Waits for the machine's first reply, and then calls PartitionLog::restore().
     Status restore(PartitionLog& log);
     Status addHooks(PartitionHooks& hooks, const Roster& roster);
-    std::shared_ptr<ParcelCopy> parcelCopy() const { return parcelCopy_; }
+    // To the engine's disk and edge, before any part starts.
+    void addCopies(PosixDisk& disk, EdgeOptions& edge) const;
     // After a failure of the engine. A sink that was ahead must stop the next workers too, whose
     // new frames would hide that it has the outputs of lost ones.
     void storeSinkMarker(BrokerLogs& logs);
@@ -43,7 +44,7 @@ private:
     CopiedRepository::Options options_;
     std::atomic<std::uint64_t> logEnd_{kUnknown};
     std::atomic<PartitionLog*> log_{nullptr};
-    std::atomic<const CopiedRepository*> repository_{nullptr};
+    std::atomic<std::shared_ptr<CopiedRepository>> repository_;
     std::shared_ptr<ParcelCopy> parcelCopy_;
 };
 

@@ -59,7 +59,7 @@ private:
         ParcelNumber sending;  // the same for a probe
         bool needsCopy = false;
         Nanos probePause{0};  // 0: this writer has sent nothing
-        Instant probeAt = Instant::max();
+        Instant probeAt = Instant{INT64_MAX};
         InboxCall call;
     };
 

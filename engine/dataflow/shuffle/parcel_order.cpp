@@ -24,9 +24,9 @@ Error lostBatches(std::uint32_t sender)
 {
     return Error{Errc::kCorrupt,
                  "partition " + std::to_string(sender)
-                     + " has resumed without batches whose rows it had already sent: the broker "
-                       "has lost acknowledged messages, and their local copy was unavailable", ErrorReason::kBrokerLoss}
-        .withAdvice("see \"A broker that loses data\" in the manual");
++ " has resumed without batches whose rows it had sent: the broker has "
+"lost acknowledged messages, and their local copy was unavailable",
+ErrorReason::kBrokerLoss}.withAdvice("restore the broker's data: see docs/operating/data-loss.md");
 }
 
 }  // namespace

@@ -56,7 +56,8 @@ Result<bool> InboxCall::outcome()
         return Error{Errc::kGap,
                      task_
                          + ": rows are missing: the stream was deleted, purged or shortened by a "
-                           "retention limit before the cluster kept local copies: restore the stream"};
+                           "retention limit before the cluster kept local copies: "
+"restore the stream"};
     const Instant now = link_.strand.now();
     if (!failingSince_) failingSince_ = now;
     if (now - *failingSince_ >= kReportAfter) problem_ = error.message;

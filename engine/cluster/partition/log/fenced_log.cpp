@@ -72,7 +72,9 @@ Cursor takeCursor(NumberReader& in)
 
 Error invalid(const std::string& what)
 {
-    return {Errc::kCorrupt, what + " is invalid: the log is damaged: restore the broker's data, or delete this log, which the machines then rebuild from their local copies"};
+    return {Errc::kCorrupt, what + " is invalid: the log is damaged: restore the broker's "
+"data, or delete this log, which the machines then "
+"rebuild from their local copies"};
 }
 
 Error lostMessages(const std::string& evidence)

@@ -81,21 +81,17 @@ void TailCopy::keep(const std::string& inbox, ParcelNumber number,
     for (const Bytes& message : messages)
         records.emplace_back(encodeTailRecord(
             {inbox, number, {{}, {}, 0, records.size(), messages.size(), message}}));
-    const std::lock_guard lock(mutex_);
-    if (unwritten_.empty()) env_->strand.post(lifetime_.guard([this] { writeParcels(); }));
-    unwritten_.insert(unwritten_.end(), records.begin(), records.end());
+    env_->strand.post(lifetime_.guard([this, records = std::move(records)] {
+        if (unwritten_.empty()) env_->strand.post(lifetime_.guard([this] { writeParcels(); }));
+        unwritten_.insert(unwritten_.end(), records.begin(), records.end());
+    }));
 }
 
 void TailCopy::writeParcels()
 {
-    Pieces records;
-    {
-        const std::lock_guard lock(mutex_);
-        records.swap(unwritten_);
-    }
-    if (records.empty()) return;
+    if (unwritten_.empty()) return;
     afterWrites_.emplace_back();
-    write(std::move(records), [this] {
+    write(std::exchange(unwritten_, {}), [this] {
         const Strand::Task then = std::move(afterWrites_.front());
         afterWrites_.pop_front();
         if (then) then();
@@ -119,17 +115,20 @@ ParcelStamp TailCopy::stamp(bool isFirst) const
 
 void TailCopy::request(const std::string& inbox, std::vector<RepairRequest> requests)
 {
-    const std::lock_guard lock(mutex_);
-    requests_[inbox] = std::move(requests);
+    env_->strand.post(lifetime_.guard([this, inbox, requests = std::move(requests)] {
+        requests_[inbox] = requests;
+        const auto all = std::make_shared<LossReport>();
+        for (const auto& [name, some] : requests_)
+            all->requests.insert(all->requests.end(), some.begin(), some.end());
+        requested_ = all;
+    }));
 }
 
 LossReport TailCopy::report() const
 {
-    LossReport made{LogEnds(options_.partition)};
+    LossReport made = *requested_.load();
+    made.logEnds.resize(options_.partition);
     made.logEnds.push_back(end_);
-    const std::lock_guard lock(mutex_);
-    for (const auto& [inbox, requests] : requests_)
-        made.requests.insert(made.requests.end(), requests.begin(), requests.end());
     return made;
 }
 

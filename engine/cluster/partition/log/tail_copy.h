@@ -8,7 +8,6 @@
 #include "engine/storage/journal/journal.h"
 
 #include <atomic>
-#include <mutex>
 
 namespace foreshard::partition_log {
 
@@ -47,9 +46,9 @@ private:
     Nanos clock_{0};
     Instant lastEntry_;
     std::map<std::uint64_t, Nanos> lastWritten_;  // by segment
-    mutable std::mutex mutex_;                    // guards the next two
     Pieces unwritten_;
     std::map<std::string, std::vector<RepairRequest>> requests_;
+    std::atomic<std::shared_ptr<LossReport>> requested_{std::make_shared<LossReport>()};
     Lifetime lifetime_;
 };
 

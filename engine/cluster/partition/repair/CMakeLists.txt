@@ -1,4 +1,4 @@
 fs_compile_quickly()
 fs_add_module(partition_repair
-    SOURCES copied_repository.cpp log_repair.cpp repair_driver.cpp
-    DEPENDS fs_engine_partition_coordinator fs_partition_log)
+    SOURCES log_repair.cpp repair_driver.cpp
+    DEPENDS fs_engine_partition_coordinator fs_partition_log fs_repository_copies)

@@ -1,9 +1,9 @@
 #include "engine/cluster/partition/repair/repair_driver.h"
 
 #include "engine/cluster/partition/log/tail_records.h"
-#include "engine/cluster/partition/repair/copied_repository.h"
 #include "engine/cluster/partition/repair/log_repair.h"
 #include "engine/common/wire/varint.h"
+#include "engine/connectors/repository/copies/copied_repository.h"
 #include "engine/connectors/source/source_file.h"
 
 namespace foreshard {

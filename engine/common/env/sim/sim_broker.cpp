@@ -328,7 +328,7 @@ void SimBroker::loseTails(std::uint32_t perMille, Nanos span)
     State& state = *state_;
     const auto drawSync = [&] {
         return state.random.chance(perMille) ? state.world.now() - state.upTo(span)
-                                             : Instant::max();
+                                             : Instant{INT64_MAX};
     };
     for (auto& [name, log] : state.logs) {
         log.late.clear();

@@ -1,4 +1,4 @@
-#include "engine/cluster/partition/repair/copied_repository.h"
+#include "engine/connectors/repository/copies/copied_repository.h"
 
 #include "engine/connectors/source/source_file.h"
 

@@ -1,0 +1,5 @@
+# Needs no client library, so that the simulation can use it.
+fs_compile_quickly()
+fs_add_module(repository_copies
+    SOURCES copied_repository.cpp
+    DEPENDS fs_engine_checkpoint fs_engine_source)
