@@ -72,7 +72,7 @@ class PartitionRestoreTest(PartitionedTest):
         self.run_alone()
         self.assert_as_alone()
 
-    def test_needed_input_and_the_log_may_not_be_deleted(self):
+    def test_local_files_replace_deleted_input_and_a_deleted_log(self):
         orders = NatsOrders(self, inputs=1)
         self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, key="customer",
                            policy="fixed:600000")
@@ -91,8 +91,8 @@ class PartitionRestoreTest(PartitionedTest):
 
         log, = [name for name in orders.client.api("STREAM.NAMES")["streams"] if "p-0" in name]
         orders.client.api(f"STREAM.DELETE.{log}")
-        orders.send(300)
-        self.until(lambda status: "the log was deleted" in json.dumps(status["partitions"]))
+        self.feed(orders)
+        self.assertIn("the log was deleted", machine.said())
 
 
 if __name__ == "__main__":

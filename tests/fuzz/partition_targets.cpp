@@ -2,11 +2,14 @@
 // spilled state. Inputs carry no checksums; the targets add them.
 #include "engine/cluster/partition/cuts/cut_codec.h"
 #include "engine/cluster/partition/log/log_summary.h"
+#include "engine/cluster/partition/log/tail_records.h"
 #include "engine/common/base/crc32c.h"
 #include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
 #include "engine/common/wire/lz4_block.h"
 #include "engine/connectors/broker/stream_settings.h"
 #include "engine/dataflow/edge/shuffle/stage_sender.h"
+#include "engine/dataflow/shuffle/parcel_order.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/storage/spill/state_manifest.h"
 #include "tests/fuzz/fuzz_target.h"
@@ -63,6 +66,7 @@ void runParcels(BytesView input)
         if (!added->has_value()) continue;
         const Parcel& parcel = **added;
         FS_CHECK(parcel.before <= parcel.after && parcel.after.next <= assembler.next());
+        if (parcel.payload.empty()) continue;  // a probe
         ParcelAssembler receiver(kSampleLabel.job, {});
         std::optional<Parcel> again;
         for (const Bytes& part : encodeParcel(kSampleLabel, parcel.payload))
@@ -280,6 +284,30 @@ std::vector<Bytes> internalAddressSeeds()
             "kafka:a:1?replicas=2&topic-config=segment.bytes=1,min.insync.replicas="};
 }
 
+void runTailCopy(BytesView input)
+{
+    const Bytes envelope = seal(static_cast<std::uint16_t>(WireType::kTailRecord), input);
+    if (const auto record = plog::decodeTailRecord(envelope); record.ok()) {
+        const Bytes again = plog::encodeTailRecord(*record);
+        FS_CHECK(plog::encodeTailRecord(plog::decodeTailRecord(again).value()) == again);
+    }
+    ParcelOrder order({ParcelReceipt{}});
+    for (const BytesView payload : pieces(input)) {
+        Parcel parcel{0, Bytes(payload), {}, {}};
+        if (!parcel.stamp.takeFrom(parcel.payload) || !order.admit(parcel).ok()) return;
+        FS_CHECK(parcel.receiptBefore.number <= parcel.receiptAfter.number);
+    }
+}
+
+std::vector<Bytes> tailCopySeeds()
+{
+    std::vector<Bytes> parcels(2, "rows");
+    ParcelStamp{{{1, 1}, 1, 2, 7}}.appendTo(parcels[0]);
+    ParcelStamp{{{9, 1}, 2, 4, 5}, {1, 1}, {{7, 3}}}.appendTo(parcels[1]);
+    const Bytes record = plog::encodeTailRecord({"s-1-0", {1, 2}, {{}, {}, 0, 0, 1, "rows"}});
+    return {joined(parcels), record.substr(kEnvelopeHeadBytes)};
+}
+
 std::vector<Bytes> spillManifestSeeds() { return {sampleManifest({{0, 5}, {9, kSlotCount}})}; }
 
 }  // namespace
@@ -288,6 +316,7 @@ std::vector<FuzzTarget> stageTargets()
 {
     std::vector<FuzzTarget> all = sqlTargets();
     all.push_back({"internal-address", runInternalAddress, internalAddressSeeds, {}});
+    all.push_back({"tail-copy", runTailCopy, tailCopySeeds, {}});
     all.push_back({"parcels", runParcels, parcelSeeds, {emptyParcel()}});
     all.push_back({"partition-log",
                    runPartitionLog,

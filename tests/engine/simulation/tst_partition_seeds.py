@@ -34,6 +34,18 @@ class PartitionSeeds(unittest.TestCase):
                       "merges_assigned"):
             self.assertGreater(total["counts"][event], 0, event)
 
+    def test_lost_tails_are_repaired(self):
+        total = reports("--faults", "lost-tails", "--seed", "1..200")[-1]
+
+        self.assertEqual(total["passed"], 200)
+        for event in "messages_lost", "objects_lost", "power_cuts", "broker_restarts":
+            self.assertGreater(total["counts"][event], 100, event)
+
+    def test_lost_copies_stop_the_job_unless_it_is_exact(self):
+        total = reports("--faults", "lost-copies", "--seed", f"1..{SEEDS // 2}")[-1]
+
+        self.assertIn(total["counts"]["stopped_by_loss"], range(1, total["passed"]))
+
     def test_a_large_cluster_reports_the_sum_of_all_control(self):
         report, = reports("--nodes", "7", "--shards", "100", "--partitions", "3", "--plans", "20")
 
