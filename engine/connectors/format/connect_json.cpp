@@ -160,7 +160,7 @@ std::optional<BytesView> infiniteTime(BytesView text, bool isDate)
     static constexpr BytesView kEarly[] = {"-infinity", "-9223372036832400", "-9223372036832400000",
                                            "-9223372036854775808", "-5877611-06-22Z"};
     if (std::ranges::count(kLate, text) > 0 || text.starts_with("+294247-01-")
-        || (isDate && text == "-2147472692"))
+        || (isDate && (text == "2146033979" || text == "-2147472692")))
         return isDate ? "9999-12-31" : "9999-12-31T23:59:59.999Z";
     if (std::ranges::count(kEarly, text) > 0 || text.starts_with("-290308-12-")
         || (isDate && text == "-2147472691"))

@@ -27,6 +27,7 @@ enum EventField : std::size_t {
     kEventTombstone,
     kOldKeyHeader,
     kNewKeyHeader,
+    kRunIdHeader,
     kEventTopic,
     kEventPartition,
     kEventOffset
@@ -239,9 +240,11 @@ void DebeziumEvents::readRows(BytesView op)
     if (op == "r") {
         const bool isFull = source_.isInFullSnapshot();
         addRow(isFull ? ChangeKind::kSnapshotRead : ChangeKind::kRead, after_);
-        if (isFull && source_.isLastOfSnapshot())
-            addToBuckets(ChangeKind::kSnapshotEnd, rules_.buckets);
-        return;
+        if (!isFull || !source_.isLastOfSnapshot()) return;
+        // Before the first commit, an ad hoc snapshot looks like an initial one. So a snapshot
+        // replaces only what earlier runs of the connector have emitted.
+        change_.at.emittedUs = runStartMicros(field(kRunIdHeader)).value_or(change_.at.emittedUs);
+        return addToBuckets(ChangeKind::kSnapshotEnd, rules_.buckets);
     }
     const BytesView unchanged = markUnchanged();
     const bool replaces =
@@ -371,8 +374,9 @@ std::vector<std::string> debeziumEventFields()
     for (const char* prefix : {"", "payload."})
         for (const char* name : {"op", "before", "after", "source", "ts_us", "ts_ms"})
             names.push_back(std::string(prefix) + name);
-    names.insert(names.end(), {"schema", kMessageKeyField, kTombstoneField,
-                               "_header.__debezium.oldkey", "_header.__debezium.newkey"});
+    names.insert(names.end(),
+                 {"schema", kMessageKeyField, kTombstoneField, "_header.__debezium.oldkey",
+                  "_header.__debezium.newkey", "_header.__debezium.context.runId"});
     return names;
 }
 

@@ -4,6 +4,7 @@
 #include "engine/connectors/format/field_values.h"
 
 #include <algorithm>
+#include <charconv>
 
 namespace foreshard::sql {
 namespace {
@@ -93,6 +94,16 @@ std::int64_t eventMicros(BytesView micros, BytesView millis)
     if (const auto exact = wholeInteger(micros); exact && *exact > 0) return *exact;
     const std::int64_t ms = wholeInteger(millis).value_or(0);
     return ms > 0 && isEventTime(ms) ? ms * 1000 : 0;
+}
+
+std::optional<std::int64_t> runStartMicros(BytesView runId)
+{
+    if (runId.starts_with('"')) runId.remove_prefix(1);
+    if (runId.size() < 36 || runId[14] != '7') return std::nullopt;
+    const Bytes hex = Bytes(runId.substr(0, 8)).append(runId.substr(9, 4));
+    std::int64_t ms = 0;
+    std::from_chars(hex.data(), hex.data() + hex.size(), ms, 16);
+    return ms * 1000;
 }
 
 bool matchesSourceTable(BytesView name, BytesView patterns)

@@ -29,6 +29,9 @@ private:
 // Of the members `ts_us` and `ts_ms`; 0 if neither is valid.
 std::int64_t eventMicros(BytesView micros, BytesView millis);
 
+// When the connector started, from its run id, a UUID of version 7.
+std::optional<std::int64_t> runStartMicros(BytesView runId);
+
 // `patterns` is a list with commas. Each is the end of a qualified name, and may end with `*`.
 bool matchesSourceTable(BytesView name, BytesView patterns);
 // The same for a topic's name, which omits the database or the schema. Only the last two parts of
