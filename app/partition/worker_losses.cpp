@@ -1,5 +1,6 @@
 #include "app/partition/worker_losses.h"
 
+#include "engine/cluster/partition/repair/checkpoint_copies.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/wire/partition_codec.h"
 
@@ -46,7 +47,7 @@ Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
         std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
     repository_ = copied;
     FS_TRY(const ControlState state, SingleControlLog::read(disk_, options_.dataDirectory));
-    return copied->start(state.checkpoints.all());
+    return startCopies(*copied, state.checkpoints.all());
 }
 
 void WorkerLosses::addCopies(PosixDisk& disk, EdgeOptions& edge) const

@@ -193,10 +193,12 @@ std::string Inbox::problem() const
 {
     if (missing_.empty() || link_.strand.now() - missingSince_ < kReportGapAfter)
         return call_.problem();
-    return "rows from partition " + std::to_string(missing_.front().partition) + " are missing in " + missing_.front().inbox
-           + ": the broker has lost acknowledged messages: start every machine that ran "
-"that partition recently, so that its local copy repairs the stream, or "
-"restore the broker's data";
+    const RepairRequest& first = missing_.front();
+    return "rows from partition " + std::to_string(first.partition) + " are missing in "
+           + first.inbox
+           + ": the broker has lost acknowledged messages: start every machine that ran that "
+             "partition recently, so that its local copy repairs the stream, or restore the "
+             "broker's data";
 }
 
 Parcel Inbox::take()

@@ -3,13 +3,13 @@
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/cluster/partition/repair/checkpoint_copies.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/forwarding_disk.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/column_frame.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/senders.h"
-#include "engine/connectors/repository/copies/copied_repository.h"
 #include "engine/connectors/sink/sink_driver.h"
 #include "engine/job/archive/results.h"
 #include "engine/simulation/message_text.h"
@@ -109,7 +109,7 @@ Status SimWorker::startEngine()
 {
     const auto failed = [this](const Error& error) { fail(error); };
     FS_TRY_STATUS(log_->start(control_, failed));
-    FS_TRY_STATUS(copied_->start(log_->member().state().checkpoints.all()));
+    FS_TRY_STATUS(startCopies(*copied_, log_->member().state().checkpoints.all()));
     SinkDriver::Options sink;
     sink.open = [this](Env& env, SinkTarget::Events events) {
         return cluster_.sink.open(options_.partition, env.strand, std::move(events), isReachable_);

@@ -2,4 +2,4 @@
 fs_compile_quickly()
 fs_add_module(repository_copies
     SOURCES copied_repository.cpp
-    DEPENDS fs_engine_checkpoint fs_engine_source)
+    DEPENDS fs_engine_env fs_engine_source)

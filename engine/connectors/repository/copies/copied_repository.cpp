@@ -20,7 +20,7 @@ std::string CopiedRepository::pathOf(const std::string& name) const
     return objectCopies(options_.dataDirectory).at(name);
 }
 
-Status CopiedRepository::start(const std::vector<CheckpointInfo>& checkpoints)
+Status CopiedRepository::start(std::set<std::string> expected, IsAlias isAlias)
 {
     const std::string folder = objectCopies(options_.dataDirectory).path();
     FS_TRY_STATUS(disk_.createDirectories(folder));
@@ -31,9 +31,8 @@ Status CopiedRepository::start(const std::vector<CheckpointInfo>& checkpoints)
         copyNamed_[name] = copies_.emplace(copies_.end(), name, file->size() + kFileOverheadBytes);
         bytes_ += copies_.back().second;
     }
-    for (const CheckpointInfo& info : checkpoints)
-        if (info.state != CheckpointState::kInvalidated && !info.setsBack)
-            expected_.insert(objectName({storedAt(info), info.epoch}));
+    expected_.merge(expected);
+    isAlias_ = std::move(isAlias);
     return {};
 }
 
@@ -107,13 +106,11 @@ Result<Bytes> CopiedRepository::get(const std::string& name)
 
 bool CopiedRepository::awaitsRepair(const std::string& name)
 {
-    // A writer of rows first asks whether they exist, and a reader of a checkpoint may try epochs.
+    // A writer of rows first asks whether they exist.
     if (!expected_.contains(name) && !missingSince_.contains(name)) {
         if (isRowObject(name)) return false;
-        const std::optional<CheckpointObject> wanted = objectNamed(name);
         for (const std::string& other : expected_)
-            if (const auto known = objectNamed(other); wanted && known && known->at == wanted->at)
-                return false;
+            if (isAlias_(name, other)) return false;
     }
     const Instant now = clock_.now();
     std::erase_if(missingSince_, [now](const auto& one) { return now - one.second > 1min; });

@@ -5,7 +5,6 @@
 #include "engine/common/env/repository.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/scaling/loss_report.h"
-#include "engine/storage/checkpoint/checkpoint_object.h"
 
 #include <list>
 #include <map>
@@ -36,8 +35,10 @@ public:
     {
     }
 
-    // `checkpoints`: those of the control log.
-    Status start(const std::vector<CheckpointInfo>& checkpoints);
+    // Whether a reader may try the first name while it searches for the second.
+    using IsAlias = std::function<bool(const std::string&, const std::string&)>;
+    // `expected`: objects that must exist.
+    Status start(std::set<std::string> expected, IsAlias isAlias = std::equal_to<>());
     void addRequest(LossReport& report) const;
 
     void put(const std::string& name, Pieces data, Strand& strand, File::Done done) override;
@@ -62,6 +63,7 @@ private:
     Disk& disk_;
     const Strand& clock_;
     Options options_;
+    IsAlias isAlias_;
     mutable std::mutex mutex_;
     std::set<std::string> expected_;
     std::map<std::string, Instant> missingSince_;
