@@ -45,9 +45,8 @@ class PartitionRepairTest(PartitionedTest):
         self.wait_for(lambda: not worker_pids(machine))
 
     def await_repair(self, what):
-        self.until(lambda status: any(
-            event["code"] == "broker-repaired" and what in event["text"]
-            for event in status["events"]))
+        self.wait_for(lambda: f"the broker has lost acknowledged {what}" in self.machines[0].ctl(
+            "events", check=False).stdout)
 
     def await_problem(self, text):
         self.until(lambda status: any(text in row["problem"] for row in status["partitions"]))
