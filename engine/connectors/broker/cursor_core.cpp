@@ -11,6 +11,33 @@ namespace {
 
 constexpr std::uint8_t kVersion = 1;
 constexpr std::uint8_t kVersionWithMissing = 2;
+// No topic can have this name. Releases that do not know the entry see a deleted partition.
+constexpr const char* kSyncedEntry = "@synced";
+
+bool hasRows(const FeedPlace& place) { return place.behindLast > 0 && !place.missing; }
+
+LogPartition syncedEntryOf(const std::vector<LogPartition>& partitions)
+{
+    LogPartition entry{{kSyncedEntry, 0}, {.missing = true}};
+    std::uint64_t& earliest = entry.place.next;
+    for (const LogPartition& one : partitions) {
+        const std::uint32_t seconds = hasRows(one.place) ? one.place.syncedAtSeconds : 0;
+        if (seconds > 0 && (earliest == 0 || seconds < earliest)) earliest = seconds;
+    }
+    return entry;
+}
+
+void applySyncedEntry(std::vector<LogPartition>& partitions)
+{
+    std::uint32_t seconds = 0;
+    std::erase_if(partitions, [&seconds](const LogPartition& one) {
+        if (one.id.topic != kSyncedEntry || !one.place.missing) return false;
+        seconds = static_cast<std::uint32_t>(one.place.next);
+        return true;
+    });
+    for (LogPartition& one : partitions)
+        if (hasRows(one.place)) one.place.syncedAtSeconds = seconds;
+}
 
 std::vector<LogPartition> withoutOldestMissing(std::vector<LogPartition> partitions)
 {
@@ -35,11 +62,12 @@ std::string PartitionId::name() const
 Bytes encodeCursor(const std::vector<LogPartition>& partitions)
 {
     Bytes out;
-    const bool hasMissing = countMissing(partitions) > 0;
+    const LogPartition synced = syncedEntryOf(partitions);
+    const bool hasMissing = synced.place.next > 0 || countMissing(partitions) > 0;
     appendNumber(out, hasMissing ? kVersionWithMissing : kVersion);
     BytesView before;
-    for (const LogPartition& one : partitions) {
-        if (one.place.next == 0) continue;
+    const auto append = [&](const LogPartition& one) {
+        if (one.place.next == 0) return;
         const BytesView topic = one.id.topic == before ? BytesView() : BytesView(one.id.topic);
         before = one.id.topic;
         appendVarint(out, topic.size());
@@ -49,7 +77,9 @@ Bytes encodeCursor(const std::vector<LogPartition>& partitions)
         appendVarint(out, one.place.next - one.place.behindLast);
         appendNumber(out, one.place.lastChecksum);
         if (hasMissing) appendNumber(out, static_cast<std::uint8_t>(one.place.missing));
-    }
+    };
+    std::ranges::for_each(partitions, append);
+    append(synced);
     return out;
 }
 
@@ -68,8 +98,10 @@ Result<std::vector<LogPartition>> decodeCursor(BytesView cursor)
         one.place.lastChecksum = reader.take<std::uint32_t>();
         one.place.missing = version == kVersionWithMissing && reader.take<std::uint8_t>() != 0;
         good = reader.ok() && !one.id.topic.empty() && one.place.behindLast <= one.place.next
-               && partitions.size() < kPartitionsMax + kMissingPartitionsMax;
+               && partitions.size() <= kPartitionsMax + kMissingPartitionsMax;
     }
+    applySyncedEntry(partitions);
+    good = good && partitions.size() <= kPartitionsMax + kMissingPartitionsMax;
     if (good) return withoutOldestMissing(std::move(partitions));
     return Error{Errc::kCorrupt,
                  "the buffer boxes contain no partition offsets: they belong to a different kind "
@@ -101,6 +133,11 @@ std::string describeLoss(const LogPartition& partition, const LogLoss& loss)
             return name + " is missing, along with its messages from offset " + next
                    + " on: it was deleted, this user may no longer describe it, or this is a "
                      "different cluster";
+        case LogLoss::Kind::kCompacted:
+            return "deletions in " + name + " from offset " + next
+                   + " on may be lost: Kafka compacted unread messages while this job was behind "
+                     "for longer than delete.retention.ms, and only a job that reads the topic "
+                     "from its start is certain to be exact";
         case LogLoss::Kind::kReplaced:
             break;
     }

@@ -33,6 +33,9 @@ struct FeedPlace {
     std::uint64_t behindLast = 0;  // its offset + 1, at most `next`; 0: there is none
     std::uint32_t lastChecksum = 0;
     bool missing = false;  // reported as deleted, but possibly only hidden from this user
+    // Of a changelog in a compacted topic: the reader has missed no tombstone that Kafka wrote
+    // before this Unix time. Otherwise 0. A cursor keeps only the earliest of its partitions.
+    std::uint32_t syncedAtSeconds = 0;
 };
 
 struct LogBounds {
@@ -60,6 +63,7 @@ struct LogLoss {
         kRemoved,   // messages that were not read yet
         kDeleted,   // the whole partition
         kReplaced,  // it is not the log that was read
+        kCompacted  // unread tombstones may have expired
     };
     Kind kind = Kind::kRemoved;
     std::uint64_t goOnAt = 0;

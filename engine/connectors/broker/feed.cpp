@@ -93,7 +93,9 @@ void FeedWriter::add(std::size_t index, const BrokerMessage& message)
     }
     const std::size_t before = chunk_.rows.size();
     const RejectReason reason = rows_.write(decoded ? decoded->value() : message, chunk_.rows);
-    state_.partitions[index].place = {message.offset + 1, message.offset + 1, message.checksum()};
+    FeedPlace& place = state_.partitions[index].place;
+    place = {message.offset + 1, message.offset + 1, message.checksum(), false,
+             place.syncedAtSeconds};
     addEntry(index, chunk_.rows.size() - before, reason);
     if (message.timeMs) chunk_.oldestMs = std::min(chunk_.oldestMs, *message.timeMs);
     if (chunk_.rows.size() < kChunkBytes) return;
@@ -137,7 +139,7 @@ Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
         partition.place.next = loss.goOnAt;
     chunk_.rows.append(what).push_back('\n');
     addEntry(index, what.size() + 1, RejectReason::kLostInput);
-    if (loss.kind == LogLoss::Kind::kRemoved) return {};
+    if (loss.kind == LogLoss::Kind::kRemoved || loss.kind == LogLoss::Kind::kCompacted) return {};
     recordsAtLoss_ = records_;
     durableCursor_.clear();
     return {};
@@ -146,6 +148,13 @@ Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
 void FeedWriter::recognise(std::size_t index)
 {
     if (std::exchange(state_.partitions[index].place.missing, false))
+        addEntry(index, 0, RejectReason::kNone);
+}
+
+void FeedWriter::setSyncedAt(std::size_t index, std::uint32_t seconds)
+{
+    FeedPlace& place = state_.partitions[index].place;
+    if (std::exchange(place.syncedAtSeconds, seconds) != seconds && place.behindLast > 0)
         addEntry(index, 0, RejectReason::kNone);
 }
 

@@ -26,6 +26,7 @@ public:
 
     const FeedOptions& options() const { return options_; }
     const std::vector<std::string>& headerNames() const { return rows_.headerNames(); }
+    bool keepsTombstones() const { return rows_.keepsTombstones(); }
     FeedQueue& queue() const { return *queue_; }
     // Others name them by their index in here.
     const std::vector<LogPartition>& partitions() const { return state_.partitions; }
@@ -59,6 +60,8 @@ public:
     Status lose(std::size_t index, const LogLoss& loss);
     // The partition is the log that was read, even if it was missing in between.
     void recognise(std::size_t index);
+    // See FeedPlace::syncedAtSeconds.
+    void setSyncedAt(std::size_t index, std::uint32_t seconds);
 
     // What the broker may be told; empty: nothing. Never a cursor of a log that is gone.
     const Bytes& durableCursor();

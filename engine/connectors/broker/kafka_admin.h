@@ -46,6 +46,7 @@ public:
     // Where each ends now; nothing: its leader, or another one, does not say.
     std::vector<std::optional<std::uint64_t>> askEnds(const std::vector<PartitionId>& ids);
     MessageRetention retention(const KafkaSurvey& found) { return retention_->of(found.listed); }
+    const KafkaRetention& topicSettings() const { return *retention_; }
     // As Feed::confirm().
     void commit(const Bytes& cursor, bool last);
     // Why the last commit has failed; empty: it has not.

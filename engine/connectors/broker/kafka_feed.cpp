@@ -2,6 +2,7 @@
 // a partition begins as at a start: its bounds are asked for, and its last message is compared.
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/broker/kafka_admin.h"
+#include "engine/connectors/broker/tombstone_guard.h"
 #include "engine/connectors/format/readable.h"
 
 #include <algorithm>
@@ -44,6 +45,7 @@ public:
               std::unique_ptr<KafkaClient> client)
         : out_(out),
           admin_(std::move(admin)),
+          tombstones_(out, admin_->topicSettings()),
           client_(std::move(client)),
           fetched_(rd_kafka_queue_new(client_->get())),
           readings_(out.partitions().size())
@@ -94,6 +96,7 @@ private:
 
     FeedWriter& out_;
     std::unique_ptr<KafkaAdmin> admin_;
+    TombstoneGuard tombstones_;
     std::unique_ptr<KafkaClient> client_;
     std::map<std::string, KafkaTopic> topics_;
     KafkaQueue fetched_;
@@ -121,6 +124,7 @@ Status KafkaFeed::step(bool room)
     }
     show();
     if (room) fetch();
+    tombstones_.noteProgress();
     stopFetching(false);
     return failure_;
 }
@@ -151,7 +155,7 @@ Status KafkaFeed::survey()
     }
     // Nothing is read before all is known: a backlog that is not would not hold the time back.
     if (!surveyed_ && !found.isWhole()) return {};
-    if (options.makesTraces()) out_.setRetention(admin_->retention(found));
+    if (options.makesTraces() || tombstones_.isNeeded()) out_.setRetention(admin_->retention(found));
     if (!out_.hasBegun()) FS_TRY_STATUS(out_.begin(found.bounds));
     if (!std::exchange(surveyed_, true) || !options.finishAtEnd) {
         for (const PartitionId& id : found.listed)
@@ -176,7 +180,15 @@ Status KafkaFeed::resume(std::size_t index, const LogBounds& bounds)
     Reading& reading = readings_[index];
     const bool finishes = out_.options().finishAtEnd;
     reading.bounds = bounds;
-    if (reading.isOn() || (finishes && reading.phase == Phase::kDone)) return {};
+    if (finishes && reading.phase == Phase::kDone) return {};
+    FS_TRY(const bool mayRead, tombstones_.allowsReading(index, bounds));
+    if (!mayRead) {
+        reading.phase = Phase::kIdle;
+        reading.trouble = "its backlog is being checked for expired tombstones";
+        nextSurvey_ = FeedClock::now() + kFeedRetry;
+        return {};
+    }
+    if (reading.isOn()) return {};
     const std::uint64_t end = out_.options().stopOf(out_.partitions()[index].id, bounds.end);
     if (finishes) reading.stopAt = std::min(reading.stopAt.value_or(end), end);
     const FeedPlace& place = out_.partitions()[index].place;

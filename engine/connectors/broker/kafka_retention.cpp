@@ -21,11 +21,32 @@ MessageRetention retentionUnder(const rd_kafka_ConfigEntry_t* entry)
     return name == "retention.ms" ? MessageRetention(limit) : kRetainedForever;
 }
 
+std::chrono::milliseconds tombstoneRetentionUnder(std::span<const rd_kafka_ConfigEntry_t*> entries)
+{
+    bool compacts = false;
+    std::int64_t ms = KafkaRetention::kNotCompacted.count();
+    for (const rd_kafka_ConfigEntry_t* entry : entries) {
+        const std::string_view name = rd_kafka_ConfigEntry_name(entry);
+        const char* const text = rd_kafka_ConfigEntry_value(entry);
+        const std::string_view value = text == nullptr ? "" : text;
+        if (name == "cleanup.policy") compacts = value.find("compact") != std::string_view::npos;
+        if (name == "delete.retention.ms") std::from_chars(value.begin(), value.end(), ms);
+    }
+    return compacts ? std::chrono::milliseconds(ms) : KafkaRetention::kNotCompacted;
+}
+
 }  // namespace
+
+std::optional<std::chrono::milliseconds> KafkaRetention::ofTombstones(
+    const std::string& topic) const
+{
+    const auto found = tombstones_.find(topic);
+    return found == tombstones_.end() ? std::nullopt : std::optional(found->second);
+}
 
 MessageRetention KafkaRetention::of(const std::set<PartitionId>& partitions)
 {
-    constexpr int kFirstAnswerMs = 250;
+    constexpr int kFirstAnswerMs = 2000;
     if (partitions.empty()) return kRetainedForever;
     int waitMs = 0;
     for (const PartitionId& id : partitions)
@@ -58,12 +79,16 @@ void KafkaRetention::hear(rd_kafka_event_t* answer)
         rd_kafka_event_DescribeConfigs_result(answer), &count);
     for (const rd_kafka_ConfigResource_t* topic : std::span(topics, count)) {
         std::size_t size = 0;
-        const auto* const entries = rd_kafka_ConfigResource_configs(topic, &size);
+        auto* const entries = rd_kafka_ConfigResource_configs(topic, &size);
         const bool described = rd_kafka_ConfigResource_error(topic) == RD_KAFKA_RESP_ERR_NO_ERROR;
         MessageRetention least = described ? kRetainedForever : kNotRetained;
         for (const rd_kafka_ConfigEntry_t* entry : std::span(entries, size))
             least = std::min(least, retentionUnder(entry));
         keeps_[rd_kafka_ConfigResource_name(topic)] = least;
+        if (described
+            || rd_kafka_ConfigResource_error(topic) == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
+            tombstones_[rd_kafka_ConfigResource_name(topic)] =
+                tombstoneRetentionUnder({entries, size});
     }
 }
 

@@ -38,6 +38,7 @@ public:
     const std::vector<std::string>& headerNames() const { return headerNames_; }
     std::size_t rowBytesMax() const { return rowBytesMax_; }
     bool hasKey() const;
+    bool keepsTombstones() const { return keepsTombstones_; }
     // Rows that `stored` wrote can be parsed in place of these.
     bool canReadRowsOf(const MessageRows& stored) const;
     // Of CSV; else empty.
