@@ -70,6 +70,9 @@ Result<BrokerAddress> parseBrokerSink(const SinkUri& uri)
             "list of parameters",
             "mode=, settings=FILE, on-doubt=repeat (for nats:), and client settings, "
             "whose names contain a dot");
+    if (const std::string format = uri.parameter("timestamp-format", "iso");
+        format != "iso" && format != "sql")
+        return invalidSinkOption("timestamp-format", "iso or sql");
     const std::string& name = address.target;
     if (!isSinkName(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-") || name.size() > kNameBytesMax
         || ('.' + name + '.').find("..") != std::string::npos)

@@ -4,23 +4,36 @@
 #include "engine/common/wire/output_codec.h"
 #include "engine/connectors/sink/row_text.h"
 
+#include <algorithm>
 #include <unordered_map>
 
 namespace foreshard {
 namespace {
 
-Bytes jsonObjectOf(const std::vector<OutputColumn>& columns, const OutputRow& row)
+std::string jsonValueOf(const Cell& cell, TimestampFormat timestamps)
+{
+    std::string text = jsonCell(cell);
+    if (timestamps == TimestampFormat::kSql && std::holds_alternative<EventTime>(cell)) {
+        std::ranges::replace(text, 'T', ' ');
+        std::erase(text, 'Z');
+    }
+    return text;
+}
+
+Bytes jsonObjectOf(const std::vector<OutputColumn>& columns, const OutputRow& row,
+                   TimestampFormat timestamps)
 {
     Bytes object;
     for (const OutputColumn& column : columns)
         object.append(object.empty() ? "{" : ",")
             .append(jsonString(column.name))
             .append(":")
-            .append(jsonCell(row.cells[column.place]));
+            .append(jsonValueOf(row.cells[column.place], timestamps));
     return object + '}';
 }
 
-std::vector<KeyedMessage> pipelineMessages(OperatorLayout layout, const OutputBatch& batch)
+std::vector<KeyedMessage> pipelineMessages(OperatorLayout layout, const OutputBatch& batch,
+                                           TimestampFormat timestamps)
 {
     std::vector<OutputColumn> key = layout.columns;
     std::erase_if(key, [](const OutputColumn& column) { return !column.primary; });
@@ -31,7 +44,7 @@ std::vector<KeyedMessage> pipelineMessages(OperatorLayout layout, const OutputBa
     OutputUnpacker rows(batch.packed);
     for (OutputRow row; rows.next(row);) {
         if (key.empty()) {
-            messages.push_back({std::nullopt, jsonObjectOf(layout.columns, row)});
+            messages.push_back({std::nullopt, jsonObjectOf(layout.columns, row, timestamps)});
             // Equal rows share a partition, so that a deletion follows its insertion.
             if (layout.effect == RowEffect::kChanges)
                 messages.back().key =
@@ -39,11 +52,13 @@ std::vector<KeyedMessage> pipelineMessages(OperatorLayout layout, const OutputBa
             continue;
         }
         // Only a key's last change is sent, so that an update has no tombstone.
-        const auto [place, isNew] = places.emplace(jsonObjectOf(key, row), messages.size());
+        const auto [place, isNew] =
+            places.emplace(jsonObjectOf(key, row, timestamps), messages.size());
         if (isNew) messages.push_back({place->first, std::nullopt});
         std::optional<Bytes>& value = messages[place->second].value;
         value.reset();
-        if (!isRetraction(layout.effect, row)) value = jsonObjectOf(layout.columns, row);
+        if (!isRetraction(layout.effect, row))
+            value = jsonObjectOf(layout.columns, row, timestamps);
     }
     return messages;
 }
@@ -51,9 +66,11 @@ std::vector<KeyedMessage> pipelineMessages(OperatorLayout layout, const OutputBa
 }  // namespace
 
 Result<std::vector<KeyedMessage>> keyedMessagesOf(const OutputLayout& layout,
-                                                  const OutputBatch& batch)
+                                                  const OutputBatch& batch,
+                                                  TimestampFormat timestamps)
 {
-    if (!layout.output.empty()) return pipelineMessages(layout.operators.front(), batch);
+    if (!layout.output.empty())
+        return pipelineMessages(layout.operators.front(), batch, timestamps);
     FS_TRY(const Bytes text, rowsText(SinkFormat::kJsonl, batch));
     std::vector<KeyedMessage> messages;
     OutputUnpacker rows(batch.packed);

@@ -53,6 +53,7 @@ Connector kafkaConnector()
     SinkDescriptor& sink = *connector.sink;
     sink.usage = "kafka:BROKERS/TOPIC";
     sink.options.push_back({"partitioner", "consistent_random"});
+    sink.options.push_back({"timestamp-format", "sql"});
     sink.uriOfTable = [](TableOptionReader& table) {
         std::string uri = kafkaTopicOfTable(table);
         table.choose("format", {"json"}, "json");

@@ -205,6 +205,9 @@ public:
           progressTopic_(address_.target + ".foreshard" + writerSuffix),
           transactionalId_("foreshard-" + address_.target + std::move(writerSuffix))
     {
+        if (const auto format = address_.options.find("timestamp-format");
+            format != address_.options.end() && format->second == "sql")
+            timestamps_ = TimestampFormat::kSql;
     }
 
     Status connect() override
@@ -297,7 +300,8 @@ public:
         transaction_ = std::to_string(progress.writer) + '.' + std::to_string(progress.commits);
         FS_TRY_STATUS(outcome(rd_kafka_begin_transaction(producer_->get())));
         for (const OutputBatch& batch : batches) {
-            FS_TRY(const std::vector<KeyedMessage> messages, keyedMessagesOf(layout_, batch));
+            FS_TRY(const std::vector<KeyedMessage> messages,
+                   keyedMessagesOf(layout_, batch, timestamps_));
             for (const auto& [key, value] : messages)
                 FS_TRY_STATUS(send(address_.target, key ? BytesView(*key) : BytesView(),
                                    value ? BytesView(*value) : BytesView()));
@@ -406,6 +410,7 @@ private:
     std::optional<TopicClient> reader_;
     std::optional<TopicClient> producer_;
     std::string transaction_;
+    TimestampFormat timestamps_ = TimestampFormat::kIso;
     int batchBytes_ = kDefaultBatchBytes;
     bool hasFenced_ = false;
 };
