@@ -1,6 +1,7 @@
 #include "engine/connectors/sink/real/kafka_store.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/common/base/time.h"
 #include "engine/connectors/broker/kafka_topics.h"
 #include "engine/connectors/sink/keyed_messages.h"
 
@@ -9,12 +10,15 @@
 #include <charconv>
 #include <thread>
 #include <tuple>
+#include <utility>
 
 namespace foreshard {
 namespace {
 
 constexpr int kPatienceMs = 5000;
 constexpr int kCommitPatienceMs = 30'000;
+// A little longer than Kafka takes to replace a leader that hangs.
+constexpr int kFirstAttemptMs = 10'000;
 constexpr int kStepMs = 100;
 constexpr int kDefaultBatchBytes = 1'000'000;  // librdkafka's batch.size
 constexpr const char* kOffsets = "offsets";  // the mark: the least sum of the partitions' ends
@@ -46,13 +50,15 @@ Status outcome(rd_kafka_resp_err_t code)
             why
             + ": fewer brokers are running than a new topic needs replicas: start them, lower "
               "default.replication.factor, or create the topic yourself"};
+    if (code == RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT)
+        return Error{Errc::kInvalid, why + ": set the sink's transaction.timeout.ms to at most "
+                                           "the brokers' transaction.max.timeout.ms"};
     if (code == RD_KAFKA_RESP_ERR_UNSUPPORTED_VERSION
         || code == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
         return unsupported(code);
     constexpr std::array kRefusals = {RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                                      RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT,
                                       RD_KAFKA_RESP_ERR_INVALID_RECORD,
                                       RD_KAFKA_RESP_ERR_INVALID_CONFIG,
                                       RD_KAFKA_RESP_ERR_POLICY_VIOLATION,
@@ -116,10 +122,38 @@ public:
         return range;
     }
 
-    // Of the first partition; empty: it has none. Markers and aborted messages may lie behind it.
-    Result<std::string> lastValue(const std::string& name)
+    // Brokers learn of a new topic some time after the controller has created it.
+    Status awaitLeader(const std::string& name)
     {
-        FS_TRY(const Range all, range(name, 0));
+        const auto deadline = std::chrono::steady_clock::now() + kPatienceMs * 1ms;
+        while (std::chrono::steady_clock::now() < deadline) {
+            const Result<int> count = partitions(name);
+            if (count.ok() && *count > 0 && range(name, *count - 1).ok()) return {};
+            std::this_thread::sleep_for(20ms);
+        }
+        return outcome(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE);
+    }
+
+    // The library retries writes to such a topic silently, and then reports only a timeout.
+    bool lacksReplicas(const std::string& name)
+    {
+        Result<BrokerSettings> found = settings(name);
+        if (!found.ok()) return false;
+        const std::string& text = (*found)["min.insync.replicas"];
+        int required = 0;
+        std::from_chars(text.data(), text.data() + text.size(), required);
+        KafkaMetadata metadata;
+        if (rd_kafka_metadata(get(), 0, topic(name), Into(metadata), kPatienceMs) != kFine
+            || metadata->topic_cnt == 0)
+            return false;
+        const auto* const first = metadata->topics->partitions;
+        return std::any_of(first, first + metadata->topics->partition_cnt,
+                           [required](const auto& one) { return one.isr_cnt < required; });
+    }
+
+    // Of the first partition; empty: it has none. Markers and aborted messages may lie behind it.
+    Result<std::string> lastValue(const std::string& name, Range all)
+    {
         for (std::int64_t from = all.end; from > all.begin;) {
             from = std::max(all.begin, from - 4 * (all.end - from + 1));
             if (rd_kafka_consume_start(topic(name), 0, from) != 0)
@@ -230,7 +264,10 @@ public:
     {
         rd_kafka_poll(producer_->get(), 0);
         FS_TRY(const int partitions, reader_->partitions(progressTopic_));
-        return partitions == 0 ? std::string() : reader_->lastValue(progressTopic_);
+        if (partitions == 0) return std::string();
+        FS_TRY(const TopicClient::Range all, reader_->range(progressTopic_, 0));
+        if (isClaiming_) progressEnd_ = all.end;
+        return reader_->lastValue(progressTopic_, all);
     }
 
     // Also ends the open transaction of an earlier writer, one way or the other.
@@ -241,6 +278,8 @@ public:
         const rd_kafka_resp_err_t code = rd_kafka_error_code(error.get());
         if (code == kNoFeature && !hasFenced_) return unsupported(code);
         hasFenced_ = hasFenced_ || code == kFine;
+        isClaiming_ = true;
+        progressEnd_.reset();
         return outcome(code);
     }
 
@@ -264,9 +303,10 @@ public:
     {
         for (const std::string& name : {address_.target, progressTopic_}) {
             FS_TRY(const int partitions, reader_->partitions(name));
-            if (partitions == 0)
-                FS_TRY_STATUS(
-                    reader_->create(name, name == progressTopic_).during("create topic " + name));
+            if (partitions > 0) continue;
+            FS_TRY_STATUS(
+                reader_->create(name, name == progressTopic_).during("create topic " + name));
+            FS_TRY_STATUS(producer_->awaitLeader(name));
         }
         // A new topic inherits the brokers' limit, which was unknown when the producer was opened.
         FS_TRY(const int limit, batchLimit());
@@ -308,12 +348,41 @@ public:
             progress.marks[kOffsets] += messages.size();
         }
         // So even a reader of all that is uncommitted sees no progress ahead of its rows.
-        FS_TRY_STATUS(outcome(rd_kafka_flush(producer_->get(), kCommitPatienceMs)));
+        FS_TRY_STATUS(flush(address_.target));
         FS_TRY_STATUS(send(progressTopic_, "progress", progressText(progress)));
-        return outcome(rd_kafka_commit_transaction(producer_->get(), kCommitPatienceMs));
+        if (std::exchange(isClaiming_, false)) FS_TRY_STATUS(checkProgressWasCurrent());
+        Status committed = outcome(rd_kafka_commit_transaction(producer_->get(), attemptMs_));
+        if (!committed.ok() || !batches.empty())
+            attemptMs_ = committed.ok() ? kFirstAttemptMs : kCommitPatienceMs;
+        return committed;
     }
 
 private:
+    Status flush(const std::string& topic)
+    {
+        const rd_kafka_resp_err_t code = rd_kafka_flush(producer_->get(), attemptMs_);
+        if (code == kFine) return {};
+        attemptMs_ = kCommitPatienceMs;
+        if (!reader_->lacksReplicas(topic)) return outcome(code);
+        return Error{Errc::kUnavailable,
+                     "topic " + topic + " has fewer in-sync replicas than min.insync.replicas: a "
+                         "broker is down or behind: restore it"};
+    }
+
+    // A leader that does not know yet that it was replaced still answers reads, and its outdated
+    // progress would repeat rows. Only the current leader acknowledges a write, so the new
+    // progress must directly follow what was read.
+    Status checkProgressWasCurrent()
+    {
+        FS_TRY_STATUS(flush(progressTopic_));
+        if (!progressEnd_) return {};
+        const std::int64_t expectedEnd = *progressEnd_ + 1;
+        FS_TRY(const TopicClient::Range all, producer_->range(progressTopic_, 0));
+        if (all.end <= expectedEnd) return {};
+        return Error{Errc::kUnavailable, "a broker sent outdated progress from topic "
+                                             + progressTopic_ + ": its leader changed: retrying"};
+    }
+
     // Kafka applies max.message.bytes to a whole batch.
     Result<int> batchLimit()
     {
@@ -412,7 +481,10 @@ private:
     std::string transaction_;
     TimestampFormat timestamps_ = TimestampFormat::kIso;
     int batchBytes_ = kDefaultBatchBytes;
+    int attemptMs_ = kFirstAttemptMs;  // longer after a failure, in case the brokers are only slow
     bool hasFenced_ = false;
+    bool isClaiming_ = false;                  // from a fence to the next commit
+    std::optional<std::int64_t> progressEnd_;  // as read during that time
 };
 
 }  // namespace
