@@ -23,6 +23,7 @@ Result<BrokerSettings> settingsFor(const BrokerAddress& address, const KafkaRole
     all.insert(role.usual.begin(), role.usual.end());
     all.emplace("client.id", "foreshard");
     all.emplace("reconnect.backoff.max.ms", "1000");
+    all.emplace("socket.nagle.disable", "true");
     all.emplace("socket.keepalive.enable", "true");
     // A file that is shared with other programs may name servers, too: those of the URI count.
     all.erase("metadata.broker.list");

@@ -13,6 +13,8 @@ namespace {
 
 // A broker that has just started may not know a topic yet.
 constexpr int kRefreshesUntilGone = 10;
+// A leader that does not know yet that it was replaced reports an outdated end.
+constexpr int kRefreshesUntilTruncated = 2;
 constexpr Nanos kShowEvery = 50ms;
 // Half of what the library fetches ahead.
 constexpr std::size_t kManyMessages = 50'000;
@@ -24,6 +26,8 @@ KafkaRole fetcherRole()
             {{"check.crcs", "true"},
              {"fetch.wait.max.ms", "100"},
              {"fetch.error.backoff.ms", "100"},
+             // Otherwise a leader that hangs is left only when a fetch times out, after a minute.
+             {"topic.metadata.refresh.interval.ms", "5000"},
              {"queued.min.messages", std::to_string(2 * kManyMessages)},
              {"queued.max.messages.kbytes", std::to_string(2 * kManyBytes / 1024)}},
             {{"auto.offset.reset", "error"},
@@ -73,6 +77,7 @@ private:
         LogBounds bounds;
         std::optional<std::uint64_t> stopAt;
         std::optional<FeedClock::time_point> missingSince;
+        std::optional<FeedClock::time_point> tooShortSince;
         std::string trouble;  // until it gets further
 
         bool isOn() const { return phase == Phase::kChecking || phase == Phase::kReading; }
@@ -80,6 +85,7 @@ private:
 
     Status survey();
     Status resume(std::size_t index, const LogBounds& bounds);
+    bool mayBeOutdated(std::size_t index, const LogBounds& bounds);
     Status miss(std::size_t index);
     void startFetching(std::size_t index, std::uint64_t offset);
     void stopFetching(bool all);
@@ -155,7 +161,8 @@ Status KafkaFeed::survey()
     }
     // Nothing is read before all is known: a backlog that is not would not hold the time back.
     if (!surveyed_ && !found.isWhole()) return {};
-    if (options.makesTraces() || tombstones_.isNeeded()) out_.setRetention(admin_->retention(found));
+    if (options.makesTraces() || tombstones_.isNeeded())
+        out_.setRetention(admin_->retention(found));
     if (!out_.hasBegun()) FS_TRY_STATUS(out_.begin(found.bounds));
     if (!std::exchange(surveyed_, true) || !options.finishAtEnd) {
         for (const PartitionId& id : found.listed)
@@ -188,7 +195,7 @@ Status KafkaFeed::resume(std::size_t index, const LogBounds& bounds)
         nextSurvey_ = FeedClock::now() + kFeedRetry;
         return {};
     }
-    if (reading.isOn()) return {};
+    if (reading.isOn() || mayBeOutdated(index, bounds)) return {};
     const std::uint64_t end = out_.options().stopOf(out_.partitions()[index].id, bounds.end);
     if (finishes) reading.stopAt = std::min(reading.stopAt.value_or(end), end);
     const FeedPlace& place = out_.partitions()[index].place;
@@ -203,6 +210,21 @@ Status KafkaFeed::resume(std::size_t index, const LogBounds& bounds)
     else
         startFetching(index, checks ? place.behindLast - 1 : place.next);
     return {};
+}
+
+bool KafkaFeed::mayBeOutdated(std::size_t index, const LogBounds& bounds)
+{
+    std::optional<FeedClock::time_point>& since = readings_[index].tooShortSince;
+    const FeedPlace& place = out_.partitions()[index].place;
+    const auto now = FeedClock::now();
+    if (!since) since = now;
+    if (bounds.end >= place.next || place.missing
+        || now - *since >= kRefreshesUntilTruncated * out_.options().refresh) {
+        since.reset();
+        return false;
+    }
+    nextSurvey_ = now + kFeedRetry;
+    return true;
 }
 
 Status KafkaFeed::miss(std::size_t index)
@@ -312,6 +334,12 @@ void KafkaFeed::take(const rd_kafka_message_t& message)
         return reachStableEnd(found->second, static_cast<std::uint64_t>(message.offset));
     // The library would go on behind a batch that it cannot read.
     reading.trouble = readable(rd_kafka_message_errstr(&message), 300);
+    const FeedOptions& options = out_.options();
+    if (message.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED && options.finishAtEnd
+        && options.until.empty())
+        failure_ = Error{Errc::kInvalid, out_.partitions()[found->second].id.name()
+                                             + " cannot be read: " + reading.trouble
+                                             + ": grant this user Read on the topic"};
     interrupt(reading);
 }
 
