@@ -12,6 +12,7 @@ class BrokerWordsTest : public QObject {
 private Q_SLOTS:
     void cursor_keepsEveryPartitionThatHasMoved();
     void cursor_thatIsCutOrOfAnotherSource_isRefused();
+    void cursor_keepsTheEarliestSyncTimeOfPartitionsWithRows();
     void cursor_keepsOnlyTheNewestMissingPartitions();
     void subjects_overlapIfOneSubjectMatchesBoth();
     void password_howeverItIsMiswritten_isNotShown();
@@ -59,6 +60,20 @@ void BrokerWordsTest::feed_isTheSameOnOtherServersButNotWithOtherRows()
     QVERIFY(isSameFeed("kafka:h/a,b", "kafka:[::1]:9092,i/b,a?group=g&on-loss=skip&format=json"));
     for (const char* other : {"kafka:h/a,b", "nats:h/a", "kafka:h/a?format=bytes", "csv:a"})
         QVERIFY2(!isSameFeed("kafka:h/a", other), other);
+}
+
+void BrokerWordsTest::cursor_keepsTheEarliestSyncTimeOfPartitionsWithRows()
+{
+    const Bytes cursor = encodeCursor({{{"a", 0}, {5, 5, 1, false, 900}},
+                                       {{"a", 1}, {7, 7, 1, false, 800}},
+                                       {{"a", 2}, {7, 0, 0, false, 100}}});
+
+    const std::vector<LogPartition> back = decodeCursor(cursor).value();
+
+    QCOMPARE(back.size(), std::size_t{3});
+    QCOMPARE(back[0].place.syncedAtSeconds, 800U);
+    QCOMPARE(back[2].place.syncedAtSeconds, 0U);
+    QCOMPARE(encodeCursor(back), cursor);
 }
 
 void BrokerWordsTest::cursor_keepsOnlyTheNewestMissingPartitions()
