@@ -78,10 +78,11 @@ function(fs_add_test name)
 endfunction()
 
 # fs_add_python_tests()
-# Every tst_*.py of this folder, with the real program and the helpers of operators and connectors.
+# Every tst_*.py of this folder, with the real program and the shared helper modules.
 function(fs_add_python_tests)
     file(GLOB scripts CONFIGURE_DEPENDS tst_*.py)
     set(helpers ${PROJECT_SOURCE_DIR}/tests/operators:${PROJECT_SOURCE_DIR}/tests/connectors)
+    string(APPEND helpers :${PROJECT_SOURCE_DIR}/tests/cluster:${PROJECT_SOURCE_DIR}/tests/interop)
     foreach(script IN LISTS scripts)
         get_filename_component(test ${script} NAME_WE)
         add_test(NAME ${test} COMMAND python3 -B ${script} -v)

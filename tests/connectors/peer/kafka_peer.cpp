@@ -9,6 +9,7 @@
 #include <iostream>
 #include <librdkafka/rdkafka_mock.h>
 #include <sstream>
+#include <thread>
 
 namespace foreshard {
 namespace {
@@ -24,6 +25,27 @@ void must(rd_kafka_resp_err_t error)
 }
 
 void must(rd_kafka_error_t* error) { must(rd_kafka_error_code(error)); }
+
+template <class Condition>
+bool holdsWithin(std::chrono::milliseconds time, Condition condition)
+{
+    const auto deadline = std::chrono::steady_clock::now() + time;
+    while (!condition()) {
+        if (std::chrono::steady_clock::now() > deadline) return false;
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+    return true;
+}
+
+// Negative if the leader does not answer.
+std::int64_t endOf(const KafkaClient& client, const std::string& topic, int partition)
+{
+    std::int64_t first = 0;
+    std::int64_t end = -1;
+    rd_kafka_query_watermark_offsets(client.get(), topic.c_str(), partition, &first, &end,
+                                     kPatienceMs);
+    return end;
+}
 
 template <class T>
 T next(std::istream& words)
@@ -114,6 +136,8 @@ private:
         return client({RD_KAFKA_PRODUCER,
                        {{"max.in.flight", "1"},
                         {"batch.num.messages", "500"},
+                        {"allow.auto.create.topics", "false"},
+                        {"isolation.level", "read_uncommitted"},
                         {"enable.sparse.connections", "false"}}});
     }
 
@@ -132,6 +156,10 @@ private:
         rd_kafka_CreateTopics(producer_->get(), &topic, 1, nullptr, answers.get());
         rd_kafka_NewTopic_destroy(topic);
         must(rd_kafka_event_error(KafkaEvent(rd_kafka_queue_poll(answers.get(), -1)).get()));
+        // Brokers learn of the topic some time after the controller.
+        FS_CHECK(holdsWithin(std::chrono::milliseconds(kPatienceMs), [&] {
+            return partitionsOf(name)->cnt == count && endOf(*producer_, name, count - 1) >= 0;
+        }));
     }
 
     // TOPIC PARTITION TIME KEY VALUE [NAME VALUE]...
@@ -181,6 +209,16 @@ private:
         KafkaMetadata leaders;
         must(rd_kafka_metadata(reader->get(), 0, topic.get(), Into(leaders), kPatienceMs));
         const int count = leaders->topics->partition_cnt;
+        // Kafka confirms a commit before it writes the markers. A transaction may also stay open.
+        std::vector<std::int64_t> ends;
+        for (int i = 0; i < count; ++i)
+            ends.push_back(endOf(*producer_, name, i));
+        holdsWithin(std::chrono::seconds(10), [&] {
+            while (!ends.empty()
+                   && endOf(*reader, name, static_cast<int>(ends.size()) - 1) >= ends.back())
+                ends.pop_back();
+            return ends.empty();
+        });
         for (int i = 0; i < count; ++i)
             rd_kafka_consume_start(topic.get(), i, RD_KAFKA_OFFSET_BEGINNING);
         for (int i = 0; i < count; ++i) {
@@ -206,18 +244,13 @@ private:
             std::cout << list->elems[i].offset << '\n';
     }
 
-    // down BROKER; up BROKER; leader BROKER TOPIC PARTITION; fail API ERROR
+    // down BROKER; up BROKER; fail API ERROR
     void disturb(const std::string& command, std::istream& words)
     {
         FS_CHECK(mock_ != nullptr);
         const auto number = next<std::int16_t>(words);
         if (command == "down") return must(rd_kafka_mock_broker_set_down(mock_, number));
         if (command == "up") return must(rd_kafka_mock_broker_set_up(mock_, number));
-        if (command == "leader") {
-            const auto topic = next<std::string>(words);
-            return must(
-                rd_kafka_mock_partition_set_leader(mock_, topic.c_str(), next<int>(words), number));
-        }
         FS_CHECK(command == "fail");
         const auto error = static_cast<rd_kafka_resp_err_t>(next<int>(words));
         rd_kafka_mock_push_request_errors_array(mock_, number, 1, &error);
