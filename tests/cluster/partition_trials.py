@@ -22,7 +22,7 @@ import trials
 from brokers import Kafka, NatsClient
 from cpu_group import CpuGroup, cpu_seconds
 from hosts import Namespace, has_namespaces
-from kafka_broker import KafkaBroker
+from kafka_cluster import KafkaCluster
 from machines import Service, reviews
 from partition_cost import TwoShufflesTest
 from partitioned import KafkaOrders, NatsOrders, PartitionedTest, worker_pids
@@ -363,7 +363,8 @@ class PartitionFaults(Trial):
                                          for line in path.read_text().splitlines()), lines)
 
     def test_kafka(self):
-        self.kafka = Kafka(self, brokers=KafkaBroker(self, self.clients.address).address)
+        cluster = KafkaCluster(self.addCleanup, host=self.clients.address)
+        self.kafka = Kafka(self, brokers=cluster.address)
         self.kafka.topic(INPUTS, "in")
         brokers = f"kafka:{self.kafka.brokers}"
         lines = self.survive(f"{brokers}/in?format=json", f"{brokers}/copies",

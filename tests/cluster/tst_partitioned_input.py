@@ -6,8 +6,7 @@ import shutil
 import unittest
 
 from brokers import Kafka, NatsServer
-from kafka_broker import KafkaBroker
-from kafka_log import Partition
+from kafka_cluster import KafkaCluster
 from partitioned import PartitionedTest, worker_pids
 
 PADDING = 2000  # random bytes in each message, which a copy cannot compress
@@ -64,7 +63,7 @@ class PartitionedInput(PartitionedTest):
         self.assert_recovers()
 
     def test_topic_grows_and_is_copied_only_if_compacted(self):
-        broker = KafkaBroker(self)
+        broker = KafkaCluster(self.addCleanup)
         kafka = Kafka(self, brokers=broker.address)
 
         def send(topic):
@@ -73,22 +72,22 @@ class PartitionedInput(PartitionedTest):
             kafka.flush()
             self.wait_for_all()
 
-        broker.create("in-a", 2)
+        broker.client.create("in-a", 2)
         self.start_counting(f"kafka:{broker.address}/^in-?refresh=100&partitioner=crc32&")
-        broker.topics["in-a"].append(Partition())
+        broker.client.grow("in-a", 3)
         self.until(lambda status: "needs a multiple of 2" in json.dumps(status))
-        broker.topics["in-a"].append(Partition())
+        broker.client.grow("in-a", 4)
         send("in-a")
-        broker.write("in-a", ['{"id": "aborted"}'], transaction="t")
-        broker.end("t", committed=False)
+        broker.client.send("in-a", ['{"id": "aborted"}'], transaction="t")
+        broker.client.end("t", committed=False)
         send("in-a")
         self.assert_recovers()
 
-        broker.create("in-b", 2, {"cleanup.policy": "compact"})
+        broker.client.create("in-b", 2, {"cleanup.policy": "compact"})
         send("in-b")
         self.wait_for(lambda: sum(kafka.committed("foreshard", "in-b")) == 200)
-        logged = sum(len(message.value) for topic in list(broker.topics)
-                     if not topic.startswith("in-") for message in kafka.read(topic))
+        logged = sum(len(message.value) for topic in broker.client.topics()
+                     if topic.startswith("foreshard-") for message in kafka.read(topic))
         self.assertGreater(logged, 200 * PADDING)
         self.assert_recovers()
 

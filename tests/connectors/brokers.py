@@ -1,5 +1,7 @@
 """Kafka and NATS for the tests beside this file. Each belongs to a ProgramTest and ends with it."""
+import atexit
 import collections
+import functools
 import json
 import os
 import pathlib
@@ -7,14 +9,17 @@ import re
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 import uuid
 
-from kafka_broker import KafkaBroker
-from program import PROGRAM, reserve_port
+from program import PROGRAM, ROOT, reserve_port
 
-REAL_KAFKA = os.environ.get("FORESHARD_KAFKA")
+sys.path.append(str(ROOT / "tests/interop"))
+from java_client import JavaClient, unique_name  # noqa: E402
+from kafka_cluster import KafkaCluster  # noqa: E402
+
 NATS_SERVER = shutil.which("nats-server") or "/usr/sbin/nats-server"
 
 KafkaMessage = collections.namedtuple("KafkaMessage", "partition offset key value headers")
@@ -39,21 +44,36 @@ def from_word(word):
     return None if word == "-" else bytes.fromhex(word[1:])
 
 
+@functools.cache
+def shared_brokers():
+    """Apache Kafka for all tests that harm no broker. Their topics need unique names."""
+    return os.environ.get("FORESHARD_KAFKA") or KafkaCluster(atexit.register).address
+
+
+@functools.cache
+def shared_java_client():
+    return JavaClient(atexit.register, shared_brokers())
+
+
 class Kafka:
-    """A client of `brokers`, else of FORESHARD_KAFKA, else of a new KafkaBroker. With `mock`, it
+    """A librdkafka client of `brokers`, or else of shared_brokers(). With `mock`, it
     uses librdkafka's mock cluster, which has three brokers that can fail, keeps 5 MB of a
     partition, and shows aborted messages to every reader."""
 
-    def __init__(self, test, mock=False, brokers=REAL_KAFKA):
+    def __init__(self, test, mock=False, brokers=None):
         self.mock = mock
         command = [PROGRAM.parents[1] / "tests/kafka_peer"]
         if not mock:
-            command.append(brokers or KafkaBroker(test).address)
+            command.append(brokers or shared_brokers())
         self.peer = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                      text=True)
         test.addCleanup(self.peer.communicate)
         test.addCleanup(self.peer.kill)
         self.brokers = self.peer.stdout.readline().strip()
+
+    @property
+    def java(self):
+        return shared_java_client()
 
     def ask(self, *words):
         print(*words, file=self.peer.stdin, flush=True)
@@ -64,7 +84,7 @@ class Kafka:
         return lines
 
     def topic(self, partitions=1, name=None):
-        name = name or f"foreshard-test-{uuid.uuid4().hex[:12]}"
+        name = name or unique_name()
         self.ask("create", name, partitions)
         return name
 
@@ -97,10 +117,6 @@ class Kafka:
     def up(self, *brokers):
         for broker in brokers or (1, 2, 3):
             self.ask("up", broker)
-
-    def lead(self, topic, partition, broker):
-        """Broker -1: nobody."""
-        self.ask("leader", broker, topic, partition)
 
     def fail(self, api_key, error_code):
         """The next request of that kind gets that error; both as in Kafka's protocol."""

@@ -1,8 +1,7 @@
-"""A Kafka cluster for tests: three nodes on the loopback that share one state in memory.
+"""A stand-in for Kafka, only for faults that a real broker cannot produce on demand: a response
+that is held back, late transaction markers, and a missing or outdated leader.
 
-It has what librdkafka's mock cluster lacks: transaction markers, aborted ranges, last stable
-offsets, fencing, topic configurations, permissions and SCRAM. It has no replication, retention,
-compaction or transaction timeouts.
+Its three nodes share one state in memory. Other tests use Apache Kafka: see ../interop.
 """
 import collections
 import contextlib
@@ -11,7 +10,6 @@ import threading
 
 from kafka_log import Partition, Producer
 from kafka_protocol import Connection
-from kafka_wire import TRANSACTIONAL, make_batch
 
 UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED = 3, 29
 
@@ -20,8 +18,8 @@ class Listener(socketserver.ThreadingTCPServer):
     daemon_threads = True
     request_queue_size = 64
 
-    def __init__(self, test, broker, host):
-        super().__init__((host, 0), Connection)
+    def __init__(self, test, broker):
+        super().__init__(("127.0.0.1", 0), Connection)
         self.broker = broker
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
         test.addCleanup(self.server_close)
@@ -29,30 +27,21 @@ class Listener(socketserver.ThreadingTCPServer):
 
 
 class KafkaBroker:
-    def __init__(self, test, host="127.0.0.1"):
+    def __init__(self, test):
         self.changed = threading.Condition()  # guards the state
-        self.topics, self.configs, self.group_offsets, self._producers = {}, {}, {}, {}
+        self.topics, self.configs, self._producers = {}, {}, {}
         self.requests = collections.Counter()  # by the name of their handler in Connection
         # A test may change the following at any time.
-        self.defaults = {"cleanup.policy": "delete", "retention.ms": "604800000",
-                         "retention.bytes": "-1", "max.message.bytes": "1048588"}
         self.forbidden = set()  # topics that the user has no permission for
-        self.hides_configs = False
-        self.password, self.exact_nonce = None, True
         self.before_response = lambda request: None
 
-        self.nodes = [(node, *Listener(test, self, host).server_address) for node in (1, 2, 3)]
+        self.nodes = [(node, *Listener(test, self).server_address) for node in (1, 2, 3)]
         self.address = ",".join(f"{host}:{port}" for _, host, port in self.nodes)
 
     def create(self, topic, partitions=1, config=None):
-        """Replaces an existing topic."""
         with self.changed:
             self.topics[topic] = [Partition() for _ in range(partitions)]
-            self.configs[topic] = self.defaults | (config or {})
-
-    def delete(self, topic):
-        with self.changed:
-            del self.topics[topic]
+            self.configs[topic] = config or {}
 
     def find(self, topic, index):
         """Returns an error code and the partition."""
@@ -64,28 +53,11 @@ class KafkaBroker:
 
     def describe(self, topic):
         """Returns an error code and the configuration."""
-        error = TOPIC_AUTHORIZATION_FAILED if self.hides_configs else self.find(topic, 0)[0]
+        error = self.find(topic, 0)[0]
         return error, {} if error else self.configs[topic]
 
     def producer(self, transactional_id):
         return self._producers.setdefault(transactional_id, Producer(len(self._producers) + 1))
-
-    def write(self, topic, values, transaction=None):
-        """Appends a batch to partition 0. A named transaction stays open until end()."""
-        records = [(b"", value.encode()) for value in values]
-        with self.changed:
-            partition = self.topics[topic][0]
-            if transaction:
-                producer = self.producer(transaction)
-                producer.add(producer.epoch, partition)
-                partition.append(make_batch(records, TRANSACTIONAL, producer.number))
-            else:
-                partition.append(make_batch(records, 0, -1))
-
-    def end(self, transaction, committed):
-        with self.changed:
-            producer = self.producer(transaction)
-            producer.end(producer.epoch, committed)
 
     @contextlib.contextmanager
     def markers_held(self, topic):

@@ -18,10 +18,14 @@ class Partition:
         self.open_since = {}
         self.aborted = []
         self.holds_markers = False
+        self.has_leader = True
+        self.outdated_end = None  # what readers see until the next write
         self._sequenced = {}
 
     def end(self, read_committed):
         """The last stable offset, or the high watermark."""
+        if self.outdated_end is not None:
+            return self.outdated_end
         if read_committed and self.open_since:
             return min(self.open_since.values())
         return self.high_watermark
@@ -29,6 +33,7 @@ class Partition:
     def append(self, batch):
         """Returns the first offset. A retry by an idempotent producer is stored only once."""
         header, first = header_of(batch), self.high_watermark
+        self.outdated_end = None
         if header.sequence >= 0:
             identity = header.producer, header.epoch, header.sequence
             if self._sequenced.setdefault(identity, first) != first:

@@ -3,12 +3,10 @@ import collections
 import contextlib
 import socketserver
 
-from kafka_scram import ScramLogin
 from kafka_wire import decode, encode, header_of, read_frame, schema
 
-OFFSET_OUT_OF_RANGE, MESSAGE_TOO_LARGE = 1, 10
-UNSUPPORTED_VERSION, TOPIC_ALREADY_EXISTS, AUTHENTICATION_FAILED = 35, 36, 58
-API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE = 18, 17, 36
+OFFSET_OUT_OF_RANGE, UNSUPPORTED_VERSION, TOPIC_ALREADY_EXISTS = 1, 35, 36
+API_VERSIONS = 18
 EARLIEST = -2
 NO_THROTTLE = 0
 
@@ -36,18 +34,12 @@ class Connection(socketserver.StreamRequestHandler):
     disable_nagle_algorithm = True
 
     def handle(self):
-        self.broker, self.login = self.server.broker, None
+        self.broker = self.server.broker
         with contextlib.suppress(ConnectionError):
             while frame := read_frame(self.rfile):
                 key, version, correlation, _ = decode(schema("i16 i16 i32 str"), frame)
-                if not self._is_allowed(key):
-                    return
                 body = encode(APIS[key].response, self._dispatch(key, version, frame))
                 self.wfile.write(encode("bytes", encode("i32", correlation) + body))
-
-    def _is_allowed(self, key):
-        return (not self.broker.password or self.login and self.login.succeeded
-                or key in (API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE))
 
     def _dispatch(self, key, version, frame):
         entry = APIS[key]
@@ -66,17 +58,6 @@ class Connection(socketserver.StreamRequestHandler):
     def api_versions(self):
         return 0, [(key, 0, entry.version) for key, entry in APIS.items()]
 
-    @api(SASL_HANDSHAKE, 1, "str", "i16 [str]")
-    def sasl_handshake(self, _mechanism):
-        self.login = ScramLogin(self.broker.password, self.broker.exact_nonce)
-        return 0, ["SCRAM-SHA-512"]
-
-    @api(SASL_AUTHENTICATE, 0, "bytes", "i16 str bytes")
-    def sasl_authenticate(self, message):
-        if response := self.login.respond(message):
-            return 0, None, response
-        return AUTHENTICATION_FAILED, "Authentication failed", b""
-
     @api(3, 4, "[str] i8",
          "i32 [i32 str i32 str] str i32 [i16 str i8 [i16 i32 i32 [i32] [i32]]]")
     def metadata(self, names, _auto_create):
@@ -87,9 +68,9 @@ class Connection(socketserver.StreamRequestHandler):
         topics = []
         for name in names:
             error, _ = broker.find(name, 0)
-            count = 0 if error else len(broker.topics[name])
             topics.append((error, name, False, [
-                (0, index, nodes[index % len(nodes)], nodes, nodes) for index in range(count)]))
+                (0, index, nodes[index % len(nodes)] if one.has_leader else -1, nodes, nodes)
+                for index, one in enumerate([] if error else broker.topics[name])]))
         return NO_THROTTLE, [(*node, None) for node in broker.nodes], "test", nodes[0], topics
 
     @api(19, 4, "[str i32 i16 [i32 [i32]] [str str]] i32 i8", "i32 [str i16 str]")
@@ -115,8 +96,6 @@ class Connection(socketserver.StreamRequestHandler):
     def produce(self, transactional_id, _acks, _timeout, topics):
         def append(topic, index, batch):
             error, partition = self.broker.find(topic, index)
-            if not error and len(batch) > int(self.broker.configs[topic]["max.message.bytes"]):
-                error = MESSAGE_TOO_LARGE
             if not error and transactional_id:
                 producer = self.broker.producer(transactional_id)
                 error = producer.check_write(header_of(batch).epoch, partition)
@@ -166,19 +145,8 @@ class Connection(socketserver.StreamRequestHandler):
         return NO_THROTTLE, 0, None, *self.broker.nodes[-1]
 
     @api(8, 2, "str i32 str i64 [str [i32 i64 str]]", "[str [i32 i16]]")
-    def offset_commit(self, group, _generation, _member, _retention, topics):
-        def commit(topic, index, offset, _metadata):
-            error, _ = self.broker.find(topic, index)
-            if not error:
-                self.broker.group_offsets[group, topic, index] = offset
-            return (error,)
-        return (per_partition(topics, commit),)
-
-    @api(9, 1, "str [str [i32]]", "[str [i32 i64 str i16]]")
-    def offset_fetch(self, group, topics):
-        def look_up(topic, index):
-            return self.broker.group_offsets.get((group, topic, index), -1), None, 0
-        return (per_partition(topics, look_up),)
+    def offset_commit(self, _group, _generation, _member, _retention, topics):
+        return (per_partition(topics, lambda *_: (0,)),)
 
     @api(22, 0, "str i32", "i32 i16 i64 i16")
     def init_producer_id(self, transactional_id, _timeout):

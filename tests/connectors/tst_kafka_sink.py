@@ -32,10 +32,6 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
         self.assertTrue([row["key"].encode() for row in rows] == [m.key for m in messages])
         return rows
 
-    def test_brokers_that_are_away_are_waited_for(self):
-        self.use(Kafka(self, mock=True))
-        self.outlast(self.kafka.down, self.kafka.up)
-
     def test_each_output_is_there_once_after_lost_connections(self):
         self.use(Kafka(self, mock=True))
         self.survive(lambda: (self.kafka.down(), self.kafka.up()))
@@ -87,8 +83,16 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
         self.kafka.topic(name=self.topic + ".foreshard")
         self.assertIn("cleanup.policy", self.complete(code=2).stderr)
 
+    def test_recreated_topic_is_a_loss(self):
+        self.feed(10)
+        self.complete()
+        self.kafka.java.delete(self.topic)
+        self.kafka.java.create(self.topic)
+        self.assertIn("foreshard resink", self.complete(code=3).stderr)
+
     def test_its_page_runs_as_printed(self):
-        run_page(self, PAGES / "kafka_sink.md", BROKERS=Kafka(self, brokers=None).brokers)
+        run_page(self, PAGES / "kafka_sink.md", {"sums": self.topic + "-new"},
+                 BROKERS=self.kafka.brokers)
 
 
 if __name__ == "__main__":

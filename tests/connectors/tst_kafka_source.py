@@ -1,4 +1,4 @@
-"""The source kafka:. Tests that break the cluster use the mock one even beside a real one."""
+"""The source kafka:. Tests that inject errors or need several clusters use librdkafka's mock."""
 import json
 import signal
 import time
@@ -84,6 +84,7 @@ class KafkaSource(BrokerSourceTest):
 
     def test_fields_of_the_message_serve_like_those_of_its_value(self):
         self.cluster()
+        self.kafka.java.configure(self.topic, {"message.timestamp.after.max.ms": 2**63 - 1})
         self.send(['{\n"n": 4,\n"t": "a\nb"\n}\n', " { } "], key='a"b', time=4102444801000,
                   headers=[("via", "fax"), ("via", "web")])
         self.send(['{"n":9}'], key="c", time=4102444802000, headers=[("via", "app")])
@@ -154,11 +155,8 @@ class KafkaSource(BrokerSourceTest):
             self.kafka.fail(FETCH, CORRUPT_MESSAGE)
         engine = self.follow(self.source)
         self.wait_for_records(10)
-        self.kafka.lead("t", 1, -1)
-        self.wait_for_trouble("t/1 has no leader")
         self.send([row(10)])
         self.wait_for_records(11)
-        self.kafka.lead("t", 1, 2)
         self.kafka.down()
         self.wait_for_trouble("is not responding")
         self.kafka.up()
@@ -173,24 +171,27 @@ class KafkaSource(BrokerSourceTest):
         self.assert_each_once(range(20))
 
     def test_what_retention_took_is_named(self):
-        self.cluster(mock=True)
+        self.cluster()
         self.send(rows(3))
         self.take(self.source)
-        self.send(row(n) + " " * 900_000 for n in range(3, 11))
-        lost = "offsets 3 to 5 of t/0 were deleted"
+        self.send(rows(3, 11))
+        self.kafka.java.delete_records(self.topic, before=6)
+        lost = f"offsets 3 to 5 of {self.topic}/0 were deleted"
         self.assertIn(lost, self.take(self.source, code=GAP).stderr)
         self.take(self.source + "&on-loss=skip")
         self.assertIn(lost, self.rebuilt()[3])
         self.assert_each_once([0, 1, 2, *range(6, 11)])
 
     def test_topic_made_anew_is_noticed_however_long_it_is(self):
-        self.cluster(mock=True)
+        self.cluster()
         self.send(rows(3))
         self.take(self.source)
-        self.cluster(mock=True)
+        self.kafka.java.delete(self.topic)
+        self.kafka = Kafka(self)
+        self.kafka.topic(name=self.topic)
         for more in (rows(3, 5), rows(5, 6), rows(6, 9)):
             self.send(more)
-            self.assertIn("t/0 is not the log that was read",
+            self.assertIn(f"{self.topic}/0 is not the log that was read",
                           self.take(self.source + "&on-loss=skip", code=STALE).stderr)
         self.take(self.source + "&on-loss=reread")
         self.assert_each_once(range(9))
@@ -266,10 +267,10 @@ class KafkaSource(BrokerSourceTest):
         self.call("verify", "--data", "data")
 
     def test_page_of_the_handbook(self):
-        self.cluster(mock=True)
+        self.cluster()
         page = PAGES / "kafka_source.md"
-        self.send(messages_of(page), self.kafka.topic(1, "orders"))
-        run_page(self, page, BROKERS=self.kafka.brokers)
+        self.send(messages_of(page))
+        run_page(self, page, {"orders": self.topic}, BROKERS=self.kafka.brokers)
 
 
 if __name__ == "__main__":

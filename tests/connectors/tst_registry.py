@@ -62,10 +62,9 @@ class RegistryFormats(BrokerSourceTest):
         return sorted(self.results()[1:])
 
     def test_the_page(self):
-        self.topic = self.kafka.topic(name="orders")
         self.send(*self.registry.avro(record("Order", customer="string", total="int"),
                                       *({"customer": "ann", "total": n} for n in (10, 20))))
-        run_page(self, PAGES / "registry.md", BROKERS=self.kafka.brokers,
+        run_page(self, PAGES / "registry.md", {"orders": self.topic}, BROKERS=self.kafka.brokers,
                  REGISTRY=self.registry.url)
 
     def test_avro_types_and_references(self):

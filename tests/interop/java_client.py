@@ -20,6 +20,12 @@ def unique_name():
     return f"foreshard-test-{uuid.uuid4().hex[:12]}"
 
 
+def compacted(messages):
+    """The JSON rows that remain of an upsert topic."""
+    latest = {message.key: message.value for message in messages}
+    return [json.loads(value) for value in latest.values() if value is not None]
+
+
 class JavaClient:
     """Thread-safe. Keys and values are text or None. A change is visible when its call returns."""
 
@@ -48,6 +54,10 @@ class JavaClient:
 
     def delete(self, topic):
         self._call("delete", topic=topic)
+
+    def delete_records(self, topic, before):
+        """In partition 0."""
+        self._call("deleteRecords", topic=topic, before=before)
 
     def grow(self, topic, partitions):
         self._call("grow", topic=topic, partitions=partitions)
@@ -83,19 +93,19 @@ class JavaClient:
         self._call("flush")
 
     def end(self, transaction, committed):
-        """The markers may reach the partitions later."""
         self._call("end", id=transaction, committed=committed)
 
     def read(self, topic, isolation="read_committed"):
         """All messages up to the present end, ordered by partition and offset."""
         return sorted(Message(*one) for one in self._call("read", topic=topic, isolation=isolation))
 
+    def follow(self, topic):
+        """The next messages of one long-lived read_committed consumer; possibly none."""
+        return [Message(*one) for one in self._call("follow", topic=topic)]
+
     def transactions(self):
         """By transactional id."""
         return {name: Transaction(*fields) for name, fields in self._call("transactions").items()}
-
-    def fence(self, transaction):
-        self._call("fence", id=transaction)
 
     def controller(self):
         return self._call("controller")

@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
@@ -53,6 +54,8 @@ def fill_once(folder, fill):
 @functools.cache
 def jar_folder(name):
     """The runtime dependencies of maven/NAME.xml."""
+    if os.environ.get("FORESHARD_NO_JAVA"):
+        raise unittest.SkipTest("needs Apache Kafka: ./dev test --all installs it")
     pom = HERE / f"maven/{name}.xml"
 
     def download(folder):

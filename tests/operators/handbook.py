@@ -10,8 +10,8 @@ def blocks(page):
     return re.findall(r"^```(\w+)\n(.*?)^```$", page.read_text(), re.MULTILINE | re.DOTALL)
 
 
-def run_page(test, page, **variables):
-    """`test` is a ProgramTest."""
+def run_page(test, page, topics=None, **variables):
+    """`test` is a ProgramTest. `topics` maps the page's Kafka topics to unique names."""
     test.maxDiff = None
     folder = test.folder / page.stem
     folder.mkdir()
@@ -20,6 +20,8 @@ def run_page(test, page, **variables):
     printed = None
     for language, text in blocks(page):
         if language == "sh":
+            for name, unique in (topics or {}).items():
+                text = text.replace(f"$BROKERS/{name}", f"$BROKERS/{unique}")
             done = subprocess.run(["bash", "-e", "-c", text], cwd=folder, env=environment,
                                   capture_output=True, text=True, timeout=120)
             test.assertEqual(done.returncode, 0, done.stderr)

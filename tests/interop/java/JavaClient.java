@@ -29,6 +29,7 @@ public final class JavaClient {
     private final Admin admin;
     private final Map<Map<String, String>, Producer<String, String>> producers = new HashMap<>();
     private final Map<String, Producer<String, String>> openTransactions = new HashMap<>();
+    private final Map<String, KafkaConsumer<String, String>> followers = new HashMap<>();
     private final List<Future<RecordMetadata>> deliveries = new ArrayList<>();
 
     private JavaClient(String brokers) {
@@ -62,6 +63,8 @@ public final class JavaClient {
             case "partitions" -> partitions(texts(request.get("topics")));
             case "offsets" -> offsets(topic);
             case "read" -> read(topic, request.get("isolation").asText());
+            case "follow" -> poll(
+                followers.computeIfAbsent(topic, name -> consumer(name, "read_committed")));
             case "transactions" -> transactions();
             case "controller" -> admin.describeMetadataQuorum().quorumInfo().get().leaderId();
             default -> {
@@ -94,11 +97,14 @@ public final class JavaClient {
                 admin.deleteTopics(List.of(topic)).all().get();
                 await(() -> !topics().contains(topic));
             }
+            case "deleteRecords" -> {
+                var records = RecordsToDelete.beforeOffset(request.get("before").asLong());
+                admin.deleteRecords(Map.of(new TopicPartition(topic, 0), records)).all().get();
+            }
             case "configure" -> configure(topic, config);
             case "send" -> send(producer(config), topic, request);
             case "flush" -> flush();
             case "end" -> end(id, request.get("committed").asBoolean());
-            case "fence" -> admin.fenceProducers(List.of(id)).all().get();
             case "addUser" -> addUser(request);
             case "acls" -> changeAcls(request);
             default -> throw new IllegalArgumentException("unknown command");
@@ -108,7 +114,7 @@ public final class JavaClient {
     private Map<String, Object> settings(Map<String, String> more) {
         var all = new HashMap<String, Object>(Map.of(
             "bootstrap.servers", brokers, "enable.metrics.push", false, "retry.backoff.ms", 20,
-            "delivery.timeout.ms", 600_000));
+            "request.timeout.ms", 5000, "delivery.timeout.ms", 600_000));
         all.putAll(more);
         return all;
     }
@@ -213,25 +219,40 @@ public final class JavaClient {
         for (var delivery : pending) delivery.get();
     }
 
-    private void end(String id, boolean committed) {
+    private void end(String id, boolean committed) throws Exception {
         var producer = openTransactions.remove(id);
         if (committed) producer.commitTransaction();
         else producer.abortTransaction();
+        await(() -> admin.describeTransactions(List.of(id)).description(id).get().state().name()
+            .startsWith("COMPLETE"));
+    }
+
+    private KafkaConsumer<String, String> consumer(String topic, String isolation) {
+        var config = settings(Map.of(
+            "isolation.level", isolation, "auto.offset.reset", "earliest",
+            "allow.auto.create.topics", "false", "fetch.max.wait.ms", "100",
+            "max.poll.records", "50000"));
+        var text = new StringDeserializer();
+        var consumer = new KafkaConsumer<>(config, text, text);
+        consumer.assign(consumer.partitionsFor(topic).stream()
+            .map(one -> new TopicPartition(topic, one.partition())).toList());
+        return consumer;
+    }
+
+    private static List<Object> poll(KafkaConsumer<String, String> consumer) {
+        var rows = new ArrayList<Object>();
+        for (var one : consumer.poll(Duration.ofMillis(20)))
+            rows.add(Arrays.asList(one.partition(), one.offset(), one.key(), one.value()));
+        return rows;
     }
 
     private List<Object> read(String topic, String isolation) throws Exception {
-        var config = settings(Map.of("isolation.level", isolation, "fetch.max.wait.ms", "20",
-                                     "auto.offset.reset", "earliest", "max.poll.records", "50000"));
-        var ids = partitionIds(topic);
         var rows = new ArrayList<Object>();
-        var text = new StringDeserializer();
-        try (var consumer = new KafkaConsumer<>(config, text, text)) {
-            consumer.assign(ids);
-            var ends = consumer.endOffsets(ids);
+        try (var consumer = consumer(topic, isolation)) {
+            var ends = consumer.endOffsets(partitionIds(topic));
             await(() -> {
-                for (var one : consumer.poll(Duration.ofMillis(20)))
-                    rows.add(Arrays.asList(one.partition(), one.offset(), one.key(), one.value()));
-                return ids.stream().allMatch(id -> consumer.position(id) >= ends.get(id));
+                rows.addAll(poll(consumer));
+                return ends.keySet().stream().allMatch(id -> consumer.position(id) >= ends.get(id));
             });
         }
         return rows;
