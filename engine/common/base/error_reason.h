@@ -18,7 +18,7 @@ enum class ErrorReason : std::uint8_t {
     kLossAccepted = 5,   // input is gone, and the source's on-loss option permits continuing
     kBrokerRefused = 6,  // a broker's limit, policy or permission forbids the request
     kNoCredentials = 7,  // a login without a password has failed; another environment may have one
-    kBrokerLoss = 7,     // a partition log lacks acknowledged messages
+    kBrokerLoss = 8,     // a partition log lacks acknowledged messages
 };
 template <>
 inline constexpr std::array kNames<ErrorReason> = {
