@@ -36,7 +36,7 @@ private Q_SLOTS:
             "0100000012000000620000000000000001000000120000006100000000000000";
         const Bytes stored = QByteArray::fromHex(hex).toStdString();
         const std::vector<PartitionAssignment> rows = {{0, "a", "", {3}, 4}, {1, "b", "c", {5}, 8}};
-        const PartitionTable table{9, rows, {"b", "d"}, {"b"}, {"a"}, BalanceMode::kAuto, 6, 7};
+        const PartitionTable table{9, rows, {"b", "d"}, {"b"}, {"a"}, BalanceMode::kAuto, 6, 7, {}};
         QVERIFY(decodePartitionTable(stored).value() == table);
         QVERIFY(decodePartitionTable(encodePartitionTable(table)).value() == table);
         QVERIFY(!decodePartitionTable(seal(999, openEnvelope(stored).value().payload)).ok());
