@@ -18,7 +18,7 @@ class PartitionChanges(PartitionedTest):
         # The first table is sharded, and the second is not, because its texts are used.
         self.query = (f"CREATE TABLE numbers {table}; CREATE TABLE texts {table}; "
                       "SELECT id, numbers.n, texts.a FROM numbers FULL JOIN texts USING (id)")
-        self.start_cluster(query=self.query)
+        self.start_cluster("--checkpoints", f"dir:{self.folder}/checkpoints", query=self.query)
 
     def send(self, count):
         self.stream.change(count)

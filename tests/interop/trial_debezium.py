@@ -253,7 +253,7 @@ class RandomChanges(DebeziumTrial):
 
     def test_cluster(self):
         self.prepare(partitions=3)
-        self.start_cluster(query=self.query)
+        self.start_cluster("--checkpoints", f"dir:{self.folder}/checkpoints", query=self.query)
         self.check_kills()
 
     def change_all_tables(self):
