@@ -162,6 +162,11 @@ class Values(RegistryTest):
                   self.registry.add("{}", "JSON") + b' \n{"n": 1}')
         self.assertEqual(self.select("n BIGINT, _value TEXT"), [",Ang=", "1,"])
 
+    def test_the_reader_schema_does_not_change_the_framing_of_bytes(self):
+        old = self.registry.add("bytes", subject="S-value") + b"abc"
+        self.send(old, self.registry.add("string", subject="S-value") + b"\2x")
+        self.assertEqual(self.select("_value TEXT"), ["YWJj", "x"])
+
     def test_durations_fit_an_interval(self):
         text = """syntax = "proto3"; import "google/protobuf/duration.proto";
             message M { google.protobuf.Duration d = 1; }"""

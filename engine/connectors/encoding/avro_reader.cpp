@@ -182,7 +182,10 @@ Result<std::unique_ptr<MessageReader>> makeAvroReader(std::span<const SchemaText
     }
     FS_CHECK(reader->root != nullptr);
     if (wanted != nullptr) {
+        // The writer's type decides whether a top-level value has a length.
+        const AvroType::Kind written = reader->root->kind;
         FS_TRY(reader->resolved, resolveAvro(*reader->root, *wanted));
+        reader->root->kind = written;
     }
     reader->rules = rules;
     reader->rules.readerSchema = {};
