@@ -18,6 +18,11 @@ def event(op, key=None, v=None, **source):
     return {"op": op, "before" if op == "d" else "after": {"id": key, "v": v}, "source": source}
 
 
+def snapshot_row(key, lsn, marker="true"):
+    return event("r", key, "x", lsn=lsn, sequence=f'[null,"{lsn}"]', snapshot=marker) | {
+        "ts_ms": lsn}
+
+
 def tombstone(key, **fields):
     return {"_key": key, "_tombstone": True} | fields
 
@@ -120,6 +125,36 @@ class Rows(ChangelogTest):
             event("c", 2, PLACEHOLDER, lsn=2) | {"_header.__debezium.oldkey": key_text(1)}),
             ["2|x"])
 
+    def test_a_compacted_key_change_needs_no_order_of_partitions(self):
+        def insertion(old, new):
+            return event("c", new, PLACEHOLDER, lsn=new) | {
+                "_header.__debezium.oldkey": key_text(old), "_partition": 1}
+
+        def remains(old, new):
+            return tombstone(key_text(old), _partition=0) | {
+                "_header.__debezium.newkey": key_text(new)}
+        self.declare()
+        self.assertEqual(self.apply(
+            event("c", 1, "x", lsn=1), event("c", 2, "y", lsn=2), insertion(1, 11),
+            remains(1, 11), remains(2, 12), event("d", 3, lsn=20), insertion(2, 12)),
+            ["11|x", "12|y"])
+        self.assert_stops(".*no earlier row", insertion(4, 14), remains(4, 14))
+
+    def test_rows_of_an_incremental_snapshot_are_ordered_by_the_connectors_time(self):
+        def incremental(key, ms):
+            return event("r", key, "x", snapshot="incremental", ts_ms=ms) | {"ts_ms": ms}
+        self.declare()
+        self.assertEqual(self.apply(incremental(1, 1), snapshot_row(2, 5, "last")), ["2|x"])
+        self.assertEqual(self.apply(event("t", lsn=6, ts_ms=6) | {"ts_ms": 8},
+                                    incremental(3, 7), incremental(4, 9)), ["4|x"])
+
+    def test_a_repeated_snapshot_replaces_a_table_without_a_key(self):
+        self.declare("v TEXT", query="SELECT count(*) FROM t")
+        self.assertEqual(self.apply(snapshot_row(1, 1), snapshot_row(1, 5),
+                                    snapshot_row(2, 1), snapshot_row(2, 5, "last")), ["2"])
+        self.assert_stops(".*declare a PRIMARY KEY", event("c", 3, "x", lsn=9) | {"ts_ms": 9},
+                          snapshot_row(1, 7, "last"))
+
     def test_a_later_commit_with_a_lower_lsn_is_applied(self):
         self.declare()
         self.assertEqual(self.apply(event("t", lsn=80, ts_ms=1),
@@ -178,6 +213,20 @@ class Tables(ChangelogTest):
         self.assertEqual(self.apply(tombstone(routed % "orders_1")), ["2|y"])
         self.assert_stops(".*does not name its table", tombstone("2"))
 
+    def test_selected_tables_must_not_share_a_key(self):
+        self.declare(options=FILE + ", source_table = 'orders'")
+        east, west = ({"schema": name, "table": "orders"} for name in ("east", "west"))
+        self.assertEqual(self.apply(event("c", 1, "x", **east), event("d", 1, **east),
+                                    event("c", 1, "y", **west)), ["1|y"])
+        self.assert_stops(".*east.orders inserts a key", event("c", 1, "z", **east))
+
+    def test_a_filter_that_matches_nothing_is_named(self):
+        self.declare(options=FILE + ", source_table = 'order'")
+        self.apply(event("c", 1, table="orders"))
+        self.assertIn("source.table = order'", self.log)
+        self.apply(event("c", 1, table="orders"), event("c", 1, table="order"))
+        self.assertNotIn("source.table", self.log)
+
     def test_other_messages_of_debezium_are_no_changes(self):
         self.declare()
         self.assertEqual(self.apply(
@@ -189,6 +238,12 @@ class Tables(ChangelogTest):
         self.declare(KEYED + ", w TEXT")
         self.apply(event("c", 1))
         self.assertIn("no record so far has the field 'w':", self.log)
+
+    def test_a_column_that_later_events_lack_is_named(self):
+        self.declare()
+        self.apply(event("c", 1, "x", table="t"),
+                   event("u", table="t") | {"after": {"id": 1, "renamed": "x"}})
+        self.assertIn("lack the column v", self.log)
 
 
 class BadChanges(ChangelogTest):
@@ -207,6 +262,25 @@ class BadChanges(ChangelogTest):
         self.declare(options=FILE + ", state = 'sharded'")
         self.assert_stops(".*state = 'single'", event("c", 1, "x"), event("d", 1),
                           event("c", 2, PLACEHOLDER))
+
+    def test_a_large_event_is_applied_after_the_limit_is_raised(self):
+        self.declare(query="SELECT length(v) FROM t")
+        self.assert_stops("line 1.*raise --record-max", event("c", 1, "x" * 2**21))
+        self.assertEqual(self.apply(flags=["--record-max", "4MB"]), [str(2**21)])
+
+    def test_a_flattened_event_without_a_stored_value_stops_the_job(self):
+        self.declare(options="path = 't.jsonl', envelope = 'upsert'")
+        self.assert_stops("record offset 1: column v", {"id": 1, "v": "x"},
+                          {"id": 2, "v": PLACEHOLDER})
+        self.assertEqual(self.apply(flags=SKIP), ["1|x"])
+
+    def test_a_table_without_a_key_stops_at_the_deletion_of_an_unknown_row(self):
+        for place in ({}, {"_key": "1", "_partition": 0, "_offset": 0}):
+            self.declare("id BIGINT, v TEXT")
+            self.assert_stops(".*REPLICA IDENTITY FULL", event("c", 1, "x"), event("d", 1) | place)
+        # A message without a key can overtake the insertion.
+        self.declare("id BIGINT, v TEXT")
+        self.assertEqual(self.apply(event("d", 1) | {"_partition": 1}, event("c", 1)), [])
 
     def test_a_message_is_named_by_its_offset(self):
         kafka = Kafka(self)
@@ -238,6 +312,14 @@ class Values(ChangelogTest):
         self.declare("v TIMESTAMP")
         self.assert_stops("line 1.*unit", event("c", 1, far))
 
+    def test_the_unit_of_a_column_does_not_change_between_blocks(self):
+        for sql_type, micros in (("TIMESTAMP(3)", 170 * 10**12), ("TIMESTAMP", 2 * 10**12)):
+            self.assertEqual(self.values(sql_type, 1772359200000000, query="year(v)"), ["2026"])
+            self.apply(event("c", 1, 0))
+            self.assert_stops(".*column v has counts in two units", event("c", 1, micros))
+        self.sql = self.sql.replace("TIMESTAMP", "TIMESTAMP(6)")
+        self.assertEqual(self.apply(flags=["--reprocess"]), ["0|2026", "1|1970"])
+
     def test_intervals_and_special_numbers(self):
         self.assertEqual(self.values("INTERVAL", 90_000_000, "P0Y0M1DT2H3M4.5S", "P1M", "PT-1M"),
                          ["00:01:30", "1 day 02:03:04.500", "30 days 10:30:00", "-00:01:00"])
@@ -265,6 +347,19 @@ class Values(ChangelogTest):
                          ["1970-01-01T00:00:05.000Z|7.66"])
         self.declare('"payload.day" BIGINT', "path = 't.jsonl'")
         self.assertEqual(self.apply(*rows), ["1", "2"])
+
+    def test_an_envelope_without_a_payload_is_a_tombstone(self):
+        rows = [wrapped({"id": 1, "v": "x"}), wrapped({"id": 2, "v": "y"}),
+                wrapped(None) | {"_key": "1"}]
+        self.declare(options="path = 't.jsonl', envelope = 'upsert'")
+        self.assertEqual(self.apply(*rows), ["2|y"])
+        self.declare("id BIGINT", "path = 't.jsonl'")
+        self.assertEqual(self.apply(*rows), ["1", "2"])
+
+    def test_a_null_column_named_payload_is_not_the_envelopes_payload(self):
+        self.declare("id BIGINT, payload TEXT", "path = 't.jsonl'")
+        self.assertEqual(self.apply(wrapped({"id": 1, "payload": "x"}),
+                                    wrapped({"id": 2, "payload": None})), ["1|x", "2|"])
 
 
 if __name__ == "__main__":

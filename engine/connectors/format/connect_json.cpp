@@ -132,11 +132,22 @@ ConnectEnvelope::ConnectEnvelope(const std::vector<std::string>& columns, const 
 bool ConnectEnvelope::read(BytesView record)
 {
     using Found = JsonScan::Found;
-    if (!scan_.read(record) || scan_.at(columns_ + 1).found != Found::kOther) return false;
+    if (!scan_.read(record)) return false;
+    if (scan_.at(columns_ + 1).found != Found::kOther && !isTombstone()) return false;
     const JsonScan::Captured& schema = scan_.at(columns_);
     if (schema.found != Found::kOther && schema.found != Found::kNull) return false;
     schema_.use(schema.found == Found::kOther ? schema.text : BytesView());
     return true;
+}
+
+bool ConnectEnvelope::isTombstone() const
+{
+    return scan_.at(columns_ + 1).found == JsonScan::Found::kNull;
+}
+
+bool ConnectEnvelope::has(std::size_t column) const
+{
+    return scan_.at(column).found != JsonScan::Found::kNothing;
 }
 
 std::optional<BytesView> ConnectEnvelope::value(std::size_t column, bool asNumber)

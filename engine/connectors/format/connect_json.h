@@ -41,6 +41,10 @@ public:
 
     // False: the record is not an envelope.
     bool read(BytesView record);
+    // The payload is null, which is how Connect writes a deletion that has a schema.
+    bool isTombstone() const;
+    // The payload has this member, even if its value is null.
+    bool has(std::size_t column) const;
     // Nothing: the payload has no such value. The text is valid until the next call.
     std::optional<BytesView> value(std::size_t column, bool asNumber);
 

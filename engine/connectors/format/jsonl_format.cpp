@@ -187,7 +187,7 @@ RejectReason JsonlFormat::readPlainValue(double& value) const
 
 std::optional<BytesView> JsonlFormat::valueText(std::size_t i) const
 {
-    if (!unwrapped_.empty() && unwrapped_[i]) return unwrapped_[i];
+    if (!unwrapped_.empty() && (unwrapped_[i] || envelope_->has(i))) return unwrapped_[i];
     const JsonScan::Captured& field = scan_.at(kValue + i);
     const bool there = field.isPlain() || field.found == JsonScan::Found::kOther;
     return there ? std::optional<BytesView>(field.text) : std::nullopt;
@@ -247,6 +247,7 @@ bool JsonlFormat::readEnvelope(BytesView raw, ByteArena& arena)
         FieldText& text = unwrapped_[i];
         const bool isNumber = values_.isTableField(values_.name(i), TableFields::Kind::kNumber);
         text = envelope_->value(i, isNumber);
+        if (envelope_->isTombstone() && values_.name(i) == kTombstoneField) text = "true";
         if (text && !text->empty() && !liesWithin(*text, raw)) text = arena.store(*text);
     }
     return true;
@@ -304,6 +305,9 @@ RejectReason JsonlFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
         twice = twice || scan_.at(kValue + i).twice;
     if (twice) return RejectReason::kFieldTwice;
     if (envelope_ && !readEnvelope(raw, out.arena)) unwrapped_.clear();
+    if (!unwrapped_.empty() && envelope_->isTombstone()
+        && !values_.isTableField(kTombstoneField, TableFields::Kind::kEnvelope))
+        return RejectReason::kTombstone;
     if (values_.shapes()) return shape(record, out);
     const JsonScan::Captured& key = scan_.at(kKey);
     if (const RejectReason reason = readKey(key); reason != RejectReason::kNone) return reason;

@@ -25,7 +25,9 @@ enum class ChangeKind : std::uint8_t {
     kAnnounceTombstone,  // the next message of the input partition may repeat a deletion
     kTruncate,
     kSnapshotEnd,
-    kNameTable  // only carries RowChange::table
+    kNameTable,  // only carries RowChange::table
+    kNameUnits,  // RowChange::unchanged has DebeziumValues' letters for the units of a block
+    kNameAbsent  // RowChange::unchanged has '?' for each column that an event of a block lacks
 };
 
 struct RowChange {
@@ -35,9 +37,10 @@ struct RowChange {
 
     ChangeKind kind = ChangeKind::kInsert;
     ChangePosition at = {};
-    // Of both halves of a key change: a hash of the old key. Otherwise 0.
+    // Of both halves of a key change: a hash of the old and the new key. Otherwise 0.
     std::int64_t oldKey = 0;
-    // Of a tombstone and its announcement: a hash of the message's key and offset.
+    // Of a tombstone and its announcement: a hash of the message's key and offset. Of a deletion
+    // in a table without a key: 1 if it cannot overtake its insertion.
     std::int64_t message = 0;
     std::int64_t partition = kNullCell;
     std::int64_t offset = kNullCell;
@@ -55,7 +58,8 @@ RowChange changeAt(const RowBatch& rows, std::size_t row);
 
 // The table's columns without those of the change.
 Fields declaredColumns(const SourceTable& table);
-// Null unless the stage applies Debezium changes.
+// Null unless the stage's last column reports the changes that it cannot apply. A stage that also
+// has placeholders applies plain upserts: its input lacks the columns of a change.
 const ChangeTable* changeTableOf(const Stage& stage);
 
 bool isPlaceholder(BytesView text, const std::vector<std::string>& forms);

@@ -190,7 +190,9 @@ CheckedRow withoutChangeColumns(const RowKinds& row)
 CheckedRow upsertedRow(const UpsertOperator& upsert, const StageInput& input)
 {
     const RowKinds row = kindsOf(input.columns);
-    if (!upsert.changes) return row;
+    if (!upsert.changes) return rowIf(upsert.placeholders.empty(), row);
+    if (!upsert.placeholders.empty())
+        return rowIf(upsert.changes->key == input.key, extended(row, {TypeKind::kText}));
     const CheckedRow declared = withoutChangeColumns(row);
     if (!declared) return {};
     return rowIf(fitsRow(upsert.changes->key, *declared) && input.key == ColumnList{row.size() - 1},

@@ -276,7 +276,11 @@ public:
         InputRow row = neededOf(*node_.inputs[0], node_.needed);
         row.addKey(upsert.key);
         addSide(*node_.inputs[0], row, std::nullopt);
-        return addStage(UpsertOperator{upsert.placeholders}, row.values);
+        const bool mayLackValues = hasTextBesidesKey(fieldsOf(row.values), row.key);
+        if (!mayLackValues) return addStage(UpsertOperator{}, row.values);
+        const ChangeTable table{.name = upsert.table, .key = row.key, .isSharded = true};
+        FS_TRY_STATUS(addStage(UpsertOperator{upsert.placeholders, table}, row.values));
+        return addFaultColumn(row.values);
     }
 
 private:
@@ -297,15 +301,23 @@ private:
         return fields;
     }
 
-    // Its readers drop the rows that report a fault, after the edge has seen them.
     Status addChangeStage(SourceTable& table, const Scalars& row)
     {
         if (plan_.stages.size() == Plan::kStagesMax)
             return tooLargeAt(node_.at, "the job", Plan::kStagesMax, "stages");
-        FS_TRY(Scalar isRow, makeCall("is_null", {Scalar::column(row.size(), {TypeKind::kText})}));
-        flow_ = {Branch(false, plan_.stages.size(), row.size() + 1, positionsIn(row))};
-        flow_[0].addStep(FilterStep{std::move(isRow)});
         plan_.stages.push_back(planChangeStage(table, plan_.sources.size()));
+        return addFaultColumn(row);
+    }
+
+    // Readers of the newest stage drop the rows that report a fault, after the edge has seen them.
+    Status addFaultColumn(const Scalars& row)
+    {
+        Stage& stage = plan_.stages.back();
+        stage.emitted.push_back({"$fault", {TypeKind::kText}});
+        stage.columns = stage.emitted;
+        FS_TRY(Scalar isRow, makeCall("is_null", {Scalar::column(row.size(), {TypeKind::kText})}));
+        flow_ = {Branch(false, plan_.stages.size() - 1, row.size() + 1, positionsIn(row))};
+        flow_[0].addStep(FilterStep{std::move(isRow)});
         return {};
     }
 

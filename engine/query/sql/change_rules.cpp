@@ -26,13 +26,17 @@ std::string stateOption(const SourceTable& table)
 // A key change takes its unchanged values from the old key's row, so both need the same bucket.
 bool mayMoveUnchangedValues(const SourceTable& table)
 {
-    for (std::size_t i = 0; i < table.columns.size(); ++i)
-        if (table.columns[i].type.isText() && std::ranges::count(table.primaryKey, i) == 0)
-            return !table.primaryKey.empty();
-    return false;
+    return !table.primaryKey.empty() && hasTextBesidesKey(table.columns, table.primaryKey);
 }
 
 }  // namespace
+
+bool hasTextBesidesKey(const Fields& columns, const ColumnList& key)
+{
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (columns[i].type.isText() && std::ranges::count(key, i) == 0) return true;
+    return false;
+}
 
 Result<ChangeRules> changeRulesOf(const SourceTable& table)
 {
@@ -71,8 +75,6 @@ Stage planChangeStage(SourceTable& table, std::size_t source)
                        ChangeTable{table.name, table.primaryKey, isSharded, rules.tables.empty(),
                                    kRememberedDeletions / rules.buckets}};
     stage.emitted = table.columns;
-    stage.emitted.push_back({"$fault", {TypeKind::kText}});
-    stage.columns = stage.emitted;
     stage.retracts = true;
     const Fields added = changeFields();
     table.columns.insert(table.columns.end(), added.begin(), added.end());

@@ -11,7 +11,11 @@ Result<ChangeRules> changeRulesOf(const SourceTable& table);
 // Whether a stage with a ChangeTable keeps the table's rows.
 bool keepsChangedRows(const SourceTable& table);
 
-// Chooses the buckets, appends the columns of a change to `table`, and returns that stage.
+// Only such a column can have Debezium's placeholder for an unchanged value.
+bool hasTextBesidesKey(const Fields& columns, const ColumnList& key);
+
+// Chooses the buckets, appends the columns of a change to `table`, and returns that stage without
+// its column for faults.
 // REQUIRES: keepsChangedRows(table), and `table` has only the columns that the job uses.
 Stage planChangeStage(SourceTable& table, std::size_t source);
 

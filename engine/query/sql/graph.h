@@ -115,6 +115,7 @@ struct UpsertNode {
     Scalars key;
     bool isApplied = false;  // by the stage that follows the scan of a Debezium table
     std::vector<std::string> placeholders = {};
+    std::string table = {};
 };
 using Operation =
     std::variant<ScanNode, FilterNode, ProjectNode, UnionNode, UnnestNode, WindowNode, ArrivalNode,

@@ -196,6 +196,7 @@ Result<Relation> TableDefinition::scanOf(SourceTable table, Catalog& catalog) co
     for (const std::size_t place : table.primaryKey)
         if (table.envelope != Envelope::kNone)
             upsert.key.push_back(graph.column(stored.columns[place].id));
+    upsert.table = table.name;
     upsert.isApplied = keepsChangedRows(table);
     if (table.rules) upsert.placeholders = table.rules->placeholders;
     Node* const source = graph.add(ScanNode{std::move(table), stored.ids()}, {}, at_);

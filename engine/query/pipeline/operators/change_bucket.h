@@ -33,7 +33,9 @@ enum class BucketNote : std::uint8_t {
     kOldRow,
     kWaitingKey,
     kLastDeleted,
-    kTombstone
+    kTombstone,
+    kWaitingLink,
+    kTimeUnits
 };
 
 class ChangeBucket {

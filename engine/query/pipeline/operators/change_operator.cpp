@@ -14,6 +14,9 @@ namespace {
 // Two measures must agree, because a restored database reuses LSNs and a clock can step back.
 bool happenedBefore(const ChangePosition& a, const ChangePosition& b)
 {
+    // A row of an incremental snapshot has no LSN, and its commit time is that of the connector.
+    if ((a.lsn == 0) != (b.lsn == 0) && a.emittedUs != 0 && b.emittedUs != 0)
+        return a.emittedUs < b.emittedUs;
     if (a.committedUs > b.committedUs) return false;
     if (a.lsn != 0 && b.lsn != 0) return a.lsn < b.lsn;
     if (a.emittedUs != 0 && b.emittedUs != 0 && a.emittedUs != b.emittedUs)
@@ -24,7 +27,8 @@ bool happenedBefore(const ChangePosition& a, const ChangePosition& b)
 // A transaction that was open during the snapshot has lower LSNs too, but is emitted later.
 bool isReplacedBySnapshot(const ChangePosition& change, const ChangePosition& snapshot)
 {
-    return change.lsn != 0 && change.lsn < snapshot.lsn && change.emittedUs < snapshot.emittedUs;
+    return (change.lsn != 0 ? change.lsn < snapshot.lsn : change.emittedUs != 0)
+           && change.emittedUs < snapshot.emittedUs;
 }
 
 // What a bucket knows of one table in the database.
@@ -97,13 +101,16 @@ public:
 private:
     bool selectTable();
     void storeHistory();
+    void checkUnits();
+    void reportAbsent();
     void applyToRow();
     void count();
     void write(TableRow& stored);
     void takeOldRow(TableRow& row);
     void followLinks(TableRow& row, const Bytes& key);
     void remove(TableRow& stored);
-    void handOver(const TableRow& old);
+    void handOver(const TableRow& old, std::int64_t link);
+    std::int64_t takeWaitingLink();
     void applyTombstone();
     void truncate();
     void endSnapshot();
@@ -135,6 +142,8 @@ void BucketChanges::apply(std::size_t row)
     key_.clear();
     packRow(rows_, row, table_.key.empty() ? all_ : table_.key, key_);
     if (change_.hasMessageKey()) return applyTombstone();
+    if (change_.kind == ChangeKind::kNameUnits) return checkUnits();
+    if (change_.kind == ChangeKind::kNameAbsent) return reportAbsent();
     if (tableName_ != change_.table && !selectTable()) return;
     if (change_.kind == ChangeKind::kTruncate) return truncate();
     if (change_.kind == ChangeKind::kSnapshotEnd) return endSnapshot();
@@ -178,6 +187,31 @@ void BucketChanges::storeHistory()
     bucket_.setNote(BucketNote::kHistory, tableId_, stored);
 }
 
+// The edge chooses a unit for each block. If two blocks differ, one of them was misread.
+void BucketChanges::checkUnits()
+{
+    Bytes known = bucket_.note(BucketNote::kTimeUnits);
+    known.resize(columns_.size(), '-');
+    for (std::size_t i = 0; i < std::min(known.size(), change_.unchanged.size()); ++i) {
+        const char unit = change_.unchanged[i];
+        if (known[i] == '-') known[i] = unit;
+        if (unit != '-' && unit != known[i])
+            fault("column " + columns_[i].name
+                  + " has counts in two units up to this change: declare TIMESTAMP(6) for "
+                    "microseconds or set time_format, and run with --reprocess");
+    }
+    bucket_.setNote(BucketNote::kTimeUnits, 0, known);
+}
+
+void BucketChanges::reportAbsent()
+{
+    for (std::size_t i = 0; i < std::min(columns_.size(), change_.unchanged.size()); ++i)
+        if (change_.unchanged[i] == '?')
+            work_.values.errors.add("events of table " + table_.name + " lack the column "
+                                    + columns_[i].name
+                                    + ", which becomes NULL: it was added, renamed or dropped");
+}
+
 void BucketChanges::applyToRow()
 {
     const ChangePosition& at = change_.at;
@@ -186,10 +220,11 @@ void BucketChanges::applyToRow()
         if (change_.oldKey == 0) return;
         bucket_.takeNote(BucketNote::kOldRow, link());
         bucket_.takeNote(BucketNote::kWaitingKey, link());
+        bucket_.takeNote(BucketNote::kWaitingLink, change_.oldKey);
         return;
     }
-    if (at.lsn != 0 && (history_.lowestLsn == 0 || at.lsn < history_.lowestLsn))
-        history_.lowestLsn = at.lsn;
+    const std::int64_t lsn = std::max<std::int64_t>(at.lsn, 1);
+    if (history_.lowestLsn == 0 || lsn < history_.lowestLsn) history_.lowestLsn = lsn;
     if (change_.nonFinite > 0) work_.values.errors.add("NaN or infinity in table " + table_.name);
     if (table_.key.empty()) return count();
     TableRow& stored = bucket_.open(key_);
@@ -198,6 +233,12 @@ void BucketChanges::applyToRow()
     const bool isRepeated = !reads && !stored.fromSnapshot && stored.table == tableId_
                             && at.lsn != 0 && stored.at.lsn != 0 && happenedBefore(at, stored.at);
     if (isRepeated) return;
+    // Updates and deletions pass, because the table may have been renamed.
+    if (stored.copies != 0 && stored.table != tableId_
+        && (reads || change_.kind == ChangeKind::kInsert))
+        return fault(Bytes(change_.table)
+                     + " inserts a key that another selected table has: declare one table for "
+                       "each source_table, and combine them with UNION ALL");
     change_.kind == ChangeKind::kDelete ? remove(stored) : write(stored);
     stored.at = at;
     stored.table = tableId_;
@@ -215,11 +256,14 @@ void BucketChanges::count()
     row.link = row.copies == 0 ? change_.at.lsn : std::min(row.link, change_.at.lsn);
     row.table = tableId_;
     row.cells = std::move(cells);
+    row.copies += change_.kind == ChangeKind::kDelete ? -1 : 1;
+    if (change_.kind != ChangeKind::kDelete || row.copies >= 0) return;
+    ++work_.unmatched;
     // Messages without a key are spread over the input partitions, so the insertion may follow.
-    if (change_.kind != ChangeKind::kDelete)
-        ++row.copies;
-    else if (--row.copies < 0)
-        ++work_.unmatched;
+    if (change_.message != 0)
+        fault(
+            "the table has no row that equals \"before\": declare a PRIMARY KEY, or set REPLICA "
+            "IDENTITY FULL and read the stream from its snapshot");
 }
 
 void BucketChanges::write(TableRow& stored)
@@ -250,16 +294,20 @@ void BucketChanges::takeOldRow(TableRow& row)
 {
     if (!row.isComplete()) {
         const TableRow last = TableRow::decode(bucket_.note(BucketNote::kLastDeleted));
-        const bool wasTombstone = last.link != 0 && last.at.lsn == 0;
-        if (last.copies != 0
-            && (wasTombstone ? last.link == change_.oldKey : last.at.lsn == change_.at.lsn)) {
+        if (last.copies != 0 && last.at.lsn == change_.at.lsn) {
             bucket_.setNote(BucketNote::kLastDeleted, 0, {});
             return fillMissing(row, last, columns_);
         }
     }
     if (change_.oldKey == 0) return;
-    row.link = link();
+    const bool hasTombstone = !bucket_.note(BucketNote::kOldRow, change_.oldKey).empty();
+    row.link = hasTombstone ? change_.oldKey : link();
     followLinks(row, key_);
+    if (row.link == link() && link() != change_.oldKey) {
+        Bytes waiting;
+        appendNumber(waiting, link());
+        bucket_.setNote(BucketNote::kWaitingLink, change_.oldKey, waiting);
+    }
     if (row.link != 0 && !row.isComplete() && history_.highestPartition == 0)
         work_.values.errors.add("a row of table " + table_.name
                                 + " has a new key, and is withheld until the deletion of its old "
@@ -286,21 +334,30 @@ void BucketChanges::remove(TableRow& stored)
     TableRow old = std::exchange(stored, {});
     markDeleted(stored);
     if (table_.isSharded) return;
-    if (change_.kind == ChangeKind::kDelete && change_.oldKey != 0) return handOver(old);
-    // Files have no headers, and compaction may leave only the tombstone of the old key.
+    if (change_.oldKey != 0) return handOver(old, takeWaitingLink());
+    // Files have no headers.
     old.at = change_.at;
-    old.link = change_.oldKey;
+    old.link = 0;
     bucket_.setNote(BucketNote::kLastDeleted, 0, old.encode());
 }
 
-void BucketChanges::handOver(const TableRow& old)
+// Compaction may leave only the tombstone of the old key, which has no LSN. So a waiting insertion
+// leaves its link under the hash of both keys.
+std::int64_t BucketChanges::takeWaitingLink()
+{
+    const Bytes waiting = bucket_.takeNote(BucketNote::kWaitingLink, change_.oldKey);
+    if (change_.kind == ChangeKind::kDelete || waiting.empty()) return link();
+    return NumberReader(waiting).take<std::int64_t>();
+}
+
+void BucketChanges::handOver(const TableRow& old, std::int64_t link)
 {
     if (old.link != 0) bucket_.takeNote(BucketNote::kWaitingKey, old.link);
     bucket_.setNote(BucketNote::kLastDeleted, 0, {});
-    const Bytes key = bucket_.takeNote(BucketNote::kWaitingKey, link());
-    if (key.empty()) return bucket_.setNote(BucketNote::kOldRow, link(), old.encode());
+    const Bytes key = bucket_.takeNote(BucketNote::kWaitingKey, link);
+    if (key.empty()) return bucket_.setNote(BucketNote::kOldRow, link, old.encode());
     TableRow& row = bucket_.open(key);
-    if (row.link != link()) return;
+    if (row.link != link) return;
     fillMissing(row, old, columns_);
     row.link = old.link;
     followLinks(row, key);
@@ -322,8 +379,11 @@ void BucketChanges::applyTombstone()
                          + columns_[column].name
                          + ": declare the columns of the message key as PRIMARY KEY");
     TableRow& stored = bucket_.open(key_);
+    // The new key must also learn that the old key has never had a row.
+    if (change_.kind == ChangeKind::kTombstone
+        && (stored.copies != 0 || (change_.oldKey != 0 && stored.cells.empty())))
+        return remove(stored);
     if (stored.copies == 0) return;
-    if (change_.kind == ChangeKind::kTombstone) return remove(stored);
     fault(
         "a tombstone follows no deletion, and its key does not name its table: keep "
         "key.enforce.uniqueness enabled in the connector's topic routing");
@@ -349,11 +409,18 @@ void BucketChanges::truncate()
 void BucketChanges::endSnapshot()
 {
     if (isReplacedBySnapshot(change_.at, history_.snapshot)) return;
+    if (table_.key.empty() && change_.at.lsn == history_.snapshot.lsn) return;
     history_.snapshot = change_.at;
     if (history_.lowestLsn >= change_.at.lsn) return;
     for (const Bytes& key : bucket_.keys()) {
         TableRow& row = bucket_.open(key);
-        if (row.table == tableId_ && isReplacedBySnapshot(row.at, change_.at)) markDeleted(row);
+        if (row.table != tableId_) continue;
+        if (isReplacedBySnapshot(row.at, change_.at))
+            markDeleted(row);
+        else if (table_.key.empty() && row.link < change_.at.lsn && row.at.lsn > change_.at.lsn)
+            fault(
+                "equal rows from before and after a snapshot arrived ahead of it: declare a "
+                "PRIMARY KEY, or use a topic with one partition");
     }
 }
 

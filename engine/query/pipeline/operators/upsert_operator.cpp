@@ -12,6 +12,8 @@ class Upserts final : public StageOperator {
 public:
     Upserts(const StageInput& input, const UpsertOperator& operation)
         : key_(input.key),
+          table_(operation.changes ? operation.changes->name : ""),
+          fields_(input.columns),
           columns_(allColumns(input.columns.size())),
           placeholders_(operation.placeholders)
     {
@@ -53,9 +55,7 @@ private:
                 return rows.retracts[row] != 0 || !isPlaceholder(texts[row], placeholders_);
             });
             if (earlier == changes.rend() ? stored.empty() : rows.retracts[*earlier] != 0) {
-                work.values.errors.add(
-                    "a row was dropped, because it has Debezium's placeholder and its key has no "
-                    "earlier value: read the unflattened events, or set REPLICA IDENTITY FULL");
+                emitFault(rows, changes.back(), i, work);
                 return false;
             }
             if (earlier != changes.rend()) {
@@ -70,16 +70,34 @@ private:
         return true;
     }
 
-    static void emit(BytesView packed, bool retraction, const RowBatch& rows, std::size_t cause,
-                     StageWork& work)
+    void emitFault(const RowBatch& rows, std::size_t cause, std::size_t column,
+                   StageWork& work) const
+    {
+        const std::string text =
+            "table " + table_ + " cannot apply the change at record offset "
+            + std::to_string(rows.origins[cause]) + ": column " + fields_[column].name
+            + " has Debezium's placeholder, and its key has no earlier value: read the "
+              "unflattened events, or set REPLICA IDENTITY FULL";
+        work.values.errors.add(text);
+        for (Column& one : work.out.columns)
+            one.appendNull();
+        work.out.columns.back().texts.back() = work.values.keep(text);
+        work.out.endRow(false, rows.origins[cause], rows.slots[cause]);
+    }
+
+    void emit(BytesView packed, bool retraction, const RowBatch& rows, std::size_t cause,
+              StageWork& work) const
     {
         if (packed.empty()) return;
         packed = work.values.keep(packed);
-        unpackRow(packed, work.out.columns);
+        unpackRow(packed, std::span(work.out.columns).first(columns_.size()));
+        if (!placeholders_.empty()) work.out.columns.back().appendNull();
         work.out.endRow(retraction, rows.origins[cause], rows.slots[cause]);
     }
 
     ColumnList key_;
+    std::string table_;
+    Fields fields_;
     ColumnList columns_;
     std::vector<std::string> placeholders_;
 };
@@ -88,7 +106,8 @@ private:
 
 MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation)
 {
-    if (operation.changes) return makeChangeOperator(stage, *operation.changes);
+    if (operation.changes && operation.placeholders.empty())
+        return makeChangeOperator(stage, *operation.changes);
     return std::unique_ptr<StageOperator>(
         std::make_unique<Upserts>(stage.inputs.front(), operation));
 }

@@ -97,12 +97,16 @@ private:
     std::set<std::uint32_t> pairTombstones(const std::vector<std::uint32_t>& records);
     void readEvent(bool announcesTombstone);
     void nameTable();
+    void describeColumns(ChangeKind kind, const Bytes& marks);
     void readRows(BytesView op);
+    void addSnapshotRow();
+    void addSnapshotEnd();
     bool readImage(EventField which, EventImage& image);
     BytesView markUnchanged();
     void readTombstone();
     void addMessageKey(ChangeKind kind);
     std::int64_t hashOfKey(const EventImage& image) const;
+    std::int64_t hashOfKeyChange(const EventImage& own, EventField header);
     void readKey(BytesView key, EventImage& image);
     void addRow(ChangeKind kind, const EventImage& image);
     void addToBuckets(ChangeKind kind, std::uint32_t buckets);
@@ -121,6 +125,8 @@ private:
     DebeziumSource source_;
     DebeziumValues values_;
     std::set<BytesView> tableNames_;
+    std::set<std::pair<BytesView, std::int64_t>> snapshots_;  // by table and LSN
+    Bytes absent_ = Bytes(table_.columns.size(), '-');
     std::uint32_t record_ = 0;
     std::size_t membersAt_ = 0;
     RowChange change_;
@@ -152,7 +158,8 @@ void DebeziumEvents::read(const std::vector<std::uint32_t>& records)
         else if (!out_.faults.contains(record))
             readTombstone();
     }
-    values_.finish(rules_.timeDigits);
+    describeColumns(ChangeKind::kNameUnits, values_.finish(rules_.timeDigits));
+    describeColumns(ChangeKind::kNameAbsent, absent_);
 }
 
 // A tombstone names neither its table nor its position, so one that follows its deletion is
@@ -189,8 +196,10 @@ void DebeziumEvents::readEvent(bool announcesTombstone)
         if (op != "m" && source_.table().empty())
             refuse("the event has no source.table: remove the option source_table");
         if (!announcesTombstone) out_.reject(record_, RejectReason::kFiltered, {});
+        out_.hasOtherTable = out_.hasOtherTable || op != "m";
         return;
     }
+    out_.hasOwnTable = true;
     change_.at = {source_.lsn(), source_.committedUs(),
                   eventMicros(member(kEventMicros), member(kEventMillis))};
     nameTable();
@@ -218,6 +227,18 @@ void DebeziumEvents::nameTable()
     addToBuckets(ChangeKind::kNameTable, isFirst ? rules_.buckets : 1);
 }
 
+// Tells the first bucket a fact about the whole block. A dash marks a column that is not affected.
+void DebeziumEvents::describeColumns(ChangeKind kind, const Bytes& marks)
+{
+    if (rules_.buckets == 0 || out_.records.empty() || marks.find_first_not_of('-') == Bytes::npos)
+        return;
+    record_ = out_.records.back();
+    change_ = {.partition = out_.changes.back().partition,
+               .offset = out_.changes.back().offset,
+               .unchanged = block_.arena.store(marks)};
+    addToBuckets(kind, 1);
+}
+
 void DebeziumEvents::readRows(BytesView op)
 {
     schema_.use(field(kEventSchema));
@@ -231,31 +252,41 @@ void DebeziumEvents::readRows(BytesView op)
             "PRIMARY KEY in CREATE TABLE is enough");
     const auto isInBefore = [this](std::size_t i) { return !isNull(before_[i].text); };
     const bool hasOldKey = std::ranges::all_of(table_.primaryKey, isInBefore);
+    if (!hasKey() && (change_.partition == kNullCell || !isNull(field(kEventKey))))
+        change_.message = 1;
     if (op == "d") {
         if (!hasOldKey) readKey(field(kEventKey), before_);
-        if (!isNull(field(kNewKeyHeader))) change_.oldKey = hashOfKey(before_);
+        change_.oldKey = hashOfKeyChange(before_, kNewKeyHeader);
         return addRow(ChangeKind::kDelete, before_);
     }
     if (!readImage(kEventAfter, after_)) return;
-    if (op == "r") {
-        const bool isFull = source_.isInFullSnapshot();
-        addRow(isFull ? ChangeKind::kSnapshotRead : ChangeKind::kRead, after_);
-        if (!isFull || !source_.isLastOfSnapshot()) return;
-        // Before the first commit, an ad hoc snapshot looks like an initial one. So a snapshot
-        // replaces only what earlier runs of the connector have emitted.
-        change_.at.emittedUs = runStartMicros(field(kRunIdHeader)).value_or(change_.at.emittedUs);
-        return addToBuckets(ChangeKind::kSnapshotEnd, rules_.buckets);
-    }
+    if (op == "r") return addSnapshotRow();
     const BytesView unchanged = markUnchanged();
     const bool replaces =
         hasBefore && hasOldKey && (!hasKey() || hashOfKey(before_) != hashOfKey(after_));
     if (replaces) addRow(ChangeKind::kDelete, before_);
-    if (!isNull(field(kOldKeyHeader))) {
-        readKey(field(kOldKeyHeader), before_);
-        change_.oldKey = hashOfKey(before_);
-    }
+    change_.oldKey = hashOfKeyChange(after_, kOldKeyHeader);
     change_.unchanged = unchanged;
     addRow(op == "c" || replaces ? ChangeKind::kInsert : ChangeKind::kUpdate, after_);
+}
+
+void DebeziumEvents::addSnapshotRow()
+{
+    if (!source_.isInFullSnapshot()) return addRow(ChangeKind::kRead, after_);
+    // Without a key, equal rows of two snapshots share one count, so the old rows must go first.
+    if (!hasKey() && snapshots_.emplace(change_.table, change_.at.lsn).second) addSnapshotEnd();
+    addRow(ChangeKind::kSnapshotRead, after_);
+    if (hasKey() && source_.isLastOfSnapshot()) addSnapshotEnd();
+}
+
+// Before the first commit, an ad hoc snapshot looks like an initial one. So a snapshot replaces
+// only what earlier runs of the connector have emitted.
+void DebeziumEvents::addSnapshotEnd()
+{
+    const std::int64_t emittedUs = change_.at.emittedUs;
+    change_.at.emittedUs = runStartMicros(field(kRunIdHeader)).value_or(emittedUs);
+    addToBuckets(ChangeKind::kSnapshotEnd, rules_.buckets);
+    change_.at.emittedUs = emittedUs;
 }
 
 bool DebeziumEvents::readImage(EventField which, EventImage& image)
@@ -269,7 +300,11 @@ bool DebeziumEvents::readImage(EventField which, EventImage& image)
     if (which == kEventAfter) out_.present.resize(image.size());
     for (std::size_t i = 0; i < image.size(); ++i) {
         const JsonScan::Captured& value = scan_.at(i);
-        if (value.found == JsonScan::Found::kNothing) continue;
+        if (value.found == JsonScan::Found::kNothing) {
+            // Debezium writes every column. Other producers may omit NULLs.
+            if (which == kEventAfter && !change_.table.empty()) absent_[i] = '?';
+            continue;
+        }
         if (which == kEventAfter) out_.present[i] = true;
         if (value.found == JsonScan::Found::kNull) continue;
         if (which == kEventBefore && isPlaceholder(value.text, rules_.placeholders)) {
@@ -320,7 +355,7 @@ void DebeziumEvents::addMessageKey(ChangeKind kind)
     RowChange& added = out_.changes.back();
     const bool follows = kind != ChangeKind::kAnnounceTombstone && added.offset > 0;
     added.message = mixedHash(added.offset - (follows ? 1 : 0), field(kEventKey));
-    if (!isNull(field(kNewKeyHeader))) added.oldKey = hashOfKey(before_);
+    added.oldKey = hashOfKeyChange(before_, kNewKeyHeader);
 }
 
 std::int64_t DebeziumEvents::hashOfKey(const EventImage& image) const
@@ -329,6 +364,17 @@ std::int64_t DebeziumEvents::hashOfKey(const EventImage& image) const
     for (const std::size_t column : table_.primaryKey)
         hash = mixedHash(hash, image[column].text);
     return hash;
+}
+
+// 0 without the header, which has the other key.
+std::int64_t DebeziumEvents::hashOfKeyChange(const EventImage& own, EventField header)
+{
+    if (isNull(field(header))) return 0;
+    EventImage other;
+    readKey(field(header), other);
+    const bool isOld = header == kNewKeyHeader;
+    return mixedHash(hashOfKey(isOld ? own : other),
+                     std::to_string(hashOfKey(isOld ? other : own)));
 }
 
 void DebeziumEvents::readKey(BytesView key, EventImage& image)

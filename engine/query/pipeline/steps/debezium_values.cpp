@@ -4,6 +4,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 
+#include <algorithm>
 #include <cmath>
 
 namespace foreshard::sql {
@@ -106,13 +107,16 @@ BytesView DebeziumValues::decodeNumber(std::size_t column, BytesView text)
     return kNullText;
 }
 
-void DebeziumValues::finish(const std::vector<std::uint8_t>& timeDigits)
+Bytes DebeziumValues::finish(const std::vector<std::uint8_t>& timeDigits)
 {
+    Bytes units;
     for (std::size_t column = 0; column < counts_.size(); ++column)
-        convertTimes(column, column < timeDigits.size() ? timeDigits[column] : std::uint8_t{0});
+        units +=
+            convertTimes(column, column < timeDigits.size() ? timeDigits[column] : std::uint8_t{0});
+    return units;
 }
 
-void DebeziumValues::convertTimes(std::size_t column, std::uint8_t digits)
+char DebeziumValues::convertTimes(std::size_t column, std::uint8_t digits)
 {
     constexpr std::int64_t kNanosPerMs = 1'000'000;
     constexpr std::int64_t kMillisFrom = 100'000'000'000;  // as microseconds: 2 January 1970
@@ -134,6 +138,11 @@ void DebeziumValues::convertTimes(std::size_t column, std::uint8_t digits)
                                    "TIMESTAMP(6) for microseconds");
         text = decodeAs({time}, text);
     }
+    const auto dependsOnUnit = [isKnown](const TimeCount& one) {
+        return one.count != 0 && (isKnown || !hasAmbiguousUnit(one.count));
+    };
+    if (digits > 3 || std::ranges::none_of(counts_[column], dependsOnUnit)) return '-';
+    return time.perMs == 1 ? 'm' : time.perMs == kNanosPerMs ? 'n' : 'u';
 }
 
 }  // namespace foreshard::sql

@@ -15,8 +15,9 @@ public:
     // Appends a cell for the newest row of `out`. The value's text must outlive the block. Returns
     // false for NaN and infinity, which become NULL.
     bool append(std::size_t column, const MessageKey::Part& value);
-    // Converts the timestamps that have no schema, with one unit for each column.
-    void finish(const std::vector<std::uint8_t>& timeDigits);
+    // Converts the timestamps that have no schema, with one unit for each column. Returns a letter
+    // for each column: m, u or n if its values chose the unit, and otherwise a dash.
+    Bytes finish(const std::vector<std::uint8_t>& timeDigits);
 
 private:
     struct TimeCount {
@@ -27,7 +28,7 @@ private:
     BytesView decode(std::size_t column, const MessageKey::Part& value);
     BytesView decodeNumber(std::size_t column, BytesView text);
     BytesView decodeAs(const ConnectType& type, BytesView text);
-    void convertTimes(std::size_t column, std::uint8_t digits);
+    char convertTimes(std::size_t column, std::uint8_t digits);
 
     const Fields& columns_;
     bool choosesUnits_;

@@ -92,6 +92,13 @@ bool losesChange(const RecordColumns& records, std::size_t row)
 }  // namespace
 
 struct SourceRows::Tables {
+    enum SeenEvent : std::size_t {
+        kAnyRow,
+        kOwnTable,
+        kOtherTable,
+        kSeenEvents
+    };
+
     struct Table : SourceTable {
         bool isJson() const
         {
@@ -105,7 +112,7 @@ struct SourceRows::Tables {
         RecordFormatKind format = RecordFormatKind::kCsv;
         Dialect dialect = {};
         CellReader cells = {};
-        // By column, and then for any row: an event of this run has had it.
+        // By column, and then for each SeenEvent: an event of this run has had it.
         std::shared_ptr<std::vector<std::atomic<bool>>> seen = {};
         bool hasRegistry = false;
     };
@@ -178,8 +185,13 @@ void SourceRows::Tables::Table::noteAbsent(const TableTexts& texts, ParsedBatch&
 {
     for (std::size_t i = 0; i < texts.present.size(); ++i)
         if (texts.present[i]) (*seen)[i] = true;
-    if (!texts.present.empty()) seen->back() = true;
-    for (std::size_t i = 0; seen->back() && i < columns.size(); ++i) {
+    const auto events = std::span(*seen).last(kSeenEvents);
+    if (!texts.present.empty()) events[kAnyRow] = true;
+    if (texts.hasOwnTable) events[kOwnTable] = true;
+    if (texts.hasOtherTable) events[kOtherTable] = true;
+    if (rules && events[kOtherTable] && !events[kOwnTable])
+        block.absentField = "source.table = " + rules->tables;
+    for (std::size_t i = 0; events[kAnyRow] && i < columns.size(); ++i) {
         if ((*seen)[i]) continue;
         block.absentField += (block.absentField.empty() ? "" : "' or '") + columns[i].name;
     }
@@ -193,11 +205,12 @@ Status SourceRows::Tables::checkChanges(const ParsedBatch& block,
         const std::size_t source = records.sources[row];
         if (!all[source].rules || !losesChange(records, row)) continue;
         const auto fault = texts[source].faults.find(row);
+        std::string cause = fault != texts[source].faults.end()
+                                ? fault->second.detail
+                                : rejectReasonText(records.reasons[row]);
+        if (records.reasons[row] == RejectReason::kTooLong) cause += ": raise --record-max";
         return Error{Errc::kInvalid, "table " + all[source].name + " cannot apply the change at "
-                                         + placeOfRecord(block, row) + ": "
-                                         + (fault != texts[source].faults.end()
-                                                ? fault->second.detail
-                                                : rejectReasonText(records.reasons[row]))};
+                                         + placeOfRecord(block, row) + ": " + cause};
     }
     return {};
 }
@@ -240,7 +253,8 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
         FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, i)));
         Tables::Table table{plan.sources[i], uri.format};
         table.columns = declaredColumns(table);
-        table.seen = std::make_shared<std::vector<std::atomic<bool>>>(table.columns.size() + 1);
+        table.seen = std::make_shared<std::vector<std::atomic<bool>>>(table.columns.size()
+                                                                      + Tables::kSeenEvents);
         table.hasRegistry = usesSchemaRegistry(sourceText(schema, i));
         FS_TRY(table.dialect, dialectOf(schema, i));
         FS_TRY(table.cells, CellReader::of(table.dialect));

@@ -21,6 +21,9 @@ struct TableTexts {
     // Of Debezium events: one change for each row, and for each column whether an `after` has it.
     std::vector<RowChange> changes = {};
     std::vector<bool> present = {};
+    // An event passed the option source_table; an event did not.
+    bool hasOwnTable = false;
+    bool hasOtherTable = false;
 
     // The stage checks a message key itself, because only the stage knows whether it is needed.
     void rejectValue(std::size_t row, RejectReason reason, std::string detail)

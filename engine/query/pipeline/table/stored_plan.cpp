@@ -118,9 +118,6 @@ std::string encodedStages(Plan plan)
         table.readsConnectJson = false;
         if (table.envelope == Envelope::kUpsert) table.rules.reset();
     }
-    for (Stage& stage : plan.stages)
-        if (auto* upsert = std::get_if<UpsertOperator>(&stage.operation))
-            upsert->placeholders.clear();
     plan.text.clear();
     for (Options* options : tableOptionsOf(plan))
         options->clear();
