@@ -241,7 +241,8 @@ private:
         lock.unlock();
         if (refused < nextWarning_ || !log_) return;
         nextWarning_ = 2 * refused;
-        log_(LogLevel::kWarning, "sink " + name_ + ": " + refusedRowsNote(refused));
+        log_(LogLevel::kWarning,
+             {LogTopic::kSink, "sink " + name_ + ": " + refusedRowsNote(refused)});
     }
 
     Env& env_;
