@@ -82,6 +82,41 @@ class AnyDatabase:
         self.run_job(COUNTS, "--reprocess")
         self.assert_rows("|2|1", "|1|2")
 
+    def test_the_types_of_a_table_without_a_record_do_not_alter_new_values(self):
+        self.run_job("SELECT k, v AS n, DATE '2026-03-01' AS d FROM t")
+        self.execute("DELETE FROM foreshard_progress WHERE name = 'o:tables'")
+        codes = "SELECT k, '00' || CAST(v AS TEXT) AS n FROM t"
+        self.assertIn('values in its column "n"', self.run_job(codes, "--reprocess", code=2))
+        self.execute("ALTER TABLE o DROP n")
+        self.run_job(codes, "--reprocess")
+        self.assert_rows("001", "002", "001", of="n FROM o")
+
+    def test_a_renamed_table_keeps_its_index_and_the_new_one_gets_its_own(self):
+        self.run_job(SUMS)
+        self.execute("ALTER TABLE o RENAME TO backup")
+        self.rewrite()
+        self.run_job(COUNTS, "--reprocess")
+        self.execute("INSERT INTO backup VALUES ('a', 0) ON CONFLICT (k) DO NOTHING;"
+                     "INSERT INTO o (g, n) VALUES (1, 0) ON CONFLICT (g) DO NOTHING")
+        self.assert_rows("1|2", "2|1", of="g, n FROM o")
+
+    def test_a_rewrite_is_refused_if_the_table_keeps_its_rows(self):
+        self.run_job(COPY)
+        self.execute(self.ignore_deletions)
+        self.assertIn("keeps its rows", self.rewrite(code=2))
+        self.assert_rows("a|1", "a|2", "b|1")
+
+    def test_a_deletion_that_finds_no_equal_row_is_refused(self):
+        self.execute("CREATE TABLE o (n int)")
+        self.run_job(KEYLESS)
+        self.execute("UPDATE o SET n = n * 100")
+        self.append("in.csv", "a,1")
+        self.assertIn('delete the row {"n":3}: no row has', self.run_job(KEYLESS, code=2))
+        self.execute("ALTER TABLE o ADD _hash text")
+        self.rewrite()
+        self.run_job(KEYLESS)
+        self.assert_rows("4", "1", of="n FROM o")
+
     def test_a_changed_job_does_not_empty_a_table_that_it_never_wrote(self):
         self.execute("CREATE TABLE o_b (mine text); INSERT INTO o_b VALUES ('x')")
         self.finish(*FLAGS, "--sink", self.sink)
@@ -157,6 +192,7 @@ class AnyDatabase:
 class Sqlite(AnyDatabase, SinkTest):
     connector = "connector = 'sqlite', path = 'out.db'"
     sink = "sqlite:out.db?table=o"
+    ignore_deletions = "CREATE TRIGGER keep BEFORE DELETE ON o BEGIN SELECT raise(IGNORE); END"
 
     def execute(self, script):
         with contextlib.closing(sqlite3.connect(self.folder / "out.db")) as database:
@@ -167,8 +203,29 @@ class Sqlite(AnyDatabase, SinkTest):
             return ["|".join("" if value is None else str(value) for value in row)
                     for row in database.execute(query)]
 
+    def test_a_null_key_does_not_become_a_new_id(self):
+        self.execute("CREATE TABLE o (g INTEGER PRIMARY KEY, n int)")
+        self.append("in.csv", "c,")
+        self.assertIn('{"g":null,"n":1}, column g', self.run_job(COUNTS, code=2))
+
+    def test_a_row_for_which_an_expression_fails_is_set_aside(self):
+        self.execute("CREATE TABLE o (k, n, a AS (k ->> 'a') STORED)")
+        self.append("in.csv", "[],5")
+        self.options = ", on_refused = 'skip'"
+        self.run_job(COPY)
+        self.assert_rows("[]|5|")
+
+    def test_a_virtual_table_gets_no_index(self):
+        self.execute("CREATE VIRTUAL TABLE o USING fts5(k, n)")
+        self.run_job(SUMS)
+        self.append("in.csv", "a,1")
+        self.run_job(SUMS)
+        self.assert_rows("a|4", "b|1")
+
 
 class PostgreSql(AnyDatabase, SinkTest):
+    ignore_deletions = "CREATE RULE keep AS ON DELETE TO o DO INSTEAD NOTHING"
+
     @classmethod
     def setUpClass(cls):
         cls.server = Postgres(cls)
@@ -198,11 +255,12 @@ class PostgreSql(AnyDatabase, SinkTest):
                    ("int[]", "CAST('[1,null]' AS JSON)", [1, None]), ("char(3)", "'ab'", "ab "),
                    ("timestamp", time, "2026-03-01T00:30:00"), ("date", time, "2026-03-01"),
                    ("time", time, "00:30:00"), ("text", time, "2026-03-01T00:30:00.000Z"),
-                   ("timestamptz", "DATE '2026-03-01'", "2026-02-28T19:00:00-05:00"),
+                   ("timestamptz", "DATE '2026-03-01'", "2026-03-01T00:00:00+00:00"),
                    ("interval", "INTERVAL '90' SECOND", "00:01:30"), ("inet", "'::1'", "::1"),
                    ("numeric(5,1)", "1.26", 1.3), ("real", "CAST(0.1 AS DOUBLE)", 0.1),
                    ("smallint", "3.00", 3), ("int", "true", 1), ("text", "true", "true"),
                    ("uuid", "CAST(NULL AS TEXT)", None), ("code", "7", "7"),
+                   ("numeric(2,1)[]", "'[1.26]'", [1.3]), ("numeric(2,1)[]", "'{1.26}'", [1.3]),
                    ("int GENERATED ALWAYS AS IDENTITY", "count(*)", 4)]
         self.execute("CREATE TYPE mood AS ENUM ('paid'); CREATE DOMAIN code AS varchar(3);"
                      f"CREATE TABLE o ({','.join(f'c{i} {c[0]}' for i, c in enumerate(columns))})")
@@ -263,6 +321,57 @@ class PostgreSql(AnyDatabase, SinkTest):
                      "ADD FOREIGN KEY (k) REFERENCES o (k) INITIALLY DEFERRED")
         self.run_job(LARGE_SUMS, "--reprocess")
         self.assert_rows("a|2", of="* FROM notes JOIN o USING (k)")
+
+    def test_a_rewrite_does_not_cascade_through_a_view_and_a_partition(self):
+        self.execute("""CREATE TABLE whole (k text PRIMARY KEY, n int) PARTITION BY LIST (k);
+            CREATE TABLE part PARTITION OF whole DEFAULT; CREATE VIEW o AS TABLE whole;
+            CREATE TABLE notes (k text PRIMARY KEY REFERENCES part ON DELETE CASCADE)""")
+        self.run_job(SUMS)
+        self.assertIn("would also change notes:", self.rewrite(code=2))
+
+    def test_a_rewrite_does_not_cascade_to_rows_of_others(self):
+        self.execute("""CREATE TABLE o (k text PRIMARY KEY, n int,
+            parent text REFERENCES o ON DELETE CASCADE)""")
+        self.options = ", existing_rows = 'keep'"
+        self.run_job(SUMS)
+        self.rewrite()
+        self.execute("INSERT INTO o VALUES ('mine', 0, 'a')")
+        self.assertIn("would also change the rows of others", self.rewrite(code=2))
+
+    def test_a_rewrite_does_not_empty_a_table_that_hides_the_jobs(self):
+        self.run_job(SUMS)
+        self.addCleanup(self.execute, "DROP SCHEMA test CASCADE")
+        self.execute("CREATE SCHEMA test; CREATE TABLE test.o AS SELECT 'mine' AS k, 0 AS n")
+        self.assertIn('"test"."o" has 1 row', self.rewrite(code=2))
+
+    def test_row_level_security_cannot_ignore_changes(self):
+        self.execute("""CREATE TABLE o (k text, n int); GRANT ALL ON o TO writer;
+            ALTER TABLE o REPLICA IDENTITY FULL, ENABLE ROW LEVEL SECURITY;
+            GRANT CREATE ON SCHEMA public TO writer; CREATE POLICY others ON o TO test USING (true);
+            CREATE POLICY "INSERT" ON o FOR INSERT WITH CHECK (n < 9)""")
+        self.options = ", user = 'writer', password = 'sesame'"
+        for command in ("SELECT", "UPDATE", "DELETE"):
+            self.assertIn(f"create a policy FOR {command}", self.run_job(SUMS, code=2))
+            self.execute(f'CREATE POLICY "{command}" ON o FOR {command} TO writer USING (true)')
+        self.run_job(SUMS)
+        self.append("in.csv", "c,9")
+        self.assertIn('refused the row {"k":"c","n":9}', self.run_job(SUMS, code=2))
+        self.execute('DROP POLICY "DELETE" ON o')
+        self.assertIn("create a policy FOR DELETE", self.run_job(SUMS, code=2))
+
+    def test_rows_are_set_aside_whatever_the_error_code_also_in_a_rewrite(self):
+        self.execute("""CREATE TABLE known (n int PRIMARY KEY); INSERT INTO known VALUES (1), (2);
+            CREATE TABLE o (k tsquery, n int REFERENCES known INITIALLY DEFERRED);
+            CREATE FUNCTION veto() RETURNS trigger LANGUAGE plpgsql
+                AS $$BEGIN RAISE 'veto' USING ERRCODE = 'AB123'; END$$;
+            CREATE TRIGGER veto BEFORE INSERT ON o FOR EACH ROW WHEN (new.n = 2)
+                EXECUTE FUNCTION veto()""")
+        self.append("in.csv", "a &,1", "c,3")
+        self.options = ", on_refused = 'skip'"
+        for step in (lambda: self.run_job(COPY), self.rewrite):
+            step()
+            self.assert_rows("'a'|1", "'b'|1")
+            self.assert_rows("3", of="count(*) FROM foreshard_refused")
 
     def test_a_changed_table_keeps_its_grants_and_the_order_of_the_query(self):
         self.run_job(SUMS)

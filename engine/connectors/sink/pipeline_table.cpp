@@ -141,6 +141,7 @@ public:
                 if (change.action == action) rows.push_back(&change);
             return rows;
         };
+        refuseNullInAutoKey(changes);
         if (key_.empty()) {
             deleteEqualRows(having(RowAction::kDelete));
             upsert(table_.columns, table_.target.uniqueKey, having(RowAction::kReplace));
@@ -162,6 +163,21 @@ private:
                      const RowChange& change) const
     {
         return bindValue(statement, column, valueAt(column, change, keyBytesMax_), dialect_);
+    }
+
+    // The next change of the row would not find it under the id that SQLite has chosen.
+    void refuseNullInAutoKey(std::span<const RowChange> changes)
+    {
+        const auto column =
+            std::ranges::find(table_.columns, table_.target.autoKey, &SqlTable::Column::name);
+        if (column == table_.columns.end() || !table_.changesRows() || table_.hasRowHash()) return;
+        if (!key_.empty() && !column->primary) return;
+        const auto writesNull = [&](const RowChange& change) {
+            return change.action != RowAction::kDelete && isNull(*column, change);
+        };
+        if (std::ranges::none_of(changes, writesNull)) return;
+        const std::string why = "the INTEGER PRIMARY KEY " + column->name + " cannot store NULL";
+        statements_.push_back({"SELECT 1", {}, ExpectedRows{0, {Errc::kInvalid, why}}});
     }
 
     // As many statements "BEFORE VALUES (...),(...) AFTER" as the rows need.
@@ -282,6 +298,14 @@ private:
             SqlStatement& statement = statements_.emplace_back(SqlStatement{remove + find});
             appendMatch(statement, match, *rows[i]);
             statement.text += " LIMIT " + std::to_string(end - i) + ')';
+            if (hashed) continue;
+            statement.text += " RETURNING 1";
+            statement.expected =
+                ExpectedRows{end - i,
+                             {Errc::kInvalid,
+                              "no row has these values (if triggers change them, add a text "
+                              "column _hash and run `foreshard resink`, which replaces the "
+                              "job's rows)"}};
         }
         const std::string one = find + " WHERE " + columnList(match) + "=k.column1 LIMIT 1)";
         if (dialect_.isPostgres)

@@ -65,6 +65,19 @@ Status RefusedRows::clear()
     return connection_.runAll({remove});
 }
 
+Status RefusedRows::checkForeignKeysAtOnce(const SqlTable& table)
+{
+    if (!setsAside_ || !tables_.dialect().isPostgres) return {};
+    FS_TRY(const std::string keys,
+           connection_.run({"SELECT string_agg(connamespace::regnamespace::text || '.' || "
+                            "quote_ident(conname), ',') FROM pg_constraint WHERE conrelid = "
+                            "$1::regclass AND contype = 'f' AND condeferred AND conparentid = 0 "
+                            "AND confrelid <> conrelid",
+                            {table.target.sql}}));
+    if (keys.empty()) return {};
+    return connection_.runAll({{"SET CONSTRAINTS " + keys + " IMMEDIATE"}});
+}
+
 Result<std::optional<SqlRefusal>> RefusedRows::attempt(const std::vector<SqlStatement>& statements)
 {
     FS_TRY_STATUS(connection_.run({"SAVEPOINT attempt"}));

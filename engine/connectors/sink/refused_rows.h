@@ -19,6 +19,9 @@ public:
     Result<std::vector<SqlStatement>> creation();
     // Deletes this sink's entries.
     Status clear();
+    // For a transaction that defers other constraints. A foreign key that fails at the commit names
+    // no row.
+    Status checkForeignKeysAtOnce(const SqlTable& table);
     // Writes the changes, and bisects those of a refused statement. Returns the number of rows that
     // were set aside. kInvalid names a refused row.
     Result<std::uint64_t> write(const SqlTable& table, std::span<const RowChange> changes);

@@ -20,7 +20,7 @@ public:
     virtual Status connect() = 0;
     // Returns the first column of the first row as text, or an empty string.
     virtual Result<std::string> run(const SqlStatement& statement) = 0;
-    // Set if the last run() failed because of a value or a constraint.
+    // Set if the last run() failed because of a value, a constraint or SqlStatement::expected.
     virtual std::optional<SqlRefusal> refusal() const { return std::nullopt; }
     virtual Status beginTransaction() { return runAll({{"BEGIN"}}); }
 

@@ -97,8 +97,7 @@ Status SqlStore::begin(Clearing clearing)
         FS_TRY_STATUS(progress_.deleteAllPartitions());
     std::string records = previous;
     for (std::size_t i = 0; i < plans.size(); ++i) {
-        for (const std::string& statement : plans[i].statements)
-            FS_TRY_STATUS(connection_->run({statement}));
+        FS_TRY_STATUS(connection_->runAll(plans[i].statements));
         FS_TRY(const CatalogTable stored, readCatalog(tables_.all()[i]));
         if (plans[i].createdByJob) plans[i].record.add(TableRecord::kCreated, stored.identity);
         FS_TRY_STATUS(bindTable(tables_.all()[i], stored, plans[i].record));
@@ -127,6 +126,7 @@ Status SqlStore::bindTables()
             FS_TRY_STATUS(progress_.writeRecords(records));
         }
         FS_TRY(bound.emplace_back(), bindTable(table, stored, record));
+        if (rewriting_) FS_TRY_STATUS(refusedRows().checkForeignKeysAtOnce(bound.back()));
         // The publication is newer than the table, or the table is from an earlier release.
         if (stored.needsReplicaIdentity && stored.mayAlter && table.changesRows())
             setup_.push_back({fullReplicaIdentity(stored.sql())});

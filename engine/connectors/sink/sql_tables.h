@@ -24,9 +24,16 @@ struct SqlTypedText {
 using SqlValue = std::variant<std::monostate, std::int64_t, double, std::string,
                               std::chrono::milliseconds, SqlTypedText>;
 
+// Any other number of result rows counts as a refusal by the database.
+struct ExpectedRows {
+    std::size_t count = 0;
+    Error otherwise;
+};
+
 struct SqlStatement {
     std::string text;
     std::vector<SqlValue> values = {};  // a time counts from 1970
+    std::optional<ExpectedRows> expected = {};
 };
 
 struct SqlDialect {
@@ -79,6 +86,7 @@ struct SqlTable {
         std::string rowId = {};
         std::string ledger = {};             // the table that lists the job's keys, if there is one
         std::vector<Column> uniqueKey = {};  // of the table, for retractions without key or hash
+        std::string autoKey = {};            // the column in which SQLite replaces NULL with an id
         bool allowsOnConflict = true;        // on the job's key
         bool overridesIdentity = false;
         bool readable = true;

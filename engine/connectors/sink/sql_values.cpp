@@ -150,7 +150,7 @@ std::string bindValue(SqlStatement& statement, const SqlTable::Column& column, S
     if (type.oid == 0) return dialect.add(statement, std::move(value));
     // A value must be rounded as it was when it was stored, or a deletion would not find its row.
     // Text is never cast, because a cast truncates where an assignment fails.
-    bool casts = (type.category == 'N' || type.category == 'D' || type.category == 'T')
+    bool casts = std::string_view("NDTA").find(type.category) != std::string_view::npos
                  && type.sql.find('(') != std::string::npos;
     const auto* const text = std::get_if<std::string>(&value);
     if (type.category == 'A' && text != nullptr && text->starts_with('['))

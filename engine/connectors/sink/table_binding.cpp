@@ -50,9 +50,21 @@ bool coversKey(const CatalogIndex& index, const SqlTable& wanted)
     return indexed == key;
 }
 
+Status checkPolicies(const SqlTable& wanted, const CatalogTable& stored)
+{
+    FS_TRY_STATUS(stored.checkPolicy("INSERT"));
+    if (!wanted.changesRows()) return {};
+    FS_TRY_STATUS(stored.checkPolicy("SELECT"));
+    if (!wanted.key().empty()) FS_TRY_STATUS(stored.checkPolicy("UPDATE"));
+    const bool deletes = wanted.effect == RowEffect::kChanges || wanted.effect == RowEffect::kRanks
+                         || wanted.effect == RowEffect::kReplacesSessions;
+    return deletes ? stored.checkPolicy("DELETE") : Status{};
+}
+
 Result<SqlTable> bindTable(SqlTable wanted, const CatalogTable& stored, const TableRecord& record)
 {
     if (!stored.exists) return tableChanged("table " + stored.sql() + " does not exist");
+    FS_TRY_STATUS(checkPolicies(wanted, stored));
     SqlTable::Target& target = wanted.target;
     if (wanted.hasRowHash() && record.has(TableRecord::kByValues)) wanted.columns.pop_back();
     for (SqlTable::Column& column : wanted.columns) {
@@ -69,6 +81,7 @@ Result<SqlTable> bindTable(SqlTable wanted, const CatalogTable& stored, const Ta
     if (record.has(TableRecord::kWholeKeys)) wanted.keyBytesMax = SIZE_MAX;
     target.sql = stored.sql();
     target.rowId = stored.rowId;
+    target.autoKey = stored.autoKey;
     target.allowsOnConflict = allowsOnConflict(stored, wanted);
     target.readable = stored.may("SELECT");
     target.shared = record.has(TableRecord::kShared);

@@ -8,6 +8,9 @@ namespace foreshard {
 // Whether the index has exactly the columns of the job's key.
 bool coversKey(const CatalogIndex& index, const SqlTable& wanted);
 
+// kInvalid: row-level security would ignore or refuse all statements of a kind that the job needs.
+Status checkPolicies(const SqlTable& wanted, const CatalogTable& stored);
+
 // Fills in the names, types and key of `stored`. kGap: the table or a column is missing.
 Result<SqlTable> bindTable(SqlTable wanted, const CatalogTable& stored, const TableRecord& record);
 

@@ -43,13 +43,35 @@ SELECT concat_ws(chr(31), c.oid, nspname, relname, relkind,
   ARRAY(SELECT p FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p
         WHERE NOT CASE p WHEN 'DELETE' THEN has_table_privilege(c.oid, p)
                   ELSE has_any_column_privilege(c.oid, p) END),
-  (SELECT string_agg(DISTINCT conrelid::regclass::text, ', ') FROM pg_constraint
-   WHERE confrelid = c.oid AND conrelid <> c.oid AND confdeltype IN ('c', 'n', 'd')))
+  ARRAY(SELECT p FROM (VALUES ('SELECT', 'r'), ('INSERT', 'a'), ('UPDATE', 'w'), ('DELETE', 'd'))
+          commands(p, code)
+        WHERE row_security_active(c.oid) AND NOT EXISTS (
+          SELECT FROM pg_policy, unnest(polroles) AS member
+          WHERE polrelid = c.oid AND polpermissive AND polcmd::text IN ('*', code)
+            AND (member = 0 OR pg_has_role(member, 'USAGE')))))
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE relkind IN ('r', 'p', 'v', 'f', 'm')
   AND (relname = $2 OR $3 = 0 AND lower(relname) = lower($2::name))
   AND (nspname = $1 OR $1 = '' AND nspname <> 'pg_catalog' AND pg_table_is_visible(c.oid))
 ORDER BY relname = $2 DESC, relname DESC LIMIT 1)";
+
+// A deletion also reaches partitions, child tables and the tables behind a view.
+constexpr const char* kPostgresCascades = R"(
+WITH RECURSIVE reached(id) AS (
+  SELECT $1::oid
+  UNION
+  SELECT next FROM reached, LATERAL (
+    SELECT inhrelid FROM pg_inherits WHERE inhparent = id
+    UNION ALL
+    SELECT refobjid FROM pg_rewrite r JOIN pg_depend ON objid = r.oid
+    WHERE ev_class = id AND ev_type = '1' AND classid = 'pg_rewrite'::regclass
+      AND refclassid = 'pg_class'::regclass) AS links(next))
+SELECT concat_ws(chr(31), coalesce(bool_or(conrelid = confrelid), false),
+  string_agg(DISTINCT conrelid::regclass::text, ', ') FILTER (WHERE conrelid <> confrelid))
+FROM pg_constraint k
+WHERE confrelid IN (SELECT id FROM reached) AND confdeltype IN ('c', 'n', 'd')
+  AND NOT EXISTS (SELECT FROM pg_constraint parent
+    WHERE parent.oid = k.conparentid AND parent.confrelid IN (SELECT id FROM reached)))";
 
 // A domain counts as its base type. Its constraints are checked when a value is assigned.
 constexpr const char* kPostgresColumns = R"(
@@ -60,7 +82,8 @@ WITH RECURSIVE base(number, type, modifier) AS (
   SELECT number, typbasetype, greatest(modifier, typtypmod)
   FROM base JOIN pg_type t ON t.oid = type WHERE typtype = 'd')
 SELECT string_agg(concat_ws(chr(31), attname, type, typcategory,
-    format_type(type, CASE typcategory WHEN 'A' THEN -1 ELSE modifier END),
+    format_type(type, CASE WHEN typcategory <> 'A' OR EXISTS (SELECT FROM pg_type e
+        WHERE e.oid = t.typelem AND e.typcategory IN ('N', 'D', 'T')) THEN modifier ELSE -1 END),
     attnotnull AND NOT atthasdef AND attidentity = '' AND type = atttypid,
     attgenerated <> '', attidentity = 'a',
     atthasdef OR attacl IS NOT NULL OR col_description(attrelid, attnum) IS NOT NULL
@@ -75,7 +98,8 @@ FROM base JOIN pg_type t ON t.oid = type AND typtype <> 'd'
     FROM pg_depend LEFT JOIN pg_rewrite r ON classid = 'pg_rewrite'::regclass AND r.oid = objid
     WHERE refclassid = 'pg_class'::regclass AND refobjid = attrelid AND refobjsubid = attnum
       AND classid <> 'pg_attrdef'::regclass
-      AND NOT EXISTS (SELECT FROM pg_class i WHERE i.oid = objid AND relname ~ ':(key|early|end)$')
+      AND NOT EXISTS (SELECT FROM pg_class i
+                      WHERE i.oid = objid AND relname ~ ':(key.?|early|end)$')
       AND NOT EXISTS (SELECT FROM pg_constraint k WHERE k.oid = objid AND contype IN ('p', 'n'))
   ) dependents)";
 
@@ -87,15 +111,29 @@ SELECT string_agg(concat_ws(chr(31), relname, indisunique, indisprimary, NOT ind
 FROM pg_index JOIN pg_class c ON c.oid = indexrelid
 WHERE indrelid = $1::oid AND indisvalid AND indpred IS NULL AND indexprs IS NULL)";
 
+// Prefers the suffix of the table's own index, and otherwise returns the first free one.
+constexpr const char* kPostgresKeySuffix = R"(
+SELECT suffix FROM unnest('{:key,:key2,:key3,:key4,:key5,:key6,:key7,:key8,:key9}'::text[]) suffix
+  LEFT JOIN (pg_class c JOIN pg_namespace n ON n.oid = relnamespace AND nspname = $1)
+    ON relname = ($2 || suffix)::name
+  LEFT JOIN pg_index ON indexrelid = c.oid
+WHERE c.oid IS NULL OR indrelid::text = $3 ORDER BY c.oid IS NULL, suffix COLLATE "C" LIMIT 1)";
+
+constexpr const char* kSqliteKeySuffix = R"(
+SELECT s.value
+FROM json_each('[":key",":key2",":key3",":key4",":key5",":key6",":key7",":key8",":key9"]') s
+  LEFT JOIN sqlite_master m ON m.name = ?1 || s.value COLLATE NOCASE
+WHERE m.name IS NULL OR tbl_name = ?1 COLLATE NOCASE ORDER BY m.name IS NULL, s.value LIMIT 1)";
+
 constexpr const char* kSqliteTable = R"(
-SELECT m.name || char(31) || m.type || char(31) || wr || char(31) || sql
+SELECT m.name || char(31) || l.type || char(31) || wr || char(31) || sql
 FROM sqlite_master m JOIN pragma_table_list l ON l.name = m.name
 WHERE m.type IN ('table', 'view') AND m.name = ? COLLATE NOCASE)";
 
 constexpr const char* kSqliteColumns = R"(
 SELECT group_concat(name || char(31) || ("notnull" AND dflt_value IS NULL AND NOT hidden
-    AND NOT (pk AND type LIKE 'integer')) || char(31) || (hidden > 1) || char(31) || (pk > 0),
-  char(30))
+    AND NOT (pk AND type LIKE 'integer')) || char(31) || (hidden > 1) || char(31) || (pk > 0)
+    || char(31) || type, char(30))
 FROM pragma_table_xinfo(?))";
 
 constexpr const char* kSqliteIndexes = R"(
@@ -108,7 +146,7 @@ constexpr const char* kSqliteDependents = R"(
 SELECT group_concat(type || char(31) || name || char(31) || (tbl_name = ?1 COLLATE NOCASE)
     || char(31) || sql, char(30))
 FROM sqlite_master
-WHERE type <> 'table' AND name NOT IN (?1, ?1 || ':key', ?1 || ':early', ?1 || ':end'))";
+WHERE type <> 'table' AND name NOT IN (?1, ?1 || ?2, ?1 || ':early', ?1 || ':end'))";
 
 Status readIndexes(SqlConnection& connection, const SqlStatement& query, CatalogTable& table)
 {
@@ -116,6 +154,17 @@ Status readIndexes(SqlConnection& connection, const SqlStatement& query, Catalog
     for (const CatalogRow& row : rows)
         table.indexes.push_back(
             {row[0], isSet(row[1]), isSet(row[2]), isSet(row[3]), piecesOf(row[4], '\x1d')});
+    return {};
+}
+
+Status readKeySuffix(SqlConnection& connection, CatalogTable& table)
+{
+    FS_TRY(const std::string suffix,
+           connection.run(
+               connection.dialect().isPostgres
+                   ? SqlStatement{kPostgresKeySuffix, {table.schema, table.name, table.identity}}
+                   : SqlStatement{kSqliteKeySuffix, {table.name}}));
+    if (!suffix.empty()) table.keySuffix = suffix;
     return {};
 }
 
@@ -159,7 +208,10 @@ Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, Ca
     table.hasTriggers = isSet(row[6]);
     table.needsReplicaIdentity = isSet(row[7]);
     table.deniedPrivileges = row[8];
-    table.cascadesTo = row[9];
+    table.withoutPolicy = row[9];
+    FS_TRY(const auto cascades, catalogRows(connection, {kPostgresCascades, {table.identity}}, 2));
+    table.cascadesToItself = isSet(cascades.at(0)[0]);
+    table.cascadesTo = cascades.at(0)[1];
     // A ctid is unique only within one partition or child table.
     if (storesRows) table.rowId = "tableoid,ctid";
     FS_TRY_STATUS(readPostgresColumns(connection, table));
@@ -169,10 +221,11 @@ Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, Ca
 // SQLite does not track dependencies, so an object counts if it names both table and column.
 Status readSqliteDependents(SqlConnection& connection, CatalogTable& table)
 {
-    FS_TRY(const auto rows, catalogRows(connection, {kSqliteDependents, {table.name}}, 4));
+    FS_TRY(const auto rows,
+           catalogRows(connection, {kSqliteDependents, {table.name, table.keySuffix}}, 4));
     for (const CatalogRow& row : rows) {
         if (isSet(row[2])) table.attachments.push_back(row[3]);
-        if (!mentionsName(row[3], table.name)) continue;
+        if (row[0] == "index" ? !isSet(row[2]) : !mentionsName(row[3], table.name)) continue;
         for (CatalogColumn& column : table.columns)
             if (mentionsName(row[3], column.name))
                 column.usedBy += (column.usedBy.empty() ? "" : ", ") + row[0] + ' ' + row[1];
@@ -189,18 +242,20 @@ Status readSqliteTable(SqlConnection& connection, const SqlTableName& name, Cata
     table.mayAlter = found[0][1] == "table";
     table.definition = found[0][3];
     if (table.definition.find(kCreatorComment) != std::string::npos) table.identity = "comment";
-    FS_TRY(const auto columns, catalogRows(connection, {kSqliteColumns, {table.name}}, 4));
+    FS_TRY(const auto columns, catalogRows(connection, {kSqliteColumns, {table.name}}, 5));
     CatalogIndex primary{"", true, true};
     for (const CatalogRow& row : columns) {
         table.columns.push_back({row[0], {}, isSet(row[1]), isSet(row[2])});
-        if (isSet(row[3])) primary.columns.push_back(row[0]);
+        table.columns.back().sqliteType = row[4];
+        if (!isSet(row[3])) continue;
+        table.autoKey = primary.columns.empty() && lowered(row[4]) == "integer" ? row[0] : "";
+        primary.columns.push_back(row[0]);
     }
     if (!primary.columns.empty()) table.indexes.push_back(primary);
     // A column hides the alias of the same name.
     for (const char* alias : {"oid", "rowid", "_rowid_"})
-        if (table.mayAlter && table.column(alias) == nullptr) table.rowId = alias;
+        if (found[0][1] != "view" && table.column(alias) == nullptr) table.rowId = alias;
     if (isSet(found[0][2])) table.rowId = listOf(primary.columns, sqlName);
-    FS_TRY_STATUS(readSqliteDependents(connection, table));
     return readIndexes(connection, {kSqliteIndexes, {table.name}}, table);
 }
 
@@ -213,7 +268,16 @@ std::string CatalogTable::sql(const char* suffix) const
 
 bool CatalogTable::may(const char* privilege) const
 {
-    return deniedPrivileges.find(privilege) == std::string::npos;
+    return (deniedPrivileges + withoutPolicy).find(privilege) == std::string::npos;
+}
+
+Status CatalogTable::checkPolicy(const char* privilege) const
+{
+    if (may(privilege) || deniedPrivileges.find(privilege) != std::string::npos) return {};
+    return Error{Errc::kInvalid, "table " + sql() + " cannot be written: row-level security "
+                                     + "allows the role no " + privilege}
+        .withAdvice("create a policy FOR " + std::string(privilege)
+                    + " that covers the job's rows");
 }
 
 const CatalogColumn* CatalogTable::column(const std::string& wanted) const
@@ -230,6 +294,9 @@ Result<CatalogTable> readCatalogTable(SqlConnection& connection, const SqlTableN
     CatalogTable table{.name = name.quoted ? name.table : lowered(name.table)};
     FS_TRY_STATUS(connection.dialect().isPostgres ? readPostgresTable(connection, name, table)
                                                   : readSqliteTable(connection, name, table));
+    FS_TRY_STATUS(readKeySuffix(connection, table));
+    if (table.exists && !connection.dialect().isPostgres)
+        FS_TRY_STATUS(readSqliteDependents(connection, table));
     return table;
 }
 

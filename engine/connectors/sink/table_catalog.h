@@ -21,6 +21,7 @@ struct CatalogColumn {
     bool customized = false;  // has a default, grant, comment or NOT NULL outside the primary key
     std::string usedBy = {};  // the user's views, indexes and triggers
     bool inView = false;
+    std::string sqliteType = {};  // as declared
 };
 
 struct CatalogIndex {
@@ -43,10 +44,15 @@ struct CatalogTable {
     bool hasTriggers = false;
     bool needsReplicaIdentity = false;  // a publication would refuse updates and deletions
     std::string deniedPrivileges = {};  // among SELECT, INSERT, UPDATE and DELETE
-    std::string cascadesTo = {};        // tables that a deletion changes through a foreign key
-    std::string rowId = {};             // the columns that identify a row; empty: there are none
+    std::string withoutPolicy = {};     // those for which row-level security permits no row
+    bool cascadesToItself = false;
+    std::string cascadesTo = {};  // tables that a deletion changes through a foreign key
+    std::string rowId = {};       // the columns that identify a row; empty: there are none
     std::vector<CatalogColumn> columns = {};
     std::vector<CatalogIndex> indexes = {};  // without partial and expression indexes
+    // Of the sink's index on the key. A renamed table keeps its index, and with it the usual name.
+    std::string keySuffix = ":key";
+    std::string autoKey = {};  // SQLite's INTEGER PRIMARY KEY
     // SQLite only: CREATE TABLE, and the statements that create the user's indexes and triggers.
     std::string definition = {};
     std::vector<std::string> attachments = {};
@@ -54,6 +60,8 @@ struct CatalogTable {
     // The qualified and quoted name, with the suffix of one of the sink's own objects.
     std::string sql(const char* suffix = "") const;
     bool may(const char* privilege) const;
+    // kInvalid: the role has the privilege, but no policy. Most statements would then do nothing.
+    Status checkPolicy(const char* privilege) const;
     // Prefers the exact name, and otherwise ignores case. Null: there is none.
     const CatalogColumn* column(const std::string& wanted) const;
 };

@@ -16,6 +16,26 @@ std::string countedRows(const std::string& count)
     return count + (count == "1" ? " row" : " rows");
 }
 
+// Whether the column has the type that the sink chooses for other values, and cannot hold these.
+bool altersValues(const CatalogColumn& column, CellType values, const SqlDialect& dialect)
+{
+    const auto isFor = [&](CellType type) {
+        return dialect.isPostgres ? column.type.oid == nativeTypeOf(type)
+                                  : column.sqliteType == dialect.typeOf(type);
+    };
+    if (isFor(values)) return false;
+    const bool areNumbers =
+        values == CellType::kWhole || values == CellType::kNumber || values == CellType::kDecimal;
+    if (isFor(CellType::kDecimal)) return !areNumbers;
+    // SQLite stores a fraction in an INTEGER column.
+    if (isFor(CellType::kWhole)) return dialect.isPostgres || !areNumbers;
+    // SQLite would sort and compare the numbers as text.
+    if (isFor(CellType::kText)) return !dialect.isPostgres;
+    if (isFor(CellType::kTime)) return values != CellType::kDate;
+    if (isFor(CellType::kNumber)) return values != CellType::kDecimal;
+    return isFor(CellType::kDate) || isFor(CellType::kBoolean);
+}
+
 class TablePlanner {
 public:
     TablePlanner(SqlConnection& connection, const TableShapes& shapes, const TableRequest& request)
@@ -35,7 +55,7 @@ public:
         FS_TRY_STATUS(stored_.exists ? planExistingTable() : planNewTable());
         if (mayIndex()) add(sessionIndexCreation(shapes_));
         planRowTracking();
-        std::erase(plan_.statements, "");
+        plan_.record.add(TableRecord::kName, stored_.sql());
         return std::move(plan_);
     }
 
@@ -44,7 +64,8 @@ private:
     bool mayIndex() const { return stored_.mayAlter && stored_.mayCreateInSchema; }
     void add(const std::vector<std::string>& statements)
     {
-        plan_.statements.insert(plan_.statements.end(), statements.begin(), statements.end());
+        for (const std::string& text : statements)
+            if (!text.empty()) plan_.statements.push_back({text});
     }
     Error refuse(const std::string& what, const std::string& advice) const
     {
@@ -83,11 +104,14 @@ private:
         if (wanted_.changesRows() && !wanted_.key().empty())
             FS_TRY_STATUS(checkPrivilege("UPDATE"));
         if (wanted_.hasRowHash()) FS_TRY_STATUS(checkPrivilege("DELETE"));
+        FS_TRY_STATUS(checkPolicies(wanted_, stored_));
         FS_TRY_STATUS(planReplicaIdentity());
         const bool written = !shapes_.record.empty() || request_.predatesRecords;
+        // Another search path or letter case can lead to a table that the job never wrote.
+        const bool isSame = unknownOrigin_ || shapes_.record.has(TableRecord::kName, stored_.sql());
         const bool clears = request_.clearing == Clearing::kAnyRows
                                 ? written || !shared_
-                                : written && deletesRows(request_.clearing);
+                                : written && isSame && deletesRows(request_.clearing);
         FS_TRY_STATUS(clears ? planDeletion() : checkExistingRows());
         plan_.createdByJob =
             !keepsRows_ && shapes_.record.has(TableRecord::kCreated, stored_.identity);
@@ -110,6 +134,7 @@ private:
     Status checkPrivilege(const char* privilege) const
     {
         if (stored_.may(privilege)) return {};
+        FS_TRY_STATUS(stored_.checkPolicy(privilege));
         return refuse(std::string("cannot be written: the role lacks ") + privilege,
                       std::string("GRANT ") + privilege + " ON " + stored_.sql() + " to the role");
     }
@@ -197,12 +222,16 @@ private:
         keepsRows_ = count != all;
         if (count == "0") return {};
         FS_TRY_STATUS(checkPrivilege("DELETE"));
-        if (!stored_.cascadesTo.empty())
+        if (!stored_.cascadesTo.empty() || (keepsRows_ && stored_.cascadesToItself))
             return refuse(
                 "cannot be rewritten: through a foreign key, deleting its rows would also change "
-                    + stored_.cascadesTo,
+                    + (stored_.cascadesTo.empty() ? "the rows of others" : stored_.cascadesTo),
                 "make that key ON DELETE NO ACTION INITIALLY DEFERRED, or use another table");
-        add({"DELETE FROM " + stored_.sql() + " AS t" + where});
+        const std::string rows = " FROM " + stored_.sql() + " AS t" + where;
+        add({"DELETE" + rows});
+        const Error kept = refuse("cannot be rewritten: a trigger, rule or policy keeps its rows",
+                                  "allow their deletion, or use another table");
+        plan_.statements.push_back({"SELECT 1" + rows + " LIMIT 1", {}, ExpectedRows{0, kept}});
         plan_.deletions =
             shared_
                 ? "deletes the job's " + countedRows(count) + " of table " + stored_.sql()
@@ -229,14 +258,13 @@ private:
         if (found.generated)
             return refuse("generates its column " + name,
                           "remove the column from the job's output");
-        const bool hasFraction =
-            column.type == CellType::kNumber || column.type == CellType::kDecimal;
         // The previous job, and not the user, has probably chosen this type.
-        if (unknownOrigin_ && request_.clearing == Clearing::kEarlierJob && hasFraction
-            && found.type.oid == nativeTypeOf(CellType::kWhole))
-            return refuse(
-                "would round the new job's values in its column " + name,
-                "change the column's type to " + std::string(shapes_.dialect.typeOf(column.type)));
+        if (unknownOrigin_ && request_.clearing != Clearing::kRows
+            && altersValues(found, column.type, shapes_.dialect))
+            return refuse("would round or convert the new job's values in its column " + name,
+                          "change the column's type to "
+                              + std::string(shapes_.dialect.typeOf(column.type))
+                              + ", or drop the column");
         return {};
     }
 
@@ -295,8 +323,8 @@ private:
                                      : index.unique && coversKey(index, wanted_);
             indexed |= fits;
             // The sink added this index for the previous job's key.
-            if (!fits && index.name == stored_.name + ":key")
-                add({"DROP INDEX " + stored_.sql(":key")});
+            if (!fits && index.name == stored_.name + stored_.keySuffix)
+                add({"DROP INDEX " + stored_.sql(stored_.keySuffix.c_str())});
         }
         if (indexed || !wanted_.changesRows() || (wanted_.hasRowHash() && !hashes)) return {};
         if (mayIndex() && (hashes || (!stored_.partitioned && !shared_)))

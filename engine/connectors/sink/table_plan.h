@@ -15,7 +15,7 @@ struct TableRequest {
 struct TablePlan {
     TableRecord record;  // without kCreated, whose value is known only after the statements
     bool createdByJob = false;
-    std::vector<std::string> statements = {};
+    std::vector<SqlStatement> statements = {};
     std::string deletions = {};  // for the user: "deletes 3 rows of table T"; empty: nothing
 };
 

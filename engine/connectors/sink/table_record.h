@@ -8,6 +8,7 @@ namespace foreshard {
 
 class TableRecord {
 public:
+    static constexpr const char* kName = "name";        // with CatalogTable::sql()
     static constexpr const char* kCreated = "created";  // with CatalogTable::identity
     static constexpr const char* kFound = "found";      // the table existed before the job
     static constexpr const char* kUnknown =

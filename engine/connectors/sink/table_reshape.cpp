@@ -108,7 +108,7 @@ void alterPostgresColumns(const TableShapes& shapes, const std::string& alter, D
 
 void dropPostgresKey(const TableShapes& shapes, const std::string& alter, DdlList& list)
 {
-    for (const char* suffix : {":key", ":early", ":end"})
+    for (const char* suffix : {shapes.stored.keySuffix.c_str(), ":early", ":end"})
         list.push_back("DROP INDEX IF EXISTS " + shapes.stored.sql(suffix));
     for (const CatalogIndex& index : shapes.stored.indexes) {
         if (!index.primary || !shapes.record.has(TableRecord::kPrimary)) continue;
@@ -156,10 +156,11 @@ std::string fullReplicaIdentity(const std::string& table)
 std::string keyIndexCreation(const TableShapes& shapes)
 {
     const SqlTable& table = shapes.wanted;
+    const char* const suffix = shapes.stored.keySuffix.c_str();
     if (table.hasRowHash())
-        return "CREATE " + indexOn(shapes.stored, ":key", {table.columns.back()});
+        return "CREATE " + indexOn(shapes.stored, suffix, {table.columns.back()});
     return table.key().empty() ? ""
-                               : "CREATE UNIQUE " + indexOn(shapes.stored, ":key", table.key());
+                               : "CREATE UNIQUE " + indexOn(shapes.stored, suffix, table.key());
 }
 
 std::vector<std::string> sessionIndexCreation(const TableShapes& shapes)

@@ -129,7 +129,12 @@ public:
                          types.data(), values.data(), lengths.data(), areBinary.data(), 0));
         const ExecStatusType status = PQresultStatus(result.get());
         if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) return errorOf(result.get());
-        return std::string(PQntuples(result.get()) > 0 ? PQgetvalue(result.get(), 0, 0) : "");
+        const auto rows = static_cast<std::size_t>(PQntuples(result.get()));
+        if (statement.expected && rows != statement.expected->count) {
+            refusal_ = SqlRefusal{statement.expected->otherwise.message};
+            return statement.expected->otherwise;
+        }
+        return std::string(rows > 0 ? PQgetvalue(result.get(), 0, 0) : "");
     }
 
     std::optional<SqlRefusal> refusal() const override { return refusal_; }
@@ -198,7 +203,14 @@ private:
         for (const int code : {PG_DIAG_MESSAGE_DETAIL, PG_DIAG_MESSAGE_HINT})
             if (!field(code).empty()) words += " (" + printable(field(code)) + ')';
         // Equal keys, a value, a constraint, a view's check, a row's size, a trigger's exception.
-        if (isOf({"21", "22", "23", "44", "54000", "P0001"}))
+        // The codes of a policy's check, of RAISE and of some types' input functions are not
+        // specific. The context of a failed conversion names the parameter, as in $1.
+        const std::string function = field(PG_DIAG_SOURCE_FUNCTION);
+        const bool inParameter = isOf({"42601", "42622", "XX000"})
+                                 && field(PG_DIAG_CONTEXT).find('$') != std::string::npos
+                                 && field(PG_DIAG_INTERNAL_QUERY).empty();
+        if (isOf({"21", "22", "23", "44", "54000", "P0"}) || inParameter
+            || function == "ExecWithCheckOptions" || function == "exec_stmt_raise")
             refusal_ = {words, field(PG_DIAG_COLUMN_NAME), field(PG_DIAG_CONSTRAINT_NAME)};
         return {Errc::kInvalid,
                 words + ": PostgreSQL refused the statement: fix the cause, and restart"};

@@ -71,10 +71,20 @@ public:
         prepared_->reset();
         for (const SqlValue& value : statement.values)
             bindValue(*prepared_, value);
-        FS_TRY(const bool hasRow, prepared_->step());
-        if (!hasRow) return std::string();
-        std::string first = prepared_->text(0);
-        FS_TRY_STATUS(prepared_->run());
+        std::string first;
+        std::size_t rows = 0;
+        const Status status = prepared_->eachRow([&] {
+            if (rows++ == 0) first = prepared_->text(0);
+        });
+        // The statement was compiled, so an expression of the table has failed for a value. If the
+        // table has changed instead, the next attempt does not compile.
+        if (!status.ok() && status.error().code == Errc::kGap && !statement.values.empty())
+            refusal_ = SqlRefusal{lastMessage_};
+        FS_TRY_STATUS(status);
+        if (statement.expected && rows != statement.expected->count) {
+            refusal_ = SqlRefusal{statement.expected->otherwise.message};
+            return statement.expected->otherwise;
+        }
         return first;
     }
 
@@ -86,6 +96,7 @@ private:
     Error explain(int code, const std::string& message)
     {
         const std::string why = printable(message);
+        lastMessage_ = why;
         if (code == SQLITE_BUSY || code == SQLITE_LOCKED || code == SQLITE_PROTOCOL)
             return Error{Errc::kUnavailable,
                          why + ": another program is writing to the database: end its transaction"};
@@ -107,6 +118,7 @@ private:
     bool readOnly_;
     std::unique_ptr<Sqlite> database_;
     std::optional<SqlRefusal> refusal_;
+    std::string lastMessage_;
     std::string preparedText_;
     std::optional<SqliteStatement> prepared_;  // the last one: long ones come in runs
 };
