@@ -197,10 +197,12 @@ class OfEveryFile:
         self.complete()
         other = self.folder / "other"
         other.mkdir()
-        for words in (["resink"], ["retry", "--rejects", "--let", "v=ltrim(v,'$')"]):
+        for words, said in ((["resink"], rb"foreshard: rewriting sink \S+ deletes .*\n"),
+                            (["retry", "--rejects", "--let", "v=ltrim(v,'$')"], b"")):
             done = subprocess.run([PROGRAM, *words, "--data", "../data"], cwd=other,
                                   capture_output=True)
-            self.assertEqual((done.returncode, done.stderr), (0, b""))
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertRegex(done.stderr, rb"\A" + said + rb"\Z")
         self.sink = self.sink.replace(":", f":{self.folder}/")
         self.complete()
         self.sink = self.sink.replace("/out.", "/other/out.")
