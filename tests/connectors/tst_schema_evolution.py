@@ -37,6 +37,10 @@ class RegistryTest(BrokerSourceTest):
     def send(self, *values):
         self.client.publish("s", *values)
 
+    def take(self, source, code=0):
+        """These messages have no field to aggregate."""
+        return super().take(source, "--agg", "count", code=code)
+
     def stored(self):
         return [json.loads(line) for line in self.rebuilt()]
 
@@ -85,7 +89,7 @@ class Resolution(RegistryTest):
     def test_a_running_job_follows_a_new_version(self):
         old, = self.registry.avro(OLD, {"key": "k", "fare": {"cents": 1}}, subject="S-value")
         self.send(old)
-        engine = self.follow(self.source)
+        engine = self.start(*SMALL, "--source", self.source, "--agg", "count")
         self.wait_for_records(1)
         self.send(self.trips()[1], old)
         self.wait_for_records(3)
