@@ -25,6 +25,23 @@ class KafkaSource(BrokerSourceTest):
             self.kafka.send(topic or self.topic, value, i % self.partitions, **message)
         self.kafka.flush()
 
+    def test_keep_open_waits_for_a_partition_whose_last_message_is_recent(self):
+        self.cluster(3, mock=True)
+        job = ("--time", "n", "--operator", "window:tumbling?size=1m&idle=1h", "--agg", "count",
+               "--key", "k", "--keep-open", "--sink", "jsonl:out")
+
+        def run(*rows):
+            for partition, seconds, sent_ms in rows:
+                self.kafka.send(self.topic, json.dumps({"k": 1, "n": START + seconds}), partition,
+                                time=sent_ms)
+            self.kafka.flush()
+            self.take(self.source, *job)
+            return [json.loads(line)["count"] for line in self.read("out").splitlines()]
+        now_ms = int(time.time() * 1000)
+        self.assertEqual(run((0, 0, now_ms), (1, 90, now_ms), (2, 1, now_ms - 7_200_000)), [])
+        self.assertEqual(run((0, 180, now_ms)), [2])
+        self.assertEqual(run((1, 100, now_ms), (1, 180, now_ms)), [2, 2])
+
     def test_kills_of_the_engine_leave_each_message_once(self):
         self.cluster(5)
         for kill in range(KILLS):

@@ -84,6 +84,7 @@ private:
     };
 
     bool hasEntries();
+    std::int64_t eventTimeOf(BytesView row);
     void takeEntries(std::size_t rowsMax, ParsedBatch& out);
     void trace(Entries entries, ParsedBatch& out) const;
     void addHeader(ParsedBatch& out);
@@ -172,6 +173,9 @@ bool BrokerSource::hasEntries()
             theirs[i].place = state_.partitions[i].place;
         state_ = std::move(*taken.state);
         holds_.noteState();
+        for (std::size_t i = 0; i < state_.partitions.size(); ++i)
+            if (holds_.needsLastRow(i))
+                holds_.noteLastRow(i, eventTimeOf(state_.partitions[i].last->row));
     }
     if (taken.chunk) {
         chunk_ = std::move(*taken.chunk);
@@ -179,6 +183,16 @@ bool BrokerSource::hasEntries()
         rowsLeft_ = chunk_.rows;
     }
     return !entriesLeft_.empty();
+}
+
+std::int64_t BrokerSource::eventTimeOf(BytesView row)
+{
+    if (row.empty()) return kNoTime;
+    ParsedBatch parsed;
+    SourcePosition position = position_;
+    cuts_ = {{row.size(), RejectReason::kNone, true, traits_.rowsAreJson}};
+    reader_.read(parsed.arena.store(row), cuts_, position, parsed);
+    return parsed.records.streamTimes[0];
 }
 
 void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)

@@ -5,6 +5,7 @@
 #include "engine/common/base/result.h"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -43,12 +44,19 @@ struct LogBounds {
     std::uint64_t end = 0;  // behind the newest
 };
 
+// The last message that an earlier run has taken from a partition.
+struct LastMessage {
+    std::int64_t sentMs = 0;  // the message's timestamp
+    Bytes row;                // empty: the message has no valid row
+};
+
 struct LogPartition {
     PartitionId id;
     FeedPlace place = {};
     std::uint64_t end = 0;  // as far as is known; like the next, not in the cursor
     bool waits = false;     // it cannot be read just now
     bool active = false;    // messages keep arriving, so `end` may be out of date
+    std::shared_ptr<const LastMessage> last = {};  // only with FeedOptions::keepOpen
 };
 
 // Never empty. Leaves out what stands at 0, where a partition begins that a cursor does not name.

@@ -151,6 +151,16 @@ void FeedWriter::recognise(std::size_t index)
         addEntry(index, 0, RejectReason::kNone);
 }
 
+void FeedWriter::noteLast(std::size_t index, const BrokerMessage& message)
+{
+    if (!options_.keepOpen || !message.timeMs) return;
+    LastMessage last{*message.timeMs, {}};
+    const Result<BrokerMessage> decoded = decoder_ ? decoder_->decode(message) : message;
+    if (decoded.ok() && rows_.write(*decoded, last.row) != RejectReason::kNone) last.row.clear();
+    state_.partitions[index].last = std::make_shared<const LastMessage>(std::move(last));
+    nextState_ = {};
+}
+
 void FeedWriter::setSyncedAt(std::size_t index, std::uint32_t seconds)
 {
     FeedPlace& place = state_.partitions[index].place;

@@ -60,6 +60,8 @@ public:
     Status lose(std::size_t index, const LogLoss& loss);
     // The partition is the log that was read, even if it was missing in between.
     void recognise(std::size_t index);
+    // The message that FeedPlace::behindLast refers to was fetched again.
+    void noteLast(std::size_t index, const BrokerMessage& message);
     // See FeedPlace::syncedAtSeconds.
     void setSyncedAt(std::size_t index, std::uint32_t seconds);
 

@@ -56,6 +56,7 @@ struct FeedOptions {
     std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
+    bool keepOpen = false;                   // a timed run to the end that a later run continues
     RegistryOptions registry;  // if set, messages are converted to JSON before `format` applies
     NatsRanges ranges;
     Partitioning partitioning;

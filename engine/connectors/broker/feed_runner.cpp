@@ -53,6 +53,7 @@ Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& req
     FS_TRY(const Job job, jobOf(request.schema));
     const std::size_t which = request.help.only.value_or(0);
     options.timed = job.reachMs() > 0;
+    options.keepOpen = options.timed && request.finishAtEnd && request.help.time.keepOpen;
     FS_TRY_STATUS(checkDialectOfMessages(request.schema, which));
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
     if (request.help.doors != nullptr) options.share = request.help.doors->partition;

@@ -132,6 +132,10 @@ Status KafkaFeed::step(bool room)
     if (room) fetch();
     tombstones_.noteProgress();
     stopFetching(false);
+    if (out_.options().keepOpen && isAtEnd()) {
+        nextShow_ = {};
+        show();
+    }
     return failure_;
 }
 
@@ -357,6 +361,7 @@ void KafkaFeed::takeMessage(std::size_t index, const rd_kafka_message_t& message
     // Nothing was between the last message and the place.
     if (message_.offset + 1 == place.behindLast && message_.checksum() == place.lastChecksum) {
         out_.recognise(index);
+        out_.noteLast(index, message_);
         reading.phase = reading.stopAt == place.next ? Phase::kDone : Phase::kReading;
         return;
     }
@@ -436,7 +441,9 @@ void KafkaFeed::show()
                                            &end);
         const std::uint64_t newest =
             std::max(reading.bounds.end, end < 0 ? 0 : static_cast<std::uint64_t>(end));
-        out_.show(i, reading.stopAt.value_or(newest), reading.phase == Phase::kIdle);
+        // Only the last message tells whether the partition holds the stream time.
+        const bool mayHold = out_.options().keepOpen && reading.phase == Phase::kChecking;
+        out_.show(i, reading.stopAt.value_or(newest), reading.phase == Phase::kIdle, mayHold);
         if (trouble.empty() && !reading.trouble.empty())
             trouble = id.name() + " cannot be read: " + reading.trouble + ": retrying";
     }

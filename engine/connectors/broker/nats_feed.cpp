@@ -68,7 +68,8 @@ private:
 
     bool isAttached() const { return durable_ || replay_; }
     bool sharesStream() const { return id_.number != PartitionId::kWhole; }
-    std::uint64_t end() const { return sharesStream() ? subjectEnd_ : bounds_.end; }
+    // The messages of other subjects are no backlog.
+    std::uint64_t end() const { return subject_.empty() ? bounds_.end : subjectEnd_; }
     std::uint64_t next() const { return out_.partitions()[*index_].place.next; }
     NatsConsumer& consumer() const { return replay_ ? *replay_ : *durable_; }
     JetStreamQueries queries() const { return {*client_, id_.topic}; }
@@ -182,12 +183,12 @@ Status NatsReader::attach()
     wasAttached_ = true;
     drained_ = false;
     subjectEnd_ = 0;
-    return sharesStream() ? askEnd() : Status{};
+    return subject_.empty() ? Status{} : askEnd();
 }
 
 Status NatsReader::askEnd()
 {
-    if (!sharesStream()) return askBounds();
+    if (subject_.empty()) return askBounds();
     FS_TRY(const auto stored, queries().nextSequence(subject_, next()));
     if (stored) subjectEnd_ = std::max(subjectEnd_, next() + 1);
     return {};
@@ -281,8 +282,10 @@ Status NatsReader::checkLog()
     if (status != NATS_OK) return trouble(status);
     last.timeNanos = natsMsg_GetTime(last.message.get());
     describe(last);
-    if (message_.checksum() == place.lastChecksum) return {};
-    return out_.lose(*index_, {LogLoss::Kind::kReplaced, bounds_.first});
+    if (message_.checksum() != place.lastChecksum)
+        return out_.lose(*index_, {LogLoss::Kind::kReplaced, bounds_.first});
+    out_.noteLast(*index_, message_);
+    return {};
 }
 
 Status NatsReader::look()

@@ -5,6 +5,7 @@ namespace foreshard {
 PartitionTimes::PartitionTimes(const SourceRequest& request, const FeedState& state)
     : state_(state),
       holdMs_(request.help.time.holdMs(request.help.only.value_or(0))),
+      startMs_(request.help.wallNow()),
       storedMs_(request.resumeAt.latestMs),
       finishAtEnd_(request.finishAtEnd),
       keepOpen_(request.help.time.keepOpen)
@@ -19,14 +20,28 @@ void PartitionTimes::noteState()
     delivers_ = false;
 }
 
+// A timestamp may be ahead of this machine's clock, but one far ahead must not hold the time.
+bool PartitionTimes::needsLastRow(std::size_t partition) const
+{
+    const std::shared_ptr<const LastMessage>& last = state_.partitions[partition].last;
+    return last && !inputs_[partition].hasRecentRow && std::abs(startMs_ - last->sentMs) < holdMs_;
+}
+
+void PartitionTimes::noteLastRow(std::size_t partition, std::int64_t ms)
+{
+    Input& input = inputs_[partition];
+    input.latestMs = std::max(input.latestMs, ms);
+    input.hasRecentRow = true;
+}
+
 bool PartitionTimes::holds(std::size_t partition) const
 {
     const LogPartition& log = state_.partitions[partition];
     if (log.active || hasMore(log)) return true;
-    // A run to the end reads no new rows, so a partition is quiet if it had none since the last
-    // run.
-    if (finishAtEnd_) return keepOpen_ && inputs_[partition].latestMs != kNoTime;
-    return inputs_[partition].quiet.quietMs() < holdMs_;
+    const Input& input = inputs_[partition];
+    // A run to the end does not wait for new rows, so it cannot measure a pause.
+    if (finishAtEnd_) return keepOpen_ && (input.latestMs != kNoTime || input.hasRecentRow);
+    return input.quiet.quietMs() < holdMs_;
 }
 
 std::optional<std::size_t> PartitionTimes::slowest(std::size_t except) const
@@ -53,6 +68,8 @@ InputTime PartitionTimes::passTime(Instant now)
     for (std::size_t i = 0; i < inputs_.size(); ++i)
         inputs_[i].quiet.noteRead(reachable && !hasMore(state_.partitions[i]), now);
     InputTime time;
+    time.behind =
+        finishAtEnd_ || !state_.surveyed || std::ranges::any_of(state_.partitions, hasMore);
     if (reachable && (!finishAtEnd_ || latestMs_ != kNoTime))
         time.streamMs = std::max(storedMs_, latestMs_);
     if (const auto partition = slowest(FeedChunk::kNoPartition)) {

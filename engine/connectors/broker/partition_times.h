@@ -24,6 +24,10 @@ public:
         latestMs_ = std::max(latestMs_, ms);
         delivers_ = true;
     }
+    // Whether LogPartition::last is recent enough to hold the time, and has not been noted yet.
+    bool needsLastRow(std::size_t partition) const;
+    // `ms`: the event time of LogPartition::last, or kNoTime.
+    void noteLastRow(std::size_t partition, std::int64_t ms);
     // The least time of the other partitions that hold it, or kNeverMs.
     std::int64_t heldBackAtMs(std::size_t except) const;
     // Call this after each read.
@@ -31,8 +35,9 @@ public:
 
 private:
     struct Input {
-        std::int64_t latestMs = kNoTime;  // in this run
+        std::int64_t latestMs = kNoTime;  // in this run, or of its recent last row
         QuietTimer quiet = {};
+        bool hasRecentRow = false;  // from an earlier run
     };
 
     bool holds(std::size_t partition) const;
@@ -41,6 +46,7 @@ private:
     const FeedState& state_;
     std::vector<Input> inputs_;
     std::int64_t holdMs_;
+    WallMillis startMs_;
     std::int64_t storedMs_;            // the latest time of earlier runs
     std::int64_t latestMs_ = kNoTime;  // of this run
     bool finishAtEnd_;

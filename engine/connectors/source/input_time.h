@@ -16,6 +16,8 @@ struct TimeRules {
     std::vector<std::int64_t> idleMs = {};         // by source; 0 or missing: not set
     std::vector<SourceSet> groups = {UINT32_MAX};  // the sources that feed each result
     bool keepOpen = false;                         // a source that ends may continue in a later run
+    // Rows keep their table's stream time, and the edge applies Source::Batch::limitsMs.
+    bool limitsByStage = false;
 
     // Whether some result depends on both sources.
     bool areCombined(std::size_t one, std::size_t other) const;
@@ -38,6 +40,7 @@ struct InputTime {
     Inputs inputs = Inputs::kPresent;
     bool hasRows = false;   // the batch has a row of the source with an event time
     bool caughtUp = false;  // the source is reachable and had nothing to read
+    bool behind = false;    // an input has unread rows, or the source does not know its end
     bool ended = false;
     std::string slowest = {};  // the input that holds the time, if the source has several
     std::int64_t slowestQuietMs = 0;

@@ -59,7 +59,7 @@ std::vector<InputTime> Source::Batch::takeTimes()
 {
     if (times.size() <= 1) {
         times.resize(1);
-        times.front().caughtUp = parsed.records.empty() && !hasBacklog;
+        times.front().caughtUp = parsed.records.empty() && !hasBacklog && !times.front().behind;
         times.front().ended = end;
     }
     return std::exchange(times, {});

@@ -153,6 +153,7 @@ Result<Source::Batch> TextSource::read(std::size_t bytesMax, Instant now)
     FS_TRY(Batch batch, take(bytesMax, recordsMax, now).during(parts_.uri));
     batch.due = pacer_.due(now);
     pacer_.take(batch.parsed.records.size());
+    if (recordsMax == 0) batch.times = {{.behind = true}};
     if (now < nextLook_ && !batch.end) return batch;
     nextLook_ = now + kLookAgain;
     FS_TRY_STATUS(lookForAnother(now));
