@@ -89,6 +89,7 @@ bool InterleavedSource::mustWait(const SourceLane& lane) const
 std::int64_t InterleavedSource::heldBackAtMs(const SourceLane& lane) const
 {
     std::int64_t ms = kNeverMs;
+    if (help_.time.limitsByStage) return ms;
     for (const SourceLane& other : lanes_)
         if (holdsBack(other, lane)) ms = std::min(ms, other.timeMs());
     return ms;
@@ -107,8 +108,11 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
     batch.after = position_;
     batch.timesChecked = true;
     batch.end = std::ranges::all_of(lanes_, &SourceLane::hasEnded);
-    for (SourceLane& lane : lanes_)
+    for (SourceLane& lane : lanes_) {
         batch.times.push_back(lane.takeTime());
+        if (help_.time.limitsByStage)
+            batch.limitsMs.push_back(lane.holdsTime() ? lane.timeMs() : kNeverMs);
+    }
     batch.hasBacklog = std::ranges::any_of(
         lanes_, [](const SourceLane& lane) { return lane.hasBacklog() && !lane.hasEnded(); });
     if (now >= nextSight_ || batch.end) {

@@ -67,6 +67,7 @@ public:
 private:
     Result<Rows> readInput(std::uint64_t input, std::size_t bytesMax) override;
     bool rewindInput(std::uint64_t /*input*/) override { return false; }
+    std::int64_t limitMs(std::size_t source) const;
     std::int64_t heldBackAtMs(std::size_t source) const;
     std::vector<InputTime> timesAfter(const MergedRows& rows) const;
 
@@ -92,15 +93,19 @@ Result<MergeInputs::Rows> MergedSource::readInput(std::uint64_t input, std::size
     return Rows{std::move(batch.parsed), 0, next};
 }
 
+std::int64_t MergedSource::limitMs(std::size_t source) const
+{
+    const Feed& feed = feeds_[source];
+    const bool mayGrow = !feed.ended || help_.time.keepOpen;
+    const bool holds = feed.timed && mayGrow && merge_.isDrained(source);
+    return holds ? merge_.queue(source).latestMs() : kNeverMs;
+}
+
 std::int64_t MergedSource::heldBackAtMs(std::size_t source) const
 {
     std::int64_t ms = kNeverMs;
-    for (std::size_t i = 0; i < feeds_.size(); ++i) {
-        const Feed& feed = feeds_[i];
-        const bool mayGrow = !feed.ended || help_.time.keepOpen;
-        if (feed.timed && mayGrow && merge_.isDrained(i) && help_.time.areCombined(i, source))
-            ms = std::min(ms, merge_.queue(i).latestMs());
-    }
+    for (std::size_t i = 0; i < feeds_.size() && !help_.time.limitsByStage; ++i)
+        if (help_.time.areCombined(i, source)) ms = std::min(ms, limitMs(i));
     return ms;
 }
 
@@ -150,6 +155,7 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
         feed.position.hash = feed.stored.fingerprint.hash();
         appendSourceCursor(position_.cursor, {feed.position, merge_.queue(i).insideLongLine()});
         batch.sight->parts.push_back(feed.part);
+        if (help_.time.limitsByStage) batch.limitsMs.push_back(limitMs(i));
     }
     std::move(rows).finish(batch.parsed, help_.deferBytesMin);
     batch.timesChecked = true;

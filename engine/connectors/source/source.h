@@ -61,6 +61,9 @@ public:
         bool hasBacklog = false;                // more input waits, even if this batch is empty
         // By source. A single source sets only what its records and the fields above do not show.
         std::vector<InputTime> times = {};
+        // By source: the highest stream time of other sources' rows in the stages that it feeds.
+        // Empty: the rows' stream times include these limits.
+        std::vector<std::int64_t> limitsMs = {};
 
         // Completes and returns `times`, except for what follows from the records.
         std::vector<InputTime> takeTimes();

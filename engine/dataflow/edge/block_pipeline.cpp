@@ -83,8 +83,9 @@ void BlockPipeline::cut(const std::shared_ptr<Block>& block, const Routing& rout
     ParsedBatch& parsed = block->batch.parsed;
     parsed.readFields();
     placement_.check(parsed);
-    block->cut = routing.stages != nullptr ? routing.stages->cutSource(parsed, routing)
-                                           : cutBlock(parsed.records, routing);
+    block->cut = routing.stages != nullptr
+                     ? routing.stages->cutSource(parsed, routing, block->batch.limitsMs)
+                     : cutBlock(parsed.records, routing);
     block->recipe = BlockRecipe::take(parsed, block->cut, routing);
     strand_.post(lifetime_.guard([this, done = block.get()] { onCut(done); }));
 }

@@ -4,6 +4,7 @@
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/table_fields.h"
 #include "engine/connectors/source/merged_source.h"
+#include "engine/dataflow/edge/stages/stage_cutter.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard {
@@ -20,12 +21,11 @@ TimeRules timeRulesOf(const EdgeOptions& options, const sql::Plan* plan)
     TimeRules rules{.idleMs = options.idleMs, .keepOpen = options.keepOpen};
     if (plan == nullptr) return rules;
     rules.groups.clear();
-    std::vector<SourceSet> feeds(plan->stages.size());
-    for (std::size_t i = 0; i < feeds.size(); ++i) {
-        for (const sql::StageInput& input : plan->stages[i].inputs)
-            feeds[i] |= input.fromSource ? SourceSet{1} << input.from : feeds[input.from];
-        if (plan->stages[i].output) rules.groups.push_back(feeds[i]);
-    }
+    const std::vector<SourceSet> tables = tablesOfStages(*plan);
+    for (std::size_t i = 0; i < tables.size(); ++i)
+        if (plan->stages[i].output) rules.groups.push_back(tables[i]);
+    // A partition log rebuilds frames from the rows and their stream times alone.
+    rules.limitsByStage = !options.partition.isPartitioned();
     return rules;
 }
 

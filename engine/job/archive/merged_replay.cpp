@@ -1,5 +1,6 @@
 #include "engine/job/archive/merged_replay.h"
 
+#include "engine/common/model/job_traits.h"
 #include "engine/connectors/format/table_fields.h"
 #include "engine/connectors/source/file_ledger.h"
 #include "engine/connectors/source/file_names.h"
@@ -129,6 +130,8 @@ private:
     // Valid until the next call.
     Result<const SortedBatch*> load(Frames frames);
     std::int64_t heldBackAtMs() const;
+    bool hasTableTimes() const;
+    void addTableTimes(Batch& batch) const;
     Result<Bytes> cursorWithNewTimes() const;
 
     RowReparser rows_;
@@ -218,6 +221,25 @@ std::int64_t MergedReplay::heldBackAtMs() const
     return ms;
 }
 
+// Only then is each origin one table with its own watermark.
+bool MergedReplay::hasTableTimes() const
+{
+    const StreamSchema& job = rows_.request().wanted;
+    return traitsOf(job).declaresTables && job.sources.size() > 1 && !isInterleaved(end_.cursor);
+}
+
+void MergedReplay::addTableTimes(Batch& batch) const
+{
+    for (std::size_t i = 0; i < rows_.request().wanted.sources.size(); ++i) {
+        InputTime& time = batch.times.emplace_back();
+        if (merge_.has(i)) time = {merge_.reachedMs(i), merge_.queue(i).latestMs()};
+        const bool isDrained = !merge_.has(i) || merge_.isDrained(i);
+        const bool mayGrow = std::ranges::count(unfinished_, i) > 0;
+        time.ended = isDrained && !mayGrow;
+        batch.limitsMs.push_back(isDrained && mayGrow ? time.latestMs : kNeverMs);
+    }
+}
+
 // Each table resumes at the times in the cursor, and the new job may have other time columns.
 Result<Bytes> MergedReplay::cursorWithNewTimes() const
 {
@@ -253,7 +275,10 @@ Result<Source::Batch> MergedReplay::read(std::size_t bytesMax, Instant now)
     batch.after.cursor = withRowOrigins(cursor, rows.origins(), records);
     batch.parsed.records.renumber(records);
     batch.after.nextOffset = records += rows.picks.size();
-    rows.holdBackAt(heldBackAtMs());
+    if (hasTableTimes())
+        addTableTimes(batch);
+    else
+        rows.holdBackAt(heldBackAtMs());
     std::move(rows).finish(batch.parsed, 0);
     if (merge_.isDrained()) FS_TRY_STATUS(rows_.finish());
     return batch;

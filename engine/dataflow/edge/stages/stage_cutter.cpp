@@ -45,11 +45,19 @@ bool isPartial(const sql::Stage& stage)
     return group != nullptr && group->partial;
 }
 
-void setStreamTimes(sql::RowBatch& batch, const RecordColumns& records)
+std::int64_t leastLimitMs(std::span<const std::int64_t> limitsMs, std::uint32_t tables)
+{
+    std::int64_t ms = kNeverMs;
+    for (std::size_t i = 0; i < limitsMs.size(); ++i)
+        if ((tables >> i & 1U) != 0) ms = std::min(ms, limitsMs[i]);
+    return ms;
+}
+
+void setStreamTimes(sql::RowBatch& batch, const RecordColumns& records, std::int64_t limitMs)
 {
     std::int64_t* to = batch.watermarks.materialize(batch.size());
     for (const Offset origin : batch.origins)
-        *to++ = records.streamTimes[origin - records.firstOffset];
+        *to++ = std::min(records.streamTimes[origin - records.firstOffset], limitMs);
 }
 
 Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows)
@@ -85,6 +93,15 @@ Status checkAppliedChanges(const sql::Stage& stage, const sql::RowBatch& rows)
 
 }  // namespace
 
+std::vector<std::uint32_t> tablesOfStages(const sql::Plan& plan)
+{
+    std::vector<std::uint32_t> tables(plan.stages.size());
+    for (std::size_t i = 0; i < tables.size(); ++i)
+        for (const sql::StageInput& input : plan.stages[i].inputs)
+            tables[i] |= input.fromSource ? 1U << input.from : tables[input.from];
+    return tables;
+}
+
 Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
                                       const StreamSchema& schema, const sql::OpenLookup& open)
 {
@@ -102,11 +119,13 @@ Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
     }
     for (const auto& [from, input] : lastReaders)
         input->lastReader = true;
+    cutter.tables_ = tablesOfStages(*plan);
     cutter.plan_ = std::move(plan);
     return cutter;
 }
 
-CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing) const
+CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
+                                std::span<const std::int64_t> limitsMs) const
 {
     CutBlock out;
     std::vector<sql::RowBatch> tables =
@@ -119,7 +138,7 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing) cons
         out.times = plan_->sources.size() > 1 ? accumulateTableTimes(block.records)
                                               : accumulateStreamTimes(block.records);
     addSourceFrames(block.records, routing, out);
-    out.status = feed(std::move(tables), &block.records, routing, out);
+    out.status = feed(std::move(tables), &block.records, limitsMs, routing, out);
     return out;
 }
 
@@ -133,12 +152,13 @@ CutBlock StageCutter::cutOutputs(std::size_t stage, std::span<const StageOutput>
     out.status = decodeOutputs(outputs, rows[stage]);
     if (out.status.ok() && stopsAtBadChanges_)
         out.status = checkAppliedChanges(plan_->stages[stage], rows[stage]);
-    if (out.status.ok()) out.status = feed(std::move(rows), nullptr, routing, out);
+    if (out.status.ok()) out.status = feed(std::move(rows), nullptr, {}, routing, out);
     return out;
 }
 
 Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* records,
-                         const Routing& routing, CutBlock& out) const
+                         std::span<const std::int64_t> limitsMs, const Routing& routing,
+                         CutBlock& out) const
 {
     const bool fromSource = records != nullptr;
     const auto stages = static_cast<std::uint32_t>(plan_->stages.size());
@@ -165,7 +185,8 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
             routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
             if (fromSource && routing.timed && input.timeColumn && !sends && !isPartial(stage)
                 && input.clock == sql::Clock::kEvent)
-                setStreamTimes(batch, *records);
+                setStreamTimes(batch, *records,
+                               leastLimitMs(limitsMs, tables_[index] & ~(1U << input.from)));
         }
         if (!batches.empty()) addStageFrames(batches, fromSource, routing, out);
         out.valueErrors.push_back(std::move(values.errors));

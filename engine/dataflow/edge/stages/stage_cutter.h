@@ -9,6 +9,9 @@
 
 namespace foreshard {
 
+// For each stage, one bit for each source table that feeds it, directly or through other stages.
+std::vector<std::uint32_t> tablesOfStages(const sql::Plan& plan);
+
 class StageCutter {
 public:
     static Result<StageCutter> make(std::shared_ptr<const sql::Plan> plan,
@@ -17,8 +20,9 @@ public:
     // From now on, a cut fails if a changelog table cannot apply one of its changes.
     void stopAtBadChanges() { stopsAtBadChanges_ = true; }
     const sql::Plan& plan() const { return *plan_; }
-    // REQUIRES: block.readFields() has run.
-    CutBlock cutSource(ParsedBatch& block, const Routing& routing) const;
+    // `limitsMs`: see Source::Batch. REQUIRES: block.readFields() has run.
+    CutBlock cutSource(ParsedBatch& block, const Routing& routing,
+                       std::span<const std::int64_t> limitsMs = {}) const;
     // `stage` is the index of the stage that has produced them.
     CutBlock cutOutputs(std::size_t stage, std::span<const StageOutput> outputs,
                         const Routing& routing) const;
@@ -31,11 +35,13 @@ private:
 
     // `rows` has a batch for each source table if there are `records`, else for each stage.
     Status feed(std::vector<sql::RowBatch> rows, const RecordColumns* records,
-                const Routing& routing, CutBlock& out) const;
+                std::span<const std::int64_t> limitsMs, const Routing& routing,
+                CutBlock& out) const;
 
     std::shared_ptr<const sql::Plan> plan_;
     sql::SourceRows sourceRows_;
     std::vector<std::vector<Input>> inputs_;  // by stage
+    std::vector<std::uint32_t> tables_;       // see tablesOfStages()
     bool stopsAtBadChanges_ = false;
 };
 
