@@ -1,5 +1,6 @@
 """Each table has its own watermark, and a quiet input holds it."""
 import os
+import signal
 import unittest
 
 from broker_source import SMALL, BrokerSourceTest, row
@@ -14,26 +15,29 @@ def table(name, uri, options=""):
 
 
 def minutes(name):
-    return f"""CREATE MATERIALIZED VIEW of_{name} AS SELECT count(*) AS c
+    return f"""CREATE MATERIALIZED VIEW of_{name} AS SELECT window_start, count(*) AS c
         FROM tumble({name}, n, INTERVAL '1' MINUTE) GROUP BY window_start;"""
 
 
-class Files(BrokerSourceTest):
+class WindowTest(BrokerSourceTest):
+    def closed(self, name):
+        return [int(line[1]) for line in self.results("--view", f"of_{name}")[1:]]
+
+
+class Files(WindowTest):
     """The inputs 0 and 1 are read as two tables, or together as one."""
 
     def setUp(self):
         super().setUp()
         self.uris, self.both = ["jsonl:0.in", "jsonl:1.in"], "jsonl:*.in"
         self.slow = str(self.folder / "1.in")
+        self.short_idle = ""  # a file can be given an old modification time instead
 
     def send(self, place, *offsets):
         self.append(f"{place}.in", *(row(START + int(60 * minute)) for minute in offsets))
 
     def tables(self, options=""):
         return table("a", self.uris[0], options) + table("b", self.uris[1])
-
-    def closed(self, name):
-        return [int(line[0]) for line in self.results("--view", f"of_{name}")[1:]]
 
     def begin(self, query):
         self.send(0, 0, 1, 3)
@@ -104,7 +108,8 @@ class Files(BrokerSourceTest):
         self.assertEqual(sum(int(line[3]) for line in self.results()[1:]), 5)
 
     def test_keep_open_does_not_wait_for_an_input_that_has_long_been_quiet(self):
-        job = (*SMALL, "--query", table("a", self.both) + minutes("a"), "--keep-open")
+        job = (*SMALL, "--query", table("a", self.both, self.short_idle) + minutes("a"),
+               "--keep-open")
         self.send(1, 0)
         self.finish(*job)
         for path in self.folder.glob("*.in"):
@@ -113,19 +118,88 @@ class Files(BrokerSourceTest):
         self.finish(*job)
         self.assertEqual(self.closed("a"), [1, 1])
 
+    def test_keep_open_waits_at_the_time_of_an_input_that_stalls_for_a_whole_run(self):
+        job = (*SMALL, "--query", table("a", self.both, ", idle = '1h'") + minutes("a"))
+        self.send(0, 0)
+        self.send(1, 1.5)
+        self.finish(*job, "--keep-open")
+        self.send(0, 3)
+        self.finish(*job, "--keep-open")
+        self.assertEqual(self.closed("a"), [1])
+        self.send(1, 1.75)
+        self.finish(*job)
+        self.assertEqual(self.closed("a"), [1, 2, 1])
+
+    def test_a_backlog_is_not_idle_while_a_rate_delays_it(self):
+        self.send(0, *(n / 20 for n in range(16)))
+        self.finish(*SMALL, "--query", table("a", self.uris[0], ", idle = '20ms'") + minutes("a"),
+                    "--rate", 16)
+        self.assertEqual(self.closed("a"), [16])
+
+    def test_a_slower_table_keeps_rows_from_being_late_only_in_the_views_that_read_it(self):
+        self.send(0, 10, 12, 10.5, 13)
+        self.send(1, 0)
+        job = (*SMALL, "--query", self.tables() + UNION + minutes("a") + minutes("ab"),
+               "--keep-open")
+        self.finish(*job)
+        self.send(1, 14)
+        self.finish(*job)
+        self.assertEqual(self.closed("a"), [1, 1])
+        self.assertEqual(self.closed("ab"), [1, 2, 1])
+
+
+class SingleFiles(WindowTest):
+    def test_reprocessing_keeps_the_watermarks_of_the_tables_apart(self):
+        self.append("a.in", *(row(START + seconds) for seconds in (600, 720, 630, 780)))
+        self.append("b.in", row(START))
+        job = (*SMALL, "--query",
+               table("a", "jsonl:a.in") + table("b", "jsonl:b.in") + minutes("a") + minutes("b"))
+        self.finish(*job, "--keep-open")
+        self.finish(*job, "--keep-open", "--reprocess")
+        self.assertEqual(self.closed("a"), [1, 1])
+        self.finish(*job, "--reprocess")
+        self.append("b.in", row(START + 300))
+        self.finish(*job)
+        self.assertEqual(self.closed("b"), [1, 1])
+
 
 class Streams(Files):
     def setUp(self):
         super().setUp()
-        server = NatsServer(self)
+        self.server = server = NatsServer(self)
         self.nats = server.client()
         for place in 0, 1:
-            self.nats.stream(f"S{place}", f"s{place}")
+            self.nats.stream(f"S{place}", f"s{place}", f"other{place}")
         *self.uris, self.both = (f"nats:{server.address}/S{one}" for one in (0, 1, "{0..1}"))
-        self.slow = "S1"
+        self.slow, self.short_idle = "S1", ", idle = '1ms'"
 
     def send(self, place, *offsets):
         self.nats.publish(f"s{place}", *(row(START + int(60 * minute)) for minute in offsets))
+
+    def test_a_broker_that_has_not_answered_since_the_start_is_not_idle(self):
+        job = (*SMALL, "--query", table("a", self.uris[0], ", idle = '100ms'") + minutes("a"))
+        self.send(0, 0)
+        self.finish(*job, "--keep-open")
+        self.send(0, 0.5, 1)
+        self.server.process.send_signal(signal.SIGSTOP)
+        self.start(*job)
+        self.wait_for_trouble("not responding")
+        self.server.process.send_signal(signal.SIGCONT)
+        self.wait_for(lambda: len(self.closed("a")) == 2)
+        self.assertEqual(self.closed("a"), [2, 1])
+
+    def test_messages_of_other_subjects_are_no_backlog(self):
+        self.send(0, 0)
+        engine = self.start(*SMALL, "--query", table(
+            "a", self.uris[0] + "?subject=s0&refresh=600000", ", idle = '100ms'") + minutes("a"))
+        self.wait_for(lambda: self.status() and self.closed("a") == [1])
+        engine.send_signal(signal.SIGSTOP)
+        self.nats.publish("other0", "{}")
+        self.send(0, 10)
+        self.nats.publish("other0", "{}")
+        engine.send_signal(signal.SIGCONT)
+        self.wait_for(lambda: self.closed("a") == [1, 1])
+        self.assertEqual(self.status()["source"]["lag"], 0)
 
 
 if __name__ == "__main__":

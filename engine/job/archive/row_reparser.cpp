@@ -1,6 +1,7 @@
 #include "engine/job/archive/row_reparser.h"
 
 #include "engine/common/model/job.h"
+#include "engine/connectors/format/source_uri.h"
 
 namespace foreshard {
 namespace {
@@ -32,6 +33,13 @@ SourceUri uriOfSource(const StreamSchema& schema, std::size_t source)
     return parseSourceUri(schemaOfSource(schema, source)->source).value();
 }
 
+// Such as ORDERS{0..7}. Each name of a range is an input partition.
+bool hasNameRange(const std::string& uri)
+{
+    const std::string text = percentDecoded(uri);
+    return text.find('}', text.find("..", text.find('{'))) != std::string::npos;
+}
+
 }  // namespace
 
 RowReparser::RowReparser(ReplayRequest request)
@@ -43,6 +51,8 @@ RowReparser::RowReparser(ReplayRequest request)
         hasHeader_.push_back(uriOfSource(wanted, i).format == RecordFormatKind::kCsv
                              && dialectOf(wanted, i)->header);
     }
+    mixesPartitions_ = sources_.front()->mixesPartitions
+                       || (readsMessages() && hasNameRange(request_.stored.source));
     if (!wanted.sources.empty()) request_.messageHeader.clear();
 }
 

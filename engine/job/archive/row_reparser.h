@@ -18,7 +18,7 @@ public:
 
     const ReplayRequest& request() const { return request_; }
     SourceKind kind() const { return sources_.front()->kind; }
-    bool mixesPartitions() const { return sources_.front()->mixesPartitions; }
+    bool mixesPartitions() const { return mixesPartitions_; }
     bool readsMessages(std::size_t source = 0) const
     {
         return sources_.at(source)->kind == SourceKind::kServer;
@@ -58,6 +58,7 @@ private:
     // By source, the columns that every file so far lacks.
     std::map<std::size_t, std::vector<std::string>> inNoFile_;
     Offset nextExpected_;
+    bool mixesPartitions_ = false;
 };
 
 }  // namespace foreshard
