@@ -1,6 +1,9 @@
 #include "app/partition/broker_watch.h"
 
 #include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/storage/box/whole_batches.h"
+
+#include <future>
 
 namespace foreshard {
 
@@ -16,7 +19,21 @@ BrokerWatch::BrokerWatch(EdgeOptions& edge, const LogSink& log)
 
 void BrokerWatch::measureNow()
 {
-    strand_.post([this] { measure(); });
+    constexpr Nanos kPatience = 500ms;
+    const auto measured = std::make_shared<std::promise<void>>();
+    const std::future<void> done = measured->get_future();
+    strand_.post([this, measured] {
+        measure();
+        measured->set_value();
+    });
+    done.wait_for(kPatience);
+}
+
+std::uint64_t BrokerWatch::limitBatch(std::uint64_t bytes) const
+{
+    constexpr std::uint64_t kBatchBytesMin = 64U << 10U;
+    const std::uint64_t most = replayBytesMax_;
+    return most == 0 ? bytes : std::min(bytes, std::max(most / kBatchesKept, kBatchBytesMin));
 }
 
 // Failures are only retried: the partition log and the shuffle report the broker's problems.
@@ -34,6 +51,7 @@ void BrokerWatch::measure()
     const Result<LogStorage> storage = keeper_.measure();
     if (!storage.ok()) return;
     replicas_ = storage->replicas;
+    replayBytesMax_ = keeper_.replayBytesMax();
     measureAt_ = strand_.now() + 5s;
 }
 

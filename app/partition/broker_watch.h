@@ -11,10 +11,14 @@ public:
     // Sets `edge.budget`.
     BrokerWatch(EdgeOptions& edge, const LogSink& log);
 
-    // Any thread, as is the next. For a partition log that has just been created.
+    // Any thread, as are the next three. For a partition log that has just been created.
+    // Waits briefly for the result.
     void measureNow();
     // Of the partition log; 0: not known yet.
     std::uint32_t replicas() const { return replicas_; }
+    std::uint64_t replayBytesMax() const { return replayBytesMax_; }
+    // Recovery needs the newest batches, so a small broker needs small ones.
+    std::uint64_t limitBatch(std::uint64_t bytes) const;
 
 private:
     void tick();
@@ -26,6 +30,7 @@ private:
     std::uint64_t refusals_ = 0;  // that were answered
     Instant measureAt_;
     std::atomic<std::uint32_t> replicas_{0};
+    std::atomic<std::uint64_t> replayBytesMax_{0};
     StrandThread strand_{"fs-broker-watch"};
 };
 

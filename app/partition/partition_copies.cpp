@@ -2,6 +2,7 @@
 
 #include "app/machine/cluster_client.h"
 #include "app/partition/partition_options.h"
+#include "engine/cluster/partition/repair/repair_driver.h"
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/job/archive/archive.h"
@@ -45,8 +46,8 @@ Result<PartitionCopy> temporaryFolder(std::uint32_t partition)
     return PartitionCopy{partition, path, {nullptr, remove}};
 }
 
-Result<PartitionCopy> restoreCopy(const Roster& roster, RunWords words, std::uint32_t partition,
-                                  RestoreDepth depth)
+Result<PartitionCopy> restoreCopy(const MachineFolder& folder, const Roster& roster, RunWords words,
+                                  std::uint32_t partition, RestoreDepth depth)
 {
     FS_TRY(PartitionCopy copy, temporaryFolder(partition));
     words.data = copy.path;
@@ -54,9 +55,11 @@ Result<PartitionCopy> restoreCopy(const Roster& roster, RunWords words, std::uin
     PosixDisk disk;
     SystemRandom random;
     FS_TRY_STATUS(bindPartition(disk, options, roster));
+    const std::uint64_t knownEnd = knownLogEnd(disk, logEndsFile(folder.path),
+                                               partitionFolder(folder.path, partition), partition);
     const auto attempt = [&]() -> Status {
         FS_TRY(const PartitionLogOptions log, partitionLogOptions(disk, options));
-        Status copied = copyPartition(disk, random, *options.edge.logs, log, depth);
+        Status copied = copyPartition(disk, random, *options.edge.logs, log, depth, knownEnd);
         if (!copied.ok() && copied.error().code == Errc::kNotFound && !log.mustExist) return {};
         return copied;
     };
@@ -96,11 +99,12 @@ Result<std::vector<PartitionCopy>> copyPartitions(const MachineFolder& folder,
     const auto depth =
         reading == Reading::kState ? RestoreDepth::kRecovery : RestoreDepth::kHistory;
     const auto find = [&](std::uint32_t partition) -> Result<PartitionCopy> {
-        if (!running.contains(partition)) return restoreCopy(here.roster, words, partition, depth);
+        if (!running.contains(partition))
+            return restoreCopy(folder, here.roster, words, partition, depth);
         PartitionCopy local{partition, partitionFolder(folder.path, partition)};
         if (reading == Reading::kState || firstOffsetIn(local) == 0) return local;
         // After a move, the broker may have older records than the worker.
-        Result<PartitionCopy> copy = restoreCopy(here.roster, words, partition, depth);
+        Result<PartitionCopy> copy = restoreCopy(folder, here.roster, words, partition, depth);
         if (copy.ok() && firstOffsetIn(*copy) < firstOffsetIn(local)) return copy;
         return local;
     };

@@ -30,7 +30,7 @@ RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster&
 {
     RepairDriver::Options options;
     options.partitions = roster.partitions;
-    options.endsFile = DataDirectory(machine.folder.path).at("log.ends");
+    options.endsFile = logEndsFile(machine.folder.path);
     options.folderOf = std::bind_front(partitionFolder, machine.folder.path);
     // The stored roster has the current addresses and logins.
     options.openLogs = [&machine]() -> Result<std::shared_ptr<BrokerLogs>> {

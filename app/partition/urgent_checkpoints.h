@@ -1,6 +1,6 @@
 #pragma once
 // UrgentCheckpoints has all shards of a worker checkpointed ahead of their intervals, because the
-// input that a successor would replay may be gone by then.
+// input that a successor would replay may be gone by then, or the broker may be full.
 #include "app/host/engine_host.h"
 
 #include <atomic>

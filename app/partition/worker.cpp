@@ -115,6 +115,8 @@ private:
                 log.epoch = epoch_.value;
                 log.budget = options.edge.budget;
                 log.onLostInput = std::bind_front(&PartitionWorker::noteLoss, this);
+                log.replayBytesMax = [this] { return watch_->replayBytesMax(); };
+                log.requestCheckpoints = [this] { checkpoints_.request(); };
                 log_.emplace(disk_, random_, *options.edge.logs, std::move(log));
             }
             return losses_.restore(*log_);
@@ -147,6 +149,7 @@ private:
             WorkerPool::defaultCount() / engine.edge.partition.count, 1, kParserThreadsMax);
         engine.edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
         engine.edge.replica = log_->replica();
+        engine.edge.batchBytes = watch_->limitBatch(engine.edge.batchBytes);
         losses_.addCopies(disk, engine.edge);
         engine.edge.clusterTimes = [this] {
             const std::lock_guard lock(timesMutex_);

@@ -33,6 +33,8 @@ Status WorkerLosses::restore(PartitionLog& log)
     FS_TRY(const auto objects, disk_.repository()->list());
     if (std::ranges::count(objects, kSinkAheadObject) == 0) return log.restore(logEnd_);
     FS_TRY(Bytes text, disk_.repository()->get(kSinkAheadObject));
+    // `resink` needs the whole log, and only a restore asks for its repair.
+    FS_TRY_STATUS(log.restore(logEnd_));
     return Error{Errc::kGap, std::move(text), ErrorReason::kNeedsResink};
 }
 

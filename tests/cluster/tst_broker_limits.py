@@ -101,6 +101,16 @@ class BrokerLimitsTest(PartitionedTest):
         self.assertIn("short of space", self.machines[0].said())
         self.nats.publish("other", "x" * 200_000)
 
+    def test_backlog_may_be_larger_than_the_broker(self):
+        self.start_nats("jetstream { max_file_store: 56MB }")
+        self.write(70_000)
+
+        self.start_cluster("--replica", self.replica, roles=("edge",), partitions=1,
+                           policy="fixed:60000", **self.job)
+
+        self.until(lambda status: status["records_applied"] == self.rows)
+        self.assertEqual(self.counted(), self.rows)
+
     def check_inbox(self, **job):
         self.start_cluster("--replica", self.replica + "?max-bytes=40MiB", roles=("edge",),
                            partitions=2, policy="fixed:50", **job)

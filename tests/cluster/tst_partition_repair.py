@@ -6,6 +6,7 @@ import shutil
 import signal
 import unittest
 
+from brokers import NatsServer
 from partitioned import NatsOrders, PartitionedTest, worker_pids
 
 
@@ -111,6 +112,52 @@ class PartitionRepairTest(PartitionedTest):
         self.await_problem("are missing: the log was deleted or has lost acknowledged messages")
         (self.folder / "away/copy").rename(machine.data / "partitions/0/copy")
         self.feed()
+
+    def test_commands_refuse_a_short_log_until_it_is_repaired(self):
+        self.start()
+        machine, = self.machines
+        machine.end(signal.SIGTERM)
+        self.lose_tails("*_p-0")
+
+        def assert_refused(command):
+            done = machine.call(command, check=False)
+            self.assertNotEqual(done.returncode, 0, done.stdout)
+            self.assertIn("has lost acknowledged messages", done.stderr)
+        assert_refused("verify")
+        (machine.data / "partitions/0").rename(self.folder / "away")
+        assert_refused("results")
+        (self.folder / "away").rename(machine.data / "partitions/0")
+        (machine.data / "log.ends").unlink()
+        assert_refused("results")
+        machine.start()
+        self.feed()
+
+    def test_checkpoints_that_return_late_count_again(self):
+        server, checkpoints = NatsServer(self), self.folder / "checkpoints"
+        self.append("in.csv", "k,note")
+        self.start_cluster("--replica", f"jetstream:{server.address}", "--checkpoints",
+                           f"dir:{checkpoints}", roles=("edge",), partitions=1, policy="fixed:50",
+                           retain_bytes=1, source=f"csv:{self.folder}/in.csv", key="k")
+        machine, = self.machines
+        nats, rows = server.client(), 0
+        while nats.api("STREAM.LIST")["streams"][0]["state"]["first_seq"] < 10:
+            self.append("in.csv", *(f"k{i % 20},{os.urandom(500).hex()}" for i in range(500)))
+            rows += 500
+            self.until(lambda status: status["records_applied"] == rows)
+        machine.end(signal.SIGTERM)
+        expected = machine.call("results").stdout
+        shutil.rmtree(machine.data / "partitions")
+        shutil.copytree(checkpoints, self.folder / "away")
+        for path in checkpoints.glob("*/*"):
+            path.unlink()
+        machine.start()
+
+        self.await_problem("checkpoints are missing, and the records that they cover are trimmed")
+        shutil.copytree(self.folder / "away", checkpoints, dirs_exist_ok=True)
+        self.running()
+        self.assert_results(expected)
+        self.append("in.csv", *(f"k{i}," for i in range(20)))
+        self.until(lambda status: status["records_applied"] == rows + 20)
 
     def test_other_partition_notices_a_loss_that_no_machine_knows(self):
         self.start()

@@ -162,7 +162,7 @@ const FolderTable kCluster = {
     {"cluster/partition/log",
      {"common/env", "common/wire", "storage/box", "storage/control_log", "connectors/source",
       "query/pipeline", "dataflow/edge", "cluster/partition/cuts", "dataflow/shuffle",
-      "storage/journal"}},
+      "storage/checkpoint", "storage/journal"}},
     {"cluster/partition/repair",
      {"common/env", "common/wire", "storage/checkpoint", "connectors/repository/copies",
       "connectors/source", "dataflow/shuffle", "cluster/partition/coordinator",

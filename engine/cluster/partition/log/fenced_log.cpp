@@ -13,6 +13,7 @@ namespace {
 constexpr std::uint32_t kMessageMagic = 0x4C505346;  // "FSPL"
 constexpr std::size_t kPiecesPerCall = 16;
 constexpr Nanos kReadWait = 1s;
+constexpr std::uint64_t kEntriesOfEpoch = std::uint64_t{1} << 40U;
 
 Result<Piece> decodePiece(BytesView bytes, std::uint64_t position)
 {
@@ -70,6 +71,11 @@ Cursor takeCursor(NumberReader& in)
     return {takeVarint(in), takeVarint(in), takeVarint(in), takeVarint(in)};
 }
 
+std::uint64_t logEndOf(std::uint64_t epoch, std::uint64_t entries)
+{
+    return std::min(epoch, UINT64_MAX / kEntriesOfEpoch - 1) * kEntriesOfEpoch + entries;
+}
+
 Error invalid(const std::string& what)
 {
     return {Errc::kCorrupt, what + " is invalid: the log is damaged: restore the broker's "
@@ -123,9 +129,11 @@ Result<Cursor> FencedLog::findRestart(BrokerLog& log, LogExtent extent)
     return Cursor{};
 }
 
-Status FencedLog::checkReaches(std::uint64_t entries) const
+Status FencedLog::checkReaches(std::uint64_t knownEnd) const
 {
-    const std::uint64_t end = std::max(entries, announced_);
+    std::uint64_t end = announced_;
+    if (logEndOf(cursor_.epoch, cursor_.entry) < knownEnd)
+        end = std::max({end, knownEnd % kEntriesOfEpoch, cursor_.entry + 1});
     if (cursor_.entry >= end) return {};
     return lostMessages("entries " + std::to_string(cursor_.entry) + " to "
                         + std::to_string(end - 1) + " are missing");
@@ -154,7 +162,8 @@ Status FencedLog::take(BytesView bytes, const Visit& visit)
     const bool followsLoss =
         piece.writer.entry > cursor_.entry || piece.writer.position > cursor_.position;
     // A claimant may have read an entry that no local copy has, and that therefore had no effect.
-    if (piece.claimant == 0) announced_ = std::max(announced_, piece.writer.entry);
+    if (piece.claimant == 0 && piece.writer.epoch >= cursor_.epoch)
+        announced_ = std::max(announced_, piece.writer.entry);
     ++cursor_.position;
     cursor_.previousCrc = checksumOfMessage(bytes);
     if (followsLoss) return {};

@@ -20,6 +20,10 @@ struct Cursor {
 void appendCursor(Bytes& out, const Cursor& cursor);
 Cursor takeCursor(NumberReader& in);
 
+// A log's end as one number, which orders by the owner's epoch and then by the number of entries. A
+// successor that continues from a shorter log thus supersedes the entries that it never saw.
+std::uint64_t logEndOf(std::uint64_t epoch, std::uint64_t entries);
+
 inline constexpr std::size_t kPieceBytes = BrokerLog::kMessageBytesMax - 256;
 
 // One message.
@@ -55,8 +59,8 @@ public:
     const Cursor& cursor() const { return cursor_; }
     // How many entries the messages so far prove to have existed.
     std::uint64_t announced() const { return announced_; }
-    // An error if the cursor has passed fewer entries than these, or than announced.
-    Status checkReaches(std::uint64_t entries) const;
+    // An error if the cursor is before this logEndOf(), or has passed fewer entries than announced.
+    Status checkReaches(std::uint64_t knownEnd) const;
     // Reads one message. REQUIRES: the log has one at the cursor.
     Status step(BrokerLog& log, const Visit& visit);
     Status readUntil(BrokerLog& log, std::uint64_t end, const Visit& visit);

@@ -21,6 +21,13 @@ FrameNo oldestFallback(const std::vector<CheckpointInfo>& listed)
     return n;
 }
 
+bool isBelow(const Mark& mark, const FrameNumbers& floors)
+{
+    return std::ranges::all_of(mark.frames, [&floors](const auto& last) {
+        return last.second <= frameOf(floors, last.first);
+    });
+}
+
 void appendMark(Bytes& out, const Mark& mark)
 {
     appendCursor(out, mark.cursor);
@@ -114,9 +121,15 @@ bool Summary::suffices(const Mark& mark, const FrameNumbers& floors) const
 {
     // Buffer boxes with fewer batches look torn.
     if (mark.batch > 0 && mark.batch + kBatchesKept > end.batch) return false;
-    return std::ranges::all_of(mark.frames, [&floors](const auto& last) {
-        return last.second <= frameOf(floors, last.first);
-    });
+    return isBelow(mark, floors);
+}
+
+std::uint64_t Summary::bytesAbove(const FrameNumbers& floors) const
+{
+    if (isBelow(end, floors)) return 0;
+    for (auto mark = marks.rbegin(); mark != marks.rend(); ++mark)
+        if (isBelow(*mark, floors)) return end.bytes - mark->bytes;
+    return end.bytes - marks.front().bytes;
 }
 
 const Mark* Summary::startFor(const FrameNumbers& floors) const

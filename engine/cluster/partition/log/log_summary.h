@@ -56,6 +56,8 @@ struct Summary {
     bool suffices(const Mark& mark, const FrameNumbers& floors) const;
     // The newest such mark; null if there is none.
     const Mark* startFor(const FrameNumbers& floors) const;
+    // The bytes after the newest mark, or the end, that has no frame above the floors.
+    std::uint64_t bytesAbove(const FrameNumbers& floors) const;
     void addMark(const Cursor& cursor, WallMillis now);
     // Drops the marks that are beyond either limit (0: none) and that recovery does not need.
     void expire(const FrameNumbers& floors, std::uint64_t bytes, Nanos age);

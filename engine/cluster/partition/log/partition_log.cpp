@@ -94,6 +94,7 @@ struct PartitionLog::Parts {
     std::shared_ptr<partition_log::PartitionWriter> writer;
     std::uint64_t requestId;
     std::atomic<bool> needsRepair{false};
+    std::atomic<bool> needsObjects{false};  // rather than entries
 };
 
 PartitionLog::PartitionLog(Disk& disk, Random& random, BrokerLogs& logs,
@@ -107,8 +108,10 @@ PartitionLog::~PartitionLog() = default;
 Status PartitionLog::restore(std::uint64_t knownEnd)
 {
     const Status status = parts_->restore.run(knownEnd);
-    if (status.ok() || status.error().reason == ErrorReason::kBrokerLoss)
+    if (status.ok() || status.error().reason == ErrorReason::kBrokerLoss) {
+        parts_->needsObjects = parts_->restore.lacksCheckpoints();
         parts_->needsRepair = !status.ok();
+    }
     return status.during("restore from " + parts_->name);
 }
 
@@ -118,7 +121,8 @@ LossReport PartitionLog::losses() const
 {
     LossReport report = parts_->copy->report();
     if (parts_->needsRepair)
-        report.requests.push_back({parts_->options.partition, parts_->requestId});
+        report.requests.push_back(
+            {parts_->options.partition, parts_->requestId, parts_->needsObjects});
     return report;
 }
 
@@ -158,7 +162,7 @@ std::uint64_t PartitionLog::fencedBy() const
 }
 
 Status copyPartition(Disk& disk, Random& random, BrokerLogs& logs,
-                     const PartitionLogOptions& options, RestoreDepth depth)
+                     const PartitionLogOptions& options, RestoreDepth depth, std::uint64_t knownEnd)
 {
     // The caller's next attempt starts from nothing, so a copy that is advancing continues here.
     constexpr int kStallsMax = 3;
@@ -166,7 +170,7 @@ Status copyPartition(Disk& disk, Random& random, BrokerLogs& logs,
     partition_log::PartitionRestore restore({disk, random, *log, options, depth});
     std::uint64_t reached = 0;
     for (int stalls = 0;;) {
-        const Status status = restore.run();
+        const Status status = restore.run(knownEnd);
         stalls = restore.progress() > reached ? 0 : stalls + 1;
         reached = std::max(reached, restore.progress());
         if (status.ok() || status.error().code != Errc::kUnavailable || reached == 0

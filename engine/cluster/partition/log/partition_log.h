@@ -31,6 +31,10 @@ struct PartitionLogOptions {
     LogSink log;                                 // may be empty
     // Called for each batch whose records a restore gives up; may be empty.
     std::function<void(std::uint64_t records, const std::string& cause)> onLostInput;
+    // When the log has more bytes than this after the newest checkpoints, the writer asks for
+    // checkpoints and delays batches. Both may be empty; 0: no limit.
+    std::function<std::uint64_t()> replayBytesMax;
+    std::function<void()> requestCheckpoints;
 };
 
 class PartitionLog {
@@ -44,7 +48,7 @@ public:
     // Claims the log, then makes the control log, buffer boxes and source aid files of the
     // directory agree with it. Blocks; any thread. kUnavailable: call again, which resumes.
     // kStale: another worker owns the partition. REQUIRES: nothing has those files open.
-    // ErrorReason::kBrokerLoss: the log has lost entries, or has fewer than `knownEnd`; call again
+    // ErrorReason::kBrokerLoss: the log has lost entries, or ends before `knownEnd`; call again
     // after a repair.
     Status restore(std::uint64_t knownEnd = 0);
     // On the control strand, after restore() and before EngineParts::start(). `failed` is called
@@ -73,8 +77,9 @@ enum class RestoreDepth : std::uint8_t {
 };
 
 // Restores a partition into a directory that no engine uses, without disturbing the owner. Blocks.
-// kUnavailable: call again. kNotFound: the partition has never run.
+// kUnavailable: call again. kNotFound: the partition has never run. `knownEnd`: as in restore().
 Status copyPartition(Disk& disk, Random& random, BrokerLogs& logs,
-                     const PartitionLogOptions& options, RestoreDepth depth);
+                     const PartitionLogOptions& options, RestoreDepth depth,
+                     std::uint64_t knownEnd = 0);
 
 }  // namespace foreshard

@@ -1,9 +1,13 @@
 #include "engine/cluster/partition/log/partition_restore.h"
 
 #include "engine/cluster/partition/log/tail_records.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
+#include "engine/common/env/repository.h"
+#include "engine/common/wire/codec.h"
 #include "engine/connectors/source/source_file.h"
 #include "engine/storage/box/box_segments.h"
+#include "engine/storage/checkpoint/checkpoint_object.h"
 
 #include <algorithm>
 
@@ -19,6 +23,22 @@ Status removeFiles(Disk& disk, const DataDirectory& folder)
     for (const std::string& name : names)
         FS_TRY_STATUS(disk.remove(folder.at(name)));
     return names.empty() ? Status{} : disk.syncDirectory(folder.path());
+}
+
+Error trimmedRecords(bool lacksCheckpoints)
+{
+    if (!lacksCheckpoints)
+        return Error{Errc::kCorrupt,
+                     "recovery needs records that were trimmed: checkpoints are damaged, or "
+                     "another program trimmed the log: move the partition to the machine that "
+                     "ran it last, or restore the broker's data"};
+    return Error{Errc::kCorrupt,
+                 "checkpoints are missing, and the records that they cover are trimmed: the "
+                 "repository has lost acknowledged objects",
+                 ErrorReason::kBrokerLoss}
+        .withAdvice(
+            "start every machine that ran the partition recently, so that its local copy "
+            "repairs the repository, or restore the repository's data");
 }
 
 }  // namespace
@@ -49,7 +69,7 @@ Status PartitionRestore::findEnd()
     if (!found.ok() && found.error().code != Errc::kNotFound) return found.error();
     const LogExtent extent = found.ok() ? *found : LogExtent{};
     if (extent.end == 0) {
-        if (context_.options.mustExist || localClaim().entry > 0)
+        if (context_.options.mustExist || knownEnd_ > 0 || localClaim().entry > 0)
             return lostMessages("the partition has run before, but its log is missing or empty");
         if (context_.copy)
             return Error{Errc::kNotFound,
@@ -71,7 +91,7 @@ Status PartitionRestore::readToEnd()
     return reader_.readUntil(context_.log, extent_->end, [this](BytesView bytes) -> Status {
         FS_TRY(const Entry entry, bytes.empty() ? Result<Entry>(Entry{}) : decodeLogEntry(bytes));
         const Cursor before = std::exchange(entryStart_, cursor());
-        if (!context_.copy && before.entry >= copiedEnd_) {
+        if (!context_.copy && logEndOf(cursor().epoch, cursor().entry) > copiedEnd_) {
             if (!entry.snapshot.empty() && sizeOf(uncopied_) > context_.options.copySegmentBytes)
                 uncopied_.clear();
             std::ranges::move(recordsOfEntry(before, cursor(), bytes, !entry.snapshot.empty()),
@@ -94,6 +114,8 @@ Status PartitionRestore::checkNothingIsLost() const
     FS_TRY(const ControlState logged, controlStateOf(summary_.control));
     const Result<ControlState> local = SingleControlLog::read(context_.disk, context_.data);
     const Cursor claimed = localClaim();
+    // A successor may have continued without this directory's newest entries.
+    if (claimed.entry > 0 && claimed.epoch < cursor().epoch) return {};
     if (claimed.entry > cursor().entry || claimed.epoch > cursor().epoch
         || (local.ok() && local->index > logged.index))
         return lostMessages(context_.data.path() + " is ahead of the log");
@@ -139,6 +161,65 @@ Status PartitionRestore::followRestart()
     return {};
 }
 
+// The control entries for the invalidated checkpoints that the repository has again. Empty unless
+// the log has the records for these, and lacks those for the older ones.
+Result<Bytes> PartitionRestore::reinstatements()
+{
+    FS_TRY(ControlState state, controlStateOf(summary_.control));
+    summary_.forgetBefore(extent_->first);
+    Repository* const repository = context_.disk.repository();
+    if (repository == nullptr || summary_.startFor(Floors(state).required) != nullptr)
+        return Bytes();
+    FS_TRY(const auto names, repository->list());
+    std::set<StoredAt> stored;
+    for (const std::string& name : names)
+        if (const auto object = objectNamed(name)) stored.insert(object->at);
+    const auto isStored = [&](const CheckpointInfo& one) { return stored.contains(storedAt(one)); };
+    std::vector<CheckpointsReinstated> changes;
+    for (const auto& [shard, owner] : state.assignment.shards) {
+        const std::vector<CheckpointInfo>& listed = state.checkpoints.of(shard);
+        for (auto info = listed.rbegin();
+             info != listed.rend() && info->state == CheckpointState::kInvalidated; ++info) {
+            const std::vector<CheckpointInfo> chain = state.checkpoints.chain(shard, info->id);
+            if (chain.front().kind == CheckpointKind::kFull
+                && std::ranges::all_of(chain, isStored)) {
+                changes.push_back({shard, {}});
+                std::ranges::transform(chain, std::back_inserter(changes.back().chain),
+                                       &CheckpointInfo::id);
+                break;
+            }
+            lacksCheckpoints_ = true;
+        }
+    }
+    Bytes control;
+    for (CheckpointsReinstated& change : changes) {
+        const ControlEntry entry{.index = state.index + 1,
+                                 .wallMs = summary_.marks.back().wallMs,
+                                 .change = std::move(change)};
+        apply(state, entry);
+        control += encodeControlEntry(entry);
+    }
+    return summary_.startFor(Floors(state).required) == nullptr ? Bytes() : control;
+}
+
+// Control invalidates a checkpoint whose repair comes late. Control would also reinstate it, but
+// only after the edge has numbered the next frames from the older checkpoint.
+Status PartitionRestore::reinstateRepaired()
+{
+    // A failed append may still arrive, so the next attempt repeats the same entry.
+    if (reinstatedAt_ != cursor().entry) {
+        FS_TRY(Bytes control, reinstatements());
+        if (control.empty()) return {};
+        FS_TRY(reinstatement_, encodeLogEntry({{}, std::move(control), {}}));
+        reinstatedAt_ = cursor().entry;
+    }
+    FencedLog writer(cursor());
+    FS_TRY_STATUS(writer.append(context_.log, reinstatement_, summary_.marks.back().cursor));
+    extent_->end = writer.cursor().position;
+    FS_TRY_STATUS(readToEnd());
+    return copyEntries();
+}
+
 Status PartitionRestore::prepareBoxes()
 {
     FS_CHECK(extent_ && !summary_.marks.empty());
@@ -157,12 +238,8 @@ Status PartitionRestore::prepareBoxes()
     const auto known = std::ranges::find(summary_.owners, local.owner, &Ownership::owner);
     FS_TRY(const bool reused, boxes->reuse(known == summary_.owners.end() ? 0 : known->lastBatch));
     if (!reused) {
-        if (summary_.startFor(Floors(state).required) == nullptr) {
-            return Error{Errc::kCorrupt,
-                         "recovery needs records that were trimmed: checkpoints are damaged, or "
-                         "another program trimmed the log: move the partition to the machine that "
-                         "ran it last, or restore the broker's data"};
-        }
+        if (summary_.startFor(Floors(state).required) == nullptr)
+            return trimmedRecords(lacksCheckpoints_);
         if (std::exchange(local.owner, 0) != 0) FS_TRY_STATUS(writeLocalClaim(local));
         FS_TRY(const std::uint32_t count, BoxSegments(disk, data).count());
         for (BoxId box; box.value < count; ++box.value)
@@ -205,6 +282,7 @@ Status PartitionRestore::advance()
     if (!boxes_) FS_TRY_STATUS(checkNothingIsLost());
     if (!boxes_) FS_TRY_STATUS(followRestart());
     if (!context_.copy) FS_TRY_STATUS(claim());
+    if (!boxes_ && !context_.copy) FS_TRY_STATUS(reinstateRepaired());
     if (!boxes_) FS_TRY_STATUS(prepareBoxes());
     FS_TRY_STATUS(boxes_->run());
     FS_TRY_STATUS(writeControlLog());
@@ -224,6 +302,7 @@ Status PartitionRestore::run(std::uint64_t knownEnd)
 {
     // What a resumed attempt has read may be older than this number.
     if (!extent_) knownEnd_ = knownEnd;
+    lacksCheckpoints_ = false;
     Status status = advance();
     if (!status.ok() && status.error().code == Errc::kUnavailable) return status;
     boxes_.reset();

@@ -13,6 +13,8 @@ public:
     Status run(std::uint64_t knownEnd = 0);
     // Changes whenever run() gets further.
     std::uint64_t progress() const { return cursor().position + (boxes_ ? boxes_->progress() : 0); }
+    // The last run() has failed because the repository lacks checkpoints.
+    bool lacksCheckpoints() const { return lacksCheckpoints_; }
     const Cursor& cursor() const { return reader_.cursor(); }
     Summary takeSummary() { return std::move(summary_); }
 
@@ -24,6 +26,8 @@ private:
     Status followRestart();
     Status copyEntries();
     Status claim();
+    Result<Bytes> reinstatements();
+    Status reinstateRepaired();
     Status prepareBoxes();
     Status writeControlLog() const;
     Status writeSourceFiles() const;
@@ -40,6 +44,9 @@ private:
     Cursor entryStart_;
     Pieces uncopied_;          // the records of the entries from copiedEnd_ on
     std::uint64_t owner_ = 0;  // 0: no claim was sent
+    bool lacksCheckpoints_ = false;
+    Bytes reinstatement_;             // a log entry
+    std::uint64_t reinstatedAt_ = 0;  // its number
     std::unique_ptr<BoxRestore> boxes_;
 };
 

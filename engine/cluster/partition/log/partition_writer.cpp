@@ -160,21 +160,28 @@ void PartitionWriter::flushWhenDue()
     if (sending_ || failed_ || (control_.empty() && batches_.empty())) return;
     FS_CHECK(strand_ != nullptr);
     const Instant now = strand_->now();
-    if (now < nextGroup_ && batches_.size() < kBatchesInFlightMax / 2) {
-        if (std::exchange(timerSet_, true)) return;
-        return strand_->postAfter(nextGroup_ - now, lifetime_.guard([this] {
-            timerSet_ = false;
-            flushWhenDue();
-        }));
-    }
+    if (now < nextGroup_ && batches_.size() < kBatchesInFlightMax / 2)
+        return flushAfter(nextGroup_ - now);
+    std::vector<ReplicaBatch> batches;
+    if (!batches_.empty() && limit_.admitsBatches(summary_, state(), now)) batches.swap(batches_);
+    if (control_.empty() && batches.empty()) return flushAfter(kRetryStep);
     nextGroup_ = std::clamp(nextGroup_, now - kGroupBurst, now) + kGroupSpacing;
     sending_ = true;
     const Cursor anchor = summary_.marks.back().cursor;
     Entry entry{snapshotIfDue(), std::exchange(control_, {}), {}};
     const auto group = std::make_shared<Group>(
-        Group{FencedLog(cursor_), anchor, std::move(entry), std::exchange(batches_, {})});
+        Group{FencedLog(cursor_), anchor, std::move(entry), std::move(batches)});
     // Once the log records a parcel as sent, only the local copy can send it again.
     copy_.afterParcels(lifetime_.guard([this, group] { send(group); }));
+}
+
+void PartitionWriter::flushAfter(Nanos delay)
+{
+    if (std::exchange(timerSet_, true)) return;
+    strand_->postAfter(delay, lifetime_.guard([this] {
+        timerSet_ = false;
+        flushWhenDue();
+    }));
 }
 
 Bytes PartitionWriter::snapshotIfDue()

@@ -4,6 +4,7 @@
 // log's thread.
 #include "engine/cluster/partition/log/log_summary.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/cluster/partition/log/replay_limit.h"
 #include "engine/cluster/partition/log/tail_copy.h"
 
 namespace foreshard::partition_log {
@@ -18,7 +19,7 @@ public:
 
     // Borrows all three.
     PartitionWriter(BrokerLog& log, TailCopy& copy, const PartitionLogOptions& options)
-        : log_(log), copy_(copy), options_(options)
+        : log_(log), copy_(copy), options_(options), limit_(options)
     {
     }
 
@@ -41,6 +42,7 @@ private:
     struct Group;
 
     void flushWhenDue();
+    void flushAfter(Nanos delay);
     Bytes snapshotIfDue();
     void send(const std::shared_ptr<Group>& group);
     void sent(const std::shared_ptr<Group>& group, const Status& status);
@@ -52,6 +54,7 @@ private:
     BrokerLog& log_;
     TailCopy& copy_;
     const PartitionLogOptions& options_;
+    ReplayLimit limit_;
     Strand* strand_ = nullptr;
     Events events_;
     std::unique_ptr<SingleControlLog> journal_;

@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint64_t kSenderShareMin = 256U << 10U;
 
 // The first position that recovery needs, according to the committed entries.
-Result<std::uint64_t> firstNeeded(BrokerLog& log, LogExtent extent)
+Result<std::uint64_t> firstNeeded(BrokerLog& log, LogExtent extent, bool keepsFallback)
 {
     namespace pl = partition_log;
     FS_TRY(const pl::Cursor anchor, pl::FencedLog::findAnchor(log, extent));
@@ -27,7 +27,8 @@ Result<std::uint64_t> firstNeeded(BrokerLog& log, LogExtent extent)
     };
     FS_TRY_STATUS(reader.readUntil(log, extent.end, take));
     FS_TRY(const ControlState state, pl::controlStateOf(summary.control));
-    summary.expire(pl::Floors(state).kept, 1, Nanos{0});
+    const pl::Floors floors(state);
+    summary.expire(keepsFallback ? floors.kept : floors.restored, 1, Nanos{0});
     return summary.marks.front().cursor.position;
 }
 
@@ -57,13 +58,15 @@ Result<LogStorage> SpaceKeeper::measure()
     // JetStream reserves the size limit of a stream, so the quota then does not matter.
     const std::uint64_t room = storage.logBytesMax > 0 ? storage.logBytesMax : quota / count;
     budget_->historyBytes = options_.retentionIsSet ? room / 3 * 2 : room / 4;
+    // The log keeps about three such spans: a shard can fall back to an older checkpoint.
+    replayBytesMax_ = room / 8;
     const std::uint64_t inbox =
         storage.logBytesMax > 0 ? room / 2 : room / 4 / std::max<std::size_t>(1, options_.shuffles);
     budget_->inboxBytes =
         room == 0 ? BrokerBudget::kInboxBytesMax
                   : std::clamp(inbox, count * kSenderShareMin, BrokerBudget::kInboxBytesMax);
     if (quota > 0 && storage.usedBytes > quota - quota / 8 && !options_.retentionIsSet)
-        FS_TRY_STATUS(freeHistory(options_.partition.index));
+        FS_TRY_STATUS(freeHistory(options_.partition.index, false));
     FS_TRY(const LogExtent extent, own_->extent());
     budget_->logStart = extent.first;
     return storage;
@@ -77,27 +80,30 @@ Status SpaceKeeper::makeRoom()
     const PartitionShare share = options_.partition;
     for (std::uint32_t i = 0; i < share.count; ++i) {
         const std::uint32_t partition = (share.index + i) % share.count;
-        const Status freed = freeHistory(partition);
+        const Status freed = freeHistory(partition, true);
         if (!freed.ok() && freed.error().code != Errc::kNotFound) outcome = freed;
     }
     return outcome;
 }
 
-Status SpaceKeeper::freeHistory(std::uint32_t partition)
+Status SpaceKeeper::freeHistory(std::uint32_t partition, bool isFull)
 {
     // A handle that has read keeps fetching, so this one is temporary.
     const std::unique_ptr<BrokerLog> handle = logs_->open("p-" + std::to_string(partition));
     BrokerLog& log = *handle;
     FS_TRY(const LogExtent extent, log.extent());
-    if (freedAtEnd_[partition] == extent.end) return {};
-    FS_TRY(const std::uint64_t needed, firstNeeded(log, extent));
+    // A log that is still stuck gives up the records for older checkpoints. An idle shard would
+    // otherwise hold them until its next checkpoint, which a full log cannot record.
+    const bool isStuck = freedAtEnd_[partition] == extent.end;
+    if (isStuck && (!isFull || stuckAtEnd_[partition] == extent.end)) return {};
+    FS_TRY(const std::uint64_t needed, firstNeeded(log, extent, !isStuck));
     if (needed > extent.first) {
         if (partition == options_.partition.index) budget_->logStart = needed;
         FS_TRY_STATUS(log.trim(needed));
         warn("the broker is short of space: deleted the history of partition "
              + std::to_string(partition) + " that recovery does not need");
     }
-    freedAtEnd_[partition] = extent.end;
+    (isStuck ? stuckAtEnd_ : freedAtEnd_)[partition] = extent.end;
     return {};
 }
 

@@ -27,17 +27,21 @@ public:
     Result<LogStorage> measure();
     // After a refused append: frees the history of all partitions, even of stopped or idle ones.
     Status makeRoom();
+    // For PartitionLogOptions::replayBytesMax, as of the last measure().
+    std::uint64_t replayBytesMax() const { return replayBytesMax_; }
 
 private:
-    Status freeHistory(std::uint32_t partition);
+    Status freeHistory(std::uint32_t partition, bool isFull);
     void warn(const std::string& text) const;
 
     std::shared_ptr<BrokerLogs> logs_;
     std::shared_ptr<BrokerBudget> budget_;
     Options options_;
     std::unique_ptr<BrokerLog> own_;
+    std::uint64_t replayBytesMax_ = 0;
     std::uint64_t fullAtBytes_ = 0;  // stands in for a quota that the broker does not tell
-    std::map<std::uint32_t, std::uint64_t> freedAtEnd_;  // by partition
+    std::map<std::uint32_t, std::uint64_t> freedAtEnd_;  // these two by partition
+    std::map<std::uint32_t, std::uint64_t> stuckAtEnd_;
 };
 
 }  // namespace foreshard

@@ -19,7 +19,7 @@ Status TailCopy::start(Env& env, const Cursor& claimed, const Summary& summary,
     failed_ = std::move(failed);
     lastEntry_ = env.strand.now();
     batch_ = summary.end.batch;
-    end_ = claimed.entry;
+    end_ = logEndOf(claimed.epoch, claimed.entry);
     firstStamp_.receipt = {
         {claimed.entry}, claimed.epoch, 0, static_cast<std::uint32_t>(claimed.owner)};
     for (const Ownership& one : summary.owners)

@@ -26,6 +26,26 @@ Status scanTailSegment(Disk& disk, const DataDirectory& data, std::uint64_t segm
     return visited;
 }
 
+Result<std::uint64_t> findTailEnd(Disk& disk, const DataDirectory& data, bool syncs)
+{
+    FS_TRY(const auto segments, listSegments(disk, tailJournal(data)));
+    std::uint64_t end = 0;
+    const auto note = [&end](const TailRecord& record) {
+        if (record.inbox.empty() && record.isLast())
+            end = logEndOf(record.piece.writer.epoch, record.piece.writer.entry + 1);
+        return Status{};
+    };
+    for (auto segment = segments.rbegin(); end == 0 && segment != segments.rend(); ++segment) {
+        if (syncs) {
+            FS_TRY(const auto file,
+                   disk.open(segmentPath(tailJournal(data), segment->number), OpenMode::kAppend));
+            FS_TRY_STATUS(file->truncate(file->size()));
+        }
+        FS_TRY_STATUS(scanTailSegment(disk, data, segment->number, note));
+    }
+    return end;
+}
+
 }  // namespace
 
 Bytes encodeTailRecord(const TailRecord& record)
@@ -88,21 +108,14 @@ Status scanTail(Disk& disk, const DataDirectory& data,
     return {};
 }
 
+Result<std::uint64_t> tailEnd(Disk& disk, const DataDirectory& data)
+{
+    return findTailEnd(disk, data, false);
+}
+
 Result<std::uint64_t> syncTail(Disk& disk, const DataDirectory& data)
 {
-    FS_TRY(const auto segments, listSegments(disk, tailJournal(data)));
-    std::uint64_t end = 0;
-    const auto note = [&end](const TailRecord& record) {
-        if (record.inbox.empty() && record.isLast()) end = record.piece.writer.entry + 1;
-        return Status{};
-    };
-    for (auto segment = segments.rbegin(); end == 0 && segment != segments.rend(); ++segment) {
-        FS_TRY(const auto file,
-               disk.open(segmentPath(tailJournal(data), segment->number), OpenMode::kAppend));
-        FS_TRY_STATUS(file->truncate(file->size()));
-        FS_TRY_STATUS(scanTailSegment(disk, data, segment->number, note));
-    }
-    return end;
+    return findTailEnd(disk, data, true);
 }
 
 }  // namespace foreshard::partition_log

@@ -27,8 +27,9 @@ std::string tailJournal(const DataDirectory& data);
 // Oldest first. Skips what is damaged, and may run while a worker appends.
 Status scanTail(Disk& disk, const DataDirectory& data,
                 const std::function<Status(const TailRecord&)>& visit);
-// Syncs the newest entries, and returns the number of the next one; 0 without a copy.
-// REQUIRES: no worker appends.
+// The logEndOf() after the newest entry; 0 without a copy. May run while a worker appends.
+Result<std::uint64_t> tailEnd(Disk& disk, const DataDirectory& data);
+// The same, and syncs the newest entries. REQUIRES: no worker appends.
 Result<std::uint64_t> syncTail(Disk& disk, const DataDirectory& data);
 
 }  // namespace foreshard::partition_log

@@ -43,6 +43,7 @@ private:
 
 struct CopiedEntries {
     std::uint64_t end = 0;
+    std::uint64_t epoch = 0;  // of the last entry
     bool hasFirst = false;
     std::optional<Cursor> anchor;  // the oldest from which the copy has every entry
 };
@@ -54,6 +55,7 @@ Result<CopiedEntries> surveyEntries(Disk& disk, const DataDirectory& data)
         if (!record.inbox.empty() || !record.isLast()) return {};
         const Cursor& before = record.piece.writer;
         if (before.entry > std::exchange(copied.end, before.entry + 1)) copied.anchor.reset();
+        copied.epoch = before.epoch;
         if (record.isAnchor && !copied.anchor) copied.anchor = before;
         copied.hasFirst = copied.hasFirst || before.entry == 0;
         return {};
@@ -63,8 +65,8 @@ Result<CopiedEntries> surveyEntries(Disk& disk, const DataDirectory& data)
 
 class LogRepair {
 public:
-    LogRepair(BrokerLog& log, LogExtent extent, std::uint64_t copiedEnd)
-        : log_(log), extent_(extent), copiedEnd_(copiedEnd), out_(log, extent.end)
+    LogRepair(BrokerLog& log, LogExtent extent, const CopiedEntries& copied)
+        : log_(log), extent_(extent), copied_(copied), out_(log, extent.end)
     {
     }
 
@@ -80,7 +82,8 @@ public:
             next_ = reader.cursor();
             if (next_.entry == anchor_.entry) continue;
             // No worker claims a log that is shorter than announced, or half repaired.
-            if (copiedEnd_ > std::max(next_.entry, reader.announced()))
+            if (copied_.epoch >= next_.epoch
+                && copied_.end > std::max(next_.entry, reader.announced()))
                 FS_TRY_STATUS(out_.add(notice()));
             return true;
         }
@@ -130,7 +133,8 @@ private:
     // A piece of the entry after the copy's last, from an even id, which no owner has.
     Bytes notice() const
     {
-        return encodePiece({{anchor_.position, copiedEnd_, 2, 0}, anchor_, 0, 0, 1, "-"});
+        return encodePiece(
+            {{anchor_.position, copied_.end, 2, copied_.epoch}, anchor_, 0, 0, 1, "-"});
     }
     Status padTo(std::uint64_t position)
     {
@@ -141,7 +145,7 @@ private:
 
     BrokerLog& log_;
     LogExtent extent_;
-    std::uint64_t copiedEnd_;
+    CopiedEntries copied_;
     Appender out_;
     Cursor anchor_;
     Cursor next_;
@@ -157,10 +161,11 @@ Result<std::uint64_t> repairLog(Disk& disk, const DataDirectory& data, BrokerLog
     if (copied.end == 0) return std::uint64_t{0};
     FS_TRY_STATUS(log.create());
     FS_TRY(const LogExtent extent, log.extent());
-    LogRepair repair(log, extent, copied.end);
+    LogRepair repair(log, extent, copied);
     FS_TRY(const bool isReadable, repair.readToEnd());
     if (!isReadable) {
-        if (!copied.hasFirst && (!copied.anchor || copied.end < restartEnd)) return repair.finish();
+        const bool reachesEnd = logEndOf(copied.epoch, copied.end) >= restartEnd;
+        if (!copied.hasFirst && (!copied.anchor || !reachesEnd)) return repair.finish();
         FS_TRY_STATUS(repair.restartAt(copied.hasFirst ? Cursor{} : copied.anchor.value()));
     }
     FS_TRY_STATUS(scanTail(disk, data, std::bind_front(&LogRepair::offer, &repair)));

@@ -10,7 +10,8 @@
 namespace foreshard::partition_log {
 
 // Returns the number of entries that it has appended. If the log has no snapshot left, a copy that
-// begins with the first entry restarts the log. So does any copy that reaches entry `restartEnd`.
+// begins with the first entry restarts the log. So does any copy that reaches the logEndOf()
+// `restartEnd`.
 Result<std::uint64_t> repairLog(Disk& disk, const DataDirectory& data, BrokerLog& log,
                                 std::uint64_t restartEnd);
 

@@ -23,7 +23,29 @@ RepairRequest withoutProgress(RepairRequest request)
     return request;
 }
 
+// The other machines and the local copies replace a damaged file.
+LogEnds readLogEnds(Disk& disk, const std::string& path, std::uint32_t partitions)
+{
+    const Result<Bytes> file = disk.readWhole(path);
+    const Result<BytesView> body =
+        openSourceFile(kLogEndsMagic, file.ok() ? *file : BytesView(), path);
+    NumberReader in(body.ok() ? *body : BytesView());
+    LogEnds ends(partitions);
+    for (std::uint64_t& end : ends)
+        end = in.rest().empty() ? 0 : takeVarint(in);
+    return ends;
+}
+
 }  // namespace
+
+std::string logEndsFile(const DataDirectory& machine) { return machine.at("log.ends"); }
+
+std::uint64_t knownLogEnd(Disk& disk, const std::string& endsFile, const DataDirectory& folder,
+                          std::uint32_t partition)
+{
+    const Result<std::uint64_t> copied = partition_log::tailEnd(disk, folder);
+    return std::max(readLogEnds(disk, endsFile, partition + 1).back(), copied.ok() ? *copied : 0);
+}
 
 struct RepairDriver::Upload {
     RepairRequest request;
@@ -33,13 +55,9 @@ struct RepairDriver::Upload {
 
 void RepairDriver::start()
 {
-    // The other machines and the local copies replace a damaged file.
-    const Result<Bytes> file = env_.disk.readWhole(options_.endsFile);
-    const Result<BytesView> body =
-        openSourceFile(kLogEndsMagic, file.ok() ? *file : BytesView(), options_.endsFile);
-    NumberReader in(body.ok() ? *body : BytesView());
+    const LogEnds ends = readLogEnds(env_.disk, options_.endsFile, options_.partitions);
     for (std::uint32_t partition = 0; partition < options_.partitions; ++partition) {
-        board_.raise(partition, in.rest().empty() ? 0 : takeVarint(in));
+        board_.raise(partition, ends[partition]);
         workerEnded(partition);
     }
     tick();

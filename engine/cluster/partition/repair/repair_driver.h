@@ -9,6 +9,11 @@
 
 namespace foreshard {
 
+std::string logEndsFile(const DataDirectory& machine);
+// The logEndOf() that a partition's log has reached, according to a machine's files. Only reads.
+std::uint64_t knownLogEnd(Disk& disk, const std::string& endsFile, const DataDirectory& folder,
+                          std::uint32_t partition);
+
 class RepairDriver {
 public:
     struct Options {

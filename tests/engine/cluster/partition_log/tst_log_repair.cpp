@@ -109,6 +109,20 @@ private Q_SLOTS:
         QCOMPARE(rig.log->extent()->end, 3U);
     }
 
+    void entriesThatASuccessorNeverSaw_doNotStopLaterOwners()
+    {
+        LogRig rig;
+        rig.options.retainBytes = 1U << 30U;
+        QCOMPARE(own(rig, 0, 30), QString());
+        const std::uint64_t abandoned = partition_log::syncTail(envOf(rig, 0).disk, "data").value();
+        cutAt(rig, 3);
+        QVERIFY(LogOwner(rig, 1, 3).log->restore().ok());
+
+        QCOMPARE(repair(rig, 0), 0U);
+
+        QVERIFY(LogOwner(rig, 0, 4).log->restore(abandoned).ok());
+    }
+
     void reusedPosition_isNoticedAfterAFailedAppend()
     {
         LogRig rig;
