@@ -19,6 +19,7 @@ struct ClusterContext {
     bool losesTails = false;     // the broker may
     bool losesCopies = false;    // then the job may stop, with an error that names the loss
     std::string namedLoss = {};  // the last such error
+    std::map<std::uint32_t, Error> sinkMarkers = {};  // by partition; see WorkerLosses
     Violations violations = {};
     std::map<std::string, std::uint64_t> counts = {};  // of what has happened
     std::map<std::uint32_t, Epoch> newestEpochs = {};  // with which each partition was started

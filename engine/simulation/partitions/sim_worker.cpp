@@ -101,6 +101,8 @@ void SimWorker::restore()
         problem_ = status.error().message;
         return plain_.strand.postAfter(isLost ? 300ms : 50ms, [this] { restore(); });
     }
+    if (status.ok() && cluster_.sinkMarkers.contains(options_.partition))
+        status = cluster_.sinkMarkers.at(options_.partition);
     if (status.ok()) status = startEngine();
     if (!status.ok()) fail(status.error());
 }
@@ -180,7 +182,15 @@ void SimWorker::fail(const Error& error)
     const bool isLoss = (cluster_.losesTails && error.reason == ErrorReason::kBrokerLoss)
                         || (cluster_.losesCopies && error.reason == ErrorReason::kNeedsResink);
     if (isLoss) cluster_.namedLoss = error.message;
-    if (!fenced && !isLoss && !isZombie() && error.code != Errc::kNoSpace
+    if (isLoss && error.reason == ErrorReason::kNeedsResink && !isZombie())
+        cluster_.sinkMarkers.try_emplace(options_.partition, error);
+    // The next worker restores the frames for an older checkpoint, or names the loss.
+    const bool fallsBack =
+        cluster_.losesCopies && engine_ && error.code == Errc::kCorrupt
+        && std::ranges::count(log_->member().state().checkpoints.all(),
+                              CheckpointState::kInvalidated, &CheckpointInfo::state)
+               > 0;
+    if (!fenced && !isLoss && !fallsBack && !isZombie() && error.code != Errc::kNoSpace
         && error.code != Errc::kUnavailable)
         cluster_.violations.report("worker", directory_ + " has failed: " + error.message);
     exit(error.message, Epoch{fenced ? log_->fencedBy() : 0});
