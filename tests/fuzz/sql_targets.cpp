@@ -6,6 +6,7 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/stage_frame.h"
+#include "engine/query/pipeline/steps/decoded_values.h"
 #include "engine/query/pipeline/steps/source_rows.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/pipeline/table/stored_plan.h"
@@ -280,12 +281,35 @@ std::vector<Bytes> changeSeeds()
              R"({"scale":"1"}}]},"payload":{"k":1,"j":[1,null],"d":"AQ=="}})")};
 }
 
+void runDecodedValue(BytesView text)
+{
+    using Kind = sql::TypeKind;
+    for (const Kind kind : {Kind::kBigint, Kind::kDecimal, Kind::kDouble, Kind::kInterval}) {
+        sql::Column column{{kind}};
+        column.appendNull();
+        std::vector<std::size_t> invalid = {0};
+        sql::readDecodedValues({&text, 1}, invalid, column);
+        FS_CHECK(invalid.empty() || column.isNullAt(0));
+    }
+}
+
+std::vector<Bytes> decodedValueSeeds()
+{
+    return {"2262-04-11T23:47:16.854775807Z",
+            "01:02:03.000004",
+            "out of range: -5",
+            "AAAAAAIAAAAFAAAA",
+            R"({"seconds":-9,"nanos":-5})",
+            R"({"value":"1.5"})"};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> sqlTargets()
 {
     return {{"sql", runSqlText, sqlSeeds},
             {"changes", runChanges, changeSeeds},
+            {"decoded-value", runDecodedValue, decodedValueSeeds},
             {"stored-plan", runStoredPlan, planSeeds, planRegressions()},
             {"stage-rows", runStageRows, stageRowSeeds, {hugeConstantBatch()}}};
 }
