@@ -255,12 +255,12 @@ void PartitionWriter::commit(const Entry& entry)
 void PartitionWriter::trim()
 {
     const std::uint64_t before = summary_.marks.front().cursor.position;
-    if (before <= trimmed_) return;
+    if (before <= trims_.position) return;
     auto back = lifetime_.guard([this, before](const Status& status) {
-        trimFailures_ = status.ok() ? 0 : trimFailures_ + 1;
-        if (status.ok()) trimmed_ = before;
+        trims_.failures = status.ok() ? 0 : trims_.failures + 1;
+        if (status.ok()) trims_.position = before;
         // A missing permission looks like an outage, except that it lasts while appends succeed.
-        if (trimFailures_ == kQuietFailures && options_.log)
+        if (trims_.failures == kQuietFailures && options_.log)
             options_.log(LogLevel::kWarning,
                          "the partition log keeps growing because trimming fails: "
                              + status.error().message);

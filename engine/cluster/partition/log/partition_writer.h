@@ -40,6 +40,10 @@ public:
 
 private:
     struct Group;
+    struct Trims {
+        std::uint64_t position = 0;
+        std::uint64_t failures = 0;  // in a row
+    };
 
     void flushWhenDue();
     void flushAfter(Nanos delay);
@@ -65,9 +69,8 @@ private:
     std::uint64_t lastBatch_ = 0;
     Instant nextGroup_;
     std::size_t snapshotBytes_ = 0;  // of the last snapshot
-    std::uint64_t trimmed_ = 0;
-    std::uint64_t trimFailures_ = 0;  // in a row
-    std::uint32_t holds_ = 0;         // uncommitted proposals that need old frames
+    Trims trims_;
+    std::uint32_t holds_ = 0;  // uncommitted proposals that need old frames
     bool sending_ = false;
     bool timerSet_ = false;
     bool failed_ = false;

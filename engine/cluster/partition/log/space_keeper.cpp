@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint64_t kSenderShareMin = 256U << 10U;
 
 // The first position that recovery needs, according to the committed entries.
-Result<std::uint64_t> firstNeeded(BrokerLog& log, LogExtent extent, bool keepsFallback)
+Result<std::uint64_t> firstNeeded(BrokerLog& log, LogExtent extent)
 {
     namespace pl = partition_log;
     FS_TRY(const pl::Cursor anchor, pl::FencedLog::findAnchor(log, extent));
@@ -27,8 +27,7 @@ Result<std::uint64_t> firstNeeded(BrokerLog& log, LogExtent extent, bool keepsFa
     };
     FS_TRY_STATUS(reader.readUntil(log, extent.end, take));
     FS_TRY(const ControlState state, pl::controlStateOf(summary.control));
-    const pl::Floors floors(state);
-    summary.expire(keepsFallback ? floors.kept : floors.restored, 1, Nanos{0});
+    summary.expire(pl::Floors(state).kept, 1, Nanos{0});
     return summary.marks.front().cursor.position;
 }
 
@@ -66,7 +65,7 @@ Result<LogStorage> SpaceKeeper::measure()
         room == 0 ? BrokerBudget::kInboxBytesMax
                   : std::clamp(inbox, count * kSenderShareMin, BrokerBudget::kInboxBytesMax);
     if (quota > 0 && storage.usedBytes > quota - quota / 8 && !options_.retentionIsSet)
-        FS_TRY_STATUS(freeHistory(options_.partition.index, false));
+        FS_TRY_STATUS(freeHistory(options_.partition.index));
     FS_TRY(const LogExtent extent, own_->extent());
     budget_->logStart = extent.first;
     return storage;
@@ -80,30 +79,27 @@ Status SpaceKeeper::makeRoom()
     const PartitionShare share = options_.partition;
     for (std::uint32_t i = 0; i < share.count; ++i) {
         const std::uint32_t partition = (share.index + i) % share.count;
-        const Status freed = freeHistory(partition, true);
+        const Status freed = freeHistory(partition);
         if (!freed.ok() && freed.error().code != Errc::kNotFound) outcome = freed;
     }
     return outcome;
 }
 
-Status SpaceKeeper::freeHistory(std::uint32_t partition, bool isFull)
+Status SpaceKeeper::freeHistory(std::uint32_t partition)
 {
     // A handle that has read keeps fetching, so this one is temporary.
     const std::unique_ptr<BrokerLog> handle = logs_->open("p-" + std::to_string(partition));
     BrokerLog& log = *handle;
     FS_TRY(const LogExtent extent, log.extent());
-    // A log that is still stuck gives up the records for older checkpoints. An idle shard would
-    // otherwise hold them until its next checkpoint, which a full log cannot record.
-    const bool isStuck = freedAtEnd_[partition] == extent.end;
-    if (isStuck && (!isFull || stuckAtEnd_[partition] == extent.end)) return {};
-    FS_TRY(const std::uint64_t needed, firstNeeded(log, extent, !isStuck));
+    if (freedAtEnd_[partition] == extent.end) return {};
+    FS_TRY(const std::uint64_t needed, firstNeeded(log, extent));
     if (needed > extent.first) {
         if (partition == options_.partition.index) budget_->logStart = needed;
         FS_TRY_STATUS(log.trim(needed));
         warn("the broker is short of space: deleted the history of partition "
              + std::to_string(partition) + " that recovery does not need");
     }
-    (isStuck ? stuckAtEnd_ : freedAtEnd_)[partition] = extent.end;
+    freedAtEnd_[partition] = extent.end;
     return {};
 }
 

@@ -31,7 +31,7 @@ public:
     std::uint64_t replayBytesMax() const { return replayBytesMax_; }
 
 private:
-    Status freeHistory(std::uint32_t partition, bool isFull);
+    Status freeHistory(std::uint32_t partition);
     void warn(const std::string& text) const;
 
     std::shared_ptr<BrokerLogs> logs_;
@@ -40,8 +40,7 @@ private:
     std::unique_ptr<BrokerLog> own_;
     std::uint64_t replayBytesMax_ = 0;
     std::uint64_t fullAtBytes_ = 0;  // stands in for a quota that the broker does not tell
-    std::map<std::uint32_t, std::uint64_t> freedAtEnd_;  // these two by partition
-    std::map<std::uint32_t, std::uint64_t> stuckAtEnd_;
+    std::map<std::uint32_t, std::uint64_t> freedAtEnd_;  // by partition
 };
 
 }  // namespace foreshard
