@@ -99,6 +99,7 @@ class OneProcess(UpsertTopic, BrokerSourceTest):
             engine.send_signal(signal.SIGSTOP)
             client.delete(topic)
             client.send(client.create(topic), rows(new.start, new.stop))
+            time.sleep(1.5)  # Only a pause of over a second makes the source check its position.
             engine.send_signal(signal.SIGCONT)
             self.wait_for_status(lambda status: status["records_applied"] >= new.stop)
         self.stop(engine)

@@ -16,6 +16,7 @@ constexpr int kRefreshesUntilGone = 10;
 // A leader that does not know yet that it was replaced reports an outdated end.
 constexpr int kRefreshesUntilTruncated = 2;
 constexpr Nanos kShowEvery = 50ms;
+constexpr Nanos kPauseMax = 1s;
 // Half of what the library fetches ahead.
 constexpr std::size_t kManyMessages = 50'000;
 constexpr std::size_t kManyBytes = 8U << 20U;
@@ -90,6 +91,7 @@ private:
     void startFetching(std::size_t index, std::uint64_t offset);
     void stopFetching(bool all);
     void interrupt(Reading& reading);
+    void noticePause();
     void fetch();
     void renewEnds();
     void take(const rd_kafka_message_t& message);
@@ -111,6 +113,7 @@ private:
     bool surveyed_ = false;  // wholly, since this start
     FeedClock::time_point nextSurvey_;
     FeedClock::time_point nextShow_;
+    FeedClock::time_point awakeAt_ = FeedClock::now();
     std::string trouble_;
     BrokerMessage message_;
     std::size_t bytesFetched_ = 0;
@@ -130,6 +133,7 @@ Status KafkaFeed::step(bool room)
     }
     show();
     if (room) fetch();
+    noticePause();
     tombstones_.noteProgress();
     stopFetching(false);
     if (out_.options().keepOpen && isAtEnd()) {
@@ -151,6 +155,8 @@ Status KafkaFeed::survey()
     const FeedOptions& options = out_.options();
     const auto began = FeedClock::now();
     const KafkaSurvey found = admin_->survey();
+    noticePause();
+    stopFetching(false);
     const auto now = FeedClock::now();
     // While one leader keeps it waiting, the others get half of the time.
     const Nanos pause = found.bounds.empty() ? Nanos{0} : now - began;
@@ -197,6 +203,10 @@ Status KafkaFeed::resume(std::size_t index, const LogBounds& bounds)
         reading.phase = Phase::kIdle;
         reading.trouble = "its backlog is being checked for expired tombstones";
         nextSurvey_ = FeedClock::now() + kFeedRetry;
+        return {};
+    }
+    if (bounds.end < out_.partitions()[index].place.next && reading.isOn()) {
+        interrupt(reading);
         return {};
     }
     if (reading.isOn() || mayBeOutdated(index, bounds)) return {};
@@ -286,6 +296,16 @@ void KafkaFeed::interrupt(Reading& reading)
     nextShow_ = {};
 }
 
+// librdkafka continues at the same offset in a recreated topic. A survey notices the lower end,
+// unless this process was paused until the new topic had grown, so the last message is checked.
+void KafkaFeed::noticePause()
+{
+    const auto now = FeedClock::now();
+    if (now - std::exchange(awakeAt_, now) <= kPauseMax) return;
+    for (Reading& reading : readings_)
+        if (reading.phase == Phase::kReading) interrupt(reading);
+}
+
 void KafkaFeed::fetch()
 {
     bytesFetched_ = 0;
@@ -294,6 +314,7 @@ void KafkaFeed::fetch()
     };
     const int count = rd_kafka_consume_callback_queue(
         fetched_.get(), static_cast<int>(out_.patience().count()), onMessage, this);
+    if (bytesFetched_ > 0) awakeAt_ = FeedClock::now();  // a large batch is no pause
     if (std::cmp_greater(count, kManyMessages) || bytesFetched_ > kManyBytes) wakeFetchers();
     const FeedOptions& options = out_.options();
     if (count > 0 && options.timed && !options.finishAtEnd && readings_.size() > 1) renewEnds();
@@ -324,6 +345,7 @@ void KafkaFeed::renewEnds()
 
 void KafkaFeed::take(const rd_kafka_message_t& message)
 {
+    if (bytesFetched_ == 0) noticePause();
     bytesFetched_ += message.len;
     const auto found = indexes_.find({message.rkt, message.partition});
     if (found == indexes_.end()) {  // an error that names no partition may be of any
