@@ -39,6 +39,11 @@ step "downloading the source package" "${apt[@]}" source --download-only librdka
 step "unpacking" dpkg-source --extract librdkafka_*.dsc source
 
 cd source
+# Before 2.10, a recreated topic leaves a freed entry in the cache's index by topic id, which
+# crashes the client (librdkafka #4964). Removing the entry first is harmless in later versions.
+sed -i '/Insert (and replace existing) entry into the AVL tree sorted/i\
+        if (old) RD_AVL_REMOVE_ELM(&rk->rk_metadata_cache.rkmc_avl_by_id, old);' \
+    src/rdkafka_metadata_cache.c
 CFLAGS="-g0 -fstack-protector-strong -D_FORTIFY_SOURCE=2" LDFLAGS="-Wl,-z,relro,-z,now" \
     step "configuring" ./configure --no-download --disable-debug-symbols --enable-ssl \
     --enable-gssapi --enable-curl --enable-zlib --enable-zstd --enable-lz4-ext
