@@ -3,6 +3,7 @@ import base64
 import os
 import signal
 import subprocess
+import time
 import unittest
 
 from brokers import NatsServer
@@ -28,9 +29,9 @@ class BrokerLimitsTest(PartitionedTest):
         self.rows = 0
         self.job = {"source": f"csv:{self.folder}/in.csv", "key": "k"}
 
-    def write(self, rows):
+    def write(self, rows, keys=20):
         """A row has 1 kB that does not compress."""
-        self.append("in.csv", *(f"k{i % 20},{base64.b64encode(os.urandom(750)).decode()}"
+        self.append("in.csv", *(f"k{i % keys},{base64.b64encode(os.urandom(750)).decode()}"
                                 for i in range(rows)))
         self.rows += rows
 
@@ -103,7 +104,8 @@ class BrokerLimitsTest(PartitionedTest):
 
     def test_backlog_may_be_larger_than_the_broker(self):
         self.start_nats("jetstream { max_file_store: 56MB }")
-        self.write(70_000)
+        self.write(1000)
+        self.write(69_000, keys=1)  # the idle shards must not hold the log
 
         self.start_cluster("--replica", self.replica, roles=("edge",), partitions=1,
                            policy="fixed:60000", **self.job)
@@ -114,16 +116,20 @@ class BrokerLimitsTest(PartitionedTest):
     def check_inbox(self, **job):
         self.start_cluster("--replica", self.replica + "?max-bytes=40MiB", roles=("edge",),
                            partitions=2, policy="fixed:50", **job)
-        frozen = worker_pids(self.machines[0])[1]
-        os.kill(frozen, signal.SIGSTOP)
+        # The machine is frozen too, because it would replace a worker that hangs.
+        frozen = [worker_pids(self.machines[0])[1], self.machines[0].process.pid]
+        for pid in frozen:
+            os.kill(pid, signal.SIGSTOP)
         try:
             self.write(60_000)
             self.wait_for(lambda: self.stored("_s-") > 10 * MB)
-            since = self.status()["partitions"][0]["uptime_seconds"]
-            self.until(lambda status: status["partitions"][0]["uptime_seconds"] > since + 1)
-            self.assertLess(self.stored("_s-"), 20 * MB)
+            stored = 0
+            while stored != (stored := self.stored("_s-")):
+                self.assertLess(stored, 20 * MB)
+                time.sleep(1)
         finally:
-            os.kill(frozen, signal.SIGCONT)
+            for pid in frozen:
+                os.kill(pid, signal.SIGCONT)
         self.wait_for(lambda: self.counted() == self.rows)
 
     def test_sender_waits_for_a_frozen_receiver(self):

@@ -51,8 +51,10 @@ bool ShardCore::takeCaughtUp()
 std::optional<ShardCore::Due> ShardCore::due(Instant now) const
 {
     const bool idle = applied_ == checkpointed_ && !rebase_;
+    // A command brings the first repeat forward, because a full broker cannot wait for it.
+    const bool isUrgent = requested_ == CheckpointReason::kCommand && !repeated_;
     const bool repeats = newest_.value != 0 && state_ == ShardState::kLive
-                         && now - last_.start > (repeated_ ? kIdleAgain : kIdle);
+                         && (isUrgent || now - last_.start > (repeated_ ? kIdleAgain : kIdle));
     if (inFlight_ || (idle && !repeats)) return std::nullopt;
     if (now < pausedUntil_) return std::nullopt;
     if (!requested_ && !beatOver(now)) return std::nullopt;

@@ -71,6 +71,17 @@ private Q_SLOTS:
         QCOMPARE(checkpoint(core, now + ShardCore::kIdleAgain + 1s, 3), CheckpointKind::kFull);
     }
 
+    void idleShard_repeatsItsCheckpointOnce_atACommand()
+    {
+        ShardCore core = liveCore();
+        core.applied(1);
+        checkpoint(core, kBegin + 10s, 1);
+        core.request(CheckpointReason::kCommand);
+        QCOMPARE(checkpoint(core, kBegin + 11s, 2), CheckpointKind::kDelta);
+        core.request(CheckpointReason::kCommand);
+        QVERIFY(!core.due(kBegin + 12s));
+    }
+
     void followerThatGoesOnAsTheOwner_savesWhatTheCheckpointsInForceLack()
     {
         // It began with a checkpoint at frame 110, which was invalidated since.
