@@ -7,6 +7,7 @@ namespace foreshard {
 namespace {
 
 constexpr int kProducerConnections = 6;  // unless there are more brokers
+constexpr int kProducersMax = 3;         // each has at least four threads
 
 }  // namespace
 
@@ -84,7 +85,7 @@ LogProducers::LogProducers(BrokerAddress address, std::unique_ptr<LogProducer> f
 
 LogProducer& LogProducers::assign(std::int32_t leader, int brokers)
 {
-    const int count = kProducerConnections / std::clamp(brokers, 1, kProducerConnections);
+    const int count = std::clamp(kProducerConnections / std::max(brokers, 1), 1, kProducersMax);
     const std::lock_guard lock(mutex_);
     const std::size_t index = logsByLeader_[leader]++ % static_cast<std::size_t>(count);
     if (index < all_.size()) return *all_[index];
