@@ -12,6 +12,23 @@ constexpr std::size_t kReadsPerBatch = 2048;
 // With more lanes, one whose turn has not come keeps only its first time.
 constexpr std::size_t kWaitingLanesMax = 64;
 
+// Each row gets the latest time of its input so far, which does not depend on where batches end.
+void raiseToFloors(const MergedRows& rows, RecordColumns& records)
+{
+    std::vector<std::int64_t> latestMs;  // by input
+    for (const MergedRows::Part& part : rows.parts) {
+        if (!part.floorMs) return;
+        latestMs.resize(std::max<std::size_t>(latestMs.size(), part.input + 1), kNoTime);
+        latestMs[part.input] = *part.floorMs;
+    }
+    if (records.streamTimes.empty()) return;
+    std::int64_t* const times = records.streamTimes.materialize(records.size());
+    for (std::size_t row = 0; row < records.size(); ++row) {
+        std::int64_t& ms = latestMs[rows.parts[rows.picks[row].batch].input];
+        times[row] = ms = std::max(ms, records.timeOf(row));
+    }
+}
+
 void gatherMerged(const MergedRows& rows, RecordColumns& records)
 {
     std::vector<const RecordColumns*> batches;
@@ -24,15 +41,12 @@ void gatherMerged(const MergedRows& rows, RecordColumns& records)
     };
     if (rows.ofSources)
         std::ranges::transform(rows.picks, records.sources.materialize(records.size()), sourceOf);
-    const auto isBounded = [](const MergedRows::Part& part) {
-        return part.floorMs != kNoTime || part.heldBackAtMs != kNeverMs;
-    };
-    if (std::ranges::none_of(rows.parts, isBounded)) return;
+    raiseToFloors(rows, records);
+    const auto isHeld = [](const MergedRows::Part& part) { return part.heldBackAtMs != kNeverMs; };
+    if (std::ranges::none_of(rows.parts, isHeld)) return;
     std::int64_t* const times = records.streamTimes.materialize(0);
-    for (std::size_t row = 0; row < records.streamTimes.stored(); ++row) {
-        const MergedRows::Part& part = rows.parts[rows.picks[row].batch];
-        times[row] = std::min(std::max(times[row], part.floorMs), part.heldBackAtMs);
-    }
+    for (std::size_t row = 0; row < records.streamTimes.stored(); ++row)
+        times[row] = std::min(times[row], rows.parts[rows.picks[row].batch].heldBackAtMs);
 }
 
 }  // namespace

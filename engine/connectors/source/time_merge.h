@@ -7,6 +7,7 @@
 #include "engine/connectors/source/row_origins.h"
 
 #include <map>
+#include <optional>
 
 namespace foreshard {
 
@@ -36,8 +37,10 @@ struct MergedRows {
         std::shared_ptr<const MergeChunk> chunk;
         std::size_t first = 0;  // rows of the chunk
         std::size_t end = 0;
-        std::int64_t floorMs = kNoTime;  // bounds of the rows' stream times; the upper one wins
-        std::int64_t heldBackAtMs = kNeverMs;
+        // The input's latest time before the batch. If set, its rows' stream times continue from
+        // it.
+        std::optional<std::int64_t> floorMs = {};
+        std::int64_t heldBackAtMs = kNeverMs;  // wins over the floor
     };
 
     RowOrigins origins() const;
