@@ -82,6 +82,14 @@ class AnyDatabase:
         self.run_job(COUNTS, "--reprocess")
         self.assert_rows("|2|1", "|1|2")
 
+    def test_progress_without_a_record_does_not_claim_a_table_of_the_user(self):
+        job = (*FLAGS, "--value", "v", "--sink", self.sink, "--operator", "aggregate")
+        self.finish(*job, "--operator", "topk")
+        self.execute("""DELETE FROM foreshard_progress WHERE name = 'o:tables';
+            CREATE TABLE o (k text); INSERT INTO o VALUES ('mine')""")
+        self.assertIn("has 1 row", self.finish(*job, "--reprocess", code=2).stderr)
+        self.assert_rows("mine")
+
     def test_the_types_of_a_table_without_a_record_do_not_alter_new_values(self):
         self.run_job("SELECT k, v AS n, DATE '2026-03-01' AS d FROM t")
         self.execute("DELETE FROM foreshard_progress WHERE name = 'o:tables'")

@@ -52,9 +52,12 @@ Result<TablePlan> SqlStore::plan(const SqlTable& table, const std::string& recor
                                  Clearing clearing)
 {
     FS_TRY(const CatalogTable stored, readCatalog(table));
-    // A changed job may want a table, such as T_late, that the previous job never wrote.
-    const bool predatesRecords = records.empty() && !progress_.known().empty()
-                                 && (table.name == name_ || stored.column("_offset") != nullptr);
+    // A changed job may want a table that the previous job never wrote: T_late, or T after a job
+    // with several operators. Only the tables of SQL jobs lack the sink's own columns.
+    const bool isLogOrSql = stored.column("offset") != nullptr || !table.hasPrimaryKey;
+    const bool looksWritten =
+        stored.column("_offset") != nullptr || (table.name == name_ && isLogOrSql);
+    const bool predatesRecords = records.empty() && !progress_.known().empty() && looksWritten;
     return planTable(*connection_,
                      {table, stored, TableRecord(records, table.name), tables_.dialect()},
                      {clearing, options_.keepsExistingRows, predatesRecords});
