@@ -345,8 +345,8 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     takeFirstSource(flags.words);
     flags.words.security = withKeylessListen(flags.words.security, flags.words.listen);
     FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.maxRejects));
-    if (flags.words.onBadChange.empty() && !flags.maxRejects.empty())
-        flags.words.onBadChange = "skip";
+    const bool allowsRejects = flags.maxRejects.find_first_of("123456789") != std::string::npos;
+    if (flags.words.onBadChange.empty() && allowsRejects) flags.words.onBadChange = "skip";
     FS_TRY(flags.lateLimit, RowLimit::parse("--max-late", flags.maxLate));
     FS_TRY_STATUS(useScenario(flags.words));
     if (flags.words.hasSql()) {

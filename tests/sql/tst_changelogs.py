@@ -272,6 +272,7 @@ class BadChanges(ChangelogTest):
         self.declare(options="path = 't.jsonl', envelope = 'upsert'")
         self.assert_stops("record offset 1: column v", {"id": 1, "v": "x"},
                           {"id": 2, "v": PLACEHOLDER})
+        self.finish("--query", self.sql, "--max-rejects", 0, code=2)
         self.assertEqual(self.apply(flags=SKIP), ["1|x"])
 
     def test_a_table_without_a_key_stops_at_the_deletion_of_an_unknown_row(self):
