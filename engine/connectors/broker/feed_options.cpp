@@ -112,7 +112,7 @@ Status takeOption(const Option& option, FeedOptions& out)
     if (name == "on-loss") return choose(option, "stop|skip|reread", out.onLoss);
     if (name == "refresh") return takeRefresh(option, out);
     if (name == "columns" || name == "keep") {
-        (name == "keep" ? out.keep : out.columns) = listOf(value);
+        (name == "keep" ? out.fields.keep : out.fields.columns) = listOf(value);
         return {};
     }
     if (!isName(value, name == "consumer" ? kNotInNatsNames : " \"\\"))
@@ -157,7 +157,7 @@ Result<FeedOptions> parseFeedOptions(const std::string& uri)
     if (out.ranges.streams.count > 0 && out.ranges.subjects.count > 0
         && out.ranges.streams.count != out.ranges.subjects.count)
         return invalid({"subject", out.subject}, "a range as long as that of the streams");
-    if ((out.format == ValueFormat::kCsv) != out.columns.empty()) return out;
+    if ((out.format == ValueFormat::kCsv) != out.fields.columns.empty()) return out;
     return Error{Errc::kInvalid,
                  "the source has only one of format=csv and columns: messages have no header line: "
                  "write format=csv&columns=NAME,NAME"};
@@ -167,7 +167,7 @@ bool isSameFeed(const std::string& storedUri, const std::string& wantedUri)
 {
     const auto essence = [](const FeedOptions& of) {
         return std::tie(of.address.connector, of.topics, of.topicPattern, of.subject, of.format,
-                        of.columns, of.keep);
+                        of.fields.columns, of.fields.keep);
     };
     const Result<FeedOptions> stored = parseFeedOptions(storedUri);
     const Result<FeedOptions> wanted = parseFeedOptions(wantedUri);

@@ -42,15 +42,19 @@ struct RegistryOptions {
     bool empty() const { return urls.empty(); }
 };
 
+struct FeedFields {
+    std::vector<std::string> columns;  // of a CSV value
+    std::vector<std::string> keep;     // fields of the message that go into the row unasked
+};
+
 struct FeedOptions {
     BrokerAddress address;
     std::vector<std::string> topics;  // sorted; of NATS, the stream
     std::string topicPattern;         // RE2, in the place of `topics`
     std::string subject;              // NATS: only these of the stream
     ValueFormat format = ValueFormat::kJson;
-    std::vector<std::string> columns;  // of a CSV value
-    std::vector<std::string> keep;     // fields of the message that go into the row unasked
-    std::string group;                 // Kafka's group, or the durable consumer of NATS
+    FeedFields fields;
+    std::string group;  // Kafka's group, or the durable consumer of NATS
     bool startAtLatest = false;
     OnLoss onLoss = OnLoss::kStop;
     std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has

@@ -64,7 +64,7 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     MessageRows rows;
     rows.format_ = options.format;
     rows.rowBytesMax_ = schema.recordBytesMax;
-    for (const std::string& name : options.keep) {
+    for (const std::string& name : options.fields.keep) {
         if (rows.addField(name)) continue;
         return Error{Errc::kInvalid,
                      "unknown message field (format=lines has none): use _topic, _partition, "
@@ -83,7 +83,7 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
         field.isOptional = !identifies || table->has("payload.op", TableFields::Kind::kEnvelope);
     }
     if (options.format != ValueFormat::kCsv) return rows;
-    rows.valueColumns_ = options.columns.size();
+    rows.valueColumns_ = options.fields.columns.size();
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     if (!dialect.quote)
         return Error{Errc::kInvalid,
@@ -98,7 +98,7 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     };
     for (const Field& field : rows.fields_)
         addColumn(field.name);
-    std::for_each(options.columns.begin(), options.columns.end(), addColumn);
+    std::for_each(options.fields.columns.begin(), options.fields.columns.end(), addColumn);
     rows.headerLine_.back() = '\n';
     return rows;
 }
