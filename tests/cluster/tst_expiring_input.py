@@ -49,9 +49,9 @@ class ExpiringInputTest(PartitionedTest):
     def test_later_limit_causes_checkpoints_and_copies(self):
         orders = NatsOrders(self, inputs=1)
         self.begin(orders, source=orders.uri + "&refresh=100", key="customer")
-        before = self.status()["checkpoint_count"]
+        before = self.status()["checkpoints"]["count"]
         self.limit(orders, max_msgs=1000)
-        self.until(lambda status: status["checkpoint_count"] >= before + 2)
+        self.until(lambda status: status["checkpoints"]["count"] >= before + 2)
         self.feed(orders)
         self.check_resumes_exactly(orders)
 

@@ -40,7 +40,7 @@ class ReleasedDirectories(ReleasedTest):
         self.unpack("plan-3/decimal-sums-killed")
         shutil.rmtree(self.data)
         self.resume()
-        self.assertIn(b"foreshard-plan 3 ", (self.data / "stream.schema").read_bytes())
+        self.assertIn(b"foreshard-plan 4 ", (self.data / "stream.schema").read_bytes())
 
     def test_stored_savepoint_restores(self):
         self.unpack("format-3-savepoint/savepoint-killed")

@@ -65,6 +65,8 @@ endfunction()
 fs_run_serially(tst_figures rate_afterRecoveries_doesNotJump)
 fs_run_serially(tst_hostile_senders engine_afterAnAttack_endsWithinFiveSecondsOfSigterm
     bigMessages_fromManyPeers_areBoundedAndTheirMemoryIsGivenBack)
+# Its commands must arrive before a paced stream ends.
+set_tests_properties(tst_time_travel PROPERTIES RUN_SERIAL ON)
 # Their busy threads would starve other tests.
 fs_run_serially(tst_busy_machine nodes_besideBusyThreads_areNotTakenForDead
     nodes_whenKilled_areStartedAgainBesideBusyThreads)
@@ -112,7 +114,7 @@ if(TARGET foreshard_predictor)
     add_dependencies(tst_endings model_maker)
     add_dependencies(tst_model_keys model_maker)
     add_dependencies(tst_model_operators model_maker)
-    set_tests_properties(tst_predictor_service_faults PROPERTIES RUN_SERIAL ON)
+    set_tests_properties(tst_predictor_service_faults tst_model_keys PROPERTIES RUN_SERIAL ON)
     fs_run_serially(tst_endings predictor_withAModelThatNeverAnswers_endsWhenAsked
         run_withAModelThatNeverAnswers_goesByTheMeasuredLoadAndEndsWhenAsked)
 endif()

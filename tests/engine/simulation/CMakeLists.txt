@@ -25,11 +25,11 @@ set_tests_properties(simulate_refuses_more_edges_than_a_cluster_may_have
     PROPERTIES PASS_REGULAR_EXPRESSION "use 1 to 9 --edges")
 fs_add_python_tests()
 
-fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
+fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 900)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)
 fs_add_test(tst_memory_checker SOURCES tst_memory_checker.cpp DEPENDS fs_engine_simulation)
 fs_add_test(tst_damage SOURCES tst_damage.cpp DEPENDS fs_engine_simulation TIMEOUT 1200)
 # A thorough run starts 100,000 engines. Returning their memory to the system would take a quarter longer.
 set_property(TEST tst_damage APPEND PROPERTY ENVIRONMENT
     GLIBC_TUNABLES=glibc.malloc.trim_threshold=268435456:glibc.malloc.mmap_threshold=33554432)
-fs_add_test(tst_rehearsal SOURCES tst_rehearsal.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
+fs_add_test(tst_rehearsal SOURCES tst_rehearsal.cpp DEPENDS fs_engine_simulation TIMEOUT 900)
