@@ -28,7 +28,7 @@ class ReleasedClusters(unittest.TestCase):
 
     def assert_each_release_resumes(self, name):
         archives = sorted(RELEASED.glob("clusters/*.tar.xz"))
-        self.assertIn("cc1581b7.tar.xz", [archive.name for archive in archives])
+        self.assertLessEqual({"cc1581b7.tar.xz", "format-4.tar.xz"}, {one.name for one in archives})
         for archive in archives:
             with self.subTest(archive.name), ArchivedCluster(PROGRAM.resolve(), name) as cluster:
                 subprocess.run(["tar", "-xJf", archive, "-C", HOME, "--no-same-owner", name],

@@ -22,7 +22,7 @@ class ReleasedDirectories(ReleasedTest):
                               "format-3-lz4/lz4-frames-killed", "format-3-merged/merged-killed",
                               "format-3-rows/row-files-killed",
                               "format-3-pipeline/pipeline-killed", "cc1581b7/sql-spilled-killed",
-                              "plan-3/decimal-sums-killed"},
+                              "plan-3/decimal-sums-killed", "format-4/sql-changes-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
