@@ -100,6 +100,8 @@ Handbook::Handbook(const Theme& theme, QWidget* parent)
     search_->setAccessibleName(tr("Find a word in the handbook"));
     search_->setClearButtonEnabled(true);
     list_ = new QListWidget(this);
+    // When scrolling by item, Qt centres an early row by hiding the rows before it.
+    list_->setVerticalScrollMode(QAbstractItemView::ScrollPerPixel);
     list_->setAccessibleName(tr("Chapters"));
     list_->setWordWrap(true);
     list_->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
