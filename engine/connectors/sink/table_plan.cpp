@@ -196,7 +196,8 @@ private:
                readCatalogTable(connection_, {stored_.schema, stored_.name + ":keys", true}));
         if (!recorded(TableRecord::kLedger) || !ledger.exists)
             return refuse(
-                "cannot be rewritten: the job's rows cannot be told from those that it must keep",
+                "cannot be rewritten: the job's rows cannot be told from those that it must keep, "
+                "because its first start lacked existing_rows = 'keep' or the privilege CREATE",
                 "use another table, or delete the job's rows and its rows in foreshard_progress "
                 "yourself");
         std::string equal, same, hasNull;
