@@ -55,7 +55,7 @@ Result<std::uint32_t> tryJetStream(const BrokerAddress& address, const StreamTri
         check(js_Publish(nullptr, context, trial.subject.c_str(), "?", 1, nullptr, &code));
     const auto account = jetstream::askAccount(client.connection.get(), replicas);
     js_DeleteStream(context, spec.name.c_str(), nullptr, nullptr);
-    FS_TRY_STATUS(written);
+    if (!written.ok()) return written.error();
     if (account)
         FS_TRY_STATUS(checkAccount(*account, trial.streams,
                                    static_cast<std::uint64_t>(spec.settings.bytesMax)));

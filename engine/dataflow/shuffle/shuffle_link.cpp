@@ -29,10 +29,10 @@ void InboxCall::startAppend(BrokerLog::Prepare prepare, Stored stored)
         link_.strand);
 }
 
-Disk::Then InboxCall::finish(Status status)
+Disk::Then InboxCall::finish(const Status& status)
 {
     static constexpr Nanos kRetryAfter = 100ms;
-    status_ = std::move(status);
+    status_ = status;
     auto end = [running = running_, wake = link_.wake] {
         *running = false;
         wake();

@@ -51,7 +51,7 @@ public:
     const std::string& problem() const { return problem_; }
 
 private:
-    Disk::Then finish(Status status);
+    Disk::Then finish(const Status& status);
 
     ShuffleLink link_;
     std::string task_;
