@@ -143,7 +143,7 @@ Result<JsonDocument> RegistryClient::get(const std::string& path)
     for (std::size_t tried = 1;; ++tried) {
         Result<JsonDocument> body = getFromCurrent(path);
         if (body.ok() || body.error().code != Errc::kUnavailable) return body;
-        std::ranges::rotate(urls_, urls_.begin() + 1);
+        std::rotate(urls_.begin(), urls_.begin() + 1, urls_.end());
         if (tried == urls_.size() || isClosed_()) return body;
     }
 }
@@ -171,7 +171,7 @@ Result<RegisteredSchema> RegistryClient::fetch(std::uint32_t id, const std::stri
     Result<JsonDocument> schema = get(path + "?subject=" + pathSegment(subject));
     // The producer may name its subjects differently.
     if (!schema.ok() && schema.error().code != Errc::kUnavailable) schema = get(path);
-    FS_TRY_STATUS(schema);
+    if (!schema.ok()) return schema.error();
     return withReferences(*schema, "schema " + std::to_string(id));
 }
 

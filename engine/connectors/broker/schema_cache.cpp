@@ -18,7 +18,7 @@ SchemaCache::SchemaCache(const FeedOptions& options, std::function<bool()> isClo
 
 Result<MessageReader*> SchemaCache::readerOf(std::uint32_t id, BytesView topic, bool isKey)
 {
-    auto known = entries_.find(std::tuple(id, isKey, topic));
+    auto known = entries_.find(std::tuple(id, isKey, std::string(topic)));
     if (known == entries_.end()) {
         Entry entry;
         entry.status = load(id, std::string(topic), isKey, entry);

@@ -351,8 +351,8 @@ void keepNetChanges(std::vector<RowChange>& changes, const SqlTable& table)
     if (!table.changesRows()) return;
     changes = table.key().empty() ? balanceByRow(changes, table) : newestByKey(changes, table);
     if (!table.target.uniqueKey.empty()) pairUpdates(changes, table.target.uniqueKey);
-    std::ranges::stable_partition(
-        changes, [](const RowChange& one) { return one.action == RowAction::kDelete; });
+    std::stable_partition(changes.begin(), changes.end(),
+                          [](const RowChange& one) { return one.action == RowAction::kDelete; });
 }
 
 std::vector<SqlStatement> pipelineStatements(const SqlTable& table,
