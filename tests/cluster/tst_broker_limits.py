@@ -113,9 +113,10 @@ class BrokerLimitsTest(PartitionedTest):
         self.until(lambda status: status["records_applied"] == self.rows)
         self.assertEqual(self.counted(), self.rows)
 
-    def check_inbox(self, **job):
-        self.start_cluster("--replica", self.replica + "?max-bytes=40MiB", roles=("edge",),
-                           partitions=2, policy="fixed:50", **job)
+    def check_inbox(self, options, **job):
+        self.start_cluster("--replica", self.replica + options, "--checkpoints",
+                           f"dir:{self.folder}/checkpoints", roles=("edge",), partitions=2,
+                           policy="fixed:50", **job)
         # The machine is frozen too, because it would replace a worker that hangs.
         frozen = [worker_pids(self.machines[0])[1], self.machines[0].process.pid]
         for pid in frozen:
@@ -134,11 +135,12 @@ class BrokerLimitsTest(PartitionedTest):
 
     def test_sender_waits_for_a_frozen_receiver(self):
         self.start_nats("")
-        self.check_inbox(**self.job)
+        self.check_inbox("?max-bytes=40MiB", **self.job)
 
     def test_sender_of_a_sql_job_waits_for_a_frozen_receiver(self):
-        self.start_nats("")
-        self.check_inbox(query=f"""
+        # A SQL job logs each row several times, so its log needs more than a stream's share.
+        self.start_nats("jetstream { max_file_store: 176MB }")
+        self.check_inbox("", query=f"""
             CREATE TABLE t (k TEXT, note TEXT) WITH (path = '{self.folder}/in.csv');
             CREATE MATERIALIZED VIEW v AS SELECT k, count(note), count(DISTINCT left(note, 1)) AS d
             FROM t GROUP BY k""")
