@@ -55,8 +55,8 @@ void CopiedRepository::put(const std::string& name, Pieces data, Strand& strand,
     disk_.writeWholeLater(
         pathOf(name), [data] { return sealSourceFile(kObjectCopyMagic, joined(data)); }, strand,
         [finish](const Status&) { finish(); });
-    inner_.put(name, std::move(data), strand, [writes, finish](Status status) {
-        writes->remote = std::move(status);
+    inner_.put(name, std::move(data), strand, [writes, finish](const Status& status) {
+        writes->remote = status;
         finish();
     });
 }
