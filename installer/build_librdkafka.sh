@@ -44,6 +44,15 @@ cd source
 sed -i '/Insert (and replace existing) entry into the AVL tree sorted/i\
         if (old) RD_AVL_REMOVE_ELM(&rk->rk_metadata_cache.rkmc_avl_by_id, old);' \
     src/rdkafka_metadata_cache.c
+version=$(sed -nE 's/^#define RD_KAFKA_VERSION +(0x[0-9a-fA-F]{8})$/\1/p' src/rdkafka.h)
+[[ -n $version ]] || fail "the version is unknown: src/rdkafka.h does not define" \
+    "RD_KAFKA_VERSION in the expected form: adapt this script to the source in $suite"
+# The index exists from 2.4 on.
+if ((version >= 0x02040000 && version < 0x020a0000)) \
+    && ! grep -qF 'if (old) RD_AVL_REMOVE_ELM(' src/rdkafka_metadata_cache.c; then
+    fail "the fix for recreated topics was not applied: src/rdkafka_metadata_cache.c lacks the" \
+        "expected comment: adapt the patch in this script, or use a suite with 2.10 or later"
+fi
 CFLAGS="-g0 -fstack-protector-strong -D_FORTIFY_SOURCE=2" LDFLAGS="-Wl,-z,relro,-z,now" \
     step "configuring" ./configure --no-download --disable-debug-symbols --enable-ssl \
     --enable-gssapi --enable-curl --enable-zlib --enable-zstd --enable-lz4-ext
