@@ -9,6 +9,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import threading
 from typing import Iterator
 
 from lint_check import Check
@@ -70,6 +71,17 @@ class Runner:
         self.cache = cache
         self.versions = {tool: subprocess.check_output([tool, "--version"])
                          for tool in {check.command[0] for check in checks}}
+        self.locks = {check.precompile: threading.Lock() for check in checks}
+        self.precompiled: set[tuple[str, ...]] = {()}
+
+    def precompile(self, command: tuple[str, ...]) -> None:
+        """Runs once per lint run, because the system's headers may have changed."""
+        with self.locks[command]:
+            if command not in self.precompiled:
+                # After a failure, the checks run without these headers and report the error.
+                pathlib.Path(command[-1]).unlink(missing_ok=True)
+                subprocess.run(command, capture_output=True, env={**os.environ, **ALLOCATOR})
+                self.precompiled.add(command)
 
     def stamp(self, check: Check) -> pathlib.Path:
         digest = hashlib.sha256(self.versions[check.command[0]])
@@ -83,6 +95,7 @@ class Runner:
         stamp = self.stamp(check)
         if stamp.exists():
             return "cached"
+        self.precompile(check.precompile)
         allocator = ALLOCATOR if check.command[0] == "clang-tidy" else {}
         done = subprocess.run(check.command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True, errors="replace", env={**os.environ, **allocator})

@@ -13,7 +13,7 @@ public:
     void HandleTranslationUnit(clang::ASTContext& context) override
     {
         std::vector<clang::Decl*> scope;
-        // A precompiled header holds only system headers, so its declarations are not loaded.
+        // A precompiled header holds no checked file, so its declarations are not loaded.
         for (clang::Decl* declaration : context.getTranslationUnitDecl()->noload_decls())
             if (!context.getSourceManager().isInSystemHeader(declaration->getLocation()))
                 scope.push_back(declaration);

@@ -3,7 +3,6 @@
 System headers are expensive to parse, so the new files of one unity build unit are
 checked together, with that unit's flags. A new header joins a unit of its folder.
 """
-import functools
 import hashlib
 import json
 import os
@@ -17,7 +16,7 @@ from typing import Iterator, NamedTuple
 from lint_check import Check
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cmake"))
-from units import group, unit_text  # noqa: E402
+from units import EXPENSIVE_HEADERS, group, unit_text, update  # noqa: E402
 
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 PLUGIN = ".ci/project_scope.cpp"
@@ -97,25 +96,28 @@ def built_plugin(cache: pathlib.Path) -> pathlib.Path:
     return plugin
 
 
-@functools.cache
-def precompiled(cache: pathlib.Path, headers: str, flags: tuple[str, ...]) -> pathlib.Path:
-    """Compiled again by each run, because the system's headers may have changed."""
-    source = cache / f"{hashlib.sha256(repr((headers, flags)).encode()).hexdigest()}.hpp"
-    source.write_text("".join(f"#include <{name}>\n" for name in headers.split()))
-    subprocess.run(["clang++", *flags, "-w", "-fpch-instantiate-templates", source,
-                    "-o", source.with_suffix(".pch")], check=True)
-    return source.with_suffix(".pch")
+def shared_header(unit: Unit) -> str:
+    """The largest expensive header that the unit includes and that contains none of its files."""
+    included = with_includes(unit.files)
+    return next((header for header in EXPENSIVE_HEADERS.values()
+                 if header in included and not set(with_includes([header])) & set(unit.files)), "")
 
 
-def with_precompiled(flags: list[str], cache: pathlib.Path) -> list[str]:
-    """Adds the system headers that most units of the project share."""
-    if "-std=c++20" not in flags or not {"-fPIC", "-isystem"} & set(flags):
-        return flags
-    headers, shared = STANDARD_HEADERS, ["-std=c++20", "-fPIC"]
-    if qt := next((os.path.dirname(flag) for flag in flags if flag.endswith("/QtCore")), None):
-        headers += " QtWidgets/QtWidgets" if "-DQT_WIDGETS_LIB" in flags else " QtCore/QtCore"
-        shared += ["-isystem", qt, *(flag for flag in flags if re.match("-DQT_(NO|STRICT)_", flag))]
-    return [*flags, "-fPIC", "-include-pch", str(precompiled(cache, headers, tuple(shared)))]
+def precompile_command(unit: Unit, build: pathlib.Path) -> tuple[str, ...]:
+    """Compiles the headers that the unit shares with others. The last word is the output."""
+    if "-std=c++20" not in unit.flags or not {"-fPIC", "-isystem"} & set(unit.flags):
+        return ()
+    headers, flags = STANDARD_HEADERS.split(), ["-std=c++20", "-fPIC"]
+    if qt := next((os.path.dirname(flag) for flag in unit.flags if flag.endswith("/QtCore")), None):
+        headers += ["QtWidgets/QtWidgets" if "-DQT_WIDGETS_LIB" in unit.flags else "QtCore/QtCore"]
+        flags += ["-isystem", qt, *sorted(flag for flag in unit.flags
+                                          if re.match("-DQT_(NO|STRICT)_", flag))]
+    headers += shared_header(unit).split()
+    name = hashlib.sha256(repr((headers, flags)).encode()).hexdigest()[:16]
+    source = build / "lint" / f"{name}.hpp"
+    update(source, "".join(f"#include <{header}>\n" for header in headers))
+    return ("clang++", *flags, f"-I{os.getcwd()}", f"-I{build.resolve()}/generated", "-w",
+            "-fpch-instantiate-templates", str(source), "-o", str(source.with_suffix(".pch")))
 
 
 def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path,
@@ -128,9 +130,10 @@ def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path,
         source = folder / ("UnifiedSource-" + unit.files[0].replace("/", "-") + ".cpp")
         source.write_text(unit_text(unit.files, rename=False))
         only_these = json.dumps([{"name": path} for path in unit.files])
+        precompile = precompile_command(unit, build)
+        loaded = ["-fPIC", "-include-pch", precompile[-1]] if precompile else []
         yield Check(f"clang-tidy on {' '.join(unit.files)}",
                     ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.",
                      f"--load={plugin}", f"--line-filter={only_these}", str(source), "--",
-                     *with_precompiled(unit.flags, cache), "-I.", "-w",
-                     *(BOUNDED_ANALYZER if bounded else [])],
-                    [".clang-tidy", str(source), *with_includes(unit.files)])
+                     *unit.flags, *loaded, "-I.", "-w", *(BOUNDED_ANALYZER if bounded else [])],
+                    [".clang-tidy", str(source), *with_includes(unit.files)], precompile)

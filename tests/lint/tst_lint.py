@@ -61,9 +61,21 @@ class Lint(unittest.TestCase):
 
     def test_errors_are_found_with_precompiled_headers(self):
         done = self.lint({"src/a.cpp": f"{COPY}\n{NULL_READ}"}, flags="-fPIC")
-        self.assertTrue(list(self.folder.glob("foreshard-lint/*.pch")))
+        self.assertTrue(list(self.root.glob("build/lint/*.pch")))
         self.assertIn("performance-unnecessary-value-param", done.stdout)
         self.assertIn("clang-analyzer-core.NullDereference", done.stdout)
+
+    def test_a_shared_header_is_precompiled_only_for_units_that_do_not_check_it(self):
+        header = "engine/common/model/message.h"
+        source = f'#include "{header}"\n\n{NULL_READ}'
+        files = {header: "#pragma once\n\nint Thrice(int value);\n", "src/a.cpp": source}
+        done = self.lint(files, old=[header], flags="-fPIC")
+        self.assertIn("clang-analyzer-core.NullDereference", done.stdout)
+        self.assertIn(header, next(self.root.glob("build/lint/*.hpp")).read_text())
+
+        files = {header: '#pragma once\n\n#include "src/a.h"\n', "src/a.cpp": source,
+                 "src/a.h": "#pragma once\n\nint Thrice(int value);\n"}
+        self.assertIn("identifier-naming", self.lint(files, old=[header], flags="-fPIC").stdout)
 
     def test_the_bounded_analyzer_finds_errors_and_does_not_stand_in_for_the_full_one(self):
         done = self.lint({"src/a.cpp": NULL_READ}, options=["--bounded"])
