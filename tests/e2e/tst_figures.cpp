@@ -105,14 +105,19 @@ void FiguresTest::recoveries_ofAFreshStart_areNone()
 
 void FiguresTest::recoveries_afterACleanEnd_areRestores()
 {
-    QVERIFY(!runFor(1500).isEmpty());
+    const QJsonObject first = runFor(1500);
+    QVERIFY(!first.isEmpty());
     QByteArray err;
     const QJsonObject report = runFor(1500, &err);
     QVERIFY2(err.contains(" 0 recoveries"), err.constData());
     QCOMPARE(report[u"recovery_count"_s].toInt(-1), 0);
     QVERIFY(report[u"restore_count"_s].toInt() > 0);
     // The mean is of this run, not of the records from before it.
-    QVERIFY(report[u"records_per_second"_s].toDouble() < 1.2 * kRate);
+    const double own =
+        report[u"records_applied"_s].toDouble() - first[u"records_applied"_s].toDouble();
+    const double mean = own / report[u"seconds"_s].toDouble();
+    const double rate = report[u"records_per_second"_s].toDouble();
+    QVERIFY2(std::abs(rate - mean) < 0.01 * mean, qPrintable(u"%1 of %2"_s.arg(rate).arg(mean)));
 }
 
 void FiguresTest::recoveries_afterAKill_areCounted()
