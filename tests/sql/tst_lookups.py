@@ -158,6 +158,17 @@ class Sqlite(OfDatabases, ProgramTest):
                         ("TEXT", "7", "BIGINT", [7], [8]),
                         ("REAL", "0.1", "DOUBLE", [0.1], [0.2]))
 
+    def test_trailing_blanks_do_not_count_with_collate_rtrim(self):
+        self.check_keys(("TEXT COLLATE RTRIM", "a ", "TEXT", ["a", "a ", "a  "], [" a", "A"]))
+
+    def test_fractions_that_are_stored_as_text_are_compared_as_numbers(self):
+        long = "1234567890123456.7"
+        self.check_keys(("TEXT", "1.50", "DECIMAL(9, 2)", [1.5], [1.51]),
+                        ("", "2", "DECIMAL(9, 2)", [2], [0]),
+                        ("TEXT", "1.50", "DOUBLE", [1.5], [1]),
+                        ("TEXT", "none", "DOUBLE", [], [0]),
+                        ("TEXT", long + "8", "DECIMAL(18, 2)", [long + "8"], [long + "9"]))
+
     def test_a_missing_database_is_not_created(self):
         self.append("o.csv", "seq,k,s")
         self.assertIn("n.db", self.finish(*self.job(), code=2).stderr)

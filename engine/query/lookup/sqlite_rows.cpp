@@ -2,11 +2,25 @@
 #include "engine/common/sqlite/sqlite.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/lookup/table_kinds.h"
+#include "engine/query/pipeline/scalar/value_text.h"
 
 #include <sqlite3.h>
 
 namespace foreshard::sql {
 namespace {
+
+// How a key column is compared.
+enum class SqliteKeyForm : std::uint8_t {
+    kPlain,
+    kTrimmed,      // COLLATE RTRIM
+    kNumberAsText  // a fraction in a column that does not convert texts to numbers
+};
+
+// The column's affinity is TEXT or BLOB, by section 3.1 of sqlite.org/datatype3.html.
+constexpr const char* kSqliteKeepsTexts = R"(
+SELECT count(*) FROM pragma_table_xinfo(?1) WHERE name = ?2 COLLATE NOCASE AND type NOT LIKE '%int%'
+  AND (type LIKE '%char%' OR type LIKE '%clob%' OR type LIKE '%text%' OR type LIKE '%blob%'
+       OR lower(type) IN ('', 'any')))";
 
 class SqliteRows final : public DatabaseRows {
 public:
@@ -37,7 +51,11 @@ private:
                    address_.path,
                    {.readOnly = true, .lockWaitMs = 500, .explain = explain, .mayChange = true}));
         FS_TRY_STATUS(checkColumns(*database));
-        FS_TRY(SqliteStatement rows, database->prepare(query()));
+        std::vector<SqliteKeyForm> forms;
+        for (const std::size_t column : step_.keyColumns) {
+            FS_TRY(forms.emplace_back(), formOf(*database, step_.columns[column]));
+        }
+        FS_TRY(SqliteStatement rows, database->prepare(query(forms)));
         std::vector<std::string> values(step_.columns.size());
         std::vector<BytesView> texts(values.size());
         return rows.bind(keys).eachRow([&] {
@@ -52,7 +70,7 @@ private:
                     values[i] = plainDecimal(number);
                 texts[i] = values[i];
             }
-            take(static_cast<std::size_t>(rows.number(0)), texts);
+            if (hasEqualDigits(rows, texts)) take(static_cast<std::size_t>(rows.number(0)), texts);
         });
     }
 
@@ -69,10 +87,46 @@ private:
         return {};
     }
 
+    Result<SqliteKeyForm> formOf(Sqlite& database, const Field& field) const
+    {
+        const TypeKind kind = field.type.kind;
+        if (kind == TypeKind::kDate || kind == TypeKind::kTimestamp) return SqliteKeyForm::kPlain;
+        if (kind == TypeKind::kDecimal || kind == TypeKind::kDouble) {
+            FS_TRY(SqliteStatement keepsTexts, database.prepare(kSqliteKeepsTexts));
+            FS_TRY_STATUS(keepsTexts.bind(address_.table).bind(field.name).step());
+            return keepsTexts.number(0) > 0 ? SqliteKeyForm::kNumberAsText : SqliteKeyForm::kPlain;
+        }
+        // No pragma has a column's collation, but a UNION uses that of its first operand.
+        FS_TRY(const std::int64_t distinct,
+               database.number("SELECT count(*) FROM (SELECT t." + quotedIdentifier(field.name)
+                               + " FROM " + quotedIdentifier(address_.table)
+                               + " t WHERE 0 UNION SELECT 'a' UNION SELECT 'a ')"));
+        return distinct == 1 ? SqliteKeyForm::kTrimmed : SqliteKeyForm::kPlain;
+    }
+
+    // SQLite has compared doubles, which cannot tell long decimals apart. The last columns of a
+    // result row have the key for each decimal that is stored as text, and otherwise NULL.
+    bool hasEqualDigits(const SqliteStatement& row, std::span<const BytesView> texts) const
+    {
+        const std::size_t parts = step_.keyColumns.size();
+        for (std::size_t i = 0; i < parts; ++i) {
+            const auto key = static_cast<int>(1 + texts.size() + parts + i);
+            if (row.isNull(key)) continue;
+            const DataType type = step_.columns[step_.keyColumns[i]].type;
+            const auto stored = parseCell(texts[step_.keyColumns[i]], type);
+            if (stored && stored != parseCell(row.text(key), type)) return false;
+        }
+        return true;
+    }
+
     // The column in the form that its key has in JSON.
-    static std::string comparable(const Field& field)
+    static std::string comparable(const Field& field, SqliteKeyForm form)
     {
         std::string name = "t." + quotedIdentifier(field.name);
+        // A cast turns any text into a number, but only a numeral equals its cast.
+        const std::string number = "CAST(" + name + " AS NUMERIC)";
+        if (form == SqliteKeyForm::kNumberAsText)
+            return "iif(" + name + " = " + number + ", " + number + ", NULL)";
         if (field.type.kind == TypeKind::kDate) return "date(" + name + ", 'auto')";
         if (field.type.kind != TypeKind::kTimestamp) return name;
         return "strftime('%Y-%m-%dT%H:%M:%fZ', " + name + ", 'auto')";
@@ -80,7 +134,7 @@ private:
 
     // IN scans a table without an index only once. The join then pairs the few rows with their
     // keys, by the same affinity and collation.
-    std::string query() const
+    std::string query(const std::vector<SqliteKeyForm>& forms) const
     {
         std::string selected;
         for (const Field& field : step_.columns)
@@ -88,22 +142,32 @@ private:
         std::string columns = step_.keyColumns.empty() ? "1" : "";
         std::string keys = columns;
         std::string equal = "true";
+        std::string digits;
         for (std::size_t i = 0; i < step_.keyColumns.size(); ++i) {
-            const std::string column = comparable(step_.columns[step_.keyColumns[i]]);
+            const Field& field = step_.columns[step_.keyColumns[i]];
+            const std::string column = comparable(field, forms[i]);
             const std::string key = "k.value ->> " + std::to_string(i);
             const std::string name = "foreshard_key_" + std::to_string(i);
+            // In SQLite 3.40, the join's Bloom filter takes texts of different lengths as unequal.
+            const auto joined = [&](const std::string& value) {
+                return forms[i] == SqliteKeyForm::kTrimmed ? "rtrim(" + value + ", ' ')" : value;
+            };
             appendListed(columns, column);
             appendListed(keys, key);
-            appendListed(selected, column);
+            appendListed(selected, joined(column));
             selected.append(" AS ").append(name);
-            equal.append(" AND m.").append(name).append(" = ").append(key);
+            equal.append(" AND m.").append(name).append(" = ").append(joined(key));
+            digits += field.type.kind == TypeKind::kDecimal
+                          ? ", iif(typeof(m." + quotedIdentifier(field.name)
+                                + ") = 'text', k.value -> " + std::to_string(i) + ", NULL)"
+                          : ", NULL";
         }
         const std::string limit = " LIMIT " + std::to_string(kRowsMax + 1);
         return "WITH foreshard_matches AS MATERIALIZED (SELECT "
                + (selected.empty() ? "1" : selected) + " FROM " + quotedIdentifier(address_.table)
                + " t WHERE (" + columns + ") IN (SELECT " + keys + " FROM json_each(?1) k)" + limit
-               + ") SELECT k.key, m.* FROM json_each(?1) k CROSS JOIN foreshard_matches m ON "
-               + equal + limit;
+               + ") SELECT k.key, m.*" + digits
+               + " FROM json_each(?1) k CROSS JOIN foreshard_matches m ON " + equal + limit;
     }
 
     LookupAddress address_;
