@@ -311,6 +311,42 @@ class PostgreSql(AnyDatabase, SinkTest):
             self.run_job(COPY)
         self.assert_rows("a|1", "a|2", "b|1")
 
+    def follow_advice(self, said, after):
+        self.execute(said.split(after)[1].replace("the role", "writer"))
+
+    def test_a_role_without_create_rewrites_its_rows_among_those_of_others(self):
+        self.execute("""CREATE TABLE o (k text PRIMARY KEY, n int); GRANT ALL ON o TO writer;
+            INSERT INTO o VALUES ('old', 7)""")
+        self.options = ", user = 'writer', password = 'sesame', existing_rows = 'keep'"
+        for table in ("foreshard_progress", "o:keys"):
+            said = self.run_job(SUMS, code=2)
+            self.assertIn(table, said)
+            self.follow_advice(said, "administrator run ")
+        self.run_job(SUMS)
+        self.run_job(LARGE_SUMS, "--reprocess")
+        self.assert_rows("old|7", "a|2")
+        self.execute("INSERT INTO o VALUES ('b', 8)")
+        self.run_job(LARGE_SUMS.replace("sum", "count"), "--reprocess")
+        self.assert_rows("old|7", "a|1", "b|8")
+
+    def test_published_partitions_get_a_replica_identity_before_the_first_row(self):
+        self.execute("""CREATE TABLE o (n bigint, _hash text) PARTITION BY LIST (n);
+            CREATE TABLE o1 PARTITION OF o FOR VALUES IN (1); GRANT ALL ON o TO writer;
+            CREATE TABLE o2 PARTITION OF o DEFAULT; ALTER TABLE o2 OWNER TO writer;
+            GRANT CREATE ON SCHEMA public TO writer""")
+        self.addCleanup(self.execute, "ALTER PUBLICATION everything "
+                                      "SET (publish_via_partition_root = false)")
+        self.options = ", user = 'writer', password = 'sesame'"
+        for by_root in (False, True):
+            self.execute(f"ALTER PUBLICATION everything SET (publish_via_partition_root={by_root})")
+            said = self.run_job(KEYLESS, code=2)
+            self.assertIn('run ALTER TABLE "public"."o1" REPLICA IDENTITY FULL\n', said)
+        self.follow_advice(said, "as its owner, run ")
+        self.run_job(KEYLESS)
+        self.append("in.csv", "a,1", "b,1")
+        self.run_job(KEYLESS)
+        self.assert_rows("4", "2", of="n FROM o")
+
     def test_a_retraction_deletes_from_one_partition(self):
         self.execute("""CREATE TABLE o (n bigint, _hash text) PARTITION BY LIST (n);
             CREATE TABLE o1 PARTITION OF o FOR VALUES IN (1); ALTER TABLE o1 REPLICA IDENTITY FULL;

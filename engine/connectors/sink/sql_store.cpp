@@ -131,8 +131,9 @@ Status SqlStore::bindTables()
         FS_TRY(bound.emplace_back(), bindTable(table, stored, record));
         if (rewriting_) FS_TRY_STATUS(refusedRows().checkForeignKeysAtOnce(bound.back()));
         // The publication is newer than the table, or the table is from an earlier release.
-        if (stored.needsReplicaIdentity && stored.mayAlter && table.changesRows())
-            setup_.push_back({fullReplicaIdentity(stored.sql())});
+        for (const TableWithoutIdentity& one : stored.withoutReplicaIdentity)
+            if (one.mayAlter && table.changesRows())
+                setup_.push_back({fullReplicaIdentity(one.sql)});
     }
     bound_ = std::move(bound);
     return {};

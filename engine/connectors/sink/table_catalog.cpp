@@ -37,9 +37,6 @@ constexpr const char* kPostgresTable = R"(
 SELECT concat_ws(chr(31), c.oid, nspname, relname, relkind,
   has_schema_privilege(n.oid, 'CREATE'), pg_has_role(relowner, 'USAGE'),
   EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal),
-  relkind = 'r' AND relreplident <> 'f' AND pg_get_replica_identity_index(c.oid) IS NULL
-    AND EXISTS (SELECT FROM pg_publication_tables JOIN pg_publication USING (pubname)
-                WHERE schemaname = nspname AND tablename = relname AND (pubupdate OR pubdelete)),
   ARRAY(SELECT p FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p
         WHERE NOT CASE p WHEN 'DELETE' THEN has_table_privilege(c.oid, p)
                   ELSE has_any_column_privilege(c.oid, p) END),
@@ -54,6 +51,23 @@ WHERE relkind IN ('r', 'p', 'v', 'f', 'm')
   AND (relname = $2 OR $3 = 0 AND lower(relname) = lower($2::name))
   AND (nspname = $1 OR $1 = '' AND nspname <> 'pg_catalog' AND pg_table_is_visible(c.oid))
 ORDER BY relname = $2 DESC, relname DESC LIMIT 1)";
+
+// With publish_via_partition_root, a publication lists an ancestor instead of the partition.
+constexpr const char* kPostgresWithoutIdentity = R"(
+WITH RECURSIVE reached(id) AS (
+  SELECT $1::oid UNION SELECT inhrelid FROM reached JOIN pg_inherits ON inhparent = id),
+published(id) AS MATERIALIZED (
+  SELECT c.oid FROM pg_publication_tables JOIN pg_publication USING (pubname)
+    JOIN pg_namespace n ON nspname = schemaname
+    JOIN pg_class c ON relnamespace = n.oid AND relname = tablename
+  WHERE pubupdate OR pubdelete)
+SELECT string_agg(concat_ws(chr(31), nspname, relname, pg_has_role(relowner, 'USAGE')),
+  chr(30) ORDER BY nspname, relname)
+FROM reached JOIN pg_class c ON c.oid = reached.id JOIN pg_namespace n ON n.oid = relnamespace
+WHERE CASE WHEN relkind = 'r' AND relreplident <> 'f'
+    AND pg_get_replica_identity_index(c.oid) IS NULL
+  THEN EXISTS (SELECT FROM published
+    WHERE published.id = c.oid OR published.id IN (SELECT pg_partition_ancestors(c.oid))) END)";
 
 // A deletion also reaches partitions, child tables and the tables behind a view.
 constexpr const char* kPostgresCascades = R"(
@@ -194,7 +208,7 @@ Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, Ca
     const SqlStatement query{
         kPostgresTable,
         {name.schema.empty() ? name.schema : table.schema, name.table, std::int64_t{name.quoted}}};
-    FS_TRY(const auto found, catalogRows(connection, query, 10));
+    FS_TRY(const auto found, catalogRows(connection, query, 9));
     if (found.empty()) return {};
     const CatalogRow& row = found[0];
     table.exists = true;
@@ -206,9 +220,13 @@ Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, Ca
     table.mayCreateInSchema = isSet(row[4]);
     table.mayAlter = storesRows && isSet(row[5]);
     table.hasTriggers = isSet(row[6]);
-    table.needsReplicaIdentity = isSet(row[7]);
-    table.deniedPrivileges = row[8];
-    table.withoutPolicy = row[9];
+    table.deniedPrivileges = row[7];
+    table.withoutPolicy = row[8];
+    FS_TRY(const auto published,
+           catalogRows(connection, {kPostgresWithoutIdentity, {table.identity}}, 3));
+    for (const CatalogRow& one : published)
+        table.withoutReplicaIdentity.push_back(
+            {sqlName(one[0]) + '.' + sqlName(one[1]), isSet(one[2])});
     FS_TRY(const auto cascades, catalogRows(connection, {kPostgresCascades, {table.identity}}, 2));
     table.cascadesToItself = isSet(cascades.at(0)[0]);
     table.cascadesTo = cascades.at(0)[1];

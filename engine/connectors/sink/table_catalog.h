@@ -32,6 +32,12 @@ struct CatalogIndex {
     std::vector<std::string> columns = {};
 };
 
+// A publication would refuse its updates and deletions.
+struct TableWithoutIdentity {
+    std::string sql;  // the qualified and quoted name
+    bool mayAlter = false;
+};
+
 struct CatalogTable {
     std::string schema = {};
     std::string name = {};  // of a missing table: the name that it would be created with
@@ -42,7 +48,8 @@ struct CatalogTable {
     bool mayAlter = true;
     bool partitioned = false;
     bool hasTriggers = false;
-    bool needsReplicaIdentity = false;  // a publication would refuse updates and deletions
+    // The table itself, its partitions and its child tables.
+    std::vector<TableWithoutIdentity> withoutReplicaIdentity = {};
     std::string deniedPrivileges = {};  // among SELECT, INSERT, UPDATE and DELETE
     std::string withoutPolicy = {};     // those for which row-level security permits no row
     bool cascadesToItself = false;

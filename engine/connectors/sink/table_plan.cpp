@@ -54,7 +54,7 @@ public:
     {
         FS_TRY_STATUS(stored_.exists ? planExistingTable() : planNewTable());
         if (mayIndex()) add(sessionIndexCreation(shapes_));
-        planRowTracking();
+        FS_TRY_STATUS(planRowTracking());
         plan_.record.add(TableRecord::kName, stored_.sql());
         return std::move(plan_);
     }
@@ -141,14 +141,19 @@ private:
 
     Status planReplicaIdentity()
     {
-        if (!stored_.needsReplicaIdentity
-            || (!wanted_.changesRows() && !deletesRows(request_.clearing)))
-            return {};
-        if (!stored_.mayAlter)
-            return refuse("cannot be updated: it is published, but has no replica identity",
-                          "as its owner, run " + fullReplicaIdentity(stored_.sql()));
-        add({fullReplicaIdentity(stored_.sql())});
-        return {};
+        if (!wanted_.changesRows() && !deletesRows(request_.clearing)) return {};
+        std::string byOwner;
+        for (const TableWithoutIdentity& table : stored_.withoutReplicaIdentity) {
+            if (table.mayAlter)
+                add({fullReplicaIdentity(table.sql)});
+            else
+                byOwner += (byOwner.empty() ? "" : "; ") + fullReplicaIdentity(table.sql);
+        }
+        if (byOwner.empty()) return {};
+        return refuse(std::string("cannot be updated: ")
+                          + (stored_.partitioned ? "a partition" : "it")
+                          + " is published, but has no replica identity",
+                      "as its owner, run " + byOwner);
     }
 
     Status checkExistingRows()
@@ -192,12 +197,11 @@ private:
         for (const CatalogColumn& column : stored_.columns)
             if (shapes_.record.has(TableRecord::kMarker, lowered(column.name)))
                 return " WHERE " + sqlName(column.name) + " IS NOT NULL";
-        FS_TRY(const CatalogTable ledger,
-               readCatalogTable(connection_, {stored_.schema, stored_.name + ":keys", true}));
+        FS_TRY(const CatalogTable ledger, readLedger());
         if (!recorded(TableRecord::kLedger) || !ledger.exists)
             return refuse(
                 "cannot be rewritten: the job's rows cannot be told from those that it must keep, "
-                "because its first start lacked existing_rows = 'keep' or the privilege CREATE",
+                "because its first start lacked existing_rows = 'keep', or it has no key",
                 "use another table, or delete the job's rows and its rows in foreshard_progress "
                 "yourself");
         std::string equal, same, hasNull;
@@ -336,25 +340,70 @@ private:
         return {};
     }
 
-    void planRowTracking()
+    Result<CatalogTable> readLedger()
     {
-        const SqlTable::Column* const marker = markerColumn();
-        if (marker != nullptr) plan_.record.add(TableRecord::kMarker, lowered(marker->name));
-        if (!shared_) return;
-        plan_.record.add(TableRecord::kShared);
+        return readCatalogTable(connection_, {stored_.schema, stored_.name + ":keys", true});
+    }
+
+    std::vector<std::string> ledgerCreation() const
+    {
         std::vector<SqlTable::Column> key = wanted_.key();
-        if (marker != nullptr || key.empty() || !stored_.mayCreateInSchema) return;
         for (SqlTable::Column& column : key)
             if (const CatalogColumn* const found = stored_.column(column.name))
                 column.name = found->name;
         const std::string ledger = stored_.sql(":keys");
-        add({"DROP TABLE IF EXISTS " + ledger,
-             "CREATE TABLE " + ledger + " AS SELECT " + columnList(key) + " FROM " + stored_.sql()
-                 + " LIMIT 0",
-             "CREATE UNIQUE INDEX " + sqlName(stored_.name + ":keys_") + " ON " + ledger + " ("
-                 + columnList(key) + ')',
-             shapes_.dialect.isPostgres ? fullReplicaIdentity(ledger) : ""});
+        return {"CREATE TABLE " + ledger + " AS SELECT " + columnList(key) + " FROM "
+                    + stored_.sql() + " LIMIT 0",
+                "CREATE UNIQUE INDEX " + sqlName(stored_.name + ":keys_") + " ON " + ledger + " ("
+                    + columnList(key) + ')',
+                shapes_.dialect.isPostgres ? fullReplicaIdentity(ledger) : ""};
+    }
+
+    // For a role that may not create the ledger, and uses one that an administrator has created.
+    Status checkLedger(const CatalogTable& ledger) const
+    {
+        const auto isKey = [this](const CatalogIndex& index) {
+            return index.unique && coversKey(index, wanted_);
+        };
+        if (ledger.exists
+            && (ledger.columns.size() != wanted_.key().size()
+                || std::ranges::none_of(ledger.indexes, isKey)))
+            return refuse("has its keys listed in " + ledger.sql()
+                              + ", which lacks the job's key, and the role may not replace it",
+                          "keep the job's key, or let the role own that table and GRANT CREATE ON "
+                          "SCHEMA "
+                              + sqlName(stored_.schema));
+        if (ledger.exists && ledger.may("SELECT") && ledger.may("INSERT") && ledger.may("UPDATE")
+            && ledger.may("DELETE"))
+            return {};
+        std::string statements;
+        if (!ledger.exists)
+            for (const std::string& text : ledgerCreation())
+                statements += text + "; ";
+        return refuse("keeps rows of others, so the job must list its own keys in " + ledger.sql()
+                          + ": the role may not " + (ledger.exists ? "write to it" : "create it"),
+                      "have an administrator run " + statements
+                          + "GRANT SELECT, INSERT, UPDATE, DELETE ON " + ledger.sql()
+                          + " TO the role");
+    }
+
+    Status planRowTracking()
+    {
+        const SqlTable::Column* const marker = markerColumn();
+        if (marker != nullptr) plan_.record.add(TableRecord::kMarker, lowered(marker->name));
+        if (!shared_) return {};
+        plan_.record.add(TableRecord::kShared);
+        if (marker != nullptr || wanted_.key().empty()) return {};
+        FS_TRY(const CatalogTable ledger, readLedger());
+        if (stored_.mayCreateInSchema && (!ledger.exists || ledger.mayAlter)) {
+            add({"DROP TABLE IF EXISTS " + ledger.sql()});
+            add(ledgerCreation());
+        } else {
+            FS_TRY_STATUS(checkLedger(ledger));
+            add({"DELETE FROM " + ledger.sql()});
+        }
         plan_.record.add(TableRecord::kLedger);
+        return {};
     }
 
     SqlConnection& connection_;
