@@ -134,7 +134,7 @@ Result<std::string> CommandCore::checkpoint(const Command& command,
     }
     return dryRun(command,
                   nameOf(checkpoint.shard)
-                      + ": checkpoint requested; it is skipped if the state has not changed");
+                      + ": checkpoint requested; an unchanged state is written at most once more");
 }
 
 void CommandCore::decide(Instant now, const std::string& from, const Command& command,

@@ -1873,7 +1873,7 @@
     <message><source>%1: %2 to %3, requested by %4</source><translation>%1: %2 → %3, Auftrag von %4</translation></message>
     <message><source>%1: %2 to %3, replaying at most %4 records</source><translation>%1: %2 → %3, Replay von höchstens %4 Records</translation></message>
     <message><source>%1: `%2` would reduce it to %3: `accept` proposal %4, or apply proposals automatically with `balance auto`</source><translation>%1: `%2` brächte es auf %3: Vorschlag %4 mit `accept` annehmen oder Vorschläge mit `balance auto` automatisch anwenden</translation></message>
-    <message><source>%1: checkpoint requested; it is skipped if the state has not changed</source><translation>%1: Checkpoint verlangt; ohne Neues wird keiner geschrieben</translation></message>
+    <message><source>%1: checkpoint requested; an unchanged state is written at most once more</source><translation>%1: Checkpoint verlangt; ein unveränderter Zustand wird höchstens noch einmal geschrieben</translation></message>
     <message><source>%1: standby on</source><translation>%1: Standby an</translation></message>
     <message><source>%1: interval automatic</source><translation>%1: Intervall automatisch</translation></message>
     <message><source>%1: it is already on %2</source><translation>%1: schon auf %2</translation></message>
