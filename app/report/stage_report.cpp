@@ -177,7 +177,14 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
                                + "between runs; then run with --reprocess "
                                  "(replaces the sinks' rows)");
         }
-        if (figures.valueErrors > 0) {
+        // The stage of a changelog table also counts the changes that it has skipped.
+        if (figures.valueErrors > 0 && stage.name.starts_with("upsert-")) {
+            warnings.push_back(stageTitle(stage) + " counted "
+                               + amountOf(figures.valueErrors, "value error")
+                               + "; the first: " + printable(figures.firstError)
+                               + ": results may differ from the source table: correct the cause, "
+                                 "and have the source send the affected rows again");
+        } else if (figures.valueErrors > 0) {
             warnings.push_back(
                 stageTitle(stage) + " used NULL for " + amountOf(figures.valueErrors, "value")
                 + " that could not be computed; the first: " + printable(figures.firstError)

@@ -4,7 +4,7 @@ import json
 import shutil
 import unittest
 
-from brokers import Kafka
+from brokers import Kafka, NatsServer
 from change_stream import COLUMNS, PLACEHOLDER, ChangeStream, key_text
 from program import THOROUGH, ProgramTest
 
@@ -25,6 +25,10 @@ def snapshot_row(key, lsn, marker="true"):
 
 def tombstone(key, **fields):
     return {"_key": key, "_tombstone": True} | fields
+
+
+def at(offset, message, partition=0):
+    return message | {"_topic": "t", "_partition": partition, "_offset": offset}
 
 
 def wrapped(payload, **types):
@@ -295,6 +299,106 @@ class BadChanges(ChangelogTest):
         self.assertEqual(self.apply(flags=SKIP), ["2|y"])
 
 
+class Gaps(ChangelogTest):
+    """Compaction has removed the messages at the missing offsets."""
+
+    MISSING = "partition 0, offset [0-9]+: column v has a placeholder, and messages .* are missing"
+
+    def test_a_placeholder_after_a_gap_stops_the_job(self):
+        first, second = at(5, event("c", 1, "x")), at(7, event("u", 1, PLACEHOLDER))
+        for state in ("single", "sharded"):
+            for earlier_run in ([], [first]):
+                self.declare(options=f"{FILE}, state = '{state}'")
+                self.apply(*earlier_run)
+                self.assert_stops(self.MISSING, *[first, second][len(earlier_run):])
+        self.assertEqual(self.apply(flags=SKIP), ["1|x"])
+        self.assertIn("may differ from the source table", self.log)
+        self.assertNotIn("NULLIF", self.log)
+
+    def test_the_gaps_of_a_transactional_topic_can_be_ignored(self):
+        self.declare()
+        self.assert_stops(".*offset_gaps = 'ignore'", at(0, event("c", 1, "x")),
+                          at(2, event("u", 1, PLACEHOLDER)))
+        self.sql = self.sql.replace(FILE, FILE + ", offset_gaps = 'ignore'")
+        self.assertEqual(self.apply(flags=["--reprocess"]), ["1|x"])
+
+    def test_other_subjects_of_a_nats_stream_are_no_gaps(self):
+        server = NatsServer(self)
+        client = server.client()
+        self.addCleanup(client.close)
+        client.stream("DB", "db.*")
+        for subject, message in (("db.t", event("c", 1, "x")), ("db.other", {}),
+                                 ("db.t", event("u", 1, PLACEHOLDER))):
+            client.publish(subject, json.dumps(message))
+        self.declare(options=f"connector = 'nats', url = '{server.address}', stream = 'DB', "
+                             "subject = 'db.t', format = 'debezium-json'")
+        self.assertEqual(self.apply(), ["1|x"])
+
+    def test_a_value_from_after_the_gap_is_kept(self):
+        self.declare()
+        self.assertEqual(self.apply(
+            at(0, event("c", 1, "old")), at(5, event("c", 2, "y")),
+            at(6, event("u", 1, PLACEHOLDER) | {"before": {"id": 1, "v": "x"}}),
+            at(7, event("u", 2, PLACEHOLDER))), ["1|x", "2|y"])
+        self.apply(at(8, {"ts_ms": 1}))
+        self.assertEqual(self.apply(at(9, event("u", 1, PLACEHOLDER))), ["1|x", "2|y"])
+
+    def test_a_key_change_may_lose_its_deletion_but_nothing_else(self):
+        def key_change(offset, old, new):
+            return (at(offset, tombstone(key_text(old)))
+                    | {"_header.__debezium.newkey": key_text(new)},
+                    at(offset + 1, event("c", new, PLACEHOLDER, lsn=new))
+                    | {"_header.__debezium.oldkey": key_text(old)})
+        self.declare()
+        self.assertEqual(self.apply(at(0, event("c", 1, "x", lsn=1)), *key_change(2, 1, 2)),
+                         ["2|x"])
+        self.assert_stops(self.MISSING, *key_change(6, 2, 3))
+
+    def test_a_key_change_without_its_first_half_stops_the_job(self):
+        self.declare()
+        self.assert_stops("partition 0, offset 3.*lost the old key's deletion",
+                          at(3, event("c", 2, PLACEHOLDER, lsn=2))
+                          | {"_header.__debezium.oldkey": key_text(1)})
+
+
+class WithoutKey(ChangelogTest):
+    """Partition 1 overtakes partition 0."""
+
+    def setUp(self):
+        super().setUp()
+        self.declare("id BIGINT", query="SELECT count(*) FROM t")
+
+    def change(self, op, key, time, partition, has_lsn=True):
+        return (event(op, key, lsn=time if has_lsn else None, ts_ms=time)
+                | {"ts_ms": time, "_partition": partition, "_offset": time})
+
+    def test_a_deletion_must_not_cancel_a_row_from_before_a_truncation(self):
+        self.apply(self.change("c", 1, 1, 0), self.change("d", 1, 4, 1))
+        self.assert_stops("partition 0, offset 2: equal rows .* truncation",
+                          self.change("t", None, 2, 0), self.change("c", 1, 3, 0))
+
+    def test_a_deletion_must_not_cancel_a_row_from_before_a_snapshot(self):
+        self.assert_stops(".*equal rows .* snapshot", self.change("c", 1, 1, 0),
+                          self.change("d", 1, 9, 1), snapshot_row(1, 5, "last"))
+
+    def test_overtaking_is_noticed_without_lsns(self):
+        self.assert_stops(".*equal rows .* truncation", self.change("c", 1, 1, 0, False),
+                          self.change("c", 1, 3, 1, False), self.change("t", None, 2, 0, False))
+
+    def lives(self, times, partition):
+        return [self.change(op, 1, time + step, partition)
+                for time in times for step, op in enumerate("cd")]
+
+    def test_rows_that_lived_on_one_side_of_a_truncation_do_no_harm(self):
+        self.apply(*self.lives(range(200, 260, 2), 1), *self.lives(range(2, 100, 2), 0))
+        self.assertEqual(self.apply(self.change("c", 2, 120, 0), self.change("t", None, 150, 0),
+                                    self.change("c", 1, 160, 0)), ["1"])
+
+    def test_the_bounded_memory_of_cancelled_rows_errs_towards_a_stop(self):
+        self.assert_stops(".*equal rows", self.change("c", 1, 1, 0), self.change("d", 1, 4, 1),
+                          *self.lives(range(10, 100, 2), 1), self.change("t", None, 2, 0))
+
+
 class Values(ChangelogTest):
     def values(self, sql_type, *values, query="v"):
         self.declare(f"id BIGINT PRIMARY KEY, v {sql_type}", query=f"SELECT id, {query} FROM t")
@@ -327,6 +431,12 @@ class Values(ChangelogTest):
         self.assertEqual(self.values("BIGINT", {"scale": 1, "value": "ZA=="}), ["10"])
         self.assertEqual(self.values("DOUBLE", "NaN", "-Infinity", 1.5), ["", "", "1.5"])
         self.assertIn("NaN or infinity", self.log)
+
+    def test_special_numbers_of_an_upsert_table_become_null(self):
+        self.declare("id BIGINT PRIMARY KEY, v DOUBLE, w TEXT",
+                     "path = 't.jsonl', envelope = 'upsert'")
+        self.assertEqual(self.apply({"id": 1, "v": 1}, wrapped({"id": 1, "v": "NaN", "w": "NaN"}),
+                                    {"id": 2, "v": float("-inf")}), ["1||NaN", "2||"])
 
     def test_only_the_key_is_read_from_before(self):
         self.declare("id BIGINT PRIMARY KEY, v BIGINT NOT NULL")

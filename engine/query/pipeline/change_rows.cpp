@@ -54,6 +54,19 @@ const ChangeTable* changeTableOf(const Stage& stage)
     return table ? &*table : nullptr;
 }
 
+bool ignoresOffsetGaps(const SourceTable& table)
+{
+    return std::ranges::any_of(table.options, [](const auto& option) {
+        return (option.first == kOffsetGapsOption || option.first == "offset-gaps")
+               && option.second == kIgnoreOffsetGaps;
+    });
+}
+
+std::int64_t offsetsBetween(std::int64_t previous, std::int64_t next)
+{
+    return std::clamp<std::int64_t>(next - previous, 1, 3) - 1;
+}
+
 bool isPlaceholder(BytesView text, const std::vector<std::string>& forms)
 {
     constexpr std::size_t kFormBytesMax = 1024;

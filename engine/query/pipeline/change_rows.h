@@ -25,9 +25,12 @@ enum class ChangeKind : std::uint8_t {
     kAnnounceTombstone,  // the next message of the input partition may repeat a deletion
     kTruncate,
     kSnapshotEnd,
-    kNameTable,  // only carries RowChange::table
-    kNameUnits,  // RowChange::unchanged has DebeziumValues' letters for the units of a block
-    kNameAbsent  // RowChange::unchanged has '?' for each column that an event of a block lacks
+    kNameTable,   // only carries RowChange::table
+    kNameUnits,   // RowChange::unchanged has DebeziumValues' letters for the units of a block
+    kNameAbsent,  // RowChange::unchanged has '?' for each column that an event of a block lacks
+    // A block has the offsets `offset` to `oldKey` of the input partition with the hash `message`.
+    kNameOffsets,
+    kNameGaps  // `message` offsets within a block have no record
 };
 
 struct RowChange {
@@ -40,7 +43,8 @@ struct RowChange {
     // Of both halves of a key change: a hash of the old and the new key. Otherwise 0.
     std::int64_t oldKey = 0;
     // Of a tombstone and its announcement: a hash of the message's key and offset. Of a deletion
-    // in a table without a key: 1 if it cannot overtake its insertion.
+    // in a table without a key: 1 if it cannot overtake its insertion. Of a row with a key: the
+    // missing offsets before it in its block that no kNameGaps has reported yet.
     std::int64_t message = 0;
     std::int64_t partition = kNullCell;
     std::int64_t offset = kNullCell;
@@ -61,6 +65,14 @@ Fields declaredColumns(const SourceTable& table);
 // Null unless the stage's last column reports the changes that it cannot apply. A stage that also
 // has placeholders applies plain upserts: its input lacks the columns of a change.
 const ChangeTable* changeTableOf(const Stage& stage);
+
+// The option offset_gaps. With this value, missing offsets do not count as missing messages.
+inline constexpr char kOffsetGapsOption[] = "offset_gaps";
+inline constexpr char kIgnoreOffsetGaps[] = "ignore";
+bool ignoresOffsetGaps(const SourceTable& table);
+// An offset gap counts as at most two messages, which is enough to tell one from several.
+// REQUIRES: neither offset is negative.
+std::int64_t offsetsBetween(std::int64_t previous, std::int64_t next);
 
 bool isPlaceholder(BytesView text, const std::vector<std::string>& forms);
 

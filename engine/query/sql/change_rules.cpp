@@ -54,6 +54,11 @@ Result<ChangeRules> changeRulesOf(const SourceTable& table)
     if (state == "none" && !table.primaryKey.empty())
         return Error{Errc::kInvalid,
                      "a table with a PRIMARY KEY keeps its rows: remove state = 'none'"};
+    const std::string gaps = changeOption(table, kOffsetGapsOption);
+    if (!gaps.empty() && table.envelope != Envelope::kDebezium)
+        return Error{Errc::kInvalid, "the option offset_gaps needs Debezium events: remove it"};
+    if (!gaps.empty() && gaps != "check" && gaps != kIgnoreOffsetGaps)
+        return Error{Errc::kInvalid, "unknown offset_gaps '" + gaps + "': use 'check' or 'ignore'"};
     return rules;
 }
 

@@ -13,6 +13,9 @@ constexpr std::uint8_t kTableRowTag = 0;
 constexpr std::uint8_t kLiveKeysTag = 1;
 constexpr std::uint8_t kDeletedKeysTag = 3;
 
+constexpr unsigned kRowFromSnapshot = 1;
+constexpr unsigned kRowHasSince = 2;
+
 std::int64_t visibleCopies(const TableRow& row)
 {
     return row.isComplete() ? std::max<std::int64_t>(row.copies, 0) : 0;
@@ -29,12 +32,14 @@ Bytes sortableNumber(std::uint64_t number)
 
 Bytes TableRow::encode() const
 {
-    constexpr std::size_t kFixedBytes = 53;
+    constexpr std::size_t kFixedBytes = 61;
     Bytes out;
     out.reserve(kFixedBytes + missing.size() + cells.size());
     for (const std::int64_t number : {copies, at.lsn, at.committedUs, at.emittedUs, table, link})
         appendNumber(out, number);
-    appendNumber(out, static_cast<std::uint8_t>(fromSnapshot));
+    appendNumber(out, static_cast<std::uint8_t>((fromSnapshot ? kRowFromSnapshot : 0U)
+                                                | (since != 0 ? kRowHasSince : 0U)));
+    if (since != 0) appendNumber(out, since);
     appendNumber(out, static_cast<std::uint32_t>(missing.size()));
     out.append(missing).append(cells);
     return out;
@@ -47,7 +52,9 @@ TableRow TableRow::decode(BytesView bytes)
     for (std::int64_t* const number :
          {&row.copies, &row.at.lsn, &row.at.committedUs, &row.at.emittedUs, &row.table, &row.link})
         *number = in.take<std::int64_t>();
-    row.fromSnapshot = in.take<std::uint8_t>() != 0;
+    const unsigned flags = in.take<std::uint8_t>();
+    row.fromSnapshot = (flags & kRowFromSnapshot) != 0;
+    if ((flags & kRowHasSince) != 0) row.since = in.take<std::int64_t>();
     row.missing = in.takeBytes(in.take<std::uint32_t>());
     row.cells = in.rest();
     return row;

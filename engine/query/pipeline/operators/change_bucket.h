@@ -21,6 +21,9 @@ struct TableRow {
     std::int64_t table = 0;  // a hash of its name in the database
     // With a key: the key change whose old row has not arrived. Without one: the lowest LSN.
     std::int64_t link = 0;
+    // With a key: the bucket's count of missing offsets at the last change. Without one: the
+    // earliest time of a change.
+    std::int64_t since = 0;
     bool fromSnapshot = false;
     Bytes missing = {};  // as RowChange::unchanged; such a row is not emitted
     Bytes cells = {};    // packed
@@ -35,7 +38,9 @@ enum class BucketNote : std::uint8_t {
     kLastDeleted,
     kTombstone,
     kWaitingLink,
-    kTimeUnits
+    kTimeUnits,
+    kLastOffset,
+    kOffsetGaps
 };
 
 class ChangeBucket {

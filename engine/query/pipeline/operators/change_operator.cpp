@@ -2,6 +2,7 @@
 // rules for repeated events, key changes and the order of input partitions.
 #include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/operators/change_bucket.h"
+#include "engine/query/pipeline/operators/change_spans.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 
@@ -10,26 +11,6 @@
 
 namespace foreshard::sql {
 namespace {
-
-// Two measures must agree, because a restored database reuses LSNs and a clock can step back.
-bool happenedBefore(const ChangePosition& a, const ChangePosition& b)
-{
-    // A row of an incremental snapshot has no LSN, and its commit time is that of the connector.
-    if ((a.lsn == 0) != (b.lsn == 0) && a.emittedUs != 0 && b.emittedUs != 0)
-        return a.emittedUs < b.emittedUs;
-    if (a.committedUs > b.committedUs) return false;
-    if (a.lsn != 0 && b.lsn != 0) return a.lsn < b.lsn;
-    if (a.emittedUs != 0 && b.emittedUs != 0 && a.emittedUs != b.emittedUs)
-        return a.emittedUs < b.emittedUs;
-    return a.committedUs != 0 && a.committedUs < b.committedUs;
-}
-
-// A transaction that was open during the snapshot has lower LSNs too, but is emitted later.
-bool isReplacedBySnapshot(const ChangePosition& change, const ChangePosition& snapshot)
-{
-    return (change.lsn != 0 ? change.lsn < snapshot.lsn : change.emittedUs != 0)
-           && change.emittedUs < snapshot.emittedUs;
-}
 
 // What a bucket knows of one table in the database.
 struct TableHistory {
@@ -44,7 +25,67 @@ struct TableHistory {
     ChangePosition snapshot;  // the end of the newest complete one
     std::int64_t lowestLsn = 0;
     std::int64_t highestPartition = 0;
+    ChangeSpans cancelled;  // without a key: of the rows whose count has returned to zero
 };
+
+// What a bucket knows of the offsets that had no message, as after compaction.
+class OffsetGaps {
+public:
+    explicit OffsetGaps(ChangeBucket& bucket) : bucket_(bucket)
+    {
+        const Bytes stored = bucket_.note(BucketNote::kOffsetGaps);
+        NumberReader in(stored);
+        for (std::int64_t* const number : {&missing_, &inputs_, &inputsWithoutStart_})
+            *number = in.take<std::int64_t>();
+    }
+
+    void apply(const RowChange& change)
+    {
+        missing_ += change.kind == ChangeKind::kNameGaps ? change.message : continueInput(change);
+        Bytes stored;
+        for (const std::int64_t number : {missing_, inputs_, inputsWithoutStart_})
+            appendNumber(stored, number);
+        bucket_.setNote(BucketNote::kOffsetGaps, 0, stored);
+    }
+    // REQUIRES, of both: the table has a key.
+    std::int64_t before(const RowChange& change) const
+    {
+        return missing_ + (change.hasMessageKey() ? 0 : change.message);
+    }
+    bool hasLoss(const RowChange& change) const
+    {
+        return inputsWithoutStart_ > 0 || before(change) > 0;
+    }
+    bool hasSeveralInputs() const { return inputs_ > 1; }
+
+private:
+    std::int64_t continueInput(const RowChange& range)
+    {
+        const Bytes previous = bucket_.note(BucketNote::kLastOffset, range.message);
+        Bytes last;
+        appendNumber(last, range.oldKey);
+        bucket_.setNote(BucketNote::kLastOffset, range.message, last);
+        if (!previous.empty())
+            return offsetsBetween(NumberReader(previous).take<std::int64_t>(), range.offset);
+        ++inputs_;
+        if (range.offset > 0) ++inputsWithoutStart_;
+        return 0;
+    }
+
+    ChangeBucket& bucket_;
+    std::int64_t missing_ = 0;
+    std::int64_t inputs_ = 0;
+    std::int64_t inputsWithoutStart_ = 0;
+};
+
+// REQUIRES: the table has no key.
+ChangeSpan spanOfRow(const TableRow& row) { return {row.link, row.since, row.at}; }
+
+std::string overtakingFault(const char* event)
+{
+    return std::string("equal rows from before and after a ") + event
+           + " arrived ahead of it: declare a PRIMARY KEY, or use a topic with one partition";
+}
 
 BytesView takePackedCell(BytesView& packed, DataType type)
 {
@@ -59,6 +100,14 @@ BytesView takePackedCell(BytesView& packed, DataType type)
 void clearIfNoneMissing(TableRow& row)
 {
     if (row.missing.find('1') == Bytes::npos) row.missing.clear();
+}
+
+// The cell of an unchanged column holds the value from `before`, if that has one.
+void useValuesOfBefore(TableRow& row, const RowBatch& changes, std::size_t change)
+{
+    for (std::size_t i = 0; i < row.missing.size(); ++i)
+        if (!changes.columns[i].isNullAt(change)) row.missing[i] = '0';
+    clearIfNoneMissing(row);
 }
 
 // Copies the values that `row` lacks and `from` has.
@@ -106,6 +155,7 @@ private:
     void applyToRow();
     void count();
     void write(TableRow& stored);
+    void inherit(TableRow& row, const TableRow& from);
     void takeOldRow(TableRow& row);
     void followLinks(TableRow& row, const Bytes& key);
     void remove(TableRow& stored);
@@ -125,6 +175,7 @@ private:
     const RowBatch& rows_;
     StageWork& work_;
     ChangeBucket bucket_;
+    OffsetGaps gaps_{bucket_};
     ColumnList all_ = allColumns(columns_.size());
     std::size_t row_ = 0;
     RowChange change_;
@@ -144,6 +195,8 @@ void BucketChanges::apply(std::size_t row)
     if (change_.hasMessageKey()) return applyTombstone();
     if (change_.kind == ChangeKind::kNameUnits) return checkUnits();
     if (change_.kind == ChangeKind::kNameAbsent) return reportAbsent();
+    if (change_.kind == ChangeKind::kNameOffsets || change_.kind == ChangeKind::kNameGaps)
+        return gaps_.apply(change_);
     if (tableName_ != change_.table && !selectTable()) return;
     if (change_.kind == ChangeKind::kTruncate) return truncate();
     if (change_.kind == ChangeKind::kSnapshotEnd) return endSnapshot();
@@ -175,6 +228,7 @@ bool BucketChanges::selectTable()
     NumberReader in(stored);
     for (std::int64_t* const number : history_.numbers())
         *number = in.take<std::int64_t>();
+    history_.cancelled = ChangeSpans::decode(in.rest());
     return true;
 }
 
@@ -184,6 +238,7 @@ void BucketChanges::storeHistory()
     Bytes stored;
     for (const std::int64_t* const number : history_.numbers())
         appendNumber(stored, *number);
+    history_.cancelled.appendTo(stored);
     bucket_.setNote(BucketNote::kHistory, tableId_, stored);
 }
 
@@ -241,6 +296,7 @@ void BucketChanges::applyToRow()
                        "each source_table, and combine them with UNION ALL");
     change_.kind == ChangeKind::kDelete ? remove(stored) : write(stored);
     stored.at = at;
+    stored.since = gaps_.before(change_);
     stored.table = tableId_;
     stored.fromSnapshot = reads;
 }
@@ -252,11 +308,16 @@ void BucketChanges::count()
     TableRow& row = bucket_.open(key_);
     if (change_.kind == ChangeKind::kSnapshotRead && isReplacedBySnapshot(row.at, change_.at))
         row.copies = 0;
-    if (row.copies == 0 || !happenedBefore(change_.at, row.at)) row.at = change_.at;
-    row.link = row.copies == 0 ? change_.at.lsn : std::min(row.link, change_.at.lsn);
+    const ChangeSpan own{change_.at.lsn, microsOfChange(change_.at), change_.at};
+    ChangeSpan span = row.copies == 0 ? own : spanOfRow(row);
+    span.include(own);
+    row.link = span.firstLsn;
+    row.since = span.firstUs;
+    row.at = span.last;
     row.table = tableId_;
     row.cells = std::move(cells);
     row.copies += change_.kind == ChangeKind::kDelete ? -1 : 1;
+    if (row.copies == 0 && change_.partition != kNullCell) history_.cancelled.add(span);
     if (change_.kind != ChangeKind::kDelete || row.copies >= 0) return;
     ++work_.unmatched;
     // Messages without a key are spread over the input partitions, so the insertion may follow.
@@ -274,19 +335,28 @@ void BucketChanges::write(TableRow& stored)
     clearIfNoneMissing(row);
     const bool mayRepeat = !stored.cells.empty() && change_.at.lsn <= stored.at.lsn;
     if (stored.copies != 0 && (change_.kind != ChangeKind::kInsert || mayRepeat)) {
-        fillMissing(row, stored, columns_);
+        if (stored.since < gaps_.before(change_)) useValuesOfBefore(row, rows_, row_);
+        inherit(row, stored);
         row.link = stored.link;
     } else if (change_.kind == ChangeKind::kInsert && !table_.isSharded) {
         takeOldRow(row);
     }
-    // The cell of an unchanged column holds the value from `before`, if that has one.
-    for (std::size_t i = 0; i < row.missing.size(); ++i)
-        if (!rows_.columns[i].isNullAt(row_)) row.missing[i] = '0';
-    clearIfNoneMissing(row);
+    useValuesOfBefore(row, rows_, row_);
     // Without LSNs, only its missing values reveal a repeated change of a deleted row.
     if (!row.isComplete() && row.link == 0 && stored.copies == 0 && mayRepeat) return;
     stored = std::move(row);
     checkComplete(stored);
+}
+
+// A job that skips bad changes continues with the stored value.
+void BucketChanges::inherit(TableRow& row, const TableRow& from)
+{
+    if (!row.isComplete() && from.copies != 0 && from.since < gaps_.before(change_))
+        fault("column " + columns_[row.missing.find('1')].name
+              + " has a placeholder, and messages that may have changed its value are missing, as "
+                "after compaction: set REPLICA IDENTITY FULL; if the topic is transactional and "
+                "not compacted, set offset_gaps = 'ignore' and run with --reprocess");
+    fillMissing(row, from, columns_);
 }
 
 // Only the second half of a key change inserts a row with placeholders.
@@ -296,7 +366,7 @@ void BucketChanges::takeOldRow(TableRow& row)
         const TableRow last = TableRow::decode(bucket_.note(BucketNote::kLastDeleted));
         if (last.copies != 0 && last.at.lsn == change_.at.lsn) {
             bucket_.setNote(BucketNote::kLastDeleted, 0, {});
-            return fillMissing(row, last, columns_);
+            return inherit(row, last);
         }
     }
     if (change_.oldKey == 0) return;
@@ -308,7 +378,14 @@ void BucketChanges::takeOldRow(TableRow& row)
         appendNumber(waiting, link());
         bucket_.setNote(BucketNote::kWaitingLink, change_.oldKey, waiting);
     }
-    if (row.link != 0 && !row.isComplete() && history_.highestPartition == 0)
+    if (row.link == 0 || row.isComplete()) return;
+    // Within one input partition, the deletion precedes the insertion.
+    const bool hasOneInput = history_.highestPartition == 0 && !gaps_.hasSeveralInputs();
+    if (hasOneInput && gaps_.hasLoss(change_))
+        return fault("column " + columns_[row.missing.find('1')].name
+                     + " has a placeholder after a key change, and the topic has lost the old "
+                       "key's deletion: set REPLICA IDENTITY FULL, and take a new snapshot");
+    if (hasOneInput || gaps_.hasLoss(change_))
         work_.values.errors.add("a row of table " + table_.name
                                 + " has a new key, and is withheld until the deletion of its old "
                                   "key supplies its unchanged values");
@@ -321,7 +398,7 @@ void BucketChanges::followLinks(TableRow& row, const Bytes& key)
         const Bytes stored = bucket_.takeNote(BucketNote::kOldRow, row.link);
         if (stored.empty()) return bucket_.setNote(BucketNote::kWaitingKey, row.link, key);
         const TableRow old = TableRow::decode(stored);
-        fillMissing(row, old, columns_);
+        inherit(row, old);
         row.link = old.link;
     }
 }
@@ -334,6 +411,8 @@ void BucketChanges::remove(TableRow& stored)
     TableRow old = std::exchange(stored, {});
     markDeleted(stored);
     if (table_.isSharded) return;
+    // The deletion that a tombstone has replaced accounts for one missing offset.
+    if (change_.kind == ChangeKind::kTombstone) ++old.since;
     if (change_.oldKey != 0) return handOver(old, takeWaitingLink());
     // Files have no headers.
     old.at = change_.at;
@@ -358,7 +437,7 @@ void BucketChanges::handOver(const TableRow& old, std::int64_t link)
     if (key.empty()) return bucket_.setNote(BucketNote::kOldRow, link, old.encode());
     TableRow& row = bucket_.open(key);
     if (row.link != link) return;
-    fillMissing(row, old, columns_);
+    inherit(row, old);
     row.link = old.link;
     followLinks(row, key);
     checkComplete(row);
@@ -393,15 +472,16 @@ void BucketChanges::truncate()
 {
     if (happenedBefore(change_.at, history_.truncated)) return;
     history_.truncated = change_.at;
+    history_.cancelled.dropUpTo(change_.at);
+    for (const ChangeSpan& span : history_.cancelled.all())
+        if (span.crossesTruncation(change_.at)) fault(overtakingFault("truncation"));
     for (const Bytes& key : bucket_.keys()) {
         TableRow& row = bucket_.open(key);
         if (row.table != tableId_) continue;
         if (!happenedBefore(change_.at, row.at))
             markDeleted(row);
-        else if (table_.key.empty() && row.link < change_.at.lsn)
-            fault(
-                "equal rows from before and after a truncation arrived ahead of it: declare a "
-                "PRIMARY KEY, or use a topic with one partition");
+        else if (table_.key.empty() && spanOfRow(row).crossesTruncation(change_.at))
+            fault(overtakingFault("truncation"));
     }
 }
 
@@ -412,15 +492,15 @@ void BucketChanges::endSnapshot()
     if (table_.key.empty() && change_.at.lsn == history_.snapshot.lsn) return;
     history_.snapshot = change_.at;
     if (history_.lowestLsn >= change_.at.lsn) return;
+    for (const ChangeSpan& span : history_.cancelled.all())
+        if (span.crossesSnapshot(change_.at)) fault(overtakingFault("snapshot"));
     for (const Bytes& key : bucket_.keys()) {
         TableRow& row = bucket_.open(key);
         if (row.table != tableId_) continue;
         if (isReplacedBySnapshot(row.at, change_.at))
             markDeleted(row);
-        else if (table_.key.empty() && row.link < change_.at.lsn && row.at.lsn > change_.at.lsn)
-            fault(
-                "equal rows from before and after a snapshot arrived ahead of it: declare a "
-                "PRIMARY KEY, or use a topic with one partition");
+        else if (table_.key.empty() && spanOfRow(row).crossesSnapshot(change_.at))
+            fault(overtakingFault("snapshot"));
     }
 }
 

@@ -71,6 +71,22 @@ RejectReason reasonToIgnore(BytesView raw)
                                                           : RejectReason::kNone;
 }
 
+// Only a placeholder depends on earlier messages of its key.
+bool needsAllMessages(const SourceTable& table)
+{
+    if (table.primaryKey.empty() || ignoresOffsetGaps(table)) return false;
+    for (std::size_t i = 0; i < table.columns.size(); ++i)
+        if (table.columns[i].type.isText() && std::ranges::count(table.primaryKey, i) == 0)
+            return true;
+    return false;
+}
+
+// The messages of one input partition in a block.
+struct OffsetRange {
+    std::size_t firstRow = 0;  // of its kNameOffsets rows
+    std::int64_t last = 0;
+};
+
 class DebeziumEvents {
 public:
     DebeziumEvents(const SourceTable& table, const ChangeRules& rules, bool choosesUnits,
@@ -95,6 +111,8 @@ private:
 
     void select(std::uint32_t record);
     std::set<std::uint32_t> pairTombstones(const std::vector<std::uint32_t>& records);
+    bool noteOffset();
+    void reportGaps();
     void readEvent(bool announcesTombstone);
     void nameTable();
     void describeColumns(ChangeKind kind, const Bytes& marks);
@@ -127,6 +145,9 @@ private:
     std::set<BytesView> tableNames_;
     std::set<std::pair<BytesView, std::int64_t>> snapshots_;  // by table and LSN
     Bytes absent_ = Bytes(table_.columns.size(), '-');
+    bool checksOffsets_ = needsAllMessages(table_);
+    std::map<std::int64_t, OffsetRange> ranges_;  // by a hash of topic and partition
+    std::int64_t missingOffsets_ = 0;             // that reportGaps() has not reported yet
     std::uint32_t record_ = 0;
     std::size_t membersAt_ = 0;
     RowChange change_;
@@ -147,6 +168,7 @@ void DebeziumEvents::read(const std::vector<std::uint32_t>& records)
         select(record);
         change_ = {.partition = wholeInteger(field(kEventPartition)).value_or(kNullCell),
                    .offset = wholeInteger(field(kEventOffset)).value_or(kNullCell)};
+        const bool startsRange = noteOffset();
         const RejectReason ignored = field(kEventTombstone) == "true" ? RejectReason::kTombstone
                                      : isNull(member(kEventOp))
                                          ? reasonToIgnore(block_.records.raw[record])
@@ -157,9 +179,42 @@ void DebeziumEvents::read(const std::vector<std::uint32_t>& records)
             out_.reject(record, ignored, {});
         else if (!out_.faults.contains(record))
             readTombstone();
+        // A record that is filtered out would lose the rows with its range.
+        if (startsRange && out_.faults.contains(record) && !isFault(out_.faults[record].reason))
+            out_.faults.erase(record);
     }
+    for (const auto& [input, range] : ranges_)
+        for (RowChange& change : std::span(out_.changes).subspan(range.firstRow, rules_.buckets))
+            change.oldKey = range.last;
+    if (!out_.records.empty()) record_ = out_.records.back();
+    reportGaps();
     describeColumns(ChangeKind::kNameUnits, values_.finish(rules_.timeDigits));
     describeColumns(ChangeKind::kNameAbsent, absent_);
+}
+
+// The stage finds the gaps between blocks. True: the record is the first of its input partition.
+bool DebeziumEvents::noteOffset()
+{
+    if (!checksOffsets_ || change_.offset < 0) return false;
+    const std::int64_t input = mixedHash(change_.partition, field(kEventTopic));
+    const auto [found, isFirst] =
+        ranges_.try_emplace(input, OffsetRange{out_.changes.size(), change_.offset});
+    if (isFirst) {
+        change_.message = input;
+        addToBuckets(ChangeKind::kNameOffsets, rules_.buckets);
+    }
+    missingOffsets_ += offsetsBetween(found->second.last, change_.offset);
+    found->second.last = change_.offset;
+    change_.message = missingOffsets_;
+    return isFirst;
+}
+
+void DebeziumEvents::reportGaps()
+{
+    if (missingOffsets_ == 0) return;
+    change_.message = std::exchange(missingOffsets_, 0);
+    addToBuckets(ChangeKind::kNameGaps, rules_.buckets);
+    change_.message = 0;
 }
 
 // A tombstone names neither its table nor its position, so one that follows its deletion is
@@ -350,6 +405,8 @@ void DebeziumEvents::readTombstone()
 
 void DebeziumEvents::addMessageKey(ChangeKind kind)
 {
+    // A tombstone cannot carry the count, but may hand a row over to its new key.
+    if (kind == ChangeKind::kTombstone && rules_.buckets == 1) reportGaps();
     readKey(field(kEventKey), before_);
     addRow(kind, before_);
     RowChange& added = out_.changes.back();

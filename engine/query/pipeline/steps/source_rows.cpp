@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/steps/source_rows.h"
 
+#include "engine/common/model/connectors/connector.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/json_scan.h"
 #include "engine/connectors/format/readable.h"
@@ -255,6 +256,10 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
         table.columns = declaredColumns(table);
         table.seen = std::make_shared<std::vector<std::atomic<bool>>>(table.columns.size()
                                                                       + Tables::kSeenEvents);
+        // An input that is selected by name skips the offsets of all other names.
+        if (uri.connector != nullptr
+            && uri.connector->broker.value_or(BrokerTraits{}).dividedByRanges)
+            table.options[kOffsetGapsOption] = kIgnoreOffsetGaps;
         table.hasRegistry = usesSchemaRegistry(sourceText(schema, i));
         FS_TRY(table.dialect, dialectOf(schema, i));
         FS_TRY(table.cells, CellReader::of(table.dialect));

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/password_text.h"
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/sql_words.h"
@@ -134,7 +135,8 @@ bool readsSameChanges(const SourceTable& one, const SourceTable& other)
     const ChangeRules b = other.rules.value_or(ChangeRules{});
     if (one.envelope != other.envelope || a.tables != b.tables) return false;
     return !one.rules || !other.rules
-           || (a.buckets == b.buckets && a.placeholders == b.placeholders);
+           || (a.buckets == b.buckets && a.placeholders == b.placeholders
+               && ignoresOffsetGaps(one) == ignoresOffsetGaps(other));
 }
 
 std::vector<std::string_view> comparableWords(std::string_view text)

@@ -13,7 +13,7 @@ Result<NamedSource> sourceOfTable(const Options& options)
     NamedSource source{{}, reader.address()};
     reader.choose("envelope", {"none", "debezium", "upsert"}, "none");
     reader.take("idle");
-    for (const char* name : {"source-table", "state", "unavailable-value"})
+    for (const char* name : {"source-table", "state", "unavailable-value", "offset-gaps"})
         reader.take(name);
     const auto add = [&source](const std::string& name, const std::string& value) {
         if (!value.empty()) source.options.push_back(name + '=' + value);
