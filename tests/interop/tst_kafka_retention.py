@@ -95,15 +95,17 @@ class OneProcess(UpsertTopic, BrokerSourceTest):
         client.send(topic, rows(10))
         engine = self.follow(f"kafka:{local_kafka().address}/{topic}?refresh=100&on-loss=reread")
         self.wait_for_records(10)
-        for new in range(10, 15), range(15, 40):
+        # A pause of over a second makes the source check its position. After a shorter one, only
+        # the topic id shows that the longer topic is new.
+        for new, pause in (range(10, 15), 1.5), (range(15, 40), 1.5), (range(40, 70), 0):
             engine.send_signal(signal.SIGSTOP)
             client.delete(topic)
             client.send(client.create(topic), rows(new.start, new.stop))
-            time.sleep(1.5)  # Only a pause of over a second makes the source check its position.
+            time.sleep(pause)
             engine.send_signal(signal.SIGCONT)
             self.wait_for_status(lambda status: status["records_applied"] >= new.stop)
         self.stop(engine)
-        self.assert_each_once(range(40))
+        self.assert_each_once(range(70))
 
 
 class Cluster(UpsertTopic, PartitionedTest):

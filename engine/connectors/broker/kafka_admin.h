@@ -41,6 +41,7 @@ public:
     static Result<std::unique_ptr<KafkaAdmin>> open(const FeedOptions& options, KafkaEnd end);
     ~KafkaAdmin();
 
+    rd_kafka_t* client() const { return client_->get(); }
     // Waits for each topic and each leader.
     KafkaSurvey survey();
     // Where each ends now; nothing: its leader, or another one, does not say.

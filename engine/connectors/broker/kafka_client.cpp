@@ -80,6 +80,7 @@ Result<std::unique_ptr<KafkaClient>> KafkaClient::open(const BrokerAddress& addr
     rd_kafka_conf_set_opaque(conf.get(), client.get());
     rd_kafka_conf_set_error_cb(conf.get(), onError);
     rd_kafka_conf_set_log_cb(conf.get(), nullptr);
+    client->countMetadataResponses(conf.get());
     std::array<char, kReasonBytesMax> reason{};
     rd_kafka_conf_t* given = conf.release();
     client->client_ = rd_kafka_new(role.type, given, reason.data(), reason.size());
@@ -88,6 +89,22 @@ Result<std::unique_ptr<KafkaClient>> KafkaClient::open(const BrokerAddress& addr
     return Error{Errc::kInvalid,
                  "the Kafka client cannot start: " + readable(reason.data(), kReasonBytesMax)
                      + ": check its settings"};
+}
+
+void KafkaClient::countMetadataResponses(rd_kafka_conf_t* conf)
+{
+    static constexpr std::int16_t kMetadataApi = 3;
+    static constexpr auto onResponse = [](rd_kafka_t*, int, const char*, std::int32_t,
+                                          std::int16_t api, std::int16_t, std::int32_t, std::size_t,
+                                          std::int64_t, rd_kafka_resp_err_t, void* self) {
+        if (api == kMetadataApi) ++static_cast<KafkaClient*>(self)->metadataResponses_;
+        return RD_KAFKA_RESP_ERR_NO_ERROR;
+    };
+    const auto onNew = [](rd_kafka_t* client, const rd_kafka_conf_t*, void* self, char*,
+                          std::size_t) {
+        return rd_kafka_interceptor_add_on_response_received(client, "foreshard", onResponse, self);
+    };
+    rd_kafka_conf_interceptor_add_on_new(conf, "foreshard", onNew, this);
 }
 
 KafkaClient::~KafkaClient()

@@ -4,6 +4,7 @@
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/broker/handle.h"
 
+#include <atomic>
 #include <librdkafka/rdkafka.h>
 #include <memory>
 #include <mutex>
@@ -43,14 +44,18 @@ public:
     // A clause to append to the message of a refused login. Empty unless the loaded librdkafka is
     // too old to use the configured SASL mechanism with Kafka 4.
     std::string loginAdvice() const;
+    // Counts each response before the library acts on it.
+    std::uint64_t metadataResponses() const { return metadataResponses_; }
 
 private:
     KafkaClient() = default;
     static void onError(rd_kafka_t* client, int code, const char* reason, void* self);
+    void countMetadataResponses(rd_kafka_conf_t* conf);
 
     rd_kafka_t* client_ = nullptr;
     std::mutex mutex_;
     std::optional<Error> trouble_;
+    std::atomic<std::uint64_t> metadataResponses_{0};
 };
 
 }  // namespace foreshard

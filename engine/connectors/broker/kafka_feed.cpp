@@ -2,6 +2,7 @@
 // a partition begins as at a start: its bounds are asked for, and its last message is compared.
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/broker/kafka_admin.h"
+#include "engine/connectors/broker/kafka_topic_ids.h"
 #include "engine/connectors/broker/tombstone_guard.h"
 #include "engine/connectors/format/readable.h"
 
@@ -44,6 +45,16 @@ std::optional<BytesView> bytesOf(const void* data, std::size_t size)
     return BytesView(static_cast<const char*>(data), size);
 }
 
+// -1 if there is none.
+std::int32_t leaderOf(const rd_kafka_metadata_t* metadata, std::int32_t partition)
+{
+    if (metadata == nullptr || metadata->topic_cnt == 0) return -1;
+    const rd_kafka_metadata_topic& topic = *metadata->topics;
+    for (int i = 0; i < topic.partition_cnt; ++i)
+        if (topic.partitions[i].id == partition) return topic.partitions[i].leader;
+    return -1;
+}
+
 class KafkaFeed final : public Feed {
 public:
     KafkaFeed(FeedWriter& out, std::unique_ptr<KafkaAdmin> admin,
@@ -52,6 +63,7 @@ public:
           admin_(std::move(admin)),
           tombstones_(out, admin_->topicSettings()),
           client_(std::move(client)),
+          topicIds_(admin_->client(), *client_),
           fetched_(rd_kafka_queue_new(client_->get())),
           readings_(out.partitions().size())
     {
@@ -92,6 +104,7 @@ private:
     void stopFetching(bool all);
     void interrupt(Reading& reading);
     void noticePause();
+    void noticeRecreation(std::int32_t broker);
     void fetch();
     void renewEnds();
     void take(const rd_kafka_message_t& message);
@@ -106,6 +119,7 @@ private:
     std::unique_ptr<KafkaAdmin> admin_;
     TombstoneGuard tombstones_;
     std::unique_ptr<KafkaClient> client_;
+    KafkaTopicIds topicIds_;
     std::map<std::string, KafkaTopic> topics_;
     KafkaQueue fetched_;
     std::vector<Reading> readings_;  // like out_.partitions()
@@ -266,6 +280,7 @@ void KafkaFeed::startFetching(std::size_t index, std::uint64_t offset)
         topic.reset(rd_kafka_topic_new(client_->get(), id.topic.c_str(), nullptr));
         KafkaMetadata leaders;  // left alone, the library would look for them a second later
         rd_kafka_metadata(client_->get(), 0, topic.get(), Into(leaders), kKafkaPatienceMs);
+        topicIds_.add(id.topic, leaderOf(leaders.get(), id.number));
     }
     if (!topic
         || rd_kafka_consume_start_queue(topic.get(), id.number, static_cast<std::int64_t>(offset),
@@ -296,14 +311,29 @@ void KafkaFeed::interrupt(Reading& reading)
     nextShow_ = {};
 }
 
-// librdkafka continues at the same offset in a recreated topic. A survey notices the lower end,
-// unless this process was paused until the new topic had grown, so the last message is checked.
+// Without topic ids, only a survey notices a recreated topic, by its lower end. The new topic may
+// have grown while this process was paused, so the last message is checked.
 void KafkaFeed::noticePause()
 {
     const auto now = FeedClock::now();
     if (now - std::exchange(awakeAt_, now) <= kPauseMax) return;
     for (Reading& reading : readings_)
         if (reading.phase == Phase::kReading) interrupt(reading);
+}
+
+// A running check of the last message continues if the id is unknown, so that reading resumes even
+// if no broker ever reports the id.
+void KafkaFeed::noticeRecreation(std::int32_t broker)
+{
+    if (!topicIds_.isCheckDue(broker)) return;
+    const KafkaTopicIds::Doubts doubts = topicIds_.check(broker);
+    for (std::size_t i = 0; i < readings_.size(); ++i) {
+        const auto doubt = doubts.find(out_.partitions()[i].id.topic);
+        if (doubt == doubts.end()) continue;
+        if (doubt->second == KafkaTopicIds::Doubt::kChanged
+            || readings_[i].phase == Phase::kReading)
+            interrupt(readings_[i]);
+    }
 }
 
 void KafkaFeed::fetch()
@@ -354,6 +384,8 @@ void KafkaFeed::take(const rd_kafka_message_t& message)
         return;
     }
     Reading& reading = readings_[found->second];
+    if (reading.isOn() && message.err == RD_KAFKA_RESP_ERR_NO_ERROR)
+        noticeRecreation(rd_kafka_message_broker_id(&message));
     if (!reading.isOn() || !failure_.ok()) return;
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) return takeMessage(found->second, message);
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
@@ -478,7 +510,8 @@ Result<std::unique_ptr<Feed>> makeKafkaFeed(FeedWriter& out)
 {
     BrokerAddress address = out.options().address;
     address.settings.erase("group.id");  // is the admin's
-    FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address, fetcherRole()));
+    FS_TRY(std::unique_ptr<KafkaClient> client,
+           KafkaClient::open(address, fetcherRole()));
     // start=latest must not skip the messages of a transaction that commits later.
     const bool seeksLatest = out.options().startAtLatest && !out.hasBegun();
     const KafkaEnd end = out.options().finishAtEnd && !seeksLatest ? KafkaEnd::kHighWatermark
