@@ -29,7 +29,7 @@ class JetStreamLinks(LinksTest):
 
     def test_idle_workers_are_cheap(self):
         self.start_job(NatsOrders(self, inputs=6, keyed=False))
-        self.assert_cheap_when_idle(connections=3, wakeups=200)
+        self.assert_cheap_when_idle(connections=3, wakeups=100)
 
     def test_inboxes_are_read_by_consumers_that_are_replaced_when_deleted(self):
         self.start_job(NatsOrders(self, inputs=2, keyed=False))
@@ -56,7 +56,7 @@ class JetStreamLinks(LinksTest):
         self.orders.server.start()
         self.orders.client = self.orders.server.client()
         self.assert_counts_more()
-        self.assert_cheap_when_idle(connections=3, wakeups=200)
+        self.assert_cheap_when_idle(connections=3, wakeups=100)
 
 
 class KafkaLinks(LinksTest):
@@ -67,7 +67,7 @@ class KafkaLinks(LinksTest):
     def test_idle_workers_are_cheap(self):
         self.start_job(KafkaOrders(self, inputs=4, keyed=False),
                        "--checkpoints", f"dir:{self.folder}/checkpoints")
-        self.assert_cheap_when_idle(connections=12, wakeups=250)
+        self.assert_cheap_when_idle(connections=12, wakeups=120)
 
     def test_rows_flow_while_a_trim_is_unanswered(self):
         broker, held, release = KafkaBroker(self), [], threading.Event()

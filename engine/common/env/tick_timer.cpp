@@ -13,12 +13,13 @@ void TickTimer::schedule(Nanos period)
 {
     period_ = period;
     isSlow_ = period < kIdlePeriod && isIdle();
-    strand_.postAfter(isSlow_ ? kIdlePeriod : period,
-                      lifetime_.guard([this, number = ++scheduled_] {
-                          if (number != scheduled_) return;
-                          isSlow_ = false;
-                          tick_();
-                      }));
+    // Slow ticks fall on multiples of their period, so that the process wakes once for all of them.
+    const Nanos slow = period + kIdlePeriod - (Nanos{strand_.now().nanos} + period) % kIdlePeriod;
+    strand_.postAfter(isSlow_ ? slow : period, lifetime_.guard([this, number = ++scheduled_] {
+        if (number != scheduled_) return;
+        isSlow_ = false;
+        tick_();
+    }));
 }
 
 void TickTimer::noteWork()

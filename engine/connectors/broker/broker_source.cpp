@@ -3,6 +3,7 @@
 #include "engine/connectors/broker/feed_runner.h"
 #include "engine/connectors/broker/partition_times.h"
 #include "engine/connectors/format/row_reader.h"
+#include "engine/connectors/source/arrival_notifier.h"
 #include "engine/connectors/source/pacer.h"
 #include "engine/connectors/source/time_check.h"
 
@@ -48,7 +49,7 @@ bool endangersTraces(const FeedState& before, const FeedState& now)
     return before.retention ? *now.retention < *before.retention : !isReliable(*now.retention);
 }
 
-class BrokerSource final : public Source {
+class BrokerSource final : public Source, public ArrivalNotifier {
 public:
     BrokerSource(const SourceRequest& request, std::unique_ptr<RecordFormat> format,
                  const TimeCheck& check)
@@ -72,6 +73,11 @@ public:
     bool replayable() const override { return true; }
     bool comparable() const override { return false; }
     bool continues() const override { return false; }
+    bool announceArrivals(std::function<void()> notice) override
+    {
+        if (feed_.hasThread()) feed_.queue().announceArrivals(std::move(notice));
+        return feed_.hasThread();
+    }
 
 private:
     using Entries = std::span<const FeedChunk::Entry>;

@@ -1,5 +1,6 @@
 #include "engine/connectors/broker/feed.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace foreshard {
@@ -26,6 +27,16 @@ FeedWriter::FeedWriter(FeedOptions options, MessageRows rows, std::shared_ptr<Fe
     state_.partitions = std::move(stored);
     for (std::size_t i = 0; i < state_.partitions.size(); ++i)
         indexes_[state_.partitions[i].id] = i;
+}
+
+std::chrono::milliseconds FeedWriter::blockingPatience() const
+{
+    constexpr Nanos kIdleAfter = 2s;
+    constexpr std::chrono::milliseconds kIdlePatience = 500ms;
+    const bool isIdle = options_.share.isPartitioned() && !options_.finishAtEnd
+                        && FeedClock::now() - pushedAt_ >= kIdleAfter && state_.waitingFor.empty()
+                        && std::ranges::none_of(state_.partitions, &LogPartition::waits);
+    return isIdle ? std::max(patience(), std::min(kIdlePatience, options_.refresh)) : patience();
 }
 
 Status FeedWriter::begin(const std::map<PartitionId, LogBounds>& logs)
@@ -202,6 +213,7 @@ void FeedWriter::pushChunks()
         nextState_ = now + kStateEvery;
         queue_->publish(state_);
     }
+    if (!full_.empty() || !chunk_.entries.empty()) pushedAt_ = FeedClock::now();
     for (FeedChunk& chunk : full_)
         queue_->push(std::move(chunk));
     full_.clear();

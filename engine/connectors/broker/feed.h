@@ -35,6 +35,8 @@ public:
     {
         return kFeedWait * (options_.share.isPartitioned() ? 5 : 1);
     }
+    // The same for a wait that the first message ends. Longer while a partition is idle.
+    std::chrono::milliseconds blockingPatience() const;
     Offset records() const { return records_; }
     bool hasBegun() const { return begun_; }
     bool isOver() const { return state_.outcome.has_value(); }
@@ -96,6 +98,7 @@ private:
     bool movedWithoutRow_ = false;
     FeedClock::time_point nextBookmark_;
     FeedClock::time_point nextState_;
+    FeedClock::time_point pushedAt_ = FeedClock::now();
 };
 
 class Feed {

@@ -1,5 +1,7 @@
 #include "engine/connectors/broker/feed_queue.h"
 
+#include "engine/connectors/source/arrival_notifier.h"
+
 #include <utility>
 
 namespace foreshard {
@@ -19,6 +21,11 @@ void FeedQueue::push(FeedChunk chunk)
     const std::lock_guard lock(mutex_);
     bytes_ += bytesOf(chunks_.emplace_back(std::move(chunk)));
     arrived_.notify_one();
+    if (!notice_) return;
+    const auto now = std::chrono::steady_clock::now();
+    if (now < nextNotice_) return;
+    nextNotice_ = now + ArrivalNotifier::kNoticeEvery;
+    notice_();
 }
 
 void FeedQueue::publish(FeedState state)
@@ -74,6 +81,12 @@ FeedQueue::Taken FeedQueue::take(bool withChunk)
     return taken;
 }
 
+void FeedQueue::announceArrivals(std::function<void()> notice)
+{
+    const std::lock_guard lock(mutex_);
+    notice_ = std::move(notice);
+}
+
 void FeedQueue::setDurable(const SourcePosition& position)
 {
     const std::lock_guard lock(mutex_);
@@ -84,6 +97,7 @@ bool FeedQueue::close(Nanos patience)
 {
     std::unique_lock lock(mutex_);
     closed_ = true;
+    notice_ = nullptr;
     changed_.notify_all();
     return changed_.wait_for(lock, patience, [this] { return left_; });
 }

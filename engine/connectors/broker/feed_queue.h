@@ -8,6 +8,7 @@
 
 #include <condition_variable>
 #include <deque>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -58,6 +59,8 @@ public:
     Taken take(bool withChunk);
     // For a replay. Also returns at the outcome.
     void waitForChunk(Nanos patience);
+    // As ArrivalNotifier::announceArrivals(), until close().
+    void announceArrivals(std::function<void()> notice);
     void setDurable(const SourcePosition& position);
     bool close(Nanos patience);
 
@@ -69,6 +72,8 @@ private:
     std::size_t bytes_ = 0;
     std::optional<FeedState> state_;
     std::optional<SourcePosition> durable_;
+    std::function<void()> notice_;
+    std::chrono::steady_clock::time_point nextNotice_;
     bool closed_ = false;
     bool left_ = false;
 };

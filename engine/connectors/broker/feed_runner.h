@@ -31,6 +31,7 @@ public:
     Status start(FeedSetup setup, std::vector<LogPartition> stored, Offset records);
     // Steps a simulated feed once. A real one has a thread.
     void poll();
+    bool hasThread() const { return thread_.joinable(); }
     FeedQueue& queue() const { return *queue_; }
 
 private:

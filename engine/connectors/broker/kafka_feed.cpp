@@ -22,11 +22,13 @@ constexpr Nanos kPauseMax = 1s;
 constexpr std::size_t kManyMessages = 50'000;
 constexpr std::size_t kManyBytes = 8U << 20U;
 
-KafkaRole fetcherRole()
+KafkaRole fetcherRole(const FeedOptions& options)
 {
+    // A long poll returns with the first message, so it delays only a change of position.
+    const bool pollsLong = options.share.isPartitioned() && !options.finishAtEnd;
     return {RD_KAFKA_CONSUMER,
             {{"check.crcs", "true"},
-             {"fetch.wait.max.ms", "100"},
+             {"fetch.wait.max.ms", pollsLong ? "500" : "100"},
              {"fetch.error.backoff.ms", "100"},
              // Otherwise a leader that hangs is left only when a fetch times out, after a minute.
              {"topic.metadata.refresh.interval.ms", "5000"},
@@ -343,7 +345,7 @@ void KafkaFeed::fetch()
         static_cast<KafkaFeed*>(self)->take(*message);
     };
     const int count = rd_kafka_consume_callback_queue(
-        fetched_.get(), static_cast<int>(out_.patience().count()), onMessage, this);
+        fetched_.get(), static_cast<int>(out_.blockingPatience().count()), onMessage, this);
     if (bytesFetched_ > 0) awakeAt_ = FeedClock::now();  // a large batch is no pause
     if (std::cmp_greater(count, kManyMessages) || bytesFetched_ > kManyBytes) wakeFetchers();
     const FeedOptions& options = out_.options();
@@ -511,7 +513,7 @@ Result<std::unique_ptr<Feed>> makeKafkaFeed(FeedWriter& out)
     BrokerAddress address = out.options().address;
     address.settings.erase("group.id");  // is the admin's
     FS_TRY(std::unique_ptr<KafkaClient> client,
-           KafkaClient::open(address, fetcherRole()));
+           KafkaClient::open(address, fetcherRole(out.options())));
     // start=latest must not skip the messages of a transaction that commits later.
     const bool seeksLatest = out.options().startAtLatest && !out.hasBegun();
     const KafkaEnd end = out.options().finishAtEnd && !seeksLatest ? KafkaEnd::kHighWatermark

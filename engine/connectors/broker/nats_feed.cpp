@@ -421,7 +421,7 @@ Status NatsFeed::read(bool room)
     const Offset before = out_.records();
     const bool single = readers_.size() == 1;
     for (NatsReader& reader : readers_)
-        FS_TRY_STATUS(reader.step(room, single ? out_.patience() : 0ms));
+        FS_TRY_STATUS(reader.step(room, single ? out_.blockingPatience() : 0ms));
     const bool found = out_.records() > before;
     pause_ = single ? 0ms : found ? 1ms : std::min<Nanos>(pause_ + 1ms, out_.patience() / 2);
     if (single || !out_.options().timed || out_.options().finishAtEnd) return {};

@@ -3,6 +3,7 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/dataflow/edge/shuffle/shuffled_source.h"
 #include "engine/common/model/job.h"
+#include "engine/common/env/tick_timer.h"
 #include "engine/connectors/source/pipe_resume.h"
 #include "engine/connectors/source/row_origins.h"
 
@@ -25,6 +26,8 @@ constexpr Nanos kGatherForMany = 20ms;
 // In a partition, each batch also costs an append to the broker, and a machine has many idle edges.
 constexpr Nanos kGatherInPartition = 5ms;
 constexpr Nanos kIdleInPartitionMax = 50ms;
+// Windows close during a rest, and a QuietTimer does not count longer pauses in full.
+constexpr Nanos kRestWithWindows = TickTimer::kIdlePeriod / 2;
 constexpr std::size_t kManyShards = 256;
 constexpr std::size_t kFewRecords = 512;
 constexpr std::uint64_t kFullBytes = 1U << 20U;  // a batch of this size needs no more gathering
@@ -107,6 +110,7 @@ Ingest::Ingest(Env& env, const EdgeOptions& options, BoxStore& boxes, BacklogCor
                 {[this](BlockPipeline::ReadNews news) { onRead(std::move(news)); },
                  [this] { appendBlocks(); }})
 {
+    reading_.timer.emplace(env.strand, [this] { bringTime(); });
 }
 
 Status Ingest::open(PushQueue* pushed)
@@ -119,11 +123,18 @@ Status Ingest::open(PushQueue* pushed)
                                        pipeline_.workers(), [this] { pollStages(); }},
                                       position_));
     const sql::Plan* const plan = stages_ ? &stages_->cutter().plan() : nullptr;
+    pipeline_.reader().requestNotices(
+        [&strand = env_.strand, task = lifetime_.guard([this] { reading_.timer->noteWork(); })] {
+            strand.post(task);
+        });
     FS_TRY_STATUS(pipeline_.open(boxes_, pushed, timeRulesOf(options_, plan)));
     FS_TRY(reading_.clocks, TableClocks::of(reading_.shuffled ? withoutOwnTime(options_) : options_,
                                             plan, position_));
     if (!stages_) time_ = StreamTimeCore(job.reachMs(), position_);
-    if (time_.on() || stages_) bringTime();
+    const bool mayRest = pipeline_.reader().announcesArrivals();
+    if (mayRest)
+        reading_.timer->allowRests(job.reachMs() > 0 ? kRestWithWindows : TickTimer::kIdlePeriod);
+    if (time_.on() || stages_ || mayRest) bringTime();
     return {};
 }
 
@@ -258,7 +269,10 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
                         : news.records == 0 ? idle
                         : !full && few      ? reading_.gather
                                             : Nanos{0};
-    if (!readScheduled_ && !news.last) readSoon(std::max(pause, least));
+    if (news.records > 0 || news.hasBacklog || pipeline_.blocks() > 0 || isOver())
+        reading_.timer->noteWork();
+    const bool rests = reading_.timer->defersRead();
+    if (!readScheduled_ && !news.last && !rests) readSoon(std::max(pause, least));
     appendBlocks();
 }
 
@@ -346,15 +360,16 @@ bool Ingest::finished() const
 
 void Ingest::bringTime()
 {
-    const Nanos pause = pollPause(kTimeEvery, env_.strand.now() - reading_.activeAt, options_);
-    env_.strand.postAfter(pause, lifetime_.guard([this] { bringTime(); }));
+    reading_.timer->schedule(
+        pollPause(kTimeEvery, env_.strand.now() - reading_.activeAt, options_));
+    if (reading_.timer->takeRead() && !readScheduled_) readSoon(Nanos{0});
     if (!routed_ || halted_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();
     if (stages_) {
         appendBlocks();  // a lookup may be due again
         return pollStages();
     }
-    if (stopped_) return;
+    if (stopped_ || !time_.on()) return;
     const std::vector<ShardId> shards = time_.waiting(now, backlog_.bytes() == 0);
     if (shards.empty() || backlog_.bytes() > options_.backlogBytesMax || spaceIsLow()) return;
     reading_.clocks.note(position_);
@@ -366,6 +381,7 @@ void Ingest::bringTime()
 
 Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
 {
+    reading_.timer->noteWork();
     if (stages_) {
         reading_.clocks.note(position_);
         stages_->fill(cut, due.first, stageInput(), position_);

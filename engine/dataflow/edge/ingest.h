@@ -11,6 +11,7 @@
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/dataflow/edge/offer_counter.h"
 #include "engine/dataflow/edge/read_gate.h"
+#include "engine/dataflow/edge/rest_timer.h"
 #include "engine/dataflow/edge/source_notes.h"
 #include "engine/dataflow/edge/space_watch.h"
 #include "engine/dataflow/edge/stages/stage_driver.h"
@@ -50,7 +51,11 @@ public:
     // Takes the table over and reads on; errors as BatchCore::assign().
     Status assign(const RouteTable& routes);
     // Nothing more is read; what was read is still written.
-    void stop() { stopped_ = true; }
+    void stop()
+    {
+        stopped_ = true;
+        reading_.timer->noteWork();
+    }
     // Nothing is read or written any more: the edge has failed.
     void halt() { halted_ = true; }
     // Reports what keeps the edge from reading, and saves the source's memory once all is read.
@@ -109,6 +114,7 @@ private:
         Instant activeAt;  // of the last read that found records
         TableClocks clocks;
         OfferCounter offer;
+        std::optional<RestTimer> timer;  // always set
     };
 
     Env& env_;

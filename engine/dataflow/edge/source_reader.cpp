@@ -1,5 +1,6 @@
 #include "engine/dataflow/edge/source_reader.h"
 
+#include "engine/connectors/source/arrival_notifier.h"
 #include "engine/dataflow/edge/shuffle/shuffled_source.h"
 
 #include <algorithm>
@@ -8,8 +9,29 @@
 namespace foreshard {
 
 SourceReader::SourceReader(const Env& env, const EdgeOptions& options)
-    : env_(env), options_(options), memory_(env.disk, options.dataDirectory)
+    : env_(env), options_(options), memory_(env.disk, options.dataDirectory), doors_(options.doors)
 {
+}
+
+// The sources of a job with several are only visible while they are opened.
+void SourceReader::requestNotices(std::function<void()> notice)
+{
+    // A shuffled source also polls its inbox.
+    if (!options_.partition.isPartitioned() || needsShuffledSource(options_)) return;
+    if (!doors_ || !doors_->openBroker) return;
+    doors_ = std::make_shared<SourceDoors>(*doors_);
+    doors_->openBroker = [this, notice = std::move(notice)](const SourceRequest& request) {
+        Result<std::unique_ptr<Source>> source = options_.doors->openBroker(request);
+        auto* const notifier =
+            source.ok() ? dynamic_cast<ArrivalNotifier*>(source->get()) : nullptr;
+        if (notifier != nullptr && notifier->announceArrivals(notice)) ++notifiers_;
+        return source;
+    };
+}
+
+bool SourceReader::announcesArrivals() const
+{
+    return notifiers_ == std::max<std::size_t>(1, options_.schema.sources.size());
 }
 
 Status SourceReader::open(BoxStore& boxes, SourceHelp help)
@@ -20,7 +42,7 @@ Status SourceReader::open(BoxStore& boxes, SourceHelp help)
     byte_ = position.byte;
     FS_TRY_STATUS(memory_.load(boxes, options_.schema.recordBytesMax));
     help.deferBytesMin = options_.batchBytes / kDeferredShare;
-    help.doors = options_.doors.get();
+    help.doors = doors_.get();
     FS_TRY(source_, needsShuffledSource(options_)
                         ? openShuffledSource(env_, options_, position, help)
                         : openSource(options_.schema, env_.disk, position, options_.ratePerSecond,

@@ -5,6 +5,8 @@
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/dataflow/edge/source_memory.h"
 
+#include <atomic>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -28,6 +30,10 @@ public:
 
     // Opens the source after what the boxes have. Completes `help` from the options.
     Status open(BoxStore& boxes, SourceHelp help);
+    // As ArrivalNotifier::announceArrivals(), in a partition. REQUIRES: before open().
+    void requestNotices(std::function<void()> notice);
+    // All input is announced, so that an idle edge need not poll for it.
+    bool announcesArrivals() const;
     bool replayable() const { return source_->replayable(); }
     // The batch's fields may be deferred.
     Read read(Instant now);
@@ -41,6 +47,8 @@ private:
     const Env& env_;
     const EdgeOptions& options_;
     SourceMemory memory_;
+    std::shared_ptr<SourceDoors> doors_;     // the options', unless notices are requested
+    std::atomic<std::size_t> notifiers_{0};  // the sources that send notices
     std::unique_ptr<Source> source_;
     std::optional<Source::Batch> held_;
     std::uint64_t byte_ = 0;  // after the newest batch that was handed out
