@@ -508,7 +508,7 @@ Status EngineHost::startSink()
         options.onFailure = [this](const Error& e) { stateChanged(EngineState::kFailed, &e); };
         if (!options_.machine && options_.partition == nullptr)
             options.aheadMarker = DataDirectory(settings.dataDirectory).at(kResinkMarker);
-        if (options_.partition != nullptr) options.aheadMarker = options_.partition->aheadMarker;
+        if (options_.partition != nullptr) options_.partition->adjustSink(options);
         sink_ = std::make_unique<SinkDriver>(*sinkEnv_, std::move(options));
         return sink_->start();
     });

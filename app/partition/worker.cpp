@@ -113,6 +113,7 @@ private:
             if (!log_) {
                 FS_TRY(PartitionLogOptions log, partitionLogOptions(disk_, options));
                 log.epoch = epoch_.value;
+                log.startMs = reporter_.wallNow();
                 log.budget = options.edge.budget;
                 log.onLostInput = std::bind_front(&PartitionWorker::noteLoss, this);
                 log.replayBytesMax = [this] { return watch_->replayBytesMax(); };
@@ -123,7 +124,8 @@ private:
         };
         for (;; std::this_thread::sleep_for(kRestoreAgain)) {
             Status status = attempt();
-            const bool isLost = !status.ok() && status.error().reason == ErrorReason::kBrokerLoss;
+            const bool isLost = !status.ok() && status.error().reason == ErrorReason::kBrokerLoss
+                                && log_ && log_->awaitsRepair();
             const bool again =
                 isLost || (!status.ok() && status.error().code == Errc::kUnavailable);
             reporter_.post([this, problem = again ? status.error().message : ""] {
@@ -166,7 +168,8 @@ private:
         while (const std::optional<WorkerMessage> message = receiveWorkerMessage(STDIN_FILENO)) {
             EngineHost* const engine = engine_;
             if (message->kind == WorkerMessage::Kind::kStop) {
-                if (engine == nullptr) break;
+                // The engine would wait for its held batches.
+                if (engine == nullptr || log_->holdsBatches()) break;
                 CrashHandler::stopRestarting();
                 engine->stop();
                 stopAsked_ = true;

@@ -3,6 +3,7 @@
 #include "engine/cluster/partition/repair/checkpoint_copies.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/wire/partition_codec.h"
+#include "engine/storage/control_log/assignment_core.h"
 
 #include <charconv>
 #include <future>
@@ -42,7 +43,14 @@ Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
 {
     constexpr std::uint32_t kFirstFormatWithStamps = 4;
     if (roster.dataFormat >= kFirstFormatWithStamps) parcelCopy_ = log_.load()->parcelCopy();
-    hooks.aheadMarker = markerPath();
+    hooks.adjustSink = [this](SinkDriver::Options& sink) {
+        sink.aheadMarker = markerPath();
+        PartitionLog& log = *log_.load();
+        if (log.hasAllBatches()) return;
+        log.holdBatches();
+        sink.onChecked = [&log] { log.releaseBatches(); };
+        sink.nextShard = nextShard(log.member().state().assignment);
+    };
     // The other repositories acknowledge only what is durable.
     if (!roster.checkpoints.starts_with("jetstream:")) return {};
     const auto copied =

@@ -132,18 +132,17 @@ class PartitionRepairTest(PartitionedTest):
         machine.start()
         self.feed()
 
-    def test_checkpoints_that_return_late_count_again(self):
-        server, checkpoints = NatsServer(self), self.folder / "checkpoints"
+    def start_with_own_repository(self, **job):
+        server = NatsServer(self)
         self.append("in.csv", "k,note")
         self.start_cluster("--replica", f"jetstream:{server.address}", "--checkpoints",
-                           f"dir:{checkpoints}", roles=("edge",), partitions=1, policy="fixed:50",
-                           retain_bytes=1, source=f"csv:{self.folder}/in.csv", key="k")
+                           f"dir:{self.folder}/checkpoints", roles=("edge",), partitions=1,
+                           policy="fixed:50", source=f"csv:{self.folder}/in.csv", key="k", **job)
+        return server
+
+    def assert_waits_for_its_checkpoints(self, problem, rows):
         machine, = self.machines
-        nats, rows = server.client(), 0
-        while nats.api("STREAM.LIST")["streams"][0]["state"]["first_seq"] < 10:
-            self.append("in.csv", *(f"k{i % 20},{os.urandom(500).hex()}" for i in range(500)))
-            rows += 500
-            self.until(lambda status: status["records_applied"] == rows)
+        checkpoints = self.folder / "checkpoints"
         machine.end(signal.SIGTERM)
         expected = machine.call("results").stdout
         shutil.rmtree(machine.data / "partitions")
@@ -152,20 +151,47 @@ class PartitionRepairTest(PartitionedTest):
             path.unlink()
         machine.start()
 
-        self.await_problem("checkpoints are missing, and the records that they cover are trimmed")
+        self.await_problem("checkpoints are missing, and " + problem)
         shutil.copytree(self.folder / "away", checkpoints, dirs_exist_ok=True)
         self.running()
         self.assert_results(expected)
         self.append("in.csv", *(f"k{i}," for i in range(20)))
         self.until(lambda status: status["records_applied"] == rows + 20)
 
+    def test_checkpoints_that_return_late_count_again(self):
+        nats, rows = self.start_with_own_repository(retain_bytes=1).client(), 0
+        while nats.api("STREAM.LIST")["streams"][0]["state"]["first_seq"] < 10:
+            self.append("in.csv", *(f"k{i % 20},{os.urandom(500).hex()}" for i in range(500)))
+            rows += 500
+            self.until(lambda status: status["records_applied"] == rows)
+
+        self.assert_waits_for_its_checkpoints("the records that they cover are trimmed", rows)
+
+    def test_split_shard_waits_for_its_checkpoints(self):
+        self.start_with_own_repository()
+        self.machines[0].ctl("--partition", 0, "split", 0)
+        self.append("in.csv", *(f"k{i}," for i in range(200)))
+        self.until(lambda status: status["records_applied"] == 200)
+        self.wait_for(lambda: len(list(self.folder.glob("checkpoints/*/2-*"))) >= 2)
+
+        self.assert_waits_for_its_checkpoints("only they have the state of shard 2", 200)
+
     def test_other_partition_notices_a_loss_that_no_machine_knows(self):
         self.start()
+        self.assert_unknown_loss_is_noticed("*_p-0")
+
+    def test_other_partition_notices_a_lost_restart(self):
+        self.start()
+        os.kill(worker_pids(self.machines[0])[0], signal.SIGKILL)
+        self.feed()
+        self.assert_unknown_loss_is_noticed("*_[ps]*-0")
+
+    def assert_unknown_loss_is_noticed(self, streams):
         machine, = self.machines
         self.kill(machine)
         shutil.rmtree(machine.data / "partitions/0")
         (machine.data / "log.ends").unlink()
-        self.lose_tails("*_p-0")
+        self.lose_tails(streams)
         machine.start()
 
         self.await_problem("partition 0 has resumed without batches")

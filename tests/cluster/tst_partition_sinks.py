@@ -1,8 +1,10 @@
 """Partitions whose sink is locked, not prepared or lost."""
 import contextlib
+import csv
 import json
 import os
 import re
+import shutil
 import signal
 import sqlite3
 import time
@@ -49,6 +51,10 @@ class PartitionSinksTest(PartitionedTest):
         self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
         return self.machines[0]
 
+    def assert_rows_in_results(self, machine, count):
+        rows = csv.DictReader(machine.call("results").stdout.splitlines())
+        self.assertEqual(sum(int(row["count"]) for row in rows), count)
+
     def assert_loss_is_reported_until_resink(self, machine, report):
         self.send_one(0)
         machine.start()
@@ -62,6 +68,19 @@ class PartitionSinksTest(PartitionedTest):
         machine = self.stop_with_rows_of_partition_1()
         self.alter_sink("DELETE FROM results")
         self.assert_loss_is_reported_until_resink(machine, "partition 0: .*has lost its rows")
+
+    def test_a_new_owner_commits_no_input_before_it_has_checked_the_sink(self):
+        machine = self.stop_with_rows_of_partition_1()
+        shutil.rmtree(machine.data / "partitions/1")
+        self.send_one(1)
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
+            sink.execute("BEGIN EXCLUSIVE")
+            machine.start()
+
+            self.wait_for(lambda: "until the sinks have been checked" in machine.said())
+            self.assert_rows_in_results(machine, 2)
+
+        self.wait_for(lambda: self.counted() == 3)
 
     def test_resink_that_fails_in_one_partition_changes_nothing(self):
         machine = self.stop_with_rows_of_partition_1()

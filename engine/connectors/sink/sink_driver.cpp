@@ -37,6 +37,19 @@ Status SinkDriver::checkAgainst(const BoxEnds& ends)
         boxEnds_->emplace(end.shard, end.n);
         FS_TRY_STATUS(checkNotAhead(end.shard));
     }
+    return checkOnceOpen();
+}
+
+Status SinkDriver::checkOnceOpen()
+{
+    // Shard numbers rise by one, so lost splits have used the next ones.
+    constexpr std::uint32_t kLostShardsMax = 1024;
+    if (!options_.onChecked || !boxEnds_ || !target_->isOpen()) return {};
+    for (const auto& [shard, end] : *boxEnds_)
+        FS_TRY_STATUS(checkNotAhead(shard));
+    for (std::uint32_t i = 0; i < kLostShardsMax; ++i)
+        FS_TRY_STATUS(checkNotAhead(ShardId{options_.nextShard.value + i}));
+    std::exchange(options_.onChecked, {})();
     return {};
 }
 
@@ -142,6 +155,7 @@ void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)
 
 void SinkDriver::confirmDurable()
 {
+    if (const Status checked = checkOnceOpen(); !checked.ok()) return fail(checked.error());
     for (auto& [shard, to] : waiting_) {
         const FrameNo durable = to.target->durable(shard);
         if (durable == to.confirmed) continue;
@@ -162,6 +176,7 @@ void SinkDriver::tick()
 {
     if (const Status status = target_->tick(); !status.ok())
         return fail(status.error().during("sink " + target_->name()));
+    if (const Status checked = checkOnceOpen(); !checked.ok()) return fail(checked.error());
     sayProblem();
     env_.strand.postAfter(kProgressEvery, lifetime_.guard([this] { tick(); }));
 }

@@ -32,6 +32,10 @@ public:
         // A file to create if the target turns out to be ahead after the edge has begun to read.
         // A later start could not see that any more. May be empty.
         std::string aheadMarker = {};
+        // Called once, when the whole target is open and has no outputs after the ends of
+        // checkAgainst(), nor of the shards from `nextShard` on. May be empty.
+        std::function<void()> onChecked = {};
+        ShardId nextShard = {};
     };
 
     SinkDriver(Env& env, Options options);
@@ -59,6 +63,7 @@ private:
     // Why the batch can never be taken; ok when it can.
     static Status check(const SinkTarget& target, const OutputBatch& batch);
     Status checkNotAhead(ShardId shard) const;
+    Status checkOnceOpen();
     void failAhead(const Error& error);
     void answer(ShardId shard, const Waiting& to, const Status& status = {});
     void confirmDurable();

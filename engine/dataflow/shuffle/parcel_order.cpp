@@ -13,7 +13,8 @@ bool isSameHistory(const ParcelReceipt& known, const ParcelStamp& stamp)
     if (known.number.claim == 0) return true;
     if (next.number.claim == known.number.claim) return next.owner == known.owner;
     if (next.number.claim < known.number.claim)
-        return next.epoch <= known.epoch && next.batch <= known.batch;
+        return std::pair(next.epoch, next.startMs) <= std::pair(known.epoch, known.startMs)
+               && next.batch <= known.batch;
     if (stamp.previous.claim == next.number.claim) return true;  // the first parcel decides
     auto last = stamp.lastBatches.find(known.owner);
     if (last == stamp.lastBatches.end()) last = stamp.lastBatches.find(0);

@@ -18,11 +18,13 @@ void ParcelReceipt::write(Bytes& out) const
     appendVarint(out, epoch);
     appendVarint(out, batch);
     appendNumber(out, owner);
+    appendVarint(out, startMs);
 }
 
 ParcelReceipt ParcelReceipt::read(NumberReader& in)
 {
-    return {takeParcelNumber(in), takeVarint(in), takeVarint(in), in.take<std::uint32_t>()};
+    return {takeParcelNumber(in), takeVarint(in), takeVarint(in), in.take<std::uint32_t>(),
+            takeVarint(in)};
 }
 
 void ParcelStamp::appendTo(Bytes& payload) const

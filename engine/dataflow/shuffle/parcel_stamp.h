@@ -17,6 +17,8 @@ struct ParcelReceipt {
     std::uint64_t epoch = 0;
     std::uint64_t batch = 0;  // the parcel derives from no later batch
     std::uint32_t owner = 0;  // the low bits of the claim's random id
+    // Orders the owners of one epoch. Claim numbers cannot, because a shortened log reuses them.
+    std::uint64_t startMs = 0;
 
     void write(Bytes& out) const;
     static ParcelReceipt read(NumberReader& in);

@@ -7,6 +7,31 @@
 
 namespace foreshard::sim {
 
+// Whether the job keeps naming a loss. A failing worker is restarted within the pause.
+class NamedLoss {
+public:
+    void note(const std::string& text, Instant now)
+    {
+        if (text.empty()) return;
+        if (text_.empty() || now - last_ > kPauseMax) first_ = now;
+        text_ = text;
+        last_ = now;
+    }
+    bool lasts(Instant now) const
+    {
+        return !text_.empty() && last_ - first_ >= kLastsMin && now - last_ <= kPauseMax;
+    }
+    const std::string& text() const { return text_; }
+
+private:
+    static constexpr Nanos kPauseMax = 10s;
+    static constexpr Nanos kLastsMin = 20s;
+
+    std::string text_;
+    Instant first_;
+    Instant last_;
+};
+
 struct ClusterContext {
     World& world;
     TopicJob job;
@@ -16,10 +41,10 @@ struct ClusterContext {
     Roster roster = {};
     SimBroker broker{world, ~world.seed()};
     SharedSink sink{job.sinkRows};
-    bool losesTails = false;     // the broker may
-    bool losesCopies = false;    // then the job may stop, with an error that names the loss
-    std::string namedLoss = {};  // the last such error
-    std::map<std::uint32_t, Error> sinkMarkers = {};  // by partition; see WorkerLosses
+    bool losesTails = false;   // the broker may
+    bool losesCopies = false;  // then the job may stop, with an error that names the loss
+    NamedLoss namedLoss = {};
+    Instant sinkDownUntil = {};
     Violations violations = {};
     std::map<std::string, std::uint64_t> counts = {};  // of what has happened
     std::map<std::uint32_t, Epoch> newestEpochs = {};  // with which each partition was started

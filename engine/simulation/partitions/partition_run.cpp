@@ -59,9 +59,14 @@ public:
         context_.losesTails ? loseTails() : runFaults();
         for (const auto& [input, messages] : context_.job.topics)
             if (!context_.violations.any()) world_.runUntil(messages.back().at);
-        if (context_.losesCopies && hasStopped()) return report();
-        cluster_.await("progress", [this] { return cluster_.checkCaughtUp(); });
-        cluster_.await("results", [this] { return cluster_.checkResults(); });
+        if (context_.losesCopies) world_.runFor(30s);
+        cluster_.await("progress", [this] { return hasStopped() ? "" : cluster_.checkCaughtUp(); });
+        cluster_.await("results", [this] { return hasStopped() ? "" : cluster_.checkResults(); });
+        if (hasStopped()) {
+            world_.note("the job has stopped: " + context_.namedLoss.text());
+            ++context_.counts["stopped_by_loss"];
+            return report();
+        }
         // A duplicate may still be on its way.
         if (!context_.violations.any()) world_.runFor(400ms);
         cluster_.await("results", [this] { return cluster_.checkResults(); });
@@ -133,17 +138,9 @@ private:
         context_.broker.setFaults({});
     }
 
-    // Whether the job keeps naming a loss.
-    bool hasStopped()
+    bool hasStopped() const
     {
-        world_.runFor(20s);
-        context_.namedLoss.clear();
-        for (int step = 0; step < 100 && context_.namedLoss.empty(); ++step)
-            world_.runFor(100ms);
-        if (context_.namedLoss.empty()) return false;
-        world_.note("the job has stopped: " + context_.namedLoss);
-        ++context_.counts["stopped_by_loss"];
-        return true;
+        return context_.losesCopies && context_.namedLoss.lasts(world_.now());
     }
 
     void loseTails()
@@ -182,6 +179,7 @@ private:
             context_.broker.removeLog(name);
         }
         if (context_.losesCopies) cluster_.machines()[below(machines_)].loseDisk();
+        if (context_.losesCopies && world_.seed() % 4 == 1) stopSink();
         for (std::uint32_t i = 0; i < machines_; ++i) {
             context_.broker.cutOff(i, outage);
             if (!ofMachines) continue;
@@ -189,6 +187,18 @@ private:
             machine.kill(Ending::kPowerCut);
             world_.at(world_.now() + 1ms * below(1000), [&machine] { machine.start(); });
         }
+    }
+
+    // The first workers after a power cut never reach the sink.
+    void stopSink()
+    {
+        world_.note("fault: the sink is down");
+        ++context_.counts["sink_outages"];
+        context_.sinkDownUntil = world_.now() + 6s;
+        world_.at(world_.now() + 5s, [this] {
+            for (std::uint32_t partition = 0; partition < partitions_; ++partition)
+                inject(ClusterFault::kKillWorker, 0, partition, 0s);
+        });
     }
 
     void inject(ClusterFault fault, std::uint32_t index, std::uint32_t partition, Nanos span)

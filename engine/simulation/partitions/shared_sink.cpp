@@ -9,18 +9,19 @@ namespace foreshard::sim {
 class SharedSink::Target final : public SinkTarget {
 public:
     Target(SharedSink& sink, Progress& progress, Strand& strand, Events events,
-           std::function<bool()> isReachable)
+           std::function<bool()> isReachable, Instant opensAt)
         : sink_(sink),
           progress_(progress),
           strand_(strand),
           events_(std::move(events)),
-          isReachable_(std::move(isReachable))
+          isReachable_(std::move(isReachable)),
+          opensAt_(opensAt)
     {
     }
 
     const std::string& name() const override { return name_; }
     void describe(const StreamDescription& /*description*/) override {}
-    bool isOpen() const override { return isReachable_(); }
+    bool isOpen() const override { return hasOpened() && isReachable_(); }
     bool whole() const override { return true; }
     SinkStatus status() const override { return {progress_.stream, 0, 0, {}}; }
     std::string relief() const override { return {}; }
@@ -30,7 +31,10 @@ public:
         progress_ = {stream, columns, {}};
         return {};
     }
-    FrameNo has(ShardId shard) const override { return progress_.frames[shard]; }
+    FrameNo has(ShardId shard) const override
+    {
+        return hasOpened() ? frameOf(progress_.frames, shard) : 0;
+    }
     FrameNo durable(ShardId shard) const override { return has(shard); }
     bool admits(ShardId /*shard*/, Epoch /*epoch*/) override { return true; }
     void append(const OutputBatch& batch) override
@@ -44,20 +48,23 @@ public:
     Status tick() override { return {}; }
 
 private:
+    bool hasOpened() const { return strand_.now() >= opensAt_; }
+
     SharedSink& sink_;
     Progress& progress_;
     Strand& strand_;
     Events events_;
     std::function<bool()> isReachable_;
+    Instant opensAt_;
     std::string name_ = "table";
 };
 
 std::unique_ptr<SinkTarget> SharedSink::open(std::uint32_t partition, Strand& strand,
                                              SinkTarget::Events events,
-                                             std::function<bool()> isReachable)
+                                             std::function<bool()> isReachable, Instant opensAt)
 {
     return std::make_unique<Target>(*this, progress_[partition], strand, std::move(events),
-                                    std::move(isReachable));
+                                    std::move(isReachable), opensAt);
 }
 
 void SharedSink::add(BytesView packed)

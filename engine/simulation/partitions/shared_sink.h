@@ -10,8 +10,10 @@ class SharedSink {
 public:
     explicit SharedSink(TopicJob::SinkRows kind) : kind_(kind) {}
 
+    // Before `opensAt`, the target does not know what the table has.
     std::unique_ptr<SinkTarget> open(std::uint32_t partition, Strand& strand,
-                                     SinkTarget::Events events, std::function<bool()> isReachable);
+                                     SinkTarget::Events events, std::function<bool()> isReachable,
+                                     Instant opensAt);
     const RowCounts& rows() const { return rows_; }
 
 private:

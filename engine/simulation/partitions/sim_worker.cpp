@@ -77,6 +77,7 @@ Status SimWorker::openLog()
     log.dataDirectory = directory_;
     log.partition = options_.partition;
     log.epoch = options_.epoch.value;
+    log.startMs = plain_.strand.wallNow();
     log.mustExist = !checkpoints.empty();
     log.schema = cluster_.job.schema;
     log.doors = *doors_;
@@ -94,15 +95,14 @@ void SimWorker::restore()
 {
     Status status = log_ ? Status{} : openLog();
     if (status.ok()) status = log_->restore(options_.agent.losses().logEnd(options_.partition));
-    const bool isLost =
-        !status.ok() && cluster_.losesTails && status.error().reason == ErrorReason::kBrokerLoss;
-    if (isLost) cluster_.namedLoss = status.error().message;
+    const bool isLost = !status.ok() && cluster_.losesTails
+                        && status.error().reason == ErrorReason::kBrokerLoss && log_
+                        && log_->awaitsRepair();
+    if (isLost) cluster_.namedLoss.note(status.error().message, cluster_.world.now());
     if (isLost || (!status.ok() && status.error().code == Errc::kUnavailable)) {
         problem_ = status.error().message;
         return plain_.strand.postAfter(isLost ? 300ms : 50ms, [this] { restore(); });
     }
-    if (status.ok() && cluster_.sinkMarkers.contains(options_.partition))
-        status = cluster_.sinkMarkers.at(options_.partition);
     if (status.ok()) status = startEngine();
     if (!status.ok()) fail(status.error());
 }
@@ -114,9 +114,15 @@ Status SimWorker::startEngine()
     FS_TRY_STATUS(startCopies(*copied_, log_->member().state().checkpoints.all()));
     SinkDriver::Options sink;
     sink.open = [this](Env& env, SinkTarget::Events events) {
-        return cluster_.sink.open(options_.partition, env.strand, std::move(events), isReachable_);
+        return cluster_.sink.open(options_.partition, env.strand, std::move(events), isReachable_,
+                                  cluster_.sinkDownUntil);
     };
     sink.onFailure = failed;
+    if (cluster_.losesCopies && !log_->hasAllBatches()) {
+        log_->holdBatches();
+        sink.onChecked = [this] { log_->releaseBatches(); };
+        sink.nextShard = nextShard(log_->member().state().assignment);
+    }
     sink_ = std::make_unique<SinkDriver>(plain_, std::move(sink));
     FS_TRY_STATUS(sink_->start());
     SimEngine::Options engine;
@@ -157,7 +163,8 @@ void SimWorker::report()
         engine_ ? summarizeWorker(engine_->snapshot()) : startingSummary(problem_);
     control_.strand.postAfter(nextSummaryIn(made), [this] { report(); });
     LossReport losses = log_ ? log_->losses() : LossReport{};
-    if (engine_ && !losses.requests.empty()) cluster_.namedLoss = made.source.problem;
+    if (engine_ && !losses.requests.empty())
+        cluster_.namedLoss.note(made.source.problem, cluster_.world.now());
     copied_->addRequest(losses);
     options_.parent.post([this, losses, summary = std::move(made)]() mutable {
         options_.agent.losses().takeFromWorker(options_.partition, losses);
@@ -168,7 +175,7 @@ void SimWorker::report()
 void SimWorker::stop()
 {
     control_.strand.post([this] {
-        if (!engine_) return exit("stopped");
+        if (!engine_ || log_->holdsBatches()) return exit("stopped");
         plain_.network.send("operator", "control", encode(Command{.body = StopCommand{}}));
     });
 }
@@ -179,11 +186,11 @@ void SimWorker::fail(const Error& error)
     // The late claim of an earlier worker of the same epoch also fences.
     const bool fenced = error.reason == ErrorReason::kFenced;
     if (fenced) ++cluster_.counts["workers_fenced"];
-    const bool isLoss = (cluster_.losesTails && error.reason == ErrorReason::kBrokerLoss)
+    // A restore fails with a loss only if no local copy can repair the log.
+    const bool mayLose = sink_ ? cluster_.losesTails : cluster_.losesCopies;
+    const bool isLoss = (mayLose && error.reason == ErrorReason::kBrokerLoss)
                         || (cluster_.losesCopies && error.reason == ErrorReason::kNeedsResink);
-    if (isLoss) cluster_.namedLoss = error.message;
-    if (isLoss && error.reason == ErrorReason::kNeedsResink && !isZombie())
-        cluster_.sinkMarkers.try_emplace(options_.partition, error);
+    if (isLoss) cluster_.namedLoss.note(error.message, cluster_.world.now());
     // The next worker restores the frames for an older checkpoint, or names the loss.
     const bool fallsBack =
         cluster_.losesCopies && engine_ && error.code == Errc::kCorrupt

@@ -45,6 +45,14 @@ class PartitionSeeds(unittest.TestCase):
         total = reports("--faults", "lost-copies", "--seed", f"1..{SEEDS // 2}")[-1]
 
         self.assertIn(total["counts"]["stopped_by_loss"], range(1, total["passed"]))
+        self.assertGreater(total["counts"]["sink_outages"], 0)
+
+    def test_rare_losses_are_named(self):
+        for seed, loss in ((65, "outputs in a sink that is down"), (225, "the same"),
+                           (7035, "a whole log"), (7052, "batches whose rows were shuffled"),
+                           (7072, "all checkpoints since a split"), (7118, "the start of a log")):
+            with self.subTest(loss, seed=seed):
+                reports("--faults", "lost-copies", "--seed", str(seed))
 
     def test_a_large_cluster_reports_the_sum_of_all_control(self):
         report, = reports("--nodes", "7", "--shards", "100", "--partitions", "3", "--plans", "20")

@@ -24,6 +24,14 @@ public:
         if (heard_ && !ended_) heard_(committed);
     }
     void setTrouble(const std::string& cause) { trouble_ = std::make_shared<std::string>(cause); }
+    void hold() { holds_ = true; }
+    bool holds() const { return holds_; }
+    void release()
+    {
+        FS_CHECK(strand_ != nullptr);
+        holds_ = false;
+        strand_->post([self = shared_from_this()] { self->forward(); });
+    }
 
     void begin(Heard heard, bool /*pushed*/) override
     {
@@ -35,8 +43,9 @@ public:
     void publish(ReplicaBatch batch) override
     {
         FS_CHECK(strand_ != nullptr);
-        strand_->post([weak = writer_, batch = std::move(batch)]() mutable {
-            if (const auto writer = weak.lock()) writer->publish(std::move(batch));
+        strand_->post([self = shared_from_this(), batch = std::move(batch)]() mutable {
+            self->held_.push_back(std::move(batch));
+            self->forward();
         });
     }
     // The log has its own retention: a new owner's boxes begin late, but the history stays.
@@ -48,11 +57,25 @@ public:
     Sight sight() const override { return {broker_, {}, *trouble_.load(), {}}; }
 
 private:
+    void forward()
+    {
+        const auto writer = writer_.lock();
+        if (!writer) return;
+        if (!holds_) {
+            for (ReplicaBatch& batch : std::exchange(held_, {}))
+                writer->publish(std::move(batch));
+        } else if (held_.size() == 1 && log_) {
+            log_(LogLevel::kInfo, "new input waits until the sinks have been checked");
+        }
+    }
+
     std::string broker_;
     LogSink log_;
     Strand* strand_ = nullptr;
     std::weak_ptr<PartitionWriter> writer_;
     Heard heard_;
+    std::vector<ReplicaBatch> held_;  // the edge bounds its batches in flight
+    std::atomic<bool> holds_{false};
     std::atomic<bool> ended_{false};
     std::atomic<std::shared_ptr<std::string>> trouble_{std::make_shared<std::string>()};
 };
@@ -110,10 +133,20 @@ Status PartitionLog::restore(std::uint64_t knownEnd)
     const Status status = parts_->restore.run(knownEnd);
     if (status.ok() || status.error().reason == ErrorReason::kBrokerLoss) {
         parts_->needsObjects = parts_->restore.lacksCheckpoints();
-        parts_->needsRepair = !status.ok();
+        parts_->needsRepair = !status.ok() && !parts_->restore.lacksStart();
     }
     return status.during("restore from " + parts_->name);
 }
+
+bool PartitionLog::awaitsRepair() const { return parts_->needsRepair; }
+
+bool PartitionLog::hasAllBatches() const { return parts_->restore.hasAllBatches(); }
+
+void PartitionLog::holdBatches() { parts_->port->hold(); }
+
+void PartitionLog::releaseBatches() { parts_->port->release(); }
+
+bool PartitionLog::holdsBatches() const { return parts_->port->holds(); }
 
 std::shared_ptr<ParcelCopy> PartitionLog::parcelCopy() { return parts_->copy; }
 
@@ -130,6 +163,7 @@ Status PartitionLog::start(Env& control, std::function<void(const Error&)> faile
 {
     Parts& parts = *parts_;
     parts.port->connect(control.strand, parts.writer);
+    parts.copy->setStartMs(parts.restore.startMs());
     partition_log::PartitionWriter::Events events;
     events.committed = [&parts](std::uint64_t batch) { parts.port->report(batch); };
     events.unavailable = [&parts](const std::string& cause) { parts.port->setTrouble(cause); };

@@ -17,6 +17,7 @@ struct PartitionLogOptions {
     std::string dataDirectory;  // of the partition
     std::uint32_t partition = 0;
     std::uint64_t epoch = 1;  // may equal that of the previous claim
+    WallMillis startMs = 0;   // of this worker
     // The partition is known to have run, so a missing or empty log is an error.
     bool mustExist = false;
     StreamSchema schema;  // the edge's, as are the doors: cuts are read again with them
@@ -49,14 +50,23 @@ public:
     // directory agree with it. Blocks; any thread. kUnavailable: call again, which resumes.
     // kStale: another worker owns the partition. REQUIRES: nothing has those files open.
     // ErrorReason::kBrokerLoss: the log has lost entries, or ends before `knownEnd`; call again
-    // after a repair.
+    // if awaitsRepair(). Otherwise only another machine's directory can help.
     Status restore(std::uint64_t knownEnd = 0);
+    bool awaitsRepair() const;
     // On the control strand, after restore() and before EngineParts::start(). `failed` is called
     // once, on that strand, when the log can never be written again; kStale: fenced.
     Status start(Env& control, std::function<void(const Error&)> failed);
     // For EdgeOptions::replica and ControlOptions::member. Valid from construction on.
     std::shared_ptr<BoxReplica> replica();
     ReplicatedLog& member();
+    // After restore(): whether the directory proves that the broker has lost no earlier batch.
+    bool hasAllBatches() const;
+    // No batch is committed until releaseBatches(), because new frames would hide that a sink has
+    // the outputs of lost ones. After start(), before the edge starts.
+    void holdBatches();
+    // Any thread may call these two.
+    void releaseBatches();
+    bool holdsBatches() const;
     // For EdgeOptions::parcelCopy. Usable after start().
     std::shared_ptr<ParcelCopy> parcelCopy();
     // For the machine's LossBoard. Any thread.

@@ -5,6 +5,7 @@
 #include "engine/common/base/mutant.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/wire/codec.h"
+#include "engine/common/wire/varint.h"
 #include "engine/connectors/source/source_file.h"
 #include "engine/storage/box/box_segments.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
@@ -25,37 +26,54 @@ Status removeFiles(Disk& disk, const DataDirectory& folder)
     return names.empty() ? Status{} : disk.syncDirectory(folder.path());
 }
 
-Error trimmedRecords(bool lacksCheckpoints)
+Error missingCheckpoints(const std::string& whyNoReplay)
 {
-    if (!lacksCheckpoints)
-        return Error{Errc::kCorrupt,
-                     "recovery needs records that were trimmed: checkpoints are damaged, or "
-                     "another program trimmed the log: move the partition to the machine that "
-                     "ran it last, or restore the broker's data"};
     return Error{Errc::kCorrupt,
-                 "checkpoints are missing, and the records that they cover are trimmed: the "
-                 "repository has lost acknowledged objects",
+                 "checkpoints are missing, and " + whyNoReplay
+                     + ": the repository has lost acknowledged objects",
                  ErrorReason::kBrokerLoss}
         .withAdvice(
             "start every machine that ran the partition recently, so that its local copy "
-            "repairs the repository, or restore the repository's data");
+            "repairs the repository, or restore the repository's data; if neither exists, see "
+            "docs/operating/data-loss.md");
+}
+
+// Its state from a split or merge is in no valid checkpoint, and frames cannot rebuild it.
+std::optional<ShardId> shardWithoutState(const ControlState& state)
+{
+    for (const auto& [shard, owner] : state.assignment.shards)
+        if (hasLostState(state, owner)) return shard;
+    return std::nullopt;
+}
+
+Error trimmedRecords(bool lacksStart)
+{
+    const std::string cause =
+        lacksStart ? "the broker has lost the start of the log" : "checkpoints are damaged";
+    return Error{Errc::kCorrupt,
+                 "recovery needs records that were trimmed: " + cause
+                     + ", or another program trimmed the log",
+                 lacksStart ? ErrorReason::kBrokerLoss : ErrorReason::kUnspecified}
+        .withAdvice(
+            "move the partition to the machine that ran it last, or restore the broker's data");
 }
 
 }  // namespace
 
-Cursor PartitionRestore::localClaim() const
+PartitionRestore::LocalClaim PartitionRestore::localClaim() const
 {
     const Result<Bytes> bytes = context_.disk.readWhole(context_.data.at(kClaimFile));
     if (!bytes.ok()) return {};
     const Result<BytesView> body = openSourceFile(kClaimMagic, *bytes, kClaimFile);
     NumberReader in(body.ok() ? *body : BytesView{});
-    return takeCursor(in);
+    return {takeCursor(in), in.rest().empty() ? 0 : takeVarint(in)};
 }
 
 Status PartitionRestore::writeLocalClaim(const Cursor& claim) const
 {
     Bytes body;
     appendCursor(body, claim);
+    appendVarint(body, startMs_);
     return context_.disk.writeWhole(context_.data.at(kClaimFile),
                                     sealSourceFile(kClaimMagic, body));
 }
@@ -69,7 +87,7 @@ Status PartitionRestore::findEnd()
     if (!found.ok() && found.error().code != Errc::kNotFound) return found.error();
     const LogExtent extent = found.ok() ? *found : LogExtent{};
     if (extent.end == 0) {
-        if (context_.options.mustExist || knownEnd_ > 0 || localClaim().entry > 0)
+        if (context_.options.mustExist || knownEnd_ > 0 || localClaim().cursor.entry > 0)
             return lostMessages("the partition has run before, but its log is missing or empty");
         if (context_.copy)
             return Error{Errc::kNotFound,
@@ -113,7 +131,7 @@ Status PartitionRestore::checkNothingIsLost() const
     if (context_.copy) return {};
     FS_TRY(const ControlState logged, controlStateOf(summary_.control));
     const Result<ControlState> local = SingleControlLog::read(context_.disk, context_.data);
-    const Cursor claimed = localClaim();
+    const Cursor claimed = localClaim().cursor;
     // A successor may have continued without this directory's newest entries.
     if (claimed.entry > 0 && claimed.epoch < cursor().epoch) return {};
     if (claimed.entry > cursor().entry || claimed.epoch > cursor().epoch
@@ -162,14 +180,14 @@ Status PartitionRestore::followRestart()
 }
 
 // The control entries for the invalidated checkpoints that the repository has again. Empty unless
-// the log has the records for these, and lacks those for the older ones.
+// recovery is possible with these, and impossible without them.
 Result<Bytes> PartitionRestore::reinstatements()
 {
     FS_TRY(ControlState state, controlStateOf(summary_.control));
     summary_.forgetBefore(extent_->first);
     Repository* const repository = context_.disk.repository();
-    if (repository == nullptr || summary_.startFor(Floors(state).required) != nullptr)
-        return Bytes();
+    const bool hasRecords = summary_.startFor(Floors(state).required) != nullptr;
+    if (repository == nullptr || (hasRecords && !shardWithoutState(state))) return Bytes();
     FS_TRY(const auto names, repository->list());
     std::set<StoredAt> stored;
     for (const std::string& name : names)
@@ -191,6 +209,8 @@ Result<Bytes> PartitionRestore::reinstatements()
             lacksCheckpoints_ = true;
         }
     }
+    // The checkpoints may be damaged instead. Control reads them before it reinstates them.
+    if (hasRecords && !lacksCheckpoints_) return Bytes();
     Bytes control;
     for (CheckpointsReinstated& change : changes) {
         const ControlEntry entry{.index = state.index + 1,
@@ -199,7 +219,9 @@ Result<Bytes> PartitionRestore::reinstatements()
         apply(state, entry);
         control += encodeControlEntry(entry);
     }
-    return summary_.startFor(Floors(state).required) == nullptr ? Bytes() : control;
+    const bool recovers =
+        summary_.startFor(Floors(state).required) != nullptr && !shardWithoutState(state);
+    return recovers ? control : Bytes();
 }
 
 // Control invalidates a checkpoint whose repair comes late. Control would also reinstate it, but
@@ -220,6 +242,21 @@ Status PartitionRestore::reinstateRepaired()
     return copyEntries();
 }
 
+// Only this machine runs workers of this epoch, so their entries are all in the local copy. Those
+// of earlier epochs are accounted for once a worker has checked the sinks and committed a batch.
+void PartitionRestore::compareWith(const LocalClaim& local)
+{
+    const Cursor& claimed = local.cursor;
+    const bool isSameEpoch = claimed.epoch == context_.options.epoch;
+    startMs_ = std::max(static_cast<std::uint64_t>(context_.options.startMs),
+                        isSameEpoch ? local.startMs : 0);
+    const std::vector<Ownership>& owners = summary_.owners;
+    const std::size_t count = owners.size();
+    hasAllBatches_ = isSameEpoch && copiedEnd_ >= logEndOf(claimed.epoch, claimed.entry)
+                     && count >= 2 && owners[count - 2].owner == claimed.owner
+                     && owners[count - 2].lastBatch > (count > 2 ? owners[count - 3].lastBatch : 0);
+}
+
 Status PartitionRestore::prepareBoxes()
 {
     FS_CHECK(extent_ && !summary_.marks.empty());
@@ -228,18 +265,29 @@ Status PartitionRestore::prepareBoxes()
     // An operator or the broker may have deleted history.
     summary_.forgetBefore(extent_->first);
     FS_TRY(const ControlState state, controlStateOf(summary_.control));
+    if (const auto shard = shardWithoutState(state); shard && lacksCheckpoints_)
+        return missingCheckpoints("only they have the state of " + nameOf(*shard)
+                                  + " from a split or merge");
     FS_TRY_STATUS(disk.createDirectories(data.path()));
     if (disk.open(data.seal(), OpenMode::kRead).ok()) {
         FS_TRY_STATUS(disk.remove(data.seal()));
         FS_TRY_STATUS(disk.syncDirectory(data.path()));
     }
     auto boxes = std::make_unique<BoxRestore>(context_, summary_, state);
-    Cursor local = localClaim();
+    const LocalClaim stored = localClaim();
+    compareWith(stored);
+    Cursor local = stored.cursor;
     const auto known = std::ranges::find(summary_.owners, local.owner, &Ownership::owner);
     FS_TRY(const bool reused, boxes->reuse(known == summary_.owners.end() ? 0 : known->lastBatch));
     if (!reused) {
-        if (summary_.startFor(Floors(state).required) == nullptr)
-            return trimmedRecords(lacksCheckpoints_);
+        if (summary_.startFor(Floors(state).required) == nullptr) {
+            if (lacksCheckpoints_)
+                return missingCheckpoints("the records that they cover are trimmed");
+            lacksStart_ = std::ranges::count(state.checkpoints.all(), CheckpointState::kInvalidated,
+                                             &CheckpointInfo::state)
+                          == 0;
+            return trimmedRecords(lacksStart_);
+        }
         if (std::exchange(local.owner, 0) != 0) FS_TRY_STATUS(writeLocalClaim(local));
         FS_TRY(const std::uint32_t count, BoxSegments(disk, data).count());
         for (BoxId box; box.value < count; ++box.value)
@@ -302,7 +350,7 @@ Status PartitionRestore::run(std::uint64_t knownEnd)
 {
     // What a resumed attempt has read may be older than this number.
     if (!extent_) knownEnd_ = knownEnd;
-    lacksCheckpoints_ = false;
+    lacksCheckpoints_ = lacksStart_ = false;
     Status status = advance();
     if (!status.ok() && status.error().code == Errc::kUnavailable) return status;
     boxes_.reset();

@@ -15,10 +15,22 @@ public:
     std::uint64_t progress() const { return cursor().position + (boxes_ ? boxes_->progress() : 0); }
     // The last run() has failed because the repository lacks checkpoints.
     bool lacksCheckpoints() const { return lacksCheckpoints_; }
+    // The last run() has failed because the log lacks its start, which no repair appends.
+    bool lacksStart() const { return lacksStart_; }
+    // As PartitionLog::hasAllBatches().
+    bool hasAllBatches() const { return hasAllBatches_; }
+    // The worker's start, but not before an earlier one of this epoch and directory.
+    std::uint64_t startMs() const { return startMs_; }
     const Cursor& cursor() const { return reader_.cursor(); }
     Summary takeSummary() { return std::move(summary_); }
 
 private:
+    // The claim under which the local boxes were written; all zero if unknown.
+    struct LocalClaim {
+        Cursor cursor;
+        std::uint64_t startMs = 0;
+    };
+
     Status advance();
     Status findEnd();
     Status readToEnd();
@@ -31,8 +43,8 @@ private:
     Status prepareBoxes();
     Status writeControlLog() const;
     Status writeSourceFiles() const;
-    // The claim under which the local boxes were written; all zero if unknown.
-    Cursor localClaim() const;
+    void compareWith(const LocalClaim& local);
+    LocalClaim localClaim() const;
     Status writeLocalClaim(const Cursor& claim) const;
 
     RestoreContext context_;
@@ -44,7 +56,10 @@ private:
     Cursor entryStart_;
     Pieces uncopied_;          // the records of the entries from copiedEnd_ on
     std::uint64_t owner_ = 0;  // 0: no claim was sent
+    std::uint64_t startMs_ = 0;
+    bool hasAllBatches_ = false;
     bool lacksCheckpoints_ = false;
+    bool lacksStart_ = false;
     Bytes reinstatement_;             // a log entry
     std::uint64_t reinstatedAt_ = 0;  // its number
     std::unique_ptr<BoxRestore> boxes_;

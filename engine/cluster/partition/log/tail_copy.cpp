@@ -20,8 +20,9 @@ Status TailCopy::start(Env& env, const Cursor& claimed, const Summary& summary,
     lastEntry_ = env.strand.now();
     batch_ = summary.end.batch;
     end_ = logEndOf(claimed.epoch, claimed.entry);
-    firstStamp_.receipt = {
-        {claimed.entry}, claimed.epoch, 0, static_cast<std::uint32_t>(claimed.owner)};
+    firstStamp_.receipt.number.claim = claimed.entry;
+    firstStamp_.receipt.epoch = claimed.epoch;
+    firstStamp_.receipt.owner = static_cast<std::uint32_t>(claimed.owner);
     for (const Ownership& one : summary.owners)
         firstStamp_.lastBatches[static_cast<std::uint32_t>(one.owner)] = one.lastBatch;
     if (summary.owners.size() == Summary::kOwnersMax)

@@ -16,6 +16,8 @@ public:
     // Borrows the options.
     explicit TailCopy(const PartitionLogOptions& options) : options_(options) {}
 
+    // Before start(); see ParcelReceipt.
+    void setStartMs(std::uint64_t ms) { firstStamp_.receipt.startMs = ms; }
     Status start(Env& env, const Cursor& claimed, const Summary& summary,
                  std::function<void(const Error&)> failed);
     // Calls `then` once all parcels so far are durable. REQUIRES: no earlier call waits.

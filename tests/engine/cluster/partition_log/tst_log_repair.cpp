@@ -171,7 +171,7 @@ private Q_SLOTS:
     {
         const auto admits = [](const ParcelStamp& stamp) {
             Parcel parcel = parcelAt(0, stamp);
-            return ParcelOrder({ParcelReceipt{{5, 4}, 2, 30, 7}}).admit(parcel).ok();
+            return ParcelOrder({ParcelReceipt{{5, 4}, 2, 30, 7, 1000}}).admit(parcel).ok();
         };
         QVERIFY(admits({{{50, 1}, 3, 40, 9}, {5, 2}, {{7, 30}}}));
         QVERIFY(admits({{{1, 9}, 1, 3, 3}, {1, 8}}));  // a fenced predecessor
@@ -179,6 +179,37 @@ private Q_SLOTS:
         QVERIFY(!admits({{{50, 1}, 3, 40, 9}, {1, 2}, {{3, 35}}}));
         QVERIFY(!admits({{{5, 1}, 2, 3, 9}, {1, 2}}));
         QVERIFY(!admits({{{4, 1}, 3, 3, 9}, {1, 2}}));
+        QVERIFY(admits({{{4, 1}, 2, 3, 9, 999}, {1, 2}}));  // a predecessor on the same machine
+        QVERIFY(!admits({{{4, 1}, 2, 3, 9, 1001}, {1, 2}}));
+    }
+
+    void startOfAnOwner_doesNotFollowAClockBackwards()
+    {
+        LogRig rig;
+        rig.options.startMs = 2000;
+        QVERIFY(LogOwner(rig, 0, 1).start().ok());
+        rig.options.startMs = 1000;
+        LogOwner next(rig, 0, 1);
+
+        QVERIFY(next.start().ok());
+
+        QCOMPARE(next.log->parcelCopy()->stamp(false).receipt.startMs, 2000U);
+    }
+
+    void directory_hasAllBatches_onlyAfterItsOwnBatchInThisEpoch()
+    {
+        LogRig rig;
+        const auto hasAll = [&rig](std::uint64_t epoch, int batches) {
+            LogOwner owner(rig, 0, epoch);
+            FS_CHECK(owner.start().ok());
+            owner.work(batches);
+            return owner.log->hasAllBatches();
+        };
+        QVERIFY(!hasAll(1, 1));
+        QVERIFY(hasAll(1, 1));
+        QVERIFY(!hasAll(2, 0));
+        QVERIFY(!hasAll(2, 1));
+        QVERIFY(hasAll(2, 1));
     }
 
     void lostObject_isRequestedAndCopiesAreBounded()
