@@ -116,8 +116,11 @@ void NodeDriver::onMessage(const std::string& from, SharedBytes message)
     netBytes_ += message.size();
     const Result<EnvelopeHead> head = peekEnvelope(message);
     if (!head.ok()) return;  // damaged or foreign: a sender repeats what is not answered
-    if (!maySay(from, address_, static_cast<WireType>(head->type))) return;
-    ticks_.timer.noteWork();
+    const auto type = static_cast<WireType>(head->type);
+    if (!maySay(from, address_, type)) return;
+    // Checkpoints continue long after the last frame, and need no quick ticks.
+    if (type != WireType::kCheckpointAnswer && type != WireType::kSetInterval)
+        ticks_.timer.noteWork();
     if (isFrameType(head->type)) {
         inbox_.push(std::move(message));
         if (inbox_.size() == 1) env_.strand.post(lifetime_.guard([this] { applyNextFrame(); }));
