@@ -1,6 +1,5 @@
 """Partitions whose sink is locked, not prepared or lost."""
 import contextlib
-import csv
 import json
 import os
 import re
@@ -51,10 +50,6 @@ class PartitionSinksTest(PartitionedTest):
         self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
         return self.machines[0]
 
-    def assert_rows_in_results(self, machine, count):
-        rows = csv.DictReader(machine.call("results").stdout.splitlines())
-        self.assertEqual(sum(int(row["count"]) for row in rows), count)
-
     def assert_loss_is_reported_until_resink(self, machine, report):
         self.send_one(0)
         machine.start()
@@ -78,7 +73,12 @@ class PartitionSinksTest(PartitionedTest):
             machine.start()
 
             self.wait_for(lambda: "until the sinks have been checked" in machine.said())
-            self.assert_rows_in_results(machine, 2)
+            before = len(machine.said())
+            os.kill(worker_pids(machine)[1], signal.SIGKILL)
+
+            restored = re.compile(r"partition=1 \S+ restored \S+ offset=(\d+) ")
+            self.wait_for(lambda: restored.search(machine.said(), before))
+            self.assertEqual(restored.search(machine.said(), before)[1], "2")
 
         self.wait_for(lambda: self.counted() == 3)
 
