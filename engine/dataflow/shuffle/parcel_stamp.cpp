@@ -3,6 +3,11 @@
 #include "engine/common/wire/varint.h"
 
 namespace foreshard {
+namespace {
+
+constexpr std::uint64_t kHasStart = 1U << 27U;  // added to the epoch, which is below 2^24
+
+}  // namespace
 
 void appendParcelNumber(Bytes& out, ParcelNumber number)
 {
@@ -15,16 +20,19 @@ ParcelNumber takeParcelNumber(NumberReader& in) { return {takeVarint(in), takeVa
 void ParcelReceipt::write(Bytes& out) const
 {
     appendParcelNumber(out, number);
-    appendVarint(out, epoch);
+    appendVarint(out, startMs == 0 ? epoch : epoch | kHasStart);
     appendVarint(out, batch);
     appendNumber(out, owner);
-    appendVarint(out, startMs);
+    if (startMs != 0) appendVarint(out, startMs);
 }
 
 ParcelReceipt ParcelReceipt::read(NumberReader& in)
 {
-    return {takeParcelNumber(in), takeVarint(in), takeVarint(in), in.take<std::uint32_t>(),
-            takeVarint(in)};
+    ParcelReceipt receipt{takeParcelNumber(in), takeVarint(in), takeVarint(in),
+                          in.take<std::uint32_t>()};
+    if ((receipt.epoch & kHasStart) != 0) receipt.startMs = takeVarint(in);
+    receipt.epoch &= ~kHasStart;
+    return receipt;
 }
 
 void ParcelStamp::appendTo(Bytes& payload) const
