@@ -49,7 +49,7 @@ class PartitionSeeds(unittest.TestCase):
 
     def test_rare_losses_are_named(self):
         for seed, loss in ((65, "outputs in a sink that is down"), (225, "the same"),
-                           (7035, "a whole log"), (7052, "batches whose rows were shuffled"),
+                           (7035, "a whole log"), (7052, "batches with outputs"),
                            (7072, "all checkpoints since a split"), (7118, "the start of a log")):
             with self.subTest(loss, seed=seed):
                 reports("--faults", "lost-copies", "--seed", str(seed))
