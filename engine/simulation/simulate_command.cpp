@@ -164,6 +164,7 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kIgnoreLogEnd, kLostTails},
         {Mutant::kIgnoreParcelGap, kLostTails},
         {Mutant::kCopyWithoutSync, kLostTails},
+        {Mutant::kCommitBeforeSinkCheck, kLostCopies},
         {Mutant::kLoseTombstone, "all,pipelines,spill"}};
     for (const auto& [bug, faults] : kFaults)
         if (bug == planted && command.faults == "all") command.faults = faults;

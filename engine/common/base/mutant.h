@@ -41,6 +41,7 @@ enum class Mutant : std::uint8_t {
     kIgnoreLogEnd,              // a worker claims a log that is shorter than it is known to be
     kIgnoreParcelGap,           // a receiver accepts a parcel whose predecessor is lost
     kCopyWithoutSync,           // an entry takes effect before its local copy is durable
+    kCommitBeforeSinkCheck,     // a partition's new owner commits before its sinks are checked
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
@@ -62,7 +63,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 24> kMutantNames{{
+inline constexpr std::array<MutantName, 25> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -86,6 +87,7 @@ inline constexpr std::array<MutantName, 24> kMutantNames{{
     {Mutant::kIgnoreLogEnd, "ignore-log-end"},
     {Mutant::kIgnoreParcelGap, "ignore-parcel-gap"},
     {Mutant::kCopyWithoutSync, "copy-without-sync"},
+    {Mutant::kCommitBeforeSinkCheck, "commit-before-sink-check"},
     {Mutant::kLoseTombstone, "lose-tombstone"},
 }};
 

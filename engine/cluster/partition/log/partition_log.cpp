@@ -3,6 +3,7 @@
 #include "engine/cluster/partition/log/partition_restore.h"
 #include "engine/cluster/partition/log/partition_writer.h"
 #include "engine/common/base/error_reason.h"
+#include "engine/common/base/mutant.h"
 
 #include <atomic>
 
@@ -142,7 +143,10 @@ bool PartitionLog::awaitsRepair() const { return parts_->needsRepair; }
 
 bool PartitionLog::hasAllBatches() const { return parts_->restore.hasAllBatches(); }
 
-void PartitionLog::holdBatches() { parts_->port->hold(); }
+void PartitionLog::holdBatches()
+{
+    if (!mutant(Mutant::kCommitBeforeSinkCheck)) parts_->port->hold();
+}
 
 void PartitionLog::releaseBatches() { parts_->port->release(); }
 
