@@ -5,8 +5,8 @@ from brokers import Kafka
 from handbook import run_page
 from sinks import PAGES, OfEveryServer, OfEveryStore, SinkTest, main
 
-PRODUCE, INIT_PRODUCER, END_TRANSACTION = 0, 22, 26
-TOO_LARGE, OLD_FORMAT, INVALID_EPOCH, ID_FORBIDDEN = 10, 43, 47, 53
+PRODUCE, LIST_OFFSETS, INIT_PRODUCER, END_TRANSACTION = 0, 2, 22, 26
+NOT_LEADER, TOO_LARGE, OLD_FORMAT, INVALID_EPOCH, ID_FORBIDDEN = 6, 10, 43, 47, 53
 
 
 class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
@@ -46,6 +46,15 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
         self.feed(300)
         self.assert_refused(self.process, "max.message.bytes")
         self.complete()
+        self.assert_each_once()
+
+    def test_resink_waits_for_the_leader_of_a_new_partition(self):
+        self.feed(300)
+        self.complete()
+        self.use(Kafka(self, mock=True))
+        for _ in range(8):
+            self.kafka.fail(LIST_OFFSETS, NOT_LEADER)
+        self.resink("--sink", self.sink)
         self.assert_each_once()
 
     def test_resink_fills_an_empty_topic_only(self):

@@ -114,12 +114,21 @@ public:
         return metadata->topics->partition_cnt;
     }
 
+    // A broker refuses a new or moved partition for a moment after it has become its leader.
     Result<Range> range(const std::string& name, int partition)
     {
-        Range range;
-        FS_TRY_STATUS(outcome(rd_kafka_query_watermark_offsets(
-            client_->get(), name.c_str(), partition, &range.begin, &range.end, kPatienceMs)));
-        return range;
+        const auto deadline = std::chrono::steady_clock::now() + kPatienceMs * 1ms;
+        for (;; std::this_thread::sleep_for(50ms)) {
+            Range range;
+            const rd_kafka_resp_err_t code = rd_kafka_query_watermark_offsets(
+                client_->get(), name.c_str(), partition, &range.begin, &range.end, kPatienceMs);
+            if (code == kFine) return range;
+            const bool isStarting = code == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION
+                                    || code == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE
+                                    || code == RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE;
+            if (!isStarting || std::chrono::steady_clock::now() >= deadline)
+                return outcome(code).error();
+        }
     }
 
     // Brokers learn of a new topic some time after the controller has created it.
