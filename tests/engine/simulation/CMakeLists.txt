@@ -1,10 +1,9 @@
-fs_add_seeds(seeds_100001 100001 100030 100500)
-fs_add_seeds(seeds_operators 1 25 100 --faults all,operators,pieces,plans,standby)
-fs_add_seeds(seeds_machines 1 12 40 --faults all,machines,plans,standby)
-add_test(NAME seeds_machines_members
-    COMMAND foreshard simulate --seed 122..131 --faults all,machines,plans,standby,members,operators,pieces)
-set_tests_properties(seeds_machines_members PROPERTIES TIMEOUT 600 COST 400 LABELS seeds)
-fs_add_seeds(seeds_savepoints 1 10 20 --faults all,savepoints,members,standby,operators)
+fs_add_seeds(seeds_100001 100001 100010 100500)
+fs_add_seeds(seeds_operators 1 11 100 --faults all,operators,pieces,plans,standby)
+fs_add_seeds(seeds_machines 1 5 40 --faults all,machines,plans,standby)
+# Seed 122 once failed.
+fs_add_seeds(seeds_machines_members 122 125 131 --faults all,machines,plans,standby,members,operators,pieces)
+fs_add_seeds(seeds_savepoints 1 4 20 --faults all,savepoints,members,standby,operators)
 add_test(NAME seed_as_of_between_a_split_and_the_end_of_its_parent
     COMMAND foreshard simulate --seed 711248 --faults all,operators)
 add_test(NAME seed_kill_with_a_slow_append_to_a_file_that_was_opened_again

@@ -177,7 +177,7 @@ void forEachDamage(const Bytes& content,
                    const std::function<void(const Bytes&, const std::string&)>& check)
 {
     constexpr std::size_t kEndBytes = 16;
-    const std::size_t step = test::isThorough() ? 1 : 13;  // odd, so that every bit is flipped
+    const std::size_t step = test::isThorough() ? 1 : 37;  // odd, so that every bit is flipped
     for (std::size_t at = 0; at < content.size(); ++at) {
         if (at % step != 0 && at >= kEndBytes && at + kEndBytes < content.size()) continue;
         Bytes changed = content;

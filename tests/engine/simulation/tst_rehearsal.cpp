@@ -1,4 +1,5 @@
 #include "engine/simulation/rehearsal.h"
+#include "tests/support/thorough.h"
 
 #include <QtTest>
 
@@ -19,6 +20,9 @@ RecordedLoads loadsOf(std::size_t seconds)
             {{ShardId{0}, {kFull, 0.7}}, {ShardId{1}, {kFull, 0.4}}, {ShardId{2}, {kFree, 0.1}}});
     return recorded;
 }
+
+// Long enough for a plan, which starts after two seconds, to show in the mean load.
+std::size_t planSeconds() { return test::repeats(15U, 30U); }
 
 Rehearsed played(const RecordedLoads& recorded, const std::vector<CommandBody>& commands)
 {
@@ -55,15 +59,16 @@ private Q_SLOTS:
 
     void aSplit_givesHalfAway_andAMergeBringsTogether()
     {
-        const Rehearsed split = played(loadsOf(30), {SplitCommand{ShardId{0}, kFree}});
+        const Rehearsed split = played(loadsOf(planSeconds()), {SplitCommand{ShardId{0}, kFree}});
         QVERIFY(split.nodes.at(kFree).mean > 0.25);
-        const Rehearsed merged = played(loadsOf(30), {MergeCommand{ShardId{2}, ShardId{1}}});
+        const Rehearsed merged =
+            played(loadsOf(planSeconds()), {MergeCommand{ShardId{2}, ShardId{1}}});
         QVERIFY(merged.nodes.at(kFree).mean > 0.4);
     }
 
     void aBusyKey_isDealtOut()
     {
-        RecordedLoads recorded = loadsOf(30);
+        RecordedLoads recorded = loadsOf(planSeconds());
         for (auto& second : recorded.seconds) {
             second.at(ShardId{0}).hottestKey = "acme";
             second.at(ShardId{0}).hottestShare = 0.9;
@@ -75,13 +80,13 @@ private Q_SLOTS:
 
     void whatMovedBackThen_movesAgain_unlessThePlanNamesIt()
     {
-        RecordedLoads recorded = loadsOf(30);
-        for (std::size_t second = 10; second < 30; ++second)
+        RecordedLoads recorded = loadsOf(planSeconds());
+        for (std::size_t second = 10; second < planSeconds(); ++second)
             recorded.seconds[second].at(ShardId{1}).node = kFree;
         const double full = played(recorded, {}).fullSeconds;
         QVERIFY2(full >= 10 && full <= 13, qPrintable(QString::number(full)));
         const Rehearsed with = played(recorded, {MoveCommand{{ShardId{1}}, kFull}});
-        QCOMPARE(with.fullSeconds, 30.0);
+        QCOMPARE(with.fullSeconds, static_cast<double>(planSeconds()));
     }
 
     void aDrill_hasItsCard()

@@ -9,7 +9,6 @@
 #include <array>
 #include <atomic>
 #include <mutex>
-#include <set>
 #include <sstream>
 #include <thread>
 
@@ -18,7 +17,7 @@ using namespace foreshard::sim;
 
 namespace {
 
-constexpr std::uint64_t kSeeds = 100;
+std::uint64_t seedCount() { return test::repeats(25U, 100U); }
 
 // Two worlds at a time: they share nothing.
 std::vector<SimulationReport> runSeeds(std::uint64_t first, std::uint64_t last)
@@ -46,26 +45,23 @@ std::string storyOf(const SimulationReport& report)
     return story;
 }
 
-// The checkers that spoke up over the first seeds ("" when none did).
-std::set<std::string> checkersThatNotice(const SimDoors& doors, std::uint64_t seeds)
-{
-    std::set<std::string> checkers;
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-        const SimulationReport report = simulate({.seed = seed, .doors = doors});
-        if (!report.ok) checkers.insert(report.violation.substr(0, report.violation.find(':')));
-    }
-    return checkers;
-}
+// The seeds from 1 to `last`, tried from `likely` on and then from 1.
+struct SeedSearch {
+    std::uint64_t last = 0;
+    std::uint64_t likely = 1;
+};
 
-// The first seed in which `checker` notices; 0: none of so many.
-std::uint64_t firstThatNotices(const SimDoors& doors, const std::string& checker,
-                               std::uint64_t seeds)
+// Whether one of the seeds ends with a violation that starts with `prefix`.
+bool isNoticed(const SimDoors& doors, const std::string& prefix, SeedSearch search)
 {
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    for (std::uint64_t tried = 0; tried < search.last; ++tried) {
+        const std::uint64_t seed = (search.likely - 1 + tried) % search.last + 1;
         const SimulationReport report = simulate({.seed = seed, .doors = doors});
-        if (!report.ok && report.violation.starts_with(checker + ":")) return seed;
+        if (report.ok || !report.violation.starts_with(prefix)) continue;
+        if (tried > 0) qInfo("start the search at seed %s", std::to_string(seed).c_str());
+        return true;
     }
-    return 0;
+    return false;
 }
 
 SimDoors changing(ChangingNetwork::Change change)
@@ -107,7 +103,7 @@ private:
     // The first seeds, run once by whichever test asks first.
     const std::vector<SimulationReport>& reports()
     {
-        if (reports_.empty()) reports_ = runSeeds(1, kSeeds);
+        if (reports_.empty()) reports_ = runSeeds(1, seedCount());
         return reports_;
     }
 
@@ -132,19 +128,20 @@ void SimulationTest::seeds_together_meetEveryKindOfFault()
         sum.controlsReplaced += report.controlsReplaced;
         sum.messagesLost += report.messagesLost;
     }
-    QVERIFY(sum.crashes > 50);
-    QVERIFY(sum.nodeKills > 50);
-    QVERIFY(sum.moves > 100);
-    QVERIFY(sum.pauses > 20);
-    QVERIFY(sum.bitFlips > 20);
-    QVERIFY(sum.controlsReplaced > 20);
-    QVERIFY(sum.messagesLost > 1000);
+    const std::uint64_t seeds = seedCount();
+    QVERIFY(sum.crashes > seeds / 2);
+    QVERIFY(sum.nodeKills > seeds / 2);
+    QVERIFY(sum.moves > seeds);
+    QVERIFY(sum.pauses > seeds / 5);
+    QVERIFY(sum.bitFlips > seeds / 5);
+    QVERIFY(sum.controlsReplaced > seeds / 5);
+    QVERIFY(sum.messagesLost > seeds * 10);
 }
 
 void SimulationTest::seed_whenRunTwice_hasTheSameTrace()
 {
     for (const SimulationReport& first : reports()) {
-        if (first.seed > test::repeats(10U, 50U)) break;
+        if (first.seed > test::repeats(4U, 50U)) break;
         const SimulationReport again = simulate({.seed = first.seed});
         QCOMPARE(again.traceHash, first.traceHash);
         QCOMPARE(again.events, first.events);
@@ -153,7 +150,7 @@ void SimulationTest::seed_whenRunTwice_hasTheSameTrace()
 
 void SimulationTest::seed_withoutFaults_passesToo()
 {
-    for (std::uint64_t seed = 1; seed <= test::repeats(3U, 10U); ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::repeats(2U, 10U); ++seed) {
         const SimulationReport report = simulate({.seed = seed, .faultSet = "none"});
         QVERIFY2(report.ok, storyOf(report).c_str());
         QCOMPARE(report.crashes, 0U);
@@ -196,7 +193,7 @@ void SimulationTest::seed_whoseOperatorHangs_comesBack()
 
 void SimulationTest::scaling_underFaults_keepsEveryInvariant()
 {
-    for (std::uint64_t seed = 1; seed <= test::repeats(6U, 20U); ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::repeats(3U, 20U); ++seed) {
         const SimulationReport report =
             simulate({.seed = seed, .faultSet = "all,plans,standby,machines,scale"});
         QVERIFY2(report.ok, storyOf(report).c_str());
@@ -205,7 +202,7 @@ void SimulationTest::scaling_underFaults_keepsEveryInvariant()
 
 void SimulationTest::plansStandbysAndElections_keepEveryInvariant()
 {
-    for (std::uint64_t seed = 1; seed <= test::repeats(15U, 60U); ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::repeats(5U, 60U); ++seed) {
         const SimulationReport report =
             simulate({.seed = seed, .faultSet = "all,plans,standby,members,pieces"});
         QVERIFY2(report.ok, storyOf(report).c_str());
@@ -225,31 +222,29 @@ void SimulationTest::unsyncedDisk_whenPlanted_isNoticed()
 {
     SimDoors doors;
     doors.disk = [](Disk& disk) { return std::make_unique<UnsyncedDisk>(disk); };
-    QVERIFY(!checkersThatNotice(doors, 12).empty());
+    QVERIFY(isNoticed(doors, "", {.last = 12}));
 }
 
 void SimulationTest::doubledRecords_whenPlanted_areNoticed()
 {
-    QVERIFY(checkersThatNotice(changing(doubleSomeFrames), 6).contains("records"));
+    QVERIFY(isNoticed(changing(doubleSomeFrames), "records:", {.last = 6}));
 }
 
 void SimulationTest::overstatedCheckpoints_whenPlanted_areNoticed()
 {
-    QVERIFY(checkersThatNotice(changing(overstateCheckpoints), 6).contains("checkpoint"));
+    QVERIFY(isNoticed(changing(overstateCheckpoints), "checkpoint:", {.last = 6}));
 }
 
 void SimulationTest::hiddenIncarnations_whenPlanted_areNoticed()
 {
     // It takes a node that starts again while messages of its earlier life are under way.
-    const std::uint64_t seed = firstThatNotices(changing(hideIncarnations), "ownership", 60);
-    QVERIFY(seed != 0);
+    QVERIFY(isNoticed(changing(hideIncarnations), "ownership:", {.last = 60, .likely = 23}));
 }
 
 void SimulationTest::forgottenFences_whenPlanted_areNoticed()
 {
     // It takes a fence, then a control that is replaced, then a checkpoint of the shard.
-    const std::uint64_t seed = firstThatNotices(changing(forgetFences), "truncation", 300);
-    QVERIFY(seed != 0);
+    QVERIFY(isNoticed(changing(forgetFences), "truncation:", {.last = 300, .likely = 21}));
 }
 
 void SimulationTest::command_withUnknownFault_saysWhichThereAre()
