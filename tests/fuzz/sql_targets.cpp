@@ -237,7 +237,7 @@ Bytes hugeConstantBatch()
     return batch;
 }
 
-void runChangesAs(const std::string& keyAndOptions, BytesView lines)
+sql::Plan changesPlan(const std::string& keyAndOptions)
 {
     sql::Plan plan = sql::compileSql(
                          "CREATE TABLE c (k BIGINT, s TEXT, j JSON, d DECIMAL(9,2), t TIMESTAMP, "
@@ -245,6 +245,11 @@ void runChangesAs(const std::string& keyAndOptions, BytesView lines)
                          + keyAndOptions + "; SELECT * FROM c")
                          .value();
     plan.sources[0].readsConnectJson = true;
+    return plan;
+}
+
+void runChangesAs(const sql::Plan& plan, BytesView lines)
+{
     const StreamSchema schema = sql::schemaOfPlan(plan, {{"c", "jsonl:c"}}, 0);
     const auto parser = makeParser(schema, RecordFormatKind::kJsonl, 0);
     ParsedBatch block;
@@ -261,10 +266,12 @@ void runChangesAs(const std::string& keyAndOptions, BytesView lines)
 
 void runChanges(BytesView lines)
 {
-    for (const char* table :
-         {", PRIMARY KEY (k)) WITH (envelope = 'debezium', source_table = 'c*')",
-          ", PRIMARY KEY (k)) WITH (envelope = 'upsert')", ") WITH (envelope = 'debezium')"})
-        runChangesAs(table, lines);
+    static const std::vector<sql::Plan> kPlans{
+        changesPlan(", PRIMARY KEY (k)) WITH (envelope = 'debezium', source_table = 'c*')"),
+        changesPlan(", PRIMARY KEY (k)) WITH (envelope = 'upsert')"),
+        changesPlan(") WITH (envelope = 'debezium')")};
+    for (const sql::Plan& plan : kPlans)
+        runChangesAs(plan, lines);
 }
 
 std::vector<Bytes> changeSeeds()

@@ -1,8 +1,9 @@
 // Every fuzz target with its seeds, with every prefix of them, with what once was a finding, and
-// with a few thousand inputs made from a fixed seed. FORESHARD_FUZZ_INPUTS sets how many;
+// with a thousand inputs or more made from a fixed seed. FORESHARD_FUZZ_INPUTS sets how many;
 // FORESHARD_FUZZ_KEEP=FILE keeps the input under way, for `build-fuzz/bin/fuzz FILE` after a crash.
 #include "tests/fuzz/fuzz_target.h"
 #include "tests/fuzz/mutator.h"
+#include "tests/support/thorough.h"
 
 #include <QtTest>
 
@@ -45,7 +46,7 @@ void FuzzTargetsTest::target_givenAnything_neitherCrashesNorBreaksItsPromises_da
 void FuzzTargetsTest::target_givenAnything_neitherCrashesNorBreaksItsPromises()
 {
     QFETCH(int, index);
-    constexpr int kInputs = 3000;
+    const int inputs = test::repeats(1000, 3000);
     constexpr std::size_t kPrefixesMax = 600;
     const FuzzTarget target = allTargets().at(static_cast<std::size_t>(index));
     std::vector<Bytes> seeds = target.seeds();
@@ -59,7 +60,7 @@ void FuzzTargetsTest::target_givenAnything_neitherCrashesNorBreaksItsPromises()
     seeds.insert(seeds.end(), target.regressions.begin(), target.regressions.end());
     const int wanted = qEnvironmentVariableIntValue("FORESHARD_FUZZ_INPUTS");
     Mutator mutator(std::move(seeds), 1 + static_cast<std::uint64_t>(index));
-    for (int i = 0; i < std::max(kInputs, wanted); ++i)
+    for (int i = 0; i < std::max(inputs, wanted); ++i)
         runKept(target, mutator.next());
 }
 
