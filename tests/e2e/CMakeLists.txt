@@ -114,7 +114,10 @@ if(TARGET foreshard_predictor)
     add_dependencies(tst_endings model_maker)
     add_dependencies(tst_model_keys model_maker)
     add_dependencies(tst_model_operators model_maker)
-    set_tests_properties(tst_predictor_service_faults tst_model_keys PROPERTIES RUN_SERIAL ON)
+    set_tests_properties(tst_predictor_service_faults PROPERTIES RUN_SERIAL ON)
+    # Its training takes a minute of one core, and several beside other tests, so it starts first.
+    set_tests_properties(tst_model_keys PROPERTIES TIMEOUT 1500 COST 1500)
+    set_property(TEST tst_model_keys APPEND PROPERTY ENVIRONMENT QTEST_FUNCTION_TIMEOUT=1200000)
     fs_run_serially(tst_endings predictor_withAModelThatNeverAnswers_endsWhenAsked
         run_withAModelThatNeverAnswers_goesByTheMeasuredLoadAndEndsWhenAsked)
 endif()

@@ -3,7 +3,7 @@
 // is tried with before it is used; the first real question is not. Anything else is a line of
 // TorchScript that runs first: `x` is the question and `self.path` is FILE. Behind "part: " a part
 // of the model has that line, in a method that nobody calls, and behind "setstate: " it runs when
-// the model is loaded. N: numbers in an answer's row.
+// the model is loaded. N: numbers in an answer's row. The three arguments may be repeated.
 #include <torch/script.h>
 
 #include <cstdio>
@@ -62,9 +62,10 @@ torch::jit::Module made(const std::string& path, const std::string& what, int64_
 
 int main(int argc, char** argv)
 {
-    if (argc != 4) return 2;
+    if (argc < 4 || argc % 3 != 1) return 2;
     try {
-        made(argv[1], argv[2], std::atoi(argv[3])).save(argv[1]);
+        for (int i = 1; i < argc; i += 3)
+            made(argv[i], argv[i + 1], std::atoi(argv[i + 2])).save(argv[i]);
     } catch (const std::exception& error) {
         std::fprintf(stderr, "model_maker: %s\n", error.what());
         return 1;

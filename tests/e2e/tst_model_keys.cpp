@@ -118,7 +118,7 @@ void ModelKeysTest::trainedModel_isSignedAtOnce()
     QCOMPARE(refused.exitCode, 1);
     QCOMPARE(missingIn(refused.err, {"--key", "nowhere.key"}), QString());
     RunningProgram training(words + QStringList{at(u"alice/signing.key"_s)});
-    QVERIFY(training.waitForEnd(240'000));
+    QVERIFY(training.waitForEnd(1'000'000));
     QCOMPARE(training.outcome().exitCode, 0);
     RunningProgram program(
         predictor({u"--model"_s, at(u"own.pt"_s), u"--model-key"_s, at(u"alice/signing.pub"_s)}));

@@ -10,11 +10,42 @@
 using namespace Qt::StringLiterals;
 
 namespace foreshard::e2e {
+namespace {
+
+struct HostileModel {
+    const char* name;
+    const char* line;
+    const char* named;  // in the refusal
+};
+
+constexpr HostileModel kHostileModels[] = {
+    {"prints", "print(x)", "prim::Print"},
+    {"writes", "torch.save(x, self.path + '.written')", "aten::save"},
+    {"reads", "x = x + torch.from_file('/etc/passwd', False, 8)", "aten::from_file"},
+    {"rolls dice", "x = x + torch.rand([1])", "aten::rand"},
+    {"loops while", "while bool(x.sum() == 0):\n        x = x * 2", "an unbounded loop"},
+    {"counts far", "for i in range(10000000000):\n        x = x * 2", "an unbounded loop"},
+    {"in a branch", "if x.size(0) > 99999:\n        for i in range(3):\n            print(x)",
+     "prim::Print"},
+    {"in a part, never called", "part: torch.save(x, 'written')", "aten::save"},
+    {"while it is loaded", "setstate: torch.save(x, self.path + '.written')", "__setstate__"}};
+
+constexpr const char* kUsualOperators =
+    "h = torch.cat([x, x.relu_()], 1)\n"
+    "    for i in range(x.size(0)):\n"
+    "        h = torch.softplus(h) / 2.0\n"
+    "    for i in range(3):\n"
+    "        h = torch.tanh(h) * float(i)\n"
+    "    best, order = torch.sort(h, 1)\n"
+    "    assert best.dim() == 2, 'rows'";
+
+}  // namespace
 
 class ModelOperatorsTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void initTestCase();
     void hostileModel_isRefusedByWhatItUses_data();
     void hostileModel_isRefusedByWhatItUses();
     void modelOfUsualOperators_isTaken();
@@ -27,36 +58,32 @@ private:
                 model};
     }
     QTemporaryDir folder_;
+    QStringList models_;  // those of kHostileModels, then the one of usual operators
 };
+
+void ModelOperatorsTest::initTestCase()
+{
+    QStringList lines;
+    for (const HostileModel& hostile : kHostileModels)
+        lines << QString::fromLatin1(hostile.line);
+    lines << QString::fromLatin1(kUsualOperators);
+    models_ = makeModels(folder_.path(), lines);
+    QVERIFY(!models_.isEmpty());
+}
 
 void ModelOperatorsTest::hostileModel_isRefusedByWhatItUses_data()
 {
-    QTest::addColumn<QString>("line");
+    QTest::addColumn<QString>("model");
     QTest::addColumn<QByteArray>("named");
-    const QString writes = u"torch.save(x, self.path + '.written')"_s;
-    QTest::newRow("writes") << writes << QByteArray("aten::save");
-    QTest::newRow("reads") << u"x = x + torch.from_file('/etc/passwd', False, 8)"_s
-                           << QByteArray("aten::from_file");
-    QTest::newRow("prints") << u"print(x)"_s << QByteArray("prim::Print");
-    QTest::newRow("rolls dice") << u"x = x + torch.rand([1])"_s << QByteArray("aten::rand");
-    QTest::newRow("loops while") << u"while bool(x.sum() == 0):\n        x = x * 2"_s
-                                 << QByteArray("an unbounded loop");
-    QTest::newRow("counts far") << u"for i in range(10000000000):\n        x = x * 2"_s
-                                << QByteArray("an unbounded loop");
-    QTest::newRow("in a branch")
-        << u"if x.size(0) > 99999:\n        for i in range(3):\n            print(x)"_s
-        << QByteArray("prim::Print");
-    QTest::newRow("in a part, never called")
-        << u"part: torch.save(x, 'written')"_s << QByteArray("aten::save");
-    QTest::newRow("while it is loaded") << u"setstate: "_s + writes << QByteArray("__setstate__");
+    qsizetype index = 0;
+    for (const HostileModel& hostile : kHostileModels)
+        QTest::newRow(hostile.name) << models_.value(index++) << QByteArray(hostile.named);
 }
 
 void ModelOperatorsTest::hostileModel_isRefusedByWhatItUses()
 {
-    QFETCH(const QString, line);
+    QFETCH(const QString, model);
     QFETCH(const QByteArray, named);
-    const QString model = makeModel(folder_.path(), line);
-    QVERIFY(!model.isEmpty());
     QFile::remove(model + u".written"_s);  // saving a model runs some of it
     const Outcome outcome = runProgram(predictor(model));
     QVERIFY2(outcome.exitCode == 4 && outcome.signal == 0, qPrintable(described(outcome)));
@@ -66,16 +93,7 @@ void ModelOperatorsTest::hostileModel_isRefusedByWhatItUses()
 
 void ModelOperatorsTest::modelOfUsualOperators_isTaken()
 {
-    const QString model = makeModel(folder_.path(),
-                                    u"h = torch.cat([x, x.relu_()], 1)\n"
-                                    "    for i in range(x.size(0)):\n"
-                                    "        h = torch.softplus(h) / 2.0\n"
-                                    "    for i in range(3):\n"
-                                    "        h = torch.tanh(h) * float(i)\n"
-                                    "    best, order = torch.sort(h, 1)\n"
-                                    "    assert best.dim() == 2, 'rows'"_s);
-    QVERIFY(!model.isEmpty());
-    RunningProgram program(predictor(model));
+    RunningProgram program(predictor(models_.last()));
     const bool listens = program.waitForError("predictor is listening on", 60'000);
     program.terminate();
     QVERIFY(program.waitForEnd(20'000));
@@ -84,8 +102,7 @@ void ModelOperatorsTest::modelOfUsualOperators_isTaken()
 
 void ModelOperatorsTest::engine_withAHostileModel_goesByTheMeasuredLoad()
 {
-    const QString model = makeModel(folder_.path(), u"print(x)"_s);
-    QVERIFY(!model.isEmpty());
+    const QString model = models_.first();
     const QString endpoint = u"ipc://"_s + folder_.filePath(u"engine"_s);
     RunningProgram program({u"run"_s, u"--source"_s, u"synth:mixed?rate=2000"_s, u"--data"_s,
                             folder_.filePath(u"data"_s), u"--model"_s, model, u"--verbose"_s,
