@@ -1,9 +1,11 @@
 #include "tests/e2e/program.h"
 
 #include <QDeadlineTimer>
+#include <QElapsedTimer>
 #include <QFile>
 #include <QJsonDocument>
 #include <QThread>
+#include <QtCore/qtestsupport_core.h>
 
 #include <algorithm>
 #include <csignal>
@@ -35,6 +37,12 @@ Outcome finish(QProcess& process)
         process.waitForFinished();
     }
     return outcomeOf(process);
+}
+
+// The pause between two polls grows, so that a wait lasts at most a fifth longer than necessary.
+int pauseAfter(const QElapsedTimer& waited)
+{
+    return std::clamp(static_cast<int>(waited.elapsed() / 5), 100, 1000);
 }
 
 }  // namespace
@@ -134,10 +142,25 @@ Outcome RunningProgram::outcome()
     return outcome;
 }
 
+bool waitUntil(const std::function<bool()>& holds, int milliseconds)
+{
+    QElapsedTimer waited;
+    waited.start();
+    while (!holds()) {
+        if (waited.hasExpired(milliseconds)) return false;
+        QTest::qWait(pauseAfter(waited));
+    }
+    return true;
+}
+
 bool waitForInput(const QString& endpoint, qint64 records)
 {
     qint64 first = 0;
-    for (const QDeadlineTimer deadline(kPatienceMs); !deadline.hasExpired(); QThread::msleep(100)) {
+    QElapsedTimer reading;  // since the first record
+    reading.start();
+    for (const QDeadlineTimer deadline(kPatienceMs); !deadline.hasExpired();
+         QThread::msleep(static_cast<unsigned long>(pauseAfter(reading)))) {
+        if (first == 0) reading.restart();
         const Outcome answer =
             runProgram({QStringLiteral("ctl"), QStringLiteral("--connect"), endpoint,
                         QStringLiteral("status"), QStringLiteral("--json")});

@@ -7,6 +7,8 @@
 #include <QString>
 #include <QStringList>
 
+#include <functional>
+
 namespace foreshard::e2e {
 
 struct Outcome {
@@ -55,6 +57,10 @@ private:
     QProcess process_;
     QByteArray err_;  // read so far
 };
+
+// Processes events until `holds()`; false after `milliseconds`. For an expensive condition, such as
+// one that starts the program, which QTRY_VERIFY would check every 50 ms and at least four times.
+[[nodiscard]] bool waitUntil(const std::function<bool()>& holds, int milliseconds = 60'000);
 
 // Waits until the engine that listens at `endpoint` is running and has read `records` more records.
 // False after 90 s.

@@ -3,6 +3,7 @@
 #include "engine/common/env/real/unique_fd.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
+#include "tests/support/thorough.h"
 
 #include <QDir>
 #include <QJsonArray>
@@ -240,12 +241,13 @@ void AnswersTest::besideRetention_nothingIsCalledDamaged()
         QStringLiteral("run"), QStringLiteral("--source"), QStringLiteral("synth:mixed?rate=60000"),
         QStringLiteral("--key"), QStringLiteral("key"), QStringLiteral("--value"),
         QStringLiteral("value"), QStringLiteral("--data"), data, QStringLiteral("--segment-bytes"),
-        QStringLiteral("256KiB"), QStringLiteral("--retain-bytes"), QStringLiteral("4MB")});
+        QStringLiteral("256KiB"), QStringLiteral("--retain-bytes"), QStringLiteral("4MB"),
+        QStringLiteral("--predictor"), QStringLiteral("off")});
     // Until retention has deleted the first records.
-    QTRY_COMPARE_WITH_TIMEOUT(ask("locate", data, QStringLiteral("--offset 10")).exitCode, 3,
-                              60'000);
+    QVERIFY(waitUntil(
+        [&] { return ask("locate", data, QStringLiteral("--offset 10")).exitCode == 3; }));
     QVERIFY(!engine.waitForEnd(0));
-    for (int i = 0; i < 8; ++i) {
+    for (int i = 0; i < test::repeats(3, 8); ++i) {
         const Outcome found = ask("verify", data);
         QVERIFY2(found.exitCode == 0, qPrintable(described(found)));
         QCOMPARE(ask("locate", data, QStringLiteral("--key k1")).exitCode, 0);
@@ -506,9 +508,10 @@ void AnswersTest::rebuild_besideARunningEngine_isTheBeginningOfTheStream()
         words(QStringLiteral("run --source csv:%1 --key key --value value --data %2 --nodes 2 "
                              "--shards 4 --rate 150000 --predictor off")
                   .arg(stream, data)));
-    QTRY_VERIFY_WITH_TIMEOUT(
-        runProgram(words(QStringLiteral("rebuild --data ") + data)).out.size() > 1'000'000, 30'000);
-    for (int i = 0; i < 5; ++i) {
+    QVERIFY(waitUntil([&] {
+        return runProgram(words(QStringLiteral("rebuild --data ") + data)).out.size() > 1'000'000;
+    }));
+    for (int i = 0; i < test::repeats(2, 5); ++i) {
         const Outcome outcome = runProgram(words(QStringLiteral("rebuild --data ") + data));
         QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
         QVERIFY(rows.startsWith(outcome.out));

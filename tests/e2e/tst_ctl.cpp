@@ -86,13 +86,7 @@ Outcome CtlTest::ctl(const QString& words) const
 
 bool CtlTest::eventually(const std::function<bool()>& holds) const
 {
-    QElapsedTimer clock;
-    clock.start();
-    while (clock.elapsed() < kPatienceMs) {
-        if (holds()) return true;
-        QTest::qWait(50);
-    }
-    return false;
+    return waitUntil(holds, kPatienceMs);
 }
 
 void CtlTest::initTestCase()

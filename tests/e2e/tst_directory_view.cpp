@@ -65,11 +65,18 @@ private:
                            QStringLiteral("type"),
                            QStringLiteral("--data"),
                            data(),
+                           QStringLiteral("--predictor"),
+                           QStringLiteral("off"),
                            QStringLiteral("--drill"),
                            QStringLiteral("move:600")}
                + more;
     }
-    QStringList endless() const { return runWords(QStringLiteral("synth:mixed?rate=2000")); }
+    // The default policy takes the first checkpoint of so light a stream only after many seconds.
+    QStringList endless() const
+    {
+        return runWords(QStringLiteral("synth:mixed?rate=2000"),
+                        {QStringLiteral("--policy"), QStringLiteral("fixed:500")});
+    }
     QString finite() const;
     std::unique_ptr<ArchiveLink> open() const
     {
@@ -81,7 +88,7 @@ private:
     // Waits until the directory tells of applied records: a checkpoint is listed.
     bool tellsOfRecords() const
     {
-        return QTest::qWaitFor(
+        return waitUntil(
             [this] {
                 const auto link = ArchiveLink::open(data().toStdString());
                 return link.ok() && (*link)->latest()->recordsApplied > 0;

@@ -88,6 +88,8 @@ QStringList FilesGoneTest::runArguments() const
             u"n"_s,
             u"--policy"_s,
             u"fixed:200"_s,
+            u"--predictor"_s,
+            u"off"_s,
             u"--listen"_s,
             u"ipc://"_s + folder_->filePath(u"sock"_s)};
 }
@@ -96,7 +98,7 @@ std::unique_ptr<RunningProgram> FilesGoneTest::startRun()
 {
     auto run = std::make_unique<RunningProgram>(runArguments());
     // Every row is in a listed checkpoint; the header is offset 0.
-    const bool saved = QTest::qWaitFor(
+    const bool saved = waitUntil(
         [this] {
             const QJsonObject now = status();
             const QJsonArray shards = now[u"shards"_s].toArray();
@@ -232,7 +234,8 @@ void FilesGoneTest::retention_keepsTheLastTenthInEveryBox()
     RunningProgram run({u"run"_s, u"--data"_s, data(), u"--operator"_s, u"aggregate"_s,
                         u"--source"_s, u"synth:skew?rate=20000&seed=7"_s, u"--key"_s, u"key"_s,
                         u"--value"_s, u"value"_s, u"--nodes"_s, u"4"_s, u"--retain-bytes"_s,
-                        u"8000000"_s, u"--report"_s, report, u"--listen"_s, endpoint});
+                        u"8000000"_s, u"--report"_s, report, u"--listen"_s, endpoint,
+                        u"--predictor"_s, u"off"_s});
     QVERIFY(waitForInput(endpoint, 600'000));
     run.terminate();
     QVERIFY(run.waitForEnd(kStopMax));

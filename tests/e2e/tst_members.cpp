@@ -34,7 +34,12 @@ private Q_SLOTS:
 
 private:
     QString at(const QString& name) const { return folder_.filePath(name); }
+    // Without the predictor, which loads LibTorch.
     QStringList run(const QString& data) const
+    {
+        return runWithPredictor(data) << u"--predictor"_s << u"off"_s;
+    }
+    QStringList runWithPredictor(const QString& data) const
     {
         return {u"run"_s,         u"--source"_s, u"csv:"_s + at(u"in.csv"_s),
                 u"--key"_s,       u"key"_s,      u"--value"_s,
@@ -88,7 +93,7 @@ void MembersTest::initTestCase()
 
 void MembersTest::leader_killedAgainAndAgain_costsNoRecord()
 {
-    RunningProgram engine(run(u"three"_s) + QStringList{u"--members"_s, u"3"_s});
+    RunningProgram engine(runWithPredictor(u"three"_s) + QStringList{u"--members"_s, u"3"_s});
     int kills = 0;
     while (engine.running()) {
         const Outcome drill = ctl({u"drill"_s, u"--no-wait"_s, u"kill-leader"_s});

@@ -1,6 +1,7 @@
 // Shards that are split and merged while a stream runs: whatever is asked for, and whenever the
 // program is killed, the results are those of an undisturbed run, and so is what they were earlier.
 #include "tests/e2e/program.h"
+#include "tests/support/thorough.h"
 
 #include <QFile>
 #include <QJsonArray>
@@ -39,7 +40,12 @@ private Q_SLOTS:
 private:
     QString at(const QString& name) const { return folder_.filePath(name); }
     QString endpoint() const { return u"ipc://"_s + at(u"e.sock"_s); }
+    // Without the predictor, which loads LibTorch.
     QStringList run(const QString& data, const QString& rate = u"12000"_s) const
+    {
+        return runWithPredictor(data, rate) << u"--predictor"_s << u"off"_s;
+    }
+    QStringList runWithPredictor(const QString& data, const QString& rate = u"12000"_s) const
     {
         return {u"run"_s,
                 u"--source"_s,
@@ -125,12 +131,12 @@ void ReshardTest::splitsAndMerges_leaveTheResultsAlone()
     std::mt19937 random(7);
     int changes = 0;
     {
-        RunningProgram slow(run(u"changed"_s, kSlowRate));
+        RunningProgram slow(runWithPredictor(u"changed"_s, kSlowRate));
         while (changes < 5 && !slow.waitForEnd(30))
             changes += change(random) ? 1 : 0;
         slow.terminate();
         QVERIFY(slow.waitForEnd(60'000));
-        RunningProgram engine(run(u"changed"_s));
+        RunningProgram engine(runWithPredictor(u"changed"_s));
         while (engine.running()) {
             changes += change(random) ? 1 : 0;
             engine.waitForEnd(30);
@@ -146,7 +152,7 @@ void ReshardTest::splitsAndMerges_leaveTheResultsAlone()
     QVERIFY(input.open(QIODevice::ReadOnly));
     QVERIFY(runProgram({u"rebuild"_s, u"--data"_s, at(u"changed"_s)}).out == input.readAll());
     // Also where a shard had just been split or merged, and no checkpoint behind that is left.
-    for (int offset = 500; offset < kRecords; offset += 1700) {
+    for (int offset = 500; offset < kRecords; offset += test::repeats(6800, 1700)) {
         const QStringList asOf{u"--as-of"_s, QString::number(offset)};
         QVERIFY2(results(u"changed"_s, asOf) == results(u"plain"_s, asOf),
                  qPrintable(QString::number(offset)));
@@ -157,7 +163,8 @@ void ReshardTest::killedInBetween_goesOnExactly()
 {
     std::mt19937 random(11);
     int changes = 0;
-    for (int i = 0; i < 4; ++i) {
+    const int kills = test::repeats(2, 4);
+    for (int i = 0; i < kills; ++i) {
         RunningProgram engine(run(u"killed"_s, kSlowRate));
         QVERIFY(waitForInput(endpoint(), 100));
         for (int tries = 0; tries < 12 && engine.running(); ++tries) {
@@ -170,7 +177,7 @@ void ReshardTest::killedInBetween_goesOnExactly()
     }
     const Outcome ended = runProgram(run(u"killed"_s, u"max"_s));
     QVERIFY2(ended.exitCode == 0, qPrintable(described(ended)));
-    QVERIFY2(changes >= 5, qPrintable(QString::number(changes)));
+    QVERIFY2(changes > kills, qPrintable(QString::number(changes)));
     QCOMPARE(results(u"killed"_s), expected_);
 }
 

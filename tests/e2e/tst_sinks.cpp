@@ -77,6 +77,11 @@ private Q_SLOTS:
 private:
     QString path(const char* name) const { return folder_->filePath(QString::fromLatin1(name)); }
     QStringList runWith(const QString& sink) const;
+    static QStringList atFullSpeed(QStringList arguments)
+    {
+        arguments[arguments.indexOf(QStringLiteral("--rate")) + 1] = QStringLiteral("max");
+        return arguments;
+    }
     // What is wrong with the rows of the file; empty when nothing is.
     QString wrong(const char* file = "out") const;
     // A file on a disk of 1 MiB, which is too small for all rows.
@@ -208,7 +213,7 @@ void SinksTest::engine_killedWhereTheSinkFileIsMade_putsEveryRowOutOnce()
         const Outcome outcome = engine.outcome();
         QVERIFY2(outcome.signal == SIGKILL, qPrintable(described(outcome)));
     }
-    const Outcome last = runProgram(arguments);
+    const Outcome last = runProgram(atFullSpeed(arguments));
     QVERIFY2(last.exitCode == 0, qPrintable(described(last)));
     QCOMPARE(wrong(), QString());
 }
@@ -378,7 +383,7 @@ void SinksTest::sinkThatIsNoFile_isRefused()
 
 void SinksTest::otherSink_onTheSameData_isRefused()
 {
-    const Outcome first = runProgram(runWith(QStringLiteral("csv:") + path("rows")));
+    const Outcome first = runProgram(atFullSpeed(runWith(QStringLiteral("csv:") + path("rows"))));
     QVERIFY2(first.exitCode == 0, qPrintable(described(first)));
     for (const char* other : {"null:", "csv:elsewhere"}) {
         const Outcome again = runProgram(runWith(QString::fromLatin1(other)));

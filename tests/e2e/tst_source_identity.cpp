@@ -1,5 +1,6 @@
 // A source that is not what was read any more: between two runs, while it is read, while it is
 // waited for. Nothing is ever read at an old position of another stream.
+#include "tests/e2e/folder.h"
 #include "tests/e2e/program.h"
 
 #include <QDir>
@@ -22,7 +23,6 @@ private Q_SLOTS:
     void source_changedBetweenRuns_isRefused_data();
     void source_changedBetweenRuns_isRefused();
     void source_changedBehindAKill_isRefused();
-    void source_editedBehindAKill_isRefused_data();
     void source_editedBehindAKill_isRefused();
     void source_thatIsACopyOrGrew_goesOn_data();
     void source_thatIsACopyOrGrew_goesOn();
@@ -60,7 +60,13 @@ private:
         QVERIFY(file.open(QIODevice::Append));
         QCOMPARE(file.write(bytes), bytes.size());
     }
+    // Two boxes are enough here, and take half the processor time of the default four to start.
     QStringList arguments(bool untilEnd) const
+    {
+        return inDefaultShape(untilEnd) << QStringLiteral("--nodes") << QStringLiteral("2")
+                                        << QStringLiteral("--shards") << QStringLiteral("4");
+    }
+    QStringList inDefaultShape(bool untilEnd) const
     {
         QStringList all{QStringLiteral("run"),
                         QStringLiteral("--predictor"),
@@ -203,20 +209,12 @@ void SourceIdentityTest::source_changedBehindAKill_isRefused()
     QVERIFY2(!results().contains("new-day"), "rows of another stream were counted");
 }
 
-void SourceIdentityTest::source_editedBehindAKill_isRefused_data()
-{
-    QTest::addColumn<int>("percent");
-    for (const int percent : {1, 40, 60, 80, 95, 99})
-        QTest::addRow("at %d %%", percent) << percent;
-}
-
 // What a killed run knows of each block ends before what its boxes hold.
 void SourceIdentityTest::source_editedBehindAKill_isRefused()
 {
-    QFETCH(int, percent);
     constexpr int kSteps = 12;
     write(rows("old", 4000));
-    RunningProgram running(arguments(false));
+    RunningProgram running(inDefaultShape(false));
     for (int step = 1; step <= kSteps; ++step) {  // several batches
         QTRY_VERIFY_WITH_TIMEOUT(results().count('\n') == 4000 + (step - 1) * 500 + 1, 20'000);
         const QByteArray name = "step" + QByteArray::number(step) + '-';
@@ -224,10 +222,19 @@ void SourceIdentityTest::source_editedBehindAKill_isRefused()
     }
     running.kill();
     QVERIFY(running.waitForEnd(10'000));
-    editAt(source(), QFileInfo(source()).size() / 100 * percent, "#");
-    const Outcome second = run();
-    QVERIFY2(second.exitCode == 5, qPrintable(described(second)));
-    QVERIFY2(second.err.contains("has changed since it was read"), second.err.constData());
+    const QString killed = folder_->filePath(QStringLiteral("killed"));
+    QVERIFY(QDir().rename(data(), killed));
+    QFile file(source());
+    QVERIFY(file.open(QIODevice::ReadOnly));
+    const QByteArray unchanged = file.readAll();
+    for (const int percent : {1, 40, 60, 80, 95, 99}) {
+        QVERIFY(QDir(data()).removeRecursively() && copyFolder(killed, data()));
+        write(unchanged);
+        editAt(source(), unchanged.size() / 100 * percent, "#");
+        const Outcome second = runProgram(inDefaultShape(true));
+        QVERIFY2(second.exitCode == 5 && second.err.contains("has changed since it was read"),
+                 qPrintable(QStringLiteral("at %1 %: ").arg(percent) + described(second)));
+    }
 }
 
 void SourceIdentityTest::source_thatIsACopyOrGrew_goesOn_data()
@@ -407,7 +414,7 @@ void SourceIdentityTest::start_thatFailed_leavesTheDirectoryFree()
 {
     QFETCH(const QStringList, wrong);
     write(rows("k", 50));
-    QStringList first = arguments(true);
+    QStringList first = inDefaultShape(true);
     for (qsizetype i = 0; i < wrong.size(); i += 2) {
         const qsizetype at = first.indexOf(wrong[i]);
         if (at >= 0) {
@@ -418,7 +425,7 @@ void SourceIdentityTest::start_thatFailed_leavesTheDirectoryFree()
     }
     const Outcome failed = runProgram(first);
     QVERIFY2(failed.exitCode != 0, qPrintable(described(failed)));
-    QStringList corrected = arguments(true);
+    QStringList corrected = inDefaultShape(true);
     corrected << QStringLiteral("--nodes") << QStringLiteral("3");
     const Outcome second = runProgram(corrected);
     QVERIFY2(second.exitCode == 0, qPrintable(described(second)));
@@ -487,10 +494,10 @@ void SourceIdentityTest::start_thatForgetsAnother_removesNothingButItsFiles()
         writeTo(data() + path, "mine");
     }
     write(rows("k", 50));
-    QStringList wrong = arguments(true);
+    QStringList wrong = inDefaultShape(true);
     wrong[wrong.indexOf(QStringLiteral("id"))] = QStringLiteral("ID2");
     QVERIFY(runProgram(wrong).exitCode != 0);
-    const Outcome corrected = run();
+    const Outcome corrected = runProgram(inDefaultShape(true));
     for (const QString& path : mine)
         QVERIFY2(QFile::exists(data() + path), qPrintable(path + described(corrected)));
 }

@@ -3,6 +3,7 @@
 #include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
+#include "tests/support/thorough.h"
 
 #include <QCryptographicHash>
 #include <QFile>
@@ -108,6 +109,9 @@ private:
     // Asked again when that one has left the list meanwhile.
     Outcome restoreOldest(int shard, const QString& more = {}) const;
     void killTwice(const QStringList& arguments) const;
+    // Stops a paced engine and reads the rest at full speed. A thorough run waits for the paced
+    // engine to reach the end.
+    void finish(RunningProgram& program, QStringList arguments) const;
 
     QTemporaryDir folder_;
     std::unique_ptr<QTemporaryDir> data_;
@@ -151,6 +155,18 @@ void TimeTravelTest::killTwice(const QStringList& arguments) const
     }
 }
 
+void TimeTravelTest::finish(RunningProgram& program, QStringList arguments) const
+{
+    if (!test::isThorough()) program.terminate();
+    QVERIFY(program.waitForEnd(30'000));
+    const Outcome paced = program.outcome();
+    QVERIFY2(paced.exitCode == 0, qPrintable(described(paced)));
+    if (test::isThorough()) return;
+    arguments[arguments.indexOf(QStringLiteral("--rate")) + 1] = QStringLiteral("max");
+    const Outcome rest = runProgram(arguments);
+    QVERIFY2(rest.exitCode == 0, qPrintable(described(rest)));
+}
+
 void TimeTravelTest::asOf_manyOffsets_areTheReference_alsoAfterKills()
 {
     const QStringList arguments = runWords(QStringLiteral("--rate 8000"));
@@ -159,7 +175,7 @@ void TimeTravelTest::asOf_manyOffsets_areTheReference_alsoAfterKills()
     QVERIFY2(run.exitCode == 0, qPrintable(described(run)));
     SplitMix64 random(3);
     QList<int> offsets = {0, 1, 2, rows_.end() - 1, rows_.end()};
-    for (int i = 0; i < 30; ++i)
+    for (int i = 0; i < test::repeats(8, 30); ++i)
         offsets << static_cast<int>(random.below(static_cast<std::uint64_t>(rows_.end())));
     for (const int offset : offsets) {
         const Outcome results =
@@ -265,9 +281,8 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
     QVERIFY(waitForInput(endpoint(), 1000));
     const Outcome again = restoreOldest(2);
     QVERIFY2(again.exitCode == 0, qPrintable(described(again)));
-    QVERIFY(program.waitForEnd(30'000));
-    const Outcome run = program.outcome();
-    QVERIFY2(run.exitCode == 0, qPrintable(described(run)));
+    QVERIFY(waitForInput(endpoint(), 1000));
+    finish(program, atRate(2000));
     QCOMPARE(ask(QStringLiteral("results")).out, rows_.resultsAsOf(rows_.end()));
     QCOMPARE(ask(QStringLiteral("rebuild")).out, rows_.bytes);
     QCOMPARE(ask(QStringLiteral("verify")).exitCode, 0);
@@ -275,9 +290,10 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
 
 void TimeTravelTest::restore_toWhatIsNotThere_isRefused()
 {
-    RunningProgram program(runWords(QStringLiteral("--rate 2000 --retain-bytes 60000 "
-                                                   "--keep-checkpoints 200 --listen "))
-                           + QStringList{endpoint()});
+    const QStringList arguments =
+        runWords(QStringLiteral("--rate 2000 --retain-bytes 60000 --keep-checkpoints 200"))
+        + QStringList{QStringLiteral("--listen"), endpoint()};
+    RunningProgram program(arguments);
     // Until the frames after that checkpoint have passed the limit and their segments are removed.
     const QString restore = QStringLiteral("restore 0 %1").arg(oldestListed(0));
     QTRY_COMPARE_WITH_TIMEOUT(ctl(restore + QStringLiteral(" --dry-run")).exitCode, 3, 60'000);
@@ -286,8 +302,7 @@ void TimeTravelTest::restore_toWhatIsNotThere_isRefused()
     QCOMPARE(missingIn(gone.err, {"frames ", " of shard 0 were deleted by retention"}), QString());
     const Outcome nowhere = ctl(QStringLiteral("restore 77 1"));
     QCOMPARE(nowhere.exitCode, 1);
-    QVERIFY(program.waitForEnd(30'000));
-    QCOMPARE(program.outcome().exitCode, 0);
+    finish(program, arguments);
     QCOMPARE(ask(QStringLiteral("results")).out, rows_.resultsAsOf(rows_.end()));
 }
 
@@ -371,12 +386,13 @@ void TimeTravelTest::proof_thatIsDamaged_isNamed()
     QVERIFY(file.open(QIODevice::ReadWrite));
     const QByteArray sound = file.readAll();
     SplitMix64 random(11);
-    for (int i = 0; i < 12; ++i) {
+    const int damages = test::repeats(4, 12);
+    for (int i = 0; i < damages; ++i) {
         QByteArray damaged = sound;
         const auto at =
             static_cast<qsizetype>(random.below(static_cast<std::uint64_t>(sound.size())));
         damaged[at] = static_cast<char>(damaged[at] ^ 1);
-        if (i == 11) damaged.truncate(at);
+        if (i == damages - 1) damaged.truncate(at);
         file.resize(0);
         file.seek(0);
         file.write(damaged);
