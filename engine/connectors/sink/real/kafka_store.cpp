@@ -152,9 +152,9 @@ public:
         int required = 0;
         std::from_chars(text.data(), text.data() + text.size(), required);
         KafkaMetadata metadata;
-        if (rd_kafka_metadata(get(), 0, topic(name), Into(metadata), kPatienceMs) != kFine
-            || metadata->topic_cnt == 0)
-            return false;
+        const rd_kafka_resp_err_t code =
+            rd_kafka_metadata(get(), 0, topic(name), Into(metadata), kPatienceMs);
+        if (code != kFine || metadata->topic_cnt == 0) return false;
         const auto* const first = metadata->topics->partitions;
         return std::any_of(first, first + metadata->topics->partition_cnt,
                            [required](const auto& one) { return one.isr_cnt < required; });
