@@ -1,8 +1,14 @@
 """A job on three brokers with Kafka's default timeouts continues while one broker stays away."""
+import threading
 import time
 import unittest
+from unittest import mock
 
+from broker_source import BrokerSourceTest, rows
+from brokers import Kafka
+from kafka_broker import KafkaBroker
 from kafka_cluster import KafkaCluster
+from kafka_protocol import Connection
 from order_job import OrderJobTest, report
 
 # Kafka itself needs 9 s to replace a leader.
@@ -58,6 +64,47 @@ class Failover(OrderJobTest):
         self.kafka.restore()
         report(f"all brokers: new output {self.wait_for_progress():.1f} s after their start")
         self.assert_output_is_exact()
+
+
+class HangingLeader(BrokerSourceTest):
+    """The fetcher's only connection is to the leader that hangs. In the job above, chance decides
+    whether that happens."""
+
+    def send(self, broker, values):
+        kafka = Kafka(self, brokers="{1}:{2}".format(*broker.nodes[0]))
+        for value in values:
+            kafka.send("t", value)
+        kafka.flush()
+
+    def hang(self, port):
+        dispatch, ended = Connection._dispatch, threading.Event()
+        self.addCleanup(ended.set)
+
+        def hang_or_dispatch(connection, *request):
+            if connection.server.server_address[1] == port:
+                ended.wait()
+            return dispatch(connection, *request)
+        self.enterContext(mock.patch.object(Connection, "_dispatch", hang_or_dispatch))
+
+    def test_source_continues_with_the_new_leader(self):
+        broker = KafkaBroker(self)
+        broker.create("t")
+        _, host, port = broker.nodes[0]
+        self.send(broker, rows(5))
+        engine = self.follow(f"kafka:{host}:{port}/t?refresh=100")
+        self.wait_for_records(5)
+
+        self.hang(port)
+        self.wait_for_trouble("is not responding")
+        broker.nodes = broker.nodes[1:]
+        start = time.monotonic()
+        self.send(broker, rows(5, 7))
+        while self.status()["records_in"] < 7:
+            self.assertLess(time.monotonic() - start, PAUSE_SECONDS_MAX)
+            time.sleep(0.25)
+        report(f"new input {time.monotonic() - start:.1f} s after the change of leader")
+        self.stop(engine)
+        self.assert_each_once(range(7))
 
 
 if __name__ == "__main__":

@@ -4,12 +4,16 @@
 
 #include <re2/re2.h>
 #include <span>
+#include <utility>
 
 namespace foreshard {
 namespace {
 
 constexpr rd_kafka_resp_err_t kFine = RD_KAFKA_RESP_ERR_NO_ERROR;
 constexpr Nanos kCommitEvery = 500ms;
+// librdkafka asks the broker that it used last for metadata, even if that broker hangs, until a
+// request reaches this timeout and the connection is closed.
+constexpr int kSocketTimeoutMs = 3 * kKafkaPatienceMs;
 
 template <class T>
 std::span<const T> spanOf(const T* items, int count)
@@ -86,7 +90,9 @@ Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::open(const FeedOptions& options,
     if (end == KafkaEnd::kHighWatermark) address.settings["isolation.level"] = "read_uncommitted";
     // It talks to every leader anyway, and so finds the group's coordinator without a pause.
     const KafkaRole role{RD_KAFKA_CONSUMER,
-                         {{"group.id", "foreshard"}, {"enable.sparse.connections", "false"}},
+                         {{"group.id", "foreshard"},
+                          {"enable.sparse.connections", "false"},
+                          {"socket.timeout.ms", std::to_string(kSocketTimeoutMs)}},
                          {{"enable.auto.commit", "false"}}};
     FS_TRY(admin->client_, KafkaClient::open(address, role));
     rd_kafka_t* client = admin->client_->get();
@@ -114,7 +120,7 @@ KafkaSurvey KafkaAdmin::survey()
         if (!list(topic.get(), leaders, out)) return out;
     for (const auto& [leader, ids] : leaders) {
         if (leader >= 0)
-            askBounds(ids, out);
+            askBounds(leader, ids, out);
         else
             note(
                 out,
@@ -160,8 +166,12 @@ bool KafkaAdmin::list(rd_kafka_topic_t* topic, ByLeader& leaders, KafkaSurvey& o
     return true;
 }
 
-void KafkaAdmin::askBounds(const std::vector<PartitionId>& ids, KafkaSurvey& out)
+void KafkaAdmin::askBounds(std::int32_t leader, const std::vector<PartitionId>& ids,
+                           KafkaSurvey& out)
 {
+    for (const PartitionId& id : ids)
+        if (std::exchange(leaders_.try_emplace(id, leader).first->second, leader) != leader)
+            out.moved.push_back(id);
     const KafkaPartitions firsts = listOf(ids, RD_KAFKA_OFFSET_BEGINNING);
     const KafkaPartitions ends = listOf(ids, RD_KAFKA_OFFSET_END);
     for (auto* list : {firsts.get(), ends.get()}) {

@@ -23,6 +23,7 @@ struct KafkaSurvey {
     bool listIsWhole = true;
     bool hasTopics = false;                   // even if the share has none of their partitions
     std::map<PartitionId, LogBounds> bounds;  // of those whose leader has answered
+    std::vector<PartitionId> moved;           // to another leader, since the previous survey
     // The first. kNotFound: no such topic; kInvalid: not allowed; kUnavailable.
     std::optional<Error> trouble;
 
@@ -59,7 +60,7 @@ private:
     explicit KafkaAdmin(const FeedOptions& options);
     // Null: all topics. False: no broker answers.
     bool list(rd_kafka_topic_t* topic, ByLeader& leaders, KafkaSurvey& out);
-    void askBounds(const std::vector<PartitionId>& ids, KafkaSurvey& out);
+    void askBounds(std::int32_t leader, const std::vector<PartitionId>& ids, KafkaSurvey& out);
     Error silence(const std::string& who, rd_kafka_resp_err_t error);
     void sendCommit(const Bytes& cursor);
     void hearCommits(int patienceMs);
@@ -68,6 +69,7 @@ private:
     std::unique_ptr<const re2::RE2> pattern_;
     std::unique_ptr<KafkaClient> client_;
     std::vector<KafkaTopic> topics_;
+    std::map<PartitionId, std::int32_t> leaders_;
     KafkaQueue answers_;
     std::optional<KafkaRetention> retention_;
     std::optional<Error> cause_;  // of the silence; the library says it only once

@@ -57,6 +57,19 @@ std::int32_t leaderOf(const rd_kafka_metadata_t* metadata, std::int32_t partitio
     return -1;
 }
 
+// The fetcher may also send its metadata requests to a former leader that hangs. librdkafka closes
+// that connection when this request times out. A short socket.timeout.ms would do the same, but
+// would also abort every large fetch over a slow link.
+void leaveFormerLeaders(rd_kafka_t* fetcher, const std::vector<PartitionId>& moved)
+{
+    if (moved.empty()) return;
+    const KafkaPartitions list(rd_kafka_topic_partition_list_new(0));
+    for (const PartitionId& id : moved)
+        rd_kafka_topic_partition_list_add(list.get(), id.topic.c_str(), id.number)->offset =
+            RD_KAFKA_OFFSET_END;
+    rd_kafka_offsets_for_times(fetcher, list.get(), kKafkaPatienceMs);
+}
+
 class KafkaFeed final : public Feed {
 public:
     KafkaFeed(FeedWriter& out, std::unique_ptr<KafkaAdmin> admin,
@@ -171,6 +184,7 @@ Status KafkaFeed::survey()
     const FeedOptions& options = out_.options();
     const auto began = FeedClock::now();
     const KafkaSurvey found = admin_->survey();
+    leaveFormerLeaders(client_->get(), found.moved);
     noticePause();
     stopFetching(false);
     const auto now = FeedClock::now();
