@@ -7,6 +7,6 @@ fs_add_module(engine_format
         row_shaper.cpp source_uri.cpp table_fields.cpp text_check.cpp text_decoder.cpp utf8.cpp value_fields.cpp
     DEPENDS fs_engine_model fs_engine_wire fs_engine_expression fs_engine_encoding
     PRIVATE_DEPENDS ${RE2_LIBRARY} PkgConfig::ZSTD PkgConfig::ZLIB ${CCTZ_LIBRARY}
-        PkgConfig::SIMDJSON ${HIGHWAY_LIBRARY})
+        PkgConfig::SIMDJSON PkgConfig::HIGHWAY)
 # GCC allows a member of a file-local type only in the main file of a unit.
 set_source_files_properties(json_columns.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

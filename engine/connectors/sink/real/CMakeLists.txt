@@ -1,5 +1,5 @@
 # What sinks need of threads and of other people's libraries.
-pkg_check_modules(LIBPQ REQUIRED IMPORTED_TARGET libpq)
+fs_find_deferred_library(LIBPQ libpq)
 fs_add_module(engine_sink_real
     SOURCES file_publisher.cpp kafka_store.cpp nats_store.cpp postgres_connection.cpp sqlite_connection.cpp store_target.cpp
     DEPENDS fs_engine_sink
