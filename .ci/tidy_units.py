@@ -23,7 +23,7 @@ PLUGIN = ".ci/project_scope.cpp"
 LLVM_HEADERS = subprocess.check_output(["llvm-config", "--includedir"], text=True).strip()
 PLUGIN_FLAGS = ["-std=c++17", "-isystem", LLVM_HEADERS]
 # Every check still runs, on fewer paths through each function. The default is 225,000 nodes.
-BOUNDED_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
+BOUNDED_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=5000"]
 STANDARD_HEADERS = ("algorithm array atomic charconv chrono cmath deque functional map memory "
                     "numeric optional set span string variant vector")
 

@@ -44,7 +44,7 @@ function(fs_link_shared_tests program)
     set(main ${CMAKE_CURRENT_BINARY_DIR}/${program}_main.cpp)
     configure_file(${PROJECT_SOURCE_DIR}/cmake/test_main.cpp.in ${main} @ONLY)
     add_executable(${program} ${main} ${sources})
-    target_link_libraries(${program} PRIVATE fs_common fs_qt_common ${tests} Qt6::Test)
+    target_link_libraries(${program} PRIVATE fs_common fs_qt_common fs_app_allocator ${tests} Qt6::Test)
     foreach(test IN LISTS tests)
         # moc reads the test alone, without the headers that AUTOMOC would have it parse.
         get_target_property(source ${test} FS_TEST_SOURCE)

@@ -41,7 +41,7 @@ def rows_of(text):
 
 
 class ProgramTest(unittest.TestCase):
-    POLL_SECONDS_MAX = 0.25
+    POLL_SECONDS_MAX = 0.5
 
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
