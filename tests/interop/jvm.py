@@ -20,6 +20,8 @@ DOWNLOAD_ATTEMPTS = 3
 START_SECONDS_MAX = 180
 # Many short-lived JVMs share few processors, so start-up time matters more than peak speed.
 QUICK_START = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xlog:disable")
+# Compiling the methods that run only a few hundred times costs more than interpreting them.
+LATE_COMPILATION = "-XX:CompileThresholdScaling=5.0"
 
 
 def run_tool(*command, attempts=1, **options):
@@ -113,7 +115,8 @@ class Jvm:
         add_cleanup(self.kill)
 
     def command(self, *arguments):
-        return ["setpriv", "--pdeathsig", "KILL", *self._java, f"-Djava.io.tmpdir={self.folder}",
+        return ["setpriv", "--pdeathsig", "KILL", *self._java, LATE_COMPILATION,
+                f"-Djava.io.tmpdir={self.folder}",
                 *(f"-XX:SharedArchiveFile={path}" for path in self._archive.glob("*.jsa")),
                 "-Djava.net.preferIPv4Stack=true", "-Dorg.slf4j.simpleLogger.showDateTime=true",
                 "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS", *arguments]

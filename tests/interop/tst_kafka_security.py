@@ -13,7 +13,7 @@ from brokers import Kafka
 from java_client import unique_name
 from jvm import write_properties
 from kafka_cluster import KafkaCluster
-from order_job import OrderJobTest
+from order_job import RECOVERY_SECONDS_MAX, OrderJobTest
 from program import ROOT, ProgramTest
 from sinks import SinkTest
 
@@ -196,6 +196,18 @@ class HiddenLimit(SinkTest):
 
 
 class Cluster(OrderJobTest):
+    def catch_up(self):
+        """Sends one batch only, because a stream of orders makes each recovery expensive."""
+        self.publisher.send(50)
+        self.wait_for_orders(len(self.publisher.orders))
+
+    def put_orders_in_flight(self):
+        """Sends orders until the first of them reaches the sink, and then some more."""
+        before = len(self.publisher.orders)
+        self.wait_for(lambda: self.publisher.send(20) or len(self.consume()) > before,
+                      RECOVERY_SECONDS_MAX)
+        self.publisher.send(50)
+
     def test_shuffling_job_with_scram_and_tls_survives_a_machine_and_a_broker_kill(self):
         self.prepare_job(secure_kafka())
         settings = sasl_login()
@@ -203,14 +215,15 @@ class Cluster(OrderJobTest):
                                ("Sink", "tiers"), ("Partitioned cluster", "")):
             grant_documented(settings["sasl.username"], purpose, topic)
         self.start_job("SASL_SSL", write_properties(self.folder / "login", settings))
-        self.publisher.start()
-        self.wait_for_progress()
+        self.catch_up()
 
+        self.put_orders_in_flight()
         self.machines[2].end()
-        self.wait_for_progress()
+        self.catch_up()
+        self.put_orders_in_flight()
         self.kafka.kill()
         self.kafka.restore()
-        self.wait_for_progress()
+        self.catch_up()
 
         self.assert_output_is_exact()
         self.running(lambda status: not any(one["problem"] for one in status["partitions"]))
