@@ -25,8 +25,8 @@ def reviews():
     """Without an end: real ones where they are there. No two lines are the same."""
     rows = [{"vendorId": n * n % 211, "rating": 1 + n % 5} for n in range(1000)]
     if REVIEWS.exists():
-        with open(REVIEWS, newline="") as file:
-            rows = [dict(row, rating=int(row["rating"])) for row in csv.DictReader(file)]
+        rows = (dict(row, rating=int(row["rating"]))
+                for row in csv.DictReader(REVIEWS.read_text().splitlines()))
     return (json.dumps(dict(row, n=n)) + "\n" for n, row in enumerate(itertools.cycle(rows)))
 
 
@@ -92,9 +92,10 @@ class Machine(Service):
 
 
 class Feed(threading.Thread):
-    """`foreshard produce`, with so many lines a second until finish()."""
+    """`foreshard produce`, with so many lines a second until finish(). It writes a chunk `every`
+    so many seconds; the cluster's processor time depends more on the chunks than on the lines."""
 
-    def __init__(self, test, rate, every=0.01):
+    def __init__(self, test, rate, every=0.1):
         super().__init__(daemon=True)
         self.every = every
         edges = [one for one in test.machines if "edge" in one.roles]

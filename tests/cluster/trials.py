@@ -215,7 +215,7 @@ class Failover(Trial):
 
     def test_a_host_is_lost(self):
         self.cluster(4, predictor=None)  # a new leader loads the model, as it usually does
-        feed, figures = Feed(self, 5000), collections.defaultdict(list)
+        feed, figures = Feed(self, 5000, every=0.01), collections.defaultdict(list)
         for run in range(asked("RUNS", 20)):
             self.goes_on()
             leader = self.leader()
@@ -236,7 +236,7 @@ class Calm(Trial):
 
     def test_rolling_upgrade(self):
         self.cluster(4)
-        feed = Feed(self, 5000)
+        feed = Feed(self, 5000, every=0.01)
         time.sleep(15)
         tell(f"undisturbed: p99 {self.p99():.1f} ms")
         leader = self.leader()
@@ -264,7 +264,7 @@ class Calm(Trial):
 
     def test_strangers(self):
         self.cluster(3)
-        feed = Feed(self, 5000)
+        feed = Feed(self, 5000, every=0.01)
         viewer, seconds = self.keys_for("viewer"), asked("SECONDS", 600)
         thief = self.add(self.clients, "node")  # its key is let in, and its node never comes
         self.until(lambda status: len(status["machines"]) == 4 and is_live(status))
@@ -386,7 +386,7 @@ class Upgrade(ClusterTest):
         hosts = self.hosts(4)
         self.found(hosts, ["edge,node"] * 3 + ["node"], "--replica", self.jetstream(hosts[:1]),
                    sink=f"jsonl:{self.folder}/out.jsonl")
-        feed = Feed(self, 300)
+        feed = Feed(self, 300, every=0.01)
         *edges, last = self.machines
         old_format = self.goes_on().get("data_format", 2)
         for machine in edges:

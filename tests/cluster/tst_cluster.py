@@ -17,7 +17,7 @@ class Cluster(ClusterTest):
         self.found(self.hosts(3), ("edge", "node", "node,predictor"), standby="high",
                    sink=f"jsonl:{self.folder}/out.jsonl")
         edge, lost, kept = self.machines
-        feed = Feed(self, 2000)
+        feed = Feed(self, 500)
         self.goes_on()
         self.assertEqual(kept.ctl("stop", check=False).returncode, 5)  # a node may only look
         self.assertEqual(kept.call("cluster", "token", check=False).returncode, 5)
@@ -48,7 +48,7 @@ class Cluster(ClusterTest):
     def test_another_edge_goes_on_and_every_machine_answers_for_it(self):
         hosts = self.hosts(3)
         self.found(hosts, (ALL, ALL, "control"), "--replica", self.jetstream(hosts[:1]))
-        feed = Feed(self, 2000)
+        feed = Feed(self, 500)
         self.assertIn("%d.%d" % nats_version(), self.goes_on()["source"]["acknowledgement"])
         everywhere = ",".join(f"tcp://{one.name}@{one.host.at('clients')}" for one in self.machines)
         keys = self.keys_for("operator")
@@ -113,7 +113,7 @@ class Cluster(ClusterTest):
             "etcd", "--data-dir", hosts[0].folder / "etcd", "--listen-client-urls", url,
             "--advertise-client-urls", url, "--listen-peer-urls", peers]).start()
         self.found(hosts, (ALL, ALL), "--replica", self.jetstream(hosts[:1]), "--etcd", url)
-        feed = Feed(self, 2000)
+        feed = Feed(self, 500)
         self.goes_on()
         self.machines[1].ctl("split", 0)
         self.leader().end()  # one of two is no majority, and needs none
@@ -129,7 +129,7 @@ class Cluster(ClusterTest):
         hosts = self.hosts(3)
         self.found(hosts, (ALL, "edge", "edge"), "--replica", self.jetstream(hosts[:1]),
                    "--ack", "local", sink=f"jsonl:{self.folder}/out.jsonl")
-        feed = Feed(self, 2000)
+        feed = Feed(self, 2000, every=0.01)
         self.goes_on()
         leader = self.leader()
         self.brokers[0].process.send_signal(signal.SIGSTOP)
@@ -145,7 +145,7 @@ class Cluster(ClusterTest):
         hosts = self.hosts(3)
         self.found(hosts, (ALL, "edge", "edge"), "--replica", self.jetstream(hosts[:1]),
                    "--ack", "local")
-        feed = Feed(self, 2000)
+        feed = Feed(self, 2000, every=0.01)
         self.assertEqual(self.goes_on()["policy"], "promise:3s")
         leader = self.leader()
         self.brokers[0].end()
@@ -184,7 +184,7 @@ class Cluster(ClusterTest):
         hosts = self.hosts(3)
         self.found(hosts, [ALL] * 3, "--replica", self.jetstream(hosts[:1]), policy="fixed:100",
                    retain_bytes=20000, segment_bytes=16384)
-        feed = Feed(self, 2000)
+        feed = Feed(self, 2000, every=0.01)
         self.goes_on()
         leader = self.leader()
         leader.ctl("rebalance", check=False)
