@@ -1,7 +1,9 @@
 """The archived data directories of released programs, and what must hold for each of them."""
+import atexit
 import collections
 import contextlib
 import csv
+import functools
 import hashlib
 import io
 import json
@@ -10,7 +12,6 @@ import pathlib
 import shutil
 import sqlite3
 import subprocess
-import tarfile
 import tempfile
 import unittest
 from typing import Any, Optional
@@ -21,14 +22,21 @@ RELEASED = pathlib.Path(__file__).resolve().with_name("released")
 STAMP = "foreshard data format 4\n"
 
 
+@functools.cache
+def extracted(archive: str) -> pathlib.Path:
+    """A folder with the archive's cases. Tests change only copies of them."""
+    folder = pathlib.Path(tempfile.mkdtemp())
+    atexit.register(shutil.rmtree, folder)
+    subprocess.run(["tar", "-xJf", RELEASED / f"{archive}.tar.xz", "-C", folder,
+                    "--no-same-owner"], check=True)
+    return folder
+
+
 def cases_in(pattern: str) -> list[str]:
     """As "ARCHIVE/CASE"."""
-    found = set()
-    for archive in RELEASED.glob(f"{pattern}.tar.xz"):
-        with tarfile.open(archive) as tar:
-            found |= {f"{archive.name.removesuffix('.tar.xz')}/{path.parts[0]}"
-                      for path in map(pathlib.PurePath, tar.getnames()) if path.name == "args"}
-    return sorted(found)
+    archives = [path.name.removesuffix(".tar.xz") for path in RELEASED.glob(f"{pattern}.tar.xz")]
+    return sorted(f"{archive}/{path.parent.name}"
+                  for archive in archives for path in extracted(archive).glob("*/args"))
 
 
 def number_or_text(cell: Any) -> float | str:
@@ -44,8 +52,7 @@ class ReleasedTest(unittest.TestCase):
         archive, name = case.split("/")
         scratch = pathlib.Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, scratch)
-        subprocess.run(["tar", "-xJf", RELEASED / f"{archive}.tar.xz", "-C", scratch,
-                        "--no-same-owner", name], check=True)
+        subprocess.run(["cp", "-a", extracted(archive) / name, scratch], check=True)
         self.folder, self.data = scratch / name, scratch / name / "d"
         self.input = next(self.folder.glob("in.*"))
         self.arguments = (self.folder / "args").read_text().splitlines()

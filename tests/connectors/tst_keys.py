@@ -1,8 +1,12 @@
 """tcp with keys: who is let in, what he may do, and what the others can do about it."""
+import atexit
+import functools
 import json
+import shutil
 import socket
 import struct
 import subprocess
+import tempfile
 import time
 
 from curve import Wire
@@ -27,15 +31,27 @@ time.sleep(2)
 """
 
 
+@functools.cache
+def key_folders():
+    """The folder with everybody's keys. Each test gets a copy."""
+    folder = tempfile.mkdtemp()
+    atexit.register(shutil.rmtree, folder)
+
+    def keys(*words):
+        subprocess.run([PROGRAM, "keys", *words], cwd=folder, check=True, stdout=subprocess.DEVNULL)
+    for name in ("engine", "eve", *ROLES):
+        keys("new", name)
+    for name in ("eve", *ROLES):
+        keys("allow", name, "control", "engine", "engine/curve.pub")
+    for name, role in ROLES.items():
+        keys("allow", "engine", role, name, f"{name}/curve.pub")
+    return folder
+
+
 class Keys(SinkTest):
     def setUp(self):
         super().setUp()
-        for name in ("engine", "eve", *ROLES):
-            self.call("keys", "new", name)
-        for name in ("eve", *ROLES):
-            self.allow(name, "control", "engine")
-        for name, role in ROLES.items():
-            self.allow("engine", role, name)
+        shutil.copytree(key_folders(), self.folder, dirs_exist_ok=True)
         self.endpoint = self.free_endpoint()
 
     def free_endpoint(self):

@@ -50,11 +50,18 @@ WINDOWS = {
 }
 
 
-def expected_windows(seconds, zone, windows_of):
+def quarter_days(seconds, zone):
+    """Counts by the local start of six hours. No bound of WINDOWS lies within such a period."""
+    times = (datetime.datetime.fromtimestamp(second, zone) for second in seconds)
+    return collections.Counter(
+        datetime.datetime(one.year, one.month, one.day, one.hour // 6 * 6) for one in times)
+
+
+def expected_windows(periods, zone, windows_of):
     counts = collections.Counter()
-    for second in seconds:
-        local = datetime.datetime.fromtimestamp(second, zone).replace(tzinfo=None, fold=0)
-        counts.update(windows_of(local))
+    for local, count in periods.items():
+        for bounds in windows_of(local):
+            counts[bounds] += count
     return [["a", *(iso(int(bound.replace(tzinfo=zone).timestamp()) * 1000) for bound in bounds),
              str(count)] for bounds, count in sorted(counts.items())]
 
@@ -69,13 +76,14 @@ class CalendarWindowsTest(ProgramTest):
         operators = [word for i, text in enumerate(WINDOWS)
                      for word in ("--operator", f"w{i}=window:{text}")]
         for number, zone in enumerate(ZONES):
+            periods = quarter_days(seconds, zoneinfo.ZoneInfo(zone))
             self.call("run", "--data", number, "--until-end", "--shards", 1, "--nodes", 1, *FLAGS,
-                      "--time-zone", zone, *operators)
+                      "--predictor", "off", "--time-zone", zone, *operators)
             for i, (text, windows_of) in enumerate(WINDOWS.items()):
                 with self.subTest(zone=zone, window=text):
                     got = self.call("results", "--data", number, "--operator", f"w{i}").stdout
                     self.assertEqual([line.split(",") for line in got.splitlines()[1:]],
-                                     expected_windows(seconds, zoneinfo.ZoneInfo(zone), windows_of))
+                                     expected_windows(periods, zoneinfo.ZoneInfo(zone), windows_of))
 
     def test_hours_follow_a_zone_with_a_half_hour_offset(self):
         self.append("in.csv", "at,k", "2026-03-01 10:10,a", "2026-03-01 10:50,a")

@@ -1,6 +1,7 @@
 """The Nexmark queries, computed by SQLite. Times are milliseconds there."""
 import csv
 import datetime
+import functools
 import re
 import sqlite3
 
@@ -35,6 +36,7 @@ REWRITES = (
     (r"date_time DESC\)", "date_time DESC, rowid DESC)"))
 
 
+@functools.lru_cache(maxsize=1 << 17)  # Many queries return the same fields.
 def value_of(text):
     """A CSV field as SQLite holds it."""
     if NUMBER.fullmatch(text):
