@@ -74,7 +74,7 @@ class Migration(ReleasedTest):
 
     def test_kill_at_early_and_late_passings_of_every_point_loses_nothing(self):
         for point in (*self.points(), *DISK_POINTS):
-            for passing in (n + 1 if THOROUGH else 2 ** n for n in itertools.count()):
+            for passing in (n + 1 if THOROUGH else 4 ** n for n in itertools.count()):
                 self.unpack(KILLED)
                 if self.call("verify", crash_at=f"{point}:{passing}", code=None).returncode == 0:
                     self.assertGreater(passing, 1, f"{point} was not reached")
@@ -102,7 +102,7 @@ class Migration(ReleasedTest):
         for command in (["results"], ["history"], ["resink"], ["run", "--until-end"]):
             with self.subTest(command[0]):
                 self.unpack(KILLED)
-                more = self.arguments if command[0] == "run" else []
+                more = [*self.arguments, "--predictor", "off"] if command[0] == "run" else []
                 self.assertIn("has data format 1", self.call(*command, *more).stderr)
                 self.assert_migrated()
                 self.assertNotIn("format 1", self.call("verify").stderr)

@@ -8,9 +8,9 @@ import sys
 import time
 import unittest
 
-from program import PROGRAM, ROOT, ProgramTest
+from program import PROGRAM, ROOT, THOROUGH, ProgramTest
 
-KILLS = int(os.environ.get("FORESHARD_KILLS", 3))
+KILLS = int(os.environ.get("FORESHARD_KILLS", 3 if THOROUGH else 2))
 PAGES = ROOT / "docs/reference/connectors"
 KEYS = 101
 STREAM = ("--source", "csv:in.csv", "--key", "k", "--value", "v", "--shards", "4", "--nodes", "2")

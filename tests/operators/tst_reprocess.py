@@ -9,7 +9,7 @@ import subprocess
 import time
 import unittest
 
-from program import PROGRAM, ProgramTest
+from program import PROGRAM, THOROUGH, ProgramTest
 
 SMALL = ["--nodes", "2", "--shards", "4", "--predictor", "off", "--until-end"]
 OLD = ["--key", "k", "--agg", "count", "--where", "v > 50"]
@@ -85,7 +85,7 @@ class ReprocessTest(ProgramTest):
         old, new = self.stored(), self.fresh(NEW_JOBS[2])
         job = [*NEW_JOBS[2], "--sink", "csv:out.csv", "--reprocess"]
         draw = random.Random(41)
-        for attempt in range(12):
+        for attempt in range(12) if THOROUGH else (2, 5, 8, 11):
             command = [PROGRAM, "run", "--data", "data", *self.source, *SMALL, *job]
             engine = subprocess.Popen(command, cwd=self.folder, stderr=subprocess.DEVNULL)
             time.sleep(draw.uniform(0, 0.04 * (attempt + 1)))

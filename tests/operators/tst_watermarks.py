@@ -9,7 +9,7 @@ import subprocess
 import unittest
 import zoneinfo
 
-from program import PROGRAM, ProgramTest
+from program import PROGRAM, THOROUGH, ProgramTest
 
 START = 1_500_000_000
 DAY = 86_400
@@ -55,7 +55,9 @@ class MergedFiles(WatermarkTest):
                 gzip.compress(text) if number % 5 == 4 else text)
 
     def test_any_split_gives_the_windows_of_the_whole(self):
-        for seed, files in enumerate([1, 2, 3, 7, 20, 70, 200, 1500]):
+        splits = list(enumerate([1, 2, 3, 7, 20, 70, 200, 1500]))
+        # The shorter list also has every operator.
+        for seed, files in splits if THOROUGH else [splits[n] for n in (0, 2, 5, 7)]:
             with self.subTest(seed=seed):
                 self.split(random.Random(seed), 20_000, files)
                 operator = OPERATORS[seed % len(OPERATORS)]

@@ -71,7 +71,7 @@ class Rows(ChangelogTest):
             self.assertEqual(self.results()[1:], stream.expected(*columns))
 
     def test_any_order_of_partitions_with_repeats_gives_the_source_table(self):
-        for seed in range(60 if THOROUGH else 4):
+        for seed in range(60 if THOROUGH else 3):
             with self.subTest(seed=seed):
                 self.check_random_stream(seed, "n" if seed % 3 == 2 else "nab")
 

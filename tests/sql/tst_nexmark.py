@@ -9,11 +9,13 @@ import shutil
 import unittest
 
 from nexmark_oracle import Oracle, value_of
-from program import ROOT, ProgramTest
+from program import ROOT, THOROUGH, ProgramTest
 
 EVENTS = int(os.environ.get("FORESHARD_NEXMARK_EVENTS", 15_000))
 QUERIES = os.environ.get("FORESHARD_NEXMARK_QUERIES", "").split() or [f"q{n}" for n in range(23)]
 FLAGS = ("--sql", "job.sql", "--nodes", "2", "--shards", "2")
+# Other queries have the same kinds of state, or none, so only the thorough run gives these faults.
+WITHOUT_FAULTS = () if THOROUGH else ("q1", "q2", "q10", "q14", "q16", "q20", "q21", "q22")
 
 
 def sql_of(name):
@@ -39,12 +41,18 @@ class Nexmark(ProgramTest):
     def command(self, *words):
         self.wait_for(lambda: self.ctl(*words).returncode == 0)
 
-    def run_with_faults(self):
-        """Each fault follows a further part of the input, so that it meets rows in flight."""
+    def start_afresh(self):
         shutil.rmtree(self.folder / "data", ignore_errors=True)
         self.written = collections.Counter()
         for name in self.lines:
             (self.folder / name).unlink()
+
+    def run_without_faults(self):
+        self.write_input(1)
+        self.finish(*FLAGS)
+
+    def run_with_faults(self):
+        """Each fault follows a further part of the input, so that it meets rows in flight."""
         self.write_input(0.2)
         engine = self.start(*FLAGS, "--policy", "fixed:100")
         try:
@@ -73,7 +81,11 @@ class Nexmark(ProgramTest):
         for name in QUERIES:
             with self.subTest(name):
                 (self.folder / "job.sql").write_text(sql_of("tables") + sql_of(name))
-                self.run_with_faults()
+                self.start_afresh()
+                if name in WITHOUT_FAULTS:
+                    self.run_without_faults()
+                else:
+                    self.run_with_faults()
                 got = counted(name, [tuple(map(value_of, row)) for row in self.results()[1:]])
                 wanted = counted(name, oracle.rows(sql_of(name)))
                 self.assertTrue(wanted)

@@ -6,7 +6,9 @@ import unittest
 
 from program import THOROUGH
 
-SEEDS = 100 if THOROUGH else 40
+SEEDS = 100 if THOROUGH else 20
+REPEATED = 10 if THOROUGH else 4
+LOST_TAIL_SEEDS = 200 if THOROUGH else 24
 
 
 def simulate(*arguments):
@@ -25,21 +27,21 @@ def reports(*arguments):
 class PartitionSeeds(unittest.TestCase):
     def test_seeds_pass_and_repeat_exactly(self):
         *seeds, total = reports("--faults", "partitions", "--seed", f"1..{SEEDS}")
-        again = reports("--faults", "partitions", "--seed", f"{SEEDS - 9}..{SEEDS}")
+        again = reports("--faults", "partitions", "--seed", f"{SEEDS - REPEATED + 1}..{SEEDS}")
 
         self.assertEqual(total["passed"], SEEDS)
-        self.assertEqual(again[:-1], seeds[-10:])
+        self.assertEqual(again[:-1], seeds[-REPEATED:])
         for event in ("zombie_messages", "workers_fenced", "cuts_read_again", "rows_shuffled",
                       "late_messages", "leader_changes_checked", "splits_assigned",
                       "merges_assigned"):
             self.assertGreater(total["counts"][event], 0, event)
 
     def test_lost_tails_are_repaired(self):
-        total = reports("--faults", "lost-tails", "--seed", "1..200")[-1]
+        total = reports("--faults", "lost-tails", "--seed", f"1..{LOST_TAIL_SEEDS}")[-1]
 
-        self.assertEqual(total["passed"], 200)
+        self.assertEqual(total["passed"], LOST_TAIL_SEEDS)
         for event in "messages_lost", "objects_lost", "power_cuts", "broker_restarts":
-            self.assertGreater(total["counts"][event], 100, event)
+            self.assertGreater(total["counts"][event], LOST_TAIL_SEEDS // 2, event)
 
     def test_lost_copies_stop_the_job_unless_it_is_exact(self):
         total = reports("--faults", "lost-copies", "--seed", f"1..{SEEDS // 2}")[-1]
