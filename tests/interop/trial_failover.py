@@ -13,6 +13,8 @@ from order_job import OrderJobTest, report
 
 # Kafka itself needs 9 s to replace a leader.
 PAUSE_SECONDS_MAX = 45
+# Longer than librdkafka caches leaders by default, which is three refresh intervals.
+SLOW_ELECTION_SECONDS = 16
 
 
 class Failover(OrderJobTest):
@@ -95,14 +97,15 @@ class HangingLeader(BrokerSourceTest):
         self.wait_for_records(5)
 
         self.hang(port)
-        self.wait_for_trouble("is not responding")
-        broker.nodes = broker.nodes[1:]
         start = time.monotonic()
+        self.wait_for_trouble("is not responding")
+        time.sleep(SLOW_ELECTION_SECONDS)
+        broker.nodes = broker.nodes[1:]
         self.send(broker, rows(5, 7))
         while self.status()["records_in"] < 7:
             self.assertLess(time.monotonic() - start, PAUSE_SECONDS_MAX)
             time.sleep(0.25)
-        report(f"new input {time.monotonic() - start:.1f} s after the change of leader")
+        report(f"a hanging leader: new input after {time.monotonic() - start:.1f} s")
         self.stop(engine)
         self.assert_each_once(range(7))
 

@@ -32,6 +32,8 @@ KafkaRole fetcherRole(const FeedOptions& options)
              {"fetch.error.backoff.ms", "100"},
              // Otherwise a leader that hangs is left only when a fetch times out, after a minute.
              {"topic.metadata.refresh.interval.ms", "5000"},
+             // leaveFormerLeaders() needs the cached leaders, which would expire after 15 s.
+             {"metadata.max.age.ms", "900000"},
              {"queued.min.messages", std::to_string(2 * kManyMessages)},
              {"queued.max.messages.kbytes", std::to_string(2 * kManyBytes / 1024)}},
             {{"auto.offset.reset", "error"},
