@@ -2,6 +2,7 @@
 // What an operator may ask of the engine, from the console or the command line alike.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/ids.h"
+#include "engine/common/base/large_variant.h"
 #include "engine/common/base/names.h"
 #include "engine/common/base/result.h"
 #include "engine/common/model/assignment.h"
@@ -155,7 +156,7 @@ struct BalanceCommand {
 };
 struct StopCommand {};  // checkpoint, close
 
-using CommandBody =
+using CommandAlternatives =
     std::variant<StatusCommand, MoveCommand, IntervalCommand, CheckpointCommand, PolicyCommand,
                  DrillCommand, LocateCommand, SubscribeCommand, StopCommand, RestoreCommand,
                  SplitCommand, MergeCommand, IsolateCommand, DrainCommand, UndoCommand,
@@ -164,6 +165,7 @@ using CommandBody =
                  AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
                  HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand,
                  TailCommand, SavepointCommand, MovePartitionCommand>;
+using CommandBody = LargeVariant<CommandAlternatives>;
 
 struct Command {
     std::uint64_t id = 0;  // of the sender; answers carry it back

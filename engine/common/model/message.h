@@ -2,6 +2,7 @@
 // What edge, nodes, control, predictor and consoles say to each other. Any of it may be lost, late
 // or doubled: every message is idempotent, and what matters is said again until it is answered.
 #include "engine/common/base/ids.h"
+#include "engine/common/base/large_variant.h"
 #include "engine/common/base/time.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/checkpoint.h"
@@ -283,7 +284,7 @@ struct Produced {
 };
 struct Stop {};
 
-using Message =
+using MessageAlternatives =
     std::variant<Subscribe, Subscribed, Applied, RouteTable, Truncate, EdgeReport, Assign, Revoke,
                  SetInterval, CheckpointNow, CheckpointAnswer, CheckpointDone, Recovered,
                  NodeReport, PredictRequest, PredictReply, LocateRequest, LocateReply, Command,
@@ -291,5 +292,6 @@ using Message =
                  Poisoned, Quarantined, Retain, Retained, RestoreFailed, ScrubRequest, ScrubReply,
                  RecordCosts, Produce, Produced, SnapshotChange, CapacityRequest, CapacityReply,
                  HoldFrames>;
+using Message = LargeVariant<MessageAlternatives>;
 
 }  // namespace foreshard

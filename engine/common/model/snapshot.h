@@ -231,7 +231,7 @@ struct FlowSnapshot {
     std::uint32_t shardsBlocked = 0;     // waiting for the sink
 };
 
-struct ClusterSnapshot {
+struct ClusterSnapshotFields {
     std::uint64_t seq = 0;
     WallMillis wallMs = 0;
     double uptimeSeconds = 0;
@@ -284,6 +284,16 @@ struct ClusterSnapshot {
     std::vector<StageSnapshot> stages = {};  // empty: the job is not a pipeline
     std::vector<PartitionSnapshot> partitions = {};  // not empty: a whole partitioned cluster
     std::uint32_t partition = kNoPartition;          // set: the engine of this partition
+};
+
+// Its special members are compiled once, in message.cpp.
+struct ClusterSnapshot : ClusterSnapshotFields {
+    ClusterSnapshot();
+    ClusterSnapshot(const ClusterSnapshot& other);
+    ClusterSnapshot(ClusterSnapshot&& other) noexcept;
+    ClusterSnapshot& operator=(const ClusterSnapshot& other);
+    ClusterSnapshot& operator=(ClusterSnapshot&& other) noexcept;
+    ~ClusterSnapshot();
 };
 
 }  // namespace foreshard

@@ -103,7 +103,7 @@ Result<T> decodeAs(BytesView data)
 template <class T>
 Result<Message> decodeMessageAs(BytesView payload)
 {
-    Message message{std::in_place_type<T>};
+    Message message = T{};
     FS_TRY_STATUS(decodePayload(payload, *std::get_if<T>(&message)));
     return message;
 }

@@ -44,6 +44,8 @@ template <>
 inline constexpr std::size_t kMembers<ShardTick> = 11;
 template <>
 inline constexpr std::size_t kMembers<Command> = 7;
+template <>
+inline constexpr std::size_t kMembers<ClusterSnapshot> = countMembers<ClusterSnapshotFields>();
 // The two members of `backfill` are described one by one.
 template <>
 inline constexpr std::size_t kMembers<SourceOffer> = countMembers<SourceOffer>() + 1;
@@ -72,7 +74,8 @@ public:
             Filler members(alternative_, count_);
             Described<T>::walk(members, value);
             count_ = members.count_;
-            if constexpr (std::is_aggregate_v<T>) FS_CHECK(members.seen_ == kMembers<T>);
+            if constexpr (std::is_aggregate_v<T> || std::same_as<T, ClusterSnapshot>)
+                FS_CHECK(members.seen_ == kMembers<T>);
         } else if constexpr (std::is_empty_v<T>) {
             static_cast<void>(value);  // an alternative that says all by being there
         } else if constexpr (std::is_same_v<T, bool>) {

@@ -192,7 +192,7 @@ void CodecTest::encode_everyMessage_hasItsOwnType()
     const auto note = [&](const Bytes& bytes) { types.insert(peekEnvelope(bytes).value().type); };
     [&]<std::size_t... index>(std::index_sequence<index...>)
     {
-        (note(encode(Message{std::in_place_index<index>})), ...);
+        (note(encode(Message{std::variant_alternative_t<index, Message>{}})), ...);
     }
     (std::make_index_sequence<std::variant_size_v<Message>>{});
     note(encodeFrame({}));
