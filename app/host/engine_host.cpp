@@ -370,7 +370,7 @@ Status EngineHost::startParts()
     prepareNodes();
     EngineOptions engine = engineOptions();
     if (const auto* hooks = options_.partition)
-        FS_TRY_STATUS(hooks->complete(*disk_, *controlEnv_, engine));
+        FS_TRY_STATUS(hooks->complete(*disk_, *controlEnv_, *nodes_.front().env, engine));
     parts_ = std::make_unique<EngineParts>(std::move(engine), seats());
     // Parts that may refuse start before the edge takes a record; early commands get kBusy.
     FS_TRY_STATUS(startSink());

@@ -13,7 +13,7 @@ struct PartitionHooks {
     // Called after `complete`, and only if the worker has a sink.
     std::function<void(SinkDriver::Options&)> adjustSink;
     // Adds the control log and the replica, before any part starts. May block.
-    std::function<Status(PosixDisk&, Env& control, EngineOptions&)> complete;
+    std::function<Status(PosixDisk&, Env& control, Env& node, EngineOptions&)> complete;
 };
 
 }  // namespace foreshard

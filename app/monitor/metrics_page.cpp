@@ -195,7 +195,7 @@ void addPartition(Families& out, const PartitionSnapshot& one)
             one.lagRecords, labels);
     out.add("foreshard_partition_latency_p99_seconds", "Latency over the last 10 s.",
             static_cast<double>(one.p99Micros) / 1e6, labels);
-    out.add("foreshard_partition_load_ratio", "Incoming load; 1 is a node's capacity.",
+    out.add("foreshard_partition_load_ratio", "The work of the whole worker; 1 is one processor.",
             ofOneNode(one.load), labels);
     out.add("foreshard_partition_problem", "1 while the partition has a problem.",
             !one.problem.empty(), labels);

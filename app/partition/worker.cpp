@@ -7,6 +7,7 @@
 #include "app/partition/worker_advice.h"
 #include "app/partition/worker_channel.h"
 #include "app/partition/worker_losses.h"
+#include "app/partition/worker_meter.h"
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/common/base/error_reason.h"
@@ -145,8 +146,9 @@ private:
         checkpoints_.request();
     }
 
-    Status complete(PosixDisk& disk, Env& control, EngineOptions& engine)
+    Status complete(PosixDisk& disk, Env& control, Env& node, EngineOptions& engine)
     {
+        FS_TRY_STATUS(meter_.watch(node));
         const auto threads = std::clamp<std::size_t>(
             WorkerPool::defaultCount() / engine.edge.partition.count, 1, kParserThreadsMax);
         engine.edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
@@ -154,8 +156,8 @@ private:
         engine.edge.batchBytes = watch_->limitBatch(engine.edge.batchBytes);
         losses_.addCopies(disk, engine.edge);
         engine.edge.clusterTimes = [this] {
-            const std::lock_guard lock(timesMutex_);
-            return times_;
+            const std::lock_guard lock(times_.mutex);
+            return times_.tables;
         };
         engine.control.member = &log_->member();
         return EngineHost::runOn(control, [&] {
@@ -189,8 +191,8 @@ private:
     {
         Result<PartitionMessage> message = decodePartitionMessage(bytes);
         auto* const update = message.ok() ? std::get_if<TableUpdate>(&message->body) : nullptr;
-        const std::lock_guard lock(timesMutex_);
-        if (update != nullptr) times_ = std::move(update->times);
+        const std::lock_guard lock(times_.mutex);
+        if (update != nullptr) times_.tables = std::move(update->times);
     }
 
     // Waits for the control strand, so that the machine kills a worker that hangs.
@@ -212,6 +214,7 @@ private:
         ClusterSnapshot status = engine.snapshot();
         checkpoints_.update(engine, status);
         ClusterSnapshot summary = summarizeWorker(std::move(status));
+        meter_.complete(summary);
         PartitionSnapshot& row = summary.partitions.front();
         row.logReplicas = watch_->replicas();
         if (lostRecords_ > 0 && row.problem.empty())
@@ -262,8 +265,11 @@ private:
     std::atomic<EngineHost*> engine_{nullptr};
     std::atomic<bool> stopAsked_{false};
     std::mutex sending_;
-    std::mutex timesMutex_;
-    std::vector<TableTime> times_;
+    struct {
+        std::mutex mutex;
+        std::vector<TableTime> tables;
+    } times_;
+    WorkerMeter meter_;
     StrandThread reporter_{"fs-report"};
     std::string problem_;  // on reporter_
     Bytes lastLosses_;     // on reporter_

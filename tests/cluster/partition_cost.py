@@ -1,4 +1,4 @@
-"""Measures what the idle workers of a job with two shuffles cost."""
+"""Measures what the workers of a job with two shuffles cost."""
 import collections
 import contextlib
 import os
@@ -50,6 +50,14 @@ class TwoShufflesTest(PartitionedTest):
     def assert_counts_more(self):
         self.orders.send(1000)
         self.assert_results(f"c,groups_of_size\n{len(self.orders.lines) // 200},200\n")
+
+    def reported_and_used(self, seconds):
+        """The workers' reported load, and the processors that they used just before."""
+        pids = worker_pids(self.machines[0]).values()
+        began, used = time.monotonic(), cpu_time(pids)
+        time.sleep(seconds)
+        used = (cpu_time(pids) - used) / (time.monotonic() - began)
+        return sum(one["load"] for one in self.running()["partitions"]), used
 
     def cost(self, seconds):
         """The mean of the workers; `percent` is of a core, and `wakeups` are per second."""

@@ -392,5 +392,74 @@ class PartitionCost(TwoShufflesTest):
         self.measure(KafkaOrders, "--checkpoints", f"dir:{self.folder}/checkpoints")
 
 
+class PartitionLoad(PartitionedTest):
+    """Compares the reported load of two partitions with the CPU time of their workers."""
+
+    def setUp(self):
+        super().setUp()
+        self.orders = NatsOrders(self, inputs=2, keyed=False)
+
+    def start_sql(self):
+        self.start_cluster(roles=("edge",), partitions=2, query=f"""
+            CREATE TABLE t (n BIGINT, total BIGINT) WITH (uri = '{self.orders.uri}');
+            SELECT n % 5000 AS k, count(*) AS c, sum(total) AS s FROM t GROUP BY n % 5000""")
+
+    def publish(self, rate):
+        def run():
+            began = time.monotonic()
+            while not stopped.wait(0.02):
+                self.orders.send(int((time.monotonic() - began) * rate) - len(self.orders.lines))
+        stopped, thread = threading.Event(), threading.Thread(target=run)
+        thread.start()
+        self.addCleanup(thread.join)
+        self.addCleanup(stopped.set)
+
+    def compare(self, name, waits=0.0, records=float("inf")):
+        """For 8 s, or up to `records`. `waits`: the share of time that each operator waits."""
+        time.sleep(3)  # the load covers 2 s
+        pids, loads = worker_pids(self.machines[0]), []
+        began, before = time.monotonic(), {n: cpu_seconds(pid) for n, pid in pids.items()}
+        while time.monotonic() < began + 8:
+            time.sleep(0.4)
+            status = self.running()
+            loads.append([one["load"] for one in status["partitions"]])
+            if status["records_applied"] >= records:
+                break
+        span = time.monotonic() - began
+        self.assertGreater(span, 2, "raise FORESHARD_RECORDS")
+        ratios = []
+        for n, pid in sorted(pids.items()):
+            used = (cpu_seconds(pid) - before[n]) / span
+            reported = statistics.mean(one[n] for one in loads)
+            ratios.append(reported / (used + waits))
+            tell(f"{name}, partition {n}, {span:.0f} s: reported {reported:.1%}, CPU {used:.1%}, "
+                 f"waiting {waits:.0%}, ratio {ratios[-1]:.2f}")
+        for ratio in ratios:
+            self.assertAlmostEqual(ratio, 1, delta=0.25)
+
+    def test_steady_rate(self):
+        self.start_sql()
+        self.publish(5000)
+        self.compare("5,000 rows/s")
+
+    def test_backlog(self):
+        self.orders.send(10_000)
+        times = asked("RECORDS", 3_000_000) // 10_000
+        chunk = "".join(f"PUB orders.{place} {len(line)}\r\n{line}\r\n"
+                        for place, lines in self.orders.by_input.items() for line in lines).encode()
+        for _ in range(times - 1):
+            self.orders.client.socket.sendall(chunk)
+            self.orders.write(0, self.orders.lines[:1])  # waits for the broker
+        self.start_sql()
+        self.compare("backlog", records=0.8 * times * 10_000)
+
+    def test_operator_that_waits(self):
+        """A total is 7 on average, so each record waits for 1.4 ms."""
+        self.start_cluster(roles=("edge",), partitions=2, source=self.orders.uri, key="n",
+                           value="total", operator="work?mode=wait&cost=value&scale=200")
+        self.publish(700)
+        self.compare("700 waiting records/s", waits=350 * 0.0014)
+
+
 if __name__ == "__main__":
     unittest.main()

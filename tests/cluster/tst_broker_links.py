@@ -27,9 +27,16 @@ class JetStreamLinks(LinksTest):
         return [(stream, name) for stream in api("STREAM.NAMES")["streams"] if "_s-" in stream
                 for name in api(f"CONSUMER.NAMES.{stream}")["consumers"]]
 
-    def test_idle_workers_are_cheap(self):
+    def test_idle_workers_are_cheap_and_report_their_cpu_time(self):
         self.start_job(NatsOrders(self, inputs=6, keyed=False))
         self.assert_cheap_when_idle(connections=3, wakeups=100)
+        ratios = []
+
+        def is_true_load():
+            reported, used = self.reported_and_used(2)
+            ratios.append(reported / used)
+            return 0.75 <= ratios[-1] <= 1.25
+        self.assertTrue(any(is_true_load() for _ in range(15)), ratios)
 
     def test_inboxes_are_read_by_consumers_that_are_replaced_when_deleted(self):
         self.start_job(NatsOrders(self, inputs=2, keyed=False))

@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/coordinator/coordinator_view.h"
 
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/partition/coordinator/worker_load.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 
 #include <algorithm>
@@ -157,7 +158,8 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
     if (row.state == PartitionState::kRunning) {
         const double forecast = clampPpm(row.forecast);
         const double old = partition.forecast.value_or(forecast);
-        partition.forecast = old + kForecastSmoothing * (forecast - old);
+        // Otherwise the work that follows one move would cause the next.
+        if (!isWarmingUp(summary)) partition.forecast = old + kForecastSmoothing * (forecast - old);
         if (const auto since = std::exchange(partition.assignedAt, {}))
             events_.push_back({EventSeverity::kInfo, EventCode::kPartitionRunning,
                                partitionName(id) + " is running on " + table_.rows[id].owner
