@@ -107,12 +107,22 @@ groups:
           summary: "Some shards would miss the recovery target."
           description: "Consider using --standby or adding nodes."
       - alert: ForeshardNodeOverloaded
-        expr: avg_over_time(foreshard_node_load_ratio[5m]) > 0.9
+        # In a partitioned cluster, which has no series of shards, a node is a whole machine.
+        expr: >-
+          avg_over_time(foreshard_node_load_ratio[5m]) > 0.9
+          and on (job, instance) foreshard_shards
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} is above 90 % of its capacity."
           description: "Run `foreshard ctl proposals` to see plans that would reduce its load."
+      - alert: ForeshardPartitionOverloaded
+        expr: avg_over_time(foreshard_partition_load_ratio[5m]) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Partition {{ $labels.partition }} needs more than 90 % of a processor."
+          description: "Run `foreshard ctl partitions` to see whether its lag grows."
       - alert: ForeshardDiskFills
         expr: predict_linear(foreshard_disk_free_bytes[30m], 4 * 3600) < 0
         for: 10m

@@ -124,6 +124,10 @@ class PartitionsTest(PartitionedTest):
         self.assertIn("no rows were rejected", second.call("rejects", "--partition", 0).stderr)
         self.wait_for(lambda: 'foreshard_partition_up{partition="2"} 1'
                       in get(first, "/metrics")[1])
+        # The alerting rules rely on both.
+        metrics = get(first, "/metrics")[1]
+        self.assertIn('foreshard_partition_load_ratio{partition="2"}', metrics)
+        self.assertNotIn("foreshard_shards{", metrics)
 
     def check_settings(self, job):
         def change(**more):

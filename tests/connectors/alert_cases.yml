@@ -123,10 +123,22 @@ tests:
     input_series:
       - {series: 'foreshard_node_load_ratio{instance="well"}', values: 0.5x40}
       - {series: 'foreshard_node_load_ratio{instance="ill"}', values: 1.2x40}
+      - {series: 'foreshard_node_load_ratio{instance="partitioned"}', values: 3x40}
+      - {series: 'foreshard_shards{instance="well",state="live"}', values: 4x40}
+      - {series: 'foreshard_shards{instance="ill",state="live"}', values: 4x40}
     promql_expr_test:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="ForeshardNodeOverloaded",instance="ill"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'foreshard_partition_load_ratio{instance="well"}', values: 0.5x40}
+      - {series: 'foreshard_partition_load_ratio{instance="ill"}', values: 1.2x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="ForeshardPartitionOverloaded",instance="ill"}', value: 1}
   - interval: 1m
     input_series:
       - {series: 'foreshard_disk_free_bytes{instance="well"}', values: 9000-1x40}

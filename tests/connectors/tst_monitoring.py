@@ -94,6 +94,8 @@ class Monitoring(ProgramTest):
         dashboard = json.loads((ROOT / "resources/grafana/foreshard.json").read_text())
         asked = [one["expr"] for panel in dashboard["panels"] for one in panel.get("targets", [])]
         named = RULES.read_text() + json.dumps(dashboard["templating"])
+        # Only a partitioned cluster has this series; tst_partitions checks it.
+        named = named.replace("foreshard_partition_load_ratio[", "[")
         for expression in asked + re.findall(r"\b(?:foreshard|process)_\w+(?:{.*?})?", named):
             filled = expression.replace("$instance", self.address).replace("$__rate_interval", "1m")
             with self.subTest(expression):
