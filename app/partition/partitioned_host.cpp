@@ -24,7 +24,8 @@ namespace {
 constexpr Nanos kHostStep = 100ms;
 constexpr Nanos kSampleEvery = 1s;
 constexpr Nanos kLeadTransferMax = 2s;
-constexpr Nanos kFlushTakes = 300ms;  // of the last messages and the history
+constexpr Nanos kRepairRequestMax = 5s;  // the repair strand may be waiting for the broker
+constexpr Nanos kFlushTakes = 300ms;     // of the last messages and the history
 
 RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster& roster)
 {
@@ -223,6 +224,8 @@ private:
                          "machine: --drain-timeout is over: the remaining partitions fail over");
         await(2 * Agent::kStopGrace,
               [&agent](const auto& done) { agent.shutDown([done] { done(true); }); });
+        await(kRepairRequestMax,
+              [this](const auto& done) { repairs_->driver.flush([done] { done(true); }); });
         const std::optional<bool> handed = await(kLeadTransferMax, [this](const auto& done) {
             const bool asked = keeper_ != nullptr && keeper_->handOver();
             if (member_.etcd) member_.etcd->resign();

@@ -78,6 +78,14 @@ void RepairDriver::workerEnded(std::uint32_t partition)
     });
 }
 
+void RepairDriver::flush(Strand::Task done)
+{
+    env_.strand.post([this, ends = board_.logEnds(), done = std::move(done)] {
+        storeEnds(ends);
+        done();
+    });
+}
+
 void RepairDriver::tick()
 {
     machine_.postAfter(kRepairTick, [this] { tick(); });

@@ -35,6 +35,8 @@ public:
     // knowing how far this machine's copies reach.
     void start();
     void workerEnded(std::uint32_t partition);
+    // Stores the known ends without waiting for the next tick. `done` runs on the blocking strand.
+    void flush(Strand::Task done);
 
 private:
     struct Attempts {
