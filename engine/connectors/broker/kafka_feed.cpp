@@ -22,6 +22,9 @@ constexpr Nanos kPauseMax = 1s;
 constexpr std::size_t kManyMessages = 50'000;
 constexpr std::size_t kManyBytes = 8U << 20U;
 
+// Once its queue is full, librdkafka stops fetching for a second. From 2.2 on, that is a setting.
+bool hasQueueBackoffSetting() { return rd_kafka_version() >= 0x02020000; }
+
 KafkaRole fetcherRole(const FeedOptions& options)
 {
     // A long poll returns with the first message, so it delays only a change of position.
@@ -484,10 +487,11 @@ void KafkaFeed::reachStableEnd(std::size_t index, std::uint64_t offset)
                         "the next one resumes there)";
 }
 
-// Once its queue was full, librdkafka before 2.2 rests for a second, unless it has a request to
-// send. The answer is not waited for.
+// Before 2.2, any request ends the pause after a full queue. The answer is not waited for, so later
+// versions could count the request as timed out and close the connection.
 void KafkaFeed::wakeFetchers()
 {
+    if (hasQueueBackoffSetting()) return;
     const KafkaPartitions list(rd_kafka_topic_partition_list_new(0));
     for (std::size_t i = 0; i < readings_.size(); ++i) {
         const PartitionId& id = out_.partitions()[i].id;
@@ -528,8 +532,9 @@ Result<std::unique_ptr<Feed>> makeKafkaFeed(FeedWriter& out)
 {
     BrokerAddress address = out.options().address;
     address.settings.erase("group.id");  // is the admin's
-    FS_TRY(std::unique_ptr<KafkaClient> client,
-           KafkaClient::open(address, fetcherRole(out.options())));
+    KafkaRole role = fetcherRole(out.options());
+    if (hasQueueBackoffSetting()) role.usual.emplace("fetch.queue.backoff.ms", "10");
+    FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address, role));
     // start=latest must not skip the messages of a transaction that commits later.
     const bool seeksLatest = out.options().startAtLatest && !out.hasBegun();
     const KafkaEnd end = out.options().finishAtEnd && !seeksLatest ? KafkaEnd::kHighWatermark
