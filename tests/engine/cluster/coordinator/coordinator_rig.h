@@ -3,6 +3,7 @@
 // The machines "a" to "c" have the role control; "d" is only a node.
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/cluster/partition/coordinator/worker_load.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/common/env/sim/world.h"
 #include "engine/common/wire/codec.h"
@@ -14,7 +15,33 @@
 
 namespace foreshard::test {
 
+// A worker that uses scripted shares of a processor.
+struct MeteredWorker {
+    ClusterSnapshot report(ClusterSnapshot engine)
+    {
+        const auto part = [](double share) {
+            return std::chrono::duration_cast<Nanos>(share * Agent::kSummaryEvery);
+        };
+        usage.at = usage.at + Agent::kSummaryEvery;
+        usage.processCpu += part(otherThreads + operatorCpu);
+        usage.operatorCpu += part(operatorCpu);
+        usage.operatorBusy += part(operatorCpu + waiting);
+        engine.flow.lagMs = lagMs;
+        ClusterSnapshot summary = summarizeWorker(std::move(engine));
+        load.complete(summary, usage);
+        return summary;
+    }
+
+    double otherThreads = 0;
+    double operatorCpu = 0;
+    double waiting = 0;
+    std::int64_t lagMs = 0;
+    WorkerUsage usage = {};
+    WorkerLoad load = {};
+};
+
 struct WorkerScript {
+    std::map<std::uint32_t, MeteredWorker> metered;  // the others report only their shards' load
     std::map<std::uint32_t, Ppm> loads;
     std::map<std::uint32_t, Epoch> claims;  // the highest epoch in each partition log
     std::set<char> crashing, hanging, brokerless, isolated;
@@ -105,6 +132,8 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         for (const auto& [partition, epoch] : std::map(running)) {
             if (epoch < script.claims[partition])
                 end(partition, "fenced", script.claims[partition]);
+            else if (const auto one = script.metered.find(partition); one != script.metered.end())
+                machine.agent().workerReported(partition, one->second.report(engine(partition)));
             else
                 machine.agent().workerReported(partition, summarizeWorker(engine(partition)));
         }

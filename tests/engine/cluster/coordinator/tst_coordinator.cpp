@@ -8,6 +8,7 @@
 
 using namespace foreshard;
 using test::CoordinatorRig;
+using test::MeteredWorker;
 
 class CoordinatorTest : public QObject {
     Q_OBJECT
@@ -239,6 +240,45 @@ private Q_SLOTS:
         QCOMPARE(rig.countsAfter(80s), "1133");
         rig.world.runFor(45s);
         QCOMPARE(rig.starts, 11);
+    }
+
+    void load_countsEveryThreadOnce_andWaitsAndUnmetDemandToo()
+    {
+        const auto percentOf = [](MeteredWorker worker, Ppm shardsLoad) {
+            ClusterSnapshot engine;
+            engine.shards.emplace_back().actual = shardsLoad;
+            engine.shards.back().predicted = shardsLoad + kOneNode / 100;
+            ClusterSnapshot summary;
+            for (int i = 0; i < 10; ++i)
+                summary = worker.report(engine);
+            const auto percent = [](Ppm load) { return (load + 5000) / 10'000; };
+            const PartitionSnapshot& row = summary.partitions.front();
+            return QList<int>{percent(summary.nodes.front().cpu), percent(row.load),
+                              percent(row.forecast)};
+        };
+        QCOMPARE(percentOf({0.2, 0.06}, 20'000), (QList<int>{26, 26, 27}));
+        QCOMPARE(percentOf({0.2, 0.06, 0.5}, 520'000), (QList<int>{26, 76, 77}));
+        QCOMPARE(percentOf({0.2, 1}, 3 * kOneNode), (QList<int>{120, 320, 321}));
+    }
+
+    void autoBalance_ignoresAWorkerThatCatchesUp_butNotOneThatNeverDoes()
+    {
+        CoordinatorRig rig;
+        QVERIFY(rig.ask({.body = BalanceCommand{BalanceMode::kAuto}}).ok);
+        for (std::uint32_t id = 0; id < 8; ++id)
+            rig.metered[id] = {.otherThreads = 0.1};
+        rig.world.runFor(15s);
+        const MeteredWorker restarted{.otherThreads = 1.5, .lagMs = 5000};
+        rig.metered[0] = restarted;
+        rig.world.runFor(30s);
+        QCOMPARE(rig.status().partitions.front().load, kOneNode / 2 * 3);
+        rig.metered[0].otherThreads = 0.1;
+        rig.metered[0].lagMs = 0;
+        rig.world.runFor(25s);
+        QCOMPARE(rig.starts, 8);
+        rig.metered[0] = restarted;
+        rig.world.runFor(95s);
+        QCOMPARE(rig.starts, 9);
     }
 
     void dryRunsAndRefusals_changeNothing()
