@@ -146,7 +146,7 @@ set(CPACK_DEBIAN_ENGINE_PACKAGE_NAME foreshard)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_DEPENDS tzdata)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_RECOMMENDS foreshard-predictor)
-set(CPACK_DEBIAN_ENGINE_PACKAGE_SUGGESTS foreshard-console)
+set(CPACK_DEBIAN_ENGINE_PACKAGE_SUGGESTS "foreshard-console, nats-server")
 set(CPACK_DEBIAN_ENGINE_DESCRIPTION "stream processing engine with predictive sharding
 Foreshard partitions a data stream into shards by predicted load, gives each
 shard its own checkpoint interval, and moves running shards between nodes

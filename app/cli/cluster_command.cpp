@@ -1,4 +1,6 @@
 // `foreshard cluster`: who belongs to a cluster.
+#include "app/cli/cluster_command.h"
+
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/cluster_client.h"
@@ -43,22 +45,14 @@ namespace {
 constexpr std::int64_t kHourMs = 3'600'000;
 constexpr std::uint32_t kUsualHours = 24;
 
-struct ClusterFlags {
-    MachineFolder folder;
-    Machine machine;
-    std::string roles;
-    Roster roster;  // of `init`: where things are
-    std::string ack = "replicated";
-    std::string sql;
+struct ClusterFlags : InitFlags {
     std::string token;
     std::string name;  // of who leaves
     std::uint32_t hours = kUsualHours;
     std::uint32_t timeout = 30;
     std::uint32_t statusTimeout = 3;
     bool revoke = false;
-    bool ignoreRefusals = false;
     bool json = false;
-    std::function<std::string()> configFile;
 };
 
 Status checkOwner(const MachineFolder& folder)
@@ -66,7 +60,7 @@ Status checkOwner(const MachineFolder& folder)
     return checkDirectoryOwner(folder.path).during("use data directory " + folder.path);
 }
 
-Result<Machine> machineOf(const ClusterFlags& flags, MachineRoles usual)
+Result<Machine> machineOf(const InitFlags& flags, MachineRoles usual)
 {
     FS_TRY_STATUS(checkEndpoint("--data: its socket", flags.folder.localEndpoint()));
     FS_TRY_STATUS(checkOwner(flags.folder));
@@ -78,24 +72,7 @@ Result<Machine> machineOf(const ClusterFlags& flags, MachineRoles usual)
     return machine;
 }
 
-// Lines of other sections stay, empty, so that messages name the right ones.
-Result<Bytes> readSettings(const ClusterFlags& flags)
-{
-    const std::string path = flags.configFile();
-    const Bytes sql =
-        flags.sql.empty()
-            ? ""
-            : "[run]\n" + formatConfigLine("sql", {ConfigValue::Kind::kString, {flags.sql}});
-    if (path.empty() && !sql.empty()) return withSqlText(sql);
-    if (path.empty())
-        return Error{Errc::kInvalid,
-                     "no job is configured: pass --config FILE, with the flags of `foreshard run` "
-                     "in its [run] section, or --sql FILE"};
-    FS_TRY(const Bytes settings, readRunSection(path));
-    return withSqlText(settings + sql);
-}
-
-Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster& roster)
+Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster)
 {
     std::vector<std::string> unused;
     FS_TRY(const RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
@@ -133,7 +110,7 @@ Status tryFirstRows(const StreamSchema& schema)
     return !read.ok() && read.error().code == Errc::kInvalid ? read : Status{};
 }
 
-Status checkPlaces(const ClusterFlags& flags)
+Status checkPlaces(const InitFlags& flags)
 {
     const Roster& roster = flags.roster;
     if (roster.checkpoints.empty())
@@ -171,7 +148,7 @@ Status tryEtcd(const Roster& roster)
     return {};
 }
 
-Status checkServers(const ClusterFlags& flags, const EngineHostOptions& engine)
+Status checkServers(const InitFlags& flags, const EngineHostOptions& engine)
 {
     const ServerAnswers answers = tryServers(flags.roster, engine, !holdsRun(flags.folder));
     for (const std::string& warning : answers.warnings)
@@ -191,7 +168,7 @@ MachineRoles rolesOfToken(const Roster& roster)
            | bitOf(MachineRole::kPredictor);
 }
 
-Result<Roster> createFirstMachine(const ClusterFlags& flags, const EngineHostOptions& engine,
+Result<Roster> createFirstMachine(const InitFlags& flags, const EngineHostOptions& engine,
                                   Machine first)
 {
     const auto log = [](LogLevel, std::string_view text) { say(text); };
@@ -218,7 +195,7 @@ void sayNextStep(const MachineFolder& folder, const Machine& self, const std::st
         + "): start it with `foreshard serve --data " + folder.path + '`');
 }
 
-Status choosePartitionBroker(ClusterFlags& flags)
+Status choosePartitionBroker(InitFlags& flags)
 {
     Roster& roster = flags.roster;
     FS_TRY(const RunWords words, runWordsOf(roster.settings).during(flags.configFile()));
@@ -235,39 +212,13 @@ Status choosePartitionBroker(ClusterFlags& flags)
 
 Status init(ClusterFlags& flags)
 {
-    Roster& blank = flags.roster;
-    FS_TRY(blank.settings, readSettings(flags));
-    blank.settings += kCurrentRulesLine;
-    blank.cluster = SystemRandom().next() | 1U;
-    blank.localAck = flags.ack == "local";
-    blank.sinkSecret = newSinkSecret();
-    if (blank.partitions != 0) FS_TRY_STATUS(choosePartitionBroker(flags));
-    if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
-    FS_TRY_STATUS(checkPlaces(flags));
-    FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
-    if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
-    FS_TRY(const JobDescription job, describeJob(engine.edge.schema));
-    if (!job.storedPlan.empty()) addStoredPlan(blank.settings, job.storedPlan);
-    if (blank.partitions != 0) {
-        FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
-        for (const SinkUri& sink : sinkSettingsOf(engine).sinks)
-            if (const auto warning = relativeSinkWarning(sink)) say(*warning, Tone::kWarning);
-        FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
-        for (const std::string& note : notes)
-            say(note);
-    }
-    tryBucket(blank);
-    FS_TRY_STATUS(tryEtcd(blank));
-    FS_TRY(const Machine first, machineOf(flags, *parseRoles("edge,node")));
-    FS_TRY_STATUS(checkServers(flags, engine));
-    const CurvePair token = newCurvePair();
-    const WallMillis now = StrandThread("fs-clock").wallNow();
-    blank.invitations = {{toHex(token.open), rolesOfToken(blank), now + kUsualHours * kHourMs}};
-    FS_TRY(const Roster roster, createFirstMachine(flags, engine, first));
-    sayNextStep(flags.folder, first, "has created the cluster");
+    FS_TRY(flags.roster.settings, readJobSettings(flags));
+    FS_TRY(const EngineHostOptions engine, planCluster(flags));
+    FS_TRY(const FoundedCluster cluster, foundCluster(flags, engine));
+    sayNextStep(flags.folder, cluster.first, "has created the cluster");
     say("the join token is on standard output and is valid for 24 hours: pass it to `foreshard "
         "cluster join --token`");
-    return printToken(tokenText(roster, token.secret, rolesOfToken(roster)));
+    return printToken(cluster.token);
 }
 
 Status join(ClusterFlags& flags)
@@ -357,7 +308,7 @@ Status settings(ClusterFlags& flags)
                      "with the role edge"};
     FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
     const std::string inForce = here.roster.settings;
-    FS_TRY(here.roster.settings, readSettings(flags));
+    FS_TRY(here.roster.settings, readJobSettings(flags));
     if (before.currentRules) here.roster.settings += kCurrentRulesLine;
     FS_TRY(const RunWords now, runWordsOf(here.roster.settings).during(flags.configFile()));
     if ((now.shards != 0 && now.shards != before.shards) || now.routing != before.routing
@@ -478,12 +429,69 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 
 }  // namespace
 
+// Lines of other sections stay, empty, so that messages name the right ones.
+Result<Bytes> readJobSettings(const InitFlags& flags)
+{
+    const std::string path = flags.configFile();
+    const Bytes sql =
+        flags.sql.empty()
+            ? ""
+            : "[run]\n" + formatConfigLine("sql", {ConfigValue::Kind::kString, {flags.sql}});
+    if (path.empty() && !sql.empty()) return withSqlText(sql);
+    if (path.empty())
+        return Error{Errc::kInvalid,
+                     "no job is configured: pass --config FILE, with the flags of `foreshard run` "
+                     "in its [run] section, or --sql FILE"};
+    FS_TRY(const Bytes settings, readRunSection(path));
+    return withSqlText(settings + sql);
+}
+
+Result<EngineHostOptions> planCluster(InitFlags& flags)
+{
+    Roster& blank = flags.roster;
+    blank.settings += kCurrentRulesLine;
+    blank.cluster = SystemRandom().next() | 1U;
+    blank.localAck = flags.ack == "local";
+    blank.sinkSecret = newSinkSecret();
+    if (blank.partitions != 0) FS_TRY_STATUS(choosePartitionBroker(flags));
+    if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
+    FS_TRY_STATUS(checkPlaces(flags));
+    FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));
+    if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
+    FS_TRY(const JobDescription job, describeJob(engine.edge.schema));
+    if (!job.storedPlan.empty()) addStoredPlan(blank.settings, job.storedPlan);
+    if (blank.partitions != 0) {
+        FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
+        for (const SinkUri& sink : sinkSettingsOf(engine).sinks)
+            if (const auto warning = relativeSinkWarning(sink)) say(*warning, Tone::kWarning);
+        FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
+        for (const std::string& note : notes)
+            say(note);
+    }
+    return engine;
+}
+
+Result<FoundedCluster> foundCluster(InitFlags& flags, const EngineHostOptions& engine)
+{
+    Roster& blank = flags.roster;
+    tryBucket(blank);
+    FS_TRY_STATUS(tryEtcd(blank));
+    FS_TRY(const Machine first, machineOf(flags, *parseRoles("edge,node")));
+    FS_TRY_STATUS(checkServers(flags, engine));
+    const CurvePair token = newCurvePair();
+    const WallMillis now = StrandThread("fs-clock").wallNow();
+    blank.invitations = {{toHex(token.open), rolesOfToken(blank), now + kUsualHours * kHourMs}};
+    FS_TRY(const Roster roster, createFirstMachine(flags, engine, first));
+    return FoundedCluster{first, tokenText(roster, token.secret, rolesOfToken(roster))};
+}
+
 void addClusterCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<ClusterFlags>();
     flags->configFile = [&app] { return configPathOf(app); };
     CLI::App* cluster = app.add_subcommand("cluster", "set up and manage a cluster of machines");
     cluster->require_subcommand(1);
+    addLocalClusterCommands(*cluster, flags->configFile, exitCode);
     const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {
         CLI::App* command = cluster->add_subcommand(name, help);
         addOption(*command, "--data DIR", flags->folder.path, "data directory of this machine")

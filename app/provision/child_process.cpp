@@ -49,22 +49,21 @@ std::string lastLineOf(const UniqueFd& file)
     return printable(tail.substr(tail.rfind('\n') + 1));
 }
 
-}  // namespace
-
-Result<std::unique_ptr<ChildProcess>> ChildProcess::start(std::vector<std::string> arguments,
-                                                          std::vector<std::string> variables,
-                                                          const std::string& log)
+Result<UniqueFd> replaceLog(const std::string& log)
 {
     ::unlink(log.c_str());
     UniqueFd output(::open(log.c_str(), O_RDWR | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0600));
     if (!output.valid()) return posixError(errno, "create", log);
-    std::array<int, 2> ends = {-1, -1};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return posixError(errno, "start", arguments.front());
-    const UniqueFd childEnd(ends[0]);
-    UniqueFd ownEnd(ends[1]);
+    return output;
+}
+
+// `group`: POSIX_SPAWN_SETPGROUP or POSIX_SPAWN_SETSID.
+Result<pid_t> spawnChild(std::vector<std::string> arguments, std::vector<std::string> variables,
+                         const UniqueFd& input, const UniqueFd& output, int group)
+{
     posix_spawn_file_actions_t files{};
     ::posix_spawn_file_actions_init(&files);
-    ::posix_spawn_file_actions_adddup2(&files, childEnd.get(), STDIN_FILENO);
+    ::posix_spawn_file_actions_adddup2(&files, input.get(), STDIN_FILENO);
     ::posix_spawn_file_actions_adddup2(&files, output.get(), STDOUT_FILENO);
     ::posix_spawn_file_actions_adddup2(&files, output.get(), STDERR_FILENO);
     ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
@@ -76,7 +75,7 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(std::vector<std::strin
     sigaddset(&signals, SIGPIPE);
     ::posix_spawnattr_setsigdefault(&attributes, &signals);
     ::posix_spawnattr_setflags(
-        &attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+        &attributes, static_cast<short>(group | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF));
     addInheritedVariables(variables);
     pid_t process = -1;
     const int failure = ::posix_spawn(&process, arguments.front().c_str(), &files, &attributes,
@@ -84,7 +83,33 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(std::vector<std::strin
     ::posix_spawnattr_destroy(&attributes);
     ::posix_spawn_file_actions_destroy(&files);
     if (failure != 0) return posixError(failure, "start", arguments.front());
+    return process;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ChildProcess>> ChildProcess::start(std::vector<std::string> arguments,
+                                                          std::vector<std::string> variables,
+                                                          const std::string& log)
+{
+    FS_TRY(UniqueFd output, replaceLog(log));
+    std::array<int, 2> ends = {-1, -1};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return posixError(errno, "start", arguments.front());
+    const UniqueFd childEnd(ends[0]);
+    UniqueFd ownEnd(ends[1]);
+    FS_TRY(const pid_t process, spawnChild(std::move(arguments), std::move(variables), childEnd,
+                                           output, POSIX_SPAWN_SETPGROUP));
     return std::make_unique<ChildProcess>(process, std::move(ownEnd), std::move(output));
+}
+
+Result<std::unique_ptr<ChildProcess>> ChildProcess::startSession(std::vector<std::string> arguments,
+                                                                 const UniqueFd& input,
+                                                                 const std::string& log)
+{
+    FS_TRY(UniqueFd output, replaceLog(log));
+    FS_TRY(const pid_t process,
+           spawnChild(std::move(arguments), {}, input, output, POSIX_SPAWN_SETSID));
+    return std::make_unique<ChildProcess>(process, UniqueFd(), std::move(output));
 }
 
 ChildProcess::ChildProcess(pid_t process, UniqueFd input, UniqueFd log)
@@ -94,7 +119,7 @@ ChildProcess::ChildProcess(pid_t process, UniqueFd input, UniqueFd log)
 
 ChildProcess::~ChildProcess()
 {
-    if (status_) return;
+    if (status_ || released_) return;
     ::kill(-process_, SIGKILL);
     ::waitpid(process_, nullptr, 0);
 }
@@ -126,6 +151,11 @@ std::string ChildProcess::exitText() const
     const std::string line = lastLineOf(log_);
     return "exited with code " + std::to_string(WEXITSTATUS(status))
            + (line.empty() ? "" : " (" + line + ')');
+}
+
+std::string lastLineOfLog(const std::string& path)
+{
+    return lastLineOf(UniqueFd(::open(path.c_str(), O_RDONLY | O_CLOEXEC)));
 }
 
 }  // namespace foreshard

@@ -18,10 +18,17 @@ public:
     static Result<std::unique_ptr<ChildProcess>> start(std::vector<std::string> arguments,
                                                        std::vector<std::string> variables,
                                                        const std::string& log);
+    // In a session of its own and with `input` instead of the pipe, so that it can outlive this
+    // process and its terminal.
+    static Result<std::unique_ptr<ChildProcess>> startSession(std::vector<std::string> arguments,
+                                                              const UniqueFd& input,
+                                                              const std::string& log);
     ChildProcess(pid_t process, UniqueFd input, UniqueFd log);
-    // Kills the process group, unless the child has exited.
+    // Kills the process group, unless the child has exited or was released.
     ~ChildProcess();
 
+    pid_t id() const { return process_; }
+    void release() { released_ = true; }
     void closeInput() { input_ = UniqueFd(); }
     void terminate() const;
     // True once the child has exited.
@@ -35,6 +42,10 @@ private:
     UniqueFd input_;
     UniqueFd log_;
     std::optional<int> status_;
+    bool released_ = false;
 };
+
+// Escaped and shortened; empty if the file is unreadable.
+std::string lastLineOfLog(const std::string& path);
 
 }  // namespace foreshard

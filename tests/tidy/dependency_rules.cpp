@@ -52,9 +52,10 @@ const FolderTable& allowedProgramFolders()
         {"provision", {}},
         {"machine", {"provision", "host", "report", "monitor"}},
         {"partition", {"machine", "host", "monitor"}},
+        {"local_cluster", {"machine", "provision", "host"}},
         {"cli",
          {"host", "settings", "manual", "report", "bench", "bench/capacity", "bench/nexmark",
-          "monitor", "machine", "partition", "sql"}},
+          "monitor", "machine", "partition", "local_cluster", "sql"}},
         {"console/jobs", {"host", "sql", "settings", "links"}},
         {"console", {"host", "console/jobs", "manual", "report", "links"}},
     };

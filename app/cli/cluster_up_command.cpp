@@ -1,0 +1,227 @@
+// `foreshard cluster up` and `down`: a complete cluster on this computer.
+#include "app/cli/cluster_command.h"
+#include "app/cli/commands.h"
+#include "app/cli/run_settings.h"
+#include "app/local_cluster/local_cluster.h"
+#include "app/partition/partition_options.h"
+#include "app/settings/add_option.h"
+#include "engine/common/model/endpoint.h"
+#include "engine/connectors/format/source_kinds.h"
+
+#include <filesystem>
+#include <memory>
+
+namespace foreshard {
+namespace {
+
+constexpr std::uint32_t kUsualMachineCount = 3;
+
+struct UpFlags {
+    InitFlags job;  // its roster has only what the command line gives
+    std::string data = "foreshard-cluster";
+    std::uint32_t machines = 0;  // 0: not given
+    std::string natsServer;
+    std::uint32_t timeout = 60;
+};
+
+Result<LocalFolder> localFolderOf(const UpFlags& flags)
+{
+    std::error_code error;
+    std::filesystem::path path = std::filesystem::absolute(flags.data, error).lexically_normal();
+    if (error) return Error{Errc::kInvalid, "--data: " + error.message() + ": specify a folder"};
+    if (!path.has_filename()) path = path.parent_path();
+    return LocalFolder{path.string()};
+}
+
+LocalControls localControlsOf(const UpFlags& flags)
+{
+    return {std::chrono::seconds(flags.timeout),
+            [](const std::string& text) { say(text, Tone::kWarning); },
+            [] { return waitForSignal(0) != 0; }};
+}
+
+// Leaves the replica empty if the job needs a private broker.
+Status useBrokerOfSource(InitFlags& job, const LocalFolder& folder)
+{
+    Roster& roster = job.roster;
+    FS_TRY(const RunWords words, runWordsOf(roster.settings).during(job.configFile()));
+    FS_TRY(const EngineHostOptions engine, partitionedJobOptions(words, roster));
+    if (roster.replica.empty() && sourceOfKind(engine.edge.schema, SourceKind::kServer)) {
+        FS_TRY(roster.replica, replicaOfSource(words));
+    }
+    if (roster.checkpoints.empty() && roster.replica.starts_with("kafka:"))
+        roster.checkpoints = "dir:" + folder.path + "/checkpoints";
+    return {};
+}
+
+// Checks the job, and creates no file.
+Result<NewLocalCluster> planLocalCluster(const UpFlags& flags, const LocalFolder& folder)
+{
+    InitFlags job = flags.job;
+    if (job.roster.settings.empty())
+        return Error{Errc::kInvalid, folder.path + " has no cluster to resume"}.withAdvice(
+            "pass the job with --sql FILE or --config FILE");
+    NewLocalCluster fresh;
+    fresh.machines = flags.machines != 0 ? flags.machines : kUsualMachineCount;
+    FS_TRY_STATUS(
+        checkEndpoint("--data: its socket", folder.machine(fresh.machines - 1).localEndpoint()));
+    if (job.roster.partitions == 0) job.roster.partitions = fresh.machines;
+    FS_TRY_STATUS(useBrokerOfSource(job, folder));
+    if (job.roster.replica.empty()) {
+        FS_TRY_STATUS(findNatsServer(flags.natsServer));
+        FS_TRY(NewLocalBroker broker, NewLocalBroker::reserve());
+        job.roster.replica = broker.replicaUri();
+        fresh.broker = std::move(broker);
+    }
+    FS_TRY(fresh.firstPort, ReservedPort::reserve());
+    job.folder = folder.machine(0);
+    job.machine.name = LocalFolder::machineName(0);
+    job.machine.address = fresh.firstPort.address;
+    FS_TRY(const EngineHostOptions engine, planCluster(job));
+    fresh.createFirstMachine = [job, engine]() mutable -> Status {
+        FS_TRY_STATUS(foundCluster(job, engine));
+        return {};
+    };
+    return fresh;
+}
+
+// Whatever the command line leaves out is as stored.
+Status checkResumable(const UpFlags& flags, const LocalFolder& folder,
+                      const StoredLocalCluster& stored)
+{
+    const auto refusal = [&folder](const std::string& has, const std::string& given) {
+        return Error{Errc::kInvalid, "the cluster in " + folder.path + " has " + has}.withAdvice(
+            "omit " + given
+            + " to resume it; for a new cluster, pass another --data, or run `foreshard cluster "
+              "down` and delete the folder");
+    };
+    const Roster& wanted = flags.job.roster;
+    const Roster& roster = stored.roster;
+    if (flags.machines != 0 && flags.machines != stored.layout.machines)
+        return refusal("--machines " + std::to_string(stored.layout.machines), "--machines");
+    if (wanted.partitions != 0 && wanted.partitions != roster.partitions)
+        return refusal("--partitions " + std::to_string(roster.partitions), "--partitions");
+    if (!wanted.replica.empty() && wanted.replica != roster.replica)
+        return refusal("another broker", "--replica");
+    if (!wanted.checkpoints.empty() && wanted.checkpoints != roster.checkpoints)
+        return refusal("other checkpoint storage", "--checkpoints");
+    if (wanted.settings.empty()) return {};
+    FS_TRY(const RunWords words, runWordsOf(roster.settings));
+    Bytes given = wanted.settings + kCurrentRulesLine;
+    if (!words.storedPlan.empty()) addStoredPlan(given, words.storedPlan);
+    if (given == roster.settings) return {};
+    return refusal("a different job or different settings", "--sql and --config");
+}
+
+std::string quotedForShell(const std::string& word)
+{
+    constexpr std::string_view kPlainCharacters =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/:._-";
+    if (word.find_first_not_of(kPlainCharacters) == std::string::npos) return word;
+    std::string text = "'";
+    for (const char c : word)
+        text += c == '\'' ? std::string("'\\''") : std::string(1, c);
+    return text + '\'';
+}
+
+std::string nextCommands(const LocalFolder& folder, const MachineFolder& machine)
+{
+    const std::string data = " --data " + quotedForShell(machine.path) + '\n';
+    return "The cluster is running. Its logs are in " + folder.path + ".\n"
+           + "  Status:   foreshard cluster status" + data + "  Results:  foreshard results" + data
+           + "  Console:  foreshard-console --connect " + quotedForShell(machine.localEndpoint())
+           + "\n  Stop:     foreshard cluster down --data " + quotedForShell(folder.path) + '\n';
+}
+
+Status clusterUp(UpFlags& flags)
+{
+    if (!flags.job.sql.empty() || !flags.job.configFile().empty()) {
+        FS_TRY(flags.job.roster.settings, readJobSettings(flags.job));
+    }
+    blockSignals();
+    FS_TRY(const LocalFolder folder, localFolderOf(flags));
+    FS_TRY(const bool inUse, folder.isInUse());
+    // Taking the lock creates the folder, so a new job is checked first.
+    std::optional<NewLocalCluster> fresh;
+    if (!inUse) {
+        FS_TRY(fresh, planLocalCluster(flags, folder));
+    }
+    const LocalControls controls = localControlsOf(flags);
+    FS_TRY(const std::shared_ptr<void> lock, folder.lock(controls));
+    FS_TRY(const std::optional<StoredLocalCluster> stored, folder.read());
+    if (stored) {
+        FS_TRY_STATUS(checkResumable(flags, folder, *stored));
+    } else if (!fresh) {
+        FS_TRY(fresh, planLocalCluster(flags, folder));
+    }
+    FS_TRY(const MachineFolder machine,
+           startLocalCluster(folder, stored ? nullptr : &*fresh, flags.natsServer, controls));
+    writeOut(nextCommands(folder, machine));
+    return {};
+}
+
+Status clusterDown(UpFlags& flags)
+{
+    FS_TRY(const LocalFolder folder, localFolderOf(flags));
+    FS_TRY(const bool inUse, folder.isInUse());
+    if (!inUse) {
+        say("there is no cluster in " + folder.path + ": to stop another one, pass its --data",
+            Tone::kWarning);
+        return {};
+    }
+    const LocalControls controls = localControlsOf(flags);
+    FS_TRY(const std::shared_ptr<void> lock, folder.lock(controls));
+    FS_TRY(const std::size_t stopped, stopLocalCluster(folder, controls));
+    say(std::string(stopped > 0 ? "the cluster has stopped" : "the cluster is not running")
+        + ": resume it with `foreshard cluster up --data " + quotedForShell(folder.path) + '`');
+    return {};
+}
+
+void addUpOptions(CLI::App& command, UpFlags& flags)
+{
+    addOption(command, "--sql FILE", flags.job.sql,
+              "the job as SQL statements; not needed to resume");
+    addOption(command, "--machines N", flags.machines, "number of machines (default: 3)")
+        ->check(CLI::Range(1U, LocalLayout::kMostMachines));
+    addOption(command, "--partitions N", flags.job.roster.partitions,
+              "number of partitions (default: that of the machines)")
+        ->check(CLI::Range(1U, PartitionShare::kCountMax));
+    addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.job.roster.replica,
+              "broker for the partition logs (default: that of the source, or else a private "
+              "nats-server)");
+    addOption(command, "--checkpoints dir:PATH|jetstream:URLS|s3:URL", flags.job.roster.checkpoints,
+              "checkpoint storage (default: JetStream, or with Kafka a folder in --data)");
+    addOption(command, "--nats-server FILE", flags.natsServer,
+              "program of the private broker (default: nats-server on the PATH or in /usr/sbin)");
+    command.add_flag("--ignore-refusals", flags.job.ignoreRefusals,
+                     "only warn if the broker or a sink refuses what the cluster needs");
+}
+
+}  // namespace
+
+void addLocalClusterCommands(CLI::App& cluster, const std::function<std::string()>& configFile,
+                             int& exitCode)
+{
+    const auto flags = std::make_shared<UpFlags>();
+    flags->job.configFile = configFile;
+    const auto add = [&](const char* name, const char* help, const char* timeoutHelp,
+                         Status (*work)(UpFlags&)) {
+        CLI::App* command = cluster.add_subcommand(name, help);
+        addOption(*command, "--data DIR", flags->data,
+                  "folder of the whole cluster (default: foreshard-cluster)");
+        addOption(*command, "--timeout SECONDS", flags->timeout, timeoutHelp)
+            ->check(CLI::Range(1U, 3600U));
+        command->callback([flags, work, &exitCode] {
+            const Status done = work(*flags);
+            exitCode = done.ok() ? 0 : reportError(done.error());
+        });
+        return command;
+    };
+    addUpOptions(*add("up", "start or resume a complete cluster on this computer",
+                      "seconds to wait until every partition runs (default: 60)", clusterUp),
+                 *flags);
+    add("down", "stop the cluster that `up` has started, and keep its data",
+        "seconds to wait before a process is killed (default: 60)", clusterDown);
+}
+
+}  // namespace foreshard
