@@ -38,7 +38,8 @@ class Handbook(ClusterTest):
         self.append("orders.csv", "customer,total", *(f"c{n % 7},{n}" for n in range(1000)))
         variables = {name: host.address for name, host in self.named.items()}
         variables.update(ORDERS=str(self.folder / "orders.csv"), PATH=f"{PROGRAM.parent}:{SBIN['PATH']}")
-        for _, text in blocks(PAGE):
+        steps = [text for _, text in blocks(PAGE) if text.startswith("# on ")]
+        for text in steps:
             if "rebalance" in text:
                 self.until(lambda status: is_live(status)
                            and [node["state"] for node in status["nodes"]] == ["up"] * 3)
@@ -48,7 +49,7 @@ class Handbook(ClusterTest):
                 variables["TOKEN"] = variables["TOKEN"] or printed.strip()
         self.until(lambda status: status["records_applied"] == 1000
                    and all(node["shards"] > 0 for node in status["nodes"]))
-        commands = [line for _, text in blocks(PAGE) for line in text.replace("\\\n", "").splitlines()]
+        commands = [line for text in steps for line in text.replace("\\\n", "").splitlines()]
         self.assertLessEqual(sum(not line.startswith("#") for line in commands), 10)
 
 
