@@ -16,6 +16,8 @@ namespace {
 constexpr std::uint64_t kChunkBytesMax = 512U << 10U;
 // For the head of a manifest and its message headers.
 constexpr std::uint64_t kChunkHeadroom = 256;
+constexpr std::uint64_t kReservedBytesMax = 1U << 30U;  // the size may be damaged
+constexpr Nanos kDirectPause = 10min;
 constexpr std::size_t kManifestHeadBytes = 8 + kSha256Bytes;
 
 using jetstream::payloadOf;
@@ -86,16 +88,25 @@ public:
         const auto size = head.take<std::uint64_t>();
         const BytesView hash = head.takeBytes(kSha256Bytes);
         if (!head.ok()) return damaged(name);
-        Bytes data;
         const BytesView tail = payloadOf(manifest).substr(kManifestHeadBytes);
-        for (std::uint64_t k = 0; data.size() + tail.size() < size; ++k) {
-            FS_TRY(const NatsMessage chunk, surelyLast(chunkOf(name, k)));
-            if (!chunk) return damaged(name);
-            data += payloadOf(chunk);
+        const auto assemble = [&](bool direct) -> Result<Bytes> {
+            Bytes data;
+            data.reserve(std::min(size, kReservedBytesMax));
+            for (std::uint64_t k = 0; data.size() + tail.size() < size; ++k) {
+                const std::string subject = chunkOf(name, k);
+                FS_TRY(const NatsMessage chunk, direct ? fromAnyServer(subject) : surelyLast(subject));
+                if (!chunk) return damaged(name);
+                data += payloadOf(chunk);
+            }
+            data += tail;
+            if (data.size() != size || Sha256().add(data).digest() != hash) return damaged(name);
+            return data;
+        };
+        // Only the leader's word counts as damage.
+        if (size > tail.size() && allowsDirect_ && std::chrono::steady_clock::now() >= directAgain_) {
+            if (Result<Bytes> data = assemble(true); data.ok()) return data;
         }
-        data += tail;
-        if (data.size() != size || Sha256().add(data).digest() != hash) return damaged(name);
-        return data;
+        return assemble(false);
     }
 
     Result<std::vector<std::string>> list() override
@@ -167,10 +178,12 @@ private:
         const jetstream::StreamSpec spec{.name = stream_,
                                          .subjects = prefix_ + ">",
                                          .keepPerSubject = 1,
+                                         .allowDirect = true,
                                          .settings = streamSettingsOf(nats_->address())};
         const natsStatus status = jetstream::ensureStream(info, js(), spec, elections_);
         if (status != NATS_OK) return failed("open", status);
         streamKnown_ = true;
+        allowsDirect_ = info->Config != nullptr && info->Config->AllowDirect;
         return {};
     }
 
@@ -207,6 +220,21 @@ private:
         return failed("read", status);
     }
 
+    // Many times as fast as last(), whose reply is base64 in JSON. The server may be out of date.
+    Result<NatsMessage> fromAnyServer(const std::string& subject)
+    {
+        jsDirectGetMsgOptions wanted;
+        jsDirectGetMsgOptions_Init(&wanted);
+        wanted.LastBySubject = subject.c_str();
+        NatsMessage message;
+        const natsStatus status =
+            js_DirectGetMsg(Into(message), js(), stream_.c_str(), nullptr, &wanted);
+        // A login without the permission gets no reply.
+        if (status == NATS_TIMEOUT) directAgain_ = std::chrono::steady_clock::now() + kDirectPause;
+        if (status == NATS_OK && !ending_) return message;
+        return Error{Errc::kUnavailable, natsReason(status)};
+    }
+
     // A new leader may not have applied all that its predecessor has acknowledged. Once it has
     // acknowledged something itself, it has.
     Result<NatsMessage> surelyLast(const std::string& subject)
@@ -232,6 +260,8 @@ private:
     const std::atomic<bool>& ending_;
     std::shared_ptr<NatsLink> link_;
     bool streamKnown_ = false;  // and had a leader
+    bool allowsDirect_ = false;
+    std::chrono::steady_clock::time_point directAgain_;
     ElectionWatch elections_;
     jsErrCode code_{};  // of the last request
     std::string lastPut_;
