@@ -133,6 +133,20 @@ void letFollow(const ControlView& view, const LoadTracker& loads, Instant now, c
     effects.send(nodeAddress(move.to()), followFor(view, owner, loads.of(id).interval.ms));
 }
 
+// A follower drops the outputs that were confirmed to the owner. True: it was waiting for that.
+bool passConfirmation(NodeId node, const NodeShardReport& follower, const NodeShardReport* owner,
+                      Effects& effects)
+{
+    if (owner == nullptr || owner->outputFloor <= follower.outputFloor) return false;
+    OutputTaken taken;
+    taken.shard = follower.shard;
+    taken.epoch = follower.epoch;
+    taken.node = node;
+    taken.n = owner->outputFloor;
+    effects.send(nodeAddress(node), taken);
+    return follower.outputsFull;
+}
+
 // `owner` becomes what the entry makes of it.
 AssignmentEntry entryOf(const MoveCore& move, ShardAssignment& owner)
 {
@@ -417,9 +431,13 @@ void OwnershipCore::watchTarget(Instant now, MoveCore& move, const NodeReport& r
     if (found->state == ShardState::kRestoring) return move.loads(now);
     const NodeShardReport* source = view_.reported(move.shard());
     const std::int64_t behind = source == nullptr ? 0 : found->lagMicros - source->lagMicros;
-    move.heard(found->state == ShardState::kLive, found->applied, now,
-               std::chrono::microseconds(behind));
-    if (found->state == ShardState::kLive) step(now, effects);
+    const bool isBlocked = passConfirmation(report.node, *found, source, effects);
+    // A target that is behind the newest checkpoint would have to restore it as the owner.
+    const CheckpointInfo* const newest = view_.checkpoints.newest(move.shard());
+    const bool level = found->state == ShardState::kLive && !isBlocked
+                       && (newest == nullptr || found->applied >= newest->n);
+    move.heard(level, found->applied, now, std::chrono::microseconds(behind));
+    if (level) step(now, effects);
 }
 
 void OwnershipCore::assignNow(Instant now, ShardId shard, Effects& effects)
