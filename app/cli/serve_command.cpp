@@ -98,7 +98,7 @@ Status serve(ServeFlags& flags)
     options.metrics = metrics.release();  // lives as long as the process
     options.readSettings = [](const Bytes& settings) { return runWordsOf(settings); };
     options.log = logFor(options.verbose, flags.worker);
-    if (flags.worker) return runWorker(options, *flags.worker, flags.epoch);
+    if (flags.worker) return runWorker(options, *flags.worker);
     const auto stopAsked = [asked = std::make_shared<bool>(false)](int millis) {
         return *asked = *asked || waitForSignal(millis) != 0;
     };
@@ -152,7 +152,7 @@ void addServeCommand(CLI::App& app, int&)
     CLI::Option* const worker =
         addOption(*command, "--worker N", flags->worker,
                   "internal: a machine starts the worker of this partition");
-    addOption(*command, "--epoch N", flags->epoch.value, "internal: the worker's epoch")
+    addOption(*command, "--epoch N", flags->epoch.value, "internal: the worker's first epoch")
         ->needs(worker);
     command->add_flag("-v,--verbose", machine.verbose, "log every state change on standard error");
     command->callback([flags] {

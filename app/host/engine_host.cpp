@@ -151,6 +151,12 @@ Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
 
 Status EngineHost::openAlone()
 {
+    if (const PartitionHooks* const worker = options_.partition) {
+        disk_ = worker->disk;
+        network_ = worker->wires;
+        sinkDoor_ = worker->makeNetwork();
+        return openDirectory();
+    }
     disk_ = std::make_shared<PosixDisk>();
     FS_TRY_STATUS(openDirectory());
     disk_->startThreads();
@@ -162,7 +168,6 @@ Status EngineHost::openAlone()
         });
     };
     network_ = std::make_shared<ZmqNetwork>(options_.security);
-    if (options_.partition != nullptr) sinkDoor_ = options_.partition->wrapNetwork(*network_);
     return openSinkDoor();
 }
 
@@ -340,6 +345,7 @@ EngineSeats EngineHost::seats()
     for (const Seat& node : nodes_)
         seats.nodes.push_back(node.env.get());
     if (options_.machine) seats.nodesElsewhere = options_.machine->nodes;
+    if (options_.partition != nullptr) seats.nodesElsewhere = options_.partition->nodes;
     seats.run = runOn;
     seats.pulse = [this](NodeId id) { return pulseOf(id); };
     seats.watchOf = [this](NodeId id) { return operatorWatchOf(witness_->slot(id)); };
@@ -366,11 +372,13 @@ Status EngineHost::startParts()
     }
     edgeEnv_ = envOn(*edgeStrand_);
     queryEnv_ = envOn(*queryStrand_);
-    FS_TRY_STATUS(startWitness());
-    prepareNodes();
+    if (options_.partition == nullptr) {
+        FS_TRY_STATUS(startWitness());
+        prepareNodes();
+    }
     EngineOptions engine = engineOptions();
-    if (const auto* hooks = options_.partition)
-        FS_TRY_STATUS(hooks->complete(*disk_, *controlEnv_, *nodes_.front().env, engine));
+    if (options_.partition != nullptr)
+        FS_TRY_STATUS(options_.partition->complete(*controlEnv_, engine));
     parts_ = std::make_unique<EngineParts>(std::move(engine), seats());
     // Parts that may refuse start before the edge takes a record; early commands get kBusy.
     FS_TRY_STATUS(startSink());

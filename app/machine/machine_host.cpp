@@ -36,15 +36,6 @@ constexpr char kGivesWay[] =
     "machine: no leader yet: waiting up to 30 s for the previous leader, which may have records "
     "that JetStream has lost";
 
-// Only its owner can cast suspicion on the records of a shard.
-void keepOwn(std::vector<OperatorMark>& marks, NodeId node, const AssignmentState& assignment)
-{
-    std::erase_if(marks, [&](const OperatorMark& mark) {
-        const auto owner = assignment.shards.find(mark.place.shard);
-        return owner == assignment.shards.end() || owner->second.node != node;
-    });
-}
-
 // Their disks may have the only checkpoints that are left, and a late node loses its shards.
 void awaitNodes(Env& control, const RosterKeeper& keeper, const std::function<bool()>& stopAsked)
 {
@@ -163,7 +154,7 @@ Status MachineHost::openDoor()
     MachineDoor::Heard heard;
     heard.roster = [this](const Roster& roster) { follower_.offer(roster); };
     heard.beginNode = [this](NodeLife life, const NodeJob& job) {
-        node_->begin(*door_, life, job);
+        node_->begin(door_->nodeDoor(), {life, job});
     };
     heard.pulse = [this] { return node_ ? node_->pulse() : NodePulse{}; };
     const auto keeper = [this](std::function<void(RosterKeeper&)> work) {
@@ -411,7 +402,7 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
     };
     lead.countTries = [this, &engine](NodeId node, std::vector<OperatorMark> marks, auto done) {
         engine.withControl([this, node, marks, done](ControlDriver& control) mutable {
-            keepOwn(marks, node, member_->log->state().assignment);
+            keepMarksOf(node, member_->log->state().assignment, marks);
             if (control.countTries(marks).ok()) done();
         });
     };

@@ -14,6 +14,7 @@
 #include "app/machine/outage_watch.h"
 #include "app/monitor/engine_monitor.h"
 #include "engine/cluster/membership/audit_log.h"
+#include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/storage/control_log/control_member.h"
 #include "engine/cluster/etcd/etcd_member.h"

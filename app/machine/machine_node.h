@@ -1,14 +1,11 @@
 #pragma once
-// MachineNode is the node of a machine with that role: a strand on which one NodeDriver follows the
-// other as the leader says, and what guards its operator. Any thread may call. It lives as long as
-// the process.
+// MachineNode is the node of a machine or of a worker: the strand of a HostedNode, and what guards
+// its operator. Any thread may call. It lives as long as the process.
 #include "engine/common/base/log.h"
-#include "engine/cluster/membership/machine_door.h"
+#include "engine/cluster/nodes/hosted_node.h"
 #include "engine/common/env/real/mapped_witness.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
-#include "engine/dataflow/node/node_driver.h"
-#include "engine/dataflow/node/parked_shards.h"
 #include "engine/query/operator/hang_watch.h"
 
 #include <atomic>
@@ -25,6 +22,9 @@ public:
         std::string dataDirectory;  // of the node alone
         std::uint64_t cluster = 0;
         LogSink log;
+        // Both may be empty, and are called on the node's strand.
+        std::function<void(NodeOptions&)> adjust = {};
+        std::function<void(const Error&)> failed = {};  // to start
     };
 
     static Result<std::unique_ptr<MachineNode>> open(PosixDisk& disk, Random& random,
@@ -32,24 +32,18 @@ public:
 
     // Records on which the operator has ended earlier processes here.
     const std::vector<OperatorMark>& marks() const { return marks_; }
-    void begin(MachineDoor& door, NodeLife life, NodeJob job);
+    // `door` is the same each time.
+    void begin(NodeDoor door, NodeStart start);
+    Strand& strand() { return strand_; }
     NodePulse pulse() const { return {beat_.load(std::memory_order_relaxed), strand_.behind()}; }
 
 private:
-    struct Life {
-        MachineDoor::NodePort port;
-        Bytes job;  // what must not change if the driver is to serve another leader
-        std::optional<Env> env = {};
-        std::unique_ptr<NodeDriver> driver = {};
-        ParkedShards parked = {};
-    };
-
     MachineNode(PosixDisk& disk, Random& random, Options options)
         : disk_(disk), random_(random), options_(std::move(options))
     {
     }
-    Status start(MachineDoor& door, NodeLife life, const NodeJob& job);
-    Status prepare(MachineDoor& door, const NodeJob& job);
+    Result<NodeOptions> optionsFor(const NodeJob& job);
+    Status prepare(const NodeJob& job);
     void watchRepository();
 
     PosixDisk& disk_;
@@ -60,7 +54,7 @@ private:
     std::atomic<std::uint64_t> beat_{0};
     // Of the strand. The operator outlives every life: a thread of the disk may still load with it.
     std::unique_ptr<CompiledJob> compiled_;
-    std::unique_ptr<Life> life_;
+    std::optional<HostedNode> node_;
     std::string failure_;  // said already
     std::uint64_t troubledFor_ = 0;  // seconds of this life
     std::optional<Env> watchEnv_;

@@ -42,8 +42,6 @@ Status checkWords(const RunWords& words, const Roster& roster)
     const bool autoscales = !words.autoscale.nodes.empty() && words.autoscale.mode != "off";
     if (autoscales || words.provisioner != RunWords{}.provisioner)
         return unsupported("autoscale and provisioner", "add machines with `serve --join`");
-    if (words.standby != RunWords{}.standby)
-        return unsupported("standby", "a partition fails over as a whole: remove the setting");
     return {};
 }
 

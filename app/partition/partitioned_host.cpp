@@ -166,7 +166,7 @@ private:
         machine_.emplace(*env_, std::move(machine), workers_);
         repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
         repairs_->driver.start();
-        workers_.reportTo(machine_->agent(), repairs_->driver);
+        workers_.reportTo(*machine_, repairs_->driver);
         FS_TRY_STATUS(machine_->start());
         sample(strand_.wallNow(), now_.self.is(MachineRole::kNode));
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};

@@ -6,6 +6,6 @@
 namespace foreshard {
 
 // Ends the process. Returns only if no machine has started this process.
-Status runWorker(const MachineOptions& options, std::uint32_t partition, Epoch epoch);
+Status runWorker(const MachineOptions& options, std::uint32_t partition);
 
 }  // namespace foreshard

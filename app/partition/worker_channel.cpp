@@ -13,15 +13,26 @@ constexpr int kLastPiece = 2;
 
 }  // namespace
 
-void sendWorkerMessage(int socket, const WorkerMessage& message, bool wait)
+void WorkerOutbox::send(WorkerMessage message)
+{
+    const std::size_t bytes = sizeof message + message.body.size();
+    if (waitingBytes_ > kWaitingBytesMax) return;
+    waitingBytes_ += bytes;
+    strand_.post([this, bytes, message = std::move(message)] {
+        sendNow(message);
+        waitingBytes_ -= bytes;
+    });
+}
+
+void WorkerOutbox::sendNow(const WorkerMessage& message)
 {
     const Bytes whole = static_cast<char>(message.kind) + message.label + '\0' + message.body;
-    const int how = MSG_NOSIGNAL | (wait ? 0 : MSG_DONTWAIT);
+    const std::lock_guard lock(sending_);
     for (std::size_t at = 0; at < whole.size(); at += kPieceBytes) {
         const int flags =
             (at == 0 ? kFirstPiece : 0) | (at + kPieceBytes >= whole.size() ? kLastPiece : 0);
         const Bytes packet = static_cast<char>(flags) + whole.substr(at, kPieceBytes);
-        while (::send(socket, packet.data(), packet.size(), how) < 0)
+        while (::send(socket_, packet.data(), packet.size(), MSG_NOSIGNAL) < 0)
             if (errno != EINTR) return;
     }
 }

@@ -26,6 +26,18 @@ void WorkerLosses::takeReply(const WorkerMessage& reply)
     logEnd_.notify_all();
 }
 
+Result<std::shared_ptr<Repository>> WorkerLosses::openRepository(const Roster& roster)
+{
+    // The other repositories acknowledge only what is durable.
+    if (!roster.checkpoints.starts_with("jetstream:"))
+        return std::shared_ptr<Repository>(disk_.repository(), [](const Repository*) {});
+    const auto copied =
+        std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
+    FS_TRY_STATUS(startCopies(*copied, {}));
+    repository_ = copied;
+    return std::shared_ptr<Repository>(copied);
+}
+
 Status WorkerLosses::restore(PartitionLog& log)
 {
     log_ = &log;
@@ -51,19 +63,10 @@ Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
         sink.onChecked = [&log] { log.releaseBatches(); };
         sink.nextShard = nextShard(log.member().state().assignment);
     };
-    // The other repositories acknowledge only what is durable.
-    if (!roster.checkpoints.starts_with("jetstream:")) return {};
-    const auto copied =
-        std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
-    repository_ = copied;
+    const auto copied = repository_.load();
+    if (!copied) return {};
     FS_TRY(const ControlState state, SingleControlLog::read(disk_, options_.dataDirectory));
     return startCopies(*copied, state.checkpoints.all());
-}
-
-void WorkerLosses::addCopies(PosixDisk& disk, EdgeOptions& edge) const
-{
-    edge.parcelCopy = parcelCopy_;
-    if (const auto repository = repository_.load()) disk.useRepository(repository);
 }
 
 std::string WorkerLosses::markerPath() const

@@ -16,7 +16,7 @@ inline constexpr const char* kSinkAheadObject = "sink-ahead";
 // Lives as long as the process. Any thread may call report() and takeReply().
 class WorkerLosses {
 public:
-    // `disk` gets the partition's repository before restore().
+    // `disk` gets the partition's repository before openRepository().
     WorkerLosses(Disk& disk, Strand& strand, CopiedRepository::Options options)
         : disk_(disk), strand_(strand), options_(std::move(options))
     {
@@ -25,11 +25,13 @@ public:
     WorkerMessage report() const;
     void takeReply(const WorkerMessage& reply);
 
+    // The repository for the node and the engine. Call once, before the rest.
+    Result<std::shared_ptr<Repository>> openRepository(const Roster& roster);
     // Waits for the machine's first reply, and then calls PartitionLog::restore().
     Status restore(PartitionLog& log);
     Status addHooks(PartitionHooks& hooks, const Roster& roster);
-    // To the engine's disk and edge, before any part starts.
-    void addCopies(PosixDisk& disk, EdgeOptions& edge) const;
+    // Before any part starts.
+    void addCopies(EdgeOptions& edge) const { edge.parcelCopy = parcelCopy_; }
     // After a failure of the engine. A sink that was ahead must stop the next workers too, whose
     // new frames would hide that it has the outputs of lost ones.
     void storeSinkMarker(BrokerLogs& logs);

@@ -1,24 +1,27 @@
 #pragma once
 // WorkerMeter reads the CPU clocks of a worker process for WorkerLoad.
-#include "app/host/engine_host.h"
 #include "engine/cluster/partition/coordinator/worker_load.h"
 #include "engine/common/base/check.h"
+#include "engine/common/env/env.h"
 
 #include <ctime>
+#include <future>
 #include <pthread.h>
 
 namespace foreshard {
 
 class WorkerMeter {
 public:
-    // Borrows the strand of `node`, which runs the operators.
-    Status watch(Env& node)
+    // Borrows the strand that runs the operators, and waits for it.
+    void watch(Strand& operators)
     {
-        operators_ = &node.strand;
-        return EngineHost::runOn(node, [this] {
+        operators_ = &operators;
+        std::promise<void> done;
+        operators.post([this, &done] {
             FS_CHECK(::pthread_getcpuclockid(::pthread_self(), &operatorClock_) == 0);
-            return Status{};
+            done.set_value();
         });
+        done.get_future().wait();
     }
 
     // REQUIRES: watch() has returned. One thread.

@@ -53,12 +53,13 @@ void WorkerProcesses::start(std::uint32_t partition, Epoch epoch)
     Result<Child> child = spawn(partition, epoch);
     if (!child.ok()) {
         return strand_.post([this, partition, reason = child.error().message] {
-            agent_->workerEnded(partition, reason);
+            machine_->agent().workerEnded(partition, reason);
         });
     }
     startHelperThread("fs-worker-watch", std::bind_front(&WorkerProcesses::watch, this, partition,
                                                          child->process, child->channel.get()))
         .detach();
+    child->outbox = std::make_unique<WorkerOutbox>(child->channel.get());
     children_[partition] = std::move(*child);
 }
 
@@ -70,15 +71,7 @@ void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
             failure = std::move(*next);
             continue;
         }
-        strand_.post([this, partition, message = std::move(*next)] {
-            if (message.kind == WorkerMessage::Kind::kRelayed)
-                return agent_->workerAnswered(partition, message.label, message.body);
-            if (message.kind == WorkerMessage::Kind::kLosses)
-                return takeLosses(partition, message.body);
-            Result<Message> decoded = decode(message.body);
-            if (auto* summary = decoded.ok() ? std::get_if<ClusterSnapshot>(&*decoded) : nullptr)
-                agent_->workerReported(partition, std::move(*summary));
-        });
+        strand_.post([this, partition, message = std::move(*next)] { take(partition, message); });
     }
     // The strand reaps the child, so that kill() never signals a reused process id.
     siginfo_t end{};
@@ -94,25 +87,63 @@ void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
         Epoch fencedBy;
         const std::string& digits = failure.label;
         std::from_chars(digits.data(), digits.data() + digits.size(), fencedBy.value);
-        agent_->workerEnded(partition, failure.body, fencedBy);
+        machine_->agent().workerEnded(partition, failure.body, fencedBy);
     });
+}
+
+void WorkerProcesses::take(std::uint32_t partition, const WorkerMessage& message)
+{
+    Agent& agent = machine_->agent();
+    if (message.kind == WorkerMessage::Kind::kRelayed)
+        return agent.workerAnswered(partition, message.label, message.body);
+    if (message.kind == WorkerMessage::Kind::kLosses) return takeLosses(partition, message.body);
+    if (message.kind == WorkerMessage::Kind::kRouted) {
+        Result<PartitionMessage> decoded = decodePartitionMessage(message.body);
+        if (auto* const routed = decoded.ok() ? std::get_if<Routed>(&decoded->body) : nullptr)
+            machine_->route(partition, std::move(*routed));
+        return;
+    }
+    Result<Message> decoded = decode(message.body);
+    if (auto* const summary = decoded.ok() ? std::get_if<ClusterSnapshot>(&*decoded) : nullptr)
+        agent.workerReported(partition, std::move(*summary));
 }
 
 void WorkerProcesses::takeLosses(std::uint32_t partition, BytesView body)
 {
     const Result<PartitionMessage> message = decodePartitionMessage(body);
-    LossBoard& board = agent_->losses();
+    LossBoard& board = machine_->agent().losses();
     if (const auto* report = message.ok() ? std::get_if<AgentReport>(&message->body) : nullptr)
         board.takeFromWorker(partition, report->losses);
-    sendWorkerMessage(children_.at(partition).channel.get(),
-                      {WorkerMessage::Kind::kLosses, std::to_string(board.logEnd(partition))},
-                      false);
+    send(partition, {WorkerMessage::Kind::kLosses, std::to_string(board.logEnd(partition))});
+}
+
+void WorkerProcesses::send(std::uint32_t partition, WorkerMessage message)
+{
+    if (const auto child = children_.find(partition); child != children_.end())
+        child->second.outbox->send(std::move(message));
+}
+
+void WorkerProcesses::assign(const PartitionAssignment& row)
+{
+    if (!runs(row.partition)) return;
+    // A guest that becomes the owner claims the log at once, and needs its newest known end.
+    const std::uint64_t end = machine_->agent().losses().logEnd(row.partition);
+    send(row.partition, {WorkerMessage::Kind::kLosses, std::to_string(end)});
+    send(row.partition, {WorkerMessage::Kind::kAssignment,
+                         {},
+                         encodePartitionMessage({TableUpdate{.rows = {row}}})});
+}
+
+void WorkerProcesses::deliver(Routed routed)
+{
+    const std::uint32_t partition = routed.to.partition;
+    send(partition,
+         {WorkerMessage::Kind::kRouted, {}, encodePartitionMessage({std::move(routed)})});
 }
 
 void WorkerProcesses::stop(std::uint32_t partition)
 {
-    if (const auto child = children_.find(partition); child != children_.end())
-        sendWorkerMessage(child->second.channel.get(), {WorkerMessage::Kind::kStop}, false);
+    send(partition, {WorkerMessage::Kind::kStop});
 }
 
 void WorkerProcesses::kill(std::uint32_t partition)
@@ -123,18 +154,13 @@ void WorkerProcesses::kill(std::uint32_t partition)
 
 void WorkerProcesses::relay(std::uint32_t partition, const std::string& client, SharedBytes command)
 {
-    if (const auto child = children_.find(partition); child != children_.end())
-        sendWorkerMessage(child->second.channel.get(),
-                          {WorkerMessage::Kind::kRelayed, client, Bytes(BytesView(command))},
-                          false);
+    send(partition, {WorkerMessage::Kind::kRelayed, client, Bytes(BytesView(command))});
 }
 
 void WorkerProcesses::sendTimes(std::uint32_t partition, const std::vector<TableTime>& times)
 {
-    const auto child = children_.find(partition);
-    if (child == children_.end()) return;
-    const Bytes body = encodePartitionMessage({TableUpdate{.times = times}});
-    sendWorkerMessage(child->second.channel.get(), {WorkerMessage::Kind::kTimes, {}, body}, false);
+    send(partition,
+         {WorkerMessage::Kind::kTimes, {}, encodePartitionMessage({TableUpdate{.times = times}})});
 }
 
 }  // namespace foreshard

@@ -3,7 +3,8 @@
 // exits when the channel closes, so it outlives neither this process nor a restart in place.
 // Lives as long as the process.
 #include "app/machine/machine_setup.h"
-#include "engine/cluster/partition/coordinator/agent.h"
+#include "app/partition/worker_channel.h"
+#include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/repair/repair_driver.h"
 
 namespace foreshard {
@@ -15,15 +16,17 @@ public:
     {
     }
     // REQUIRES: called before start().
-    void reportTo(Agent& agent, RepairDriver& repairs)
+    void reportTo(PartitionMachine& machine, RepairDriver& repairs)
     {
-        agent_ = &agent;
+        machine_ = &machine;
         repairs_ = &repairs;
     }
     bool isIdle() const { return children_.empty(); }
     bool runs(std::uint32_t partition) const { return children_.contains(partition); }
 
     void start(std::uint32_t partition, Epoch epoch) override;
+    void assign(const PartitionAssignment& row) override;
+    void deliver(Routed routed) override;
     void stop(std::uint32_t partition) override;
     void kill(std::uint32_t partition) override;
     void relay(std::uint32_t partition, const std::string& client, SharedBytes command) override;
@@ -33,16 +36,19 @@ private:
     struct Child {
         pid_t process = -1;
         UniqueFd channel;
+        std::unique_ptr<WorkerOutbox> outbox = {};
     };
 
     Result<Child> spawn(std::uint32_t partition, Epoch epoch) const;
     // On a thread of its own, until the worker has exited.
     void watch(std::uint32_t partition, pid_t process, int channel);
+    void take(std::uint32_t partition, const WorkerMessage& message);
+    void send(std::uint32_t partition, WorkerMessage message);
     void takeLosses(std::uint32_t partition, BytesView body);
 
     const MachineOptions& options_;
     Strand& strand_;
-    Agent* agent_ = nullptr;
+    PartitionMachine* machine_ = nullptr;
     RepairDriver* repairs_ = nullptr;
     std::map<std::uint32_t, Child> children_;
 };

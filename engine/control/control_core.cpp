@@ -5,6 +5,7 @@
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/common/model/addresses.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/control/pool/node_provider.h"
 
 namespace foreshard {
 namespace {
@@ -47,8 +48,26 @@ std::set<NodeId> closedNodes(const AssignmentState& assignment, bool spreads)
 
 std::uint32_t nodesAtStart(const ControlOptions& options, const AssignmentState& assignment)
 {
+    if (options.homeNode) return 0;  // see gatherShards()
     if (!options.goesOn || assignment.shards.empty()) return options.nodes;
     return std::min(assignment.nodes, nodeSeats(options));
+}
+
+// Puts a partition's home node into service, and those of its guests that own shards.
+void gatherShards(Instant now, const ControlOptions& options, const NodeSupervisor& supervisor,
+                  NodeTable& nodes, AssignmentEntry& entry)
+{
+    const NodeId home = *options.homeNode;
+    const PoolMembers members = options.provider->members(now);
+    nodes.add(home, supervisor.newestIncarnation(home), now);
+    for (ShardAssignment& shard : entry.shards) {
+        const bool stays = entry.kind == AssignmentEntryKind::kAssign
+                           && shard.node.value < options.nodes && members.contains(shard.node);
+        if (!stays) shard.node = home;
+        shard.box = BoxId{shard.node.value};
+        if (!nodes.has(shard.node))
+            nodes.add(shard.node, supervisor.newestIncarnation(shard.node), now);
+    }
 }
 
 void requestLastCheckpoints(const AssignmentState& assignment, Effects& effects)
@@ -140,7 +159,9 @@ void ControlCore::begin(Instant now, Effects& effects)
             entry.shards.push_back(shard);
             entry.shards.back().epoch = Epoch{shard.epoch.value + 1};
         }
-        if (options_.nodes != view_.assignment.nodes) {
+        if (options_.nodes != view_.assignment.nodes && options_.homeNode) {
+            entry.nodes = options_.nodes;
+        } else if (options_.nodes != view_.assignment.nodes) {
             entry.reason += " with " + std::to_string(options_.nodes) + " nodes instead of "
                             + std::to_string(view_.assignment.nodes);
             entry.nodes = options_.nodes;
@@ -149,6 +170,7 @@ void ControlCore::begin(Instant now, Effects& effects)
                        entry.shards);
         }
     }
+    if (options_.homeNode) gatherShards(now, options_, supervisor_, nodes_, entry);
     if (!life_.first) plans_.balancer.set(view_.assignment.balance);
     for (const auto& [id, node] : nodes_.all())
         nodes_.find(id, supervisor_.newestIncarnation(id));
@@ -209,7 +231,8 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
 void ControlCore::nodeHeard(Instant now, const NodeReport& report, Effects& effects)
 {
     if (!nodes_.has(report.node)) return;
-    if (report.failure && !options_.places.empty()) return nodeFailed(now, report, effects);
+    if (report.failure && !options_.places.empty() && report.node != options_.homeNode)
+        return nodeFailed(now, report, effects);
     if (!nodes_.heard(report, now)) return;
     snapshots_.heard(report);
     scaling_.autoscaler.heard(report);

@@ -117,6 +117,9 @@ struct ControlOptions {
     std::vector<StageSnapshot> stages = {};  // without figures
     std::shared_ptr<SpillStore> spill = {};  // see NodeOptions
     std::function<void(const Command&, WallMillis)> onCommand = {};  // before it is executed
+    // Of a partition: the node in this process. It takes the shards of all nodes that are not members
+    // of `provider` at the start, and its failure ends the engine.
+    std::optional<NodeId> homeNode = {};
 };
 
 // In the first shard map, at most.

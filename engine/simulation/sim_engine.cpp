@@ -113,11 +113,20 @@ EngineOptions SimEngine::engineOptions() const
         control.marksTaken = [poisoned = options_.poisoned] { poisoned->marksTaken(); };
     }
 
-    engine.node.windowBytes = shape.windowBytes;
-    if (shape.piecesOfBytes != 0) engine.node.piecesOfBytes = shape.piecesOfBytes;
-    engine.node.spill = control.spill = simulatedSpill(shape, control.dataDirectory, world_.now());
-    engine.node.outputs = {shape.sink, shape.sinkMode, 1, shape.outputBytesMax};
+    engine.node = nodeOptions(shape, control.dataDirectory, world_.now());
+    control.spill = engine.node.spill;
     return engine;
+}
+
+NodeOptions SimEngine::nodeOptions(const ClusterShape& shape, const std::string& dataDirectory,
+                                   Instant now)
+{
+    NodeOptions node;
+    node.windowBytes = shape.windowBytes;
+    if (shape.piecesOfBytes != 0) node.piecesOfBytes = shape.piecesOfBytes;
+    node.spill = simulatedSpill(shape, dataDirectory, now);
+    node.outputs = {shape.sink, shape.sinkMode, 1, shape.outputBytesMax};
+    return node;
 }
 
 EngineSeats SimEngine::seats()
@@ -128,7 +137,8 @@ EngineSeats SimEngine::seats()
         seats.control.push_back(&envOn("control/" + std::to_string(i)));
     seats.edge = &envOn("edge");
     seats.query = &envOn("query");
-    for (std::uint32_t i = 0; i < options_.shape.nodes; ++i)
+    seats.nodesElsewhere = options_.nodesElsewhere;
+    for (std::uint32_t i = 0; seats.nodesElsewhere == nullptr && i < options_.shape.nodes; ++i)
         nodeEnvs_.push_back(&envOn("node/" + std::to_string(i)));
     seats.nodes = nodeEnvs_;
     seats.run = [](Env&, const std::function<Status()>& work) { return work(); };

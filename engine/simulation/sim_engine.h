@@ -54,7 +54,12 @@ public:
         // Makes the predictor's model, if the shape has a predictor. Empty: a scripted one.
         std::function<std::unique_ptr<ForecastModel>()> model = {};
         std::function<void(EngineOptions&)> adjust = {};  // has the last word; may be empty
+        NodeSupervisor* nodesElsewhere = nullptr;         // see EngineSeats
     };
+
+    // What all nodes of an engine with this shape have in common.
+    static NodeOptions nodeOptions(const ClusterShape& shape, const std::string& dataDirectory,
+                                   Instant now);
 
     SimEngine(World& world, Options options);
     ~SimEngine();
@@ -77,6 +82,7 @@ public:
     void losePredictor(Nanos span);
 
     ProcessId process() const { return process_; }
+    EngineParts& parts() { return *parts_; }
     // REQUIRES, as for all below: start() has been called.
     // Of the node's newest start; 0 before the first.
     std::uint32_t incarnation(NodeId node) const { return parts_->newestIncarnation(node); }

@@ -154,6 +154,9 @@ const FolderTable kCluster = {
     {"cluster/membership",
      {"common/env", "common/wire", "storage/consensus", "storage/control_log", "control",
       "control/memory"}},
+    {"cluster/nodes",
+     {"common/env", "common/wire", "storage/control_log", "dataflow/node", "control",
+      "control/pool", "cluster/membership", "cluster/partition/coordinator"}},
     {"cluster/partition/coordinator",
      {"common/env", "common/wire", "control", "control/view", "cluster/membership"}},
     {"cluster/partition/cuts",
@@ -249,8 +252,8 @@ const FolderTable kSimulation = {
      {"common/env", "common/env/sim", "common/wire", "storage/control_log", "connectors/broker",
       "connectors/sink", "connectors/source", "query/pipeline/table", "query/sql",
       "dataflow/shuffle", "cluster/membership", "cluster/partition/coordinator",
-      "cluster/partition/log", "cluster/partition/repair", "job/archive", "simulation",
-      "simulation/checkers"}},
+      "cluster/partition/log", "cluster/partition/repair", "cluster/nodes", "query/compiled",
+      "job/archive", "simulation", "simulation/checkers"}},
     {"simulation/raft", {"storage/consensus"}},
 };
 

@@ -35,11 +35,6 @@ constexpr char kHere[] = "here";  // the way from a machine to itself
 constexpr std::string_view kVia = "peer:via/";
 constexpr std::string_view kAt = "peer:at/";
 
-std::string mailboxOf(NodeLife life)
-{
-    return "life/" + std::to_string(life.term) + '/' + std::to_string(life.incarnation);
-}
-
 std::uint32_t numberBehind(std::string_view prefix, const std::string& name)
 {
     std::uint32_t number = ~0U;
@@ -68,20 +63,14 @@ std::string skewOf(std::uint32_t other, std::uint32_t own)
 
 }  // namespace
 
-Status MachineDoor::NodePort::open(const std::string&, Strand& strand, Handler handler)
+NodeDoor MachineDoor::nodeDoor()
 {
-    return door_.open(mailboxOf(life_), strand, std::move(handler));
-}
-
-void MachineDoor::NodePort::close(const std::string&) { door_.close(mailboxOf(life_)); }
-
-void MachineDoor::NodePort::send(const std::string& from, const std::string& to,
-                                 SharedBytes message)
-{
-    door_.env_.strand.post(door_.lifetime_.guard(
-        [&door = door_, carried = Carried{from, to, life_, std::move(message)}]() mutable {
-            if (carried.life == door.hello_.life) door.toLeader(std::move(carried));
+    const auto send = [this](Carried carried) {
+        env_.strand.post(lifetime_.guard([this, carried = std::move(carried)]() mutable {
+            if (carried.life == hello_.life) toLeader(std::move(carried));
         }));
+    };
+    return {this, send, &edgeAhead_};
 }
 
 MachineDoor::MachineDoor(Env& env, Options options, Heard heard)
@@ -320,6 +309,15 @@ bool MachineDoor::onCarried(const Machine& sender, Carried carried)
         return sender.is(MachineRole::kControl) && self.is(MachineRole::kControl)
                && deliver(RaftMember::nameOf(sender.member), RaftMember::nameOf(self.member));
     }
+    if (carried.to.starts_with(kRouter)) {
+        const bool direct = carried.from == kRouter + sender.name;
+        const bool relayed = sender.is(MachineRole::kControl) && carried.from.starts_with(kRouter);
+        if (carried.to == kRouter + self.name)
+            return (direct || relayed) && deliver(carried.from, kRouter);
+        if (!direct || !self.is(MachineRole::kControl)) return false;
+        toRouter(std::move(carried));
+        return true;
+    }
     if (carried.from.starts_with(kNode)) return fromNode(sender, std::move(carried));
     if (isOutsider(carried.from)) return fromClient(sender, std::move(carried));
     if (carried.from == kPredictor) {
@@ -402,6 +400,7 @@ void MachineDoor::send(const std::string& from, const std::string& to, SharedByt
 {
     const bool elsewhere = to.starts_with(kNode) || to.starts_with(kRaft) || to.starts_with(kVia)
                            || to.starts_with(kAt) || to == kCoordinator || from == kCoordinator
+                           || to.starts_with(kRouter)
                            || (predictorElsewhere_ && (to == kPredictor || from == kPredictor));
     if (!elsewhere) return env_.network.send(from, to, std::move(message));
     env_.strand.post(
@@ -414,6 +413,7 @@ void MachineDoor::carry(Carried carried)
 {
     const Roster& roster = table_.roster();
     if (carried.to.starts_with(kNode)) return toNode(std::move(carried));
+    if (carried.to.starts_with(kRouter)) return toRouter(std::move(carried));
     if (carried.from == kPredictor || carried.to == kCoordinator)
         return toLeader(std::move(carried));
     if (carried.to.starts_with(kRaft)) {
@@ -451,6 +451,23 @@ void MachineDoor::toNode(Carried carried)
         if (assign.ok()) warden_.assigned(node, std::get<Assign>(*assign));
     }
     say(table_.wayTo(*machine), std::move(carried));
+}
+
+// Only machines with the role control listen, so the leader relays between two others.
+void MachineDoor::toRouter(Carried carried)
+{
+    const Machine* const leader = machineWithKey(roster(), leader_.key);
+    const std::string name = carried.to.substr(std::string_view(kRouter).size());
+    const Machine* const machine = name.empty() ? leader : machineNamed(roster(), name);
+    if (machine == nullptr) return;
+    if (machine->key == options_.self.key)
+        return env_.network.send(carried.from, kRouter, std::move(carried.message));
+    carried.to = kRouter + machine->name;
+    const Machine* const next = machine->is(MachineRole::kControl) ? machine : leader;
+    if (options_.self.is(MachineRole::kControl))
+        say(table_.wayTo(*machine), std::move(carried));
+    else if (next != nullptr)
+        say(dialedName(*next), std::move(carried));
 }
 
 void MachineDoor::toLeader(Carried carried)

@@ -7,9 +7,10 @@
 // Every machine dials every one with kControl, and says Hello ten times a second. Frames go back
 // the way that Hello came, Raft by the sender's own connection, so that it never waits behind them.
 //
-// Lives on the strand of its Env; Network and NodePort may be called on any.
+// Lives on the strand of its Env; Network and NodeDoor may be called on any.
 #include "engine/cluster/membership/edge_clock.h"
 #include "engine/cluster/membership/machine_table.h"
+#include "engine/cluster/membership/node_port.h"
 #include "engine/cluster/membership/node_seats.h"
 #include "engine/cluster/membership/warden_core.h"
 #include "engine/common/env/env.h"
@@ -27,11 +28,11 @@ namespace foreshard {
 inline constexpr char kMachinesDoor[] = "door/machines";
 inline constexpr char kClientsDoor[] = "door/clients";
 inline constexpr char kProducersDoor[] = "door/producers";
-// Where a node sends a sentence on why it cannot use the repository.
-inline constexpr char kTroubleDoor[] = "trouble";
 // In a partitioned cluster. The coordinator addresses an agent as kAgent plus the machine's name.
 inline constexpr char kCoordinator[] = "coordinator";
 inline constexpr char kAgent[] = "agent/";
+// The same for the routers of any two machines. Without a name: the leader's.
+inline constexpr char kRouter[] = "router/";
 
 class MachineDoor final : public Network {
 public:
@@ -65,25 +66,6 @@ public:
         std::function<void(NodeId, std::vector<OperatorMark>, Strand::Task done)> countTries = {};
         std::function<void(const std::string&)> trouble = {};  // of a node elsewhere; escaped
     };
-    // The Network of this machine's node in one life.
-    class NodePort final : public Network {
-    public:
-        NodePort(MachineDoor& door, NodeLife life) : door_(door), life_(life) {}
-        NodeLife life() const { return life_; }
-        // Closes the mailbox of the previous life.
-        void enter(NodeLife life)
-        {
-            close({});
-            life_ = life;
-        }
-        Status open(const std::string& name, Strand& strand, Handler handler) override;
-        void close(const std::string& name) override;
-        void send(const std::string& from, const std::string& to, SharedBytes message) override;
-
-    private:
-        MachineDoor& door_;
-        NodeLife life_;
-    };
 
     MachineDoor(Env& env, Options options, Heard heard);
     ~MachineDoor() override;
@@ -100,8 +82,8 @@ public:
     void drain(std::function<void(bool)> done);
     // This machine is about to end: nobody has to wait for its silence.
     void sayFarewell();
-    // See NodeOptions; any thread.
-    const std::atomic<std::int64_t>& edgeAhead() const { return edgeAhead_; }
+    NodeDoor nodeDoor();
+    const Roster& roster() const { return table_.roster(); }
 
     Status open(const std::string& name, Strand& strand, Handler handler) override
     {
@@ -125,6 +107,7 @@ private:
     void carry(Carried carried);
     void toNode(Carried carried);
     void toLeader(Carried carried);
+    void toRouter(Carried carried);
     void say(const std::string& way, MachineBody body);
 
     Env& env_;

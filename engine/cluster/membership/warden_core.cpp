@@ -17,6 +17,14 @@ void WardenCore::assigned(NodeId node, const Assign& assign)
     }
 }
 
+void keepMarksOf(NodeId node, const AssignmentState& assignment, std::vector<OperatorMark>& marks)
+{
+    std::erase_if(marks, [&](const OperatorMark& mark) {
+        const auto owner = assignment.shards.find(mark.place.shard);
+        return owner == assignment.shards.end() || owner->second.node != node;
+    });
+}
+
 bool WardenCore::has(NodeId node, ShardId shard) const
 {
     const auto given = given_.find(node);

@@ -32,4 +32,7 @@ private:
     std::map<ShardId, NodeId> owners_;
 };
 
+// Only its owner can cast suspicion on the records of a shard.
+void keepMarksOf(NodeId node, const AssignmentState& assignment, std::vector<OperatorMark>& marks);
+
 }  // namespace foreshard

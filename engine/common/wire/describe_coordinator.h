@@ -5,6 +5,15 @@
 
 namespace foreshard {
 
+FS_DESCRIBE(PartitionGuest)
+{
+    FS_DETAIL(machine, Machine);
+    FS_DETAIL(node, Node);
+    FS_DETAIL(place, Place);
+    FS_DETAIL(lent, Lent);
+    FS_DETAIL(leaving, Leaving);
+}
+
 FS_DESCRIBE(PartitionAssignment)
 {
     FS_DETAIL(partition, Partition);
@@ -12,6 +21,8 @@ FS_DESCRIBE(PartitionAssignment)
     FS_DETAIL(target, Target);
     FS_DETAIL(epoch, Epoch);
     FS_DETAIL(version, Version);
+    FS_DETAIL(guests, Guests);
+    FS_DETAIL(live, Live);
 }
 
 FS_MESSAGE(PartitionTable)
@@ -93,11 +104,49 @@ FS_DESCRIBE(Relayed)
     FS_DETAIL(message, Message);
 }
 
+FS_DESCRIBE(ServicePeer)
+{
+    FS_DETAIL(machine, Machine);
+    FS_DETAIL(partition, Partition);
+}
+
+FS_DESCRIBE(Routed)
+{
+    FS_DETAIL(service, Service);
+    FS_DETAIL(from, From);
+    FS_DETAIL(to, To);
+    FS_DETAIL(message, Message);
+}
+
+FS_DESCRIBE(GuestWishes)
+{
+    FS_DETAIL(nodes, Nodes);
+    FS_DETAIL(any, Any);
+    FS_DETAIL(standby, Standby);
+}
+
+FS_DESCRIBE(GuestReport)
+{
+    FS_DETAIL(epoch, Epoch);
+    FS_DETAIL(version, Version);
+    FS_DETAIL(inService, InService);
+    FS_DETAIL(inUse, InUse);
+    FS_DETAIL(wishes, Wishes);
+    FS_DETAIL(operatorLoad, OperatorLoad);
+    FS_DETAIL(saturated, Saturated);
+}
+
+FS_DESCRIBE(HandOver) { FS_DETAIL(epoch, Epoch); }
+
 FS_DESCRIBE(PartitionBody)
 {
     FS_CHOICE(AgentReport, Report, one);
     FS_CHOICE(TableUpdate, Update, one);
     FS_CHOICE(Relayed, Relayed, one);
+    FS_CHOICE(Routed, Routed, one);
+    FS_CHOICE(GuestReport, Guests, one);
+    FS_CHOICE(GuestWishes, Wishes, one);
+    FS_CHOICE(HandOver, HandOver, one);
 }
 
 FS_MESSAGE(PartitionMessage) { FS_DETAIL(body, Body); }

@@ -1848,12 +1848,22 @@ struct MovePartitionCommand {
   machine @1 :Text;
 }
 
+struct PartitionGuest {
+  machine @0 :Text;
+  node @1 :UInt32;
+  place @2 :NodePlace;
+  lent @3 :Bool;
+  leaving @4 :Bool;
+}
+
 struct PartitionAssignment {
   partition @0 :UInt32;
   owner @1 :Text;
   target @2 :Text;
   epoch @3 :UInt64;
   version @4 :UInt64;
+  guests @5 :List(PartitionGuest);
+  live @6 :Bool;
 }
 
 struct PartitionTable {
@@ -1927,11 +1937,47 @@ struct Relayed {
   message @2 :Data;
 }
 
+struct ServicePeer {
+  machine @0 :Text;
+  partition @1 :UInt32;
+}
+
+struct Routed {
+  service @0 :Text;
+  from @1 :ServicePeer;
+  to @2 :ServicePeer;
+  message @3 :Data;
+}
+
+struct GuestWishes {
+  nodes @0 :List(UInt32);
+  any @1 :Bool;
+  standby @2 :Bool;
+}
+
+struct GuestReport {
+  epoch @0 :UInt64;
+  version @1 :UInt64;
+  inService @2 :List(UInt32);
+  inUse @3 :List(UInt32);
+  wishes @4 :GuestWishes;
+  operatorLoad @5 :Int32;
+  saturated @6 :Bool;
+}
+
+struct HandOver {
+  epoch @0 :UInt64;
+}
+
 struct PartitionMessage {
   body :union {
     report @0 :AgentReport;
     update @1 :TableUpdate;
     relayed @2 :Relayed;
+    routed @3 :Routed;
+    guests @4 :GuestReport;
+    wishes @5 :GuestWishes;
+    handOver @6 :HandOver;
   }
 }
 

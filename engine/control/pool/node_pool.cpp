@@ -315,7 +315,7 @@ void NodePool::State::updateMap(Effects& effects)
 bool NodePool::State::mayReceive(NodeId node) const
 {
     const auto member = members_.find(node);
-    return member != members_.end() && !member->second.troubled
+    return member != members_.end() && !member->second.troubled && !member->second.reserved
            && parts_.ownership.placement().isOpen(node);
 }
 

@@ -19,6 +19,7 @@ struct PoolMember {
     bool running = false;
     bool leaving = false;   // asks to be drained
     bool troubled = false;  // cannot use the checkpoint repository
+    bool reserved = false;  // the pool moves no shard there; commands may
 };
 using PoolMembers = std::map<NodeId, PoolMember>;
 

@@ -55,7 +55,8 @@ public:
     Status start();
     // Parks all shards and continues under a new leader. REQUIRES: NodeOptions::parked is set, and
     // the node's address is closed. After an error the driver must be replaced.
-    Status changeLeader(std::uint32_t incarnation, const BoxEnds& ends);
+    Status changeLeader(std::uint32_t incarnation, const BoxEnds& ends,
+                        bool sharesEdgeMemory = false);
 
 private:
     void onMessage(const std::string& from, SharedBytes message);

@@ -24,7 +24,8 @@ void ParkedShards::park(std::map<ShardId, std::unique_ptr<ShardRunner>> runners,
         parked.epoch = std::exchange(runner.assigned_.epoch, {});
         parked.owned = !std::exchange(runner.assigned_.follows, true);
         // Only one edge cuts the frames of an epoch, so the logs agree up to such a frame.
-        parked.framesMatch = end.epoch == parked.epoch;
+        parked.framesMatch = end.epoch == parked.epoch
+                             || (end.epoch != Epoch{} && end.epoch == runner.lastFrame_.epoch);
         runner.waiting_.clear();
         runner.context_.env.strand.postAfter(
             kAssignedWithin,
@@ -47,9 +48,11 @@ std::unique_ptr<ShardRunner> ParkedShards::resume(const Assign& assign)
     return resumes && runner.goOn(assign) ? std::move(parked.runner) : nullptr;
 }
 
-Status NodeDriver::changeLeader(std::uint32_t incarnation, const BoxEnds& ends)
+Status NodeDriver::changeLeader(std::uint32_t incarnation, const BoxEnds& ends,
+                                bool sharesEdgeMemory)
 {
     if (failure_) return *failure_;
+    options_.sharesEdgeMemory = sharesEdgeMemory;
     options_.parked->park(std::exchange(shards_, {}), ends);
     loading_.clear();
     inbox_ = {};

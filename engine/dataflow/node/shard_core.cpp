@@ -18,6 +18,15 @@ ShardCore::ShardCore(FrameNo restoredN, CheckpointId newest, Nanos interval, Ins
     needFull_ = true;
 }
 
+void ShardCore::continueChain(const std::vector<CheckpointInfo>& chain)
+{
+    needFull_ = false;
+    deltas_ = static_cast<std::uint32_t>(chain.size() - 1);
+    fullBytes_ = chain.front().bytes;
+    for (std::size_t i = 1; i < chain.size(); ++i)
+        deltaBytes_ += chain[i].bytes;
+}
+
 ShardCore::Verdict ShardCore::judge(FrameNo n) const
 {
     if (n <= applied_) return Verdict::kDuplicate;

@@ -89,11 +89,13 @@ public:
         needFull_ = rebase_ = reshaped_ = true;
         requested_ = CheckpointReason::kReshard;
     }
+    // The first checkpoint may be a delta on the restored chain, which is not empty.
+    void continueChain(const std::vector<CheckpointInfo>& chain);
     // The shard has a new epoch and the same state; of that the checkpoints hold what came up to
-    // `savedN`. REQUIRES: that is applied.
-    void goOn(FrameNo savedN)
+    // `savedN`. REQUIRES: that is applied. `keepsBase`: newest() may still be the base of a delta.
+    void goOn(FrameNo savedN, bool keepsBase = false)
     {
-        failed();
+        if (inFlight_ || !keepsBase) failed();
         checkpointed_ = savedN;
     }
 

@@ -133,6 +133,9 @@ Status ShardRunner::restore(RestoredShard restored)
         recordsApplied_ = assigned_.chain.back().recordsApplied;
         FS_TRY_STATUS(outputs_.restore(restored.outputs, assigned_.chain.back().n,
                                        context_.env.strand.now()));
+        // After a move, committed outputs would otherwise wait for a full checkpoint.
+        if (follows() && assigned_.chain.front().bytes > context_.piecesOfBytes)
+            core_.continueChain(assigned_.chain);
     }
     loaded_ = context_.env.strand.now();
     subscribeAgain(loaded_);
@@ -382,7 +385,8 @@ bool ShardRunner::goOn(const Assign& assign)
     outputs_.setMute(assign.follows);
     // A checkpoint that is not listed by now is one of the former epoch, and never will be.
     announcing_ = false;
-    core_.goOn(restoredN(assign));
+    const bool hasBase = std::ranges::count(assign.chain, core_.newest(), &CheckpointInfo::id) > 0;
+    core_.goOn(restoredN(assign), hasBase && !reslotted);
     core_.setInterval(std::chrono::milliseconds(assign.intervalMs));
     outputs_.goOn(assign.epoch);
     const Instant now = context_.env.strand.now();
@@ -432,8 +436,7 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
         outputs_.applied(frame.header.n, context_.env.strand.now(), due);
         appliedOffset_ = frame.header.lastOffset + 1;
         const Instant after = context_.env.strand.now();
-        newestDue_ = frame.header.dueAt;
-        newestApplied_ = after;
+        lastFrame_ = {frame.header.dueAt, after, frame.header.epoch};
         if (live && after >= frame.header.dueAt) {
             context_.latency.record((after - frame.header.dueAt).count() / 1000,
                                     context_.applier.latencyWeight());
@@ -560,9 +563,9 @@ NodeShardReport ShardRunner::report() const
     context_.job.reportFigures(*state_, assigned_.stage, report);
     report.timers = timers_;
     state_->timers().describe(report.timers);
-    const bool lately = context_.env.strand.now() - newestApplied_ < kQuiet;
-    if (lately && newestDue_.nanos > 0)
-        report.lagMicros = std::max<std::int64_t>(0, (newestApplied_ - newestDue_).count() / 1000);
+    const bool lately = context_.env.strand.now() - lastFrame_.applied < kQuiet;
+    if (lately && lastFrame_.due.nanos > 0)
+        report.lagMicros = std::max(Nanos{0}, lastFrame_.applied - lastFrame_.due) / 1us;
     return report;
 }
 

@@ -150,8 +150,11 @@ private:
     std::int64_t busyNanos_ = 0;
     std::int64_t checkpointNanos_ = 0;
     TimerReport timers_;
-    Instant newestDue_;      // of the frame that was applied last
-    Instant newestApplied_;  // and when that was
+    struct {
+        Instant due;
+        Instant applied;
+        Epoch epoch;
+    } lastFrame_;
     Instant began_;
     Instant loaded_;
     Instant lastSubscribe_;

@@ -10,8 +10,10 @@ EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
     : options_(std::move(options)), seats_(std::move(seats)), nodes_(seats_.nodes.size())
 {
     FS_CHECK(nodes_.size() == (seats_.nodesElsewhere != nullptr ? 0 : nodeSeats(options_.control)));
-    options_.control.boxes = std::max({options_.edge.boxes.boxes, options_.control.nodes,
-                                       static_cast<std::uint32_t>(nodes_.size())});
+    // The nodes of a partition have the numbers of their machines, and share its boxes.
+    const std::uint32_t withOwnBox = options_.control.homeNode ? 1 : options_.control.nodes;
+    options_.control.boxes = std::max(
+        {options_.edge.boxes.boxes, withOwnBox, static_cast<std::uint32_t>(nodes_.size())});
     options_.control.slowsWhenIdle = options_.edge.partition.isPartitioned();
     options_.node.slowsWhenIdle = options_.control.slowsWhenIdle;
     options_.control.recordPatience = options_.operatorTimeout;

@@ -102,7 +102,9 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
     FS_TRY_STATUS(checkFileLimit(wanted.reserveBytes).during(step));
     if (!wanted.cluster) FS_TRY_STATUS(refusePartitioned(disk, data));
     FS_TRY_STATUS(prepareDataFormat(data, wanted.log));
-    disk.keepPrivate(data);
+    // A worker's node may already be using the disk.
+    const bool isDiskReady = disk.repository() != nullptr;
+    if (!isDiskReady) disk.keepPrivate(data);
     FS_TRY_STATUS(disk.createDirectories(data).during(step));
     FS_TRY(directory.lock, disk.lock(DataDirectory(data).lock()).during(step));
     // A single process would append to a control log and boxes that the cluster replicates.
@@ -116,7 +118,8 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
     const bool sealed = isSealed(disk, data);
     FS_TRY_STATUS(breakSeal(disk, data));
     directory.wasSealed = sealed;
-    FS_TRY_STATUS(bindOwnRepository(disk, data, wanted.repository, random.next() | 1U));
+    if (!isDiskReady)
+        FS_TRY_STATUS(bindOwnRepository(disk, data, wanted.repository, random.next() | 1U));
     FS_TRY_STATUS(bindTimeLimits(disk, data, wanted.job.schema, wanted.adoptSource));
     if (Status bound = bindDirectory(disk, random, wanted, directory); !bound.ok()) {
         // An earlier start with other settings does not count if it stored nothing.

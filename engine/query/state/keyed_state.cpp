@@ -334,6 +334,7 @@ Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
 {
     beginFrame();
     if (spill_ && StateManifest::isOne(packed)) return spill_->adopt(packed);
+    if (!spent_ && !spilled_) spent_.emplace();  // the next pack may be a delta on this one
     NumberReader reader(packed);
     // Read ahead, so that the table has time to fetch their places: with millions of keys the load
     // is waiting for memory and little else.

@@ -21,12 +21,14 @@ enum class ClusterFault : std::uint8_t {
     kCutBroker,
     kStopBroker,
     kMovePartition,
-    kReshard
+    kReshard,
+    kKillGuests
 };
 constexpr std::array kClusterFaultNames = {
-    "kill-machine", "kill-leader",   "kill-worker",  "restart-machine", "lose-disk",
-    "fill-disk",    "pause-machine", "pause-worker", "isolate-machine", "make-zombie",
-    "cut-links",    "cut-broker",    "stop-broker",  "move-partition",  "reshard"};
+    "kill-machine",    "kill-leader",    "kill-worker",   "restart-machine",
+    "lose-disk",       "fill-disk",      "pause-machine", "pause-worker",
+    "isolate-machine", "make-zombie",    "cut-links",     "cut-broker",
+    "stop-broker",     "move-partition", "reshard",       "kill-guests"};
 
 class PartitionRun {
 public:
@@ -89,7 +91,9 @@ private:
         ClusterShape shape = drawShape(random_, length_);
         drawSink(shape, world_.seed());
         drawLog(shape, world_.seed());
-        shape.nodes = random_.chance(250) ? 2 : 1;
+        shape.nodes = 1;
+        shape.places.clear();
+        if (random_.chance(800)) shape.standby = StandbyFor::kNone;
         shape.shards = 1 + below(2);
         shape.routing = RoutingMode::kKeyed;
         shape.operatorSpec = {};
@@ -115,6 +119,8 @@ private:
             kind = below(kClusterFaultNames.size());
         if (random_.chance(400))
             kinds.push_back(static_cast<std::uint32_t>(ClusterFault::kReshard));
+        if (random_.chance(400))
+            kinds.push_back(static_cast<std::uint32_t>(ClusterFault::kMovePartition));
         const std::uint32_t gapMs = 500U << below(3);
         while (!context_.violations.any()) {
             world_.runUntil(std::min(end, world_.now() + 1ms * below(gapMs)));
@@ -216,6 +222,10 @@ private:
             case ClusterFault::kKillWorker:
                 if (worker != nullptr) worker->exit("killed");
                 return;
+            case ClusterFault::kKillGuests:
+                for (const auto& [id, guest] : machine.workers())
+                    if (guest->options().epoch == Epoch{}) guest->exit("killed");
+                return;
             case ClusterFault::kRestartMachine:
                 return machine.restartGracefully(span / 4);
             case ClusterFault::kFillDisk:
@@ -247,10 +257,9 @@ private:
                                      MovePartitionCommand{partition, {}});
             case ClusterFault::kReshard:
                 for (int i = 0; worker != nullptr && worker->shards() > 0 && i < 3; ++i)
-                    cluster_.send(
-                        index % SimCluster::kControlMachines,
-                        SimCluster::drawPlan(random_, worker->shards(), context_.shapes[0].nodes),
-                        partition);
+                    cluster_.send(index % SimCluster::kControlMachines,
+                                  SimCluster::drawPlan(random_, worker->shards(), machines_),
+                                  partition);
                 return;
         }
     }

@@ -107,12 +107,12 @@ private:
             cluster_.await("progress", [&, before = accepted] {
                 for (std::uint32_t i = 0; i < options_.partitions && accepted + i < options_.plans;
                      ++i) {
-                    const ClusterShape& shape = context_.shapes[i];
                     const SimWorker* const worker = cluster_.workerOf(i);
                     if (worker != nullptr && worker->shards() > 0)
-                        cluster_.send(cluster_.leader(),
-                                      SimCluster::drawPlan(random_, worker->shards(), shape.nodes),
-                                      i);
+                        cluster_.send(
+                            cluster_.leader(),
+                            SimCluster::drawPlan(random_, worker->shards(), options_.partitions),
+                            i);
                 }
                 return accepted > before ? "" : "no plan is accepted";
             });

@@ -49,6 +49,7 @@ SimWorker* SimCluster::workerOf(std::uint32_t partition) const
     for (const SimMachine& machine : machines_) {
         if (!machine.workers().contains(partition)) continue;
         SimWorker* const worker = machine.workers().at(partition).get();
+        if (worker->options().epoch == Epoch{}) continue;
         if (newest == nullptr || newest->options().epoch < worker->options().epoch) newest = worker;
     }
     return newest;
@@ -85,7 +86,8 @@ std::string SimCluster::checkRunning()
     }
     std::size_t workers = 0;
     for (const SimMachine& machine : machines_)
-        workers += machine.workers().size();
+        for (const auto& [partition, worker] : machine.workers())
+            workers += worker->options().epoch != Epoch{} ? 1U : 0U;
     return workers == status_.partitions.size() ? "" : "a replaced worker is still running";
 }
 
@@ -137,7 +139,7 @@ bool SimCluster::changeLeader(bool kill)
         send(old, TransferLeaderCommand{(old + 1) % kControlMachines});
     for (const SimMachine& machine : machines_)
         for (const auto& [partition, worker] : machine.workers())
-            before[partition] = {worker->process(), worker->restores()};
+            if (worker->isRunning()) before[partition] = {worker->process(), worker->restores()};
     // Longer than the new coordinator waits for a silent machine.
     const Instant until = context_.world.now() + 3s;
     await("progress", [&] {

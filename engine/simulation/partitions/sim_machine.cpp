@@ -48,11 +48,24 @@ public:
         std::unique_ptr<SimWorker>& worker = host_.workers_[partition];
         FS_CHECK(!worker);
         worker = std::make_unique<SimWorker>(
-            cluster_, SimWorker::Options{partition, epoch, host_.index_, *host_.dataDisk_,
-                                         env_.strand, machine_.agent(), [this, partition] {
-                                             host_.workers_.erase(partition);
-                                             repairs_.workerEnded(partition);
-                                         }});
+            cluster_,
+            SimWorker::Options{partition, epoch, host_.index_, *host_.dataDisk_, env_.strand,
+                               machine_.agent(),
+                               [this, partition] {
+                                   host_.workers_.erase(partition);
+                                   repairs_.workerEnded(partition);
+                               },
+                               std::bind_front(&PartitionMachine::route, &machine_, partition)});
+    }
+    void assign(const PartitionAssignment& row) override
+    {
+        if (host_.workers_.contains(row.partition)) host_.workers_[row.partition]->assign(row);
+    }
+    void deliver(Routed routed) override
+    {
+        const std::uint32_t partition = routed.to.partition;
+        if (host_.workers_.contains(partition))
+            host_.workers_[partition]->deliver(std::move(routed));
     }
     void stop(std::uint32_t partition) override { host_.workers_.at(partition)->stop(); }
     void kill(std::uint32_t partition) override { host_.workers_.at(partition)->exit("killed"); }

@@ -13,6 +13,7 @@
 #include "engine/connectors/sink/sink_driver.h"
 #include "engine/job/archive/results.h"
 #include "engine/simulation/message_text.h"
+#include "engine/simulation/partitions/sim_worker_node.h"
 #include "engine/simulation/shard_events.h"
 #include "engine/simulation/sim_engine.h"
 #include "engine/storage/control_log/assignment_core.h"
@@ -44,31 +45,81 @@ SimWorker::SimWorker(ClusterContext& cluster, Options options)
                                      {&options_.disk, &network_})),
       logs_(cluster.broker.logs(process_, options_.machine)),
       repository_(cluster.broker.repository(options_.partition, process_, options_.machine)),
-      isReachable_([this] { return cluster_.broker.isReachable(options_.machine); }),
       doors_(topicDoors(
-          {cluster.world, cluster.job.topics, isReachable_, cluster.counts["cuts_read_again"]})),
+          {cluster.world, cluster.job.topics, brokerProbe(), cluster.counts["cuts_read_again"]})),
       plain_(cluster.world.env(cluster.world.strand(process_, "worker"))),
       copied_(std::make_unique<CopiedRepository>(
           *repository_, plain_.disk, plain_.strand,
           CopiedRepository::Options{directory_, options_.partition, plain_.random.next()})),
       disk_(std::make_unique<WorkerDisk>(plain_.disk, *copied_)),
-      control_{cluster.world.strand(process_, "control"), *disk_, plain_.network, plain_.random}
+      control_(cluster.world.strand(process_, "control")),
+      services_([this](Routed routed) {
+          options_.parent.post(std::bind_front(options_.route, std::move(routed)));
+      })
 {
     ++cluster.counts["workers_started"];
-    Epoch& newest = cluster.newestEpochs[options_.partition];
-    newest = std::max(newest, options_.epoch);
+    if (options_.epoch == Epoch{}) ++cluster.counts["guests_started"];
     doors_->partition = {options_.partition, cluster.roster.partitions};
     if (cluster.shapes[options_.partition].sink)
         network_.setTap([this](const auto& from, const auto& to, BytesView message) {
             observe(from, to, message);
         });
-    plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { restore(); });
-    control_.strand.post([this] { report(); });
+    openNode();
+    control_.post([this] { report(); });
 }
 
 SimWorker::~SimWorker() { cluster_.world.crash(process_, Ending::kKilled); }
 
-Status SimWorker::openLog()
+std::function<bool()> SimWorker::brokerProbe() const
+{
+    return [this] { return cluster_.broker.isReachable(options_.machine); };
+}
+
+void SimWorker::openNode()
+{
+    World& world = cluster_.world;
+    WorkerSeat seat{{world.strand(process_, "links"), *disk_, plain_.network, plain_.random},
+                    services_,
+                    options_.partition,
+                    cluster_.roster.machines[options_.machine]};
+    seat.onShardsArrived = [this] { plain_.strand.post([this] { follow(); }); };
+    node_ =
+        std::make_unique<SimWorkerNode>(cluster_, std::move(seat), world.strand(process_, "node/"),
+                                        directory_, [this](const Error& error) { fail(error); });
+    envs_.control.emplace(Env{control_, *disk_, node_->links(), plain_.random});
+    envs_.sink.emplace(Env{plain_.strand, plain_.disk, node_->links(), plain_.random});
+    if (options_.epoch != Epoch{}) return;
+    plain_.strand.post([this] {
+        if (const Status started = startCopies(*copied_, {}); !started.ok()) fail(started.error());
+    });
+}
+
+void SimWorker::assign(const PartitionAssignment& row)
+{
+    const bool owns = row.owner == cluster_.roster.machines[options_.machine].name;
+    if (restore_.hasBegun && !owns) return control_.post([this] { exit("replaced"); });
+    node_->links().assign(row);
+    if (!owns || std::exchange(restore_.hasBegun, true)) return;
+    if (std::exchange(options_.epoch, row.epoch) == Epoch{}) ++cluster_.counts["guests_promoted"];
+    Epoch& newest = cluster_.newestEpochs[options_.partition];
+    newest = std::max(newest, row.epoch);
+    plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { restore(); });
+}
+
+void SimWorker::follow()
+{
+    const Instant began = plain_.strand.now();
+    if (restore_.hasBegun || !restore_.pace.isDue(began)) return;
+    const Status followed = [this]() -> Status {
+        FS_TRY(const PartitionLogOptions log, logOptions());
+        return copyPartition(*disk_, plain_.random, *logs_, log, RestoreDepth::kBoxes);
+    }();
+    if (followed.ok()) ++cluster_.counts["logs_followed"];
+    if (restore_.pace.passed(began, plain_.strand.now(), followed.ok()))
+        node_->links().reportReady();
+}
+
+Result<PartitionLogOptions> SimWorker::logOptions()
 {
     FS_TRY_STATUS(disk_->createDirectories(directory_));
     FS_TRY(const auto checkpoints, repository_->list());
@@ -87,6 +138,12 @@ Status SimWorker::openLog()
     log.log = [this](LogLevel, std::string_view text) {
         cluster_.world.note(directory_ + ": " + std::string(text));
     };
+    return log;
+}
+
+Status SimWorker::openLog()
+{
+    FS_TRY(PartitionLogOptions log, logOptions());
     log_ = std::make_unique<PartitionLog>(*disk_, plain_.random, *logs_, std::move(log));
     return {};
 }
@@ -100,7 +157,7 @@ void SimWorker::restore()
                         && log_->awaitsRepair();
     if (isLost) cluster_.namedLoss.note(status.error().message, cluster_.world.now());
     if (isLost || (!status.ok() && status.error().code == Errc::kUnavailable)) {
-        problem_ = status.error().message;
+        restore_.problem = status.error().message;
         return plain_.strand.postAfter(isLost ? 300ms : 50ms, [this] { restore(); });
     }
     if (status.ok()) status = startEngine();
@@ -110,11 +167,11 @@ void SimWorker::restore()
 Status SimWorker::startEngine()
 {
     const auto failed = [this](const Error& error) { fail(error); };
-    FS_TRY_STATUS(log_->start(control_, failed));
+    FS_TRY_STATUS(log_->start(*envs_.control, failed));
     FS_TRY_STATUS(startCopies(*copied_, log_->member().state().checkpoints.all()));
     SinkDriver::Options sink;
     sink.open = [this](Env& env, SinkTarget::Events events) {
-        return cluster_.sink.open(options_.partition, env.strand, std::move(events), isReachable_,
+        return cluster_.sink.open(options_.partition, env.strand, std::move(events), brokerProbe(),
                                   cluster_.sinkDownUntil);
     };
     sink.onFailure = failed;
@@ -123,7 +180,7 @@ Status SimWorker::startEngine()
         sink.onChecked = [this] { log_->releaseBatches(); };
         sink.nextShard = nextShard(log_->member().state().assignment);
     }
-    sink_ = std::make_unique<SinkDriver>(plain_, std::move(sink));
+    sink_ = std::make_unique<SinkDriver>(*envs_.sink, std::move(sink));
     FS_TRY_STATUS(sink_->start());
     SimEngine::Options engine;
     engine.dataDirectory = directory_;
@@ -131,9 +188,10 @@ Status SimWorker::startEngine()
     engine.schema = cluster_.job.schema;
     engine.seed = plain_.random.next();
     engine.doors.disk = [this](Disk& disk) { return std::make_unique<WorkerDisk>(disk, *copied_); };
-    engine.host = {process_, &control_, &log_->member(),
+    engine.host = {process_, &*envs_.control, &log_->member(),
                    [](Env&, const auto& work) { return work(); }};
     engine.replay = doors_;
+    node_->configure(engine);
     engine.adjust = [this](EngineOptions& options) {
         options.control.untilEnd = false;
         options.edge.boxes.syncEvery = Nanos::max();  // as in a real worker
@@ -148,20 +206,26 @@ Status SimWorker::startEngine()
         const auto budget = std::make_shared<BrokerBudget>();
         budget->inboxBytes = 32U << 10U;
         options.edge.budget = budget;
+        node_->complete(log_->claimNumber(), options);
     };
     engine.onState = [this](EngineState state, const Error* error) {
         if (error != nullptr) fail(*error);
         if (state == EngineState::kDone) exit("stopped");
     };
     engine_ = std::make_unique<SimEngine>(cluster_.world, std::move(engine));
-    return engine_->start();
+    FS_TRY_STATUS(engine_->start());
+    node_->lead(*engine_, log_->member());
+    return {};
 }
 
 void SimWorker::report()
 {
-    ClusterSnapshot made =
-        engine_ ? summarizeWorker(engine_->snapshot()) : startingSummary(problem_);
-    control_.strand.postAfter(nextSummaryIn(made), [this] { report(); });
+    ClusterSnapshot made = engine_ ? engine_->snapshot() : startingSummary(restore_.problem);
+    if (engine_) {
+        node_->links().observe(made);
+        made = summarizeWorker(std::move(made), node_->id());
+    }
+    control_.postAfter(nextSummaryIn(made), [this] { report(); });
     LossReport losses = log_ ? log_->losses() : LossReport{};
     if (engine_ && !losses.requests.empty())
         cluster_.namedLoss.note(made.source.problem, cluster_.world.now());
@@ -174,7 +238,7 @@ void SimWorker::report()
 
 void SimWorker::stop()
 {
-    control_.strand.post([this] {
+    control_.post([this] {
         if (!engine_ || log_->holdsBatches()) return exit("stopped");
         plain_.network.send("operator", "control", encode(Command{.body = StopCommand{}}));
     });
@@ -221,7 +285,7 @@ void SimWorker::relay(const std::string& client, SharedBytes command)
         client, options_.parent, [this, client](const auto&, SharedBytes answer) {
             options_.agent.workerAnswered(options_.partition, client, std::move(answer));
         }));
-    plain_.network.send(client, kOutsideDoor, std::move(command));
+    if (isRunning()) node_->links().submit(client, command);
 }
 
 // Whatever any worker has delivered or emitted, every other one must reproduce.

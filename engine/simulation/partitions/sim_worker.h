@@ -1,35 +1,42 @@
 #pragma once
-// One worker process of a simulated partitioned cluster. It restores its partition from the
-// partition log, runs an engine and a sink on a network of its own, and reports to the agent.
-#include "engine/common/model/table_time.h"
+// One worker process of a simulated partitioned cluster. It runs a node on a network of its own,
+// and reports to the agent. As the owner, it restores its partition from the partition log and also
+// runs an engine and a sink.
+#include "engine/cluster/nodes/follow_pace.h"
+#include "engine/cluster/partition/coordinator/service_network.h"
 #include "engine/simulation/partitions/cluster_context.h"
 
 namespace foreshard {
 class Agent;
 class CopiedRepository;
 class PartitionLog;
+struct PartitionLogOptions;
 class SinkDriver;
 }  // namespace foreshard
 
 namespace foreshard::sim {
 
 class SimEngine;
+class SimWorkerNode;
 
 class SimWorker {
 public:
     struct Options {
         std::uint32_t partition;
-        Epoch epoch;
+        Epoch epoch;  // 0: a guest
         std::uint32_t machine;
         SimDisk& disk;
         Strand& parent;  // the agent's
         Agent& agent;
-        Strand::Task destroy;  // called on `parent` after the worker has exited
+        Strand::Task destroy;               // called on `parent` after the worker has exited
+        std::function<void(Routed)> route;  // likewise on `parent`
     };
 
     SimWorker(ClusterContext& cluster, Options options);
     ~SimWorker();
 
+    void assign(const PartitionAssignment& row);
+    void deliver(Routed routed) { services_.deliver(std::move(routed)); }
     void stop();
     void exit(const std::string& reason, Epoch fencedBy = {});
     void relay(const std::string& client, SharedBytes command);
@@ -45,13 +52,21 @@ public:
     Status addResults(RowCounts& rows) const;
 
 private:
+    void openNode();
+    Result<PartitionLogOptions> logOptions();
+    void follow();
     Status openLog();
     void restore();
     Status startEngine();
+    std::function<bool()> brokerProbe() const;
     void report();
     void fail(const Error& error);
     void observe(const std::string& from, const std::string& to, BytesView message);
-    bool isZombie() const { return options_.epoch < cluster_.newestEpochs[options_.partition]; }
+    bool isZombie() const
+    {
+        return options_.epoch != Epoch{}
+               && options_.epoch < cluster_.newestEpochs[options_.partition];
+    }
 
     ClusterContext& cluster_;
     Options options_;
@@ -60,15 +75,24 @@ private:
     ProcessId process_;
     std::shared_ptr<BrokerLogs> logs_;
     std::shared_ptr<Repository> repository_;
-    std::function<bool()> isReachable_;  // the broker
     std::shared_ptr<SourceDoors> doors_;
     Env plain_;
     std::unique_ptr<CopiedRepository> copied_;
     std::unique_ptr<Disk> disk_;  // has the repository
-    Env control_;
-    std::string problem_;  // of the restore
+    Strand& control_;
+    struct {
+        std::string problem;
+        FollowPace pace;
+        bool hasBegun = false;
+    } restore_;
     std::vector<TableTime> times_;
     std::unique_ptr<PartitionLog> log_;
+    ServiceNetwork services_;
+    std::unique_ptr<SimWorkerNode> node_;
+    struct {
+        std::optional<Env> control;
+        std::optional<Env> sink;
+    } envs_;  // whose network reaches the nodes
     std::unique_ptr<SinkDriver> sink_;
     std::unique_ptr<SimEngine> engine_;
 };

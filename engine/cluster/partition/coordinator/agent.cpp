@@ -83,11 +83,14 @@ void Agent::adopt(const TableUpdate& update)
         header_.term = update.term;
         header_.version = update.version;
         for (const PartitionAssignment& row : update.rows) {
-            const bool own = row.owner == machine_ && row.target.empty();
-            if (!own && !workers_.contains(row.partition)) continue;
+            rows_[row.partition] = row;
+            const bool own = row.owner == machine_ && (row.target.empty() || row.live);
+            const bool guest = row.guest(machine_) != nullptr;
+            if (!own && !guest && !workers_.contains(row.partition)) continue;
             Worker& worker = workers_[row.partition];
             worker.report.partition = row.partition;
             worker.wanted = own ? row.epoch : Epoch{};
+            worker.guest = guest;
             worker.unsent = true;
         }
         reconcile();
@@ -109,7 +112,7 @@ void Agent::reconcile()
     for (auto& [id, worker] : workers_)
         reconcile(worker, env_.strand.now());
     std::erase_if(workers_, [](const auto& one) {
-        return !one.second.report.alive && one.second.wanted == Epoch{};
+        return !one.second.report.alive && one.second.wanted == Epoch{} && !one.second.guest;
     });
     header_.ended = stopping_ && workers_.empty();
     report();
@@ -120,23 +123,44 @@ void Agent::reconcile(Worker& worker, Instant now)
 {
     WorkerReport& state = worker.report;
     if (stopping_) worker.wanted = {};
+    worker.guest = worker.guest && !stopping_;
+    const bool isWanted = worker.wanted != Epoch{} || worker.guest;
     if (state.alive) {
-        if (state.epoch != worker.wanted) stop(worker);
+        if (state.epoch == Epoch{} && worker.wanted != Epoch{} && !worker.killAt)
+            state = {state.partition, worker.wanted, true};
+        if (worker.assigned != rows_.at(state.partition).version) assign(worker);
+        if (state.epoch != worker.wanted || !isWanted) stop(worker);
         if (now - worker.started > kStableAfter) state.failures = 0;
         const bool overdue =
             worker.killAt ? now >= *worker.killAt : now - worker.heard > kWorkerSilence;
         if (overdue && !std::exchange(worker.killed, true)) processes_.kill(state.partition);
         return;
     }
-    const bool restart = state.epoch == worker.wanted;
-    if (worker.wanted == Epoch{} || header_.leaving || (restart && now < worker.retryAt)) return;
+    const bool restart = state.epoch == worker.wanted && worker.started != Instant{};
+    if (!isWanted || header_.leaving || (restart && now < worker.retryAt)) return;
     if (restart)
         ++state.restarts;
     else
         state = {state.partition, worker.wanted};
-    state.alive = hasStarted_ = true;
+    state.alive = true;
+    hasStarted_ = hasStarted_ || !worker.guest;
     worker.started = worker.heard = now;
     processes_.start(state.partition, state.epoch);
+    assign(worker);
+}
+
+// A process that is being stopped must not take an epoch that was meant for its successor.
+void Agent::assign(Worker& worker)
+{
+    const PartitionAssignment& row = rows_.at(worker.report.partition);
+    worker.assigned = row.version;
+    if (row.owner != machine_ || row.epoch == worker.report.epoch) processes_.assign(row);
+}
+
+std::string Agent::ownerOf(std::uint32_t partition) const
+{
+    const auto row = rows_.find(partition);
+    return row == rows_.end() ? std::string() : row->second.owner;
 }
 
 void Agent::stop(Worker& worker)
@@ -164,6 +188,9 @@ void Agent::workerReported(std::uint32_t partition, ClusterSnapshot summary)
     if (found == workers_.end() || !found->second.report.alive) return;
     Worker& worker = found->second;
     worker.heard = env_.strand.now();
+    // A process that has restarted in place knows no row.
+    if (summary.state == EngineState::kStarting && !worker.killAt) assign(worker);
+    if (worker.report.epoch == Epoch{}) return;
     if (!summary.source.sight.times.empty()) processes_.sendTimes(partition, times_);
     if (summary.state == EngineState::kRunning) worker.report.problem.clear();
     hasRun_ = hasRun_ || servesPartition(summary);

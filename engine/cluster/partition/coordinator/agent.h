@@ -37,6 +37,8 @@ public:
 
     // Why the machine does not serve its partitions yet, or any more; empty if it does.
     std::string whyNotReady() const;
+    // As of the last table; empty: unknown.
+    std::string ownerOf(std::uint32_t partition) const;
     LossBoard& losses() { return losses_; }
 
     // For new settings.
@@ -52,7 +54,9 @@ private:
         WorkerReport report;
         std::vector<ClusterSnapshot> summary;  // the newest, if any
         bool unsent = false;
-        Epoch wanted;  // 0: the worker must not run
+        Epoch wanted;           // 0: the worker must not own the partition
+        bool guest = false;     // it runs all the same
+        LogIndex assigned = 0;  // the version of the row that the process was sent
         Instant started;
         Instant heard;
         Instant retryAt;
@@ -66,6 +70,7 @@ private:
     void takeTimes(const std::vector<TableTime>& times);
     void reconcile();
     void reconcile(Worker& worker, Instant now);
+    void assign(Worker& worker);
     void stop(Worker& worker);
     void report();
 
@@ -74,6 +79,7 @@ private:
     PartitionWorkers& processes_;
     LogSink log_;
     std::map<std::uint32_t, Worker> workers_;
+    std::map<std::uint32_t, PartitionAssignment> rows_;
     AgentReport header_;  // of the next report
     LossBoard losses_;
     Instant lastTick_;

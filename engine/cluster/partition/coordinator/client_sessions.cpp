@@ -60,7 +60,8 @@ Status ClientSessions::toWorker(const std::string& client, Command command)
     if (id >= view_.partitions().size())
         return Error{Errc::kNotFound, partitionName(id) + ": no such partition: see `partitions`"};
     const PartitionSnapshot row = view_.describe(id);
-    if (row.uptimeSeconds == 0 || row.state == PartitionState::kMoving)
+    const bool stops = row.state == PartitionState::kMoving && !view_.table().rows[id].live;
+    if (row.uptimeSeconds == 0 || stops)
         return Error{Errc::kBusy,
                      partitionName(id) + " is " + nameOf(row.state) + ": "
                          + (row.problem.empty() ? "try again in a moment" : row.problem)};

@@ -101,6 +101,24 @@ Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& k
     return made;
 }
 
+void Coordinator::serve(ServiceNetwork& network,
+                        const std::vector<MakeCoordinatorService>& services)
+{
+    for (const char* name : {kGuestService, kHandOverService})
+        services_.listeners.push_back(network.listen(
+            name, env_.strand, std::bind_front(&Coordinator::fromWorker, this, std::ref(network))));
+    const CoordinatorPort port{env_,
+                               network,
+                               view_,
+                               keeper_,
+                               *options_.member,
+                               clients_,
+                               [this](const Say& event) { note(event); },
+                               [this](const Command& command) { return core_.execute(command); }};
+    for (const MakeCoordinatorService& make : services)
+        services_.all.push_back(make(port));
+}
+
 Coordinator::~Coordinator()
 {
     for (const char* door : {kCoordinator, "control", kOutsideDoor})
@@ -116,6 +134,8 @@ void Coordinator::tick()
     // A leader whose disk is full or hangs can move no partition, not even its own.
     if (core_.isCommitted() || (view_.now() - settledAt_ > kCommitWaitMax && keeper_.handOver()))
         settledAt_ = view_.now();
+    for (const auto& service : services_.all)
+        if (view_.isComplete()) service->tick();
     core_.decide();
     commit();
     if (++ticks_ % kTicksPerSnapshot == 0 && view_.isComplete())
@@ -167,6 +187,20 @@ void Coordinator::fromAgent(const std::string& machine, const SharedBytes& bytes
         sendTable(view_.hosts().at(machine));
 }
 
+void Coordinator::fromWorker(ServiceNetwork& network, const ServicePeer& from,
+                             const SharedBytes& bytes)
+{
+    const Result<PartitionMessage> message = decodePartitionMessage(bytes);
+    if (!message.ok()) return refused("machine " + from.machine + " sent a damaged message");
+    if (const auto* ready = std::get_if<HandOver>(&message->body)) core_.heard(from, *ready);
+    if (const auto* report = std::get_if<GuestReport>(&message->body)) {
+        GuestWishes unmet = core_.heard(from, *report);
+        if (!unmet.nodes.empty() || unmet.any || unmet.standby)
+            network.send(from, kGuestService, encodePartitionMessage({std::move(unmet)}));
+    }
+    commit();
+}
+
 void Coordinator::fromClient(const std::string& from, const char* door, const SharedBytes& bytes)
 {
     const Result<EnvelopeHead> head = peekEnvelope(bytes);
@@ -214,6 +248,10 @@ Status Coordinator::dispatch(const std::string& from, const Command& command)
     if (!view_.isComplete()) {
         if (asksStatus) return {};  // clients ask again
         return Error{Errc::kBusy, "the leader is still starting: try again in a moment"};
+    }
+    for (const auto& service : services_.all) {
+        FS_TRY(const bool taken, service->take(from, command));
+        if (taken) return {};
     }
     if (relayed && !std::holds_alternative<StopCommand>(body))
         return clients_.toWorker(from, command);
@@ -299,9 +337,9 @@ void Coordinator::record(const HistoryEvent& event)
 
 void Coordinator::refused(const std::string& text)
 {
-    ++refused_;
-    if (env_.strand.now() < nextRefusalEvent_) return;
-    nextRefusalEvent_ = env_.strand.now() + kRefusalEventEvery;
+    ++refusals_.count;
+    if (env_.strand.now() < refusals_.nextEvent) return;
+    refusals_.nextEvent = env_.strand.now() + kRefusalEventEvery;
     note({EventSeverity::kWarning, EventCode::kMessageRefused, text});
 }
 
@@ -315,7 +353,7 @@ std::optional<ClusterSnapshot> Coordinator::snapshot()
     all.dataDirectory = clusterName(keeper_.roster());
     all.protocol = kProtocol;
     all.servesHistory = options_.onHistory != nullptr;
-    all.refusedMessages += refused_;
+    all.refusedMessages += refusals_.count;
     all.events = events_.copy();
     all.drills = drills_;
     all.machines = keeper_.machines();
@@ -328,6 +366,8 @@ std::optional<ClusterSnapshot> Coordinator::snapshot()
             if (host.machine.is(MachineRole::kControl) && member.id == host.machine.member.value)
                 member.match = std::min(host.report.version, all.raft.commit);
     }
+    for (const auto& service : services_.all)
+        service->complete(all);
     return all;
 }
 

@@ -6,6 +6,7 @@
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/client_sessions.h"
 #include "engine/cluster/partition/coordinator/coordinator_core.h"
+#include "engine/cluster/partition/coordinator/coordinator_service.h"
 #include "engine/control/cluster_driver.h"
 
 namespace foreshard {
@@ -16,6 +17,8 @@ public:
     // REQUIRES: keeper.isReady().
     static Result<std::unique_ptr<Coordinator>> start(Env env, RosterKeeper& keeper,
                                                       const ControlOptions& options);
+    // Call once, right after start(). `network` outlives this object.
+    void serve(ServiceNetwork& network, const std::vector<MakeCoordinatorService>& services);
     ~Coordinator();
     Coordinator(const Coordinator&) = delete;
     Coordinator& operator=(const Coordinator&) = delete;
@@ -36,6 +39,7 @@ private:
     void commit(const std::function<void()>& then = {});
     void sendTable(const CoordinatorView::Host& host);
     void fromAgent(const std::string& machine, const SharedBytes& bytes);
+    void fromWorker(ServiceNetwork& network, const ServicePeer& from, const SharedBytes& bytes);
     void fromClient(const std::string& from, const char* door, const SharedBytes& bytes);
     Status authorize(const std::string& from, Command& command);
     Status dispatch(const std::string& from, const Command& command);
@@ -58,9 +62,15 @@ private:
     std::uint64_t ticks_ = 0;
     std::uint64_t snapshotSeq_;
     std::uint64_t eventSeq_;
-    std::uint64_t refused_ = 0;
-    Instant nextRefusalEvent_;
+    struct {
+        std::uint64_t count = 0;
+        Instant nextEvent;
+    } refusals_;
     bool failed_ = false;
+    struct {
+        std::vector<std::unique_ptr<CoordinatorService>> all;
+        std::vector<std::shared_ptr<void>> listeners;
+    } services_;
     Lifetime lifetime_;
 };
 

@@ -8,6 +8,9 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kMoveWaitMax = 4s;  // for the old worker; the partition log fences it anyway
+constexpr Nanos kWarmUpWaitMax = 10min;
+constexpr Nanos kSummaryOverdue = 3s;
+constexpr std::uint32_t kTargetExitsMax = 2;
 // More than the exits that one poison record causes.
 constexpr std::uint32_t kExitsBeforeRelocation = 4;
 constexpr Nanos kDiskPatience = 3s;
@@ -76,6 +79,7 @@ void CoordinatorCore::decide()
             evacuate(row);
         else
             relocateIfFailing(row);
+        if (!view_.isLost(row.owner)) guests_.decide(draft_, row, events_);
     }
     fillNewMachines();
     balance();
@@ -127,13 +131,75 @@ void CoordinatorCore::failOver(PartitionAssignment& row)
 
 void CoordinatorCore::continueMove(PartitionAssignment& row)
 {
-    if (fitness(row.target) == Fitness::kUnavailable)
+    if (fitness(row.target) == Fitness::kUnavailable || isListed(draft_.draining, row.target))
         return beginMove(row, row.owner, "the target is unavailable");
+    if (row.live) return continueLiveMove(row);
     const AgentReport& report = view_.hosts().at(row.owner).report;
     const bool stopped =
         report.version >= row.version
         && std::ranges::count(report.workers, row.partition, &WorkerReport::partition) == 0;
     if (!stopped && view_.now() - timers_[row.partition].moveBegan < kMoveWaitMax) return;
+    ++draft_.moves;
+    assign(row, row.target);
+}
+
+void CoordinatorCore::continueLiveMove(PartitionAssignment& row)
+{
+    Nanos& began = timers_[row.partition].moveBegan;
+    if (!row.isWarmingUp()) began = view_.now();
+    // The owner stops, and the target restores the shards that it has not received.
+    if (!canMoveLive(row.partition) || view_.now() - began > kWarmUpWaitMax) {
+        row.live = false;
+        began = view_.now();
+        return;
+    }
+    if (row.isWarmingUp() || hasBudgetFor(row.partition)) guests_.invite(row, row.target);
+    for (const WorkerReport& worker : view_.hosts().at(row.target).report.workers) {
+        if (worker.partition != row.partition || worker.failures < kTargetExitsMax) continue;
+        view_.suspect(row.target, kFirstBackOff);
+        beginMove(row, row.owner, "the target's worker fails: " + worker.problem);
+        events_.back().severity = EventSeverity::kWarning;
+        return;
+    }
+}
+
+bool CoordinatorCore::canMoveLive(std::uint32_t partition) const
+{
+    const CoordinatorView::Partition& known = view_.partitions()[partition];
+    const PartitionState state = view_.workerState(partition);
+    return view_.allowsGuests() && known.worker.alive && !known.replaced
+           && view_.now() - known.summarizedAt < kSummaryOverdue
+           && (state == PartitionState::kRunning || state == PartitionState::kStarting);
+}
+
+bool CoordinatorCore::hasBudgetFor(std::uint32_t partition) const
+{
+    const auto isLarge = [this](std::uint32_t id) {
+        return view_.partitions()[id].summary.partitions.front().stateBytes >= kLargeStateBytes;
+    };
+    std::size_t all = 0;
+    std::size_t large = 0;
+    for (const PartitionAssignment& row : draft_.rows) {
+        if (!row.isWarmingUp()) continue;
+        ++all;
+        if (isLarge(row.partition)) ++large;
+    }
+    return all < kLiveMovesMax && (large < kLargeMovesMax || !isLarge(partition));
+}
+
+GuestWishes CoordinatorCore::heard(const ServicePeer& from, const GuestReport& report)
+{
+    if (from.partition >= draft_.rows.size() || view_.isLost(from.machine)) return {};
+    const PartitionAssignment& row = draft_.rows[from.partition];
+    if (row.owner != from.machine || row.epoch != report.epoch || !view_.isComplete()) return {};
+    return guests_.heard(draft_, from.partition, report);
+}
+
+void CoordinatorCore::heard(const ServicePeer& from, const HandOver& ready)
+{
+    if (from.partition >= draft_.rows.size() || view_.isLost(from.machine)) return;
+    PartitionAssignment& row = draft_.rows[from.partition];
+    if (!row.isWarmingUp() || row.target != from.machine || row.epoch != ready.epoch) return;
     ++draft_.moves;
     assign(row, row.target);
 }
@@ -168,10 +234,16 @@ void CoordinatorCore::relocateIfFailing(PartitionAssignment& row)
 
 void CoordinatorCore::fillNewMachines()
 {
+    const bool restores = std::ranges::any_of(draft_.rows, [this](const PartitionAssignment& row) {
+        return view_.workerState(row.partition) == PartitionState::kStarting;
+    });
     std::vector<std::string> fresh;
-    for (const auto& [name, host] : view_.hosts())
-        if (!isListed(draft_.filled, name) && fitness(name) == Fitness::kHealthy)
+    for (const auto& [name, host] : view_.hosts()) {
+        // A machine that has returned from a failure would interrupt the restores that it caused.
+        const bool waits = restores && host.suspectUntil != 0ns;
+        if (!waits && !isListed(draft_.filled, name) && fitness(name) == Fitness::kHealthy)
             fresh.push_back(name);
+    }
     // In turns, so that machines that arrive together do not take from each other.
     for (bool moved = true; std::exchange(moved, false);) {
         for (const std::string& name : fresh) {
@@ -222,8 +294,16 @@ void CoordinatorCore::beginMove(PartitionAssignment& row, const std::string& to,
     events_.push_back({EventSeverity::kInfo,
                        cancels ? EventCode::kMoveCancelled : EventCode::kMoveStarted,
                        moveText(row.partition, to) + ": " + reason});
-    if (row.target.empty()) timers_[row.partition].moveBegan = view_.now();
+    if (row.target.empty()) {
+        timers_[row.partition].moveBegan = view_.now();
+        row.live = canMoveLive(row.partition)
+                   && view_.workerState(row.partition) == PartitionState::kRunning;
+    }
+    // The previous target returns the shards that it has received.
+    for (PartitionGuest& guest : row.guests)
+        guest.leaving = guest.leaving || guest.machine == row.target;
     balancedAt_ = view_.now();
+    row.live = row.live && !cancels;
     row.target = cancels ? std::string() : to;
 }
 
@@ -231,6 +311,8 @@ void CoordinatorCore::assign(PartitionAssignment& row, std::string owner)
 {
     row.owner = std::move(owner);
     row.target.clear();
+    row.live = false;
+    std::erase_if(row.guests, [&row](const auto& guest) { return guest.machine == row.owner; });
     ++row.epoch.value;
     balancedAt_ = view_.now();
 }
@@ -248,7 +330,10 @@ std::optional<CoordinatorCore::Change> CoordinatorCore::takeChange()
 
 bool CoordinatorCore::isDrained(const std::string& machine) const
 {
-    return std::ranges::count(view_.table().rows, machine, &PartitionAssignment::owner) == 0
+    const auto uses = [&machine](const PartitionAssignment& row) {
+        return row.owner == machine || row.guest(machine) != nullptr;
+    };
+    return std::ranges::none_of(view_.table().rows, uses)
            || (view_.isComplete() && placement().leastLoaded(Fitness::kSuspect, machine).empty());
 }
 

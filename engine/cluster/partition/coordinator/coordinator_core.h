@@ -2,12 +2,17 @@
 // CoordinatorCore decides which machine owns each partition. The core edits a draft of the table;
 // agents see a draft only after the driver has committed it to the view. Every rule compares the
 // draft with the view, so a new leader continues from the table alone. Pure.
-#include "engine/cluster/partition/coordinator/partition_placement.h"
+#include "engine/cluster/partition/coordinator/guest_core.h"
 
 namespace foreshard {
 
 class CoordinatorCore {
 public:
+    // Of the moves that warm up at the same time; only a few of them may have large state.
+    static constexpr std::size_t kLiveMovesMax = 8;
+    static constexpr std::size_t kLargeMovesMax = 2;
+    static constexpr std::uint64_t kLargeStateBytes = 32U << 20U;
+
     struct Change {
         PartitionTable table;
         std::vector<Say> events;  // to report once the table is committed
@@ -18,10 +23,13 @@ public:
     void decide();
     // Returns the text of the reply. A dry run or a refusal leaves the draft unchanged.
     Result<std::string> execute(const Command& command);
+    // From a partition's worker on `from`. Returns the wishes that no machine can meet.
+    GuestWishes heard(const ServicePeer& from, const GuestReport& report);
+    void heard(const ServicePeer& from, const HandOver& ready);
     // The next version of the table, if the draft has changed or there are events.
     std::optional<Change> takeChange();
     bool isCommitted() const { return view_.table().version == draft_.version; }
-    // A leaving machine owns no partition, or no other machine could take one.
+    // A leaving machine has no partition or shard, or no other machine could take them.
     bool isDrained(const std::string& machine) const;
 
 private:
@@ -38,6 +46,9 @@ private:
     void overtakeEpochs();
     void failOver(PartitionAssignment& row);
     void continueMove(PartitionAssignment& row);
+    void continueLiveMove(PartitionAssignment& row);
+    bool canMoveLive(std::uint32_t partition) const;
+    bool hasBudgetFor(std::uint32_t partition) const;
     void evacuate(PartitionAssignment& row);
     void relocateIfFailing(PartitionAssignment& row);
     void fillNewMachines();
@@ -50,6 +61,7 @@ private:
     std::string rebalance();
 
     CoordinatorView& view_;
+    GuestCore guests_{view_};
     PartitionTable draft_;
     PartitionTable proposed_;
     std::vector<Say> events_;

@@ -14,6 +14,30 @@ constexpr Nanos kProbationAfterLoss = 10s;
 constexpr Nanos kProbationAfterFailure = 5s;
 constexpr double kForecastSmoothing = 0.1;  // per summary: about five seconds
 
+void addShare(NodeSnapshot& machine, const NodeSnapshot& process)
+{
+    for (const auto load : {&NodeSnapshot::load, &NodeSnapshot::predicted, &NodeSnapshot::cpu})
+        machine.*load = clampPpm(static_cast<double>(machine.*load) + process.*load);
+    machine.shards += process.shards;
+    machine.rssBytes += process.rssBytes;
+    machine.residentBytes += process.residentBytes;
+    machine.spilledBytes += process.spilledBytes;
+    machine.netBytes += process.netBytes;
+}
+
+// The part of a partition that runs on its owner.
+NodeSnapshot ownersShare(const ClusterSnapshot& summary)
+{
+    const PartitionSnapshot& row = summary.partitions.front();
+    NodeSnapshot process = summary.nodes.empty() ? NodeSnapshot{} : summary.nodes.front();
+    process.load = row.load;
+    process.predicted = row.forecast;
+    process.shards = row.shards;
+    for (std::size_t guest = 1; guest < summary.nodes.size(); ++guest)
+        process.shards -= std::min(process.shards, summary.nodes[guest].shards);
+    return process;
+}
+
 void markReplaced(CoordinatorView::Partition& partition)
 {
     markStopped(partition.summary);
@@ -36,6 +60,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
                            const std::vector<MachineSnapshot>& seen)
 {
     now_ += ran;
+    allowsGuests_ = roster.dataFormat >= kFirstFormatWithGuests;
     std::erase_if(hosts_, [&roster](const auto& one) {
         return machineWithKey(roster, one.second.machine.key) == nullptr;
     });
@@ -137,6 +162,7 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
     FS_CHECK(!partition.summary.partitions.empty() && summary.partitions.size() == 1);
     PartitionSnapshot& before = partition.summary.partitions.front();
     PartitionSnapshot& row = summary.partitions.front();
+    partition.summarizedAt = now_;
     if (summary.state == EngineState::kStarting) {
         // The previous worker's counters stay until this one has its own.
         markReplaced(partition);
@@ -159,7 +185,8 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
         const double forecast = clampPpm(row.forecast);
         const double old = partition.forecast.value_or(forecast);
         // Otherwise the work that follows one move would cause the next.
-        if (!isWarmingUp(summary)) partition.forecast = old + kForecastSmoothing * (forecast - old);
+        if (!isWarmingUp(summary) && table_.rows[id].target.empty())
+            partition.forecast = old + kForecastSmoothing * (forecast - old);
         if (const auto since = std::exchange(partition.assignedAt, {}))
             events_.push_back({EventSeverity::kInfo, EventCode::kPartitionRunning,
                                partitionName(id) + " is running on " + table_.rows[id].owner
@@ -244,6 +271,12 @@ PartitionSnapshot CoordinatorView::describe(std::uint32_t partition) const
     row.target = assigned.target;
     row.epoch = assigned.epoch;
     row.restarts = worker.restarts;
+    for (const PartitionGuest& guest : assigned.guests) {
+        const NodeSnapshot* const node = guestNode(partition, guest.node);
+        if (node == nullptr) continue;
+        row.load = clampPpm(static_cast<double>(row.load) + node->load);
+        row.forecast = clampPpm(static_cast<double>(row.forecast) + node->predicted);
+    }
     if (isLost(row.owner)) {
         row.state = PartitionState::kUnassigned;
         row.problem = "no machine is available: start or add a machine with the role node";
@@ -251,10 +284,27 @@ PartitionSnapshot CoordinatorView::describe(std::uint32_t partition) const
         row.state = PartitionState::kMoving;
     } else if (!worker.problem.empty() && row.problem.empty()) {
         row.problem = worker.problem;
-        // One exit and a long restore are not a reason to move.
-        if (!worker.alive || worker.failures > 1) row.state = PartitionState::kFailing;
+        row.state = workerState(partition);
     }
     return row;
+}
+
+PartitionState CoordinatorView::workerState(std::uint32_t partition) const
+{
+    const WorkerReport& worker = partitions_[partition].worker;
+    const PartitionSnapshot& row = partitions_[partition].summary.partitions.front();
+    // One exit and a long restore are not a reason to move.
+    const bool exits =
+        !worker.problem.empty() && row.problem.empty() && (!worker.alive || worker.failures > 1);
+    return exits ? PartitionState::kFailing : row.state;
+}
+
+const NodeSnapshot* CoordinatorView::guestNode(std::uint32_t partition, NodeId node) const
+{
+    const std::vector<NodeSnapshot>& nodes = partitions_[partition].summary.nodes;
+    if (nodes.empty()) return nullptr;
+    const auto found = std::ranges::find(nodes.begin() + 1, nodes.end(), node, &NodeSnapshot::id);
+    return found == nodes.end() ? nullptr : &*found;
 }
 
 std::vector<const ClusterSnapshot*> CoordinatorView::summaries() const
@@ -276,25 +326,17 @@ ClusterSnapshot CoordinatorView::snapshot() const
     all.movesDone += table_.moves;
     for (const PartitionAssignment& row : table_.rows)
         all.partitions.push_back(describe(row.partition));
-    const auto add = [](Ppm& sum, double more) { sum = clampPpm(sum + more); };
     for (const auto& [name, one] : hosts_) {
         if (!one.machine.is(MachineRole::kNode)) continue;
         NodeSnapshot& node = all.nodes.emplace_back(NodeSnapshot{one.machine.node, one.state});
         node.lastHeardMs = (now_ - one.heard) / 1ms;
         node.cordoned = std::ranges::count(table_.cordoned, name) > 0;
         node.place = one.machine.place;
-        for (const PartitionSnapshot& row : all.partitions) {
-            if (row.owner != name) continue;
-            node.shards += row.shards;
-            add(node.load, row.load);
-            add(node.predicted, row.forecast);
-            for (const NodeSnapshot& process : partitions_[row.id].summary.nodes) {
-                add(node.cpu, process.cpu);
-                node.rssBytes += process.rssBytes;
-                node.residentBytes += process.residentBytes;
-                node.spilledBytes += process.spilledBytes;
-                node.netBytes += process.netBytes;
-            }
+        for (const PartitionAssignment& row : table_.rows) {
+            if (row.owner == name)
+                addShare(node, ownersShare(partitions_[row.partition].summary));
+            else if (const NodeSnapshot* guest = guestNode(row.partition, node.id))
+                addShare(node, *guest);
         }
     }
     std::ranges::sort(all.nodes, {}, &NodeSnapshot::id);

@@ -31,6 +31,7 @@ public:
         std::optional<double> forecast;  // smoothed, in Ppm
         std::optional<Nanos> failingSince;
         std::optional<Nanos> assignedAt;  // until the new worker runs
+        Nanos summarizedAt{0};
         std::uint64_t lastEvent = 0;
         bool replaced = false;  // `summary` is that of a previous worker
     };
@@ -58,8 +59,13 @@ public:
     bool isComplete() const;
     // False: the coordinator itself is probably cut off.
     bool hearsQuorum() const { return hearsQuorum_; }
+    bool allowsGuests() const { return allowsGuests_; }
     TableUpdate updateFor(const Host& host) const;
     PartitionSnapshot describe(std::uint32_t partition) const;
+    // Regardless of a move.
+    PartitionState workerState(std::uint32_t partition) const;
+    // As the partition's owner sees it; null if that node is not in service.
+    const NodeSnapshot* guestNode(std::uint32_t partition, NodeId node) const;
     // Totals, partitions and one node for each machine that runs workers.
     ClusterSnapshot snapshot() const;
 
@@ -74,6 +80,7 @@ private:
     PartitionTable table_;
     Nanos now_{0};
     bool hearsQuorum_ = false;
+    bool allowsGuests_ = false;
     std::map<std::string, Host> hosts_;
     std::vector<Partition> partitions_;
     LogEnds logEnds_;

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/coordinator.h"
+#include "engine/cluster/partition/coordinator/service_router.h"
 
 namespace foreshard {
 namespace {
@@ -15,7 +16,8 @@ struct PartitionMachine::Parts {
         : options(std::move(given)),
           door(outer, {options.self, options.roster, options.version, options.protocol}, hooks()),
           env{outer.strand, outer.disk, door, outer.random},
-          agent(env, options.self.name, workers, options.log)
+          agent(env, options.self.name, workers, options.log),
+          router(outer.strand, door, options.self.name, agent, workers)
     {
         control.balance = options.balance;
         control.log = options.log;
@@ -33,6 +35,7 @@ struct PartitionMachine::Parts {
     MachineDoor door;
     Env env;
     Agent agent;
+    ServiceRouter router;
     ControlOptions control;
     std::unique_ptr<RosterKeeper> keeper;
     std::unique_ptr<Coordinator> coordinator;
@@ -80,6 +83,7 @@ void PartitionMachine::Parts::followLeadership()
     auto started = Coordinator::start(env, *keeper, control);
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
+    coordinator->serve(router.services(), options.services);
     const Term term = control.member->term();
     door.lead(MachineDoor::Lead{term, {}, &noSeats});
     coordinator->note(
@@ -111,6 +115,7 @@ PartitionMachine::~PartitionMachine() = default;
 Status PartitionMachine::start()
 {
     FS_TRY_STATUS(parts_->door.start());
+    FS_TRY_STATUS(parts_->router.start());
     return parts_->agent.start();
 }
 
@@ -134,7 +139,10 @@ RosterKeeper& PartitionMachine::attach(ReplicatedLog& log, RaftMember* raft,
     const auto drain = [&parts](const Machine& machine) {
         return parts.coordinator && parts.coordinator->drain(machine);
     };
-    parts.keeper->setNodeRules({drain, [](const Machine&) { return false; }});
+    const auto isProvisioned = [&parts](const Machine& machine) {
+        return parts.options.isProvisioned && parts.options.isProvisioned(machine);
+    };
+    parts.keeper->setNodeRules({drain, isProvisioned});
     parts.keeper->lead(parts.leads);
     return *parts.keeper;
 }
@@ -154,6 +162,13 @@ void PartitionMachine::lead(bool leads)
 void PartitionMachine::refused(const std::string& text) { parts_->refused(text); }
 
 Agent& PartitionMachine::agent() { return parts_->agent; }
+
+ServiceNetwork& PartitionMachine::services() { return parts_->router.services(); }
+
+void PartitionMachine::route(std::uint32_t partition, Routed routed)
+{
+    parts_->router.route(partition, std::move(routed));
+}
 
 std::optional<ClusterSnapshot> PartitionMachine::snapshot()
 {

@@ -8,6 +8,7 @@
 // control log on env(), forwards the log's leadership changes to lead(), and calls attach().
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/agent.h"
+#include "engine/cluster/partition/coordinator/coordinator_service.h"
 #include "engine/common/model/history.h"
 
 namespace foreshard {
@@ -29,7 +30,10 @@ public:
         // The coordinator's events. If set, HistoryCommand is forwarded from "control" to
         // "history".
         std::function<void(HistoryEntry)> onHistory = {};
-        std::function<void()> onLeaderHeard = {};  // several times a second
+        std::function<void()> onLeaderHeard = {};           // several times a second
+        std::vector<MakeCoordinatorService> services = {};  // made anew for each term
+        // For RosterKeeper::NodeRules; empty: no machine is.
+        std::function<bool(const Machine&)> isProvisioned = {};
     };
 
     PartitionMachine(Env& env, Options options, PartitionWorkers& workers);
@@ -52,6 +56,10 @@ public:
 
     // To stop a machine: agent().drain(), agent().shutDown(), then RosterKeeper::handOver().
     Agent& agent();
+    // Of the machine itself.
+    ServiceNetwork& services();
+    // Takes what the ServiceNetwork of a worker sends.
+    void route(std::uint32_t partition, Routed routed);
     // The status of the whole cluster; empty unless the coordinator runs on this machine.
     std::optional<ClusterSnapshot> snapshot();
 

@@ -30,6 +30,11 @@ PartitionPlacement::PartitionPlacement(const CoordinatorView& view, const Partit
         Candidate& machine = machines_[destinationOf(row)];
         machine.load += weights_.back();
         machine.partitions.push_back(row.partition);
+        for (const PartitionGuest& guest : row.guests) {
+            const NodeSnapshot* const node = view.guestNode(row.partition, guest.node);
+            if (node != nullptr && guest.machine != row.target)
+                machines_[guest.machine].load += node->predicted;
+        }
     }
 }
 
@@ -46,10 +51,16 @@ PartitionPlacement::Fitness PartitionPlacement::fitness(const CoordinatorView& v
 
 std::string PartitionPlacement::leastLoaded(Fitness worst, const std::string& except) const
 {
+    return leastLoadedOf(worst, [&except](const std::string& name) { return name != except; });
+}
+
+std::string PartitionPlacement::leastLoadedOf(
+    Fitness worst, const std::function<bool(const std::string&)>& passes) const
+{
     std::string chosen;
     const Candidate* best = nullptr;
     for (const auto& [name, one] : machines_) {
-        if (one.fitness > worst || name == except) continue;
+        if (one.fitness > worst || !passes(name)) continue;
         if (best != nullptr
             && std::tie(best->fitness, best->load) <= std::tie(one.fitness, one.load))
             continue;

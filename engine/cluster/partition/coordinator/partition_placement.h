@@ -26,6 +26,9 @@ public:
                            const std::string& machine);
     // Empty: no other machine is at least that fit.
     std::string leastLoaded(Fitness worst, const std::string& except = {}) const;
+    std::string leastLoadedOf(Fitness worst,
+                              const std::function<bool(const std::string&)>& passes) const;
+    double loadOf(const std::string& machine) const { return machines_.at(machine).load; }
     // The next move that gives `machine` an equal number of partitions.
     std::optional<Move> shareFor(const std::string& machine) const;
     // The move that evens out the load most, if the gain is worth a pause.

@@ -16,7 +16,7 @@ constexpr Nanos kWarmUpMax = 60s;  // a partition that lags for longer is overlo
 
 void WorkerLoad::complete(ClusterSnapshot& summary, const WorkerUsage& usage)
 {
-    FS_CHECK(summary.partitions.size() == 1 && summary.nodes.size() == 1);
+    FS_CHECK(summary.partitions.size() == 1 && !summary.nodes.empty());
     PartitionSnapshot& row = summary.partitions.front();
     NodeSnapshot& process = summary.nodes.front();
     addSample(usage, row.load);
@@ -65,9 +65,8 @@ void WorkerLoad::trackWarmUp(const PartitionSnapshot& row, Instant now)
 
 bool isWarmingUp(const ClusterSnapshot& summary)
 {
-    return std::ranges::any_of(summary.nodes, [](const NodeSnapshot& process) {
-        return process.load > 0 && process.predicted == 0;
-    });
+    return !summary.nodes.empty() && summary.nodes.front().load > 0
+           && summary.nodes.front().predicted == 0;
 }
 
 }  // namespace foreshard

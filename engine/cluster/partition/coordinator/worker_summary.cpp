@@ -33,7 +33,7 @@ PartitionState partitionStateOf(const ClusterSnapshot& engine)
                                                           : PartitionState::kStarting;
 }
 
-PartitionSnapshot partitionRowOf(const ClusterSnapshot& engine)
+PartitionSnapshot partitionRowOf(const ClusterSnapshot& engine, NodeId home)
 {
     PartitionSnapshot row;
     row.state = partitionStateOf(engine);
@@ -47,6 +47,7 @@ PartitionSnapshot partitionRowOf(const ClusterSnapshot& engine)
     row.lagMs = engine.flow.lagMs;
     row.p99Micros = engine.latency.p99;
     for (const ShardSnapshot& shard : engine.shards) {
+        if (shard.node != home) continue;
         const Ppm ahead = shard.ahead.empty() ? shard.predicted : shard.ahead.back().p50;
         row.load = std::min(kLoadMax, row.load + shard.actual);
         row.forecast = std::min(kLoadMax, row.forecast + ahead);
@@ -191,16 +192,13 @@ void mergeInto(ClusterSnapshot& total, const ClusterSnapshot& one)
 
 }  // namespace
 
-ClusterSnapshot summarizeWorker(ClusterSnapshot engine)
+ClusterSnapshot summarizeWorker(ClusterSnapshot engine, NodeId home)
 {
-    engine.partitions = {partitionRowOf(engine)};
-    NodeSnapshot process;
-    for (const NodeSnapshot& node : engine.nodes) {
-        addMembers(process, node, &NodeSnapshot::cpu, &NodeSnapshot::netBytes,
-                   &NodeSnapshot::residentBytes, &NodeSnapshot::spilledBytes);
-        maxMembers(process, node, &NodeSnapshot::rssBytes);
-    }
-    engine.nodes = {process};
+    engine.partitions = {partitionRowOf(engine, home)};
+    auto process = std::ranges::find(engine.nodes, home, &NodeSnapshot::id);
+    if (process == engine.nodes.end()) process = engine.nodes.insert(process, NodeSnapshot{home});
+    process->load = process->predicted = 0;  // see WorkerLoad
+    std::iter_swap(engine.nodes.begin(), process);
     std::erase_if(engine.events, [&engine](const EventSnapshot& event) {
         return event.severity == EventSeverity::kInfo
                || engine.wallMs - event.wallMs > kEventsKeptMs;

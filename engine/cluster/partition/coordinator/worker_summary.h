@@ -6,7 +6,9 @@
 
 namespace foreshard {
 
-ClusterSnapshot summarizeWorker(ClusterSnapshot engine);
+// The first of the summary's nodes is the worker's process, and the others are the guests. The load
+// in the partition's entry is that of the shards on the node `home`.
+ClusterSnapshot summarizeWorker(ClusterSnapshot engine, NodeId home = {});
 // For a worker whose engine has not started. `problem`: the error that the worker is retrying, such
 // as an unreachable broker; empty while the worker makes progress.
 ClusterSnapshot startingSummary(const std::string& problem = {});

@@ -175,8 +175,9 @@ bool BoxRestore::isWanted(const LoggedBatch& batch) const
 bool BoxRestore::rebuilds(const LoggedBatch& batch) const
 {
     const Offset later = summary_.end.nextOffset - batch.headers.front().sourceAfter.nextOffset;
+    const bool isForReaders = context_.copy && context_.copy != RestoreDepth::kBoxes;
     return !batch.cut.empty()
-           && (context_.copy || later < kGaplessRecords
+           && (isForReaders || later < kGaplessRecords
                || anyAbove(batch, batch.cutFrames(), wanted_));
 }
 

@@ -194,6 +194,12 @@ Result<bool> PartitionLog::isOwner(BrokerLogs& logs) const
     return reader.cursor().owner == parts_->restore.cursor().owner;
 }
 
+std::uint64_t PartitionLog::claimNumber() const
+{
+    const partition_log::Cursor& claimed = parts_->restore.cursor();
+    return partition_log::logEndOf(claimed.epoch, claimed.entry);
+}
+
 std::uint64_t PartitionLog::fencedBy() const
 {
     return std::max(parts_->restore.cursor().epoch, parts_->writer->newestEpoch());

@@ -73,6 +73,8 @@ public:
     LossReport losses() const;
     // Whether no worker has claimed the log since restore(). Blocks; any thread.
     Result<bool> isOwner(BrokerLogs& logs) const;
+    // After restore(): higher than that of every earlier claim.
+    std::uint64_t claimNumber() const;
     // After kStale: the epoch of the newest claim that this worker has seen.
     std::uint64_t fencedBy() const;
 
@@ -83,7 +85,8 @@ private:
 
 enum class RestoreDepth : std::uint8_t {
     kRecovery,  // what a new owner would restore
-    kHistory    // all that the log and the source's broker retain
+    kHistory,   // all that the log and the source's broker retain
+    kBoxes      // only the buffer boxes, which a later restore of the directory continues
 };
 
 // Restores a partition into a directory that no engine uses, without disturbing the owner. Blocks.

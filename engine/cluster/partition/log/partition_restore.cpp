@@ -78,6 +78,16 @@ Status PartitionRestore::writeLocalClaim(const Cursor& claim) const
                                     sealSourceFile(kClaimMagic, body));
 }
 
+// The boxes now agree with the log up to the current owner's last batch. The rest of the file is
+// evidence of this directory's own last claim, and stays.
+Status PartitionRestore::noteFollowedOwner()
+{
+    LocalClaim local = localClaim();
+    if (std::exchange(local.cursor.owner, cursor().owner) == cursor().owner) return {};
+    startMs_ = local.startMs;
+    return writeLocalClaim(local.cursor);
+}
+
 Status PartitionRestore::findEnd()
 {
     if (!context_.copy) {
@@ -333,6 +343,7 @@ Status PartitionRestore::advance()
     if (!boxes_ && !context_.copy) FS_TRY_STATUS(reinstateRepaired());
     if (!boxes_) FS_TRY_STATUS(prepareBoxes());
     FS_TRY_STATUS(boxes_->run());
+    if (context_.copy == RestoreDepth::kBoxes) return noteFollowedOwner();
     FS_TRY_STATUS(writeControlLog());
     FS_TRY_STATUS(writeSourceFiles());
     if (context_.copy) return {};

@@ -46,6 +46,7 @@ private:
     void compareWith(const LocalClaim& local);
     LocalClaim localClaim() const;
     Status writeLocalClaim(const Cursor& claim) const;
+    Status noteFollowedOwner();
 
     RestoreContext context_;
     std::optional<LogExtent> extent_;

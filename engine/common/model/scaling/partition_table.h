@@ -5,16 +5,39 @@
 #include "engine/common/model/scaling/loss_report.h"
 #include "engine/common/model/snapshot.h"
 
+#include <algorithm>
 #include <variant>
 
 namespace foreshard {
 
+// From this data format on, a partition's shards may run on other machines than its owner.
+inline constexpr std::uint32_t kFirstFormatWithGuests = 4;
+
+// A machine that runs a node for a partition that it does not own.
+struct PartitionGuest {
+    std::string machine = {};
+    NodeId node = {};
+    NodePlace place = {};
+    bool lent = false;     // to share the load: the partition fills the node by itself
+    bool leaving = false;  // the partition drains the node
+    friend bool operator==(const PartitionGuest&, const PartitionGuest&) = default;
+};
+
 struct PartitionAssignment {
     std::uint32_t partition = 0;
     std::string owner = {};   // a machine's name; empty: none yet
-    std::string target = {};  // not empty: the owner must stop its worker
+    std::string target = {};  // of a move; unless it is `live`, the owner must stop its worker
     Epoch epoch = {};
     LogIndex version = 0;  // of the table in which this row last changed
+    std::vector<PartitionGuest> guests = {};
+    bool live = false;  // the owner keeps working, and moves its shards once the target is a guest
+
+    const PartitionGuest* guest(const std::string& machine) const
+    {
+        const auto found = std::ranges::find(guests, machine, &PartitionGuest::machine);
+        return found == guests.end() ? nullptr : &*found;
+    }
+    bool isWarmingUp() const { return live && guest(target) != nullptr; }
     friend bool operator==(const PartitionAssignment&, const PartitionAssignment&) = default;
 };
 
@@ -35,7 +58,7 @@ struct PartitionTable {
 
 struct WorkerReport {
     std::uint32_t partition = 0;
-    Epoch epoch = {};
+    Epoch epoch = {};  // 0: a guest
     bool alive = false;
     std::uint32_t restarts = 0;
     std::uint32_t failures = 0;  // consecutive exits
@@ -75,7 +98,46 @@ struct Relayed {
     SharedBytes message = {};
 };
 
-using PartitionBody = std::variant<AgentReport, TableUpdate, Relayed>;
+// A machine, or with `partition` one of its workers. As a destination, an empty `machine` stands
+// for the partition's owner, or without a partition for the leader.
+struct ServicePeer {
+    std::string machine = {};
+    std::uint32_t partition = kNoPartition;
+};
+
+// A message between two instances of a service; see ServiceNetwork.
+struct Routed {
+    std::string service = {};
+    ServicePeer from = {};
+    ServicePeer to = {};
+    SharedBytes message = {};
+};
+
+// Which guests a partition asks for. The coordinator's reply has those that it cannot provide.
+struct GuestWishes {
+    std::vector<NodeId> nodes = {};
+    bool any = false;
+    bool standby = false;  // one on another host
+};
+
+// Owner to coordinator, repeated while the partition has guests, wants some or is busy.
+struct GuestReport {
+    Epoch epoch = {};
+    LogIndex version = 0;  // of the row that the owner has
+    std::vector<NodeId> inService = {};
+    std::vector<NodeId> inUse = {};  // they own or follow shards, or a plan needs them
+    GuestWishes wishes = {};
+    Ppm operatorLoad = 0;    // the forecast of all shards
+    bool saturated = false;  // work waits for the operators, whatever their load is
+};
+
+// Owner to target: the shards have left. Target to coordinator: the buffer boxes have caught up.
+struct HandOver {
+    Epoch epoch = {};  // of the owner
+};
+
+using PartitionBody =
+    std::variant<AgentReport, TableUpdate, Relayed, Routed, GuestReport, GuestWishes, HandOver>;
 struct PartitionMessage {
     PartitionBody body;
 };

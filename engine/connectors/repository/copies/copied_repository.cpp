@@ -26,11 +26,13 @@ Status CopiedRepository::start(std::set<std::string> expected, IsAlias isAlias)
     FS_TRY_STATUS(disk_.createDirectories(folder));
     FS_TRY(const auto names, disk_.list(folder));
     const std::lock_guard lock(mutex_);
-    for (const std::string& name : names) {
+    // After the first call, stored() counts the files.
+    for (const std::string& name : isAlias_ ? std::vector<std::string>() : names) {
         FS_TRY(const auto file, disk_.open(pathOf(name), OpenMode::kRead));
         copyNamed_[name] = copies_.emplace(copies_.end(), name, file->size() + kFileOverheadBytes);
         bytes_ += copies_.back().second;
     }
+    std::erase_if(expected_, std::not_fn(isRowObject));
     expected_.merge(expected);
     isAlias_ = std::move(isAlias);
     return {};

@@ -37,7 +37,8 @@ public:
 
     // Whether a reader may try the first name while it searches for the second.
     using IsAlias = std::function<bool(const std::string&, const std::string&)>;
-    // `expected`: objects that must exist.
+    // `expected`: objects that must exist. A guest calls this again when it becomes the owner,
+    // because the previous owner has deleted some of the objects that the guest stored.
     Status start(std::set<std::string> expected, IsAlias isAlias = std::equal_to<>());
     void addRequest(LossReport& report) const;
 

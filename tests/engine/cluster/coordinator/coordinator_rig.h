@@ -2,11 +2,12 @@
 // A simulated partitioned cluster with real Raft, coordinator and agents, and scripted workers.
 // The machines "a" to "c" have the role control; "d" is only a node.
 #include "engine/cluster/membership/machine_door.h"
+#include "engine/cluster/partition/coordinator/coordinator_core.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/coordinator/worker_load.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/common/env/sim/world.h"
-#include "engine/common/wire/codec.h"
+#include "engine/common/wire/partition_codec.h"
 #include "engine/storage/control_log/control_member.h"
 
 #include <QByteArray>
@@ -44,7 +45,12 @@ struct WorkerScript {
     std::map<std::uint32_t, MeteredWorker> metered;  // the others report only their shards' load
     std::map<std::uint32_t, Ppm> loads;
     std::map<std::uint32_t, Epoch> claims;  // the highest epoch in each partition log
+    std::map<std::uint32_t, GuestWishes> wishes;
+    std::map<std::uint32_t, Ppm> operatorLoads;
     std::set<char> crashing, hanging, brokerless, isolated;
+    std::set<char> warming;  // targets that are not ready yet
+    std::set<std::uint32_t> restoring;
+    std::uint64_t stateBytes = 0;
     int starts = 0;
 };
 
@@ -86,10 +92,47 @@ struct ScriptedMachine final : Network, PartitionWorkers {
 
     void start(std::uint32_t partition, Epoch epoch) override
     {
-        FS_CHECK(running.emplace(partition, epoch).second);
+        FS_CHECK(!running.contains(partition) && !guests.contains(partition));
         ++script.starts;
-        script.claims[partition] = std::max(script.claims[partition], epoch);
+        if (epoch == Epoch{})
+            guests.insert(partition);
+        else
+            claim(partition, epoch);
         if (script.crashing.contains(name)) end(partition, "the disk is broken");
+    }
+    void claim(std::uint32_t partition, Epoch epoch)
+    {
+        running[partition] = epoch;
+        script.claims[partition] = std::max(script.claims[partition], epoch);
+    }
+    void assign(const PartitionAssignment& row) override
+    {
+        rows[row.partition] = row;
+        if (row.owner == self.name && guests.erase(row.partition) > 0)
+            claim(row.partition, row.epoch);
+        warmUp(row.partition);
+    }
+    void warmUp(std::uint32_t partition)
+    {
+        const PartitionAssignment& row = rows[partition];
+        const bool works = !script.warming.contains(name) && !script.hanging.contains(row.owner[0]);
+        if (guests.contains(partition) && row.target == self.name && works)
+            tell(partition, kHandOverService, {HandOver{row.epoch}});
+    }
+    void tell(std::uint32_t partition, const char* service, const PartitionMessage& message)
+    {
+        machine.route(partition, {service, {}, {}, encodePartitionMessage(message)});
+    }
+    void deliver(Routed routed) override { delivered.push_back(std::move(routed)); }
+    void reportGuests(std::uint32_t partition)
+    {
+        const PartitionAssignment& row = rows[partition];
+        GuestReport made{row.epoch, row.version};
+        for (const PartitionGuest& guest : row.guests)
+            if (!guest.leaving) made.inService.push_back(guest.node);
+        made.wishes = script.wishes[partition];
+        made.operatorLoad = script.operatorLoads[partition];
+        tell(partition, kGuestService, {made});
     }
     void stop(std::uint32_t partition) override
     {
@@ -98,7 +141,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
     void kill(std::uint32_t partition) override { end(partition, {}); }
     void end(std::uint32_t partition, const std::string& why, Epoch fencedBy = {})
     {
-        if (running.erase(partition) == 0) return;
+        if (running.erase(partition) + guests.erase(partition) == 0) return;
         env.strand.post([=, this] { machine.agent().workerEnded(partition, why, fencedBy); });
     }
     void sendTimes(std::uint32_t, const std::vector<TableTime>&) override {}
@@ -120,7 +163,9 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         made.source.recordsIn = 10;
         made.recoveriesDone = 1;
         made.latency.p99 = partition;
-        made.shards.emplace_back().state = ShardState::kLive;
+        made.shards.emplace_back().state =
+            script.restoring.contains(partition) ? ShardState::kRestoring : ShardState::kLive;
+        made.stages.emplace_back().figures.stateBytes = script.stateBytes;
         made.shards.back().predicted = script.loads[partition];
         if (script.brokerless.contains(name)) made.source.problem = "no broker";
         return made;
@@ -129,7 +174,12 @@ struct ScriptedMachine final : Network, PartitionWorkers {
     {
         env.strand.postAfter(Agent::kSummaryEvery, [this] { report(); });
         if (script.hanging.contains(name)) return;
+        for (const std::uint32_t partition : std::set(guests)) {
+            machine.agent().workerReported(partition, startingSummary());
+            warmUp(partition);
+        }
         for (const auto& [partition, epoch] : std::map(running)) {
+            reportGuests(partition);
             if (epoch < script.claims[partition])
                 end(partition, "fenced", script.claims[partition]);
             else if (const auto one = script.metered.find(partition); one != script.metered.end())
@@ -146,6 +196,9 @@ struct ScriptedMachine final : Network, PartitionWorkers {
     Env outer;
     Env env{outer.strand, outer.disk, *this, outer.random};
     std::map<std::uint32_t, Epoch> running;
+    std::set<std::uint32_t> guests;
+    std::map<std::uint32_t, PartitionAssignment> rows;
+    std::vector<Routed> delivered;
     std::vector<Message> answers;
     PartitionMachine machine;
     std::unique_ptr<ControlMember> log;
@@ -153,12 +206,13 @@ struct ScriptedMachine final : Network, PartitionWorkers {
 };
 
 struct CoordinatorRig : WorkerScript {
-    explicit CoordinatorRig(const std::string& started = "abcd", std::uint64_t seed = 1)
+    explicit CoordinatorRig(const std::string& started = "abcd", std::uint64_t seed = 1,
+                            std::uint32_t dataFormat = kDataFormat)
         : world(seed)
     {
         roster.cluster = roster.version = 7;
         roster.partitions = 8;
-        roster.dataFormat = kDataFormat;
+        roster.dataFormat = dataFormat;
         for (std::uint32_t i = 0; i < 4; ++i) {
             const auto name = static_cast<char>('a' + i);
             roster.machines.push_back({{name},
@@ -197,6 +251,15 @@ struct CoordinatorRig : WorkerScript {
             counts +=
                 std::to_string(machines.contains(name) ? machines.at(name).running.size() : 0);
         return QByteArray::fromStdString(counts);
+    }
+    // Each machine with the partition whose guest it is, such as "a3b0".
+    QByteArray guests() const
+    {
+        std::string all;
+        for (const auto& [name, one] : machines)
+            for (const std::uint32_t partition : one.guests)
+                all += name + std::to_string(partition);
+        return QByteArray::fromStdString(all);
     }
     std::ptrdiff_t count(PartitionState state)
     {

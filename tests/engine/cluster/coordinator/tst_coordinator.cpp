@@ -178,9 +178,97 @@ private Q_SLOTS:
         QCOMPARE(rig.status().partitions[3].problem, "");
     }
 
-    void hungWorker_isKilled_andDoesNotBlockAMove()
+    void move_keepsTheOwnerWorking_untilTheTargetIsReady()
     {
         CoordinatorRig rig;
+        rig.warming = {'a'};
+        QVERIFY(rig.ask({.body = MovePartitionCommand{3, "a"}}).ok);
+        QCOMPARE(rig.countsAfter(30s), "2222");
+        QCOMPARE(rig.guests(), "a3");
+        rig.warming.clear();
+        QCOMPARE(rig.countsAfter(1s), "3221");
+        QCOMPARE(rig.guests(), "");
+        QCOMPARE(rig.starts, 9);  // the guest has become the owner
+    }
+
+    void move_ofAHungWorker_stopsIt()
+    {
+        CoordinatorRig rig;
+        rig.hanging = {'d'};
+        QVERIFY(rig.ask({.body = MovePartitionCommand{3, "a"}}).ok);
+        QCOMPARE(rig.countsAfter(6s), "3221");
+    }
+
+    void move_toAFailingTarget_isCancelled()
+    {
+        CoordinatorRig rig;
+        rig.crashing = {'a'};
+        QVERIFY(rig.ask({.body = MovePartitionCommand{3, "a"}}).ok);
+        QCOMPARE(rig.countsAfter(3s), "2222");
+        QCOMPARE(rig.count(PartitionState::kRunning), 8);
+        QCOMPARE(rig.status().partitions[3].epoch, Epoch{1});
+    }
+
+    void largeMoves_warmUpTwoAtATime()
+    {
+        CoordinatorRig rig;
+        rig.stateBytes = CoordinatorCore::kLargeStateBytes;
+        rig.warming = {'a'};
+        rig.world.runFor(1s);
+        for (const std::uint32_t partition : {1U, 2U, 3U})
+            QVERIFY(rig.ask({.body = MovePartitionCommand{partition, "a"}}).ok);
+        QCOMPARE(rig.countsAfter(5s), "2222");
+        QCOMPARE(rig.guests(), "a1a2");
+        rig.warming.clear();
+        QCOMPARE(rig.countsAfter(2s), "5111");
+    }
+
+    void guest_comesOnRequest_andLeavesWhenUnused()
+    {
+        CoordinatorRig rig;
+        rig.wishes[3].nodes = {NodeId{1}, NodeId{9}};
+        rig.world.runFor(1s);
+        QCOMPARE(rig.guests(), "b3");
+        const PartitionMessage reply =
+            decodePartitionMessage(rig.machines.at('d').delivered.at(0).message).value();
+        QVERIFY(std::get<GuestWishes>(reply.body).nodes == std::vector{NodeId{9}});
+        rig.wishes.clear();
+        rig.world.runFor(GuestCore::kUnusedFor - 2s);
+        QCOMPARE(rig.guests(), "b3");
+        rig.world.runFor(4s);
+        QCOMPARE(rig.guests(), "");
+    }
+
+    void overloadedPartition_borrowsAMachine_onlyInModeAuto_andReturnsIt()
+    {
+        CoordinatorRig rig;
+        rig.loads[3] = rig.operatorLoads[3] = kOneNode;
+        QVERIFY(rig.ask({.body = BalanceCommand{BalanceMode::kPropose}}).ok);
+        rig.world.runFor(10s);
+        QCOMPARE(rig.guests(), "");
+        QVERIFY(rig.ask({.body = BalanceCommand{BalanceMode::kAuto}}).ok);
+        rig.world.runFor(10s);
+        QCOMPARE(rig.guests(), "a3");
+        rig.loads[3] = rig.operatorLoads[3] = 0;
+        rig.world.runFor(GuestCore::kCalmLasts + 3s);
+        QCOMPARE(rig.guests(), "");
+    }
+
+    void returnedMachine_getsNoPartition_whileOthersRestore()
+    {
+        CoordinatorRig rig;
+        rig.crash('d');
+        rig.restoring = {3};
+        rig.world.runFor(3s);
+        rig.boot('d');
+        QCOMPARE(rig.countsAfter(30s), "3320");
+        rig.restoring.clear();
+        QCOMPARE(rig.countsAfter(2s), "2222");
+    }
+
+    void hungWorker_isKilled_andDoesNotBlockAMoveInDataFormat3()
+    {
+        CoordinatorRig rig("abcd", 1, 3);
         rig.hanging = {'d'};
         QVERIFY(rig.ask({.body = MovePartitionCommand{3, "a"}}).ok);
         QCOMPARE(rig.countsAfter(1s), "2222");

@@ -1,0 +1,42 @@
+#pragma once
+// A part of the coordinator with a protocol of its own. It lives on the machine's strand, for one
+// term. What must survive the term belongs in a blob of the control log.
+#include "engine/cluster/membership/roster_keeper.h"
+#include "engine/cluster/partition/coordinator/client_sessions.h"
+#include "engine/cluster/partition/coordinator/service_network.h"
+
+namespace foreshard {
+
+// All of it outlives the service.
+struct CoordinatorPort {
+    Env env;
+    ServiceNetwork& services;
+    const CoordinatorView& view;
+    RosterKeeper& keeper;
+    ReplicatedLog& log;
+    ClientSessions& clients;
+    std::function<void(const Say&)> note;
+    // As CoordinatorCore::execute(); the change is committed with the next tick.
+    std::function<Result<std::string>(const Command&)> execute;
+};
+
+class CoordinatorService {
+public:
+    virtual ~CoordinatorService() = default;
+
+    // Ten times a second, once the view is complete.
+    virtual void tick() {}
+    // An authorized command, before the coordinator looks at it. False: it is not for this service.
+    // After true, the service replies through CoordinatorPort::clients; an error is the reply.
+    virtual Result<bool> take(const std::string& /*client*/, const Command& /*command*/)
+    {
+        return false;
+    }
+    // Adds to the status of the cluster.
+    virtual void complete(ClusterSnapshot& /*status*/) {}
+};
+
+using MakeCoordinatorService =
+    std::function<std::unique_ptr<CoordinatorService>(const CoordinatorPort&)>;
+
+}  // namespace foreshard

@@ -1,0 +1,59 @@
+"""Shards and partitions move between machines while a SQL job runs."""
+import unittest
+
+from moving import MovingTest
+from partitioned import worker_pids
+
+
+class LiveMovesTest(MovingTest):
+    def test_partition_moves_with_its_state_in_memory(self):
+        self.start_job(roles=("edge", "node"))
+        for _ in range(2):
+            before = self.owner(0)
+            row = self.move(0)["partitions"][0]
+            self.assertEqual((row["restores"], row["restarts"]), (0, 0))
+            self.assertEqual({one["node"] for one in self.shards(0).values()},
+                             {self.node_of(self.owner(0))})
+            self.wait_for(lambda: 0 not in worker_pids(before))
+            self.progresses()
+        self.assertEqual(self.running()["recovery_count"], 0)
+        self.assert_all_counted()
+
+    def test_shards_run_on_a_machine_that_only_the_leader_reaches(self):
+        self.start_job(roles=("edge", "node", "node"), partitions=3)
+        home, guest = self.machines[1:]
+        [partition] = (n for n in range(3) if self.owner(n) is home)
+        here, there = self.node_of(home), self.node_of(guest)
+        last = max(self.shards(partition))
+        self.assertIn("dry run", self.accepted(partition, "--dry-run", "move", last, there))
+        self.accepted(partition, "split", last, there)
+        self.shards(partition, lambda shards: shards.get(last + 1, {}).get("node") == there)
+        self.progresses()
+        self.accepted(partition, "undo")
+        self.shards(partition, lambda shards: last + 1 not in shards)
+        self.accepted(partition, "move", last, there)
+        self.shards(partition, lambda shards: shards[last]["node"] == there)
+        self.progresses()
+        self.assertEqual(self.running()["partitions"][partition]["restores"], 0)
+        refused = self.ctl_of(partition, "move", last, 7, check=False)
+        self.assertIn("no such node", refused.stderr)
+        worker = worker_pids(home)[partition]
+        guest.end()
+        self.shards(partition, lambda shards: shards[last]["node"] == here)
+        self.assertEqual(worker_pids(home)[partition], worker)
+        self.assert_all_counted()
+
+    def test_standby_is_on_another_machine_until_that_is_drained(self):
+        self.start_job(roles=("edge", "node"), standby="all")
+        guest = self.machines[1]
+        partition = 0 if self.owner(1) is guest else 1
+        there = self.node_of(guest)
+        self.shards(partition, lambda shards: all(
+            one["standby"] == {"node": there, "ready": True} for one in shards.values()))
+        self.leader().ctl("drain", there)
+        self.wait_for(lambda: not worker_pids(guest))
+        self.assert_all_counted()
+
+
+if __name__ == "__main__":
+    unittest.main()
