@@ -19,7 +19,9 @@ constexpr Nanos kFarewellPatience = 250ms;
 }  // namespace
 
 Producer::Producer(ZmqNetwork& network)
-    : network_(network), core_(SystemRandom().next() | 1U), strand_("fs-producer")
+    : network_(network),
+      core_(std::max<std::uint64_t>(1, SystemRandom().next())),
+      strand_("fs-producer")
 {
 }
 

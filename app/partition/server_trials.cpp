@@ -56,6 +56,9 @@ ServerAnswers tryServers(const Roster& roster, const EngineHostOptions& job, boo
 {
     ServerAnswers answers;
     tryBrokers(roster, job, answers);
+    if (roster.localAck && roster.partitions != 0)
+        answers.warnings.emplace_back(
+            "--ack local has no effect: a partition acknowledges a record once its log has it");
     if (!sinksAreNew) return answers;
     PosixDisk disk;
     // One at a time, so that an unreachable sink does not hide another's refusal.

@@ -204,6 +204,7 @@ std::vector<PushQueue::Receipt> PushQueue::durable(std::uint64_t byte, Instant n
     while (mapped_.size() > 1 && mapped_[1].first <= byte)
         mapped_.pop_front();
     if (!mapped_.empty()) byte = mapped_.front().second;
+    if (sourceDurable_) byte = std::max(*sourceDurable_, progress_.back().second);
     renewCredit(byte, now);
     std::set<std::uint64_t> advanced;
     for (; !read_.empty() && read_.front().end <= byte; read_.pop_front()) {

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -67,6 +68,13 @@ public:
     // With several sources, durable() counts the bytes of all of them. Call this at the start and
     // after each batch of the producers.
     void mapByte(std::uint64_t ofAll, std::uint64_t own) { mapped_.emplace_back(ofAll, own); }
+    // Behind a shuffle, the bytes of the stream say nothing about the source. From this call on,
+    // durable() ignores its byte, and takes the newest one of sourceIsDurable().
+    void followSource() { sourceDurable_ = 0; }
+    void sourceIsDurable(std::uint64_t own)
+    {
+        if (sourceDurable_) sourceDurable_ = own;
+    }
     // The stream is durable up to here, where a batch ends: who is to hear it.
     std::vector<Receipt> durable(std::uint64_t byte, Instant now);
     SourceSight sight() const;
@@ -107,6 +115,7 @@ private:
     // How far the stream was durable at which time, lately.
     std::deque<std::pair<Instant, std::uint64_t>> progress_;
     std::deque<std::pair<std::uint64_t, std::uint64_t>> mapped_;
+    std::optional<std::uint64_t> sourceDurable_;
 };
 
 }  // namespace foreshard

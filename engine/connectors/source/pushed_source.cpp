@@ -23,6 +23,7 @@ public:
     }
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
+    void durable(const SourcePosition& position) override { queue_.sourceIsDurable(position.byte); }
     std::string describe() const override { return uri_; }
     std::uint64_t openRowLine() const override { return 0; }
     bool replayable() const override { return false; }

@@ -4,6 +4,7 @@
 #include "engine/connectors/source/file_set_source.h"
 #include "engine/connectors/source/interleaved_source.h"
 #include "engine/connectors/source/merged_source.h"
+#include "engine/connectors/source/push_queue.h"
 #include "engine/connectors/source/pushed_source.h"
 #include "engine/connectors/source/shares/share.h"
 #include "engine/connectors/source/synth.h"
@@ -31,6 +32,7 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
     parser->deferFields(help.deferBytesMin);
     if (uri.kind == SourceKind::kPushed) {
         FS_CHECK(help.pushed != nullptr);
+        if (help.doors != nullptr && help.doors->partition.count > 1) help.pushed->followSource();
         return openPushed(name, std::move(parser), *help.pushed, request.resumeAt,
                           request.ratePerSecond);
     }

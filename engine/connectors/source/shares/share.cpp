@@ -67,6 +67,7 @@ bool isDivisible(const std::string& uri, FileTree* files)
 {
     const Result<SourceUri> parsed = parseSourceUri(uri);
     if (!parsed.ok()) return false;
+    if (parsed->kind == SourceKind::kPushed) return true;
     if (parsed->kind != SourceKind::kFile) return parsed->connector->broker.has_value();
     return files != nullptr && parsed->format != RecordFormatKind::kJson
            && FilePattern::of(*files, parsed->path).many;

@@ -11,7 +11,8 @@ inline constexpr const char* kEndsInsideRow = "ends without a line break";
 // kUnsupported, kInvalid: a partitioned cluster cannot read these sources. Opens nothing.
 Status checkDivisible(const StreamSchema& schema);
 
-// True for a broker, and for a folder or pattern whose files consist of lines. `files` may be null.
+// True for a broker, for producers, and for a folder or pattern whose files consist of lines.
+// `files` may be null.
 bool isDivisible(const std::string& uri, FileTree* files);
 
 // A source without input if another partition reads all that the request names; otherwise null.
