@@ -1,6 +1,9 @@
 #include "app/partition/partition_options.h"
 
 #include "app/host/pipeline_options.h"
+#include "app/partition/connectors/job_record.h"
+#include "app/provision/provisioner_spec.h"
+#include "engine/cluster/membership/generation_change.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
@@ -15,11 +18,10 @@
 #include "engine/connectors/source/shares/share.h"
 #include "engine/connectors/source/source_doors.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/repository_binding.h"
-#include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/source_binding.h"
-#include "engine/job/directory/stream_words.h"
 
 namespace foreshard {
 namespace {
@@ -29,33 +31,35 @@ constexpr std::uint32_t kShardsOfAPartition = 2;
 // replay that the recovery target assumes.
 constexpr char kPartitionPolicy[] = "promise:1s,10%,4MB";
 
-Error unsupported(const std::string& what, const std::string& advice)
+Error needsOnePartition(const std::string& what, const std::string& cause,
+                        const std::string& advice)
 {
-    return {Errc::kInvalid, "a partitioned cluster does not support " + what + ": " + advice
-                                + ", or create the cluster without --partitions"};
+    return {Errc::kInvalid, "several partitions do not support " + what + ": " + cause + ": "
+                                + advice + ", or use --partitions 1"};
 }
 
 Status checkWords(const RunWords& words, const Roster& roster)
 {
-    if (roster.localAck)
-        return unsupported("--ack local", "the broker decides who owns a partition: omit --ack");
-    const bool autoscales = !words.autoscale.nodes.empty() && words.autoscale.mode != "off";
-    if (autoscales || words.provisioner != RunWords{}.provisioner)
-        return unsupported("autoscale and provisioner", "add machines with `serve --join`");
+    if (roster.localAck && roster.partitions > 1)
+        return needsOnePartition("--ack local", "the broker decides who owns a partition",
+                                 "omit --ack");
+    const Result<ProvisionerSpec> provisioner = parseProvisioner(words.provisioner);
+    if (!provisioner.ok()) return provisioner.error();
     return {};
 }
 
-Status checkConnectors(const EngineHostOptions& options)
+Status checkConnectors(const EngineHostOptions& options, std::uint32_t partitions)
 {
-    for (const auto& [kind, name] : {std::pair{SourceKind::kPushed, "a zmq: source"},
-                                     {SourceKind::kStandardInput, "standard input"},
-                                     {SourceKind::kSynth, "a synth: source"}}) {
-        if (sourceOfKind(options.edge.schema, kind))
-            return unsupported(name, "this input cannot be divided: use kafka:, nats: or files");
-    }
-    if (options.sink.kind == SinkUri::Kind::kZmq)
-        return unsupported("a zmq: sink",
-                           "its process accepts one writer: use a database, a broker or files");
+    if (sourceOfKind(options.edge.schema, SourceKind::kStandardInput))
+        return Error{Errc::kInvalid,
+                     "standard input cannot fail over to another machine: use a broker, zmq: or "
+                     "files as the source"};
+    if (partitions > 1 && sourceOfKind(options.edge.schema, SourceKind::kSynth))
+        return needsOnePartition("a synth: source", "this input cannot be divided",
+                                 "use kafka:, nats:, zmq: or files");
+    if (partitions > 1 && options.sink.kind == SinkUri::Kind::kZmq)
+        return needsOnePartition("a zmq: sink", "its process accepts one writer",
+                                 "use a database, a broker or files");
     return checkDivisible(options.edge.schema);
 }
 
@@ -114,7 +118,24 @@ std::string shuffleAdvice(const StreamSchema& schema, const std::string& uri,
              "partitioned alike";
 }
 
+// Some jobs limit the outputs of a frame only where they have a sink, and get a scratch file.
+Status detachSinks(EngineHostOptions& options)
+{
+    const bool hadSink = std::exchange(options.sink, {}).kind != SinkUri::Kind::kNull;
+    options.moreSinks.clear();
+    if (!hadSink || !traitsOf(options.edge.schema).sinkAffectsState) return {};
+    const DataDirectory data = options.edge.dataDirectory;
+    FS_TRY(options.sink, resolveSinkUri("jsonl:" + data.at("outputs.jsonl")));
+    return {};
+}
+
 }  // namespace
+
+std::string generationFolder(const std::string& machineData, const Roster& roster)
+{
+    if (roster.generation == 0) return machineData;
+    return DataDirectory(machineData).at("generations/" + generationName(roster.generation));
+}
 
 std::string partitionFolder(const std::string& machineData, std::uint32_t partition)
 {
@@ -123,14 +144,8 @@ std::string partitionFolder(const std::string& machineData, std::uint32_t partit
 
 Result<std::string> replicaOfSource(const RunWords& words)
 {
-    std::vector<std::string> sources = words.moreSources;
-    sources.insert(sources.begin(), words.source);
-    if (buildsPipeline(words)) {
-        FS_TRY(const SqlJob job, pipelineOf(words));
-        sources = job.sources;
-    }
-    for (const std::string& source : sources) {
-        const std::string uri = splitName(source).second;
+    FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
+    for (const std::string& uri : sources) {
         if (!isBrokerUri(uri)) continue;
         FS_TRY(const BrokerAddress address, parseBrokerAddress(uri));
         // SQL takes its passwords from the environment, so that no machine stores them.
@@ -153,14 +168,15 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
     words.balance = "off";      // the coordinator balances
     words.durability = "none";  // the partition log repairs the local copy
     if (words.policy == RunWords{}.policy) words.policy = kPartitionPolicy;
-    // Every worker would load LibTorch.
-    if (words.predictor.empty() && words.model.empty() && words.modelKeys.empty())
-        words.predictor = "off";
+    words.provisioner = RunWords{}.provisioner;
     FS_TRY(EngineHostOptions options, engineOptions(words));
-    FS_TRY_STATUS(checkConnectors(options));
+    FS_TRY_STATUS(checkConnectors(options, roster.partitions));
     FS_TRY(PartitionedJob job, partitionJob(options.edge.schema, roster.partitions));
     options.edge.schema = std::move(job.schema);
-    options.edge.feedsPredictor = words.predictor != "off";
+    // The cluster has one predictor, and the coordinator autoscales.
+    options.predictor = false;
+    options.control.autoscale = {};
+    options.edge.feedsPredictor = !options.predictorEndpoint.empty();
     options.edge.ratePerSecond /= roster.partitions;
     if (words.shards == 0) options.control.shards = kShardsOfAPartition;
     options.shardsGiven = false;
@@ -176,11 +192,12 @@ Result<EngineHostOptions> partitionOptions(const RunWords& words, const Roster& 
     edge.dataDirectory = words.data;
     edge.skipsLostInput = skipsLostInput(edge.schema);
     edge.partition = edge.doors->partition = {partition, roster.partitions};
-    FS_TRY(edge.logs, openBrokerLogs(roster.replica, roster.cluster));
+    FS_TRY(edge.logs, openBrokerLogs(roster.replica, storageOf(roster)));
+    if (roster.change.step == GenerationStep::kBuilding) FS_TRY_STATUS(detachSinks(options));
     if (options.sink.kind != SinkUri::Kind::kNull)
-        options.sink = sinkOfPartition(options.sink, roster.cluster, partition);
+        options.sink = sinkOfPartition(options.sink, sinkClusterOf(roster), partition);
     for (SinkUri& sink : options.moreSinks)
-        sink = sinkOfPartition(sink, roster.cluster, partition);
+        sink = sinkOfPartition(sink, sinkClusterOf(roster), partition);
     return options;
 }
 
@@ -190,18 +207,23 @@ Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Ro
     FS_TRY_STATUS(checkDataFormat(disk, data));
     FS_TRY_STATUS(stampDataFormat(disk, data, roster.dataFormat));
     FS_TRY_STATUS(markPartitioned(disk, data));
-    FS_TRY_STATUS(bindSource(disk, data, options.edge.schema, options.adoptSource));
+    // The partition's JobRecord says from when another lateness or keep applies.
+    const Result<StreamSchema> stored = schemaOf(disk, data);
+    if (!stored.ok() || !isSameUpToLimits(*stored, options.edge.schema))
+        FS_TRY_STATUS(bindSource(disk, data, options.edge.schema, options.adoptSource));
     return bindRepository(disk, data, roster.checkpoints,
-                          partitionStream(roster.cluster, options.edge.partition.index));
+                          partitionStream(storageOf(roster), options.edge.partition.index));
 }
 
 Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOptions& options)
 {
-    FS_TRY(const auto checkpoints, disk.repository()->list());
+    FS_TRY(const auto objects, disk.repository()->list());
+    FS_TRY(const auto record, readJobRecord(*disk.repository(), objects));
+    if (record) FS_TRY_STATUS(adoptRecordedJob(disk, options.control.dataDirectory, *record));
     PartitionLogOptions log;
     log.dataDirectory = options.control.dataDirectory;
     log.partition = options.edge.partition.index;
-    log.mustExist = !checkpoints.empty();
+    log.mustExist = !std::ranges::all_of(objects, isJobRecord);
     log.schema = options.edge.schema;
     log.doors = *options.edge.doors;
     log.retainBytes = options.edge.boxes.retainBytes;
@@ -209,6 +231,19 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
     log.keepCheckpoints = options.control.keepCheckpoints;
     log.log = options.control.log;
     return log;
+}
+
+Status copyPartitionHistory(EngineHostOptions options, const Roster& roster,
+                            const std::string& directory)
+{
+    PosixDisk disk;
+    SystemRandom random;
+    options.control.dataDirectory = directory;
+    disk.keepPrivate(directory);
+    FS_TRY_STATUS(disk.createDirectories(directory));
+    FS_TRY_STATUS(bindPartition(disk, options, roster));
+    FS_TRY(const PartitionLogOptions log, partitionLogOptions(disk, options));
+    return copyPartition(disk, random, *options.edge.logs, log, RestoreDepth::kHistory);
 }
 
 Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions)
@@ -244,7 +279,7 @@ Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)
     for (const SinkUri& sink : settings.sinks) {
         if (sink.kind != SinkUri::Kind::kFile) continue;
         for (std::uint32_t partition = 0; partition < roster.partitions; ++partition) {
-            const SinkUri file = sinkOfPartition(sink, roster.cluster, partition);
+            const SinkUri file = sinkOfPartition(sink, sinkClusterOf(roster), partition);
             const Result<std::uint64_t> owner = ownerOfSink(disk, settings, file);
             // The folder may not exist yet.
             if (owner.ok() ? *owner == 0 : owner.error().code == Errc::kNotFound) continue;
@@ -255,22 +290,6 @@ Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)
         }
     }
     return {};
-}
-
-Status checkSameJob(const EngineHostOptions& before, const EngineHostOptions& now)
-{
-    const StreamSchema& stored = before.edge.schema;
-    const auto isSame = [](const SinkUri& a, const SinkUri& b) {
-        return isSameSink(a.uri, b.uri) && a.mode == b.mode && a.output == b.output;
-    };
-    if (isSameStream(stored, now.edge.schema)
-        && shufflesRecords(stored, 2) == shufflesRecords(now.edge.schema, 2)
-        && std::ranges::equal(sinkSettingsOf(before).sinks, sinkSettingsOf(now).sinks, isSame))
-        return {};
-    return Error{Errc::kInvalid,
-                 "these settings describe a different job: the partitions' state depends on the "
-                 "sources, their partitioning, the query and the sinks: leave those unchanged, or "
-                 "create a new cluster"};
 }
 
 }  // namespace foreshard

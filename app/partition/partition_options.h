@@ -5,6 +5,8 @@
 
 namespace foreshard {
 
+// Has the partitions of the roster's generation, and stands for `machineData` below.
+std::string generationFolder(const std::string& machineData, const Roster& roster);
 std::string partitionFolder(const std::string& machineData, std::uint32_t partition);
 
 // The --replica URI of the job's first broker, with its login. kInvalid: the job has none.
@@ -17,15 +19,17 @@ Result<EngineHostOptions> partitionOptions(const RunWords& words, const Roster& 
                                            std::uint32_t partition);
 // Stores the job and the repository in a partition's directory, unless they are there already.
 Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Roster& roster);
-// Asks the repository whether the partition has run. REQUIRES: bindPartition().
+// Asks the repository whether the partition has run, and gives the directory the job of its
+// JobRecord. REQUIRES: bindPartition().
 Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOptions& options);
+// Restores all that the partition's log retains into a new directory. Errors as copyPartition().
+Status copyPartitionHistory(EngineHostOptions options, const Roster& roster,
+                            const std::string& directory);
 
 // Sentences on what limits the job's scaling: sources that are not divided, and shuffles.
 Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions);
 std::optional<std::string> relativeSinkWarning(const SinkUri& sink);
-// For a new cluster, whose sinks cannot be changed later. kInvalid: another job has written one.
+// For a new cluster. kInvalid: another job has written one.
 Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster);
-// kInvalid: the state or the sinks of `before` do not fit `now`.
-Status checkSameJob(const EngineHostOptions& before, const EngineHostOptions& now);
 
 }  // namespace foreshard

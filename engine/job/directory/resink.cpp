@@ -36,6 +36,12 @@ constexpr std::size_t kBytesAtOnce = 1U << 20U;
 // Returns when the batches are durable.
 using Write = std::function<Status(const std::vector<OutputBatch>&)>;
 
+Error hasOtherOutputs()
+{
+    return {Errc::kInvalid,
+            "it has the outputs of another job or view: the rows would be mixed: use another sink"};
+}
+
 // The target of a file, for a thread that waits for it.
 class FileWriter {
 public:
@@ -50,8 +56,24 @@ public:
         return await([&]() -> Status {
             const auto failed = [this](const Error& error) { settle(error); };
             FS_TRY(target_, openTarget(options, env_, {[this] { settle({}); }, failed}));
-            return target_->bind(description.stream, description.layout.cellLines());
+            const std::string columns = description.layout.cellLines();
+            const std::uint64_t owner = target_->status().stream;
+            if (owner == 0) return target_->bind(description.stream, columns);
+            if (owner == description.stream && target_->columns() == columns) return {};
+            return hasOtherOutputs();
         });
+    }
+
+    Result<ShardFrames> frames(const AssignmentState& shards)
+    {
+        ShardFrames held;
+        FS_TRY_STATUS(await([&]() -> Status {
+            for (const auto* all : {&shards.shards, &shards.ended})
+                for (const auto& [id, shard] : *all)
+                    held[id] = target_->has(id);
+            return {};
+        }));
+        return held;
     }
 
     Status write(const std::vector<OutputBatch>& batches)
@@ -273,7 +295,125 @@ Status skipToCheckpoints(Disk& disk, const SinkUri& uri, const ControlState& kno
     return disk.writeWhole(sinkProgressPath(uri.target), encodeSinkProgress(progress));
 }
 
+OutputReplay::Take renumbering(const std::map<ShardId, RaisedFrame>& raised,
+                               const OutputReplay::Take& take)
+{
+    return [&raised, &take](OutputBatch batch) {
+        const auto last = raised.find(batch.shard);
+        if (last != raised.end() && last->second.from == batch.n) batch.n = last->second.to;
+        return take(std::move(batch));
+    };
+}
+
+struct ContinuedSink {
+    Write write;
+    ShardFrames held;
+};
+
+Result<ContinuedSink> openToContinue(const SinkUri& uri, const StreamDescription& description,
+                                     const AssignmentState& shards, const LogSink& log)
+{
+    if (uri.kind == SinkUri::Kind::kFile) {
+        const auto file = std::make_shared<FileWriter>();
+        FS_TRY_STATUS(file->open({uri, {}, log, std::chrono::days(1)}, description));
+        FS_TRY(ShardFrames held, file->frames(shards));
+        return ContinuedSink{[file](const auto& batches) { return file->write(batches); },
+                             std::move(held)};
+    }
+    FS_TRY(std::unique_ptr<Store> store, makeStore(uri, description.layout));
+    const auto session =
+        std::make_shared<StoreSession>(std::move(store), description, SystemRandom().next() | 1U);
+    const Write write = [session](std::vector<OutputBatch> batches) {
+        return session->write(batches);
+    };
+    FS_TRY_STATUS(write({}));
+    return ContinuedSink{write, session->frames()};
+}
+
+// Without the earlier outputs, each shard must be missing from the sink or complete in it.
+Status checkContinuable(const ShardFrames& held, const ControlState& known, std::uint32_t stage,
+                        bool hasHistory)
+{
+    for (const auto& [id, n] : held) {
+        const CheckpointInfo* const newest = known.checkpoints.newest(id);
+        const auto shard = known.assignment.shards.find(id);
+        const bool lives = shard != known.assignment.shards.end();
+        if (n == 0 || (lives && !hasHistory && newest != nullptr && newest->n == n)) continue;
+        if (!hasHistory) return lacksDeletedOutputs();
+        if (lives && shard->second.stage != stage) return hasOtherOutputs();
+    }
+    return {};
+}
+
+bool hasCheckpointedFrames(const ControlState& known)
+{
+    return !known.assignment.ended.empty()
+           || std::ranges::any_of(known.checkpoints.all(), [](auto& one) { return one.n > 0; });
+}
+
 }  // namespace
+
+Result<bool> hasAllOutputs(Disk& disk, const std::string& dataDirectory)
+{
+    FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
+    if (!hasCheckpointedFrames(known)) return true;
+    FS_TRY(const StreamSchema schema, schemaOf(disk, dataDirectory));
+    FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(schema));
+    FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
+    const Status whole = OutputReplay(*job, known).checkFrames(archive);
+    if (!whole.ok() && whole.error().code != Errc::kGap) return whole.error();
+    return whole.ok();
+}
+
+Error lacksDeletedOutputs()
+{
+    return {Errc::kGap,
+            "retention has deleted records whose outputs the sink may lack: use another sink"};
+}
+
+Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
+                                std::uint64_t stream)
+{
+    using Content = SinkFilling::Content;
+    const DataDirectory data = options.data;
+    FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
+    if (!hasCheckpointedFrames(known)) return SinkCatchUp{};
+    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
+    FS_TRY(const SinkOutput rows, sinkOutputOf(schema, uri.output));
+    FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(schema));
+    FS_TRY(const Archive archive, Archive::open(disk, data));
+    OutputLayout layout = rows.layout;
+    layout.byShard = known.assignment.routing == RoutingMode::kClass;
+    const OutputReplay replay(*job, known, rows.stage);
+    const Status whole = replay.checkFrames(archive);
+    if (!whole.ok() && whole.error().code != Errc::kGap) return whole.error();
+    std::map<ShardId, RaisedFrame> raised;
+    if (whole.ok()) {
+        FS_TRY(raised, framesToRaise(disk, data, known, replay, archive));
+    } else if (!replay.checkSettled().ok()) {
+        return Error{Errc::kGap,
+                     "the results are incomplete: retention has deleted records, and shards were "
+                     "being split or merged: remove the sink, and add it again after that"};
+    }
+    FS_TRY(ContinuedSink sink,
+           openToContinue(uri, {stream, layout, {}}, known.assignment, options.log));
+    FS_TRY_STATUS(checkContinuable(sink.held, known, rows.stage, whole.ok()));
+    if (!whole.ok() && !holdsResults(uri)) {
+        if (std::ranges::all_of(sink.held, [](const auto& one) { return one.second == 0; }))
+            FS_TRY_STATUS(skipToCheckpoints(disk, uri, known, std::exchange(sink.write, {})));
+        return SinkCatchUp{Content::kNothing};
+    }
+    WorkCount work(options.watch);
+    const auto missing = [&](const OutputReplay::Take& take) {
+        const OutputReplay::Take ifNew = [&](OutputBatch batch) {
+            return batch.n > frameOf(sink.held, batch.shard) ? take(std::move(batch)) : Status{};
+        };
+        return whole.ok() ? replay.all(archive, renumbering(raised, ifNew), work)
+                          : replay.results(disk, data, layout, ifNew);
+    };
+    FS_TRY(const std::uint64_t written, pour(missing, layout, sink.write));
+    return SinkCatchUp{whole.ok() ? Content::kOutputs : Content::kResults, written};
+}
 
 Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
                                const SinkFilling& filling)
@@ -319,12 +459,7 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
     }
     WorkCount work(options.watch);
     const auto outputs = [&](const OutputReplay::Take& take) {
-        const auto renumbered = [&](OutputBatch batch) {
-            const auto last = raised.find(batch.shard);
-            if (last != raised.end() && last->second.from == batch.n) batch.n = last->second.to;
-            return take(std::move(batch));
-        };
-        return archive ? replay.all(*archive, renumbered, work)
+        return archive ? replay.all(*archive, renumbering(raised, take), work)
                        : replay.results(disk, data, layout, take);
     };
     FS_TRY(const std::uint64_t written, pour(outputs, layout, write));

@@ -64,4 +64,19 @@ struct SinkFilling {
 Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
                                const SinkFilling& filling);
 
+// Whether the buffer boxes can regenerate every output up to the newest checkpoints.
+Result<bool> hasAllOutputs(Disk& disk, const std::string& dataDirectory);
+// The error for a sink that has some outputs and cannot get the rest.
+Error lacksDeletedOutputs();
+
+struct SinkCatchUp {
+    SinkFilling::Content content = SinkFilling::Content::kOutputs;
+    std::uint64_t rows = 0;
+};
+
+// Writes what the sink lacks up to the newest checkpoints, and deletes nothing, so it may be
+// repeated after any failure. Blocks. kBusy, kUnavailable: try again. REQUIRES: no engine runs.
+Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
+                                std::uint64_t stream);
+
 }  // namespace foreshard

@@ -15,6 +15,20 @@
 namespace foreshard {
 namespace {
 
+void sayFilled(const SinkUri& sink, SinkFilling::Content content, std::uint64_t rows,
+               const LogSink& log)
+{
+    if (content == SinkFilling::Content::kNothing)
+        log(LogLevel::kWarning, "sink " + sink.uri + " receives only new outputs: retention has "
+                                "deleted the records of earlier ones");
+    else
+        log(LogLevel::kInfo,
+            "sink " + sink.uri + " now has all the job's "
+                + (content == SinkFilling::Content::kResults ? "results: " : "outputs: ")
+                + std::to_string(rows) + (sink.output.empty() ? " row" : " change")
+                + (rows == 1 ? "" : "s"));
+}
+
 Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sink,
                      const std::vector<std::uint64_t>& numbers, const LogSink& log)
 {
@@ -33,15 +47,7 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
            fillSink(disk, {.data = options.dataDirectory, .sink = {}, .log = log}, sink, filling)
                .during("add sink " + sink.uri));
     crashPoint("change.sink.filled");
-    if (filling.content == Content::kNothing)
-        log(LogLevel::kWarning, "sink " + sink.uri + " receives only new outputs: retention has "
-                                "deleted the records of earlier ones");
-    else
-        log(LogLevel::kInfo,
-            "sink " + sink.uri + " now has all the job's "
-                + (filling.content == Content::kResults ? "results: " : "outputs: ")
-                + std::to_string(rows) + (sink.output.empty() ? " row" : " change")
-                + (rows == 1 ? "" : "s"));
+    sayFilled(sink, filling.content, rows, log);
     return {};
 }
 
@@ -135,6 +141,16 @@ Status changeSinks(Disk& disk, Random& random, const SinkSettings& options, cons
         const SinkBinding binding{storedSinkName(sink.uri), sink.mode, numbers.back()};
         FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(slot++), encodeSinkBinding(binding)));
     }
+    return {};
+}
+
+Status catchUpAddedSink(Disk& disk, const std::string& dataDirectory, const SinkUri& sink,
+                        std::uint64_t stream, const LogSink& log)
+{
+    FS_TRY(const SinkCatchUp done,
+           catchUpSink(disk, {.data = dataDirectory, .sink = {}, .log = log}, sink, stream)
+               .during("add sink " + sink.uri));
+    sayFilled(sink, done.content, done.rows, log);
     return {};
 }
 

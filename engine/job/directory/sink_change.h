@@ -24,4 +24,8 @@ Result<std::uint64_t> checkAddable(Disk& disk, const SinkSettings& options, cons
 // appliesAtOnce().
 Status changeSinks(Disk& disk, Random& random, const SinkSettings& options, const LogSink& log);
 
+// catchUpSink() for a sink that is added to a partition. Tells `log` what the sink has received.
+Status catchUpAddedSink(Disk& disk, const std::string& dataDirectory, const SinkUri& sink,
+                        std::uint64_t stream, const LogSink& log);
+
 }  // namespace foreshard

@@ -1,6 +1,8 @@
 #include "engine/job/directory/sink_check.h"
 
+#include "engine/common/wire/codec.h"
 #include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/sink/sink_file.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_change.h"
 #include "engine/job/directory/sink_output.h"
@@ -38,6 +40,30 @@ Status checkSinkIsWritable(const SinkUri& sink)
         .withAdvice("change the permissions, or use another path");
 }
 
+// Whether the sink still has the rows that its progress counts.
+Status checkIntact(Disk& disk, const SinkSettings& settings, const SinkUri& sink)
+{
+    FS_TRY(SinkOutput rows, sinkOutputOf(settings.schema, sink.output));
+    rows.layout.byShard = settings.routing == RoutingMode::kClass;
+    if (sink.kind == SinkKind::kDatabase) {
+        FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, rows.layout));
+        FS_TRY_STATUS(store->connect());
+        FS_TRY(const std::string text, store->read());
+        FS_TRY(StoreProgress progress, parseProgress(text));
+        return store->compare(progress);
+    }
+    if (sink.kind != SinkKind::kFile) return {};
+    FS_TRY(const Bytes bytes, disk.readWhole(sinkProgressPath(sink.target)));
+    FS_TRY(const SinkProgress progress, decodeSinkProgress(bytes));
+    std::error_code missing;
+    const std::uintmax_t size = std::filesystem::file_size(sink.target, missing);
+    if (progress.columns == rows.layout.cellLines() && (missing ? 0 : size) >= progress.bytes)
+        return {};
+    return Error{Errc::kInvalid,
+                 "it cannot be continued: it has lost rows, or has other columns: use another "
+                 "sink, or move the files of every partition away, with their .progress files"};
+}
+
 }  // namespace
 
 Status checkNewSinks(Disk& disk, const SinkSettings& settings)
@@ -55,6 +81,18 @@ Result<std::string> previewFilling(Disk& disk, const SinkSettings& settings, con
     // A broker keeps what it has of the stream.
     if (sink.kind == SinkKind::kBroker && owner != 0) return std::string();
     return previewForJob(disk, settings, sink, {numbers.empty() ? 0 : numbers.back(), owner});
+}
+
+Result<bool> checkCatchUp(Disk& disk, const SinkSettings& settings, const SinkUri& sink,
+                          std::uint64_t stream)
+{
+    FS_TRY(const std::uint64_t owner, checkAddable(disk, settings, sink, {stream}));
+    FS_TRY_STATUS(checkSinkIsWritable(sink));
+    if (owner == 0)
+        FS_TRY_STATUS(previewForJob(disk, settings, sink, {stream}));
+    else
+        FS_TRY_STATUS(checkIntact(disk, settings, sink).during("sink " + sink.uri));
+    return owner != 0;
 }
 
 Status rehearseFilling(Disk& disk, const SinkSettings& settings, const DataDirectory& built,

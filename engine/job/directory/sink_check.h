@@ -13,6 +13,10 @@ Status checkNewSinks(Disk& disk, const SinkSettings& settings);
 Result<std::string> previewFilling(Disk& disk, const SinkSettings& settings, const SinkUri& sink,
                                    const std::vector<std::uint64_t>& numbers);
 
+// Whether catchUpSink() can write the outputs of `stream` there. True: the sink has some already.
+Result<bool> checkCatchUp(Disk& disk, const SinkSettings& settings, const SinkUri& sink,
+                          std::uint64_t stream);
+
 // Writes the outputs of the job in `built` to each database sink and rolls them back. This finds
 // what no catalog shows, such as a row that violates a constraint.
 Status rehearseFilling(Disk& disk, const SinkSettings& settings, const DataDirectory& built,

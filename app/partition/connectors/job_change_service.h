@@ -1,0 +1,15 @@
+#pragma once
+// Applies what `cluster settings` has changed in a partition's job, before its engine starts: fills
+// added sinks, and notes from when a new lateness or keep applies. FORMAT.md gives the steps.
+#include "app/partition/worker_service.h"
+
+namespace foreshard {
+
+// Restores all that the partition's log retains into a new directory.
+using CopyHistory =
+    std::function<Status(EngineHostOptions, const Roster&, const std::string& directory)>;
+
+std::unique_ptr<WorkerService> makeJobChangeService(const WorkerPort& port,
+                                                    CopyHistory copyHistory);
+
+}  // namespace foreshard
