@@ -75,6 +75,12 @@ Status EdgeDriver::start()
         [this](const std::string& from, const Bytes& message) { onMessage(from, message); }));
     lastTick_ = env_.strand.now();
     if (replica_) replica_->begin(intake_ != nullptr);
+    if (options_.pause) {
+        const auto answer = lifetime_.guard([this](const auto& to) { to(ingest_->rest()); });
+        options_.pause->attach([&strand = env_.strand, answer](SourcePause::Answer to) {
+            strand.post(std::bind_front(answer, std::move(to)));
+        });
+    }
     tick();
     return {};
 }

@@ -19,6 +19,7 @@ class BoxReplica;
 class BrokerLogs;
 struct BrokerBudget;
 class Source;
+class SourcePause;
 class Workers;
 struct SourceDoors;
 namespace sql {
@@ -69,6 +70,7 @@ struct EdgeOptions {
     std::shared_ptr<BrokerLogs> logs = {};
     std::shared_ptr<ParcelCopy> parcelCopy = {};  // see ShuffleLink
     std::shared_ptr<const BrokerBudget> budget = {};  // null: the default
+    std::shared_ptr<SourcePause> pause = {};          // for savepoints; may be empty
     // The coordinator's last TableUpdate::times. Called on any thread.
     std::function<std::vector<TableTime>()> clusterTimes = [] { return std::vector<TableTime>(); };
     // A restore may have given up frames, so a shard may not repeat all of its earlier outputs.

@@ -1,6 +1,7 @@
 #include "engine/dataflow/edge/ingest.h"
 
 #include "engine/common/base/crash_point.h"
+#include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 #include "engine/dataflow/edge/shuffle/shuffled_source.h"
 #include "engine/common/model/job.h"
 #include "engine/common/env/tick_timer.h"
@@ -18,6 +19,7 @@ constexpr Nanos kIdle = 2ms;
 constexpr Nanos kBacklogAgain = 500us;  // a pipe delivers a long row in many short reads
 constexpr Nanos kTimeEvery = 20ms;
 constexpr Nanos kSpaceAgain = 200ms;
+constexpr Nanos kPausedAgain = 10ms;
 // A batch costs a sync of every box, and a frame as much with one record as with many. Where few
 // records arrive, each batch waits for more of them; longer where they go to hundreds of shards.
 constexpr Nanos kGather = 1ms;
@@ -185,6 +187,11 @@ void Ingest::goOn()
 {
     if (reading_.blockedAt) reading_.blocked += env_.strand.now() - *reading_.blockedAt;
     reading_.blockedAt.reset();
+    const bool paused = options_.pause && options_.pause->holds(env_.strand.now());
+    reading_.pausedAtMs = paused ? std::min(reading_.pausedAtMs, env_.strand.wallNow()) : kNeverMs;
+    // A shuffled source keeps receiving, and pauses its own share.
+    if (paused && !reading_.shuffled && !reading_.holds && !pipeline_.needsLookahead())
+        return readScheduled_ ? void() : readSoon(kPausedAgain);
     // Stages add batches of their own and keep the processors busier, so only a full queue counts.
     if (boxes_.batchesInFlight() >= options_.compressFromBatches * (stages_ ? 2 : 1))
         compressUntil_ = boxes_.span().last + (stages_ ? kBatchesInFlightMax : kCompressedBatches);
@@ -301,8 +308,23 @@ StageDriver::Input Ingest::stageInput() const
 {
     const bool reads = pipeline_.reading() || pipeline_.blocks() > 0 || reading_.holds;
     const TableClocks& clocks = reading_.clocks;
-    return {clocks.leastMs(), pipeline_.oldestArrivalMs(), time_.hasEnded(), isOver() && !reads,
-            stopped_,         clocks.latestMs(),           clocks.byTable()};
+    const std::int64_t arrivalMs = std::min(pipeline_.oldestArrivalMs(), reading_.pausedAtMs);
+    return {clocks.leastMs(), arrivalMs,         time_.hasEnded(), isOver() && !reads,
+            stopped_,         clocks.latestMs(), clocks.byTable()};
+}
+
+EdgeRest Ingest::rest()
+{
+    if (stages_) pollStages();
+    EdgeRest rest{routed_ && !halted_ && batchesInFlight() == 0 && (!stages_ || stages_->isQuiet()),
+                  boxes_.span().last};
+    const auto count = [&rest](const ShuffleProgress& shuffle) {
+        rest.rowsSent += shuffle.rowsSent;
+        rest.rowsReceived += shuffle.rowsReceived;
+    };
+    const std::size_t stages = stages_ ? stages_->cutter().plan().stages.size() : 0;
+    const bool counted = changeShuffles(position_, stages, options_.partition.count, count).ok();
+    return counted ? rest : EdgeRest{};
 }
 
 void Ingest::pollStages()

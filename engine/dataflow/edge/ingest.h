@@ -13,6 +13,7 @@
 #include "engine/dataflow/edge/read_gate.h"
 #include "engine/dataflow/edge/rest_timer.h"
 #include "engine/dataflow/edge/source_notes.h"
+#include "engine/dataflow/edge/source_pause.h"
 #include "engine/dataflow/edge/space_watch.h"
 #include "engine/dataflow/edge/stages/stage_driver.h"
 #include "engine/dataflow/edge/stream_time_core.h"
@@ -67,6 +68,8 @@ public:
     // See BlockPipeline.
     void betweenReads(Strand::Task task) { pipeline_.betweenReads(std::move(task)); }
     void heard(const Applied& applied) { time_.heard(applied); }
+    // For SourcePause::inspect().
+    EdgeRest rest();
     // Null unless the job is a pipeline.
     StageDriver* stages() const { return stages_.get(); }
     const SourceSnapshot& report() const { return notes_.report(); }
@@ -111,6 +114,7 @@ private:
         std::uint64_t lastBatch = 0;       // the newest with a block
         std::optional<Instant> blockedAt;  // by backpressure
         Nanos blocked{0};
+        std::int64_t pausedAtMs = kNeverMs;  // the arrival clock during a SourcePause
         Instant activeAt;  // of the last read that found records
         TableClocks clocks;
         OfferCounter offer;

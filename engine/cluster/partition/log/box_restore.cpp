@@ -66,29 +66,32 @@ bool anyAbove(const LoggedBatch& batch, std::size_t frames, const FrameNumbers& 
     return false;
 }
 
-// Keeps a batch complete, with its source position, without the frames of its cut. Placeholders
-// belong to no shard, so a replay finds a gap instead of an empty frame.
-Pieces placeholders(const LoggedBatch& batch)
+Pieces placeholdersOfCut(const LoggedBatch& batch)
 {
-    constexpr unsigned kPartBits = 20;
     const FrameHeader* withCursor = &batch.headers.front();
     for (const FrameHeader& header : batch.headers)
         if (header.shard >= withCursor->shard) withCursor = &header;
-    Frame frame{*withCursor, {}};
+    return placeholders(*withCursor, batch.cutFrames());
+}
+
+}  // namespace
+
+Pieces placeholders(const FrameHeader& withCursor, std::size_t count)
+{
+    constexpr unsigned kPartBits = 20;
+    Frame frame{withCursor, {}};
     FrameHeader& header = frame.header;
     if (!header.sourceAfter.stageProgress.empty()) frame.records = sql::encodeStageFrame({});
     header.shard = kNoShard;
     header.records = 0;
     header.firstOffset = header.lastOffset = std::max<Offset>(header.sourceAfter.nextOffset, 1) - 1;
     Pieces frames;
-    for (header.part = 0; header.part < batch.cutFrames(); ++header.part) {
+    for (header.part = 0; header.part < count; ++header.part) {
         header.n = (header.batch << kPartBits) + header.part;
         frames.emplace_back(encodeFrame(frame));
     }
     return frames;
 }
-
-}  // namespace
 
 Status writeSegment(const RestoreContext& context, const std::string& directory,
                     std::uint64_t number, const Pieces& envelopes)
@@ -239,7 +242,7 @@ Status BoxRestore::writeNext()
         const bool needed = batch.number() + kBatchesKept > summary_.end.batch
                             || anyAbove(batch, batch.headers.size(), floors_.restored);
         if (written_ == 0 && !needed) return {};
-        frames = placeholders(batch);
+        frames = placeholdersOfCut(batch);
     }
     if (written_ == 0) beginsLate_ = batch.number() > 1;
     written_ = batch.number();

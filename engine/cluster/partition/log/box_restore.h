@@ -20,6 +20,10 @@ struct RestoreContext {
 Status writeSegment(const RestoreContext& context, const std::string& directory,
                     std::uint64_t number, const Pieces& envelopes);
 
+// Keeps a batch complete, with its source position, without its first `count` frames. Placeholders
+// belong to no shard, so a replay finds a gap instead of an empty frame.
+Pieces placeholders(const FrameHeader& withCursor, std::size_t count);
+
 class BoxRestore {
 public:
     // Borrows the first two.

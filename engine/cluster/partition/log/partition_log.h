@@ -36,6 +36,8 @@ struct PartitionLogOptions {
     // checkpoints and delays batches. Both may be empty; 0: no limit.
     std::function<std::uint64_t()> replayBytesMax;
     std::function<void()> requestCheckpoints;
+    // A copy ends with this batch, at which the job has a savepoint.
+    std::optional<std::uint64_t> lastBatch;
 };
 
 class PartitionLog {

@@ -189,6 +189,37 @@ Status PartitionRestore::followRestart()
     return {};
 }
 
+// Replaces the summary by that before the first entry with a later batch.
+Status PartitionRestore::rewindTo(std::uint64_t batch)
+{
+    FS_CHECK(extent_ && context_.copy);
+    summary_.forgetBefore(extent_->first);
+    const auto isBefore = [batch](const Mark& mark) { return mark.batch <= batch; };
+    const auto start = std::find_if(summary_.marks.rbegin(), summary_.marks.rend(), isBefore);
+    const Error lost{Errc::kStale,
+                     "the log lacks the savepoint: the broker is full or has lost messages: take "
+                     "another backup"};
+    if (start == summary_.marks.rend()) return lost;
+    FencedLog reader(start->cursor);
+    Summary earlier;
+    bool passed = false;
+    const auto take = [&](BytesView bytes) -> Status {
+        if (bytes.empty()) {
+            earlier.claimed(reader.cursor().owner);
+            return {};
+        }
+        FS_TRY(Entry entry, decodeLogEntry(bytes));
+        passed = !entry.batches.empty() && entry.batches.back().number() > batch;
+        if (passed) entry = {std::move(entry.snapshot), {}, {}};
+        return earlier.apply(entry, bytes.size());
+    };
+    while (!passed && reader.cursor().position < extent_->end)
+        FS_TRY_STATUS(reader.step(context_.log, take));
+    if (earlier.end.batch != batch) return lost;
+    summary_ = std::move(earlier);
+    return followRestart();
+}
+
 // The control entries for the invalidated checkpoints that the repository has again. Empty unless
 // recovery is possible with these, and impossible without them.
 Result<Bytes> PartitionRestore::reinstatements()
@@ -287,6 +318,8 @@ Status PartitionRestore::prepareBoxes()
     const LocalClaim stored = localClaim();
     compareWith(stored);
     Cursor local = stored.cursor;
+    if (context_.copy == RestoreDepth::kBoxes && local.owner != 0 && mutant(Mutant::kFollowOwnTail))
+        local.owner = cursor().owner;
     const auto known = std::ranges::find(summary_.owners, local.owner, &Ownership::owner);
     FS_TRY(const bool reused, boxes->reuse(known == summary_.owners.end() ? 0 : known->lastBatch));
     if (!reused) {
@@ -339,6 +372,8 @@ Status PartitionRestore::advance()
     FS_TRY_STATUS(readToEnd());
     if (!boxes_) FS_TRY_STATUS(checkNothingIsLost());
     if (!boxes_) FS_TRY_STATUS(followRestart());
+    if (const auto last = context_.options.lastBatch; last && !boxes_)
+        FS_TRY_STATUS(rewindTo(*last));
     if (!context_.copy) FS_TRY_STATUS(claim());
     if (!boxes_ && !context_.copy) FS_TRY_STATUS(reinstateRepaired());
     if (!boxes_) FS_TRY_STATUS(prepareBoxes());

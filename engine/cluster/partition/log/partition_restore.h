@@ -36,6 +36,7 @@ private:
     Status readToEnd();
     Status checkNothingIsLost() const;
     Status followRestart();
+    Status rewindTo(std::uint64_t batch);
     Status copyEntries();
     Status claim();
     Result<Bytes> reinstatements();

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/partition/log/tail_records.h"
 #include "engine/storage/box/whole_batches.h"
+#include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
 
@@ -201,7 +202,7 @@ Bytes PartitionWriter::snapshotIfDue()
         summary_.end.frames.erase(shard);
     summary_.addMark(cursor_, now);
     summary_.forgetBefore(options_.budget->logStart);
-    if (holds_ == 0)
+    if (holds_ == 0 && !holdsJobSavepoint(state()))
         summary_.expire(Floors(state()).kept, historyBytesOf(options_), options_.retainAge);
     Bytes snapshot = encodeSummary(summary_);
     snapshotBytes_ = snapshot.size();

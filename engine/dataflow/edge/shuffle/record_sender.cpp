@@ -36,6 +36,7 @@ Status RecordSender::open(const SourceRequest& request, Disk& disk, const EdgeOp
     input_.check.setLatest(at.latestMs);
     FS_TRY(input_.time, TableClocks::of(options, nullptr, at));
     input_.wallNow = request.help.wallNow;
+    input_.pause = options.pause;
     input_.stored.insideLongLine = state_.source.insideLongLine;
     FS_TRY(input_.source, openSource(request.schema, disk, at, request.ratePerSecond,
                                      &input_.stored, request.finishAtEnd, request.help));
@@ -51,7 +52,8 @@ Result<std::shared_ptr<RecordSender::Block>> RecordSender::poll(std::size_t byte
     sent.swap(block_);
     if (sent) state_ = {state_.generation, round_, sent->after};
     if (now < roundAt_) return sent;
-    if (!input_.ended && !outbox_.isFull()) FS_TRY_STATUS(readBlock(bytesMax, now));
+    const bool isPaused = input_.pause && input_.pause->holds(now);
+    if (!input_.ended && !isPaused && !outbox_.isFull()) FS_TRY_STATUS(readBlock(bytesMax, now));
     send(block_ ? divide(*block_) : std::vector<Bytes>(partition_.count), now);
     return sent;
 }

@@ -5,6 +5,7 @@
 #include "engine/connectors/source/source_cursors.h"
 #include "engine/connectors/source/source_doors.h"
 #include "engine/connectors/source/time_check.h"
+#include "engine/dataflow/edge/source_pause.h"
 #include "engine/dataflow/edge/table_clocks.h"
 #include "engine/dataflow/shuffle/outbox.h"
 #include "engine/dataflow/shuffle/shuffle_progress.h"
@@ -62,6 +63,7 @@ private:
         TableClocks time;
         std::int64_t sendersMs = kNoTime;
         SourceSight sight;
+        std::shared_ptr<const SourcePause> pause;
         bool ended = false;
     };
     struct Destination {

@@ -5,46 +5,12 @@
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/source/row_origins.h"
-#include "engine/dataflow/edge/shuffle/record_sender.h"
+#include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 #include "engine/dataflow/shuffle/inbox.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 
 namespace foreshard {
 namespace {
-
-constexpr BytesView kShuffleMagic = "FSSHUF1\xff";
-
-struct ShuffleCursor {
-    ShuffleProgress progress;
-    RecordSender::State sender = {};
-
-    Bytes encode() const
-    {
-        Bytes out(kShuffleMagic);
-        progress.write(out);
-        appendVarint(out, sender.generation);
-        sender.round.write(out);
-        Bytes source(kInterleavedMagic);
-        appendSourceCursor(source, sender.source);
-        return out + source;
-    }
-
-    static Result<ShuffleCursor> of(const SourcePosition& position, std::size_t partitions)
-    {
-        if (position.nextOffset == 0)
-            return ShuffleCursor{{std::vector<SenderProgress>(partitions)}};
-        NumberReader in(withoutRowOrigins(position.cursor));
-        const bool known = in.takeBytes(kShuffleMagic.size()) == kShuffleMagic;
-        ShuffleCursor cursor{ShuffleProgress::read(in), {takeVarint(in), ShuffleRound::read(in)}};
-        if (!known || !in.ok() || cursor.progress.senders.size() != partitions)
-            return Error{Errc::kUnsupported,
-                         "the partition cannot resume its shuffle: its state is from another job "
-                         "or version of Foreshard: use the same on all machines"};
-        FS_TRY(const auto sources, readSourceCursors(in.rest(), 1));
-        cursor.sender.source = sources.front();
-        return cursor;
-    }
-};
 
 // Builds a batch from rows of other batches.
 class ShuffledRows {

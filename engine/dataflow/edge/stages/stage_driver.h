@@ -71,6 +71,12 @@ public:
     }
     // The input is over, and every stage has applied and passed on all its rows.
     bool finished() const { return finished_; }
+    // As of the last advance(), no stage has a row or a due timer.
+    bool isQuiet() const
+    {
+        if (!shuffles_) return progress_.arrivalMs == kNoTime || watermarks_.settled();
+        return finished_ || (watermarks_.settled() && shuffles_->isDrained(true));
+    }
 
     void closeTick(EdgeReport& report);
 
