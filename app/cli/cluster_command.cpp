@@ -1,6 +1,7 @@
 // `foreshard cluster`: who belongs to a cluster.
 #include "app/cli/cluster_command.h"
 
+#include "app/backup/backup_folder.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/cluster_client.h"
@@ -8,6 +9,7 @@
 #include "app/machine/take_over.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/server_trials.h"
+#include "app/partition/settings_change.h"
 #include "app/report/machine_report.h"
 #include "app/report/partition_report.h"
 #include "app/report/report_json.h"
@@ -45,7 +47,7 @@ namespace {
 constexpr std::int64_t kHourMs = 3'600'000;
 constexpr std::uint32_t kUsualHours = 24;
 
-struct ClusterFlags : InitFlags {
+struct ClusterFlags : InitFlags, GenerationFlags {
     std::string token;
     std::string name;  // of who leaves
     std::uint32_t hours = kUsualHours;
@@ -70,23 +72,6 @@ Result<Machine> machineOf(const InitFlags& flags, MachineRoles usual)
         FS_TRY(machine.roles, parseRoles(flags.roles));
     }
     return machine;
-}
-
-Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster)
-{
-    std::vector<std::string> unused;
-    FS_TRY(const RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
-    for (const std::string& key : unused)
-        say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
-    FS_TRY(EngineHostOptions options, roster.partitions != 0
-                                          ? partitionedJobOptions(words, roster)
-                                          : clusterEngineOptions(words, roster, flags.folder.path));
-    if (!roster.replica.empty() && std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
-        say(roster.partitions != 0
-                ? "the sink is a file: every machine must reach it at the same path"
-                : "the sink is a file: failover works only to an edge that can reach the same file",
-            Tone::kWarning);
-    return options;
 }
 
 // A cluster keeps its key and columns for life, and a wrong one would end every leader.
@@ -150,7 +135,8 @@ Status tryEtcd(const Roster& roster)
 
 Status checkServers(const InitFlags& flags, const EngineHostOptions& engine)
 {
-    const ServerAnswers answers = tryServers(flags.roster, engine, !holdsRun(flags.folder));
+    const bool isNew = !flags.saved && !holdsRun(flags.folder);
+    const ServerAnswers answers = tryServers(flags.roster, engine, isNew);
     for (const std::string& warning : answers.warnings)
         say(warning, Tone::kWarning);
     for (const Error& refusal : answers.refusals) {
@@ -172,6 +158,7 @@ Result<Roster> createFirstMachine(const InitFlags& flags, const EngineHostOption
                                   Machine first)
 {
     const auto log = [](LogLevel, std::string_view text) { say(text); };
+    if (flags.saved) return continueSavedJob(flags, first);
     if (holdsRun(flags.folder))
         return takeOverRun(flags.folder, engine, flags.roster, first, log)
             .during("cannot take over the data directory");
@@ -297,6 +284,15 @@ Status recoverEtcd(ClusterFlags& flags)
     return {};
 }
 
+Status printChanges(const std::vector<std::string>& changes)
+{
+    std::string text;
+    for (const std::string& change : changes)
+        text += (text.empty() ? "apply: " : "; ") + change;
+    if (writeOut((text.empty() ? "resume: the job is unchanged" : text) + '\n')) return {};
+    return Error{Errc::kIo, "write the result: standard output is closed or full"};
+}
+
 // Settings with which no edge could start would leave nobody to take them back.
 Status settings(ClusterFlags& flags)
 {
@@ -306,6 +302,9 @@ Status settings(ClusterFlags& flags)
         return Error{Errc::kReadOnly,
                      "only an edge can validate settings against the stream: run this on a machine "
                      "with the role edge"};
+    const Nanos patience = std::chrono::seconds(flags.timeout);
+    if (flags.roster.partitions != 0 || flags.reprocess || flags.acceptPartial)
+        return startGeneration(flags, flags, here, patience);
     FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
     const std::string inForce = here.roster.settings;
     FS_TRY(here.roster.settings, readJobSettings(flags));
@@ -317,16 +316,21 @@ Status settings(ClusterFlags& flags)
                      "shards, routing, policy and balance are stored in the control log: leave "
                      "them unchanged, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
+    std::vector<std::string> changes;
     if (here.roster.partitions != 0) {
-        FS_TRY(const EngineHostOptions running, partitionedJobOptions(before, here.roster));
-        FS_TRY_STATUS(checkSameJob(running, options));
+        FS_TRY(changes, checkSettingsChange(flags.folder, here, before, options));
     } else {
         PosixDisk disk;
         FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
         FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(options), 0));
     }
     if (!before.storedPlan.empty()) addStoredPlan(here.roster.settings, before.storedPlan);
+    if (flags.dryRun) return printChanges(changes);
+    FS_TRY_STATUS(checkGenerationIsCurrent(flags.folder, here.roster, patience));
+    if (!changes.empty()) FS_TRY_STATUS(recordJobBeforeChange(here.roster, before));
     FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
+    for (const std::string& change : changes)
+        say(change);
     say(inForce == here.roster.settings ? "these settings are already in effect"
                                         : "the engine restarts with these settings");
     return {};
@@ -402,12 +406,26 @@ void addMachineOptions(CLI::App& command, ClusterFlags& flags, const std::string
               "rack or availability zone; standbys are placed in a different one");
 }
 
+void addChangeOptions(CLI::App& command, ClusterFlags& flags)
+{
+    command.add_flag("--dry-run", flags.dryRun, "check the settings, and print what would change");
+    addOption(command, "--partitions N", flags.roster.partitions,
+              "divide the job's state among this many partitions")
+        ->check(CLI::Range(1U, PartitionShare::kCountMax));
+    command.add_flag("--reprocess", flags.reprocess,
+                     "run the job over the retained input, and then replace the running one");
+    command.add_flag("--accept-partial", flags.acceptPartial,
+                     "reprocess although the sources may have deleted input");
+}
+
 void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 {
     addOption(command, "--partitions N", flags.roster.partitions,
-              "divide the job into this many partitions, so that all machines read and process; "
-              "the number is fixed")
+              "divide the job into this many partitions, so that all machines read and process")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
+    addOption(command, "--from DIR", flags.from,
+              "continue the job of this backup or stopped run; --partitions may differ from its "
+              "number");
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "replicate the buffer boxes so that another edge can take over: "
               "jetstream:nats://a:4222,nats://b:4222,nats://c:4222; with --partitions, the broker "
@@ -428,6 +446,23 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 }
 
 }  // namespace
+
+Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster)
+{
+    std::vector<std::string> unused;
+    FS_TRY(const RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
+    for (const std::string& key : unused)
+        say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
+    FS_TRY(EngineHostOptions options, roster.partitions != 0
+                                          ? partitionedJobOptions(words, roster)
+                                          : clusterEngineOptions(words, roster, flags.folder.path));
+    if (!roster.replica.empty() && std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
+        say(roster.partitions != 0
+                ? "the sink is a file: every machine must reach it at the same path"
+                : "the sink is a file: failover works only to an edge that can reach the same file",
+            Tone::kWarning);
+    return options;
+}
 
 // Lines of other sections stay, empty, so that messages name the right ones.
 Result<Bytes> readJobSettings(const InitFlags& flags)
@@ -453,6 +488,10 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     blank.cluster = SystemRandom().next() | 1U;
     blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
+    FS_TRY(flags.saved, openJobToContinue(flags));
+    if (flags.saved) blank.runStream = flags.saved->sinkStream;
+    if (flags.saved && blank.partitions == 0)
+        blank.partitions = std::max(1U, flags.saved->partitions);
     if (blank.partitions != 0) FS_TRY_STATUS(choosePartitionBroker(flags));
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
@@ -461,7 +500,7 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     FS_TRY(const JobDescription job, describeJob(engine.edge.schema));
     if (!job.storedPlan.empty()) addStoredPlan(blank.settings, job.storedPlan);
     if (blank.partitions != 0) {
-        FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
+        if (!flags.saved) FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
         for (const SinkUri& sink : sinkSettingsOf(engine).sinks)
             if (const auto warning = relativeSinkWarning(sink)) say(*warning, Tone::kWarning);
         FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
@@ -492,6 +531,7 @@ void addClusterCommand(CLI::App& app, int& exitCode)
     CLI::App* cluster = app.add_subcommand("cluster", "set up and manage a cluster of machines");
     cluster->require_subcommand(1);
     addLocalClusterCommands(*cluster, flags->configFile, exitCode);
+    addClusterBackupCommands(*cluster, exitCode);
     const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {
         CLI::App* command = cluster->add_subcommand(name, help);
         addOption(*command, "--data DIR", flags->folder.path, "data directory of this machine")
@@ -532,7 +572,9 @@ void addClusterCommand(CLI::App& app, int& exitCode)
     addOption(*invite, "--hours N", flags->hours, "hours until the token expires (default: 24)")
         ->check(CLI::Range(1U, 8760U));
     invite->add_flag("--revoke", flags->revoke, "revoke all tokens instead");
-    add("settings", "restart the engine with the [run] section of --config FILE", settings);
+    addChangeOptions(
+        *add("settings", "restart the engine with the [run] section of --config FILE", settings),
+        *flags);
     add("recover-etcd", "copy this machine's control log to an etcd that has lost entries",
         recoverEtcd);
 }

@@ -12,6 +12,8 @@ class App;
 
 namespace foreshard {
 
+struct SavedJob;
+
 struct InitFlags {
     MachineFolder folder;
     Machine machine;
@@ -19,8 +21,17 @@ struct InitFlags {
     Roster roster;  // where things are
     std::string ack = "replicated";
     std::string sql;
+    std::string from;                 // a backup
+    std::shared_ptr<SavedJob> saved;  // set by planCluster() if the cluster continues a job
     bool ignoreRefusals = false;
     std::function<std::string()> configFile;
+};
+
+// Of `cluster settings`.
+struct GenerationFlags {
+    bool reprocess = false;
+    bool acceptPartial = false;
+    bool dryRun = false;
 };
 
 struct FoundedCluster {
@@ -35,6 +46,23 @@ Result<EngineHostOptions> planCluster(InitFlags& flags);
 // Tries the servers, and creates the first machine. REQUIRES: planCluster() returned `engine`.
 Result<FoundedCluster> foundCluster(InitFlags& flags, const EngineHostOptions& engine);
 
+// The backup of --from, or the run that a partitioned cluster takes over; null if there is neither.
+Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags);
+// Seeds the broker with InitFlags::saved, and creates the first machine.
+Result<Roster> continueSavedJob(const InitFlags& flags, Machine first);
+
+// The engine's options for the roster's settings. Warns of those that have no effect.
+Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster);
+// Changes the number of partitions to that of `flags.roster`, or reprocesses, or both.
+Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
+                       Nanos patience);
+// kStale: the cluster has switched while this machine was down.
+Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience);
+// Sends a command through the running machine. A refusal is an error.
+Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command& command);
+
+// `backup` and `resume`.
+void addClusterBackupCommands(CLI::App& cluster, int& exitCode);
 // `up` and `down`.
 void addLocalClusterCommands(CLI::App& cluster, const std::function<std::string()>& configFile,
                              int& exitCode);

@@ -43,21 +43,6 @@ Status checkSameRun(Disk& disk, const EngineHostOptions& engine)
     return {};
 }
 
-// The cluster continues the first member's copy of the control log.
-Status checkFirstMember(Disk& disk, const DataDirectory& data)
-{
-    FS_TRY(const ControlState first, SingleControlLog::read(disk, data));
-    FS_TRY(const std::vector<std::string> others, disk.list(data.members()));
-    for (const std::string& name : others) {
-        const auto other = SingleControlLog::read(disk, data.members() + '/' + name);
-        if (other.ok() && other->index > first.index)
-            return Error{Errc::kInvalid,
-                         "member 0 of its control log lacks entries: the run did not stop "
-                         "cleanly: start it once more, and stop it with SIGTERM"};
-    }
-    return {};
-}
-
 // A repeated take-over uses the same id, and so finds what it has copied.
 Result<std::uint64_t> reserveClusterId(Disk& disk, const DataDirectory& data, std::uint64_t id)
 {
@@ -87,6 +72,20 @@ Status describeRun(Disk& disk, const EngineHostOptions& engine, Roster& roster)
 
 }  // namespace
 
+Status checkFirstMember(Disk& disk, const DataDirectory& data)
+{
+    FS_TRY(const ControlState first, SingleControlLog::read(disk, data));
+    FS_TRY(const std::vector<std::string> others, disk.list(data.members()));
+    for (const std::string& name : others) {
+        const auto other = SingleControlLog::read(disk, data.members() + '/' + name);
+        if (other.ok() && other->index > first.index)
+            return Error{Errc::kInvalid,
+                         "member 0 of its control log lacks entries: the run did not stop "
+                         "cleanly: start it once more, and stop it with SIGTERM"};
+    }
+    return {};
+}
+
 bool holdsRun(const MachineFolder& folder)
 {
     const DataDirectory data = folder.path;
@@ -97,10 +96,7 @@ bool holdsRun(const MachineFolder& folder)
 Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions& engine,
                            Roster blank, Machine first, const LogSink& log)
 {
-    if (blank.partitions != 0)
-        return Error{Errc::kInvalid,
-                     "the state of a run cannot be divided into partitions: omit --partitions to "
-                     "keep it, or use an empty --data and a new sink to read the source again"};
+    FS_CHECK(blank.partitions == 0);
     first.key = toHex(newCurvePair().open);
     FS_TRY_STATUS(founded(blank, first));  // checks the flags before anything changes
     const DataDirectory data = folder.path;

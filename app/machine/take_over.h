@@ -7,6 +7,7 @@
 
 namespace foreshard {
 
+class DataDirectory;
 class Disk;
 class PosixDisk;
 struct EngineHostOptions;
@@ -14,7 +15,11 @@ struct EngineHostOptions;
 // The directory has a job and does not belong to a cluster.
 bool holdsRun(const MachineFolder& folder);
 
-// Returns the stored membership list. kInvalid: the directory has another job, and is unchanged.
+// A cluster continues the first member's copy of the control log. kInvalid: that copy is behind.
+Status checkFirstMember(Disk& disk, const DataDirectory& data);
+
+// For a single-reader cluster. Returns the stored membership list. kInvalid: the directory has
+// another job, and is unchanged.
 Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions& engine,
                            Roster blank, Machine first, const LogSink& log);
 

@@ -46,31 +46,12 @@ Result<PartitionCopy> temporaryFolder(std::uint32_t partition)
     return PartitionCopy{partition, path, {nullptr, remove}};
 }
 
-Result<PartitionCopy> restoreCopy(const MachineFolder& folder, const Roster& roster, RunWords words,
-                                  std::uint32_t partition, RestoreDepth depth)
+Result<PartitionCopy> restoreCopy(const MachineFolder& folder, const Roster& roster,
+                                  const RunWords& words, std::uint32_t partition, Reading reading)
 {
     FS_TRY(PartitionCopy copy, temporaryFolder(partition));
-    words.data = copy.path;
-    FS_TRY(const EngineHostOptions options, partitionOptions(words, roster, partition));
-    PosixDisk disk;
-    SystemRandom random;
-    FS_TRY_STATUS(bindPartition(disk, options, roster));
-    const std::uint64_t knownEnd = knownLogEnd(disk, logEndsFile(folder.path),
-                                               partitionFolder(folder.path, partition), partition);
-    const auto attempt = [&]() -> Status {
-        FS_TRY(const PartitionLogOptions log, partitionLogOptions(disk, options));
-        Status copied = copyPartition(disk, random, *options.edge.logs, log, depth, knownEnd);
-        if (!copied.ok() && copied.error().code == Errc::kNotFound && !log.mustExist) return {};
-        return copied;
-    };
-    const auto deadline = std::chrono::steady_clock::now() + kBrokerPatience;
-    for (;; std::this_thread::sleep_for(200ms)) {
-        const Status status = attempt();
-        if (status.ok()) return copy;
-        if (status.error().code != Errc::kUnavailable
-            || std::chrono::steady_clock::now() > deadline)
-            return status.error().during("read " + partitionName(partition) + " from the broker");
-    }
+    FS_TRY_STATUS(restorePartition(folder, roster, words, copy, reading));
+    return copy;
 }
 
 Offset firstOffsetIn(const PartitionCopy& copy)
@@ -90,21 +71,53 @@ std::string PartitionCopy::shownPath(const std::string& file) const
     return temporary.use_count() == 0 ? file : name + file.substr(path.size());
 }
 
+Status restorePartition(const MachineFolder& folder, const Roster& roster, RunWords words,
+                        const PartitionCopy& into, Reading reading,
+                        std::optional<std::uint64_t> lastBatch)
+{
+    const std::uint32_t partition = into.partition;
+    const auto depth =
+        reading == Reading::kState ? RestoreDepth::kRecovery : RestoreDepth::kHistory;
+    words.data = into.path;
+    FS_TRY(const EngineHostOptions options, partitionOptions(words, roster, partition));
+    PosixDisk disk;
+    SystemRandom random;
+    FS_TRY_STATUS(bindPartition(disk, options, roster));
+    const std::string local = generationFolder(folder.path, roster);
+    const std::uint64_t knownEnd =
+        knownLogEnd(disk, logEndsFile(local), partitionFolder(local, partition), partition);
+    const auto attempt = [&]() -> Status {
+        FS_TRY(PartitionLogOptions log, partitionLogOptions(disk, options));
+        log.lastBatch = lastBatch;
+        log.mustExist = log.mustExist || lastBatch.has_value();
+        Status copied = copyPartition(disk, random, *options.edge.logs, log, depth, knownEnd);
+        if (!copied.ok() && copied.error().code == Errc::kNotFound && !log.mustExist) return {};
+        return copied;
+    };
+    const auto deadline = std::chrono::steady_clock::now() + kBrokerPatience;
+    for (;; std::this_thread::sleep_for(200ms)) {
+        const Status status = attempt();
+        if (status.ok()) return {};
+        if (status.error().code != Errc::kUnavailable
+            || std::chrono::steady_clock::now() > deadline)
+            return status.error().during("read " + partitionName(partition) + " from the broker");
+    }
+}
+
 Result<std::vector<PartitionCopy>> copyPartitions(const MachineFolder& folder,
                                                   const Membership& here, const RunWords& words,
                                                   std::optional<std::uint32_t> only,
                                                   Reading reading)
 {
     const std::set<std::uint32_t> running = runningHere(folder, here.self);
-    const auto depth =
-        reading == Reading::kState ? RestoreDepth::kRecovery : RestoreDepth::kHistory;
     const auto find = [&](std::uint32_t partition) -> Result<PartitionCopy> {
         if (!running.contains(partition))
-            return restoreCopy(folder, here.roster, words, partition, depth);
-        PartitionCopy local{partition, partitionFolder(folder.path, partition)};
+            return restoreCopy(folder, here.roster, words, partition, reading);
+        PartitionCopy local{partition,
+                            partitionFolder(generationFolder(folder.path, here.roster), partition)};
         if (reading == Reading::kState || firstOffsetIn(local) == 0) return local;
         // After a move, the broker may have older records than the worker.
-        Result<PartitionCopy> copy = restoreCopy(folder, here.roster, words, partition, depth);
+        Result<PartitionCopy> copy = restoreCopy(folder, here.roster, words, partition, reading);
         if (copy.ok() && firstOffsetIn(*copy) < firstOffsetIn(local)) return copy;
         return local;
     };

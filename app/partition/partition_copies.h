@@ -21,6 +21,12 @@ enum class Reading : std::uint8_t {
     kRecords
 };
 
+// Restores a partition from the broker into an empty directory. With `lastBatch`, the copy ends at
+// a savepoint. Blocks.
+Status restorePartition(const MachineFolder& folder, const Roster& roster, RunWords words,
+                        const PartitionCopy& into, Reading reading,
+                        std::optional<std::uint64_t> lastBatch = {});
+
 // Blocks. `only`: empty for all partitions.
 Result<std::vector<PartitionCopy>> copyPartitions(const MachineFolder& folder,
                                                   const Membership& here, const RunWords& words,

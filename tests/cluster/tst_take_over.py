@@ -56,8 +56,10 @@ class TakeOver(ClusterTest):
         before = files_in(self.first.data)
         self.assertIn("a different job", self.refusal(**job, key="n"))
         self.assertIn("the same --sink", self.refusal(**{**job, "sink": None}))
-        self.assertIn("omit --partitions", self.refusal("--partitions", 2, **job))
         self.assertEqual(files_in(self.first.data), before)
+        self.assertIn("another query", self.refusal("--partitions", 2, **job, key="n"))
+        lock = {self.first.data / "LOCK": b""}  # names the last process that held it
+        self.assertTrue(files_in(self.first.data) | lock == before | lock)
         # The last step before the commit fails, and the run can still use the directory.
         (self.first.data / "keys").write_text("")
         self.assertIn("copying the checkpoints", self.refusal(**job))

@@ -3,6 +3,7 @@
 #include "engine/common/model/key_hash.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 
 #include <algorithm>
@@ -11,6 +12,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr const char* kShuffleScheme = "shuffle";
+constexpr const char* kSlotScheme = "slot";
 
 // A row's partition is a function, the scheme, of some values. Each part lists the columns that
 // hold one of these values. Without parts, all rows are in one partition.
@@ -27,6 +29,16 @@ struct Distribution {
     }
 
     bool isKnown() const { return !scheme.empty() && std::ranges::count(parts, ColumnList{}) == 0; }
+
+    // One column for each part, if this is known and has that scheme.
+    std::optional<ColumnList> columnsBy(const std::string& wanted) const
+    {
+        if (!isKnown() || scheme != wanted) return std::nullopt;
+        ColumnList columns;
+        for (const ColumnList& part : parts)
+            columns.push_back(part.front());
+        return columns;
+    }
 
     // Of rows that consist of these columns.
     Distribution select(const ColumnList& columns) const
@@ -92,7 +104,33 @@ public:
         return std::move(stages_);
     }
 
+    std::vector<StagePlacement> placements() &&
+    {
+        std::vector<StagePlacement> all;
+        for (const Stage& stage : plan_.stages) {
+            const Distribution keys = add(stage);
+            all.push_back({places_.back(), keys.columnsBy(kShuffleScheme),
+                           distributions_.back().columnsBy(kShuffleScheme),
+                           slotsOf(stage).after(stage.steps).columnsBy(kSlotScheme)});
+        }
+        return all;
+    }
+
 private:
+    // The emitted columns that select the slot; see routeInput().
+    static Distribution slotsOf(const Stage& stage)
+    {
+        std::vector<Distribution> sides(2);
+        for (const StageInput& input : stage.inputs)
+            sides[input.side] = Distribution::by(kSlotScheme, input.key);
+        const StageInput& first = stage.inputs.front();
+        if (std::holds_alternative<GroupOperator>(stage.operation))
+            return Distribution::by(kSlotScheme, allColumns(first.key.size()));
+        if (std::holds_alternative<PassOperator>(stage.operation) && first.key.empty())
+            return Distribution::by(kSlotScheme, allColumns(first.columns.size()));
+        return joined(stage, sides.front(), sides.back());
+    }
+
     Distribution distributionOf(const StageInput& input) const
     {
         if (!input.fromSource) return distributions_[input.from].after(input.steps);
@@ -125,7 +163,8 @@ private:
                                    [](const auto& one) { return one.fromSource && one.retracts; });
     }
 
-    void add(Stage stage)
+    // Returns the distribution of the stage's keys.
+    Distribution add(Stage stage)
     {
         const bool keyed = needsWholeKeys(stage);
         std::vector<Side> sides(std::holds_alternative<JoinOperator>(stage.operation) ? 2 : 1);
@@ -140,6 +179,7 @@ private:
         distributions_.push_back(emittedBy(stage, sides).after(stage.steps));
         places_.push_back(stages_.size());
         stages_.push_back(std::move(stage));
+        return byKey(sides.front()).unite(byKey(sides.back()));
     }
 
     // If an earlier shuffle has placed one side of a join, only the other side moves.
@@ -215,11 +255,15 @@ private:
     Distribution emittedBy(const Stage& stage, const std::vector<Side>& sides) const
     {
         if (std::holds_alternative<GroupOperator>(stage.operation)) return byKey(sides.front());
-        Distribution all = distributionOf(sides.front());
+        return joined(stage, distributionOf(sides.front()), distributionOf(sides.back()));
+    }
+
+    // `all` is that of the left or only side.
+    static Distribution joined(const Stage& stage, Distribution all, const Distribution& right)
+    {
         const auto* const join = std::get_if<JoinOperator>(&stage.operation);
         if (join == nullptr) return all;
         // The columns of a side that may be padded with NULL do not tell the partition.
-        const Distribution right = distributionOf(sides.back());
         FS_CHECK(right.parts.size() == all.parts.size());
         const JoinKind kind = join->kind;
         for (std::size_t part = 0; part < all.parts.size(); ++part) {
@@ -250,6 +294,11 @@ Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables)
                      + std::to_string(plan.stages.size()) + " stages, and the limit is "
                      + std::to_string(Plan::kStagesMax)
                      + ": declare partitioned-by for its tables, or divide the job"};
+}
+
+std::vector<StagePlacement> placementsOf(const Plan& plan)
+{
+    return PlanPartitioner(plan, {}).placements();
 }
 
 bool hasShuffle(const Plan& plan)

@@ -17,6 +17,20 @@ struct TablePartitioning {
 // may be shorter than Plan::sources. kUnsupported: the result has too many stages.
 Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables = {});
 
+// Where partitionPlan() puts the state of one stage of the original plan.
+struct StagePlacement {
+    std::size_t stage = 0;  // in the partitioned plan
+    // The positions within the stage's key whose hash selects the partition. Nothing: no shuffle
+    // places the keys.
+    std::optional<ColumnList> byKey = {};
+    // The same as columns of the stage's output. Nothing: the output lacks one of them.
+    std::optional<ColumnList> byOutput = {};
+    // The columns of the output whose hash selects the slot, if the output has them all.
+    std::optional<ColumnList> slotColumns = {};
+};
+// One for each stage. REQUIRES: `plan` has no shuffle, and no table declares a partitioning.
+std::vector<StagePlacement> placementsOf(const Plan& plan);
+
 bool hasShuffle(const Plan& plan);
 // Equal for plans whose partitions can exchange rows and state. Never 0.
 std::uint64_t hashOfPlan(Plan plan, std::uint32_t partitions);

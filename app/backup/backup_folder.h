@@ -1,0 +1,35 @@
+#pragma once
+// The folder of a backup (FORMAT.md). Calls block.
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/data_directory.h"
+
+namespace foreshard {
+
+// A backup, or the data directory of a stopped run.
+struct SavedJob {
+    std::uint32_t partitions = 0;  // 0: a run
+    std::uint64_t sinkStream = 0;  // of partition 0; 0: no sink knows the job
+    std::vector<DataDirectory> folders;
+    std::vector<std::unique_ptr<PosixDisk>> disks;  // with the repository of each folder
+    std::shared_ptr<void> lock;                     // of a run
+
+    // kInvalid: `path` is neither. kBusy: the run has not stopped.
+    static Result<SavedJob> open(const std::string& path);
+};
+
+// Lets `fill` write the partitions, checks them, and completes the backup. A failure removes it.
+// kInvalid: `path` is not empty.
+Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint64_t sinkStream,
+                   const std::function<Status()>& fill);
+DataDirectory backupPartition(const std::string& path, std::uint32_t partition);
+
+// Copies what the directory's control log needs from the repository of `disk` into the directory.
+Status embedRepository(Disk& disk, const DataDirectory& data);
+// Makes the directory use its embedded repository, if it has one.
+Status bindEmbeddedRepository(const DataDirectory& data);
+// Reads every checkpoint that a restore would load, and checks that the later frames are there.
+Status checkRestorable(const DataDirectory& data);
+// kInvalid: the folder has files. It may be missing.
+Status checkEmptyFolder(const std::string& path, const std::string& flag);
+
+}  // namespace foreshard

@@ -1,0 +1,26 @@
+#pragma once
+// Backs up a running partitioned cluster through one of its machines. Blocks.
+#include "app/partition/partition_copies.h"
+#include "engine/cluster/partition/savepoint/savepoint_messages.h"
+
+namespace foreshard {
+
+struct ClusterBackup {
+    MachineFolder folder;
+    Membership here;
+    RunWords words;
+    std::string to;
+    std::string name;          // of the savepoint; empty: a new one
+    bool stops = false;        // the sources stay stopped
+    bool withHistory = false;  // all the input that the logs retain
+    Nanos patience = 60s;      // for the savepoint
+    // Sends a command to the leader; a refusal is an error. Any thread.
+    std::function<Result<CommandReply>(const Command&)> ask;
+    std::function<void(const std::string&)> say;
+};
+
+// Repeats a savepoint that fails for a passing reason.
+Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::string& name);
+Status backUpCluster(const ClusterBackup& request);
+
+}  // namespace foreshard

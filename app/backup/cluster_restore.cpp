@@ -1,0 +1,232 @@
+#include "app/backup/cluster_restore.h"
+
+#include "app/backup/sink_match.h"
+#include "app/machine/checkpoint_upload.h"
+#include "app/partition/partition_options.h"
+#include "app/partition/worker_losses.h"
+#include "engine/common/base/error_reason.h"
+#include "engine/common/model/job_rules.h"
+#include "engine/common/wire/codec.h"
+#include "engine/connectors/broker/logs/open_logs.h"
+#include "engine/connectors/repository/open_repository.h"
+#include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
+#include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/job/directory/job_meaning.h"
+#include "engine/job/directory/source_binding.h"
+#include "engine/job/directory/stream_words.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/storage/control_log/savepoints.h"
+
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+Result<std::uint64_t> planHashOf(const StreamSchema& schema)
+{
+    FS_TRY(const auto plan, sql::planOf(schema));
+    return plan ? sql::hashOfPlan(*plan, 1) : 0;
+}
+
+// Returns the job of the saved partitions.
+Result<StreamSchema> checkSameJob(const SavedJob& job, const StreamSchema& whole)
+{
+    FS_TRY(const PartitionedJob wanted, partitionJob(whole, std::max(1U, job.partitions)));
+    Disk& disk = *job.disks.front();
+    FS_TRY(const StreamSchema stored, schemaOf(disk, job.folders.front()));
+    const StreamSchema placed = withLastPlaces(disk, job.folders.front().path(), stored);
+    if (!isSameStream(stored, wanted.schema) && !isSameStream(placed, wanted.schema))
+        return Error{Errc::kInvalid, "the state belongs to another query or source",
+                     ErrorReason::kDifferentJob}
+            .withAdvice("use the job that `foreshard explain --data " + job.folders.front().path()
+                        + "` shows");
+    FS_TRY(const std::uint64_t storedPlan, planHashOf(stored));
+    FS_TRY(const std::uint64_t wantedPlan, planHashOf(wanted.schema));
+    const bool hadOtherLimits = std::ranges::any_of(stored.dialect, [](const std::string& word) {
+        return word.starts_with(kEarlierLimitsPrefix);
+    });
+    if (storedPlan != wantedPlan || hadOtherLimits
+        || !hasSameMeaning(underStoredRules(wanted.schema, stored), wanted.schema))
+        return Error{Errc::kUnsupported,
+                     "the job has the plan or rules of another version, or its lateness or "
+                     "detected format has changed"}
+            .withAdvice("start a new job that reads the source again");
+    return wanted.schema;
+}
+
+// The entries of the copy's only segment, and one that ends the savepoint.
+Result<Bytes> controlJournalOf(const SavedPartition& saved, WallMillis wallMs)
+{
+    const ControlState& state = saved.control();
+    Bytes journal;
+    const auto add = [&journal](JournalPosition /*at*/, BytesView envelope) {
+        journal += envelope;
+        return Status{};
+    };
+    FS_TRY_STATUS(scanSegment(saved.disk(), segmentPath(saved.data().controlLog(), 1), 1, add));
+    return journal
+           + encodeControlEntry({state.index + 1, 1, wallMs, BlobWritten{kJobSavepointKey, {}}});
+}
+
+Result<partition_log::LogStart> logStartOf(const SavedPartition& saved, WallMillis wallMs)
+{
+    partition_log::LogStart start;
+    start.wallMs = wallMs;
+    FS_TRY(start.control, controlJournalOf(saved, wallMs));
+    FS_TRY(start.files, readSourceAids(saved.disk(), saved.data()));
+    for (const auto& [shard, owner] : saved.control().assignment.shards)
+        if (const CheckpointInfo* newest = saved.control().checkpoints.newest(shard))
+            start.frames[shard] = newest->n;
+    if (!saved.archive() || !saved.archive()->lastFrame()) return start;
+    const BoxCatalog& catalog = saved.archive()->catalog();
+    start.lastBatch = catalog.firstBatch() - 1;
+    FS_TRY_STATUS(catalog.forEachFrame({}, [&start](const FrameEntry& frame) {
+        if (const auto known = start.frames.find(frame.shard); known != start.frames.end())
+            known->second = std::min(known->second, frame.n - 1);
+    }));
+    return start;
+}
+
+// The shuffles were empty at the savepoint, and start again with new topics.
+void restartShuffle(ShuffleProgress& shuffle)
+{
+    shuffle = {std::move(shuffle.senders)};
+    for (SenderProgress& sender : shuffle.senders)
+        sender = {sender.mark, std::move(sender.received)};
+}
+
+Status addSavedBatches(const SavedPartition& saved, std::uint32_t partitions,
+                       partition_log::LogSeed& seed)
+{
+    if (!saved.archive() || !saved.archive()->lastFrame()) return {};
+    const Archive& archive = *saved.archive();
+    OpenSegment segment;
+    const auto sealed = [&](const FrameEntry& entry) -> Result<Bytes> {
+        if (entry.place != archive.lastFrame()->place) {
+            FS_TRY(const File* file, segment.open(saved.disk(), archive.pathOf(entry.place)));
+            FS_TRY(Bytes bytes, file->read(entry.place.position, entry.place.size));
+            FS_TRY_STATUS(decodeFrame(bytes).during("read " + archive.pathOf(entry.place)));
+            return bytes;
+        }
+        FS_TRY(Frame frame, archive.read(entry));
+        FS_TRY(frame.header.sourceAfter,
+               changeShuffles(saved.position(), saved.control().assignment.stages, partitions,
+                              restartShuffle));
+        return encodeFrame(frame);
+    };
+    return archive.catalog().forEachBatch(
+        {}, [&](std::span<const FrameEntry> batch) -> Result<bool> {
+            Pieces frames(batch.front().parts);
+            if (frames.size() != batch.size())
+                return Error{Errc::kGap, "a batch is incomplete: use another copy of the backup"};
+            for (const FrameEntry& entry : batch) {
+                FS_TRY(frames.at(entry.part), sealed(entry));
+            }
+            FS_TRY_STATUS(seed.add(std::move(frames)));
+            return true;
+        });
+}
+
+class ClusterSeeder {
+public:
+    ClusterSeeder(const Roster& roster, std::shared_ptr<BrokerLogs> logs)
+        : roster_(roster), logs_(std::move(logs))
+    {
+    }
+
+    WallMillis wallNow() const { return strand_.wallNow(); }
+
+    Status copy(const SavedPartition& saved, std::uint32_t partition)
+    {
+        if (saved.control().index == 0) return {};
+        FS_TRY_STATUS(uploadCheckpoints(saved.disk(), saved.data(), roster_.checkpoints,
+                                        partitionStream(storageOf(roster_), partition)));
+        FS_TRY(const partition_log::LogStart start, logStartOf(saved, wallNow()));
+        partition_log::LogSeed seed(*logs_, partition);
+        FS_TRY_STATUS(seed.begin(start, random_.next()));
+        FS_TRY_STATUS(addSavedBatches(saved, roster_.partitions, seed));
+        return seed.flush();
+    }
+
+    // With a `sinkProblem`, the partition refuses to start until `resink` has run.
+    Status write(NewPartition made, std::uint32_t partition, const std::string& sinkProblem)
+    {
+        FS_TRY(const auto repository,
+               openRepository(roster_.checkpoints, partitionStream(storageOf(roster_), partition)));
+        if (!sinkProblem.empty()) made.checkpoints[kSinkAheadObject] = {SharedBytes(sinkProblem)};
+        for (auto& [name, content] : made.checkpoints)
+            FS_TRY_STATUS(putAndWait(*repository, strand_, name, std::move(content)));
+        partition_log::LogSeed seed(*logs_, partition);
+        FS_TRY_STATUS(seed.begin(made.log, random_.next()));
+        FS_TRY_STATUS(seed.addPlaceholders(made.position));
+        return seed.flush();
+    }
+
+private:
+    const Roster& roster_;
+    StrandThread strand_{"fs-upload"};
+    std::shared_ptr<BrokerLogs> logs_;
+    SystemRandom random_;
+};
+
+Error withDivisionAdvice(const Error& error, const SavedJob& job)
+{
+    if (error.code != Errc::kUnsupported) return error;
+    return error.during("the state cannot be divided anew")
+        .withAdvice(job.partitions == 0
+                        ? "continue the run without --partitions, or start a new job"
+                        : "restore it with --partitions " + std::to_string(job.partitions));
+}
+
+}  // namespace
+
+Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,
+                   std::optional<Nanos> sinkPatience)
+{
+    words.storedPlan.clear();  // has the shuffles
+    Roster undivided = roster;
+    undivided.partitions = 1;
+    FS_TRY(const EngineHostOptions engine, partitionedJobOptions(words, undivided));
+    SinkSettings sinks = sinkSettingsOf(engine);
+    FS_TRY(sinks.schema, checkSameJob(job, engine.edge.schema));
+    std::vector<SavedPartition> old;
+    for (std::size_t i = 0; i < job.folders.size(); ++i) {
+        FS_TRY_STATUS(schemaOf(*job.disks[i], job.folders[i]));
+        FS_TRY_STATUS(checkRestorable(job.folders[i]));
+        FS_TRY(SavedPartition saved, SavedPartition::open(*job.disks[i], job.folders[i]));
+        old.push_back(std::move(saved));
+    }
+    FS_TRY(std::shared_ptr<BrokerLogs> logs, openBrokerLogs(roster.replica, storageOf(roster)));
+    ClusterSeeder seeder(roster, std::move(logs));
+    if (job.partitions == roster.partitions) {
+        for (std::uint32_t i = 0; i < roster.partitions; ++i)
+            FS_TRY_STATUS(seeder.copy(old[i], i).during(partitionName(i)));
+        return {};
+    }
+    Result<Generation> made =
+        divideJob(old, {engine.edge.schema, roster.partitions, engine.control.shards,
+                        engine.control.policy, engine.edge.doors->files.get(), seeder.wallNow()});
+    if (!made.ok() && sinkPatience) return made.error().during("the state cannot be divided anew");
+    if (!made.ok()) return withDivisionAdvice(made.error(), job);
+    if (made->partitions.empty()) return {};
+    FS_TRY(std::string problem, findSinkMismatch(job, sinks, old, *made));
+    for (Nanos left = sinkPatience.value_or(0s); !problem.empty() && left > 0s; left -= 200ms) {
+        std::this_thread::sleep_for(200ms);
+        FS_TRY(problem, findSinkMismatch(job, sinks, old, *made));
+    }
+    if (!problem.empty() && sinkPatience) return Error{Errc::kInvalid, problem};
+    if (!problem.empty()) {
+        problem +=
+            ": the partitions start after `foreshard resink --from-checkpoints` has "
+            "rewritten the sink, or `--start-empty` has emptied it";
+        log(LogLevel::kWarning, problem);
+    }
+    for (std::uint32_t i = 0; i < roster.partitions; ++i)
+        FS_TRY_STATUS(
+            seeder.write(std::move(made->partitions[i]), i, problem).during(partitionName(i)));
+    return {};
+}
+
+}  // namespace foreshard

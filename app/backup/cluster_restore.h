@@ -1,0 +1,16 @@
+#pragma once
+// Gives a new partitioned cluster the state of a backup or of a stopped run. Blocks.
+#include "app/backup/backup_folder.h"
+#include "app/host/run_options.h"
+#include "engine/common/base/log.h"
+
+namespace foreshard {
+
+// Writes the logs and checkpoints of the cluster's partitions, which nothing uses until the roster
+// is stored. A refusal writes nothing. kInvalid: the job differs. kUnsupported names what cannot be
+// divided among another number of partitions. `sinkPatience` is for a job that is still running:
+// its sinks get so long to reach the savepoint, and one that differs then is refused.
+Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,
+                   std::optional<Nanos> sinkPatience = {});
+
+}  // namespace foreshard

@@ -1,0 +1,16 @@
+#pragma once
+// Checks whether a job's sinks have exactly the outputs of its saved state, so that another number
+// of partitions can continue them. Connects to the sinks, changes nothing, and blocks.
+#include "app/backup/backup_folder.h"
+#include "engine/job/directory/sink_binding.h"
+#include "engine/job/generation/generation.h"
+
+namespace foreshard {
+
+// Says how the first sink that cannot be continued differs; empty if all can. `saved` has the
+// schema of the old partitions, and the sinks of the new job.
+Result<std::string> findSinkMismatch(const SavedJob& job, const SinkSettings& saved,
+                                     const std::vector<SavedPartition>& old,
+                                     const Generation& generation);
+
+}  // namespace foreshard

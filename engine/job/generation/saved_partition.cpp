@@ -1,0 +1,83 @@
+#include "engine/job/generation/saved_partition.h"
+
+#include "engine/dataflow/node/output_core.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
+#include "engine/storage/control_log/single_control_log.h"
+
+namespace foreshard {
+
+Result<SavedPartition> SavedPartition::open(Disk& disk, const DataDirectory& data)
+{
+    SavedPartition saved(disk, data);
+    FS_TRY(saved.control_, SingleControlLog::read(disk, data));
+    FS_TRY(const auto boxes, disk.list(data.boxes()));
+    if (boxes.empty() && saved.control_.checkpoints.all().empty()) return saved;
+    FS_TRY(Archive archive, Archive::open(disk, data));
+    FS_TRY_STATUS(archive.endHolds());
+    if (archive.lastFrame()) {
+        FS_TRY(const Frame last, archive.read(*archive.lastFrame()));
+        saved.position_ = last.header.sourceAfter;
+    }
+    const auto floor = [&saved](ShardId shard) {
+        return saved.control_.assignment.shards.contains(shard) ? saved.savedN(shard) : UINT64_MAX;
+    };
+    FS_TRY(const std::vector<FrameEntry> frames, archive.catalog().framesAfter(floor));
+    for (const FrameEntry& frame : frames)
+        saved.frames_[frame.shard].push_back(frame);
+    saved.archive_ = std::move(archive);
+    return saved;
+}
+
+FrameNo SavedPartition::savedN(ShardId shard) const
+{
+    const CheckpointInfo* const newest = control_.checkpoints.newest(shard);
+    return newest == nullptr ? 0 : newest->n;
+}
+
+Status SavedPartition::checkComplete() const
+{
+    for (const auto& [shard, owner] : control_.assignment.shards) {
+        if (!isSettled(control_, owner) || hasLostState(control_, owner))
+            return Error{Errc::kBusy, nameOf(shard) + " was being split or merged"}.withAdvice(
+                "save the job again after that has finished");
+    }
+    for (const auto& [shard, frames] : frames_) {
+        FrameNo n = savedN(shard);
+        for (const FrameEntry& frame : frames) {
+            FS_TRY_STATUS(checkReaches(control_, frame, data_.controlLog()));
+            if (frame.n == ++n) continue;
+            return Error{Errc::kGap, nameOf(shard) + " lacks frame " + std::to_string(n)
+                                         + ": its segment was deleted or lost"};
+        }
+    }
+    return {};
+}
+
+Result<SavedShard> SavedPartition::load(const CompiledJob& job, ShardId shard,
+                                        KeyedState& state) const
+{
+    SavedShard saved{control_.assignment.shards.at(shard).stage, savedN(shard)};
+    Bytes packedOutputs;
+    for (const CheckpointInfo& info : control_.checkpoints.chain(shard)) {
+        packedOutputs.clear();
+        FS_TRY_STATUS(CheckpointStore::read(*disk_, data_, info, [&](const CheckpointData& part) {
+            packedOutputs += part.outputs;
+            return state.load(part.state);
+        }));
+    }
+    OutputCore outputs(SinkMode::kCommitted, 0);
+    if (!packedOutputs.empty()) FS_TRY_STATUS(outputs.load(packedOutputs));
+    saved.outputN = outputs.last();
+    const auto frames = frames_.find(shard);
+    if (frames == frames_.end() || !archive_) return saved;
+    for (const FrameEntry& entry : frames->second) {
+        FS_TRY(const Frame frame, archive_->read(entry));
+        FS_TRY(const PackedOutput output,
+               job.replayFrame(state, saved.stage, frame, archive_->deadOffsets()));
+        saved.lastN = entry.n;
+        if (output.rows > 0) saved.outputN = entry.n;
+    }
+    return saved;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,170 @@
+#include "engine/job/generation/state_division.h"
+
+#include "engine/common/model/plain_text.h"
+#include "engine/common/model/stage_slots.h"
+#include "engine/query/pipeline/stage/stage_tags.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+SlotRange slotsOf(const StateDivision::Stages& stages, std::size_t stage)
+{
+    return slotsOfStage(stages.numberOf(stage), stages.count);
+}
+
+Bytes withSlot(BytesView key, std::uint32_t slot)
+{
+    Bytes moved(key);
+    writeSlotPrefix(moved.data(), slot);
+    return moved;
+}
+
+}  // namespace
+
+StateDivision::StateDivision(const sql::Plan* plan, Stages before, Stages after,
+                             std::uint32_t partitions, const std::vector<ShardAssignment>& shards)
+    : plan_(plan),
+      before_(std::move(before)),
+      after_(std::move(after)),
+      shardOfSlot_(kSlotCount),
+      shards_(partitions, std::vector<Shard>(shards.size())),
+      viewCopies_(partitions)
+{
+    for (std::uint32_t i = 0; i < shards.size(); ++i)
+        for (const SlotRange slots : shards[i].slots)
+            std::fill_n(shardOfSlot_.begin() + slots.first, slots.last - slots.first, i);
+    for (std::size_t stage = 0; plan != nullptr && stage < plan->stages.size(); ++stage) {
+        const sql::StageInput& input = plan->stages[stage].inputs.front();
+        sql::Fields& fields = keys_.emplace_back();
+        for (const std::size_t column : input.key)
+            fields.push_back(input.columns[column]);
+    }
+}
+
+StateDivision::Shard& StateDivision::shardAt(Place place)
+{
+    Shard& shard = shards_[place.partition][shardOfSlot_[place.slot]];
+    if (shard.open.size() >= KeyedState::kPartBytes)
+        shard.state.emplace_back(std::exchange(shard.open, {}));
+    return shard;
+}
+
+void StateDivision::put(Place place, BytesView key, BytesView fixed, BytesView rest)
+{
+    Shard& shard = shardAt(place);
+    appendNumber(shard.open, static_cast<std::uint32_t>(key.size()));
+    appendNumber(shard.open, static_cast<std::uint32_t>(rest.size()));
+    shard.open.append(key).append(fixed).append(rest);
+    ++shard.keys;
+}
+
+void StateDivision::addRow(Place place, const FinalRows::Row& row)
+{
+    Bytes& out = shardAt(place).open;
+    const std::size_t keyAt =
+        out.size() + static_cast<std::size_t>(row.key.data() - row.packed.data());
+    out += row.packed;
+    if (plan_ != nullptr) writeSlotPrefix(out.data() + keyAt, place.slot);
+}
+
+void StateDivision::addRecords(const KeyedState& state)
+{
+    const auto placeOfKey = [this](BytesView key) {
+        const std::uint64_t hash = keyHash(key);
+        return Place{partitionOfHash(hash, shards_.size()), slotOfHash(hash)};
+    };
+    const std::size_t fixedBytes = state.keyed().initial().size();
+    state.forEach([&](BytesView key, const KeyStateView& value) {
+        if (!state.keyed().isSpent(value))
+            put(placeOfKey(key), key, {value.fixed, fixedBytes}, value.rest);
+    });
+    state.finalRows().forEach([&](const FinalRows::Row& row) { addRow(placeOfKey(row.key), row); });
+}
+
+Result<StateDivision::Place> StateDivision::placeOf(std::size_t stage, BytesView key) const
+{
+    const SlotRange slots = slotsOf(after_, stage);
+    const bool isDivided = shards_.size() > 1;
+    if (!isDivided && slots == slotsOf(before_, stage)) return Place{0, slotOfPrefix(key)};
+    const sql::Stage& planned = plan_->stages[stage];
+    const sql::StagePlacement& placement = after_.placements[stage];
+    const bool isView = sql::tagOfKey(key) == sql::kViewTag;
+    const std::optional<sql::ColumnList> bySlot =
+        isView ? placement.slotColumns : sql::allColumns(keys_[stage].size());
+    const std::optional<sql::ColumnList>& byPartition =
+        isView ? placement.byOutput : placement.byKey;
+    if (!bySlot || (isDivided && !byPartition)) {
+        const std::string name =
+            planned.output ? plan_->outputs[*planned.output].name : planned.name;
+        return Error{Errc::kUnsupported,
+                     "the rows of " + printable(name)
+                         + " cannot be assigned to partitions: they change, and lack the columns "
+                           "of their GROUP BY, PARTITION BY or join key"};
+    }
+    sql::RowBatch row(isView ? planned.columns : keys_[stage]);
+    BytesView cells = key.substr(sql::kKeyHeadBytes);
+    sql::unpackRow(cells, row.columns);
+    row.endRow(false, 0, 0);
+    sql::assignSlots(row, *bySlot, slots.first, slots.last);
+    const std::uint64_t hash = isDivided ? sql::hashRows(row, *byPartition).front() : 0;
+    return Place{partitionOfHash(hash, shards_.size()), row.slots[0]};
+}
+
+Status StateDivision::addEntry(std::size_t stage, BytesView key, const KeyStateView& value)
+{
+    constexpr std::size_t kFixedBytes = 2 * sizeof(std::int64_t);  // the timer and the word
+    if (sql::tagOfKey(key) > sql::kViewTag)
+        return Error{Errc::kBusy, "the job was saved during a large output"}.withAdvice(
+            "let it catch up, and save it again");
+    FS_TRY(const Place place, placeOf(stage, key));
+    if (sql::tagOfKey(key) == sql::kViewTag)
+        viewCopies_[place.partition][withSlot(key, place.slot)] +=
+            loadNumber<std::int64_t>(value.fixed + sizeof(std::int64_t));
+    else
+        put(place, withSlot(key, place.slot), {value.fixed, kFixedBytes}, value.rest);
+    return {};
+}
+
+Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
+{
+    if (plan_ == nullptr) {
+        addRecords(state);
+        return {};
+    }
+    const auto found =
+        std::ranges::find(before_.placements, std::size_t{stage} - 1, &sql::StagePlacement::stage);
+    const auto original = static_cast<std::size_t>(found - before_.placements.begin());
+    Status status;
+    state.forEach([&](BytesView key, const KeyStateView& value) {
+        if (!status.ok() || state.keyed().isSpent(value)) return;
+        // A stage that only sends has no entries, except those of a large output.
+        FS_CHECK(original < keys_.size() || sql::tagOfKey(key) > sql::kViewTag);
+        status = addEntry(original, key, value);
+    });
+    // The rows of an append-only view are never looked up, so they may lie anywhere.
+    state.finalRows().forEach([&](const FinalRows::Row& row) {
+        const SlotRange slots = slotsOf(after_, original);
+        const std::uint32_t old = slotOfPrefix(row.key);
+        addRow({old % shards_.size(), slots.first + old % (slots.last - slots.first)}, row);
+    });
+    return status;
+}
+
+std::vector<std::vector<StateDivision::Shard>> StateDivision::finish() &&
+{
+    for (std::size_t partition = 0; partition < shards_.size(); ++partition) {
+        for (const auto& [key, copies] : std::exchange(viewCopies_[partition], {})) {
+            Bytes fixed;
+            appendNumber(fixed, std::int64_t{kNeverMs});
+            appendNumber(fixed, copies);
+            put({partition, slotOfPrefix(key)}, key, fixed, {});
+        }
+        for (Shard& shard : shards_[partition])
+            shard.state.emplace_back(std::exchange(shard.open, {}));
+    }
+    return std::move(shards_);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,64 @@
+#pragma once
+// StateDivision gives each entry of a job's state to its partition and shard under another number
+// of partitions. Shuffles add stages, which changes every slot, so the keys of a pipeline are
+// hashed again. Holds all of the state in memory. Pure.
+#include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/query/state/keyed_state.h"
+
+#include <unordered_map>
+
+namespace foreshard {
+
+class StateDivision {
+public:
+    struct Shard {
+        Pieces state;  // a full pack
+        std::uint64_t keys = 0;
+        Bytes open = {};  // the last piece
+    };
+    // How the stages of the unpartitioned plan map to those of a partitioned one.
+    struct Stages {
+        std::vector<sql::StagePlacement> placements;
+        std::uint32_t count = 0;
+
+        // 1 and above count as in stage_slots.h.
+        std::uint32_t numberOf(std::size_t stage) const
+        {
+            return static_cast<std::uint32_t>(placements[stage].stage + 1);
+        }
+    };
+
+    // `plan` is the unpartitioned one, or null for a job made of flags; it outlives this object.
+    // Every partition has these `shards`.
+    StateDivision(const sql::Plan* plan, Stages before, Stages after, std::uint32_t partitions,
+                  const std::vector<ShardAssignment>& shards);
+
+    // `stage` counts in the old plan. kUnsupported names what cannot be divided.
+    Status add(std::uint32_t stage, const KeyedState& state);
+    // By partition, and in the order of `shards`.
+    std::vector<std::vector<Shard>> finish() &&;
+
+private:
+    struct Place {
+        std::size_t partition = 0;
+        std::uint32_t slot = 0;
+    };
+
+    void addRecords(const KeyedState& state);
+    Status addEntry(std::size_t stage, BytesView key, const KeyStateView& value);
+    Result<Place> placeOf(std::size_t stage, BytesView key) const;
+    void addRow(Place place, const FinalRows::Row& row);
+    void put(Place place, BytesView key, BytesView fixed, BytesView rest);
+    Shard& shardAt(Place place);
+
+    const sql::Plan* plan_;
+    Stages before_;
+    Stages after_;
+    std::vector<sql::Fields> keys_;  // by stage
+    std::vector<std::uint32_t> shardOfSlot_;
+    std::vector<std::vector<Shard>> shards_;
+    // By partition. Equal rows of a view may come from several shards.
+    std::vector<std::unordered_map<Bytes, std::int64_t>> viewCopies_;
+};
+
+}  // namespace foreshard
