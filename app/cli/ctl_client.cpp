@@ -33,6 +33,23 @@ std::string skewOf(const ClusterSnapshot& snapshot)
     return skewText({.engine = protocolMeant(snapshot.protocol)});
 }
 
+Error notPartitioned()
+{
+    return {Errc::kInvalid, "--partition: this is not a partitioned cluster: remove the flag"};
+}
+
+// An older engine could not decode the command, and would never reply.
+Status checkServed(const ClusterSnapshot& snapshot, const CommandBody& body)
+{
+    const auto* const locate = std::get_if<LocateCommand>(&body);
+    if (locate != nullptr && locate->partition != kNoPartition && snapshot.partitions.empty())
+        return notPartitioned();
+    if (snapshot.servesResults || !std::holds_alternative<ResultsCommand>(body)) return {};
+    return Error{Errc::kUnsupported,
+                 "results --connect: the engine, or a machine of its cluster, is too old: upgrade "
+                 "it, or use --data"};
+}
+
 // One question over one connection: of a list, that of the member that is heard first. Only its
 // signs of life say that the answer can still come.
 class CtlClient {
@@ -67,9 +84,9 @@ public:
             if (reply_) return Error{reply_->code, reply_->message};
         }
         if (partition_ != kNoPartition && snapshot_->partition != partition_)
-            return Error{Errc::kInvalid,
-                         "--partition: this is not a partitioned cluster: remove the flag"};
+            return notPartitioned();
         if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
+        FS_TRY_STATUS(checkServed(*snapshot_, command.body));
         // An older engine might not even know the command, and so could not refuse it.
         if (isSkewed(snapshot_->protocol) && !onlyAsks(command)) return Message{refusal(command)};
         saySkew(*snapshot_);
@@ -206,6 +223,7 @@ Status checkHasPart(const ClusterSnapshot& snapshot, const std::string& part)
 {
     const auto ofPartitions = {"shards", "checkpoints", "savepoints", "plans"};
     if (snapshot.partitions.empty() || std::ranges::count(ofPartitions, part) == 0) return {};
+    if (snapshot.servesResults && part != "savepoints") return {};
     return Error{Errc::kInvalid, part + ": each partition has its own: add --partition N"};
 }
 

@@ -14,7 +14,7 @@ Result<Message> askEngine(const std::string& endpoint, const WireSecurity& secur
                           const Command& command);
 // On standard error, if the engine speaks another protocol.
 void saySkew(const ClusterSnapshot& snapshot);
-// kInvalid: in a partitioned cluster, only the partitions have this part of the status.
+// kInvalid: only the partitions have this part of the status, as during a rolling upgrade.
 Status checkHasPart(const ClusterSnapshot& snapshot, const std::string& part);
 
 }  // namespace foreshard

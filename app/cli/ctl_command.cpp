@@ -418,9 +418,10 @@ void addIsolate(CLI::App& ctl, const Flags& flags, int& exitCode)
                      "spread the key's records round-robin over this many shards, for a key that "
                      "overloads a node; `results` combines the parts")
         ->check(CLI::Range(1U, 64U));
+    addOption(*command, "--stage N", flags->count, "stage of a SQL job in which the key is hot");
     command->callback([flags, &exitCode] {
         exitCode = tell(*flags, IsolateCommand{flags->locate.key, NodeId{flags->node},
-                                               std::max(1U, flags->other)});
+                                               std::max(1U, flags->other), flags->count});
     });
 }
 

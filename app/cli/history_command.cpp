@@ -5,6 +5,7 @@
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
 #include "engine/cluster/membership/audit_log.h"
+#include "engine/cluster/overview/event_log.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/connectors/format/nearest_name.h"
@@ -69,14 +70,17 @@ Status checkKind(const std::string& kind)
 // Entries that other leaders recorded have the id 0.
 Status addAuditLog(const HistoryFlags& flags, std::vector<HistoryRow>& rows)
 {
-    const std::string kind = nameOf(EventKind::kCommand);
-    if (!flags.query.kind.empty() && flags.query.kind != kind) return {};
     PosixDisk disk;
     FS_TRY(const ControlState state, SingleControlLog::read(disk, flags.data));
     std::set<std::pair<WallMillis, std::string>> known;
     for (const HistoryRow& row : rows)
         known.emplace(row.event.wallMs, row.event.text.substr(0, AuditLog::kTextBytesMax));
-    for (HistoryEvent& event : AuditLog::read(state)) {
+    std::vector<HistoryEvent> events = AuditLog::read(state);
+    for (LoggedEvent& logged : EventLog::read(state))
+        if (logged.event.kind != EventKind::kCommand) events.push_back(std::move(logged.event));
+    for (HistoryEvent& event : events) {
+        const std::string kind = nameOf(event.kind);
+        if (!flags.query.kind.empty() && flags.query.kind != kind) continue;
         if (event.wallMs < flags.query.since || known.contains({event.wallMs, event.text}))
             continue;
         rows.emplace_back().kind = kind;

@@ -197,6 +197,9 @@ void addPartition(Families& out, const PartitionSnapshot& one)
             static_cast<double>(one.p99Micros) / 1e6, labels);
     out.add("foreshard_partition_load_ratio", "The work of the whole worker; 1 is one processor.",
             ofOneNode(one.load), labels);
+    out.add("foreshard_partition_recovery_estimate_seconds",
+            "The pause if the partition's machine were lost now.", seconds(one.recoveryEstimateMs),
+            labels);
     out.add("foreshard_partition_problem", "1 while the partition has a problem.",
             !one.problem.empty(), labels);
 }
@@ -367,7 +370,9 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     for (const NodeSnapshot& node : snapshot.nodes)
         addNode(out, node);
     // The operators' figures are in the states of the shards.
-    if (std::ranges::count(snapshot.shards, ShardState::kRestoring, &ShardSnapshot::state) == 0) {
+    const auto restoring =
+        std::ranges::count(snapshot.shards, ShardState::kRestoring, &ShardSnapshot::state);
+    if (restoring == 0 || !snapshot.partitions.empty()) {
         for (const OperatorSnapshot& one : snapshot.operators)
             addOperator(out, one);
         for (const StageSnapshot& stage : snapshot.stages)
@@ -376,7 +381,6 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     addSink(out, snapshot.sink);
     addTotals(out, snapshot);
     addRaft(out, snapshot.raft);
-    if (!snapshot.partitions.empty()) return out.text();
     addPredictor(out, snapshot.predictor);
     addCapacity(out, snapshot.capacity);
     return out.text();

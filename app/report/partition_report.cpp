@@ -1,5 +1,6 @@
 #include "app/report/partition_report.h"
 
+#include "app/report/capacity_report.h"
 #include "app/report/machine_report.h"
 #include "app/report/report_json.h"
 #include "app/report/source_report.h"
@@ -34,6 +35,7 @@ nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot)
                        {"restarts", one.restarts},
                        {"uptime_seconds", one.uptimeSeconds},
                        {"log_replicas", one.logReplicas},
+                       {"recovery_estimate_ms", one.recoveryEstimateMs},
                        {"problem", one.problem}});
     }
     return all;
@@ -71,8 +73,18 @@ std::string replicationLine(const ClusterSnapshot& snapshot)
 
 std::string partitionedStatusText(const ClusterSnapshot& snapshot)
 {
-    return summaryLine(snapshot) + "\n\n" + machinesTable(snapshot) + replicationLine(snapshot)
-           + '\n' + partitionLines(snapshot);
+    std::int64_t longestMs = 0;
+    for (const PartitionSnapshot& one : snapshot.partitions)
+        longestMs = std::max(longestMs, one.recoveryEstimateMs);
+    const std::string recovery =
+        longestMs == 0 ? ""
+                       : line("the loss of a machine would pause its partitions for up to %.1f s\n",
+                              static_cast<double>(longestMs) / 1000);
+    const std::string& gate = snapshot.predictor.gate;
+    const std::string forecasts =
+        (gate.empty() ? "" : "\npredictor: " + gate) + capacitySummary(snapshot.capacity);
+    return summaryLine(snapshot) + forecasts + "\n\n" + machinesTable(snapshot)
+           + replicationLine(snapshot) + recovery + '\n' + partitionLines(snapshot);
 }
 
 }  // namespace foreshard

@@ -57,14 +57,15 @@ bool sinkHasAll(const ClusterSnapshot& snapshot)
         return shard.state == ShardState::kLive
                && shard.recordsApplied >= shard.lastCheckpoint.recordsApplied;
     };
-    if (!snapshot.stages.empty() && !snapshot.shards.empty()
+    const bool isWhole = !snapshot.partitions.empty();  // its shards are newer than its totals
+    if (!isWhole && !snapshot.stages.empty() && !snapshot.shards.empty()
         && snapshot.recordsApplied < snapshot.shards.front().recordsApplied)
         return false;  // rows are still on their way between stages
     const ShuffleSight& shuffle = snapshot.source.sight.shuffle;
-    if (shuffle.busy || (!snapshot.partitions.empty() && shuffle.rowsSent != shuffle.rowsReceived))
+    if (shuffle.busy || (isWhole && shuffle.rowsSent != shuffle.rowsReceived))
         return false;
     return snapshot.sink.pendingBytes == 0 && snapshot.sink.problem.empty()
-           && std::ranges::all_of(snapshot.shards, hasReported);
+           && (isWhole || std::ranges::all_of(snapshot.shards, hasReported));
 }
 
 Json sinkJson(const ClusterSnapshot& snapshot)
@@ -323,12 +324,14 @@ std::string busiestKeyOf(const ShardSnapshot& shard)
                 printable(shard.hottestKey).c_str());
 }
 
+int shardWidth(const ClusterSnapshot& s) { return s.partitions.size() > 1 ? 9 : 5; }
+
 std::string shardLines(const ClusterSnapshot& s)
 {
     std::string out =
-        line("%5s %5s %6s %-10s %-7s %11s %9s %8s %10s %9s %9s %12s %8s %10s\n", "shard", "node",
-             "epoch", "state", "class", "predicted", "actual", "rec/s", "kB/s", "us/rec",
-             "interval", "buffered", "recovery", "applied");
+        line("%*s %5s %6s %-10s %-7s %11s %9s %8s %10s %9s %9s %12s %8s %10s\n", shardWidth(s),
+             "shard", "node", "epoch", "state", "class", "predicted", "actual", "rec/s", "kB/s",
+             "us/rec", "interval", "buffered", "recovery", "applied");
     if (!s.stages.empty()) out.insert(0, "stage ");
     for (const ShardSnapshot& shard : s.shards) {
         if (!s.stages.empty()) out += line("%5u ", shard.stage);
@@ -336,9 +339,10 @@ std::string shardLines(const ClusterSnapshot& s)
         const double micros = shard.nanosPerRecord / 1000;
         const std::string cost = measured ? line("%.*f", micros < 100 ? 2 : 0, micros) : "-";
         out += line(
-            "%5u %5u %6llu %-10s %-7s %9.3g %% %7.3g %% %8.0f %10.1f %9s %6u ms %9.1f kB "
+            "%*u %5u %6llu %-10s %-7s %9.3g %% %7.3g %% %8.0f %10.1f %9s %6u ms %9.1f kB "
             "%5lld ms %10llu%s\n",
-            shard.id.value, shard.node.value, static_cast<unsigned long long>(shard.epoch.value),
+            shardWidth(s), shard.id.value, shard.node.value,
+            static_cast<unsigned long long>(shard.epoch.value),
             nameOf(shard.state), nameOf(shard.loadClass), percentOf(shard.predicted),
             percentOf(shard.actual), shard.recordsPerSecond, shard.bytesPerSecond / 1000,
             cost.c_str(), shard.intervalMs, static_cast<double>(shard.bufferedBytes) / 1000.0,
@@ -375,11 +379,12 @@ std::string nodeLines(const ClusterSnapshot& s)
 
 std::string checkpointLines(const ClusterSnapshot& s)
 {
-    std::string out = line("%8s %5s %8s %10s %-6s %8s %8s %9s %-8s %s\n", "id", "shard", "n",
-                           "offset", "kind", "keys", "bytes", "ms", "state", "reason");
+    std::string out = line("%8s %*s %8s %10s %-6s %8s %8s %9s %-8s %s\n", "id", shardWidth(s),
+                           "shard", "n", "offset", "kind", "keys", "bytes", "ms", "state",
+                           "reason");
     for (const CheckpointInfo& info : s.checkpoints) {
-        out += line("%8llu %5u %8llu %10llu %-6s %8llu %8llu %9.2f %-8s %s\n",
-                    static_cast<unsigned long long>(info.id.value), info.shard.value,
+        out += line("%8llu %*u %8llu %10llu %-6s %8llu %8llu %9.2f %-8s %s\n",
+                    static_cast<unsigned long long>(info.id.value), shardWidth(s), info.shard.value,
                     static_cast<unsigned long long>(info.n),
                     static_cast<unsigned long long>(info.offset), nameOf(info.kind),
                     static_cast<unsigned long long>(info.keys),

@@ -70,7 +70,8 @@ std::string stageWiring(const ClusterSnapshot& snapshot, const StageSnapshot& st
     if (!stage.output.empty())
         text += (stage.materialized ? " writes view " : " writes table ") + printable(stage.output)
                 + ";";
-    if (!snapshot.partitions.empty()) return text.substr(0, text.rfind(';'));
+    if (!snapshot.partitions.empty() && snapshot.shards.empty())
+        return text.substr(0, text.rfind(';'));
     text += " shards";
     for (const std::uint32_t id : shardsOfStage(snapshot, stage.number))
         text += " " + std::to_string(id);

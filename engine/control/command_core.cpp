@@ -44,6 +44,7 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
             [&](const SubscribeCommand&) { subscribe(now, from, command, effects); },
             [&](const FollowCommand& m) { follow(now, from, command, m, effects); },
             [&](const HistoryCommand&) { readHistory(now, from, command, effects); },
+            [&](const ResultsCommand&) { lookUp(now, from, command, "query", effects); },
             [&](const IntervalCommand& m) { interval(from, command, m, effects); },
             [&](const CheckpointCommand& m) { answered(checkpoint(command, m, effects)); },
             [&](const PolicyCommand& m) { policy(from, command, m, effects); },
@@ -334,16 +335,22 @@ void CommandCore::locate(Instant now, const std::string& from, const Command& co
     effects.send("query", LocateRequest{*id, "control", locate});
 }
 
-void CommandCore::readHistory(Instant now, const std::string& from, Command command,
+void CommandCore::readHistory(Instant now, const std::string& from, const Command& command,
                               Effects& effects)
 {
     const Error off{Errc::kNotFound,
                     "read the history: this engine keeps none: set a history size above 0"};
     if (!life_.keepsHistory) return answer(from, command, off, effects);
+    lookUp(now, from, command, "history", effects);
+}
+
+void CommandCore::lookUp(Instant now, const std::string& from, Command command, const char* reader,
+                         Effects& effects)
+{
     const Result<std::uint64_t> id = beginLookUp(now, from, command);
     if (!id.ok()) return answer(from, command, id.error(), effects);
     command.id = *id;
-    effects.send("history", std::move(command));
+    effects.send(reader, std::move(command));
 }
 
 void CommandCore::located(const LocateReply& reply, Effects& effects)

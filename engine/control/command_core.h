@@ -93,7 +93,10 @@ private:
     void follow(Instant now, const std::string& from, const Command& command,
                 const FollowCommand& follow, Effects& effects);
     Result<std::uint64_t> beginLookUp(Instant now, const std::string& from, const Command& command);
-    void readHistory(Instant now, const std::string& from, Command command, Effects& effects);
+    void readHistory(Instant now, const std::string& from, const Command& command,
+                     Effects& effects);
+    void lookUp(Instant now, const std::string& from, Command command, const char* reader,
+                Effects& effects);
     void locate(Instant now, const std::string& from, const Command& command,
                 const LocateCommand& locate, Effects& effects);
     void propose(Asked asked, AssignmentEntry entry, Effects& effects);

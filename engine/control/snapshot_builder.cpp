@@ -370,6 +370,7 @@ void SnapshotBuilder::addPlans(ClusterSnapshot& snapshot) const
         const Result<std::vector<PlanStep>> inverse = inverseOf(view_, plan);
         if (!inverse.ok()) shown.obstacle = inverse.error().message;
         shown.outcome = plan.outcome;
+        shown.undoes = plan.undoes != 0;
         shown.expectedMs = plan.expectedMs;
         shown.expectedPauseMs = plan.expectedPauseMs;
         const auto open = view_.assignment.open.find(plan.index);
@@ -438,7 +439,7 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     addTotals(snapshot, engine.firstLife);
     snapshot.checkpoints = rings_.checkpoints.copy();
     snapshot.savepoints = savepointSnapshots(view_);
-    snapshot.listsRestorable = true;
+    snapshot.listsRestorable = snapshot.servesResults = true;
     snapshot.events = rings_.events.copy();
     snapshot.recoveries = rings_.recoveries.copy();
     snapshot.moves = rings_.moves.copy();

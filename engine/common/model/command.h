@@ -40,7 +40,8 @@ struct SplitCommand {
 struct IsolateCommand {
     std::string key;
     NodeId to;
-    std::uint32_t over = 1;  // so many shards
+    std::uint32_t over = 1;   // so many shards
+    std::uint32_t stage = 0;  // of a SQL job; 0: the only one in which the key is hot
 };
 // All shards of the node move to the others, and it gets none until it is let in again.
 struct DrainCommand {
@@ -135,6 +136,24 @@ struct LocateCommand {
     bool byKey = false;
     Offset offset = 0;
     std::string key;
+    std::uint32_t partition = kNoPartition;  // whose offset it is; for the coordinator
+    Bytes trails = {};                       // from a reply: look for these shuffled rows instead
+};
+// Asks for the rows of a view or an operator; the answer is CommandReply::results.
+struct ResultsCommand {
+    static constexpr std::uint64_t kAll = UINT64_MAX;
+    static constexpr std::uint64_t kBytesMax = 16U << 20U;
+
+    std::string name = {};  // empty: the first one
+    bool isView = false;    // `name` is that of a view
+    bool byKey = false;
+    std::string key = {};
+    std::string where = {};
+    std::string orderBy = {};
+    std::uint64_t limit = kAll;
+    Offset asOf = kAll;
+    std::int64_t streamTimeMs = INT64_MIN;  // of the whole cluster
+    std::uint64_t bytesMax = kBytesMax;
 };
 // Asks for the newest input records and output rows; the answer is CommandReply::tail.
 struct TailCommand {};
@@ -164,7 +183,7 @@ using CommandAlternatives =
                  PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
                  AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
                  HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand,
-                 TailCommand, SavepointCommand, MovePartitionCommand>;
+                 TailCommand, SavepointCommand, MovePartitionCommand, ResultsCommand>;
 using CommandBody = LargeVariant<CommandAlternatives>;
 
 struct Command {
@@ -231,6 +250,9 @@ struct CommandReply {
     Bytes history = {};                // for HistoryCommand; see engine/storage/history/FORMAT.md
     std::string joinToken = {};        // a secret: never log or record it
     Tail tail = {};
+    // The values of several partitions may be concatenated; see engine/job/archive/FORMAT.md.
+    Bytes results = {};
+    Bytes trails = {};  // for locate: the rows that have entered a shuffle
 };
 
 }  // namespace foreshard

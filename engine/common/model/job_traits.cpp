@@ -19,9 +19,9 @@ constexpr JobTraits::Unsupported kUnsupportedWithSql[] = {
      "the rejected rows of a SQL job cannot be retried: its tables define how rows are "
      "read: correct the table's types or options, and use `foreshard run --reprocess` "
      "(replaces the sinks' rows)"},
-    {JobCommand::kIsolate, Errc::kUnsupported,
-     "isolate is not available for a SQL job: each stage has its own key: "
-     "split the busy shard instead"},
+    {JobCommand::kSpreadKey, Errc::kUnsupported,
+     "isolate --over is not available for a SQL job: each stage needs all rows of a key in one "
+     "shard: omit --over"},
     {JobCommand::kRouteByClass, Errc::kInvalid,
      "a SQL job cannot route by class: each stage needs all "
      "rows of a key in one shard: omit --routing"},

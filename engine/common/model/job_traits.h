@@ -13,7 +13,7 @@ namespace foreshard {
 // The commands and options that not every job supports.
 enum class JobCommand : std::uint8_t {
     kRetry,
-    kIsolate,
+    kSpreadKey,
     kRouteByClass,
     kLocateKey,
     kResultsOfKey,

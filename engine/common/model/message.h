@@ -92,6 +92,7 @@ struct EdgeShardReport {
     std::uint32_t hottestSlotPpm = 0;  // of that, how much is in one slot alone
     Bytes hottestKey;  // of that slot, or its beginning; empty: unknown, or not worth a word
     FrameNo deletedN = 0;  // the newest frame that retention has deleted
+    std::uint32_t hottestSlot = 0;  // of `hottestKey`
 };
 struct EdgeReport {
     LogIndex routeVersion = 0;

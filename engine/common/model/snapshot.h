@@ -1,6 +1,5 @@
 #pragma once
 // The whole cluster at one moment, as plain values: the only thing a console or `ctl` ever sees.
-// Built on the control strand ten times a second, immutable afterwards, shared by pointer.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/names.h"
 #include "engine/common/base/time.h"
@@ -190,6 +189,7 @@ struct PlanSnapshot {
     std::int64_t pauseMs = 0;     // of the shard that paused longest
     std::int64_t expectedMs = 0;  // both as forecast; 0: nobody did
     std::int64_t expectedPauseMs = 0;
+    bool undoes = false;  // it reverts another plan
     friend bool operator==(const PlanSnapshot&, const PlanSnapshot&) = default;
 };
 
@@ -284,6 +284,7 @@ struct ClusterSnapshotFields {
     std::vector<StageSnapshot> stages = {};  // empty: the job is not a pipeline
     std::vector<PartitionSnapshot> partitions = {};  // not empty: a whole partitioned cluster
     std::uint32_t partition = kNoPartition;          // set: the engine of this partition
+    bool servesResults = false;                      // the engine answers ResultsCommand
 };
 
 // Its special members are compiled once, in message.cpp.

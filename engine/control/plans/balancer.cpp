@@ -147,7 +147,7 @@ Ppm busiestBehind(const Planner& planner, const std::vector<PlanStep>& steps,
     return clampPpm(busiest(after)->second);
 }
 
-// Splits the shard or spreads its hottest key. Nothing if neither is possible.
+// Splits the shard, or isolates or spreads its hottest key. Nothing if none is possible.
 std::optional<Balancer::Draft> relief(const ControlView& view, const LoadTracker& loads,
                                       const Planner& planner, ShardId shard,
                                       const std::map<NodeId, double>& nodes)
@@ -156,18 +156,25 @@ std::optional<Balancer::Draft> relief(const ControlView& view, const LoadTracker
     const ShardAssignment& owner = *view.owner(shard);
     if (countOf(owner.slots) < 2) return std::nullopt;  // it is as small as it gets
     if (view.assignment.logsSource(owner)) return std::nullopt;
+    const std::optional<NodeId> idlest = planner.idlestNode();
+    if (!idlest) return std::nullopt;
     if (edge.hottestSlotPpm < kOneKeyPpm) {
-        const std::optional<NodeId> idlest = planner.idlestNode();
-        if (!idlest) return std::nullopt;
         std::vector<PlanStep> split{{PlanStepKind::kSplit, shard, *idlest}};
         const Ppm after = busiestBehind(planner, split, nodes);
         return Balancer::Draft{PlanCommand{std::move(split)}, after,
                                "split " + std::to_string(shard.value)};
     }
-    if (!traitsOfStages(view.assignment.stages).supports(JobCommand::kIsolate)) return std::nullopt;
-    // Only a whole key can be named.
     const Bytes& key = edge.hottestKey;
-    if (key.empty() || key.size() >= kHottestKeyBytesMax) return std::nullopt;
+    if (key.empty()) return std::nullopt;
+    if (!traitsOfStages(view.assignment.stages).supports(JobCommand::kSpreadKey)) {
+        const SlotRange slot{edge.hottestSlot, edge.hottestSlot + 1};
+        std::vector<PlanStep> split{{PlanStepKind::kSplit, shard, *idlest, {slot}}};
+        const Ppm after = busiestBehind(planner, split, nodes);
+        return Balancer::Draft{
+            PlanCommand{std::move(split)}, after,
+            "isolate '" + printable(key) + "' --stage " + std::to_string(owner.stage)};
+    }
+    if (key.size() >= kHottestKeyBytesMax) return std::nullopt;  // only a whole key can be named
     const double ofKey = loads.planned(shard).p50 * (edge.hottestSlotPpm / 1e6);
     const auto over = std::clamp(static_cast<std::uint32_t>(std::ceil(ofKey / kPartOfKey)), 2U,
                                  std::max(2U, view.assignment.nodes));

@@ -4,6 +4,7 @@
 #include "engine/common/model/job_traits.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/plans/undo.h"
+#include "engine/common/model/hottest_key.h"
 #include "engine/common/model/key_hash.h"
 #include "engine/common/model/plain_text.h"
 
@@ -68,11 +69,45 @@ Result<PlanCommands::Outcome> withEachStep(Result<PlanCommands::Outcome> outcome
 Status mayIsolate(const AssignmentState& assignment, const IsolateCommand& isolate)
 {
     constexpr std::uint32_t kOverMax = 64;
-    FS_TRY_STATUS(traitsOfStages(assignment.stages).check(JobCommand::kIsolate));
+    if (isolate.over > 1)
+        FS_TRY_STATUS(traitsOfStages(assignment.stages).check(JobCommand::kSpreadKey));
+    if (isolate.stage > assignment.stages)
+        return Error{Errc::kInvalid, "isolate --stage " + std::to_string(isolate.stage)
+                                         + ": no such stage: see `stages`"};
     if (isolate.over <= kOverMax) return {};
     return Error{Errc::kInvalid, "isolate: " + std::to_string(isolate.over)
                                      + " shards are too many for one key: use 1 to "
                                      + std::to_string(kOverMax)};
+}
+
+Error alreadyIsolated(const AssignmentState& assignment, std::size_t shards)
+{
+    const bool spreads = traitsOfStages(assignment.stages).supports(JobCommand::kSpreadKey);
+    return {Errc::kInvalid,
+            "isolate: the key's slot already has " + count(shards, "shard") + " to itself: "
+                + (spreads ? "use a different --over to spread it over more or fewer shards"
+                           : "move that shard instead")};
+}
+
+// Only the edge can hash the key of a stage, and it reports the slots of the hottest keys.
+Result<std::uint32_t> slotToIsolate(const ControlView& view, const IsolateCommand& isolate)
+{
+    if (traitsOfStages(view.assignment.stages).recordsHaveKey)
+        return slotOfHash(keyHash(isolate.key));
+    std::set<std::uint32_t> stages;
+    std::uint32_t slot = 0;
+    std::uint32_t share = 0;
+    for (const auto& [id, shard] : view.assignment.shards) {
+        const EdgeShardReport& edge = view.edge.of(id);
+        if (isolate.stage != 0 && isolate.stage != shard.stage) continue;
+        if (!namesHottestKey(isolate.key, edge.hottestKey)) continue;
+        stages.insert(shard.stage);
+        if (edge.hottestSlotPpm < share) continue;
+        share = edge.hottestSlotPpm;
+        slot = edge.hottestSlot;
+    }
+    FS_TRY_STATUS(checkOneStage(isolate.key, stages));
+    return slot;
 }
 
 }  // namespace
@@ -188,8 +223,9 @@ Result<PlanCommands::Outcome> PlanCommands::split(SplitCommand split) const
     if (hot) {
         outcome.text += "; " + std::to_string(hottest / 10'000)
                         + " % of its load comes from one or a few keys and cannot be split";
-        if (traitsOfStages(view_.assignment.stages).supports(JobCommand::kIsolate))
-            outcome.text += ": `isolate KEY --over 2` spreads a key over shards";
+        outcome.text += traitsOfStages(view_.assignment.stages).supports(JobCommand::kSpreadKey)
+                            ? ": `isolate KEY --over 2` spreads a key over shards"
+                            : ": `isolate KEY` gives a key its own shard";
     }
     return outcome;
 }
@@ -205,7 +241,7 @@ Result<PlanCommands::Outcome> PlanCommands::merge(const MergeCommand& merge) con
 Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolate) const
 {
     FS_TRY_STATUS(mayIsolate(view_.assignment, isolate));
-    const std::uint32_t slot = slotOfHash(keyHash(isolate.key));
+    FS_TRY(const std::uint32_t slot, slotToIsolate(view_, isolate));
     const std::vector<SlotRange> slots = {{slot, slot + 1}};
     std::vector<const ShardAssignment*> owners;
     for (const auto& [id, shard] : view_.assignment.shards)
@@ -232,12 +268,7 @@ Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolat
         return Error{Errc::kBusy,
                      "isolate: the key is already being spread over shards: wait until that "
                      "finishes, or cancel it"};
-    if (has == isolate.over) {
-        return Error{
-            Errc::kInvalid,
-            "isolate: the key's slot already has " + count(has, "shard")
-                + " to itself: use a different --over to spread it over more or fewer shards"};
-    }
+    if (has == isolate.over) return alreadyIsolated(view_.assignment, has);
     if (has > isolate.over) {
         std::vector<PlanStep> merges;
         for (std::size_t i = isolate.over; i < has; ++i)

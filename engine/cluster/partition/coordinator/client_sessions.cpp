@@ -54,18 +54,25 @@ void ClientSessions::publish(const std::function<ClusterSnapshot()>& build)
     }
 }
 
+Status ClientSessions::checkWorker(std::uint32_t partition) const
+{
+    if (partition >= view_.partitions().size())
+        return Error{Errc::kNotFound,
+                     partitionName(partition) + ": no such partition: see `partitions`"};
+    const PartitionSnapshot row = view_.describe(partition);
+    const bool stops = row.state == PartitionState::kMoving && !view_.table().rows[partition].live;
+    if (row.uptimeSeconds == 0 || stops)
+        return Error{Errc::kBusy,
+                     partitionName(partition) + " is " + nameOf(row.state) + ": "
+                         + (row.problem.empty() ? "try again in a moment" : row.problem)};
+    return {};
+}
+
 Status ClientSessions::toWorker(const std::string& client, Command command)
 {
     const std::uint32_t id = std::exchange(command.partition, kNoPartition);
-    if (id >= view_.partitions().size())
-        return Error{Errc::kNotFound, partitionName(id) + ": no such partition: see `partitions`"};
-    const PartitionSnapshot row = view_.describe(id);
-    const bool stops = row.state == PartitionState::kMoving && !view_.table().rows[id].live;
-    if (row.uptimeSeconds == 0 || stops)
-        return Error{Errc::kBusy,
-                     partitionName(id) + " is " + nameOf(row.state) + ": "
-                         + (row.problem.empty() ? "try again in a moment" : row.problem)};
-    env_.network.send(kCoordinator, kAgent + row.owner,
+    FS_TRY_STATUS(checkWorker(id));
+    env_.network.send(kCoordinator, kAgent + view_.table().rows[id].owner,
                       encodePartitionMessage({Relayed{id, client, encode(command)}}));
     return {};
 }
@@ -77,7 +84,10 @@ void ClientSessions::fromWorker(const std::string& machine, const Relayed& relay
     if (id >= rows.size() || rows[id].owner != machine || !isOutsider(relayed.client)) return;
     Result<Message> message = decode(relayed.message);
     if (!message.ok()) return;
-    if (std::holds_alternative<CommandReply>(*message)) return send(relayed.client, *message);
+    if (auto* const reply = std::get_if<CommandReply>(&*message)) {
+        if (!filter_ || !filter_(id, *reply)) send(relayed.client, *message);
+        return;
+    }
     auto* const change = std::get_if<SnapshotChange>(&*message);
     auto* const snapshot =
         change != nullptr ? &change->now : std::get_if<ClusterSnapshot>(&*message);

@@ -18,7 +18,13 @@ public:
     Status watch(const std::string& client, const Command& command);
     // Calls `build` only if a client watches the whole cluster.
     void publish(const std::function<ClusterSnapshot()>& build);
+    bool isWatched() const { return published_.has_value(); }
+    // An error says why the partition cannot take a command now.
+    Status checkWorker(std::uint32_t partition) const;
     Status toWorker(const std::string& client, Command command);
+    // Shows each reply of a worker to `filter` first. True: the client does not get the reply.
+    using ReplyFilter = std::function<bool(std::uint32_t partition, CommandReply& reply)>;
+    void filterReplies(ReplyFilter filter) { filter_ = std::move(filter); }
     void fromWorker(const std::string& machine, const Relayed& relayed);
     void toHistory(const std::string& client, Command command);
     void fromHistory(LocateReply reply);
@@ -42,6 +48,7 @@ private:
     std::optional<ClusterSnapshot> published_;
     std::map<std::uint64_t, Query> queries_;
     std::uint64_t lastQuery_;
+    ReplyFilter filter_;
 };
 
 }  // namespace foreshard

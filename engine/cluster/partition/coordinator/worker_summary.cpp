@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kInputsNamed = 4;
 constexpr std::size_t kPartsKept = 16;
-constexpr std::size_t kEventsKept = 4;
+constexpr std::size_t kEventsKept = 8;
 constexpr WallMillis kEventsKeptMs = 5000;
 
 // Another machine might not have this problem.
@@ -19,6 +19,14 @@ bool isBlocked(const SourceSnapshot& source)
         source.problemCode == ProblemCode::kSourceWaiting && source.sight.unit != "messages";
     return !source.problem.empty() && !awaitsFile
            && source.problemCode != ProblemCode::kRowUnterminated;
+}
+
+// The cluster lists a partition's problems and the changes to its shards.
+bool concernsCluster(const EventSnapshot& event)
+{
+    return event.severity != EventSeverity::kInfo || event.code == EventCode::kAssignmentChanged
+           || event.code == EventCode::kIntervalSet || event.code == EventCode::kProposalOpened
+           || event.code == EventCode::kShardRestored;
 }
 
 PartitionState partitionStateOf(const ClusterSnapshot& engine)
@@ -48,6 +56,7 @@ PartitionSnapshot partitionRowOf(const ClusterSnapshot& engine, NodeId home)
     row.p99Micros = engine.latency.p99;
     for (const ShardSnapshot& shard : engine.shards) {
         if (shard.node != home) continue;
+        row.recoveryEstimateMs = std::max(row.recoveryEstimateMs, shard.recoveryEstimateMs);
         const Ppm ahead = shard.ahead.empty() ? shard.predicted : shard.ahead.back().p50;
         row.load = std::min(kLoadMax, row.load + shard.actual);
         row.forecast = std::min(kLoadMax, row.forecast + ahead);
@@ -200,8 +209,7 @@ ClusterSnapshot summarizeWorker(ClusterSnapshot engine, NodeId home)
     process->load = process->predicted = 0;  // see WorkerLoad
     std::iter_swap(engine.nodes.begin(), process);
     std::erase_if(engine.events, [&engine](const EventSnapshot& event) {
-        return event.severity == EventSeverity::kInfo
-               || engine.wallMs - event.wallMs > kEventsKeptMs;
+        return !concernsCluster(event) || engine.wallMs - event.wallMs > kEventsKeptMs;
     });
     if (engine.events.size() > kEventsKept)
         engine.events.erase(engine.events.begin(), engine.events.end() - kEventsKept);

@@ -40,6 +40,9 @@ struct PartitionSnapshot {
     double uptimeSeconds = 0;    // of the current worker
     std::string problem = {};
     std::uint32_t logReplicas = 0;  // of the partition log in the broker; 0: unknown
+    // In a worker's summary: the longest estimate of its shards. In the cluster's status: how long
+    // the partition would pause if its machine were lost now.
+    std::int64_t recoveryEstimateMs = 0;
     friend bool operator==(const PartitionSnapshot&, const PartitionSnapshot&) = default;
 };
 

@@ -1,0 +1,9 @@
+#pragma once
+// Answers the coordinator's requests for the details of a partition (partition_details.h).
+#include "app/partition/worker_service.h"
+
+namespace foreshard {
+
+std::unique_ptr<WorkerService> makeDetailService(const WorkerPort& port);
+
+}  // namespace foreshard

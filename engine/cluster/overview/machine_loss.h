@@ -1,0 +1,10 @@
+#pragma once
+// Estimates how long the loss of a whole machine would pause its partitions and shards. Pure.
+#include "engine/common/model/snapshot.h"
+
+namespace foreshard {
+
+// Replaces the workers' estimates, which cover only the restore of shards by a running worker.
+void estimateMachineLoss(ClusterSnapshot& status);
+
+}  // namespace foreshard

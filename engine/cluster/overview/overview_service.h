@@ -1,0 +1,12 @@
+#pragma once
+// The coordinator's services for one view of the cluster. One adds the details of all partitions
+// and the recovery estimates to the status, and relays the commands that name shards. The other
+// keeps the events for later leaders.
+#include "engine/cluster/partition/coordinator/coordinator_service.h"
+
+namespace foreshard {
+
+std::unique_ptr<CoordinatorService> makeOverviewService(const CoordinatorPort& port);
+std::unique_ptr<CoordinatorService> makeEventService(const CoordinatorPort& port);
+
+}  // namespace foreshard
