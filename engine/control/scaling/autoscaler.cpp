@@ -1,39 +1,38 @@
 #include "engine/control/scaling/autoscaler.h"
 
-#include "engine/common/wire/codec.h"
 #include "engine/control/memory/load_memory.h"
 #include "engine/control/plans/lookahead.h"
-#include "engine/control/pool/node_pool.h"
-#include "engine/control/view/command_reply.h"
+
+#include <cmath>
 
 namespace foreshard {
 namespace {
 
-constexpr Nanos kStoreTotalsEvery = 60s;
-constexpr std::size_t kUnsentRepliesMax = 64;
-
-std::int64_t onCapacityClock(Nanos real, double speed)
+CapacityKeeper::Options keeperOptions(const ControlOptions& options, std::uint64_t firstId)
 {
-    return static_cast<std::int64_t>(toSeconds(real) * speed * 1000);
+    return {options.autoscale, options.provisionDelay,
+            options.places.empty() ? nodeSeats(options) : CapacityCore::kNodesMax, firstId};
 }
 
-CapacityCore::Options capacityOptions(const ControlOptions& options)
+// Compressed clocks that were started at different moments show different times.
+JobOutlook shareOfOutlook(JobOutlook outlook, std::int64_t nowMs)
 {
-    CapacityCore::Options result{.settings = options.autoscale};
-    if (options.provisionDelay >= 1ms)
-        result.assumedLeadMs = onCapacityClock(options.provisionDelay, options.capacityClock.speed);
-    if (options.places.empty()) result.nodesMax = nodeSeats(options);
-    return result;
-}
-
-CapacityState loadCapacityState(const BlobStore& blobs, std::string& problem)
-{
-    const BytesView stored = blobs.get(kCapacityStateKey);
-    if (stored.empty()) return {};
-    Result<CapacityState> state = decodeCapacityState(stored);
-    if (state.ok()) return *std::move(state);
-    problem = state.error().during("read the stored autoscaling settings").message;
-    return {};
+    const Minute shift = std::llround(static_cast<double>(nowMs - outlook.nowMs) / 60'000);
+    const auto scale = [share = nodesOfLoad(outlook.share)](Ppm& load) {
+        load = clampPpm(share * load);
+    };
+    outlook.advice.at += shift;
+    for (ForecastPoint& point : outlook.advice.curve) {
+        point.minute += shift;
+        for (Ppm* const load : {&point.p10, &point.p50, &point.p90, &point.capacity})
+            scale(*load);
+    }
+    for (LoadExpectation& event : outlook.expectations) {
+        for (std::int64_t* const ms : {&event.declaredMs, &event.fromMs, &event.untilMs})
+            *ms += startOfMinute(shift);
+        scale(event.baseLoad);
+    }
+    return outlook;
 }
 
 }  // namespace
@@ -43,16 +42,16 @@ Autoscaler::Autoscaler(const ControlView& view, Parts parts, const ControlOption
     : view_(view),
       parts_(parts),
       options_(options),
-      core_(capacityOptions(options), loadCapacityState(parts.memory.blobs(), unreadable_)),
-      client_(firstId),
+      keeper_(parts.memory, keeperOptions(options, firstId)),
       late_(options.goesOn)
 {
 }
 
 void Autoscaler::heard(const NodeReport& report)
 {
-    const auto limitMs = static_cast<double>(core_.state().settings.lateAfterMs);
-    late_.heard(report, 1000 * limitMs / parts_.memory.speed());
+    const std::int64_t limitMs =
+        outlook_ ? outlook_->lateAfterMs : keeper_.core().state().settings.lateAfterMs;
+    late_.heard(report, 1000 * static_cast<double>(limitMs) / parts_.memory.speed());
 }
 
 void Autoscaler::heard(const RecoverySnapshot& recovery)
@@ -60,111 +59,51 @@ void Autoscaler::heard(const RecoverySnapshot& recovery)
     if (recovery.cause != RestoreCause::kNodeKilled && recovery.cause != RestoreCause::kNodeSilent)
         return;
     const IntervalPolicySetting& policy = view_.assignment.policy;
-    core_.recovered(recovery.totalMs,
-                    policy.kind == PolicyKind::kPromise ? policy.backWithinMs : 0);
-}
-
-CapacityInputs Autoscaler::inputs(Instant now)
-{
-    const LoadMemory& memory = parts_.memory;
-    const PoolStatus& pool = parts_.pool.status();
-    const double speed = memory.speed();
-    if (!began_) began_ = storedAt_ = now;
-    const Nanos lead{
-        static_cast<std::int64_t>(static_cast<double>(core_.terms().leadMs) * 1e6 / speed)};
-    const LateCounter::Counts counts = late_.take();
-    return {.nowMs = memory.nowMs(),
-            .steadyMs = onCapacityClock(now - *began_, speed),
-            .speed = speed,
-            .load = memory.offeredLoad(),
-            .knownWork = memory.knownWork(lead).total() * speed,
-            .live = pool.live,
-            .starting = pool.starting,
-            .draining = pool.draining,
-            .leadMs = pool.lead ? onCapacityClock(*pool.lead, speed) : 0,
-            .records = counts.records,
-            .lateRecords = counts.late};
+    keeper_.recovered(recovery.totalMs,
+                      policy.kind == PolicyKind::kPromise ? policy.backWithinMs : 0);
 }
 
 void Autoscaler::tick(Instant now, bool ending, Effects& effects)
 {
     const LoadMemory& memory = parts_.memory;
-    if (!replies_.empty() && !memory.blobs().isWriting(kCapacityStateKey)) {
-        for (auto& [to, reply] : std::exchange(replies_, {}))
-            effects.send(to, std::move(reply));
-    }
-    if (!unreadable_.empty()) {
-        effects.say(EventSeverity::kWarning, EventCode::kAutoscaleChanged,
-                    std::exchange(unreadable_, {}));
-    }
-    if (std::exchange(ending_, ending) && ending) return;
-
-    core_.tick(inputs(now), memory.series(), client_.advice(memory.minute(), memory.speed()),
-               effects);
-    if (!core_.advice().curve.empty()) lastForecast_ = core_.advice();
-    const CapacityState& state = core_.state();
-    const bool totalsDue = state.settings.mode != AutoscaleMode::kOff
-                           && (ending || now - storedAt_ >= kStoreTotalsEvery);
-    if (core_.takeChanged() || totalsDue) {
-        store();
-        storedAt_ = now;
-    }
+    const CapacityCore& core = keeper_.core();
+    const auto leadMs = static_cast<double>(outlook_ ? outlook_->leadMs : core.terms().leadMs);
+    const Nanos lead{static_cast<std::int64_t>(leadMs * 1e6 / memory.speed())};
+    const CapacityKeeper::Observed observed{memory.offeredLoad(), memory.knownWork(lead).total(),
+                                            parts_.pool.status(), late_.take()};
+    keeper_.tick(now, observed, ending, effects);
     if (ending) return;
-    parts_.pool.want(state.requested);
-    parts_.ahead.update(core_.advice(), state.expectations, state.requested);
-    if (auto request = client_.request(now, memory.series(), memory.revision(), core_.terms()))
+    if (options_.capacityLink != nullptr) return exchange(now, observed);
+    parts_.pool.want(core.state().requested);
+    parts_.ahead.update(core.advice(), core.state().expectations, core.state().requested);
+    if (auto request = keeper_.request(now))
         effects.send(options_.predictorName, *std::move(request));
 }
 
-void Autoscaler::store()
+void Autoscaler::exchange(Instant now, const CapacityKeeper::Observed& observed)
 {
-    parts_.memory.blobs().put(kCapacityStateKey, encodeCapacityState(core_.state()));
-}
-
-bool Autoscaler::handles(const Command& command)
-{
-    return std::holds_alternative<AutoscaleCommand>(command.body)
-           || std::holds_alternative<ExpectCommand>(command.body);
-}
-
-void Autoscaler::take(const std::string& from, const Command& command, Effects& effects)
-{
-    FS_CHECK(handles(command));
-    const auto refuse = [&](const Error& error) {
-        effects.send(from, refused(view_.assignment, command, error));
-    };
-    if (ending_) return refuse({Errc::kBusy, "the engine is stopping: restart it first"});
-    if (!began_)
-        return refuse({Errc::kBusy, "the engine is still starting: try again in a moment"});
-    if (replies_.size() >= kUnsentRepliesMax)
-        return refuse(
-            {Errc::kBusy, "earlier changes are waiting for the disk: try again in a moment"});
-    const auto* expect = std::get_if<ExpectCommand>(&command.body);
-    Result<std::string> text =
-        expect != nullptr
-            ? core_.take(*expect, command.dryRun, effects)
-            : core_.take(std::get<AutoscaleCommand>(command.body), command.dryRun, effects);
-    if (!text.ok()) return refuse(text.error());
-    if (command.dryRun)
-        return effects.send(from, accepted(view_.assignment, command, "dry run: " + *text));
-    if (core_.takeChanged()) store();
-    if (!parts_.memory.blobs().mayWrite())
-        *text += "; a restart loses this change until all machines are upgraded";
-    replies_.emplace_back(from, accepted(view_.assignment, command, *text));
+    const MinuteLoad& sample = parts_.memory.sample();
+    options_.capacityLink->report(now, {.measured = sample.load != MinuteLoad::kMissing,
+                                        .offered = observed.load,
+                                        .knownWork = observed.knownWork,
+                                        .nanosPerRecord = sample.nanosPerRecord,
+                                        .bytesPerRecord = sample.bytesPerRecord,
+                                        .records = observed.counts.records,
+                                        .lateRecords = observed.counts.late});
+    if (std::optional<JobOutlook> outlook = options_.capacityLink->takeOutlook())
+        outlook_ = shareOfOutlook(*std::move(outlook), parts_.memory.nowMs());
+    // Load can also be declared for this partition alone.
+    std::vector<LoadExpectation> expected = keeper_.core().state().expectations;
+    if (!outlook_) return parts_.ahead.update({}, expected, 0);
+    expected.insert(expected.end(), outlook_->expectations.begin(), outlook_->expectations.end());
+    parts_.ahead.update(outlook_->advice, expected, 0);
 }
 
 CapacitySnapshot Autoscaler::snapshot() const
 {
-    CapacitySnapshot shown = core_.snapshot();
+    CapacitySnapshot shown = keeper_.snapshot();
     shown.provisioner = options_.provisioner;
     shown.problem = parts_.pool.status().problem;
-    shown.historyMinutes = static_cast<Minute>(parts_.memory.series().minutes.size());
-    if (shown.nowMs != 0) shown.wallMs = parts_.memory.clock().wallAt(shown.nowMs);
-    // On a compressed clock, advice expires during every refit of the model.
-    const std::int64_t shownForMs = onCapacityClock(15s, shown.clockSpeed);
-    if (shown.advice.curve.empty() && shown.nowMs < startOfMinute(lastForecast_.at) + shownForMs)
-        shown.advice.curve = lastForecast_.curve;
-    shown.past = core_.trail().lastDay(parts_.memory.series(), shown.actions);
     shown.shares = parts_.ahead.shares();
     for (const PlannedAction& action : parts_.ahead.planned())
         if (action.atMs > shown.nowMs) shown.planned.push_back(action);
