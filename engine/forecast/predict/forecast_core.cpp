@@ -9,11 +9,16 @@ namespace {
 
 // A forecast older than this many ticks is about a time that has passed.
 constexpr std::uint64_t kForecastAgeMax = 1;
+constexpr Nanos kUsualTick = 100ms;
+constexpr Nanos kSlowestTick = 1s;
 
 }  // namespace
 
 void ForecastCore::tick(Instant now, std::uint64_t number, const std::vector<ShardTick>& shards)
 {
+    // An idle partition ticks more slowly than the gate expects answers.
+    if (newestAnswer_ == newestTick_) gate_.excuse(now - kUsualTick);
+    tickedAt_ = now;
     newestTick_ = number;
     ++asked_;
     for (const ShardTick& tick : shards) {
@@ -113,6 +118,7 @@ std::string ForecastCore::expertsText(Instant now) const
 
 PredictorStatus ForecastCore::status(Instant now) const
 {
+    if (newestAnswer_ == newestTick_ && now - tickedAt_ < kSlowestTick) now = tickedAt_;
     PredictorStatus status;
     status.model = model_.empty() ? "reactive" : model_;
     status.gate = gate_.text(now);

@@ -75,6 +75,7 @@ private:
     std::uint64_t answered_ = 0;
     std::uint64_t newestTick_ = 0;
     std::uint64_t newestAnswer_ = 0;
+    Instant tickedAt_;
 };
 
 }  // namespace foreshard

@@ -29,6 +29,11 @@ void ForecastGate::answered(Instant now, const std::string& failure)
     answeredAt_ = now;
 }
 
+void ForecastGate::excuse(Instant until)
+{
+    if (answeredAt_ && *answeredAt_ < until) answeredAt_ = until;
+}
+
 void ForecastGate::dropOlderThan(Instant oldest)
 {
     while (!slots_.empty() && slots_.front().at < oldest) {

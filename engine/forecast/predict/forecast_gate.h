@@ -29,6 +29,8 @@ public:
 
     // The predictor answered; `failure` is empty when it gave a forecast.
     void answered(Instant now, const std::string& failure);
+    // No request was waiting until then, so that time does not count as silence.
+    void excuse(Instant until);
     // Scores both forecasts for one shard against its load. When the model's is missing or
     // senseless, nothing is scored and the gate goes reactive.
     void observe(Instant now, Ppm actual, const LoadForecast& reactive,

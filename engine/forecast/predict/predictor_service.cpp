@@ -1,6 +1,9 @@
 #include "engine/forecast/predict/predictor_service.h"
 
-#include "engine/common/wire/codec.h"
+#include "engine/common/wire/envelope.h"
+#include "engine/common/wire/partition_codec.h"
+
+#include <set>
 
 namespace foreshard {
 namespace {
@@ -9,6 +12,7 @@ namespace {
 constexpr std::uint64_t kRestartTicks = 100;
 // Bounds the memory a peer can ask for.
 constexpr std::size_t kShardsMax = 65'536;
+constexpr std::uint32_t kShardNumbersOfAClient = 1'000'000;
 
 }  // namespace
 
@@ -52,20 +56,53 @@ void PredictorService::load()
     log(LogLevel::kInfo, "predictor=" + options_.name + " ready model=" + model_->title());
 }
 
-void PredictorService::observe(const PredictRequest& request)
+PredictorService::Client* PredictorService::clientOf(const ClientKey& key)
 {
-    if (request.tick + kRestartTicks < lastTick_) {
-        features_.clear();
-        lastTick_ = 0;
-    }
-    if (request.tick <= lastTick_) return;  // doubled or overtaken: its ticks are in or too late
-    lastTick_ = request.tick;
-    for (const ShardTick& tick : request.shards)
-        features_.push(tick);
-    model_->seen(request.shards);
+    if (const auto known = clients_.find(key); known != clients_.end()) return &known->second;
+    std::erase_if(clients_, [now = env_.strand.now()](const auto& one) {
+        return now - one.second.heardAt > kForgottenAfter;
+    });
+    if (clients_.size() >= kClientsMax) return nullptr;
+    std::set<std::uint32_t> taken;
+    for (const auto& [name, other] : clients_)
+        taken.insert(other.firstShard);
+    Client& client = clients_[key];
+    while (taken.contains(client.firstShard))
+        client.firstShard += kShardNumbersOfAClient;
+    return &client;
 }
 
-PredictReply PredictorService::answer(const PredictRequest& request)
+PredictorService::Client* PredictorService::observe(const ClientKey& key, PredictRequest& request)
+{
+    Client* const client = request.shards.size() > kShardsMax ? nullptr : clientOf(key);
+    if (client == nullptr) return nullptr;
+    client->heardAt = env_.strand.now();
+    for (ShardTick& tick : request.shards)
+        tick.shard.value += client->firstShard;
+    if (request.tick + kRestartTicks < client->lastTick) {
+        client->features.clear();
+        client->lastTick = 0;
+    }
+    // Doubled or overtaken: its ticks are in or too late.
+    if (request.tick <= client->lastTick) return client;
+    client->lastTick = request.tick;
+    for (const ShardTick& tick : request.shards)
+        client->features.push(tick);
+    if (client->round == round_) endRound();
+    client->round = round_;
+    roundTicks_.insert(roundTicks_.end(), request.shards.begin(), request.shards.end());
+    if (clients_.size() == 1) endRound();
+    return client;
+}
+
+void PredictorService::endRound()
+{
+    model_->seen(roundTicks_);
+    roundTicks_.clear();
+    ++round_;
+}
+
+PredictReply PredictorService::answer(const Client& client, const PredictRequest& request)
 {
     PredictReply reply;
     reply.tick = request.tick;
@@ -76,18 +113,45 @@ PredictReply PredictorService::answer(const PredictRequest& request)
     for (const ShardTick& tick : request.shards)
         shards.push_back(tick.shard);
     const Instant begin = env_.strand.now();
-    auto loads = model_->predict(features_, shards);
+    auto loads = model_->predict(client.features, shards);
     reply.batchMs = toMillis(env_.strand.now() - begin);
     if (loads.ok())
         reply.loads = std::move(*loads);
     else
         reply.failure = loads.error().message;
+    for (LoadForecast& load : reply.loads)
+        load.shard.value -= client.firstShard;
     return reply;
+}
+
+void PredictorService::onRouted(const std::string& from, const Bytes& bytes)
+{
+    const Result<PartitionMessage> wrapper = decodePartitionMessage(bytes);
+    const auto* const routed = wrapper.ok() ? std::get_if<Routed>(&wrapper->body) : nullptr;
+    if (routed == nullptr) return;
+    Result<Message> message = decode(routed->message);
+    auto* const request = message.ok() ? std::get_if<PredictRequest>(&*message) : nullptr;
+    const ClientKey key{from, routed->from.partition};
+    Client* const client = request != nullptr ? observe(key, *request) : nullptr;
+    if (client == nullptr) return;
+    // Of the requests that queue up while the model is busy, only the newest is worth an answer.
+    if (std::exchange(client->waiting, std::move(*request))) return;
+    env_.strand.post(lifetime_.guard([this, key, service = routed->service, peer = routed->from] {
+        const auto found = clients_.find(key);
+        if (found == clients_.end()) return;
+        const std::optional<PredictRequest> newest = std::exchange(found->second.waiting, {});
+        if (!newest) return;
+        Routed back{service, {}, peer, encode(answer(found->second, *newest))};
+        env_.network.send(options_.name, key.first, encodePartitionMessage({std::move(back)}));
+    }));
 }
 
 void PredictorService::onMessage(const std::string& from, const Bytes& bytes)
 {
-    const auto message = decode(bytes);
+    const Result<EnvelopeHead> head = peekEnvelope(bytes);
+    if (head.ok() && static_cast<WireType>(head->type) == WireType::kPartitionMessage)
+        return onRouted(from, bytes);
+    auto message = decode(bytes);
     if (!message.ok()) {
         log(LogLevel::kWarning, "predictor=" + options_.name + " from=" + from
                                     + " dropped: " + message.error().message);
@@ -98,10 +162,10 @@ void PredictorService::onMessage(const std::string& from, const Bytes& bytes)
             env_.network.send(options_.name, from, encode(reply));
         });
     }
-    const auto* request = std::get_if<PredictRequest>(&*message);
-    if (request == nullptr || request->shards.size() > kShardsMax) return;
-    observe(*request);
-    env_.network.send(options_.name, from, encode(answer(*request)));
+    auto* const request = std::get_if<PredictRequest>(&*message);
+    if (request == nullptr) return;
+    if (const Client* const client = observe({from, kNoPartition}, *request))
+        env_.network.send(options_.name, from, encode(answer(*client, *request)));
 }
 
 }  // namespace foreshard
