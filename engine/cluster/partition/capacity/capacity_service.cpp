@@ -1,0 +1,283 @@
+#include "engine/cluster/partition/capacity/capacity_service.h"
+
+#include "engine/cluster/partition/capacity/capacity_messages.h"
+#include "engine/cluster/partition/capacity/job_demand.h"
+#include "engine/common/wire/codec.h"
+#include "engine/control/memory/load_archive.h"
+#include "engine/control/scaling/capacity_keeper.h"
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kOutlookEvery = 1500ms;
+constexpr Nanos kRemovalTimeout = 2s;
+// Without autoscaling, a shorter history is not worth the start of the predictor.
+constexpr std::size_t kMinutesWorthAdvice = 60;
+// Guests take over operators only, so more machines than partitions need this share of the load.
+constexpr double kOperatorShareForGuests = 0.5;
+constexpr Nanos kGuestsStayUseful = 60s;
+constexpr double kShownPartitionWeight = 1.5;
+
+// What depends on the settings.
+struct Sizing {
+    Sizing(const CapacityHost& host, const CoordinatorPort& port)
+        : settings(host.settings),
+          archive(port.log.state(),
+                  {settings.clock, true, [&strand = port.env.strand] { return strand.wallNow(); }}),
+          keeper(archive, {settings.autoscale, settings.provisionDelay, CapacityCore::kNodesMax,
+                           port.env.random.next() >> 1U}),
+          sizer(port.view, host.ordinal, settings.provisionTimeout + settings.provisionDelay)
+    {
+    }
+
+    CapacitySettings settings;
+    LoadArchive archive;
+    CapacityKeeper keeper;
+    MachineSizer sizer;
+    Lifetime lifetime;
+};
+
+// That of the busiest partition, with the counters of all. The partition `shown` is preferred, so
+// that the status does not alternate between equals.
+PredictorStatus predictorOfCluster(const CoordinatorView& view, std::size_t& shown)
+{
+    const auto rank = [](const CoordinatorView::Partition& partition, double weight) {
+        return std::pair(!partition.summary.predictor.gate.empty() && !partition.replaced,
+                         weight * partition.forecast.value_or(0));
+    };
+    const std::vector<CoordinatorView::Partition>& all = view.partitions();
+    for (std::size_t id = 0; id < all.size(); ++id)
+        if (rank(all[id], 1) > rank(all[shown], kShownPartitionWeight)) shown = id;
+    PredictorStatus status = all.at(shown).summary.predictor;
+    status.answered = status.missed = 0;
+    for (const CoordinatorView::Partition& partition : all) {
+        status.answered += partition.summary.predictor.answered;
+        status.missed += partition.summary.predictor.missed;
+    }
+    return status;
+}
+
+class CapacityService final : public CoordinatorService {
+public:
+    CapacityService(const CapacityHost& host, CoordinatorPort port)
+        : host_(host),
+          port_(std::move(port)),
+          sizing_(std::make_unique<Sizing>(host_, port_)),
+          told_(port_.view.partitions().size()),
+          failovers_(port_.view.table().failovers)
+    {
+        listeners_.push_back(port_.services.listen(
+            kDemandService, port_.env.strand, std::bind_front(&CapacityService::onDemand, this)));
+        listeners_.push_back(port_.services.listen(
+            kAdviceService, port_.env.strand, std::bind_front(&CapacityService::onAdvice, this)));
+    }
+
+    void tick() override
+    {
+        host_.onTick();
+        if (!port_.view.allowsGuests()) return;
+        if (sizing_->settings != host_.settings) sizing_ = std::make_unique<Sizing>(host_, port_);
+        const Instant now = port_.env.strand.now();
+        const JobDemand::Totals totals = demand_.totals();
+        Effects effects;
+        choosePredictor();
+        watchFailovers();
+        sizing_->archive.record(now, totals.sample, {});
+        resize(now, totals, effects);
+        sizing_->keeper.tick(
+            now, {totals.load, totals.knownWork, sizing_->sizer.status(), demand_.takeCounts()},
+            false, effects);
+        sizing_->archive.flush(false, effects);
+        askForAdvice(now);
+        perform(std::move(effects));
+    }
+
+    Result<bool> take(const std::string& client, const Command& command) override
+    {
+        const CommandBody& body = command.body;
+        if (!CapacityKeeper::handles(command) && !std::holds_alternative<SeedLoadCommand>(body)
+            && !std::holds_alternative<LoadHistoryCommand>(body))
+            return false;
+        if (command.partition != kNoPartition) {
+            if (!std::holds_alternative<AutoscaleCommand>(body)) return false;
+            return Error{Errc::kInvalid,
+                         "autoscale: the setting applies to the whole cluster: remove --partition"};
+        }
+        if (!port_.view.allowsGuests())
+            return Error{Errc::kBusy,
+                         "the cluster still writes an older data format: upgrade every machine "
+                         "first"};
+        if (command.expectVersion != 0 && command.expectVersion != port_.view.table().version)
+            return Error{Errc::kStale,
+                         "the partition table has changed: review the change and try again"};
+        Command unversioned = command;
+        unversioned.expectVersion = 0;
+        Effects effects;
+        if (!sizing_->archive.take({.ready = true}, client, unversioned, effects))
+            sizing_->keeper.take(client, unversioned, effects);
+        perform(std::move(effects));
+        return true;
+    }
+
+    void complete(ClusterSnapshot& status) override
+    {
+        status.capacity = sizing_->keeper.snapshot();
+        status.capacity.provisioner = sizing_->settings.provisioner;
+        status.capacity.problem = sizing_->sizer.status().problem;
+        status.predictor = predictorOfCluster(port_.view, shownPartition_);
+    }
+
+private:
+    struct Told {
+        Epoch epoch;
+        std::string predictor;
+        Nanos at{0};
+    };
+
+    const CapacityState& state() const { return sizing_->keeper.core().state(); }
+
+    void choosePredictor()
+    {
+        std::string chosen;
+        if (host_.settings.predictor != CapacitySettings::Predictor::kOff) chosen = host_.machine;
+        const bool isShared = host_.settings.predictor == CapacitySettings::Predictor::kShared;
+        for (const auto& [name, one] : port_.view.hosts()) {
+            if (!isShared || !one.machine.is(MachineRole::kPredictor) || one.state != NodeState::kUp
+                || one.report.leaving)
+                continue;
+            chosen = name;
+            break;
+        }
+        if (std::exchange(predictor_, chosen) == chosen || !isShared) return;
+        port_.note({EventSeverity::kInfo, EventCode::kForecasterChanged,
+                    "the predictor is on machine " + chosen});
+    }
+
+    void watchFailovers()
+    {
+        const CoordinatorView& view = port_.view;
+        if (std::exchange(failovers_, view.table().failovers) != view.table().failovers
+            && !failedAt_)
+            failedAt_ = view.now() - CoordinatorView::kLostAfter;
+        const auto starts = [&view](const PartitionAssignment& row) {
+            return view.workerState(row.partition) == PartitionState::kStarting;
+        };
+        if (!failedAt_ || std::ranges::any_of(view.table().rows, starts)) return;
+        sizing_->keeper.recovered((view.now() - *failedAt_) / 1ms, 0);
+        failedAt_.reset();
+    }
+
+    MachineSizer::Wish wish(const JobDemand::Totals& totals)
+    {
+        const Nanos now = port_.view.now();
+        if (totals.operators > kOperatorShareForGuests * totals.load)
+            guestsUsefulUntil_ = now + kGuestsStayUseful;
+        const auto partitions = static_cast<std::uint32_t>(port_.view.partitions().size());
+        const std::uint32_t most = std::max(partitions, state().settings.minNodes);
+        if (state().requested <= most || now < guestsUsefulUntil_) return {state().requested};
+        return {most,
+                "more machines are wanted than there are partitions, and most of the work is "
+                "reading and writing: use more partitions"};
+    }
+
+    void resize(Instant now, const JobDemand::Totals& totals, Effects& effects)
+    {
+        // A leader that is cut off takes the other machines for lost.
+        if (!port_.view.hearsQuorum()) return;
+        port_.lendMachines(state().settings.mode == AutoscaleMode::kAuto);
+        const MachineSizer::Steps steps =
+            sizing_->sizer.tick(now, wish(totals), host_.outcome(), effects);
+        for (const Machine& machine : steps.drain)
+            port_.drain(machine);
+        if (steps.scale) host_.scale(*steps.scale);
+        for (const std::string& name : steps.remove)
+            port_.keeper.request(LeaveAsked{name}, kRemovalTimeout, [](const Status&) {});
+    }
+
+    void askForAdvice(Instant now)
+    {
+        const bool isNeeded = state().settings.mode != AutoscaleMode::kOff
+                              || sizing_->archive.series().minutes.size() >= kMinutesWorthAdvice;
+        if (predictor_.empty() || !isNeeded) return;
+        if (std::optional<CapacityRequest> request = sizing_->keeper.request(now))
+            port_.services.send({predictor_}, kPredictService, encode(*std::move(request)));
+    }
+
+    void onAdvice(const ServicePeer& from, const SharedBytes& bytes)
+    {
+        if (from.machine != predictor_ || from.partition != kNoPartition) return;
+        const Result<Message> message = decode(bytes);
+        if (const auto* reply = message.ok() ? std::get_if<CapacityReply>(&*message) : nullptr)
+            sizing_->keeper.heard(*reply);
+    }
+
+    void onDemand(const ServicePeer& from, const SharedBytes& bytes)
+    {
+        const std::vector<PartitionAssignment>& rows = port_.view.table().rows;
+        if (from.partition >= told_.size() || rows[from.partition].owner != from.machine) return;
+        const std::optional<PartitionDemand> demand = decodeDemand(bytes);
+        if (!demand || !port_.view.isComplete()) return;
+        demand_.heard(from.partition, *demand);
+        const bool isShared = host_.settings.predictor == CapacitySettings::Predictor::kShared;
+        Told next{rows[from.partition].epoch, isShared ? predictor_ : "", port_.view.now()};
+        Told& told = told_[from.partition];
+        if (told.epoch == next.epoch && told.predictor == next.predictor
+            && next.at - told.at < kOutlookEvery)
+            return;
+        told = std::move(next);
+        const CapacityCore& core = sizing_->keeper.core();
+        JobOutlook outlook{sizing_->archive.nowMs(), core.terms().leadMs, core.terms().lateAfterMs,
+                           demand_.shareOf(from.partition)};
+        if (core.advice().gate == CapacityGate::kOpen) outlook.advice = core.advice();
+        outlook.expectations = state().expectations;
+        port_.services.send(from, kDemandService,
+                            encodeOutlook({told.predictor, std::move(outlook)}));
+    }
+
+    void perform(Effects effects)
+    {
+        for (Effect& effect : effects.take()) {
+            if (const auto* event = std::get_if<Say>(&effect)) port_.note(*event);
+            if (auto* const blob = std::get_if<WriteBlob>(&effect)) write(std::move(*blob));
+            auto* const send = std::get_if<Send>(&effect);
+            if (send == nullptr) continue;
+            if (auto* const reply = std::get_if<CommandReply>(&send->message))
+                reply->version = port_.view.table().version;
+            port_.clients.send(send->to, send->message);
+        }
+    }
+
+    void write(WriteBlob blob)
+    {
+        auto done = [this, ticket = blob.ticket.number](const Result<ControlLog::Applied>& stored) {
+            Effects effects;
+            sizing_->archive.blobs().written(
+                ticket, stored.ok() ? Status() : Status(stored.error()), effects);
+            perform(std::move(effects));
+        };
+        port_.log.propose(BlobWritten{std::move(blob.key), std::move(blob.value)}, 0,
+                          sizing_->lifetime.guard(done));
+    }
+
+    const CapacityHost& host_;
+    CoordinatorPort port_;
+    std::unique_ptr<Sizing> sizing_;
+    JobDemand demand_{port_.view};
+    std::string predictor_;   // the machine that is asked for advice; empty: none
+    std::vector<Told> told_;  // by partition
+    std::uint64_t failovers_;
+    std::optional<Nanos> failedAt_;
+    Nanos guestsUsefulUntil_{0};
+    std::size_t shownPartition_ = 0;
+    std::vector<std::shared_ptr<void>> listeners_;
+};
+
+}  // namespace
+
+std::unique_ptr<CoordinatorService> makeCapacityService(const CapacityHost& host,
+                                                        const CoordinatorPort& port)
+{
+    return std::make_unique<CapacityService>(host, port);
+}
+
+}  // namespace foreshard

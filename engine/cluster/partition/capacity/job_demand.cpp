@@ -1,0 +1,88 @@
+#include "engine/cluster/partition/capacity/job_demand.h"
+
+#include "engine/cluster/partition/coordinator/worker_load.h"
+#include "engine/control/scaling/capacity_inputs.h"
+
+namespace foreshard {
+namespace {
+
+constexpr std::int64_t kBehindFromMs = 1000;
+// Part of a worker's CPU time does not grow with its input, so an extrapolation is bounded.
+constexpr double kExtrapolationMax = 8;
+
+}  // namespace
+
+JobDemand::JobDemand(const CoordinatorView& view)
+    : view_(view), partitions_(view.partitions().size())
+{
+}
+
+void JobDemand::heard(std::uint32_t partition, const PartitionDemand& demand)
+{
+    counts_.records += demand.records;
+    counts_.late += std::min(demand.lateRecords, demand.records);
+    Partition& known = partitions_.at(partition);
+    const PartitionSnapshot row = view_.describe(partition);
+    const bool isSteady = row.state == PartitionState::kRunning
+                          && !isWarmingUp(view_.partitions()[partition].summary);
+    if (isSteady || !known.wasSteady)
+        known.rest = std::max(0.0, nodesOfLoad(row.load) - demand.arrived);
+    known.wasSteady = known.wasSteady || isSteady;
+    if (demand.measured) known.measuredAt = view_.now();
+    // A new worker reports no load until it knows the cost of a record.
+    if (!demand.measured && demand.offered < known.demand.offered) return;
+    known.demand = demand;
+    known.load = demand.offered + known.rest;
+    if (row.lagMs < kBehindFromMs || demand.arrived <= 0) return;
+    // Input that has not been read yet will cost the rest of the worker as much as the other input.
+    known.load = demand.offered
+                 + known.rest * std::clamp(demand.offered / demand.arrived, 1.0, kExtrapolationMax);
+    known.demand.knownWork *= std::min(1 + known.rest / demand.arrived, kExtrapolationMax);
+}
+
+JobDemand::Totals JobDemand::totals() const
+{
+    Totals all;
+    bool isMeasured = true;
+    double recordsPerNano = 0;
+    double bytesPerNano = 0;
+    for (const Partition& one : partitions_) {
+        all.load += one.load;
+        all.operators += one.demand.offered;
+        all.knownWork += one.demand.knownWork;
+        isMeasured =
+            isMeasured && one.measuredAt && view_.now() - *one.measuredAt < kMeasurementLasts;
+        if (one.demand.nanosPerRecord == 0) continue;
+        const double rate = one.demand.offered / one.demand.nanosPerRecord;
+        recordsPerNano += rate;
+        bytesPerNano += rate * one.demand.bytesPerRecord;
+    }
+    if (!isMeasured) return all;
+    all.sample = {clampPpm(all.load * kOneNode), clampPpm(all.knownWork * kOneNode), meanCpu()};
+    if (recordsPerNano <= 0) return all;
+    all.sample.nanosPerRecord = static_cast<std::uint32_t>(clampPpm(all.load / recordsPerNano));
+    all.sample.bytesPerRecord = static_cast<std::uint32_t>(clampPpm(bytesPerNano / recordsPerNano));
+    return all;
+}
+
+Ppm JobDemand::meanCpu() const
+{
+    double cpu = 0;
+    for (const CoordinatorView::Partition& partition : view_.partitions())
+        for (const NodeSnapshot& node : partition.summary.nodes)
+            cpu += node.cpu;
+    const auto live = std::ranges::count_if(view_.hosts(), [](const auto& one) {
+        return one.second.state == NodeState::kUp && one.second.machine.is(MachineRole::kNode);
+    });
+    return live > 0 ? clampPpm(cpu / static_cast<double>(live)) : 0;
+}
+
+Ppm JobDemand::shareOf(std::uint32_t partition) const
+{
+    double load = 0;
+    for (const Partition& one : partitions_)
+        load += one.load;
+    return load > 0 ? clampPpm(partitions_.at(partition).demand.offered / load * kOneNode) : 0;
+}
+
+}  // namespace foreshard
