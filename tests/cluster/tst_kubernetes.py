@@ -11,11 +11,13 @@ import shutil
 import signal
 import ssl
 import threading
+import tomllib
 import unittest
 
 from elastic import ElasticTest
 from hosts import Loopback
 from machines import Feed, Machine, Service
+from moving import MovingTest
 from program import PROGRAM, ROOT
 
 MANIFESTS = ROOT / "installer/kubernetes"
@@ -43,7 +45,7 @@ class MockApi(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class Kubernetes(ElasticTest):
+class Kubernetes(ElasticTest, MovingTest):
     namespace = "default"
 
     def setUp(self):
@@ -74,13 +76,39 @@ class Kubernetes(ElasticTest):
         self.assert_undisturbed()
         return low
 
-    def test_with_a_mock_and_the_address_of_a_pods_environment(self):
+    def start_mock(self):
         server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), MockApi))
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.cert, self.key)
         server.socket, server.replicas = tls.wrap_socket(server.socket, server_side=True), 0
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.shutdown)
+        return server
+
+    def test_the_example_job_autoscales_a_partitioned_cluster(self):
+        server = self.start_mock()
+        job = tomllib.loads((MANIFESTS / "job.toml").read_text())["run"]
+        self.bearer.write_text("valid\n")
+        self.start_job(["edge,node"], hosts=[self.host], autoscale=job["autoscale"], provisioner=(
+            f"{job['provisioner']}?server=https://127.0.0.1:{server.server_port}"
+            f"&token={self.bearer}&cacert={self.cert}"))
+
+        def owners(status):
+            return {one["machine"] for one in status["partitions"] if one["state"] == "running"}
+        self.wait_for(lambda: server.replicas == 2)  # the minimum counts three edge pods
+        high = self.elastic(f"{NAME}-1")
+        self.until(lambda status: owners(status) == {"m0", high.name})
+        self.elastic(f"{NAME}-0")
+        self.until(lambda status: status["capacity"]["live"] == 3)
+        self.leader().ctl("autoscale", "--nodes", "2..2")
+        self.wait_for(lambda: server.replicas == 1)
+        self.assertNotIn(high.name, {one["machine"] for one in self.until(bool)["partitions"]})
+        self.assertEqual(high.end(signal.SIGTERM), 0)
+        self.until(lambda status: len(status["machines"]) == 2 and not status["recovery_count"])
+        self.assert_all_counted()
+
+    def test_with_a_mock_and_the_address_of_a_pods_environment(self):
+        server = self.start_mock()
         self.host.environment.update(KUBERNETES_SERVICE_HOST="127.0.0.1",
                                      KUBERNETES_SERVICE_PORT=str(server.server_port))
         authority, _ = self.certificate("other")
