@@ -12,8 +12,9 @@ import subprocess
 import sys
 import threading
 import time
+import zlib
 
-from machines import ClusterTest
+from partitioned import NatsOrders, PartitionedTest
 from program import PROGRAM, rows_of
 
 KEYS = 20011
@@ -47,7 +48,7 @@ class Trace:
         return max(0, self.loads[after - 1] * (1 - share) + self.loads[after] * share)
 
 
-class Replay(ClusterTest):
+class Replay(PartitionedTest):
     def __init__(self, options, trace, forecast):
         super().__init__()
         self.options, self.trace, self.forecast = options, trace, forecast
@@ -56,15 +57,21 @@ class Replay(ClusterTest):
         self.begin = self.start - 60 * options.warm_up
         self.sent = collections.defaultdict(lambda: [0, 0])
 
-    def start_cluster(self):
+    def start_job(self):
         options = self.options
-        self.found(
-            self.hosts(1), ["edge,node"], key="key", value="value", shards=options.shards,
+        settings = dict(
+            key="key", value="value", shards=options.shards // max(options.partitions, 1),
             operator=f"work?mode=wait&scale={options.cost / 1000 / RECORD_SECONDS:.2f}",
             predictor=None if self.forecast else "off", autoscale=f"1..{options.max_nodes}",
             max_wait=options.max_wait, late_share=options.late_share, policy="fixed:5000",
             provision_delay=f"{options.lead * 60000 // options.speed}ms",
             capacity_clock=f"{options.speed}x@{text_of(self.begin)}")
+        if options.partitions:
+            self.input = NatsOrders(self, inputs=options.partitions)
+            self.start_cluster(roles=["edge,node"], partitions=options.partitions, **settings,
+                               source=self.input.uri + "&partitioned-by=key&partitioner=crc32")
+        else:
+            self.found(self.hosts(1), ["edge,node"], **settings)
         first = max(math.ceil(self.trace.minutes[0]), self.begin - 1440 * options.history)
         self.append("seed.csv", "timestamp,load", *(
             f"{text_of(minute)},{self.trace.at(minute + 0.5):.4f}"
@@ -77,29 +84,44 @@ class Replay(ClusterTest):
                     - time.monotonic() * self.options.speed for _ in range(5))
         return lambda: (ahead + time.monotonic() * self.options.speed) / 60
 
-    def feed(self, pipe, clock):
+    def feed(self, send, clock):
         due, count, last = 0, 0, time.monotonic()
-        with pipe:
-            while clock() < self.end:
-                time.sleep(0.025)
-                now = time.monotonic()
-                due += self.trace.at(clock()) * (now - last) * 1000 / self.options.cost
-                records = [(n % KEYS, n % 10) for n in range(count, int(due))]
-                count, last = int(due), now
-                for key, value in records:
-                    self.sent[key][0] += 1
-                    self.sent[key][1] += value
-                pipe.write("".join(RECORD % record for record in records).encode())
+        while clock() < self.end:
+            time.sleep(0.025)
+            now = time.monotonic()
+            due += self.trace.at(clock()) * (now - last) * 1000 / self.options.cost
+            records = [(n % KEYS, n % 10) for n in range(count, int(due))]
+            count, last = int(due), now
+            for key, value in records:
+                self.sent[key][0] += 1
+                self.sent[key][1] += value
+            send(records)
 
-    def play(self):
-        """Returns the status samples of the scored period."""
+    def publish(self, records):
+        by_input = collections.defaultdict(list)
+        for record in records:
+            place = zlib.crc32(b"%05d" % record[0]) % self.options.partitions
+            by_input[place].append((RECORD % record).strip())
+        for place, lines in by_input.items():
+            self.input.write(place, lines)
+
+    def produce(self):
+        """Plays the trace through `foreshard produce`."""
         edge = self.machines[0]
         producer = self.clients.spawn(
             PROGRAM, "produce", "--to", f"zmq:tcp://{edge.name}@{edge.host.at('producers')}",
             "--keys", self.keys_for("producer"), "--patience", "0", "-", stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL, bufsize=0)
+        with producer.stdin as pipe:
+            samples = self.play(
+                lambda records: pipe.write("".join(RECORD % one for one in records).encode()))
+        self.assertEqual(producer.wait(120), 0)
+        return samples
+
+    def play(self, send):
+        """Returns the status samples of the scored period."""
         clock = self.synchronize()
-        feeder = threading.Thread(target=self.feed, args=(producer.stdin, clock), daemon=True)
+        feeder = threading.Thread(target=self.feed, args=(send, clock), daemon=True)
         feeder.start()
         samples = []
         while feeder.is_alive():
@@ -114,12 +136,11 @@ class Replay(ClusterTest):
                     f"{key}={sample[key]:.5g}" for key in (
                         "trace", "offered_load", "wanted", "reactive_wanted", "live", "draining",
                         "late_records")), file=sys.stderr)
-        self.assertEqual(producer.wait(120), 0)
         return samples
 
     def measure(self):
-        self.start_cluster()
-        samples = self.play()
+        self.start_job()
+        samples = self.play(self.publish) if self.options.partitions else self.produce()
         total = sum(count for count, _ in self.sent.values())
         status = self.until(lambda status: status["records_applied"] >= total)
         self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
@@ -158,7 +179,8 @@ def parse_options():
             ("--lead", 30, "start-up delay of a node, in minutes of the trace"),
             ("--mean-nodes", 6.0, "mean load of the trace, in nodes"),
             ("--max-nodes", 16, "upper limit of autoscaling"),
-            ("--shards", 64, "number of shards"),
+            ("--partitions", 0, "partitions, which read from JetStream; 0: a single reader"),
+            ("--shards", 64, "number of shards, over all partitions"),
             ("--cost", 12.0, "milliseconds that a node sleeps for each record"),
             ("--max-wait", "2m", "wait after which a record is late, on the trace's clock"),
             ("--late-share", "1%", "share of records that may be late")):
