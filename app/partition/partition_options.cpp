@@ -21,7 +21,10 @@
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/resink.h"
 #include "engine/job/directory/source_binding.h"
+
+#include <filesystem>
 
 namespace foreshard {
 namespace {
@@ -233,17 +236,25 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
     return log;
 }
 
-Status copyPartitionHistory(EngineHostOptions options, const Roster& roster,
-                            const std::string& directory)
+Result<bool> copyPartitionHistory(EngineHostOptions options, const Roster& roster,
+                                  const std::string& directory, const std::vector<SinkUri>& sinks)
 {
-    PosixDisk disk;
     SystemRandom random;
     options.control.dataDirectory = directory;
-    disk.keepPrivate(directory);
-    FS_TRY_STATUS(disk.createDirectories(directory));
-    FS_TRY_STATUS(bindPartition(disk, options, roster));
-    FS_TRY(const PartitionLogOptions log, partitionLogOptions(disk, options));
-    return copyPartition(disk, random, *options.edge.logs, log, RestoreDepth::kHistory);
+    // The stages after a shuffle need no input from the source's broker.
+    for (const RestoreDepth depth : {RestoreDepth::kLogged, RestoreDepth::kHistory}) {
+        std::error_code ignored;
+        std::filesystem::remove_all(directory, ignored);
+        PosixDisk disk;
+        disk.keepPrivate(directory);
+        FS_TRY_STATUS(disk.createDirectories(directory));
+        FS_TRY_STATUS(bindPartition(disk, options, roster));
+        FS_TRY(const PartitionLogOptions log, partitionLogOptions(disk, options));
+        FS_TRY_STATUS(copyPartition(disk, random, *options.edge.logs, log, depth));
+        FS_TRY(const bool isWhole, hasAllOutputs(disk, directory, sinks));
+        if (isWhole) return true;
+    }
+    return false;
 }
 
 Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions)

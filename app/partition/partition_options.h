@@ -22,9 +22,10 @@ Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Ro
 // Asks the repository whether the partition has run, and gives the directory the job of its
 // JobRecord. REQUIRES: bindPartition().
 Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOptions& options);
-// Restores all that the partition's log retains into a new directory. Errors as copyPartition().
-Status copyPartitionHistory(EngineHostOptions options, const Roster& roster,
-                            const std::string& directory);
+// Replaces `directory` with as much of the partition's past as `sinks` need. False: records are
+// gone, so not all their outputs can be regenerated. Errors as copyPartition().
+Result<bool> copyPartitionHistory(EngineHostOptions options, const Roster& roster,
+                                  const std::string& directory, const std::vector<SinkUri>& sinks);
 
 // Sentences on what limits the job's scaling: sources that are not divided, and shuffles.
 Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions);

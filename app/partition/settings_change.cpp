@@ -1,7 +1,6 @@
 #include "app/partition/settings_change.h"
 
 #include "app/partition/connectors/job_record.h"
-#include "app/partition/partition_copies.h"
 #include "app/partition/partition_options.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/repository/open_repository.h"
@@ -11,6 +10,9 @@
 #include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/stream_words.h"
+
+#include <filesystem>
+#include <unistd.h>
 
 namespace foreshard {
 namespace {
@@ -80,14 +82,19 @@ Result<bool> checkAddedSink(const SinkSettings& settings, const SinkUri& sink, c
     return isKnown;
 }
 
-Status checkHistoryIsWhole(const MachineFolder& folder, const Membership& here,
-                           const RunWords& words, const SinkUri& sink)
+Status checkHistoryIsWhole(const MachineFolder& folder, const Roster& roster, RunWords words,
+                           const std::vector<SinkUri>& sinks)
 {
-    PosixDisk disk;
-    for (std::uint32_t i = 0; i < here.roster.partitions; ++i) {
-        FS_TRY(const auto copies, copyPartitions(folder, here, words, i, Reading::kRecords));
-        FS_TRY(const bool isWhole, hasAllOutputs(disk, copies.front().path));
-        if (!isWhole) return lacksDeletedOutputs().during("add sink " + sink.uri + " again");
+    words.data = DataDirectory(folder.path).at("history." + std::to_string(::getpid()));
+    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
+        FS_TRY(EngineHostOptions options, partitionOptions(words, roster, i));
+        const Result<bool> isWhole =
+            copyPartitionHistory(std::move(options), roster, words.data, sinks);
+        std::error_code ignored;
+        std::filesystem::remove_all(words.data, ignored);
+        if (isWhole.ok() && *isWhole) continue;
+        return (isWhole.ok() ? lacksDeletedOutputs() : isWhole.error())
+            .during("add sink " + sinks.front().uri + " again");
     }
     return {};
 }
@@ -134,10 +141,12 @@ Result<std::vector<std::string>> checkSettingsChange(const MachineFolder& folder
     }
     for (const SinkUri& sink : sinks.readdressed)
         FS_TRY_STATUS(checkReaddressed(settings, sink, roster));
+    std::vector<SinkUri> known;
     for (const SinkUri& sink : sinks.added) {
         FS_TRY(const bool isKnown, checkAddedSink(settings, sink, roster));
-        if (isKnown) FS_TRY_STATUS(checkHistoryIsWhole(folder, here, before, sink));
+        if (isKnown) known.push_back(sink);
     }
+    if (!known.empty()) FS_TRY_STATUS(checkHistoryIsWhole(folder, roster, before, known));
     return notesOnChange(sinks, changesLimits);
 }
 

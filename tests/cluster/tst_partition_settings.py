@@ -144,7 +144,7 @@ class SinkChanges(SettingsTest):
         self.send_and_expect(self.in_files, self.in_table)
         self.assertIs(self.owner(0), edge)
 
-    def test_without_the_earlier_records_a_table_gets_the_results_and_a_file_the_rest(self):
+    def start_and_delete_the_first_input(self):
         self.start_cluster(roles=("edge",), partitions=2, **self.job)
         self.send_and_expect_results()
         self.send_and_expect_results()
@@ -154,6 +154,17 @@ class SinkChanges(SettingsTest):
         shutil.rmtree(machine.data / "partitions")
         machine.start()
         self.running()
+        return machine
+
+    def test_the_outputs_after_a_shuffle_do_not_need_the_input(self):
+        self.start_and_delete_the_first_input()
+        self.change(sink=self.file)
+        self.send_and_expect(self.in_files)
+
+    def test_without_the_earlier_records_a_table_gets_the_results_and_a_file_the_rest(self):
+        self.orders.keyed = True
+        self.job["query"] = self.job["query"].replace("');", self.orders.declared + "');")
+        machine = self.start_and_delete_the_first_input()
         earlier = self.expected()
         self.change(sink=[self.table, self.file])
         self.wait_for(lambda: machine.said().count("receives only new outputs") == 2)

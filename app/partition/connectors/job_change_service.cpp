@@ -115,17 +115,17 @@ private:
     {
         const std::string& own = options.control.dataDirectory;
         const std::string copy = DataDirectory(own).at("history");
-        std::error_code ignored;
-        FS_TRY(const bool isWhole, hasAllOutputs(port_.disk, own));
+        FS_TRY(const bool isWhole, hasAllOutputs(port_.disk, own, added));
         // After a move, the log has older records than the buffer boxes.
         if (!isWhole) {
             say(LogLevel::kInfo, "restoring earlier records from the broker for an added sink");
-            FS_TRY_STATUS(patiently([&] {
-                std::filesystem::remove_all(copy, ignored);
-                return copyHistory_(options, port_.here.roster, copy);
+            FS_TRY_STATUS(patiently([&]() -> Status {
+                FS_TRY_STATUS(copyHistory_(options, port_.here.roster, copy, added));
+                return {};
             }));
         }
         Status filled = fillFrom(isWhole ? own : copy, options.partition->stream, added);
+        std::error_code ignored;
         std::filesystem::remove_all(copy, ignored);
         return filled;
     }

@@ -5,9 +5,9 @@
 
 namespace foreshard {
 
-// Restores all that the partition's log retains into a new directory.
-using CopyHistory =
-    std::function<Status(EngineHostOptions, const Roster&, const std::string& directory)>;
+// As copyPartitionHistory().
+using CopyHistory = std::function<Result<bool>(EngineHostOptions, const Roster&, const std::string&,
+                                               const std::vector<SinkUri>&)>;
 
 std::unique_ptr<WorkerService> makeJobChangeService(const WorkerPort& port,
                                                     CopyHistory copyHistory);

@@ -3,6 +3,7 @@
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/archive/output_replay.h"
 #include "engine/job/archive/proof_range.h"
+#include "engine/job/archive/stage_replay.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/repository_binding.h"
@@ -351,18 +352,53 @@ bool hasCheckpointedFrames(const ControlState& known)
            || std::ranges::any_of(known.checkpoints.all(), [](auto& one) { return one.n > 0; });
 }
 
+// A later stage needs only its own frames. Nothing says where those of a merged shard must end.
+Result<bool> hasFramesOfStage(const Archive& archive, const ControlState& known,
+                              std::uint32_t stage)
+{
+    const auto isOfStage = [stage](const auto& one) { return one.second.stage == stage; };
+    if (stage == 0 || !archive.endHolds().ok()
+        || std::ranges::any_of(known.assignment.ended, isOfStage))
+        return false;
+    const std::set<ShardId> shards = shardsOfStage(known.assignment, stage);
+    ShardFrames last;
+    bool whole = true;
+    FS_TRY_STATUS(archive.catalog().forEachInOrder({}, [&](const FrameEntry& frame) {
+        if (shards.contains(frame.shard)) whole = whole && frame.n == ++last[frame.shard];
+        return Status{};
+    }));
+    return whole && std::ranges::all_of(shards, [&](ShardId id) {
+               const CheckpointInfo* const newest = known.checkpoints.newest(id);
+               return newest == nullptr || frameOf(last, id) >= newest->n;
+           });
+}
+
+Result<bool> canReplay(const CompiledJob& job, const Archive& archive, const ControlState& known,
+                       std::uint32_t stage)
+{
+    const Status whole = OutputReplay(job, known, stage).checkFrames(archive);
+    if (whole.ok()) return true;
+    if (whole.error().code != Errc::kGap) return whole.error();
+    return hasFramesOfStage(archive, known, stage);
+}
+
 }  // namespace
 
-Result<bool> hasAllOutputs(Disk& disk, const std::string& dataDirectory)
+Result<bool> hasAllOutputs(Disk& disk, const std::string& dataDirectory,
+                           const std::vector<SinkUri>& sinks)
 {
     FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
     if (!hasCheckpointedFrames(known)) return true;
     FS_TRY(const StreamSchema schema, schemaOf(disk, dataDirectory));
     FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(schema));
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
-    const Status whole = OutputReplay(*job, known).checkFrames(archive);
-    if (!whole.ok() && whole.error().code != Errc::kGap) return whole.error();
-    return whole.ok();
+    if (sinks.empty()) return canReplay(*job, archive, known, 0);
+    for (const SinkUri& sink : sinks) {
+        FS_TRY(const SinkOutput rows, sinkOutputOf(schema, sink.output));
+        FS_TRY(const bool whole, canReplay(*job, archive, known, rows.stage));
+        if (!whole) return false;
+    }
+    return true;
 }
 
 Error lacksDeletedOutputs()
@@ -385,10 +421,9 @@ Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const 
     OutputLayout layout = rows.layout;
     layout.byShard = known.assignment.routing == RoutingMode::kClass;
     const OutputReplay replay(*job, known, rows.stage);
-    const Status whole = replay.checkFrames(archive);
-    if (!whole.ok() && whole.error().code != Errc::kGap) return whole.error();
+    FS_TRY(const bool whole, canReplay(*job, archive, known, rows.stage));
     std::map<ShardId, RaisedFrame> raised;
-    if (whole.ok()) {
+    if (whole) {
         FS_TRY(raised, framesToRaise(disk, data, known, replay, archive));
     } else if (!replay.checkSettled().ok()) {
         return Error{Errc::kGap,
@@ -397,8 +432,8 @@ Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const 
     }
     FS_TRY(ContinuedSink sink,
            openToContinue(uri, {stream, layout, {}}, known.assignment, options.log));
-    FS_TRY_STATUS(checkContinuable(sink.held, known, rows.stage, whole.ok()));
-    if (!whole.ok() && !holdsResults(uri)) {
+    FS_TRY_STATUS(checkContinuable(sink.held, known, rows.stage, whole));
+    if (!whole && !holdsResults(uri)) {
         if (std::ranges::all_of(sink.held, [](const auto& one) { return one.second == 0; }))
             FS_TRY_STATUS(skipToCheckpoints(disk, uri, known, std::exchange(sink.write, {})));
         return SinkCatchUp{Content::kNothing};
@@ -408,11 +443,11 @@ Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const 
         const OutputReplay::Take ifNew = [&](OutputBatch batch) {
             return batch.n > frameOf(sink.held, batch.shard) ? take(std::move(batch)) : Status{};
         };
-        return whole.ok() ? replay.all(archive, renumbering(raised, ifNew), work)
-                          : replay.results(disk, data, layout, ifNew);
+        return whole ? replay.all(archive, renumbering(raised, ifNew), work)
+                     : replay.results(disk, data, layout, ifNew);
     };
     FS_TRY(const std::uint64_t written, pour(missing, layout, sink.write));
-    return SinkCatchUp{whole.ok() ? Content::kOutputs : Content::kResults, written};
+    return SinkCatchUp{whole ? Content::kOutputs : Content::kResults, written};
 }
 
 Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,

@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace foreshard {
 
@@ -64,8 +65,10 @@ struct SinkFilling {
 Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
                                const SinkFilling& filling);
 
-// Whether the buffer boxes can regenerate every output up to the newest checkpoints.
-Result<bool> hasAllOutputs(Disk& disk, const std::string& dataDirectory);
+// Whether the buffer boxes can regenerate every output up to the newest checkpoints. With `sinks`,
+// only the stages that write to them count.
+Result<bool> hasAllOutputs(Disk& disk, const std::string& dataDirectory,
+                           const std::vector<SinkUri>& sinks = {});
 // The error for a sink that has some outputs and cannot get the rest.
 Error lacksDeletedOutputs();
 
