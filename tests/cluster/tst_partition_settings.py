@@ -144,6 +144,17 @@ class SinkChanges(SettingsTest):
         self.send_and_expect(self.in_files, self.in_table)
         self.assertIs(self.owner(0), edge)
 
+    def test_omitting_an_added_sink_that_refuses_rows_resumes_the_job(self):
+        self.start_cluster(roles=("edge",), partitions=2, sink=self.file, **self.job)
+        self.send_and_expect(self.in_files)
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db")) as sink:
+            sink.executescript("CREATE TABLE results (customer TEXT PRIMARY KEY, orders INTEGER, "
+                               "spent INTEGER CHECK (spent < 0))")
+        self.change(sink=[self.file, self.table])
+        self.until(lambda status: "add sink sqlite:" in json.dumps(status["partitions"]))
+        self.change(sink=self.file)
+        self.send_and_expect(self.in_files)
+
     def start_and_delete_the_first_input(self):
         self.start_cluster(roles=("edge",), partitions=2, **self.job)
         self.send_and_expect_results()
