@@ -4,6 +4,7 @@
 #include "app/machine/checkpoint_upload.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/worker_losses.h"
+#include "engine/cluster/partition/log/log_seed.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/model/job_rules.h"
 #include "engine/common/wire/codec.h"
@@ -159,7 +160,8 @@ public:
         for (auto& [name, content] : made.checkpoints)
             FS_TRY_STATUS(putAndWait(*repository, strand_, name, std::move(content)));
         partition_log::LogSeed seed(*logs_, partition);
-        FS_TRY_STATUS(seed.begin(made.log, random_.next()));
+        FS_TRY_STATUS(
+            seed.begin({made.control, made.files, 1, made.frames, wallNow()}, random_.next()));
         FS_TRY_STATUS(seed.addPlaceholders(made.position));
         return seed.flush();
     }

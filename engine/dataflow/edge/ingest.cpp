@@ -424,8 +424,14 @@ Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
         onDurable(status, appended);
     };
     std::function<void()> early;
-    if (options_.acknowledgesEarly())
-        early = lifetime_.guard([this, after = position_] { onDisk(after); });
+    if (options_.acknowledgesEarly()) {
+        early = lifetime_.guard([this, after = position_] {
+            if (halted_) return;  // it will never reach the second copy
+            acknowledge(pipeline_, after);
+            heard_.onDisk(after.byte);
+            if (!readScheduled_) readSoon(Nanos{0});
+        });
+    }
     FS_TRY_STATUS(boxes_.append(std::move(cut.frames), lifetime_.guard(std::move(durable)),
                                 std::move(early)));
     crashPoint("batch.appended");
@@ -446,14 +452,6 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
     heard_.durable(batch.after.byte, batch.shards);
     if (stages_) stages_->onDurable();
     crashPoint("batch.delivered");
-    if (!readScheduled_) readSoon(Nanos{0});
-}
-
-void Ingest::onDisk(const SourcePosition& after)
-{
-    if (halted_) return;  // it will never reach the second copy
-    acknowledge(pipeline_, after);
-    heard_.onDisk(after.byte);
     if (!readScheduled_) readSoon(Nanos{0});
 }
 

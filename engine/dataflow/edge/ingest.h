@@ -100,7 +100,6 @@ private:
         std::vector<ShardId> shards;
     };
     void onDurable(const Status& status, const Appended& batch);
-    void onDisk(const SourcePosition& after);
     // Those that reading waits for.
     std::uint64_t batchesInFlight() const;
 

@@ -127,7 +127,7 @@ public:
         auto states = std::move(division).finish();
         for (std::size_t i = 0; i < states.size(); ++i)
             made.partitions.push_back(newPartition(bootstrap, positions[i], std::move(states[i])));
-        FS_TRY(made.partitions.front().log.files,
+        FS_TRY(made.partitions.front().files,
                readSourceAids(old_.front().disk(), old_.front().data()));
         return made;
     }
@@ -242,14 +242,14 @@ private:
     NewPartition newPartition(const AssignmentEntry& bootstrap, const SourcePosition& position,
                               std::vector<StateDivision::Shard> states) const
     {
-        NewPartition made{{{}, {}, 1, {}, options_.wallMs}, position, {}};
-        made.log.control = encodeControlEntry({1, 1, options_.wallMs, bootstrap});
+        NewPartition made{{}, {}, {}, position, {}};
+        made.control = encodeControlEntry({1, 1, options_.wallMs, bootstrap});
         for (std::size_t i = 0; i < states.size(); ++i) {
             CheckpointInfo info;
             info.id = CheckpointId{i + 1};
             info.shard = bootstrap.shards[i].shard;
             info.epoch = bootstrap.shards[i].epoch;
-            info.n = made.log.frames[info.shard] = kFirstStateFrame;
+            info.n = made.frames[info.shard] = kFirstStateFrame;
             info.offset = position.nextOffset;
             info.file = segmentPath(DataDirectory::names().checkpoints(info.node), 1);
             info.keys = states[i].keys;
@@ -257,8 +257,7 @@ private:
             info.reason = CheckpointReason::kReshard;
             Pieces sealed = sealCheckpoint(info, std::exchange(states[i].state, {}));
             made.checkpoints[objectName({storedAt(info), info.epoch})] = std::move(sealed);
-            made.log.control +=
-                encodeControlEntry({i + 2, 1, options_.wallMs, CheckpointListed{info}});
+            made.control += encodeControlEntry({i + 2, 1, options_.wallMs, CheckpointListed{info}});
         }
         return made;
     }

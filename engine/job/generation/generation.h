@@ -1,8 +1,8 @@
 #pragma once
 // Turns the saved partitions of a job into the first state of another number of partitions
 // (docs/internals/savepoints.md). Writes nothing. Blocks.
-#include "engine/cluster/partition/log/log_seed.h"
 #include "engine/common/env/file_tree.h"
+#include "engine/dataflow/edge/box_replica.h"
 #include "engine/job/generation/saved_partition.h"
 
 namespace foreshard {
@@ -17,7 +17,9 @@ struct GenerationOptions {
 };
 
 struct NewPartition {
-    partition_log::LogStart log;
+    Bytes control;  // a control log journal
+    std::vector<SourceAid> files;
+    std::map<ShardId, FrameNo> frames;  // of the checkpoints
     SourcePosition position;
     std::map<std::string, Pieces> checkpoints;  // by the name of the object
 };

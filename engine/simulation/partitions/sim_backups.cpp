@@ -4,7 +4,7 @@
 #include "engine/cluster/partition/savepoint/savepoint_messages.h"
 #include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 #include "engine/job/archive/archive.h"
-#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 namespace foreshard::sim {
 
@@ -54,7 +54,7 @@ Result<SourcePosition> SimBackups::copy(std::uint32_t partition, std::uint64_t l
 
 void SimBackups::check(const std::vector<std::uint64_t>& cut)
 {
-    const auto plan = sql::planOf(context_.job.schema).value();
+    const std::size_t stages = describeJob(context_.job.schema).value().stages.size();
     // By shuffle: the rows that were sent and not received.
     std::map<std::size_t, std::int64_t> inFlight;
     for (std::uint32_t partition = 0; partition < cut.size(); ++partition) {
@@ -63,8 +63,7 @@ void SimBackups::check(const std::vector<std::uint64_t>& cut)
         const auto count = [&](const ShuffleProgress& shuffle) {
             inFlight[index++] += static_cast<std::int64_t>(shuffle.rowsSent - shuffle.rowsReceived);
         };
-        if (position.ok())
-            position = changeShuffles(*position, plan ? plan->stages.size() : 0, cut.size(), count);
+        if (position.ok()) position = changeShuffles(*position, stages, cut.size(), count);
         if (position.ok()) continue;
         if (position.error().code == Errc::kUnavailable) return;
         return context_.violations.report(

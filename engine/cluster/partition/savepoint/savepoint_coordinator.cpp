@@ -35,6 +35,15 @@ Status SavepointCoordinator::hold(const std::string& name)
     return {};
 }
 
+bool SavepointCoordinator::wasTaken(const std::string& name) const
+{
+    const auto& blobs = port_.log.state().blobs;
+    const auto isIn = [&](const char* key) {
+        return blobs.contains(key) && blobs.at(key).ends_with(name);
+    };
+    return holders_.contains(name) || isIn(kJobSavepointKey) || isIn(kStoppedJobKey);
+}
+
 Result<bool> SavepointCoordinator::take(const std::string& client, const Command& command)
 {
     const auto* const asked = std::get_if<SavepointCommand>(&command.body);
@@ -46,7 +55,8 @@ Result<bool> SavepointCoordinator::take(const std::string& client, const Command
                      "upgrade every machine first"};
     const bool creates = asked->action == SavepointAction::kCreate;
     if (command.dryRun || asked->action == SavepointAction::kRelease) {
-        if (creates) FS_TRY_STATUS(hold(asked->name));
+        // A dry run needs no operator, so it must not start a hold of its own.
+        if (creates && wasTaken(asked->name)) FS_TRY_STATUS(hold(asked->name));
         if (!command.dryRun) holders_.erase(asked->name);
         if (!command.dryRun && !cleanUp_) cleanUp_ = SavepointStep::kRelease;
         port_.clients.send(client, accepted({}, command, creates ? "renewed" : "released"));
@@ -55,7 +65,7 @@ Result<bool> SavepointCoordinator::take(const std::string& client, const Command
     if (task_) return Error{Errc::kBusy, "another savepoint is being taken: try again"};
     if (creates) FS_TRY_STATUS(hold(asked->name));
     task_ = Task{client, command, asked->name, port_.env.strand.now() + kPatience,
-                 creates ? SavepointStep::kHold : SavepointStep::kResume};
+                 creates ? SavepointStep::kRetain : SavepointStep::kResume};
     beginRound();
     return true;
 }
@@ -71,10 +81,10 @@ void SavepointCoordinator::complete(ClusterSnapshot& status)
 std::optional<SavepointStep> SavepointCoordinator::wantedStep() const
 {
     // A worker that missed the end of an earlier stop must not stay stopped.
-    const bool mayWait = task_ && task_->step != SavepointStep::kHold;
+    const bool mayWait = task_ && task_->step != SavepointStep::kRetain;
     if (cleanUp_ == SavepointStep::kResume && !mayWait) return cleanUp_;
     if (task_) return task_->step;
-    return holders_.empty() ? cleanUp_ : SavepointStep::kHold;
+    return holders_.empty() ? cleanUp_ : SavepointStep::kRetain;
 }
 
 void SavepointCoordinator::tick()
@@ -86,7 +96,7 @@ void SavepointCoordinator::tick()
     if (task_ && !task_->commits && now >= task_->deadline) return finish(timeout());
     if (now - roundAt_ < kRoundMax) return ask();
     if (task_ && roundIsOpen_ && task_->step == SavepointStep::kPause)
-        task_->step = SavepointStep::kHold;
+        task_->step = SavepointStep::kRetain;
     beginRound();
 }
 
@@ -94,7 +104,7 @@ void SavepointCoordinator::beginRound()
 {
     const std::optional<SavepointStep> step = wantedStep();
     // The answers to an unfinished round stay valid, however late they are.
-    if (roundIsOpen_ && step == ask_.step && step != SavepointStep::kHold) return ask();
+    if (roundIsOpen_ && step == ask_.step && step != SavepointStep::kRetain) return ask();
     roundIsOpen_ = step.has_value();
     if (!step) return;
     ask_ = {ask_.round + 1, *step};
@@ -143,7 +153,7 @@ void SavepointCoordinator::endRound(std::vector<SavepointReport> reports)
     if (task_->step != ask_.step) return;
     if (task_->step == SavepointStep::kResume) {
         if (obeyed) finish(std::string("the sources are being read"));
-    } else if (task_->step != SavepointStep::kHold) {
+    } else if (task_->step != SavepointStep::kRetain) {
         if (const auto cut = task_->finder.take(std::move(reports), now)) commit(*cut);
     } else if (obeyed) {
         const bool stops = task_->name.starts_with(kStoppingSavepoint);
@@ -165,7 +175,7 @@ void SavepointCoordinator::commit(const SavepointCut& cut)
                      + std::to_string((port_.env.strand.now() - *task_->pausedAt) / 1ms) + " ms");
     const char* const key = task_->step == SavepointStep::kStop ? kStoppedJobKey : kJobSavepointKey;
     task_->commits = true;
-    task_->step = SavepointStep::kHold;
+    task_->step = SavepointStep::kRetain;
     beginRound();
     const Bytes encoded = encodeSavepointCut(cut);
     auto done = [this, text, encoded](const Result<ControlLog::Applied>& stored) {

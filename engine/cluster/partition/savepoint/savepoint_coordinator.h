@@ -35,13 +35,15 @@ private:
         Command command;
         std::string name;
         Instant deadline;
-        SavepointStep step = SavepointStep::kHold;
+        SavepointStep step = SavepointStep::kRetain;
         CutFinder finder = CutFinder();
         std::optional<Instant> pausedAt = {};
         bool commits = false;
     };
 
     Status hold(const std::string& name);
+    // Also under an earlier leader.
+    bool wasTaken(const std::string& name) const;
     // Nothing: the workers need no message.
     std::optional<SavepointStep> wantedStep() const;
     void beginRound();

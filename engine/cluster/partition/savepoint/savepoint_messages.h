@@ -13,16 +13,16 @@ inline constexpr Nanos kSavepointLease = 60s;
 inline constexpr std::string_view kStoppingSavepoint = "stop-";
 
 enum class SavepointStep : std::uint8_t {
-    kHold = 0,     // delete nothing, and read on
+    kRetain = 0,   // delete nothing, and read on
     kPause = 1,    // delete nothing, and pause the source briefly
     kStop = 2,     // delete nothing, and pause the source until kResume, also after a restart
-    kRelease = 3,  // ends kHold and kPause
+    kRelease = 3,  // ends kRetain and kPause
     kResume = 4    // ends all three
 };
 
 struct SavepointAsk {
     std::uint64_t round = 0;  // rises, also across leaders
-    SavepointStep step = SavepointStep::kHold;
+    SavepointStep step = SavepointStep::kRetain;
 
     Bytes encode() const;
     static std::optional<SavepointAsk> decode(BytesView bytes);

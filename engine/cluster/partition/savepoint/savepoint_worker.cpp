@@ -6,14 +6,14 @@ namespace foreshard {
 namespace {
 
 // The values of kJobSavepointKey.
-constexpr BytesView kHeld = "held";
+constexpr BytesView kRetained = "retained";
 constexpr BytesView kStopped = "stopped";
 
 BytesView valueAfter(SavepointStep step, BytesView before)
 {
     if (step == SavepointStep::kResume) return {};
     if (step == SavepointStep::kStop || before == kStopped) return kStopped;
-    return step == SavepointStep::kRelease ? BytesView() : kHeld;
+    return step == SavepointStep::kRelease ? BytesView() : kRetained;
 }
 
 }  // namespace
@@ -60,10 +60,10 @@ bool SavepointWorker::store(BytesView value)
 
 void SavepointWorker::expireLater()
 {
-    if (committed() != kHeld || std::exchange(expiring_, true)) return;
+    if (committed() != kRetained || std::exchange(expiring_, true)) return;
     strand_.postAfter(kSavepointLease / 4, lifetime_.guard([this] {
         expiring_ = false;
-        if (committed() == kHeld && strand_.now() - heardAt_ >= kSavepointLease) store({});
+        if (committed() == kRetained && strand_.now() - heardAt_ >= kSavepointLease) store({});
         expireLater();
     }));
 }
