@@ -1717,18 +1717,18 @@
     <message><source>✕ failing</source><translation>✕ gestört</translation></message>
     <message><source>Move partition %1 to %2</source><translation>Partition %1 nach %2 verschieben</translation></message>
     <message><source>Move partition</source><translation>Partition verschieben</translation></message>
-    <message><source>The partition pauses while the new machine restores %1 of state.</source><translation>Die Partition pausiert, während die neue Maschine %1 Zustand wiederherstellt.</translation></message>
-    <message><source>Each partition that moves pauses while it is restored.</source><translation>Jede verschobene Partition pausiert, während sie wiederhergestellt wird.</translation></message>
+    <message><source>The new machine loads %1 of state; then the partition pauses briefly.</source><translation>Die neue Maschine lädt %1 Zustand; danach pausiert die Partition kurz.</translation></message>
+    <message><source>Each partition that moves pauses briefly.</source><translation>Jede verschobene Partition pausiert kurz.</translation></message>
     <message><source>Balance the partitions by forecast load</source><translation>Partitionen nach erwarteter Last verteilen</translation></message>
     <message><source>Balance the partitions automatically</source><translation>Partitionen automatisch verteilen</translation></message>
     <message><source>The machine receives partitions again.</source><translation>Die Maschine erhält wieder Partitionen.</translation></message>
     <message><source>The machine keeps its partitions and gets no new ones.</source><translation>Die Maschine behält ihre Partitionen und erhält keine neuen.</translation></message>
     <message><source>All partitions keep running.</source><translation>Alle Partitionen laufen weiter.</translation></message>
     <message><source>That machine's partitions fail over; the others keep running.</source><translation>Die Partitionen dieser Maschine ziehen um; die anderen laufen weiter.</translation></message>
-    <message><source>A partition has one operator thread, so a burst will delay its records. Open the partition and look for a hot key.</source><translation>Eine Partition hat einen Operator-Thread; eine Lastspitze verzögert daher ihre Records. Die Partition öffnen und nach einem heißen Schlüssel suchen.</translation></message>
+    <message><source>The load covers all threads of the worker, and 100 % is one processor. If the lag grows, open the partition and look for a hot key.</source><translation>Die Last umfasst alle Threads des Workers; 100 % ist ein Prozessor. Wenn der Rückstand wächst, die Partition öffnen und nach einem heißen Schlüssel suchen.</translation></message>
     <message><source>%1, %2 finished</source><translation>%1, %2 fertig</translation></message>
     <message><source>Not measured</source><translation>Nicht gemessen</translation></message>
-    <message><source>A partitioned cluster has no autoscaling.</source><translation>Ein partitionierter Cluster skaliert nicht automatisch.</translation></message>
+    <message><source>A single partition has no autoscaling.</source><translation>Eine einzelne Partition skaliert nicht automatisch.</translation></message>
     <message><source>Partition %1 has the highest load forecast: %2.</source><translation>Partition %1 hat die höchste Lastprognose: %2.</translation></message>
     <message><source>This job has no sink. Read its results with “foreshard results”.</source><translation>Dieser Job hat keine Senke. „foreshard results“ gibt seine Ergebnisse aus.</translation></message>
     <message><source>In the partitions' state</source><translation>Im Zustand der Partitionen</translation></message>

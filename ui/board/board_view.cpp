@@ -154,7 +154,10 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     connect(&bridge_, &EngineBridge::selectionChanged, this, &BoardView::selectRowOfSelection);
     const auto allow = [this] {
         for (QAction* action : shardActions_)
-            action->setEnabled(bridge_.takesCommands() && !isWholeCluster(bridge_.newest().get()));
+            action->setEnabled(bridge_.takesCommands() && !lacksShards(bridge_.newest().get()));
+        // The Partitions tab balances a whole cluster.
+        if (!shardActions_.isEmpty() && isWholeCluster(bridge_.newest().get()))
+            actions_.balance->setEnabled(false);
         if (!shardActions_.isEmpty() && isOnePartition(bridge_.newest().get())) {
             for (QAction* action : {actions_.move, actions_.stage, actions_.balance})
                 action->setEnabled(false);

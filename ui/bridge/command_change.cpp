@@ -18,6 +18,7 @@ std::optional<Change> describeChange(const CommandBody& body, const ClusterSnaps
                           [](const StatusCommand&) { return Described(); },
                           [](const LocateCommand&) { return Described(); },
                           [](const TailCommand&) { return Described(); },
+                          [](const ResultsCommand&) { return Described(); },
                           [](const SubscribeCommand&) { return Described(); },
                           [](const FollowCommand&) { return Described(); },
                           [](const LoadHistoryCommand&) { return Described(); },

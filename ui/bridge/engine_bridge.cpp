@@ -2,6 +2,7 @@
 
 #include "ui/bridge/command_change.h"
 #include "ui/bridge/future_picture.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/past_picture.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/theme/formatting.h"
@@ -197,8 +198,8 @@ void EngineBridge::selectShards(std::vector<ShardId> shards, ShardId lead)
 
 void EngineBridge::selectNode(NodeId node)
 {
-    // The inspector describes a node by its shards, which only the partitions know.
-    if (selected_.node == node || (newest_ && !newest_->partitions.empty())) return;
+    // The inspector describes a node by its shards.
+    if (selected_.node == node || lacksShards(newest_.get())) return;
     selected_.node = node;
     selected_.shard.reset();
     selected_.shards.clear();

@@ -172,6 +172,8 @@ bool hasLongForecast(const ClusterSnapshot& now)
 WallMillis forecastEnd(const ClusterSnapshot& now)
 {
     if (now.state != EngineState::kRunning || now.shards.empty()) return now.wallMs;
+    // The shards' forecasts omit most of the load of a partition's worker.
+    if (!now.partitions.empty()) return now.wallMs;
     const WallMillis soon = now.wallMs + kHorizonMs.back();
     if (!hasLongForecast(now)) return soon;
     const auto& curve = now.capacity.advice.curve;

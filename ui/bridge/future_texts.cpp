@@ -195,9 +195,8 @@ QString nextActionText(const ClusterSnapshot& now)
 
 PredictionSavings savingsOf(const ClusterSnapshot& now)
 {
-    if (isPartitioned(&now))
-        return {QObject::tr("Not measured"),
-                QObject::tr("A partitioned cluster has no autoscaling.")};
+    if (isOnePartition(&now) || lacksShards(&now))
+        return {QObject::tr("Not measured"), QObject::tr("A single partition has no autoscaling.")};
     const double late = now.capacity.totals.lateRecordsSaved;
     const double hours = now.capacity.totals.nodeHoursSaved;
     const bool lateDiffers = std::abs(late) >= 1;

@@ -123,8 +123,8 @@ void addPartitions(const ClusterSnapshot& snapshot, const HealthLimits& limits,
         parts.push_back(
             {tr("%1 is at %2 load").arg(partitionTitle(busiest.id), formatPercent(busiest.load)),
              HealthTone::kHigh, true, target, QStringLiteral("full"),
-             tr("A partition has one operator thread, so a burst will delay its records. Open the "
-                "partition and look for a hot key.")});
+             tr("The load covers all threads of the worker, and 100 % is one processor. If the lag "
+                "grows, open the partition and look for a hot key.")});
     const auto count = [&all](PartitionState state) {
         return std::ranges::count(all, state, &PartitionSnapshot::state);
     };

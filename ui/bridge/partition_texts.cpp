@@ -62,7 +62,7 @@ Change changeFor(const MovePartitionCommand& move, const ClusterSnapshot& snapsh
         .title =
             QObject::tr("Move partition %1 to %2").arg(move.partition).arg(plainText(move.machine)),
         .verb = QObject::tr("Move partition"),
-        .cost = QObject::tr("The partition pauses while the new machine restores %1 of state.")
+        .cost = QObject::tr("The new machine loads %1 of state; then the partition pauses briefly.")
                     .arg(known ? formatBytes(found->stateBytes) : unknownText()),
         .disruptive = true};
 }
@@ -73,7 +73,7 @@ std::optional<Change> partitionedChange(const CommandBody& body, const ClusterSn
     const auto moving = [](const QString& title) {
         return Change{title,
                       QObject::tr("Apply change"),
-                      QObject::tr("Each partition that moves pauses while it is restored."),
+                      QObject::tr("Each partition that moves pauses briefly."),
                       {},
                       true};
     };

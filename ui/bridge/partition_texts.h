@@ -8,10 +8,15 @@
 
 namespace foreshard::ui {
 
-// The coordinator's summary of all partitions, which lists no shards.
+// The coordinator's status of all partitions.
 inline bool isWholeCluster(const ClusterSnapshot* snapshot)
 {
     return snapshot != nullptr && !snapshot->partitions.empty();
+}
+// Until its rolling upgrade has ended, a cluster lists only the shards of an open partition.
+inline bool lacksShards(const ClusterSnapshot* snapshot)
+{
+    return isWholeCluster(snapshot) && !snapshot->servesResults;
 }
 inline bool isOnePartition(const ClusterSnapshot* snapshot)
 {

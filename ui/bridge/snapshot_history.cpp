@@ -233,9 +233,11 @@ void SnapshotHistory::addWithoutSamples(const ClusterSnapshot& snapshot)
 void SnapshotHistory::addHappened(const ClusterSnapshot& snapshot)
 {
     addMoves(snapshot);
-    checkpointsDropped_ += keepNewer(
-        checkpoints_, snapshot.checkpoints, [](const CheckpointInfo& one) { return one.id; },
-        kCheckpoints);
+    // Each partition numbers its own checkpoints.
+    if (snapshot.partitions.empty())
+        checkpointsDropped_ += keepNewer(
+            checkpoints_, snapshot.checkpoints, [](const CheckpointInfo& one) { return one.id; },
+            kCheckpoints);
     eventsDropped_ += keepNumbered(events_, snapshot.events, lastSeq_.event, kEvents);
     recoveriesDropped_ +=
         keepNumbered(recoveries_, snapshot.recoveries, lastSeq_.recovery, kRecoveries);

@@ -199,7 +199,7 @@ void AutoscalePanel::refresh()
     const SnapshotPtr& snapshot = bridge_.newest();
     // Neither a data directory nor the history has these figures.
     const bool known = snapshot && bridge_.live() && !bridge_.rewound() && !bridge_.showsFuture()
-                       && !isPartitioned(snapshot.get());
+                       && !isOnePartition(snapshot.get()) && !lacksShards(snapshot.get());
     setVisible(known);
     if (!known) return;
     if (const AutoscaleSettings now = settingsOf(*snapshot); now != engine_) {

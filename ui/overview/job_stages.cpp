@@ -111,7 +111,7 @@ std::vector<JobStage> operatorStages(const ClusterSnapshot& snapshot, StageMomen
         stages.emplace_back().title = QObject::tr("Operators");
         stages.back().details = QStringList{QObject::tr("Details are on the Operators tab")};
     }
-    std::size_t shardCount = snapshot.shards.size();
+    std::size_t shardCount = snapshot.partitions.empty() ? snapshot.shards.size() : 0;
     for (const PartitionSnapshot& partition : snapshot.partitions)
         shardCount += partition.shards;
     const auto shards = static_cast<double>(std::max<std::size_t>(1, shardCount));

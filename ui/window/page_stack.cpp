@@ -1,5 +1,6 @@
 #include "ui/window/page_stack.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/widgets/dim_layer.h"
 #include "ui/window/partition_scope.h"
 
@@ -29,7 +30,10 @@ PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     connect(&bridge, &EngineBridge::linkChanged, dim, dimWhileLost);
     dimWhileLost();
     const auto followScope = [this, &bridge] {
-        setWholeCluster(bridge.newest() && !bridge.newest()->partitions.empty());
+        const bool lacked = std::exchange(lacksShards_, lacksShards(bridge.newest().get()));
+        setWholeCluster(isWholeCluster(bridge.newest().get()));
+        for (std::size_t page = 0; page < pages_.size() && lacked != lacksShards_; ++page)
+            showContent(page);
     };
     connect(&bridge, &EngineBridge::snapshotChanged, this, followScope);
 }
@@ -38,12 +42,12 @@ void PageStack::setWholeCluster(bool whole)
 {
     if (std::exchange(wholeCluster_, whole) == whole) return;
     for (std::size_t page = 0; page < pages_.size(); ++page) {
-        // The partitions take the place of the shards on their page.
+        // The partitions take the place of shards that are not listed.
         const std::vector<PageView>& views = pages_[page].views;
         const auto found = std::ranges::find(views, QStringLiteral("partitions"), &PageView::name);
         const auto tab = static_cast<int>(found - views.begin());
         QTabBar& bar = *tabs_[page].bar;
-        if (found != views.end() && (whole || bar.currentIndex() == tab))
+        if (found != views.end() && (whole ? lacksShards_ : bar.currentIndex() == tab))
             bar.setCurrentIndex(whole ? tab : 0);
         showContent(page);
     }
@@ -54,7 +58,9 @@ QWidget* PageStack::showContent(std::size_t page)
 {
     const Tabs& tabs = tabs_[page];
     const auto tab = static_cast<std::size_t>(tabs.views->currentIndex());
-    const bool prompts = wholeCluster_ && pages_[page].views[tab].perPartition;
+    const bool needsOnlyShards = pages_[page].name == QStringLiteral("shards");
+    const bool prompts =
+        pages_[page].views[tab].perPartition && (needsOnlyShards ? lacksShards_ : wholeCluster_);
     tabs.views->setVisible(!prompts);
     tabs.prompt->setVisible(prompts);
     return prompts ? tabs.prompt : tabs.views->currentWidget();

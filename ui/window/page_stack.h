@@ -55,6 +55,7 @@ private:
     const std::vector<Page> pages_ = pages();
     std::vector<Tabs> tabs_;  // one for each page
     QStackedWidget* stack_ = nullptr;
+    bool lacksShards_ = false;
     bool wholeCluster_ = false;  // of a partitioned cluster
 };
 

@@ -326,7 +326,7 @@ void WindowMenus::allowCommands()
         action->setEnabled(bridge_.selectedNode().has_value() && bridge_.takesCommands());
     for (QAction* action : placing_)
         action->setVisible(!isOnePartition(bridge_.newest().get()));
-    policies_->setEnabled(bridge_.takesCommands() && !isWholeCluster(bridge_.newest().get()));
+    policies_->setEnabled(bridge_.takesCommands() && !lacksShards(bridge_.newest().get()));
 }
 
 }  // namespace foreshard::ui

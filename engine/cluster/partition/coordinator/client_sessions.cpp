@@ -45,7 +45,10 @@ void ClientSessions::publish(const std::function<ClusterSnapshot()>& build)
     SharedBytes change;
     for (auto& [client, watcher] : watchers_) {
         if (watcher.partition != kNoPartition) continue;
-        if (!published_) published_ = build();
+        if (!published_) {
+            published_.emplace();  // `build` asks isWatched()
+            published_ = build();
+        }
         const bool changes = !std::exchange(watcher.whole, !watcher.follows) && before;
         SharedBytes& message = changes ? change : whole;
         if (message.empty())
