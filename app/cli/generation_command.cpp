@@ -1,0 +1,121 @@
+// `foreshard cluster settings` with --partitions or --reprocess.
+#include "app/cli/cluster_command.h"
+#include "app/cli/commands.h"
+#include "app/cli/run_settings.h"
+#include "app/cli/source_verdict.h"
+#include "app/generation/generation_switch.h"
+#include "app/machine/cluster_client.h"
+#include "app/partition/partition_options.h"
+#include "engine/query/pipeline/table/describe_job.h"
+
+namespace foreshard {
+namespace {
+
+Status checkGenerationFlags(const InitFlags& flags, const GenerationFlags& asked,
+                            const Roster& roster)
+{
+    if (roster.partitions == 0)
+        return Error{Errc::kUnsupported, "--partitions and --reprocess need a partitioned cluster"}
+            .withAdvice("create one with `cluster init --partitions`");
+    if (roster.dataFormat < kFirstFormatWithGenerations)
+        return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
+            .withAdvice("upgrade every machine first");
+    if (!asked.reprocess && asked.acceptPartial)
+        return Error{Errc::kInvalid, "--accept-partial needs --reprocess"};
+    if (!asked.reprocess && (!flags.sql.empty() || !flags.configFile().empty()))
+        return Error{Errc::kInvalid, "--partitions keeps the job's settings"}.withAdvice(
+            "change them with a separate command, or add --reprocess");
+    return {};
+}
+
+// The stored plan has the shuffles of the old generation, so the job is compiled again.
+Result<Bytes> settingsWithoutPlan(const InitFlags& flags, const Roster& roster)
+{
+    if (flags.sql.empty() && flags.configFile().empty()) return withoutStoredPlan(roster.settings);
+    FS_TRY(const Bytes settings, readJobSettings(flags));
+    return settings + kCurrentRulesLine;
+}
+
+Status planGeneration(const InitFlags& flags, const GenerationFlags& asked, NextGeneration& next)
+{
+    Roster& roster = next.roster = next.cluster.here.roster;
+    roster.generation = SystemRandom().next() | 1U;
+    if (flags.roster.partitions != 0) roster.partitions = flags.roster.partitions;
+    // A new job has new stream ids, so that the sinks refuse the old one.
+    roster.runStream =
+        partitionStream(asked.reprocess ? roster.generation : sinkClusterOf(roster), 0);
+    FS_TRY(roster.settings, settingsWithoutPlan(flags, roster));
+    FS_TRY(const EngineHostOptions job, checkSettings(flags, roster));
+    FS_TRY(const JobDescription description, describeJob(job.edge.schema));
+    if (!description.storedPlan.empty()) addStoredPlan(roster.settings, description.storedPlan);
+    FS_TRY(next.words, runWordsOf(roster.settings));
+    FS_TRY(const auto notes, scalingNotes(job.edge, roster.partitions));
+    for (const std::string& note : notes)
+        say(note);
+    return {};
+}
+
+Status checkFewRejects(const SourceSnapshot& source)
+{
+    if (RejectLimit().check(source, true).ok()) return {};
+    return Error{Errc::kInvalid,
+                 "the new job rejects " + std::to_string(source.recordsRejected)
+                     + " rows, the first because: " + rejectReasonText(source.firstReject.reason)}
+        .withAdvice("correct the job");
+}
+
+Status printPlannedChange(std::string text, const std::vector<std::string>& notes)
+{
+    for (const std::string& note : notes)
+        text.append("; ").append(note);
+    if (writeOut(text + '\n')) return {};
+    return Error{Errc::kIo, "write the result: standard output is closed or full"};
+}
+
+}  // namespace
+
+Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience)
+{
+    if (roster.partitions == 0 || roster.dataFormat < kFirstFormatWithGenerations) return {};
+    // Abandoning no generation changes nothing.
+    GenerationAsked nothing;
+    nothing.change.step = GenerationStep::kAbandoned;
+    FS_TRY(const Roster newest, askLeader(folder.keys(), roster, nothing, patience));
+    if (newest.generation == roster.generation) return {};
+    return Error{Errc::kStale, "this machine has missed a change of the partitions or the query"}
+        .withAdvice("start `foreshard serve` on it, and repeat the command");
+}
+
+Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
+                       Nanos patience)
+{
+    FS_TRY_STATUS(checkGenerationFlags(flags, asked, here.roster));
+    NextGeneration next;
+    next.cluster.folder = flags.folder;
+    next.cluster.here = here;
+    FS_TRY(next.cluster.words, runWordsOf(here.roster.settings));
+    next.cluster.patience = patience;
+    next.cluster.ask = std::bind_front(askLeaderThrough, flags.folder);
+    next.cluster.say = [](const std::string& text) { say(text); };
+    next.acceptsPartial = asked.acceptPartial;
+    next.checkRejects = checkFewRejects;
+    FS_TRY_STATUS(planGeneration(flags, asked, next));
+    const std::string count = std::to_string(next.roster.partitions) + " partitions";
+    if (asked.reprocess) {
+        FS_TRY(const std::vector<std::string> notes, checkReprocessing(next));
+        if (asked.dryRun) return printPlannedChange("reprocess: with " + count, notes);
+        for (const std::string& note : notes)
+            say(note);
+        return reprocess(next);
+    }
+    const bool isSame = next.roster.partitions == here.roster.partitions;
+    if (asked.dryRun)
+        return printPlannedChange(
+            isSame ? "resume: the job is unchanged" : "repartition: to " + count, {});
+    if (!isSame) return repartition(next);
+    FS_TRY_STATUS(checkGenerationIsCurrent(flags.folder, here.roster, patience));
+    say("the cluster already has " + count);
+    return {};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,156 @@
+#include "app/generation/generation_switch.h"
+
+#include "app/local_cluster/readiness.h"
+#include "app/machine/cluster_client.h"
+#include "engine/cluster/membership/generation_change.h"
+#include "engine/cluster/partition/savepoint/generation_coordinator.h"
+#include "engine/common/base/crash_point.h"
+#include "engine/job/migration/migration.h"
+
+#include <future>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kSwitchPoll = 200ms;
+constexpr Nanos kRenewChangeEvery = 1s;
+
+class GenerationSwitch {
+public:
+    explicit GenerationSwitch(const NextGeneration& next)
+        : next_(next), cluster_(next.cluster), old_(next.cluster.here.roster)
+    {
+    }
+
+    Status run(const std::string& folder,
+               const std::function<Status(const GenerationWork&)>& prepare)
+    {
+        FS_TRY_STATUS(begin());
+        GenerationWork preparation{next_, cluster_, isAbandoned_};
+        preparation.stop.to = folder;
+        preparation.stop.name = switchSavepoint(next_.roster.generation);
+        preparation.stop.say = [](const std::string& /*text*/) {};
+        Status status = renew();
+        if (status.ok()) status = whileRenewing([&] { return prepare(preparation); });
+        if (!status.ok()) return abandon(status.error());
+        crashPoint("change.built");
+        const Result<Roster> switched = ask(GenerationStep::kSwitched, next_.roster.settings);
+        if (!switched.ok()) FS_TRY_STATUS(abandon(switched.error()));
+        crashPoint("change.committed");
+        cluster_.say("the cluster has switched to generation "
+                     + generationName(next_.roster.generation));
+        FS_TRY_STATUS(awaitPartitions());
+        sayUnused(storageOf(old_));
+        return {};
+    }
+
+private:
+    Result<Roster> ask(GenerationStep step, const Bytes& settings = {}) const
+    {
+        const Roster& roster = next_.roster;
+        const GenerationChange change{step, roster.generation, roster.partitions, roster.runStream};
+        return askLeader(cluster_.folder.keys(), old_,
+                         GenerationAsked{old_.generation, change, settings}, cluster_.patience);
+    }
+
+    // The change of a killed command ends by itself.
+    Status begin() const
+    {
+        const auto deadline = std::chrono::steady_clock::now() + cluster_.patience;
+        for (;; std::this_thread::sleep_for(kSwitchPoll)) {
+            const Result<Roster> begun = ask(GenerationStep::kPreparing, old_.settings);
+            if (begun.ok()) return {};
+            if (begun.error().code != Errc::kBusy || std::chrono::steady_clock::now() > deadline)
+                return begun.error();
+        }
+    }
+
+    // Fails only if the leader refuses.
+    Status renew() const
+    {
+        Command renewal =
+            jobSavepointCommand(SavepointAction::kCreate, switchSavepoint(next_.roster.generation));
+        renewal.dryRun = true;
+        const Result<CommandReply> reply = cluster_.ask(renewal);
+        const auto mayPass = {Errc::kBusy, Errc::kUnavailable, Errc::kTimeout};
+        if (reply.ok() || std::ranges::count(mayPass, reply.error().code) > 0) return {};
+        return reply.error();
+    }
+
+    Status whileRenewing(const std::function<Status()>& work)
+    {
+        std::future<Status> outcome = std::async(std::launch::async, work);
+        while (outcome.wait_for(kRenewChangeEvery) != std::future_status::ready) {
+            const Status renewed = renew();
+            if (!renewed.ok() && renewed.error().code == Errc::kStale) isAbandoned_ = true;
+        }
+        return outcome.get();
+    }
+
+    // Succeeds if the switch was committed after all.
+    Status abandon(const Error& cause) const
+    {
+        const Result<Roster> roster = ask(GenerationStep::kAbandoned);
+        if (!roster.ok()) {
+            cluster_.say(
+                "the next leader resumes the previous generation, unless the switch was "
+                "committed: see `foreshard ctl events`");
+            return cause;
+        }
+        if (roster->generation == next_.roster.generation) return {};
+        cluster_.say("the cluster keeps its job and its partitions");
+        sayUnused(next_.roster.generation);
+        return cause;
+    }
+
+    void sayUnused(std::uint64_t generation) const
+    {
+        cluster_.say("any internal streams and checkpoints of generation "
+                     + generationName(generation)
+                     + " can be deleted: see docs/operating/generations.md");
+    }
+
+    Status awaitPartitions() const
+    {
+        const auto deadline = std::chrono::steady_clock::now() + cluster_.patience;
+        for (; std::chrono::steady_clock::now() < deadline;
+             std::this_thread::sleep_for(kSwitchPoll)) {
+            FS_TRY(const Membership now, cluster_.folder.read());
+            const GenerationChange& change = now.roster.change;
+            const bool isStarting =
+                change.step == GenerationStep::kSwitched && change.generation == storageOf(old_);
+            if (now.roster.generation != old_.generation && !isStarting) return {};
+        }
+        const Result<ClusterSnapshot> status = askStatus(cluster_.folder, kRenewChangeEvery);
+        const auto obstacle = status.ok() ? startObstacle(*status, {}) : std::nullopt;
+        return Error{Errc::kTimeout, "not all new partitions run yet"
+                                         + (obstacle ? ": " + obstacle->text : std::string())}
+            .withAdvice("the switch is committed, so watch `foreshard cluster status`");
+    }
+
+    const NextGeneration& next_;
+    const ClusterBackup& cluster_;
+    const Roster& old_;
+    std::atomic<bool> isAbandoned_{false};
+};
+
+}  // namespace
+
+Status switchToGeneration(const NextGeneration& next,
+                          const std::function<Status(const GenerationWork&)>& prepare)
+{
+    const DataDirectory data = next.cluster.folder.path;
+    const std::string folder = data.at("next");
+    PosixDisk disk;
+    disk.keepPrivate(data.path());
+    FS_TRY(const std::shared_ptr<void> lock,
+           disk.lock(data.at("next.lock")).during("another `cluster settings` is running"));
+    FS_TRY_STATUS(removeTree(folder));
+    Status status = GenerationSwitch(next).run(folder, prepare);
+    if (const Status removed = removeTree(folder); !removed.ok())
+        next.cluster.say(removed.error().message);
+    return status;
+}
+
+}  // namespace foreshard

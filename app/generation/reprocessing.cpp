@@ -1,0 +1,104 @@
+#include "app/generation/temporary_cluster.h"
+#include "app/partition/connectors/job_record.h"
+#include "app/partition/partition_options.h"
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/repository/open_repository.h"
+#include "engine/connectors/sink/partition_sink.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/resink.h"
+#include "engine/job/directory/unused_directory.h"
+#include "engine/job/migration/migration.h"
+
+#include <filesystem>
+
+namespace foreshard {
+namespace {
+
+// Tables can be filled from the state, but other sinks need every record in the partition logs.
+Status checkOutputsAreRetained(const NextGeneration& next, const TemporaryCluster& built,
+                               const std::vector<SinkUri>& sinks)
+{
+    const auto sink = std::ranges::find_if_not(sinks, holdsResults);
+    if (sink == sinks.end() || next.acceptsPartial) return {};
+    const std::string copy = DataDirectory(built.folder().path).at("history");
+    for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
+        PosixDisk disk;
+        FS_TRY_STATUS(disk.createDirectories(copy));
+        FS_TRY_STATUS(restorePartition(built.folder(), built.roster(), next.words, {i, copy},
+                                       Reading::kRecords));
+        FS_TRY(const bool isWhole, hasAllOutputs(disk, copy));
+        FS_TRY_STATUS(removeTree(copy));
+        if (!isWhole)
+            return Error{Errc::kGap, "sink " + sink->uri
+                                         + " would receive only new outputs: the partition logs "
+                                           "do not retain all input"}
+                .withAdvice("raise retain-bytes, or confirm that with --accept-partial");
+    }
+    return {};
+}
+
+// Writes the outputs of all partitions in one transaction, and rolls that back.
+Status rehearseTable(const NextGeneration& next, const TemporaryCluster& built, const SinkUri& sink)
+{
+    std::error_code unknown;
+    if (isOnDisk(sink) && !std::filesystem::exists(sink.target, unknown)) return {};
+    const std::uint64_t cluster = sinkClusterOf(next.roster);
+    std::unique_ptr<Store> rewrite;
+    for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
+        const std::string data = partitionFolder(built.folder().path, i);
+        PosixDisk disk;
+        FS_TRY_STATUS(attachRepository(disk, data));
+        SinkFilling filling{.stream = partitionStream(cluster, i),
+                            .owner = partitionStream(sinkClusterOf(next.cluster.here.roster), i),
+                            .rewrite = &rewrite};
+        FS_TRY(const bool isWhole, hasAllOutputs(disk, data));
+        if (!isWhole) filling.content = SinkFilling::Content::kResults;
+        if (tookNoStream(disk, data) || (!isWhole && !holdsResults(sink)))
+            filling.content = SinkFilling::Content::kNothing;
+        FS_TRY_STATUS(fillSink(disk, {data, {}}, sinkOfPartition(sink, cluster, i), filling));
+    }
+    return rewrite ? rewrite->endRewrite(false) : Status{};
+}
+
+// The first worker of each partition then treats every sink as an added one.
+Status recordJobWithoutSinks(const Roster& roster, const StreamSchema& schema)
+{
+    StrandThread strand("fs-record");
+    JobRecord record;
+    record.schema = schema;
+    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
+        FS_TRY(const auto repository,
+               openRepository(roster.checkpoints, partitionStream(storageOf(roster), i)));
+        FS_TRY_STATUS(writeJobRecord(*repository, strand, record));
+    }
+    return {};
+}
+
+Status buildFromSources(const GenerationWork& preparation)
+{
+    const NextGeneration& next = preparation.next;
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    const std::vector<SinkUri> sinks = sinkSettingsOf(job).sinks;
+    next.cluster.say("the new job is reading the retained input, and the old one keeps running");
+    FS_TRY(TemporaryCluster built, TemporaryCluster::start(preparation));
+    FS_TRY(const ClusterSnapshot caughtUp, built.catchUp(std::nullopt));
+    FS_TRY_STATUS(next.checkRejects(caughtUp.source));
+    FS_TRY_STATUS(checkOutputsAreRetained(next, built, sinks));
+    next.cluster.say("the new job has caught up: stopping the old job's sources");
+    FS_TRY_STATUS(takeSavepoint(preparation.stop, preparation.stop.name));
+    FS_TRY_STATUS(built.catchUp(next.cluster.patience));
+    FS_TRY_STATUS(built.stop());
+    for (const SinkUri& sink : sinks)
+        if (sink.kind == SinkKind::kDatabase)
+            FS_TRY_STATUS(rehearseTable(next, built, sink).during("sink " + sink.uri));
+    return sinks.empty() ? Status{} : recordJobWithoutSinks(next.roster, job.edge.schema);
+}
+
+}  // namespace
+
+Status reprocess(const NextGeneration& next)
+{
+    return switchToGeneration(next, buildFromSources).during("reprocess");
+}
+
+}  // namespace foreshard

@@ -1,0 +1,36 @@
+#pragma once
+// TemporaryCluster runs the next generation without its sinks, as a cluster of one machine on
+// loopback. That machine is a child, and ends with this object or this process. Calls block.
+#include "app/generation/generation_switch.h"
+#include "app/provision/child_process.h"
+
+namespace foreshard {
+
+class TemporaryCluster {
+public:
+    // Borrows `preparation`.
+    static Result<TemporaryCluster> start(const GenerationWork& preparation);
+
+    const MachineFolder& folder() const { return folder_; }
+    const Roster& roster() const { return roster_; }
+
+    // Returns once the job has read what its sources had a moment ago. Fails if a partition does.
+    Result<ClusterSnapshot> catchUp(std::optional<Nanos> patience);
+    // Afterwards, nothing writes to the generation's logs and directories.
+    Status stop();
+
+private:
+    explicit TemporaryCluster(const GenerationWork& preparation)
+        : preparation_(&preparation), folder_{preparation.stop.to}
+    {
+    }
+    // Nothing while the machine or a partition starts.
+    Result<std::optional<ClusterSnapshot>> look();
+
+    const GenerationWork* preparation_;
+    MachineFolder folder_;
+    Roster roster_;
+    std::unique_ptr<ChildProcess> machine_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,166 @@
+#include "app/partition/predecessor.h"
+
+#include "app/partition/partition_options.h"
+#include "engine/cluster/partition/log/fenced_log.h"
+#include "engine/cluster/partition/repair/repair_driver.h"
+#include "engine/connectors/broker/logs/open_logs.h"
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/sink/partition_sink.h"
+#include "engine/connectors/sink/sink_file.h"
+#include "engine/job/directory/resink.h"
+#include "engine/job/directory/sink_output.h"
+
+#include <filesystem>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+// No partition table reaches this epoch, so no later claim succeeds.
+constexpr std::uint64_t kRetiredEpoch = 1ULL << 40U;
+// Then the worker exits, so that the cluster's status shows the problem.
+constexpr Nanos kPredecessorPatience = 20s;
+
+Status whileBusy(const std::function<Status()>& attempt)
+{
+    const auto deadline = std::chrono::steady_clock::now() + kPredecessorPatience;
+    for (;; std::this_thread::sleep_for(100ms)) {
+        Status status = attempt();
+        if (status.ok() || std::chrono::steady_clock::now() > deadline
+            || (status.error().code != Errc::kUnavailable && status.error().code != Errc::kBusy))
+            return status;
+    }
+}
+
+Status retireLog(BrokerLog& log)
+{
+    FS_TRY(const LogExtent extent, log.extent());
+    FS_TRY(const auto anchor, partition_log::FencedLog::findAnchor(log, extent));
+    partition_log::FencedLog reader(anchor);
+    FS_TRY_STATUS(reader.readUntil(log, extent.end, {}));
+    // Repeats only if another claim arrived first.
+    while (reader.cursor().epoch < kRetiredEpoch) {
+        FS_TRY(const std::uint64_t end,
+               reader.claim(log, SystemRandom().next() | 1U, kRetiredEpoch, anchor));
+        FS_TRY_STATUS(reader.readUntil(log, end, {}));
+    }
+    return {};
+}
+
+// The stream in the sink's progress, even if that has no rows yet; 0: none.
+Result<std::uint64_t> streamInSink(Disk& disk, const StreamSchema& schema, const SinkUri& sink)
+{
+    if (sink.kind == SinkKind::kFile) return sinkStreamOf(disk, sink.target);
+    FS_TRY(const SinkOutput rows, sinkOutputOf(schema, sink.output));
+    FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, rows.layout));
+    FS_TRY_STATUS(store->connect());
+    FS_TRY(const std::string text, store->read());
+    if (text.empty()) return std::uint64_t{0};
+    FS_TRY(const StoreProgress progress, parseProgress(text));
+    return progress.stream;
+}
+
+class PredecessorService final : public WorkerService {
+public:
+    explicit PredecessorService(const WorkerPort& port) : port_(port), roster_(port.here.roster) {}
+
+    Status configure(EngineHostOptions& options) override
+    {
+        if (roster_.change.step != GenerationStep::kSwitched) return {};
+        FS_TRY_STATUS(retireLogs().during("fence the previous generation"));
+        if (sinkClusterOf(roster_.change.sinkStream) == sinkClusterOf(roster_)) return {};
+        FS_TRY(const RunWords words, port_.machine.readSettings(roster_.settings));
+        FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster_));
+        for (const SinkUri& sink : sinkSettingsOf(job).sinks)
+            FS_TRY_STATUS(whileBusy([&] {
+                              return clear(options, sink);
+                          }).during("delete the previous job's rows from sink " + sink.uri));
+        return {};
+    }
+
+private:
+    Status retireLogs() const
+    {
+        FS_TRY(const auto logs, openBrokerLogs(roster_.replica, roster_.change.generation));
+        for (std::uint32_t old = port_.partition; old < roster_.change.partitions;
+             old += roster_.partitions) {
+            const std::unique_ptr<BrokerLog> log = logs->open("p-" + std::to_string(old));
+            Status status = whileBusy([&log] { return retireLog(*log); });
+            // No worker can restore from a deleted or damaged log either.
+            const auto harmless = {Errc::kNotFound, Errc::kGap, Errc::kCorrupt};
+            if (!status.ok() && std::ranges::count(harmless, status.error().code) == 0)
+                return status;
+        }
+        return {};
+    }
+
+    Status clear(const EngineHostOptions& options, const SinkUri& sink) const
+    {
+        if (sink.kind == SinkKind::kDatabase) return clearPart(options, sink, port_.partition);
+        if (sink.kind != SinkKind::kFile) return {};
+        // Earlier generations may have had more files.
+        for (std::uint32_t i = port_.partition; i < PartitionShare::kCountMax;
+             i += roster_.partitions)
+            FS_TRY_STATUS(clearPart(options, sink, i));
+        return {};
+    }
+
+    Status clearPart(const EngineHostOptions& options, const SinkUri& sink,
+                     std::uint32_t partition) const
+    {
+        const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster_), partition);
+        const std::uint64_t old =
+            partitionStream(sinkClusterOf(roster_.change.sinkStream), partition);
+        FS_TRY(const std::uint64_t found, streamInSink(port_.disk, options.edge.schema, own));
+        if (found != old) return {};
+        if (own.partition != 0)
+            return Error{Errc::kBusy, "partition 0 has not emptied the table yet"};
+        std::unique_ptr<Store> rewrite;
+        // A table is left to a stream that nothing writes, so that a replaced worker which arrives
+        // here late cannot delete its successor's rows. A file has a lock.
+        const std::uint64_t stream =
+            partitionStream(sinkClusterOf(roster_),
+                            sink.kind == SinkKind::kFile ? partition : PartitionShare::kCountMax);
+        const SinkFilling filling{.stream = stream,
+                                  .owner = old,
+                                  .content = SinkFilling::Content::kNothing,
+                                  .lastStep = SinkFilling::Step::kClear,
+                                  .rewrite = &rewrite};
+        FS_TRY_STATUS(fillSink(port_.disk, {options.control.dataDirectory, {}}, own, filling));
+        return rewrite ? rewrite->endRewrite(true) : Status{};
+    }
+
+    WorkerPort port_;
+    const Roster& roster_;
+};
+
+}  // namespace
+
+std::unique_ptr<WorkerService> makePredecessorService(const WorkerPort& port)
+{
+    return std::make_unique<PredecessorService>(port);
+}
+
+Status prepareGenerationFolder(Disk& disk, const MachineOptions& machine, const Roster& roster)
+{
+    namespace fs = std::filesystem;
+    if (roster.generation == 0) return {};
+    const fs::path own = generationFolder(machine.folder.path, roster);
+    FS_TRY_STATUS(disk.createDirectories(own));
+    std::vector<fs::path> earlier = {DataDirectory(machine.folder.path).at("partitions"),
+                                     logEndsFile(machine.folder.path)};
+    FS_TRY(const std::vector<std::string> names, disk.list(own.parent_path()));
+    for (const std::string& name : names)
+        if (name != own.filename()) earlier.push_back(own.parent_path() / name);
+    for (const fs::path& path : earlier) {
+        std::error_code error;
+        fs::remove_all(path, error);
+        if (error)
+            machine.log(LogLevel::kWarning,
+                        "machine: " + path.string()
+                            + " is no longer needed, but cannot be deleted: " + error.message());
+    }
+    return {};
+}
+
+}  // namespace foreshard

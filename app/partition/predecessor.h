@@ -1,0 +1,16 @@
+#pragma once
+// What a machine and its workers do about the previous generation after a switch
+// (docs/internals/generations.md).
+#include "app/partition/worker_service.h"
+
+namespace foreshard {
+
+// Until all partitions have run, a starting worker fences the previous generation's logs, and
+// deletes the rows of a replaced job from its sinks. Must precede the service that fills sinks.
+std::unique_ptr<WorkerService> makePredecessorService(const WorkerPort& port);
+
+// Creates the folder of the roster's generation, and deletes those of earlier ones.
+// REQUIRES: no worker runs on this machine.
+Status prepareGenerationFolder(Disk& disk, const MachineOptions& machine, const Roster& roster);
+
+}  // namespace foreshard

@@ -1,0 +1,99 @@
+#include "engine/cluster/membership/generation_change.h"
+
+#include "engine/common/base/partition_share.h"
+
+#include <iomanip>
+#include <sstream>
+
+namespace foreshard {
+namespace {
+
+Error anotherChangeRuns()
+{
+    return Error{Errc::kBusy, "a change of the partitions or the query has not ended"}.withAdvice(
+        "see `foreshard cluster status`, and try again");
+}
+
+Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
+{
+    const GenerationChange& change = asked.change;
+    if (roster.change == change) return {};
+    if (roster.partitions == 0 || roster.dataFormat < kFirstFormatWithGenerations)
+        return Error{Errc::kUnsupported,
+                     "only a partitioned cluster with upgraded machines has generations"};
+    if (change.generation == 0 || change.generation == storageOf(roster) || change.partitions == 0
+        || change.partitions > PartitionShare::kCountMax)
+        return Error{Errc::kInvalid, "the new generation is invalid: upgrade foreshard"};
+    if (asked.from != roster.generation || asked.settings != roster.settings)
+        return Error{Errc::kStale, "the cluster's settings have changed meanwhile"}.withAdvice(
+            "repeat the command");
+    if (roster.change.step != GenerationStep::kNone) return anotherChangeRuns();
+    roster.change = change;
+    return {};
+}
+
+Status switchGeneration(Roster& roster, const GenerationAsked& asked)
+{
+    if (roster.generation == asked.change.generation) return {};
+    const GenerationChange next = roster.change;
+    if (next.step != GenerationStep::kPreparing || next.generation != asked.change.generation)
+        return Error{Errc::kStale,
+                     "the leader has abandoned the change: this command was silent for too long"}
+            .withAdvice("repeat the command");
+    roster.change = {GenerationStep::kSwitched, storageOf(roster), roster.partitions,
+                     partitionStream(sinkClusterOf(roster), 0)};
+    roster.generation = next.generation;
+    roster.partitions = next.partitions;
+    roster.runStream = next.sinkStream;
+    roster.settings = asked.settings;
+    return {};
+}
+
+}  // namespace
+
+Status changeGeneration(Roster& roster, const GenerationAsked& asked)
+{
+    GenerationChange& now = roster.change;
+    const bool isSame = now.generation == asked.change.generation;
+    const bool isPrepared = now.step == GenerationStep::kPreparing;
+    switch (asked.change.step) {
+        case GenerationStep::kPreparing:
+            return prepareGeneration(roster, asked);
+        case GenerationStep::kSwitched:
+            return switchGeneration(roster, asked);
+        case GenerationStep::kAbandoned:
+            if (isSame && isPrepared) now.step = GenerationStep::kAbandoned;
+            break;
+        case GenerationStep::kNone:
+            if (isSame && !isPrepared) now = {};
+            break;
+        case GenerationStep::kBuilding:
+            return Error{Errc::kInvalid, "a running cluster cannot become a temporary one"};
+    }
+    return {};
+}
+
+Status checkNoChangeIsPrepared(const Roster& roster)
+{
+    if (roster.change.step == GenerationStep::kPreparing) return anotherChangeRuns();
+    return {};
+}
+
+std::string describeGenerationStep(const GenerationChange& change)
+{
+    const std::string name = "generation " + generationName(change.generation);
+    if (change.step == GenerationStep::kPreparing)
+        return name + " is being prepared, with " + std::to_string(change.partitions)
+               + " partitions";
+    if (change.step == GenerationStep::kSwitched) return "the cluster switches to " + name;
+    return name + (change.step == GenerationStep::kAbandoned ? " is abandoned" : " is out of use");
+}
+
+std::string generationName(std::uint64_t generation)
+{
+    std::ostringstream name;
+    name << std::hex << std::setfill('0') << std::setw(16) << generation;
+    return name.str();
+}
+
+}  // namespace foreshard
