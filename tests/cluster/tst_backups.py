@@ -216,7 +216,8 @@ class Backups(BackupTest):
         self.run_to_end("data", query=query)
         self.assertIn("lack the columns of their GROUP BY",
                       self.init_messages("--partitions", 2, data="data", query=query))
-        self.assertIn("neither a complete backup", self.init_messages("--from", "none", query=query))
+        self.assertIn("neither a complete backup",
+                      self.init_messages("--from", "none", query=query))
         self.run_to_end("data", query=query)
 
 
