@@ -31,7 +31,7 @@ Roster preparedRoster()
 class GenerationChangeTest : public QObject {
     Q_OBJECT
 
-private slots:
+private Q_SLOTS:
     void switch_replacesTheJob_andDescribesThePreviousGeneration()
     {
         Roster roster = preparedRoster();
