@@ -23,7 +23,7 @@ Status copyObjects(Repository& from, const std::set<StoredAt>& wanted, const Put
     FS_TRY(const std::vector<std::string> names, from.list());
     for (const std::string& name : names) {
         const std::optional<CheckpointObject> checkpoint = objectNamed(name);
-        const bool isFile = name.starts_with(kRowFolder) || name.starts_with(stateObjectOf({}));
+        const bool isFile = name.starts_with(kRowFolder) || name.starts_with(kStateFolder);
         if (checkpoint ? !wanted.contains(checkpoint->at) : !isFile) continue;
         Result<Bytes> content = from.get(name);
         if (!content.ok() && content.error().code == Errc::kNotFound) continue;  // half written
