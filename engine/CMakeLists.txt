@@ -16,9 +16,10 @@ set(FORESHARD_ENGINE_FOLDERS
         forecast/predict/capacity forecast/predict/torch forecast/predict/training
     dataflow/delivery dataflow/edge dataflow/node dataflow/sharding dataflow/shuffle
     control
-    cluster/etcd cluster/membership cluster/nodes cluster/partition/coordinator
-        cluster/partition/cuts cluster/partition/log cluster/partition/repair cluster/replica
-    job/archive job/assembly job/directory job/migration
+    cluster/etcd cluster/membership cluster/nodes cluster/overview cluster/partition/capacity
+        cluster/partition/coordinator cluster/partition/cuts cluster/partition/log
+        cluster/partition/repair cluster/partition/savepoint cluster/replica
+    job/archive job/assembly job/directory job/generation job/migration
     simulation simulation/raft)
 foreach(folder IN LISTS FORESHARD_ENGINE_FOLDERS)
     add_subdirectory(${folder})

@@ -33,6 +33,7 @@ void addSimulateCommand(CLI::App& app, int& exitCode);
 void addBenchCommand(CLI::App& app, int& exitCode);
 void addSinkCommand(CLI::App& app, int& exitCode);
 void addResinkCommand(CLI::App& app, int& exitCode);
+void addBackupCommands(CLI::App& app, int& exitCode);  // backup, restore
 void addRejectCommands(CLI::App& app, int& exitCode);  // rejects, retry
 void addProduceCommand(CLI::App& app, int& exitCode);
 void addMemberCommand(CLI::App& app, int& exitCode);

@@ -1,5 +1,6 @@
 // The commands that read a data directory: results, rebuild, locate, verify.
 #include "app/cli/commands.h"
+#include "app/cli/ctl_client.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/run_settings.h"
 #include "app/report/operator_report.h"
@@ -8,6 +9,7 @@
 #include "engine/job/archive/locate.h"
 #include "engine/job/archive/proof.h"
 #include "engine/job/archive/proof_range.h"
+#include "engine/job/archive/remote_results.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/verify.h"
 #include "engine/job/directory/rebuilt_stream.h"
@@ -79,8 +81,40 @@ void sayBeyond(const ResultTable& table, const std::string& format)
     }
 }
 
-struct ResultFlags {
+// What `results` and `locate` read: a data directory or a running engine.
+struct Origin {
     std::string data;
+    std::string endpoint;
+    WireSecurity security;
+};
+
+void addOrigin(CLI::App& command, Origin& origin)
+{
+    addOption(command, "--data DIR", origin.data, "data directory");
+    addOption(command, "--connect ENDPOINT", origin.endpoint,
+              "ask a running engine or cluster instead")
+        ->excludes("--data");
+    addDialOptions(command, origin.security);
+}
+
+Status checkOrigin(const Origin& origin, const std::string& command)
+{
+    if (!origin.data.empty() || !origin.endpoint.empty()) return {};
+    return Error{Errc::kInvalid,
+                 "--connect or --data is required: see `foreshard " + command + " --help`"};
+}
+
+Result<CommandReply> askOrigin(const Origin& origin, CommandBody body, std::uint32_t partition)
+{
+    const Command command{.id = 1, .actor = "ctl", .body = std::move(body), .partition = partition};
+    FS_TRY(Message answer, askEngine(origin.endpoint, origin.security, command));
+    CommandReply& reply = std::get<CommandReply>(answer);
+    if (!reply.ok) return Error{reply.code, reply.message};
+    return std::move(reply);
+}
+
+struct ResultFlags {
+    Origin origin;
     std::string format = "csv";
     ResultQuery query;
     RowSelection rows;
@@ -89,9 +123,8 @@ struct ResultFlags {
     PartitionChoice partition;
 };
 
-void noteOtherResults(const ResultTable& table, const CompiledJob& job)
+void noteOtherResults(const ResultTable& table, std::vector<std::string> all)
 {
-    std::vector<std::string> all = job.description().viewNames();
     for (const OperatorSnapshot& one : table.operators())
         all.push_back(one.name);
     if (all.size() < 2) return;
@@ -104,13 +137,70 @@ void noteOtherResults(const ResultTable& table, const CompiledJob& job)
         Tone::kNote);
 }
 
+// Applies `query.rows` first. `what`: the thing that has a key.
+int printResults(ResultTable& table, const ResultFlags& flags, const ResultQuery& query,
+                 const std::vector<std::string>& views, const std::string& what)
+{
+    const std::string& format = flags.format;
+    if (!table.isView()) sayBeyond(table, format);
+    for (const OperatorSnapshot& one : table.operators()) {
+        const bool asked =
+            one.name == (query.name.empty() ? table.operators()[0].name : query.name);
+        if (asked && one.figures.late > 0 && !query.key && !query.asOf)
+            say(lateText(one), Tone::kWarning);
+    }
+    if (query.key && table.size() == 0) {
+        const bool ranks = std::ranges::any_of(table.operators(), [](const OperatorSnapshot& one) {
+            return one.text.starts_with("topk");
+        });
+        const std::string more = ranks ? "; a top list has only the first k" : "";
+        return reportError({Errc::kNotFound, "results: no " + what + " has the key " + *query.key
+                                                 + ": check its spelling" + more});
+    }
+    if (const Status chosen = selectRows(table, query.rows); !chosen.ok())
+        return reportError(chosen.error());
+    if (query.name.empty()) noteOtherResults(table, views);
+    if (format == "jsonl") return printOut(formatJsonl(table));
+    if (onTerminal()) return printOut(formatCsv(table, For::kTerminal));
+    if (!flags.escapeFormulas && hasFormula(table))
+        say("results: a spreadsheet would run some cells as formulas: add --escape-formulas "
+            "before you open this output in one",
+            Tone::kWarning);
+    return printOut(formatCsv(table, flags.escapeFormulas ? For::kSpreadsheet : For::kFile));
+}
+
+int remoteResults(const ResultFlags& flags)
+{
+    ResultQuery query = flags.query;
+    query.rows = flags.rows;
+    if (!flags.view.empty()) query.name = flags.view;
+    const ResultsCommand command{query.name,
+                                 !flags.view.empty(),
+                                 query.key.has_value(),
+                                 query.key.value_or(""),
+                                 query.rows.where,
+                                 query.rows.orderBy,
+                                 query.rows.limit.value_or(ResultsCommand::kAll),
+                                 query.asOf.value_or(ResultsCommand::kAll)};
+    const auto reply = askOrigin(flags.origin, command, flags.partition.value_or(kNoPartition));
+    if (!reply.ok()) return reportError(reply.error());
+    RemoteResults remote;
+    Result<ResultTable> table = remote.merge(reply->results, command);
+    if (!table.ok()) return reportError(table.error());
+    return printResults(*table, flags, query, remote.viewNames(), "row");
+}
+
 int results(const ResultFlags& flags)
 {
-    auto [data, format, query, rows, escapeFormulas, view, partition] = flags;
+    auto [origin, format, query, rows, escapeFormulas, view, partition] = flags;
     if (escapeFormulas && format != "csv")
         return reportError(
             {Errc::kInvalid,
              "results --escape-formulas: only CSV has formulas: omit --format " + format});
+    if (const Status named = checkOrigin(origin, "results"); !named.ok())
+        return reportError(named.error());
+    if (!origin.endpoint.empty()) return remoteResults(flags);
+    const std::string& data = origin.data;
     // The rows of one key are selected afterwards, so that an unknown key can be reported.
     if (!query.key) std::swap(query.rows, rows);
     const auto folders = foldersToRead(
@@ -135,32 +225,9 @@ int results(const ResultFlags& flags)
                                     : readResults(disk, first, **job, query, progress.watch());
     progress.clear();
     if (!table.ok()) return reportError(table.error());
-    if (!table->isView()) sayBeyond(*table, format);
-    for (const OperatorSnapshot& one : table->operators()) {
-        const bool asked =
-            one.name == (query.name.empty() ? table->operators()[0].name : query.name);
-        if (asked && one.figures.late > 0 && !query.key && !query.asOf)
-            say(lateText(one), Tone::kWarning);
-    }
-    if (query.key && table->size() == 0) {
-        const std::string what = (*job)->keyed().members() == 0 ? "record" : "row";
-        const bool ranks = std::ranges::any_of(table->operators(), [](const OperatorSnapshot& one) {
-            return one.text.starts_with("topk");
-        });
-        const std::string more = ranks ? "; a top list has only the first k" : "";
-        return reportError({Errc::kNotFound, "results: no " + what + " has the key " + *query.key
-                                                 + ": check its spelling" + more});
-    }
-    if (const Status chosen = selectRows(*table, rows); !chosen.ok())
-        return reportError(chosen.error());
-    if (query.name.empty()) noteOtherResults(*table, **job);
-    if (format == "jsonl") return printOut(formatJsonl(*table));
-    if (onTerminal()) return printOut(formatCsv(*table, For::kTerminal));
-    if (!escapeFormulas && hasFormula(*table))
-        say("results: a spreadsheet would run some cells as formulas: add --escape-formulas "
-            "before you open this output in one",
-            Tone::kWarning);
-    return printOut(formatCsv(*table, escapeFormulas ? For::kSpreadsheet : For::kFile));
+    query.rows = rows;
+    return printResults(*table, flags, query, (*job)->description().viewNames(),
+                        (*job)->keyed().members() == 0 ? "record" : "row");
 }
 
 // A range that the stream does not have is no empty stream.
@@ -243,14 +310,25 @@ Result<CommandReply> locateIn(const std::vector<PartitionCopy>& folders, const L
     return reply;
 }
 
-int locateRecords(const std::string& data, PartitionChoice partition, const LocateCommand& what,
+Result<CommandReply> locateAt(const Origin& origin, PartitionChoice partition, LocateCommand what)
+{
+    FS_TRY_STATUS(checkOrigin(origin, "locate"));
+    if (!origin.endpoint.empty()) {
+        what.partition = partition.value_or(kNoPartition);
+        return askOrigin(origin, std::move(what), kNoPartition);
+    }
+    FS_TRY(const auto folders,
+           foldersToRead(origin.data, partition, Reading::kRecords, what.byKey));
+    ProgressLine progress("locate", "bytes", errorScreen());
+    Result<CommandReply> reply = locateIn(folders, what, progress.watch());
+    progress.clear();
+    return reply;
+}
+
+int locateRecords(const Origin& origin, PartitionChoice partition, const LocateCommand& what,
                   bool json)
 {
-    const auto folders = foldersToRead(data, partition, Reading::kRecords, what.byKey);
-    if (!folders.ok()) return reportError(folders.error());
-    ProgressLine progress("locate", "bytes", errorScreen());
-    const Result<CommandReply> reply = locateIn(*folders, what, progress.watch());
-    progress.clear();
+    const Result<CommandReply> reply = locateAt(origin, partition, what);
     if (!reply.ok()) return reportError(reply.error());
     if (json) return printOut(replyJson(*reply));
     return printOut(shown(reply->message) + "\n" + hitLines(*reply));
@@ -342,7 +420,7 @@ int verify(const std::string& data, PartitionChoice partition, bool json)
 void addLocate(CLI::App& app, int& exitCode)
 {
     struct Flags {
-        std::string data;
+        Origin origin;
         LocateCommand what;
         PartitionChoice partition;
         bool json = false;
@@ -350,7 +428,7 @@ void addLocate(CLI::App& app, int& exitCode)
     const auto flags = std::make_shared<Flags>();
     CLI::App* command = app.add_subcommand(
         "locate", "find the shard, buffer box, segment and checkpoint of a record or key");
-    addOption(*command, "--data DIR", flags->data, "data directory")->required();
+    addOrigin(*command, flags->origin);
     CLI::Option* offset =
         addOption(*command, "--offset OFFSET", flags->what.offset, "record at this offset");
     CLI::Option* key = addOption(*command, "--key K", flags->what.key, "records of this key");
@@ -364,7 +442,7 @@ void addLocate(CLI::App& app, int& exitCode)
             return;
         }
         flags->what.byKey = key->count() > 0;
-        exitCode = locateRecords(flags->data, flags->partition, flags->what, flags->json);
+        exitCode = locateRecords(flags->origin, flags->partition, flags->what, flags->json);
     });
 }
 
@@ -468,7 +546,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     };
     const auto flags = std::make_shared<Flags>();
     CLI::App* command = app.add_subcommand("results", "print the results, sorted by key");
-    addOption(*command, "--data DIR", flags->results.data, "data directory")->required();
+    addOrigin(*command, flags->results.origin);
     command->add_option("--format", flags->results.format, "output format (default: csv)")
         ->check(CLI::IsMember({"csv", "jsonl"}));
     addOption(*command, "--as-of OFFSET", flags->results.query.asOf,

@@ -197,6 +197,7 @@ int main(int argc, char** argv)
     addCrashPointsCommand(app, exitCode);
     addSinkCommand(app, exitCode);
     addResinkCommand(app, exitCode);
+    addBackupCommands(app, exitCode);
     addProduceCommand(app, exitCode);
     addServeCommand(app, exitCode);
     addClusterCommand(app, exitCode);

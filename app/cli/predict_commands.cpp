@@ -6,6 +6,7 @@
 #include "app/bench/cost_trial.h"
 #include "app/bench/stream_ticks.h"
 #include "app/cli/commands.h"
+#include "app/forecast/supervised_predictor.h"
 #include "app/host/model_cage.h"
 #include "app/host/model_keys.h"
 #include "app/host/predictor_model.h"
@@ -61,6 +62,7 @@ struct PredictorFlags {
     std::string model;
     std::string capacityModel;
     std::vector<std::string> keys;
+    bool supervised = false;
 };
 
 int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, SideThread& side,
@@ -114,6 +116,9 @@ int runPredictor(const PredictorFlags& flags)
     if (!written.ok()) return reportError(written.error());
     Result<std::vector<SigningKey>> keys = readModelKeys(flags.keys);
     if (!keys.ok()) return reportError(keys.error());
+    if (flags.supervised)
+        return reportError(
+            runSupervisedPredictor({flags.listen, flags.model, flags.capacityModel, *keys}));
     const Status usable = checkCapacityModel(flags.capacityModel, *keys);
     if (!usable.ok()) return reportError(usable.error());
     blockSignals();
@@ -327,6 +332,8 @@ void addPredictCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--capacity-model linear|FILE", flags->capacityModel,
               "long-horizon model (the bundled one)");
     addOption(*command, "--model-key FILE", flags->keys, "see `foreshard run --help`");
+    command->add_flag("--supervised", flags->supervised,
+                      "internal: a machine starts the predictor of its cluster");
     command->callback([flags, &exitCode] {
         if (flags->model.empty()) flags->model = findModel();
         exitCode = runPredictor(*flags);

@@ -130,6 +130,13 @@ void addPartitionOption(CLI::App& command, PartitionChoice& partition)
     addOption(command, "--partition N", partition, "in a partitioned cluster, read this partition");
 }
 
+Bytes withoutStoredPlan(Bytes settings)
+{
+    if (const std::size_t at = settings.rfind(kPlanLine); at != Bytes::npos)
+        settings.erase(at, settings.rfind(kCurrentRulesLine) - at);
+    return settings;
+}
+
 void addStoredPlan(Bytes& settings, const std::string& plan)
 {
     settings.insert(settings.rfind(kCurrentRulesLine), Bytes(kPlanLine) + toHex(plan) + '\n');

@@ -18,6 +18,7 @@ Result<Bytes> withSqlText(const Bytes& settings);
 // Adds a pipeline's encoded plan, so that every edge runs the same one whatever its version.
 // REQUIRES: `settings` ends with kCurrentRulesLine.
 void addStoredPlan(Bytes& settings, const std::string& plan);
+Bytes withoutStoredPlan(Bytes settings);
 
 // `unused` gets the keys that mean nothing in a cluster; may be null. kInvalid names line and key.
 Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unused = nullptr);

@@ -1,6 +1,6 @@
 # A whole engine in this process.
 fs_add_module(app_host
-    SOURCES engine_doors.cpp engine_host.cpp engine_sink_door.cpp model_cage.cpp model_keys.cpp
+    SOURCES engine_doors.cpp engine_history.cpp engine_host.cpp engine_sink_door.cpp model_cage.cpp model_keys.cpp
         predictor_model.cpp producer.cpp program_paths.cpp run_options.cpp scenario_player.cpp
         wire_keys.cpp autoscale_options.cpp clock_option.cpp daily_peak.cpp load_transfer.cpp
         pipeline_options.cpp state_memory.cpp

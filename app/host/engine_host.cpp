@@ -1,10 +1,10 @@
 #include "app/host/engine_host.h"
 
 #include "app/host/engine_sink_door.h"
-#include "app/host/history_file.h"
 #include "app/host/partition_hooks.h"
 #include "app/host/predictor_model.h"
 #include "app/host/state_memory.h"
+#include "engine/common/base/crc32c.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/storage/control_log/single_control_log.h"
@@ -114,27 +114,6 @@ Nanos modelLoadDelay(const EngineHostOptions& options, Disk& disk)
     return delayed ? kModelLoadDelay : Nanos{0};
 }
 
-// Repeats until a control takes the event: before the first election there is none.
-void announce(Strand& strand, EngineParts& parts, EventSeverity severity, EventCode code,
-              const std::string& text,
-              const std::shared_ptr<std::atomic_flag>& noted = std::make_shared<std::atomic_flag>())
-{
-    if (noted->test()) return;
-    parts.controlSeats()->post([=](ControlDriver& control) {
-        if (!noted->test_and_set()) control.note(severity, code, text);
-    });
-    strand.postAfter(
-        250ms, [=, &strand, &parts] { announce(strand, parts, severity, code, text, noted); });
-}
-
-// The picture of a stopped directory takes its stages' figures from the last sample.
-void sampleStages(EngineParts& parts, HistoryDriver& history)
-{
-    ControlDriver* control = parts.control();
-    ClusterSnapshot last = control == nullptr ? ClusterSnapshot{} : control->snapshot();
-    if (!last.stages.empty()) history.sampleLast(std::move(last));
-}
-
 }  // namespace
 
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
@@ -208,7 +187,9 @@ NodeJob EngineHost::nodeJob() const
             options_.sink.mode,
             outputBytesMax(options_.control.shards),
             {},
-            options_.stateMemory};
+            options_.stateMemory,
+            {},
+            options_.partition != nullptr ? crc32c(sinkNamesOf(options_)) : 0};
 }
 
 EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options)) {}
@@ -234,8 +215,7 @@ void EngineHost::stopStrands()
     }
     // The hang watch stops last: a node whose operator hangs does not stop by itself.
     if (watchStrand_) watchStrand_->stop();
-    if (history_.readStrand) history_.readStrand->stop();
-    if (historyStrand_) historyStrand_->stop();
+    if (history_) history_->stop();
 }
 
 bool EngineHost::close()
@@ -245,15 +225,13 @@ bool EngineHost::close()
     background_.advisor.callOff();
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
-    if (history_.writer && !options_.machine && state() == EngineState::kDone)
-        sampleStages(*parts_, *history_.writer);
+    if (history_ && !options_.machine && state() == EngineState::kDone) history_->sampleStages();
     if (disk_) disk_->endWork();
     // No strand runs any more, so the parts may be destroyed on this thread; the doors follow.
     const bool began = parts_ && parts_->began();
     parts_.reset();
     memberDoor_.reset();
-    history_.writer.reset();
-    history_.reader.reset();
+    if (history_) history_->close();
     sink_.reset();
     sinkDoor_.reset();
     network_.reset();
@@ -330,7 +308,9 @@ EngineOptions EngineHost::engineOptions()
         if (options_.edge.opened) FS_TRY_STATUS(options_.edge.opened(ends));
         return sink_ ? runOn(*sinkEnv_, [&] { return sink_->checkAgainst(ends); }) : Status{};
     };
-    prepareHistory(control);
+    history_ = EngineHistory::open(
+        {options_.historyBytes, options_.machine || options_.partition != nullptr}, parts_,
+        *network_, control);
     return engine;
 }
 
@@ -351,7 +331,7 @@ EngineSeats EngineHost::seats()
     seats.watchOf = [this](NodeId id) { return operatorWatchOf(witness_->slot(id)); };
     seats.startAgain = [this](NodeId id) { parts_->startNode(id); };
     seats.controlRuns = [this] {
-        startHistory();
+        if (history_) history_->start();
         if (witness_) watchHangs();  // before the first node may hang
     };
     seats.nodeFailed = [this](const Error& error) { stateChanged(EngineState::kFailed, &error); };
@@ -411,7 +391,8 @@ Status EngineHost::listenForProducers()
 {
     const auto source = sourceOfKind(options_.edge.schema, SourceKind::kPushed);
     const bool replaced = options_.edge.doors && options_.edge.doors->openInstead;
-    if (!source || replaced) return {};
+    // In a partitioned cluster, the machines listen.
+    if (!source || replaced || options_.partition != nullptr) return {};
     return network_->listen(source->path, kSourceDoor, producerBounds());
 }
 
@@ -455,49 +436,6 @@ Status EngineHost::startWitness()
     watchStrand_ = std::make_unique<StrandThread>("fs-watch");
     watchEnv_ = envOn(*watchStrand_);
     return {};
-}
-
-void EngineHost::prepareHistory(ControlOptions& control)
-{
-    const std::string path = DataDirectory(control.dataDirectory).history();
-    if (options_.historyBytes == 0 || !createHistoryFile(path, control.log)) return;
-    historyStrand_ = std::make_unique<StrandThread>("fs-history");
-    HistoryDriver::Options history;
-    history.dataDirectory = control.dataDirectory;
-    history.bytesMax = options_.historyBytes;
-    history.trouble = [this](const std::string& text) {
-        announce(*historyStrand_, *parts_, EventSeverity::kWarning, EventCode::kHistoryProblem,
-                 text);
-    };
-    history.restarted = [this](const std::string& text) {
-        announce(*historyStrand_, *parts_, EventSeverity::kInfo, EventCode::kEngineRestarted, text);
-    };
-    history.inCluster = options_.machine || options_.partition != nullptr;
-    history_.readStrand = std::make_unique<StrandThread>("fs-history-read");
-    history_.reader = std::make_unique<HistoryService>(*network_, path);
-    if (const Status status = history_.reader->start(*history_.readStrand);
-        !status.ok() && control.log)
-        control.log(LogLevel::kError, "history: not served: " + status.error().message);
-    history_.writer = std::make_unique<HistoryDriver>(*historyStrand_, std::move(history));
-    control.onHistory = [this](HistoryEntry entry) { history_.writer->record(std::move(entry)); };
-}
-
-// Runs after control has started, which hears of trouble; earlier entries wait in the queue.
-void EngineHost::startHistory()
-{
-    if (!history_.writer) return;
-    historyStrand_->post([this] { history_.writer->start(); });
-    sampleSoon();
-}
-
-void EngineHost::sampleSoon()
-{
-    historyStrand_->postAfter(std::chrono::seconds(1), [this] {
-        parts_->controlSeats()->post([this](ControlDriver& control) {
-            history_.writer->sample(std::make_shared<const ClusterSnapshot>(control.snapshot()));
-        });
-        sampleSoon();
-    });
 }
 
 Status EngineHost::startSink()

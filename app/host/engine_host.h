@@ -3,6 +3,7 @@
 // strands on which EngineParts puts the parts, and binds the data directory to its stream and sink.
 // Built by the command line and by the console; nothing else constructs an engine.
 #include "app/host/engine_doors.h"
+#include "app/host/engine_history.h"
 #include "engine/job/assembly/engine_parts.h"
 #include "engine/storage/consensus/member_door.h"
 #include "engine/job/directory/open_directory.h"
@@ -12,8 +13,6 @@
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/zmq/zmq_network.h"
-#include "engine/storage/history/history_driver.h"
-#include "engine/storage/history/history_service.h"
 #include "engine/common/model/cluster.h"
 #include "engine/forecast/predict/model_signature.h"
 #include "engine/connectors/sink/sink_uri.h"
@@ -61,7 +60,7 @@ struct EngineHostOptions {
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
     std::optional<MachineDoors> machine;      // none: the engine is this process
-    const PartitionHooks* partition = nullptr;  // set: the engine runs one partition
+    PartitionHooks* partition = nullptr;        // set: the engine runs one partition
     std::uint64_t stateMemory = 0;              // --state-memory; 0: no limit
 };
 
@@ -145,9 +144,6 @@ private:
     void prepareNodes();
     void watchHangs();
     NodePulse pulseOf(NodeId node) const;
-    void prepareHistory(ControlOptions& control);
-    void startHistory();
-    void sampleSoon();
     Status startWitness();
     Status startSink();
     void stopStrands();
@@ -161,15 +157,10 @@ private:
     SystemRandom random_;
     OpenDirectory directory_;
     std::unique_ptr<MappedWitness> witness_;
-    std::unique_ptr<StrandThread> controlStrand_, edgeStrand_, queryStrand_, predictorStrand_,
-        historyStrand_;
+    std::unique_ptr<StrandThread> controlStrand_, edgeStrand_, queryStrand_, predictorStrand_;
     std::unique_ptr<StrandThread> watchStrand_, sinkStrand_;
     std::unique_ptr<Env> controlEnv_, edgeEnv_, queryEnv_, predictorEnv_, watchEnv_, sinkEnv_;
-    struct {
-        std::unique_ptr<HistoryDriver> writer;
-        std::unique_ptr<StrandThread> readStrand;
-        std::unique_ptr<HistoryService> reader;
-    } history_;
+    std::unique_ptr<EngineHistory> history_;  // empty: switched off
     SideThread model_{"fs-model", "the model"};
     struct {
         SideThread learner{"fs-learner", "the online model"};

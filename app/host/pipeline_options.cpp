@@ -130,6 +130,19 @@ Result<EngineHostOptions> pipelineOptions(RunWords words)
     return options;
 }
 
+Result<std::vector<std::string>> sourceUrisOf(const RunWords& words)
+{
+    std::vector<std::string> sources = words.moreSources;
+    sources.insert(sources.begin(), words.source);
+    if (buildsPipeline(words)) {
+        FS_TRY(const SqlJob job, pipelineOf(words));
+        sources = job.sources;
+    }
+    for (std::string& source : sources)
+        source = splitName(source).second;
+    return sources;
+}
+
 Status probeLookups(const RunWords& words)
 {
     if (!words.hasSql()) return {};

@@ -17,6 +17,9 @@ Result<std::string> sqlTextOf(const RunWords& words);
 Result<SqlJob> pipelineOf(const RunWords& words);
 Result<EngineHostOptions> pipelineOptions(RunWords words);
 
+// Of any kind of job, as they were written. Opens nothing.
+Result<std::vector<std::string>> sourceUrisOf(const RunWords& words);
+
 // Reads each lookup table once. A server that does not answer is no error: the job waits for it.
 Status probeLookups(const RunWords& words);
 

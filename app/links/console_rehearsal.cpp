@@ -133,6 +133,10 @@ ui::Work<ui::Rehearsal> consoleRehearsal(const ClusterSnapshot& now,
                                          const ui::SnapshotHistory& history,
                                          const CommandBody& command, const std::stop_token& stop)
 {
+    if (!now.partitions.empty())
+        return [](const WorkWatch&) -> Result<ui::Rehearsal> {
+            return Error{Errc::kInvalid, "a rehearsal covers one partition: open that partition"};
+        };
     return [setup = setUpRehearsal(now, history, command), stop](const WorkWatch& watch) {
         return rehearsed(setup, watch, stop);
     };

@@ -8,7 +8,7 @@ std::vector<HelpGroup> programGroups()
     return {
         {"Job commands", "run explain results ctl"},
         {"Stored data commands",
-         "rejects retry deadletter locate verify rebuild resink history why"},
+         "rejects retry deadletter locate verify rebuild resink backup restore history why"},
         {"Cluster and service commands", "cluster serve keys member predictor produce sink"},
         {"Planning commands", "predict rehearse"},
         {"Help commands", "manual completion"},

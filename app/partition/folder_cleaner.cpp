@@ -42,7 +42,8 @@ FolderCleaner::FolderCleaner(const MachineOptions& options, const Membership& he
     : options_(options),
       machine_(here.self.name),
       partitions_(here.roster.partitions),
-      trash_(DataDirectory(options.folder.path).at("partitions/removed")),
+      folder_(generationFolder(options.folder.path, here.roster)),
+      trash_(DataDirectory(folder_).at("partitions/removed")),
       env_(env),
       workers_(workers)
 {
@@ -80,7 +81,7 @@ std::vector<std::uint32_t> FolderCleaner::unusedFolders()
         return Status{};
     }));
     std::erase_if(unused, [this](std::uint32_t id) {
-        return !isUnchangedLately(partitionFolder(options_.folder.path, id));
+        return !isUnchangedLately(partitionFolder(folder_, id));
     });
     return unused;
 }
@@ -88,7 +89,7 @@ std::vector<std::uint32_t> FolderCleaner::unusedFolders()
 // The rename runs on the strand that starts workers, so a worker finds all files or none.
 Status FolderCleaner::discard(std::uint32_t partition)
 {
-    const std::string path = partitionFolder(options_.folder.path, partition);
+    const std::string path = partitionFolder(folder_, partition);
     FS_TRY_STATUS(EngineHost::runOn(env_, [&]() -> Status {
         if (workers_.runs(partition)) return {};
         if (std::rename(path.c_str(), trash_.c_str()) != 0)

@@ -21,6 +21,7 @@ private:
     const MachineOptions& options_;
     std::string machine_;
     std::uint32_t partitions_;
+    std::string folder_;  // of the generation
     std::string trash_;
     Env& env_;
     const WorkerProcesses& workers_;

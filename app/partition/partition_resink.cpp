@@ -49,7 +49,7 @@ Status checkResink(const PartitionResink& request, const SinkUri& sink, std::uin
 // Changes whenever a worker starts, reads input or takes a checkpoint.
 Result<std::uint64_t> loggedMessages(const Roster& roster)
 {
-    FS_TRY(const auto logs, openBrokerLogs(roster.replica, roster.cluster));
+    FS_TRY(const auto logs, openBrokerLogs(roster.replica, storageOf(roster)));
     std::uint64_t messages = 0;
     for (std::uint32_t partition = 0; partition < roster.partitions; ++partition) {
         const Result<LogExtent> extent = logs->open("p-" + std::to_string(partition))->extent();
@@ -124,7 +124,7 @@ Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Members
             continue;
         for (const PartitionCopy& copy : copies) {
             FS_TRY(const auto rows,
-                   fillFromCopy(copy, sink, roster.cluster, request, step, rewrite));
+                   fillFromCopy(copy, sink, sinkClusterOf(roster), request, step, rewrite));
             report.rows += rows;
         }
         FS_TRY(const std::uint64_t after, loggedMessages(roster));

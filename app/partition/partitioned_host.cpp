@@ -1,15 +1,21 @@
 #include "app/partition/partitioned_host.h"
 
+#include "app/forecast/machine_forecasts.h"
 #include "app/host/history_file.h"
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
 #include "app/machine/leader_admin.h"
 #include "app/monitor/metrics_page.h"
+#include "app/partition/connectors/producer_relay.h"
 #include "app/partition/folder_cleaner.h"
+#include "app/partition/history_mirror.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/predecessor.h"
 #include "app/partition/worker_processes.h"
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/overview/overview_service.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
@@ -31,16 +37,19 @@ RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster&
 {
     RepairDriver::Options options;
     options.partitions = roster.partitions;
-    options.endsFile = logEndsFile(machine.folder.path);
-    options.folderOf = std::bind_front(partitionFolder, machine.folder.path);
+    const std::string folder = generationFolder(machine.folder.path, roster);
+    const std::uint64_t storage = storageOf(roster);
+    options.endsFile = logEndsFile(folder);
+    options.folderOf = std::bind_front(partitionFolder, folder);
     // The stored roster has the current addresses and logins.
-    options.openLogs = [&machine]() -> Result<std::shared_ptr<BrokerLogs>> {
+    options.openLogs = [&machine, storage]() -> Result<std::shared_ptr<BrokerLogs>> {
         FS_TRY(const Membership now, machine.folder.read());
-        return openBrokerLogs(now.roster.replica, now.roster.cluster);
+        return openBrokerLogs(now.roster.replica, storage);
     };
-    options.openRepository = [&machine](std::uint32_t id) -> Result<std::shared_ptr<Repository>> {
+    options.openRepository = [&machine,
+                              storage](std::uint32_t id) -> Result<std::shared_ptr<Repository>> {
         FS_TRY(const Membership now, machine.folder.read());
-        return reopenRepository(now.roster.checkpoints, partitionStream(now.roster.cluster, id));
+        return reopenRepository(now.roster.checkpoints, partitionStream(storage, id));
     };
     options.log = machine.log;
     return options;
@@ -65,6 +74,7 @@ public:
     {
         FS_TRY_STATUS(open());
         std::uint32_t format = now_.roster.dataFormat;
+        const std::uint64_t generation = now_.roster.generation;
         for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
             FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
             if (isRemoved(options_.folder, now_)) {
@@ -73,12 +83,19 @@ public:
                 std::this_thread::sleep_for(kFlushTakes);
                 return {};
             }
+            if (generation != now_.roster.generation) {
+                options_.log(LogLevel::kInfo,
+                             {LogTopic::kMachine, "machine: the generation changed: restarting"});
+                std::this_thread::sleep_for(kFlushTakes);
+                CrashHandler::startAnew();
+            }
             // Workers read the stored settings, so they restart only after follow().
             if (settings != now_.roster.settings || format != now_.roster.dataFormat) {
                 const std::string changed =
                     settings != now_.roster.settings ? "settings" : "data format";
                 settings = now_.roster.settings;
                 format = now_.roster.dataFormat;
+                services_.forecasts->configure(settings);
                 options_.log(LogLevel::kInfo,
                              {LogTopic::kMachine,
                               "machine: the " + changed + " changed: restarting workers"});
@@ -96,6 +113,7 @@ private:
         StrandThread readStrand{"fs-history-read"};
         std::optional<HistoryDriver> writer;
         std::optional<HistoryService> reader;
+        std::optional<HistoryMirror> mirror;
     };
 
     Status open()
@@ -114,6 +132,7 @@ private:
         LeaderAdmin::stayDownAfterDrill(folder);
         // After a restart in place, the previous workers are exiting.
         waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
+        FS_TRY_STATUS(prepareGenerationFolder(disk_, options_, now_.roster));
         CrashHandler::install({});
         const auto refused = [this](const KeyRefusal& refusal) {
             follower_.reportRefusal(strand_, refusal,
@@ -122,8 +141,11 @@ private:
         wires_.emplace(WireSecurity{folder.keys().path, false, refused});
         env_.emplace(Env{strand_, disk_, *wires_, random_});
         if (now_.self.is(MachineRole::kControl)) FS_TRY_STATUS(openHistory(words.historyBytes));
+        services_.forecasts.emplace(options_, now_.self, strand_).configure(now_.roster.settings);
         FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
+        FS_TRY(services_.producers,
+               openProducerRelay(options_, now_, words, *wires_, machine_->services()));
         if (now_.self.is(MachineRole::kNode)) cleaner_.emplace(options_, now_, *env_, workers_);
         options_.log(LogLevel::kInfo,
                      {LogTopic::kMachine,
@@ -162,8 +184,19 @@ private:
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
         if (history_)
-            machine.onHistory = std::bind_front(&HistoryDriver::record, &*history_->writer);
+            machine.onHistory = std::bind_front(&HistoryMirror::record,
+                                                &history_->mirror.emplace(*history_->writer));
+        machine.services.emplace_back(makeOverviewService);
+        machine.services.emplace_back(makeEventService);
+        // A temporary cluster has the settings of another, whose machines it must not scale.
+        if (now_.roster.change.step != GenerationStep::kBuilding)
+            services_.forecasts->addTo(machine);
+        machine.services.emplace_back([](const CoordinatorPort& port) {
+            return std::make_unique<GenerationCoordinator>(port);
+        });
         machine_.emplace(*env_, std::move(machine), workers_);
+        if (history_) history_->mirror->connect(machine_->services(), strand_);
+        services_.forecasts->listen(machine_->services());
         repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
         repairs_->driver.start();
         workers_.reportTo(*machine_, repairs_->driver);
@@ -199,8 +232,7 @@ private:
         } else if (options_.metrics != nullptr) {
             options_.metrics->publish("# The leader reports the cluster's metrics.\n");
         }
-        if (history_ && snapshot)
-            history_->writer->sample(std::make_shared<const ClusterSnapshot>(std::move(*snapshot)));
+        if (history_ && snapshot) history_->mirror->sample(std::move(*snapshot));
     }
 
     // Starts `work` on the strand and returns what it reports; nothing after `timeout`.
@@ -250,6 +282,10 @@ private:
     std::optional<PartitionMachine> machine_;
     std::unique_ptr<Repairs> repairs_;
     std::optional<FolderCleaner> cleaner_;
+    struct {
+        std::optional<MachineForecasts> forecasts;
+        std::shared_ptr<void> producers;
+    } services_;
     MemberLog member_;
     RosterKeeper* keeper_ = nullptr;
     std::optional<LeaderAdmin> admin_;

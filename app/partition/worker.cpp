@@ -1,7 +1,14 @@
 #include "app/partition/worker.h"
 
+#include "app/partition/connectors/job_change_service.h"
+#include "app/partition/connectors/producer_relay.h"
+#include "app/partition/connectors/remote_sink.h"
+#include "app/partition/detail_service.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/predecessor.h"
+#include "app/partition/savepoint_service.h"
 #include "app/partition/worker_advice.h"
+#include "app/partition/worker_forecasts.h"
 #include "app/partition/worker_node.h"
 #include "app/partition/worker_restore.h"
 #include "app/partition/worker_role.h"
@@ -44,12 +51,23 @@ private:
     WorkerOutbox& outbox_;
 };
 
-WorkerServices makeWorkerServices(const WorkerPort& /*port*/) { return {}; }
+WorkerServices makeWorkerServices(const WorkerPort& port)
+{
+    WorkerServices services;
+    services.push_back(makeDetailService(port));
+    services.push_back(std::make_unique<WorkerForecasts>(port));
+    services.push_back(makePredecessorService(port));
+    services.push_back(makeJobChangeService(port, copyPartitionHistory));
+    services.push_back(makeProducerService(port));
+    services.push_back(makeRemoteSinkService(port));
+    services.push_back(std::make_unique<SavepointService>(port));
+    return services;
+}
 
 class PartitionWorker {
 public:
-    PartitionWorker(const MachineOptions& machine, std::uint32_t partition)
-        : machine_(machine), partition_(partition)
+    PartitionWorker(const MachineOptions& machine, Membership here, std::uint32_t partition)
+        : machine_(machine), partition_(partition), here_(std::move(here))
     {
     }
 
@@ -74,11 +92,13 @@ public:
     }
 
 private:
-    std::string folder() const { return partitionFolder(machine_.folder.path, partition_); }
+    std::string folder() const
+    {
+        return partitionFolder(generationFolder(machine_.folder.path, here_.roster), partition_);
+    }
 
     Status start()
     {
-        FS_TRY(here_, machine_.folder.read());
         FS_TRY(RunWords words, machine_.readSettings(here_.roster.settings));
         words.data = folder();
         words.security.keys = machine_.folder.keys().path;
@@ -112,7 +132,7 @@ private:
         PartitionHooks& hooks = owner_.hooks;
         FS_TRY_STATUS(losses_.addHooks(hooks, here_.roster));
         node_->addHooks(hooks);
-        hooks.stream = partitionStream(here_.roster.cluster, partition_);
+        hooks.stream = partitionStream(sinkClusterOf(here_.roster), partition_);
         hooks.makeNetwork = [this] {
             return std::make_unique<RelayNetwork>(node_->links(), outbox_);
         };
@@ -269,7 +289,11 @@ Status runWorker(const MachineOptions& options, std::uint32_t partition)
         return Error{Errc::kInvalid,
                      "--worker: only `foreshard serve` starts workers: remove the flag"};
     nameThisThread("foreshard-p" + std::to_string(partition));
-    PartitionWorker(options, partition).run();
+    FS_TRY(Membership here, options.folder.read());
+    // The machine is about to restart with a new generation.
+    if (partition >= here.roster.partitions)
+        return Error{Errc::kStale, "the cluster no longer has " + partitionName(partition)};
+    PartitionWorker(options, std::move(here), partition).run();
 }
 
 }  // namespace foreshard

@@ -82,6 +82,7 @@ void WorkerNode::lead(EngineHost& engine, const ReplicatedLog& log)
     led.withControl = std::bind_front(&EngineHost::withControl, &engine);
     led.holdBack = std::bind_front(&EngineHost::holdBack, &engine);
     led.log = &log;
+    led.network = &engine.partsNetwork();
     led.standby = standby_;
     links_->lead(std::move(led));
 }

@@ -13,6 +13,7 @@ fs_add_module(engine_control_core
         memory/blob_store.cpp
         memory/capacity_clock.cpp
         memory/hour_codec.cpp
+        memory/load_archive.cpp
         memory/load_history.cpp
         memory/load_memory.cpp
         memory/minute_recorder.cpp
@@ -35,6 +36,7 @@ fs_add_module(engine_control_core
         scaling/action_log.cpp
         scaling/autoscaler.cpp
         scaling/capacity_core.cpp
+        scaling/capacity_keeper.cpp
         scaling/capacity_plan.cpp
         scaling/capacity_trail.cpp
         scaling/demand_window.cpp

@@ -25,6 +25,7 @@ namespace foreshard {
 
 class SpillStore;
 
+struct CapacityLink;
 class MachineAdmin;
 class NodeProvider;
 class ReplicatedLog;
@@ -91,6 +92,8 @@ struct ControlOptions {
     bool forecasts = true;
     BalanceMode balance = BalanceMode::kOff;
     AutoscaleSettings autoscale = {};
+    // Of a partition, whose coordinator sizes the cluster. Outlives control.
+    const CapacityLink* capacityLink = nullptr;
     std::uint64_t moveBytesPerSecond = 0;  // that plans may bring to other nodes; 0: no limit
     Nanos silence = 1s;                    // a node that shows no life for so long is restarted
     Nanos recordPatience{0};               // how long the operator may take for one record
@@ -117,8 +120,8 @@ struct ControlOptions {
     std::vector<StageSnapshot> stages = {};  // without figures
     std::shared_ptr<SpillStore> spill = {};  // see NodeOptions
     std::function<void(const Command&, WallMillis)> onCommand = {};  // before it is executed
-    // Of a partition: the node in this process. It takes the shards of all nodes that are not members
-    // of `provider` at the start, and its failure ends the engine.
+    // Of a partition: the node in this process. It takes the shards of all nodes that are not
+    // members of `provider` at the start, and its failure ends the engine.
     std::optional<NodeId> homeNode = {};
 };
 

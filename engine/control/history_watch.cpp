@@ -29,6 +29,9 @@ std::string savepointText(const SavepointCommand& command)
 {
     std::string text = std::string(nameOf(command.action)) + " savepoint";
     if (!command.name.empty()) text += " '" + printable(command.name) + "'";
+    if (command.shard == kNoShard)
+        return command.action == SavepointAction::kRestore ? "resume the sources"
+                                                           : text + " of the whole job";
     return command.action == SavepointAction::kCreate ? text + " of " + nameOf(command.shard)
                                                       : text;
 }

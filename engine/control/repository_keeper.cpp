@@ -84,6 +84,7 @@ void RepositoryKeeper::listed(const Result<std::vector<std::string>>& names)
     nextRound_ = now + (names.ok() ? kRound : kRoundAgain);
     if (!names.ok()) return;  // that is its trouble
     const std::map<std::string, Instant> before = std::exchange(garbageSince_, {});
+    if (holdsJobSavepoint(state_)) return;
     std::vector<std::string> due;
     std::map<ShardId, std::vector<StoredAt>> pinned;
     for (const CheckpointInfo& info : pinnedCheckpoints(state_))

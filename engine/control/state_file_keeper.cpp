@@ -60,7 +60,7 @@ StateFileKeeper::StateFileKeeper(Env& env, const DataDirectory& data,
 
 void StateFileKeeper::tick()
 {
-    if (!needed_ || env_.strand.now() < nextRound_) return;
+    if (!needed_ || env_.strand.now() < nextRound_ || holdsJobSavepoint(state_)) return;
     const bool remote = env_.disk.repository() != nullptr;
     nextRound_ = env_.strand.now() + (remote ? kStateObjectRound : kLocalStateRound);
     collector_.collect({spilledCheckpoints(state_), remote ? settledObjects(state_) : nullptr,

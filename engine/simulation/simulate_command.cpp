@@ -161,6 +161,8 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kIgnoreQuietInput, kPartitioned},
         {Mutant::kIgnoreFence, kPartitioned},
         {Mutant::kApplyParcelTwice, kPartitioned},
+        {Mutant::kSavepointBeforeDrain, kPartitioned},
+        {Mutant::kFollowOwnTail, kPartitioned},
         {Mutant::kIgnoreLogEnd, kLostTails},
         {Mutant::kIgnoreParcelGap, kLostTails},
         {Mutant::kCopyWithoutSync, kLostTails},

@@ -66,7 +66,7 @@ class Producer:
         self.socket.immediate = True  # nothing piles up for an engine that is away
         self.socket.linger = 1000
         self.socket.connect(endpoint)
-        self.id = secrets.randbits(64) | 1
+        self.id = secrets.randbits(64) or 1
         self.durable = 0
         self.sent = collections.deque()  # the chunks behind number `durable`
         self.unsent = collections.deque()  # and those behind them

@@ -33,13 +33,13 @@ class PartitionsTest(PartitionedTest):
         broker = self.clients.at("unused")
         nats = {"source": f"nats:{broker}/S{{0..1}}"}
         for job, flags, reason in [
-                ({"source": f"zmq:tcp://{broker}"}, [], "a zmq: source"),
+                ({"source": "synth:uniform"}, [], "a synth: source"),
                 ({"source": "jsonl:-"}, [], "standard input"),
                 ({"source": "jsonl:/orders/*.jsonl"}, [], "add --replica"),
                 ({"source": f"kafka:{broker}/orders"}, [], "--checkpoints is required"),
                 ({**nats, "sink": f"zmq:tcp://{broker}"}, [], "a zmq: sink"),
-                ({**nats, "autoscale": "1..4"}, [], "autoscale"),
-                ({**nats, "standby": "all"}, [], "standby"),
+                ({**nats, "autoscale": "4..1"}, [], "--autoscale 4..1"),
+                ({**nats, "provisioner": "exec:"}, [], "--provisioner"),
                 (nats, ["--ack", "local"], "--ack local"),
                 (nats, ["--replica", "dir:/replica"], "--replica")]:
             with self.subTest(reason):
@@ -105,7 +105,7 @@ class PartitionsTest(PartitionedTest):
         for machine in self.machines:
             # Older programs refuse this envelope type, and so never see the partition table.
             self.assertEqual((machine.data / "roster").read_bytes()[4:6], bytes([142, 0]))
-        self.assertIn("--partition N", first.ctl("shards", check=False).stderr)
+        self.assertRegex(first.ctl("shards").stdout, r"\n +2000001 ")
         self.assertIn("0 to 2", first.call("rebuild", check=False).stderr)
         self.assertNotEqual(first.ctl("--partition", 3, "status", check=False).returncode, 0)
         self.assertEqual(second.ctl("--partition", 1, "split", 0, check=False).returncode, 5)

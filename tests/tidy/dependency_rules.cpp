@@ -11,7 +11,8 @@ namespace foreshard::tidy {
 namespace {
 
 // What the folders of the console may see. engine_folders.cpp has the tables of the engine.
-const FolderTable& allowedConsoleFolders(){
+const FolderTable& allowedConsoleFolders()
+{
     static const FolderTable kTable = {
         {"theme", {}},
         {"bridge", {"theme"}},
@@ -32,7 +33,7 @@ const FolderTable& allowedConsoleFolders(){
          {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "forecast",
           "views"}},
     };
-return kTable;
+    return kTable;
 }
 
 // The same for the folders of the programs.
@@ -50,12 +51,20 @@ const FolderTable& allowedProgramFolders()
         {"links", {"host", "report"}},
         {"monitor", {"host", "report"}},
         {"provision", {}},
+        {"forecast", {"provision", "host", "machine"}},
         {"machine", {"provision", "host", "report", "monitor"}},
-        {"partition", {"machine", "host", "monitor"}},
+        {"partition",
+         {"forecast", "provision", "machine", "host", "monitor", "partition/connectors"}},
+        {"partition/connectors", {"partition", "machine", "host"}},
+        {"backup", {"partition", "machine", "host"}},
         {"local_cluster", {"machine", "provision", "host"}},
+        {"generation",
+         {"backup", "partition", "partition/connectors", "local_cluster", "machine", "provision",
+          "host"}},
         {"cli",
          {"host", "settings", "manual", "report", "bench", "bench/capacity", "bench/nexmark",
-          "monitor", "machine", "partition", "local_cluster", "sql"}},
+          "monitor", "forecast", "machine", "partition", "backup", "generation", "local_cluster",
+          "sql"}},
         {"console/jobs", {"host", "sql", "settings", "links"}},
         {"console", {"host", "console/jobs", "manual", "report", "links"}},
     };

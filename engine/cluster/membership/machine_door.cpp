@@ -61,6 +61,32 @@ std::string skewOf(std::uint32_t other, std::uint32_t own)
            + ": only adjacent versions are compatible: upgrade one version at a time";
 }
 
+bool isTroubleDue(std::map<NodeId, Instant>& toldAt, NodeId node, Instant now)
+{
+    const auto [told, first] = toldAt.try_emplace(node, now);
+    if (!first && now - told->second < kTroubleAgain) return false;
+    told->second = now;
+    return true;
+}
+
+std::string troubleText(const Machine& sender, BytesView text)
+{
+    return nameOf(sender.node) + " (machine " + sender.name
+           + ") can neither restore nor checkpoint: " + printable(text.substr(0, kTroubleBytesMax))
+           + ": check the repository; if only that machine stays affected, stop it "
+             "so that its shards move to the others";
+}
+
+// Only machines with the role control listen, so the leader relays between two others.
+std::optional<std::string> routerWay(const MachineTable& table, const Machine& self,
+                                     const Machine& target, const Machine* leader)
+{
+    if (self.is(MachineRole::kControl)) return table.wayTo(target);
+    const Machine* const next = target.is(MachineRole::kControl) ? &target : leader;
+    if (next == nullptr) return std::nullopt;
+    return dialedName(*next);
+}
+
 }  // namespace
 
 NodeDoor MachineDoor::nodeDoor()
@@ -315,7 +341,7 @@ bool MachineDoor::onCarried(const Machine& sender, Carried carried)
         if (carried.to == kRouter + self.name)
             return (direct || relayed) && deliver(carried.from, kRouter);
         if (!direct || !self.is(MachineRole::kControl)) return false;
-        toRouter(std::move(carried));
+        carry(std::move(carried));
         return true;
     }
     if (carried.from.starts_with(kNode)) return fromNode(sender, std::move(carried));
@@ -346,8 +372,12 @@ bool MachineDoor::fromNode(const Machine& sender, Carried carried)
         return false;
     if (incarnation != seats.living(node) || seats.isFrozen(node, env_.strand.now())) return true;
     if (carried.to == kTroubleDoor) {
-        if (!seats.isTroubled(node)) tellTrouble(sender, carried.message);
-        seats.noteTrouble(node, env_.strand.now());
+        const Instant now = env_.strand.now();
+        // Control has seen the trouble of this machine's node.
+        if (!seats.isTroubled(node) && sender.key != options_.self.key && lead_->trouble
+            && isTroubleDue(troubleAt_, node, now))
+            lead_->trouble(troubleText(sender, carried.message));
+        seats.noteTrouble(node, now);
         return true;
     }
     const Result<Message> message = decode(carried.message);
@@ -356,20 +386,6 @@ bool MachineDoor::fromNode(const Machine& sender, Carried carried)
     if (verdict == WardenCore::Verdict::kPass)
         lead_->engine->send(carried.from, carried.to, std::move(carried.message));
     return verdict != WardenCore::Verdict::kForged;
-}
-
-void MachineDoor::tellTrouble(const Machine& sender, BytesView text)
-{
-    if (sender.key == options_.self.key || !lead_->trouble) return;  // control has seen it
-    const Instant now = env_.strand.now();
-    const auto [told, first] = troubleAt_.try_emplace(sender.node, now);
-    if (!first && now - told->second < kTroubleAgain) return;
-    told->second = now;
-    lead_->trouble(nameOf(sender.node) + " (machine " + sender.name
-                   + ") can neither restore nor checkpoint: "
-                   + printable(text.substr(0, kTroubleBytesMax))
-                   + ": check the repository; if only that machine stays affected, stop it "
-                     "so that its shards move to the others");
 }
 
 bool MachineDoor::fromClient(const Machine& sender, Carried carried)
@@ -413,7 +429,18 @@ void MachineDoor::carry(Carried carried)
 {
     const Roster& roster = table_.roster();
     if (carried.to.starts_with(kNode)) return toNode(std::move(carried));
-    if (carried.to.starts_with(kRouter)) return toRouter(std::move(carried));
+    if (carried.to.starts_with(kRouter)) {
+        const Machine* const leader = machineWithKey(roster, leader_.key);
+        const std::string name = carried.to.substr(std::string_view(kRouter).size());
+        const Machine* const target = name.empty() ? leader : machineNamed(roster, name);
+        if (target == nullptr) return;
+        if (target->key == options_.self.key)
+            return env_.network.send(carried.from, kRouter, std::move(carried.message));
+        carried.to = kRouter + target->name;
+        if (const auto way = routerWay(table_, options_.self, *target, leader))
+            say(*way, std::move(carried));
+        return;
+    }
     if (carried.from == kPredictor || carried.to == kCoordinator)
         return toLeader(std::move(carried));
     if (carried.to.starts_with(kRaft)) {
@@ -451,23 +478,6 @@ void MachineDoor::toNode(Carried carried)
         if (assign.ok()) warden_.assigned(node, std::get<Assign>(*assign));
     }
     say(table_.wayTo(*machine), std::move(carried));
-}
-
-// Only machines with the role control listen, so the leader relays between two others.
-void MachineDoor::toRouter(Carried carried)
-{
-    const Machine* const leader = machineWithKey(roster(), leader_.key);
-    const std::string name = carried.to.substr(std::string_view(kRouter).size());
-    const Machine* const machine = name.empty() ? leader : machineNamed(roster(), name);
-    if (machine == nullptr) return;
-    if (machine->key == options_.self.key)
-        return env_.network.send(carried.from, kRouter, std::move(carried.message));
-    carried.to = kRouter + machine->name;
-    const Machine* const next = machine->is(MachineRole::kControl) ? machine : leader;
-    if (options_.self.is(MachineRole::kControl))
-        say(table_.wayTo(*machine), std::move(carried));
-    else if (next != nullptr)
-        say(dialedName(*next), std::move(carried));
 }
 
 void MachineDoor::toLeader(Carried carried)

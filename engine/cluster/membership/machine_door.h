@@ -103,11 +103,9 @@ private:
     bool onCarried(const Machine& sender, Carried carried);
     bool fromNode(const Machine& sender, Carried carried);
     bool fromClient(const Machine& sender, Carried carried);
-    void tellTrouble(const Machine& sender, BytesView text);
     void carry(Carried carried);
     void toNode(Carried carried);
     void toLeader(Carried carried);
-    void toRouter(Carried carried);
     void say(const std::string& way, MachineBody body);
 
     Env& env_;

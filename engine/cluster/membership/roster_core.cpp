@@ -1,5 +1,6 @@
 #include "engine/cluster/membership/roster_core.h"
 
+#include "engine/cluster/membership/generation_change.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/data_directory.h"
@@ -168,6 +169,7 @@ Status setSettings(Roster& roster, const Bytes& settings)
 {
     if (settings.size() > kSettingsBytesMax)
         return Error{Errc::kInvalid, "the file is larger than 64 KiB: remove what is not needed"};
+    FS_TRY_STATUS(checkNoChangeIsPrepared(roster));
     roster.settings = settings;
     return {};
 }
@@ -260,7 +262,8 @@ Result<Roster> changed(Roster roster, const std::string& asker, const RosterWish
         Overloaded{[&](const JoinAsked& m) { return join(roster, asker, m.machine, now); },
                    [&](const LeaveAsked& m) { return leave(roster, m.name); },
                    [&](const InviteAsked& m) { return invite(roster, m, now); },
-                   [&](const SettingsAsked& m) { return setSettings(roster, m.settings); }},
+                   [&](const SettingsAsked& m) { return setSettings(roster, m.settings); },
+                   [&](const GenerationAsked& m) { return changeGeneration(roster, m); }},
         wish));
     if (roster != before) ++roster.version;
     return roster;
@@ -277,6 +280,7 @@ Roster seenBy(Roster roster, const Machine* machine)
     Roster seen;
     seen.partitions = roster.partitions;
     seen.cluster = roster.cluster;
+    seen.generation = roster.generation;
     seen.version = roster.version;
     seen.dataFormat = roster.dataFormat;
     seen.machines = std::move(roster.machines);

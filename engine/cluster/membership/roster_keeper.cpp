@@ -2,6 +2,7 @@
 
 #include "engine/common/base/overloaded.h"
 #include "engine/cluster/membership/format_policy.h"
+#include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/model/machine_silence.h"
 #include "engine/common/wire/cluster_codec.h"
@@ -43,6 +44,9 @@ std::string wordsOf(const RosterWish& wish)
                                  },
                                  [](const SettingsAsked&) {
                                      return std::string("the engine's settings change");
+                                 },
+                                 [](const GenerationAsked& m) {
+                                     return describeGenerationStep(m.change);
                                  }},
                       wish);
 }

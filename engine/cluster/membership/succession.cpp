@@ -22,7 +22,7 @@ Status checkSuccession(const Roster& roster, const std::vector<MachineSnapshot>&
         return Error{
             Errc::kInvalid,
             "the next leader must be a reachable machine with the role edge: start or add one"};
-    if (roster.localAck)
+    if (roster.localAck && roster.partitions == 0)
         return Error{Errc::kInvalid,
                      "records are acknowledged before they are replicated, so some could be lost: "
                      "stop the leading machine instead, which replicates them first"};

@@ -125,7 +125,14 @@ void OwnerNodes::fromOwnNode(Carried carried) const
 {
     // Control sees the same trouble with the repository.
     if (carried.life == ownLife() && carried.to != kTroubleDoor)
-        seat_.env.network.send(carried.from, carried.to, std::move(carried.message));
+        toEngine(std::move(carried));
+}
+
+void OwnerNodes::toEngine(Carried carried) const
+{
+    const bool isSigned = carried.to == "sink" && engine_ && engine_->network != nullptr;
+    Network& network = isSigned ? *engine_->network : seat_.env.network;
+    network.send(carried.from, carried.to, std::move(carried.message));
 }
 
 void OwnerNodes::take(const ServicePeer& from, MachineBody body)
@@ -198,7 +205,7 @@ void OwnerNodes::fromGuest(const PartitionGuest& guest, Carried carried)
         isTail ? WardenCore::Verdict::kPass
                : warden_.judge(node, life.incarnation, carried.to, *message);
     if (verdict == WardenCore::Verdict::kPass)
-        seat_.env.network.send(nodeAddress(node), carried.to, std::move(carried.message));
+        toEngine({nodeAddress(node), carried.to, {}, std::move(carried.message)});
     if (verdict == WardenCore::Verdict::kForged)
         engine_->withControl([](ControlDriver& control) { control.turnedAway({}); });
 }

@@ -43,6 +43,7 @@ private:
     void onHello(const PartitionGuest& guest, const Hello& hello);
     bool hasCountedMarks(NodeId node, const Hello& hello);
     void fromGuest(const PartitionGuest& guest, Carried carried);
+    void toEngine(Carried carried) const;
     void toGuest(const PartitionGuest& guest, MachineBody body) const;
 
     const WorkerSeat& seat_;

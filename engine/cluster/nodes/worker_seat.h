@@ -29,6 +29,7 @@ struct PartitionEngine {
     std::function<void(const StandStill&)> holdBack = {};
     const ReplicatedLog* log = nullptr;  // read on the control strand
     StandbyFor standby = StandbyFor::kNone;
+    Network* network = nullptr;  // of the engine's parts, which signs for a zmq: sink; may be null
 };
 
 }  // namespace foreshard

@@ -37,11 +37,14 @@ enum class Mutant : std::uint8_t {
     kEarlyWatermark,            // a watermark overtakes rows that the previous stage still holds
     kIgnoreQuietInput,          // an input without a backlog does not hold the watermark
     kIgnoreFence,               // a writer of a partition log continues after a successor's claim
+    kSavepointBeforeDrain,      // a job's savepoint is taken while rows are in a shuffle
     kApplyParcelTwice,          // the rows of a repeated parcel are not dropped
     kIgnoreLogEnd,              // a worker claims a log that is shorter than it is known to be
     kIgnoreParcelGap,           // a receiver accepts a parcel whose predecessor is lost
     kCopyWithoutSync,           // an entry takes effect before its local copy is durable
     kCommitBeforeSinkCheck,     // a partition's new owner commits before its sinks are checked
+    kFollowOwnTail,             // a move's target keeps the uncommitted batches of its own past
+    kDeltaKeepsDeleted,         // the first delta after a move omits the deletions of loaded keys
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
@@ -63,7 +66,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 25> kMutantNames{{
+inline constexpr std::array<MutantName, 28> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -83,11 +86,14 @@ inline constexpr std::array<MutantName, 25> kMutantNames{{
     {Mutant::kEarlyWatermark, "early-watermark"},
     {Mutant::kIgnoreQuietInput, "ignore-quiet-input"},
     {Mutant::kIgnoreFence, "ignore-fence"},
+    {Mutant::kSavepointBeforeDrain, "savepoint-before-drain"},
     {Mutant::kApplyParcelTwice, "apply-parcel-twice"},
     {Mutant::kIgnoreLogEnd, "ignore-log-end"},
     {Mutant::kIgnoreParcelGap, "ignore-parcel-gap"},
     {Mutant::kCopyWithoutSync, "copy-without-sync"},
     {Mutant::kCommitBeforeSinkCheck, "commit-before-sink-check"},
+    {Mutant::kFollowOwnTail, "follow-own-tail"},
+    {Mutant::kDeltaKeepsDeleted, "delta-keeps-deleted"},
     {Mutant::kLoseTombstone, "lose-tombstone"},
 }};
 

@@ -53,6 +53,30 @@ struct Invitation {
     friend bool operator==(const Invitation&, const Invitation&) = default;
 };
 
+// A generation is a job with a number of partitions, and has its own logs and checkpoints
+// (docs/internals/generations.md).
+inline constexpr std::uint32_t kFirstFormatWithGenerations = 4;
+
+enum class GenerationStep : std::uint8_t {
+    kNone = 0,
+    kPreparing = 1,  // a client writes the next generation, and may have stopped the sources
+    kAbandoned = 2,  // the sources are being resumed
+    kSwitched = 3,   // the new partitions are starting
+    kBuilding = 4    // of a temporary cluster, which reprocesses for another and writes no sink
+};
+template <>
+inline constexpr std::array kNames<GenerationStep> = {"none", "preparing", "abandoned", "switched",
+                                                      "building"};
+
+// Describes the next generation, or with kSwitched in a roster the previous one.
+struct GenerationChange {
+    GenerationStep step = GenerationStep::kNone;
+    std::uint64_t generation = 0;  // as storageOf()
+    std::uint32_t partitions = 0;
+    std::uint64_t sinkStream = 0;  // of partition 0
+    friend bool operator==(const GenerationChange&, const GenerationChange&) = default;
+};
+
 // Kept in the control log; every machine has a copy.
 struct Roster {
     std::uint64_t cluster = 0;  // drawn once; not 0
@@ -70,13 +94,29 @@ struct Roster {
     Bytes sinkSecret;         // by which a sink in another process knows every edge
     // The format in which the cluster writes frames. It never falls; 0 stands for format 2.
     std::uint32_t dataFormat = 0;
-    std::uint32_t partitions = 0;  // fixed; 0: a single-reader cluster
+    std::uint32_t partitions = 0;  // of the generation; 0: a single-reader cluster
     // Of the `run` whose data directory the cluster has taken over.
     Bytes runSchema = {};         // its stream.schema; empty: the cluster started from scratch
-    std::uint64_t runStream = 0;  // by which its sinks know it
+    std::uint64_t runStream = 0;  // by which its sinks know it; also of a restored backup
     bool runMigrated = false;     // from data format 1
+    std::uint64_t generation = 0;  // drawn for each; 0: the first
+    GenerationChange change = {};
     friend bool operator==(const Roster&, const Roster&) = default;
 };
+
+// Names the internal streams and the repositories of the partitions.
+inline std::uint64_t storageOf(const Roster& roster)
+{
+    return roster.generation != 0 ? roster.generation : roster.cluster;
+}
+
+// In place of Roster::cluster for the sinks of a partitioned cluster, so that partition 0 has this
+// stream; see partitionStream().
+constexpr std::uint64_t sinkClusterOf(std::uint64_t firstStream) { return firstStream - 2; }
+inline std::uint64_t sinkClusterOf(const Roster& roster)
+{
+    return roster.runStream != 0 ? sinkClusterOf(roster.runStream) : roster.cluster;
+}
 
 // One life of a node under one leader; what is said in any other is void.
 struct NodeLife {
@@ -96,6 +136,9 @@ struct NodeJob {
     std::string repository;  // of checkpoints
     std::uint64_t stateMemory = 0;  // --state-memory; 0: no limit
     BoxEnds boxEnds = {};           // at the start of the term; older leaders send none
+    // A checksum of a partition's sinks. An added sink lacks the outputs that a running shard has
+    // sent since its checkpoint, so the node must restore its shards.
+    std::uint32_t sinks = 0;
 };
 
 // Every machine -> every machine with kControl, ten times a second.
@@ -146,7 +189,12 @@ struct InviteAsked {
 struct SettingsAsked {
     Bytes settings;
 };
-using RosterWish = std::variant<JoinAsked, LeaveAsked, InviteAsked, SettingsAsked>;
+struct GenerationAsked {
+    std::uint64_t from = 0;  // the asker's Roster::generation
+    GenerationChange change = {};
+    Bytes settings = {};  // with kPreparing those in effect, with kSwitched the new ones
+};
+using RosterWish = std::variant<JoinAsked, LeaveAsked, InviteAsked, SettingsAsked, GenerationAsked>;
 // Repeated until the leader answers; the others say nothing.
 struct RosterAsked {
     std::uint64_t id = 0;

@@ -54,8 +54,11 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
         total.behind += recordsBehind(shard);
         total.awayMs = std::max(total.awayMs, shard.recoveryEstimateMs);
     }
-    for (const PartitionSnapshot& partition : snapshot.partitions)
+    if (!snapshot.partitions.empty()) total.load = 0;  // a partition's load includes its shards'
+    for (const PartitionSnapshot& partition : snapshot.partitions) {
         total.load = clampPpm(static_cast<double>(total.load) + partition.load);
+        total.awayMs = std::max(total.awayMs, partition.recoveryEstimateMs);
+    }
     total.checkpoints = snapshot.checkpointCount;
     total.nextOffset = snapshot.source.nextOffset;
     total.recordsFiltered = snapshot.source.recordsFiltered;

@@ -26,6 +26,14 @@ FS_DESCRIBE(Invitation)
     FS_DETAIL(untilMs, UntilMs);
 }
 
+FS_DESCRIBE(GenerationChange)
+{
+    FS_DETAIL(step, Step);
+    FS_DETAIL(generation, Generation);
+    FS_DETAIL(partitions, Partitions);
+    FS_DETAIL(sinkStream, SinkStream);
+}
+
 FS_MESSAGE(Roster)
 {
     FS_DETAIL(cluster, Cluster);
@@ -44,6 +52,8 @@ FS_MESSAGE(Roster)
     FS_DETAIL(runSchema, RunSchema);
     FS_DETAIL(runStream, RunStream);
     FS_DETAIL(runMigrated, RunMigrated);
+    FS_DETAIL(generation, Generation);
+    FS_DETAIL(change, Change);
 }
 
 FS_DESCRIBE(NodeLife)
@@ -95,6 +105,7 @@ FS_DESCRIBE(NodeJob)
     FS_DETAIL(repository, Repository);
     FS_DETAIL(stateMemory, StateMemory);
     FS_DETAIL(boxEnds, BoxEnds);
+    FS_DETAIL(sinks, Sinks);
 }
 
 FS_DESCRIBE(Hello)
@@ -140,12 +151,20 @@ FS_DESCRIBE(InviteAsked)
     FS_DETAIL(validMs, ValidMs);
 }
 
+FS_DESCRIBE(GenerationAsked)
+{
+    FS_DETAIL(from, From);
+    FS_DETAIL(change, Change);
+    FS_DETAIL(settings, Settings);
+}
+
 FS_DESCRIBE(RosterWish)
 {
     FS_CHOICE(JoinAsked, Join, one.machine);
     FS_CHOICE(LeaveAsked, Leave, one.name);
     FS_CHOICE(InviteAsked, Invite, one);
     FS_CHOICE(SettingsAsked, Settings, one.settings);
+    FS_CHOICE(GenerationAsked, Generation, one);
 }
 
 FS_DESCRIBE(RosterAsked)

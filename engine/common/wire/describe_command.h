@@ -25,6 +25,7 @@ FS_DESCRIBE(IsolateCommand)
     FS_FIELD(key, Key);
     FS_FIELD(to, To);
     FS_FIELD(over, Over);
+    FS_DETAIL(stage, Stage);
 }
 
 FS_DESCRIBE(MergeCommand)
@@ -50,6 +51,22 @@ FS_DESCRIBE(LocateCommand)
     FS_FIELD(byKey, ByKey);
     FS_FIELD(offset, Offset);
     FS_DETAIL(key, Key);
+    FS_DETAIL(partition, Partition);
+    FS_DETAIL(trails, Trails);
+}
+
+FS_DESCRIBE(ResultsCommand)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(isView, IsView);
+    FS_DETAIL(byKey, ByKey);
+    FS_DETAIL(key, Key);
+    FS_DETAIL(where, Where);
+    FS_DETAIL(orderBy, OrderBy);
+    FS_DETAIL(limit, Limit);
+    FS_DETAIL(asOf, AsOf);
+    FS_DETAIL(streamTimeMs, StreamTimeMs);
+    FS_DETAIL(bytesMax, BytesMax);
 }
 
 FS_DESCRIBE(DrillCommand)
@@ -150,6 +167,7 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(TailCommand, Tail, one);
     FS_CHOICE(SavepointCommand, Savepoint, one);
     FS_CHOICE(MovePartitionCommand, MovePartition, one);
+    FS_CHOICE(ResultsCommand, Results, one);
 }
 
 FS_MESSAGE(Command)
@@ -211,6 +229,8 @@ FS_MESSAGE(CommandReply)
     FS_DETAIL(history, History);
     FS_DETAIL(joinToken, JoinToken);
     FS_DETAIL(tail, Tail);
+    FS_DETAIL(results, Results);
+    FS_DETAIL(trails, Trails);
 }
 
 FS_MESSAGE(LocateRequest)

@@ -36,6 +36,7 @@ FS_MESSAGE(PartitionTable)
     FS_DETAIL(moves, Moves);
     FS_DETAIL(failovers, Failovers);
     FS_DETAIL(logEnds, LogEnds);
+    FS_DETAIL(generation, Generation);
 }
 
 FS_DESCRIBE(WorkerReport)
@@ -83,6 +84,7 @@ FS_DESCRIBE(AgentReport)
     FS_DETAIL(ended, Ended);
     FS_DETAIL(workers, Workers);
     FS_DETAIL(losses, Losses);
+    FS_DETAIL(generation, Generation);
 }
 
 FS_DESCRIBE(TableUpdate)

@@ -84,6 +84,7 @@ FS_DESCRIBE(EdgeShardReport)
     FS_DETAIL(hottestSlotPpm, HottestSlotPpm);
     FS_DETAIL(hottestKey, HottestKey);
     FS_DETAIL(deletedN, DeletedN);
+    FS_DETAIL(hottestSlot, HottestSlot);
 }
 
 FS_MESSAGE(EdgeReport)

@@ -28,6 +28,7 @@ FS_DESCRIBE(PartitionSnapshot)
     FS_DETAIL(uptimeSeconds, UptimeSeconds);
     FS_DETAIL(problem, Problem);
     FS_DETAIL(logReplicas, LogReplicas);
+    FS_DETAIL(recoveryEstimateMs, RecoveryEstimateMs);
 }
 
 FS_DESCRIBE(MovePartitionCommand)

@@ -162,6 +162,7 @@ FS_DESCRIBE(PlanSnapshot)
     FS_DETAIL(pauseMs, PauseMs);
     FS_DETAIL(expectedMs, ExpectedMs);
     FS_DETAIL(expectedPauseMs, ExpectedPauseMs);
+    FS_DETAIL(undoes, Undoes);
 }
 
 FS_DESCRIBE(ProposalSnapshot)
@@ -270,6 +271,7 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(stages, Stages);
     FS_DETAIL(partitions, Partitions);
     FS_DETAIL(partition, Partition);
+    FS_DETAIL(servesResults, ServesResults);
 }
 
 FS_DESCRIBE(ListChange)

@@ -217,6 +217,7 @@ struct IsolateCommand {
   key @0 :Data;
   to @1 :UInt32;
   over @2 :UInt32;
+  stage @3 :UInt32;
 }
 
 struct MergeCommand {
@@ -238,6 +239,21 @@ struct LocateCommand {
   byKey @0 :Bool;
   offset @1 :UInt64;
   key @2 :Data;
+  partition @3 :UInt32 = 4294967295;
+  trails @4 :Data;
+}
+
+struct ResultsCommand {
+  name @0 :Data;
+  isView @1 :Bool;
+  byKey @2 :Bool;
+  key @3 :Data;
+  where @4 :Data;
+  orderBy @5 :Data;
+  limit @6 :UInt64;
+  asOf @7 :UInt64;
+  streamTimeMs @8 :Int64;
+  bytesMax @9 :UInt64;
 }
 
 struct RestoreCommand {
@@ -300,6 +316,8 @@ struct CommandReply {
   history @11 :Data;
   joinToken @12 :Text;
   tail @13 :Tail;
+  results @14 :Data;
+  trails @15 :Data;
 }
 
 struct NodeForecast {
@@ -361,6 +379,7 @@ struct Command {
     tail @38 :Void;
     savepoint @39 :SavepointCommand;
     movePartition @40 :MovePartitionCommand;
+    results @42 :ResultsCommand;
   }
   protocol @29 :UInt32 = 1;
   partition @41 :UInt32 = 4294967295;
@@ -462,6 +481,7 @@ struct EdgeShardReport {
   hottestSlotPpm @7 :UInt32;
   hottestKey @8 :Data;
   deletedN @9 :UInt64;
+  hottestSlot @10 :UInt32;
 }
 
 struct EdgeReport {
@@ -1138,6 +1158,7 @@ struct PlanSnapshot {
   pauseMs @9 :Int64;
   expectedMs @10 :Int64;
   expectedPauseMs @11 :Int64;
+  undoes @12 :Bool;
 }
 
 struct ProposalSnapshot {
@@ -1479,6 +1500,7 @@ struct ClusterSnapshot {
   stages @48 :List(StageSnapshot);
   partitions @49 :List(PartitionSnapshot);
   partition @50 :UInt32 = 4294967295;
+  servesResults @51 :Bool;
 }
 
 # model/snapshot_change.h
@@ -1695,6 +1717,13 @@ struct Invitation {
   untilMs @2 :Int64;
 }
 
+struct GenerationChange {
+  step @0 :UInt8;
+  generation @1 :UInt64;
+  partitions @2 :UInt32;
+  sinkStream @3 :UInt64;
+}
+
 struct Roster {
   cluster @0 :UInt64;
   version @1 :UInt64;
@@ -1712,6 +1741,8 @@ struct Roster {
   runSchema @13 :Data;
   runStream @14 :UInt64;
   runMigrated @15 :Bool;
+  generation @16 :UInt64;
+  change @17 :GenerationChange;
 }
 
 struct NodeLife {
@@ -1750,6 +1781,7 @@ struct NodeJob {
   repository @6 :Text;
   stateMemory @7 :UInt64;
   boxEnds @8 :List(BoxEnd);
+  sinks @9 :UInt32;
 }
 
 struct BoxEnd {
@@ -1798,6 +1830,12 @@ struct InviteAsked {
   validMs @2 :Int64;
 }
 
+struct GenerationAsked {
+  from @0 :UInt64;
+  change @1 :GenerationChange;
+  settings @2 :Data;
+}
+
 struct RosterAsked {
   id @0 :UInt64;
   wish :union {
@@ -1805,6 +1843,7 @@ struct RosterAsked {
     leave @2 :Text;
     invite @3 :InviteAsked;
     settings @4 :Data;
+    generation @7 :GenerationAsked;
   }
   dataFormat @5 :UInt32;
   supportsPartitions @6 :Bool;
@@ -1841,6 +1880,7 @@ struct PartitionSnapshot {
   uptimeSeconds @18 :Float64;
   problem @19 :Text;
   logReplicas @20 :UInt32;
+  recoveryEstimateMs @21 :Int64;
 }
 
 struct MovePartitionCommand {
@@ -1876,6 +1916,7 @@ struct PartitionTable {
   moves @6 :UInt64;
   failovers @7 :UInt64;
   logEnds @8 :List(UInt64);
+  generation @9 :UInt64;
 }
 
 struct WorkerReport {
@@ -1918,6 +1959,7 @@ struct AgentReport {
   ended @5 :Bool;
   workers @6 :List(WorkerReport);
   losses @7 :LossReport;
+  generation @8 :UInt64;
 }
 
 struct TableUpdate {

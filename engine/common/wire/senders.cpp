@@ -100,7 +100,8 @@ bool maySay(std::string_view from, std::string_view to, WireType type)
     if (to == "edge") return maySayToEdge(from, type);
     if (to == "query")
         return from == "control"
-               && (type == WireType::kLocateRequest || type == WireType::kScrubRequest);
+               && (type == WireType::kLocateRequest || type == WireType::kScrubRequest
+                   || type == WireType::kCommand);
     return isNode(to) && maySayToNode(from, type);
 }
 

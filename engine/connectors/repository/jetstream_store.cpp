@@ -94,7 +94,8 @@ public:
             data.reserve(std::min(size, kReservedBytesMax));
             for (std::uint64_t k = 0; data.size() + tail.size() < size; ++k) {
                 const std::string subject = chunkOf(name, k);
-                FS_TRY(const NatsMessage chunk, direct ? fromAnyServer(subject) : surelyLast(subject));
+                FS_TRY(const NatsMessage chunk,
+                       direct ? fromAnyServer(subject) : surelyLast(subject));
                 if (!chunk) return damaged(name);
                 data += payloadOf(chunk);
             }
@@ -103,7 +104,8 @@ public:
             return data;
         };
         // Only the leader's word counts as damage.
-        if (size > tail.size() && allowsDirect_ && std::chrono::steady_clock::now() >= directAgain_) {
+        if (size > tail.size() && allowsDirect_
+            && std::chrono::steady_clock::now() >= directAgain_) {
             if (Result<Bytes> data = assemble(true); data.ok()) return data;
         }
         return assemble(false);

@@ -2,6 +2,7 @@
 
 #include "engine/storage/control_log/unsettled.h"
 #include "engine/control/shards/assign_message.h"
+#include "engine/control/shards/follower_outputs.h"
 #include "engine/common/model/addresses.h"
 
 #include <algorithm>
@@ -131,20 +132,6 @@ void letFollow(const ControlView& view, const LoadTracker& loads, Instant now, c
     if (view.pending.any(id) || wasJustTold(now, told) || !isSettled(view.state, owner)) return;
     told = now;
     effects.send(nodeAddress(move.to()), followFor(view, owner, loads.of(id).interval.ms));
-}
-
-// A follower drops the outputs that were confirmed to the owner. True: it was waiting for that.
-bool passConfirmation(NodeId node, const NodeShardReport& follower, const NodeShardReport* owner,
-                      Effects& effects)
-{
-    if (owner == nullptr || owner->outputFloor <= follower.outputFloor) return false;
-    OutputTaken taken;
-    taken.shard = follower.shard;
-    taken.epoch = follower.epoch;
-    taken.node = node;
-    taken.n = owner->outputFloor;
-    effects.send(nodeAddress(node), taken);
-    return follower.outputsFull;
 }
 
 // `owner` becomes what the entry makes of it.

@@ -17,6 +17,7 @@ inline bool onlyAsks(const Command& command)
            || std::holds_alternative<FollowCommand>(command.body)
            || std::holds_alternative<LoadHistoryCommand>(command.body)
            || std::holds_alternative<TailCommand>(command.body)
+           || std::holds_alternative<ResultsCommand>(command.body)
            || std::holds_alternative<LocateCommand>(command.body);
 }
 

@@ -97,6 +97,12 @@ BatchCore::Cut BatchCore::take(CutBlock block, std::int64_t beforeMs)
             out.dataRecords += records;
     }
     count(block.samples);
+    for (KeyName& key : block.keys) {
+        Shard& shard = shardOf(key.shard);
+        if (key.slot != shard.hotSlot || key.slot == shard.hotKeySlot) continue;
+        shard.hotKey = std::move(key.text);
+        shard.hotKeySlot = key.slot;
+    }
     return out;
 }
 
@@ -107,7 +113,8 @@ void BatchCore::count(const std::vector<SlotSample>& samples)
     for (const SlotSample& sample : samples) {
         Shard& shard = shardOf(sample.shard);
         shard.arrivals.noteSlot(slots_.add(sample.slot, sample.nanos, sample.records));
-        if (sample.slot == shard.hotSlot && sample.slot != shard.hotKeySlot) {
+        if (sample.slot == shard.hotSlot && sample.slot != shard.hotKeySlot
+            && !sample.key.empty()) {
             shard.hotKey = sample.key.substr(0, kHottestKeyBytesMax);
             shard.hotKeySlot = sample.slot;
         }
@@ -144,8 +151,10 @@ std::vector<EdgeShardReport> BatchCore::closeTick(Nanos span)
         report.middleSlot = slots_.middleOf(id);
         report.hottestSlotPpm = slots_.hottestOf(id);
         shard.hotSlot = slots_.hottestSlotOf(id);
-        if (shard.hotSlot == shard.hotKeySlot && report.hottestSlotPpm >= kHotPpmMin)
+        if (shard.hotSlot == shard.hotKeySlot && report.hottestSlotPpm >= kHotPpmMin) {
             report.hottestKey = shard.hotKey;
+            report.hottestSlot = shard.hotSlot;
+        }
         reports.push_back(report);
     }
     return reports;

@@ -48,6 +48,13 @@ struct SlotSample {
     BytesView key;
 };
 
+// The key of a stage's row, for people.
+struct KeyName {
+    ShardId shard;
+    std::uint32_t slot = 0;
+    Bytes text;
+};
+
 // Within one block; the edge raises them by what earlier blocks have reached.
 struct BlockTimes {
     std::int64_t latestMs = kNoTime;  // the latest event time
@@ -67,6 +74,7 @@ struct CutBlock {
     Status status = {};
     std::vector<sql::ValueErrors> valueErrors = {};  // by stage
     std::int64_t arrivalMs = 0;
+    std::vector<KeyName> keys = {};  // of a few rows
 };
 
 // Turns the stream times that the source allows into their running maximum.

@@ -176,6 +176,11 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
     FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
     FS_TRY(const auto plan, planToFollow(disk, dataDirectory, what));
     CommandReply reply;
+    WorkCount work(watch);
+    if (plan && !what.trails.empty()) {
+        FS_TRY_STATUS(StageSearch(*plan, archive, known, work).resume(what, reply));
+        return reply;
+    }
     BoxCatalog catalog = archive.catalog();
     catalog.skipDeletedSegments();
     std::set<const CatalogSegment*> maybe;
@@ -185,7 +190,6 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
         maybe.insert(&segment);
         ++reply.segmentsMaybe;
     }
-    WorkCount work(watch);
     std::uint64_t batch = 0;
     const auto search = [&](std::span<const FrameEntry> frames) {
         for (const FrameEntry& frame : frames) {
@@ -211,8 +215,7 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
             takerOf(known.assignment, what.key) + resultOf(disk, dataDirectory, what.key, work);
     }
     reply.message = summary(reply, what, archive, reply.hits.size() < hitsMax, result);
-    if (plan)
-        FS_TRY_STATUS(StageSearch(*plan, archive, known, work).follow(what.offset, batch, reply));
+    if (plan) FS_TRY_STATUS(StageSearch(*plan, archive, known, work).follow(what, batch, reply));
     return reply;
 }
 

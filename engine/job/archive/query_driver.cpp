@@ -1,6 +1,7 @@
 #include "engine/job/archive/query_driver.h"
 
 #include "engine/job/archive/locate.h"
+#include "engine/job/archive/remote_results.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/checkpoint/state_files.h"
 #include "engine/query/state/keyed_state.h"
@@ -32,6 +33,7 @@ void QueryDriver::onMessage(const std::string& from, const Bytes& message)
     const Result<Message> decoded = decode(message);
     if (!decoded.ok()) return;
     if (const auto* request = std::get_if<LocateRequest>(&*decoded)) onLocate(*request);
+    if (const auto* command = std::get_if<Command>(&*decoded)) onResults(*command);
     if (const auto* request = std::get_if<ScrubRequest>(&*decoded)) onScrub(from, *request);
 }
 
@@ -48,6 +50,23 @@ void QueryDriver::onLocate(const LocateRequest& request)
         answer.reply.message = found.error().message;
     }
     env_.network.send("query", request.replyTo, encode(answer));
+}
+
+void QueryDriver::onResults(const Command& command)
+{
+    const auto* const asked = std::get_if<ResultsCommand>(&command.body);
+    if (asked == nullptr) return;
+    LocateReply answer;
+    answer.id = command.id;
+    Result<Bytes> part = readResultPart(env_.disk, dataDirectory_, *asked);
+    answer.reply.ok = part.ok();
+    if (part.ok()) {
+        answer.reply.results = std::move(*part);
+    } else {
+        answer.reply.code = part.error().code;
+        answer.reply.message = part.error().message;
+    }
+    env_.network.send("query", "control", encode(std::move(answer)));
 }
 
 void QueryDriver::onScrub(const std::string& from, const ScrubRequest& request)

@@ -31,6 +31,7 @@ public:
 private:
     void onMessage(const std::string& from, const Bytes& message);
     void onLocate(const LocateRequest& request);
+    void onResults(const Command& command);
     void onScrub(const std::string& from, const ScrubRequest& request);
 
     Env& env_;

@@ -20,9 +20,12 @@ std::int64_t timeOf(const MergedKeys::Row& row)
 
 ResultTable::ResultTable(const CompiledJob& job, ShardStates shards, std::size_t index,
                          std::int64_t streamTimeMs)
-    : result_(&job.results().at(index)),
-      content_(job.readResult(index, std::move(shards), streamTimeMs)),
-      header_(result_->keyColumns)
+    : ResultTable(job.results().at(index), job.readResult(index, std::move(shards), streamTimeMs))
+{
+}
+
+ResultTable::ResultTable(const JobResult& result, ResultContent content)
+    : result_(&result), content_(std::move(content)), header_(result.keyColumns)
 {
     header_.insert(header_.end(), columns().begin(), columns().end());
     if (!content_.sorted) sortByKey();

@@ -23,6 +23,8 @@ public:
     // See CompiledJob::readResult().
     ResultTable(const CompiledJob& job, ShardStates shards, std::size_t index = 0,
                 std::int64_t streamTimeMs = kNoTime);
+    // Borrows `result`.
+    ResultTable(const JobResult& result, ResultContent content);
 
     // "key", or the fields of a key that has several; then columns(). A view has no key.
     const std::vector<std::string>& header() const { return header_; }

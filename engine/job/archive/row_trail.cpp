@@ -1,9 +1,11 @@
 #include "engine/job/archive/row_trail.h"
 
+#include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/packed_row.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace foreshard {
 namespace {
@@ -15,6 +17,20 @@ sql::ColumnList keyOfRows(const sql::Stage& stage, std::size_t input)
     return table->key.empty() ? sql::allColumns(stage.emitted.size() - 1) : table->key;
 }
 
+// Pre-aggregation keeps panes apart, or else retractions from insertions.
+std::int64_t subgroupOfRow(const sql::Stage& stage, const sql::StageFrame& frame, std::size_t input,
+                           std::size_t row)
+{
+    const auto* const group = std::get_if<sql::GroupOperator>(&stage.operation);
+    if (group == nullptr || !group->partial) return 0;
+    const sql::RowBatch& rows = frame.inputs[input];
+    if (!group->window) return rows.retracts[row];
+    const sql::WindowSpec& window = *group->window;
+    const std::int64_t ms = rows.columns[stage.inputs[input].timeColumn.value()].cells[row];
+    return isEventTime(ms) ? floorTo(ms - window.offsetMs, std::gcd(window.sizeMs, window.everyMs))
+                           : sql::kNullCell;
+}
+
 // Operators merge the changes of a key within a frame, under the origin of the key's last row.
 std::uint64_t lastOriginOfKey(const sql::Stage& stage, const sql::StageFrame& frame,
                               std::size_t input, std::size_t row)
@@ -22,11 +38,14 @@ std::uint64_t lastOriginOfKey(const sql::Stage& stage, const sql::StageFrame& fr
     const sql::ColumnList key = keyOfRows(stage, input);
     const bool inStreamOrder = std::ranges::all_of(stage.inputs, &sql::StageInput::fromSource);
     const std::uint64_t hash = sql::hashRows(frame.inputs[input], key)[row];
+    const std::int64_t subgroup = subgroupOfRow(stage, frame, input, row);
     std::uint64_t origin = 0;
-    for (const sql::RowBatch& rows : frame.inputs) {
+    for (std::size_t other = 0; other < frame.inputs.size(); ++other) {
+        const sql::RowBatch& rows = frame.inputs[other];
         const std::vector<std::uint64_t> hashes = sql::hashRows(rows, key);
         for (std::size_t i = 0; i < hashes.size(); ++i)
-            if (hashes[i] == hash) origin = std::max(inStreamOrder ? origin : 0, rows.origins[i]);
+            if (hashes[i] == hash && subgroupOfRow(stage, frame, other, i) == subgroup)
+                origin = std::max(inStreamOrder ? origin : 0, rows.origins[i]);
     }
     return origin;
 }
@@ -48,7 +67,7 @@ RowTrail::RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::s
     if (const auto* group = std::get_if<sql::GroupOperator>(&stage.operation)) {
         for (const std::size_t column : from.key)
             expectValue(tests_.size(), rows.columns[column], row);
-        if (!group->window) {
+        if (!group->window || group->partial) {
             origins_ = {lastOriginOfKey(stage, frame, input, row)};
             return;
         }
@@ -74,6 +93,39 @@ RowTrail::RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::s
         origins_.clear();
     else if (!std::holds_alternative<sql::PassOperator>(stage.operation))
         origins_.push_back(lastOriginOfKey(stage, frame, input, row));
+}
+
+RowTrail::RowTrail(NumberReader& reader)
+{
+    for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left)
+        origins_.push_back(takeVarint(reader));
+    testsNeeded_ = takeVarint(reader);
+    for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
+        ColumnTest& test = tests_.emplace_back();
+        test.column = takeVarint(reader);
+        test.least = reader.take<std::int64_t>();
+        test.most = reader.take<std::int64_t>();
+        test.identifies = takeVarint(reader) != 0;
+        if (const std::uint64_t size = takeVarint(reader); size > 0)
+            test.text = Bytes(reader.takeBytes(size - 1));
+    }
+}
+
+void RowTrail::write(Bytes& out) const
+{
+    appendVarint(out, origins_.size());
+    for (const std::uint64_t origin : origins_)
+        appendVarint(out, origin);
+    appendVarint(out, testsNeeded_);
+    appendVarint(out, tests_.size());
+    for (const ColumnTest& test : tests_) {
+        appendVarint(out, test.column);
+        appendNumber(out, test.least);
+        appendNumber(out, test.most);
+        appendVarint(out, test.identifies ? 1 : 0);
+        appendVarint(out, test.text ? test.text->size() + 1 : 0);
+        if (test.text) out += *test.text;
+    }
 }
 
 void RowTrail::expectValue(std::size_t column, const sql::Column& values, std::size_t row)
@@ -139,6 +191,7 @@ bool RowTrail::matches(const sql::RowBatch& rows, std::size_t row) const
 {
     if (!origins_.empty() && std::ranges::count(origins_, rows.origins[row]) == 0) return false;
     return std::ranges::all_of(tests_, [&](const ColumnTest& test) {
+        if (test.column >= rows.columns.size()) return false;
         const sql::Column& column = rows.columns[test.column];
         if (!column.type.isText())
             return test.least <= column.cells[row] && column.cells[row] <= test.most;

@@ -1,6 +1,7 @@
 #pragma once
 // RowTrail describes the rows that a stage emits for one of its input rows, so that `locate` can
 // recognize them in the frames of later stages without replaying any state. Pure.
+#include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/stage_frame.h"
 
 namespace foreshard {
@@ -12,6 +13,10 @@ public:
     // What the operator emits for this row of the frame's input.
     RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::size_t input,
              std::size_t row);
+
+    // See FORMAT.md. After damage, the reader is not ok().
+    explicit RowTrail(NumberReader& reader);
+    void write(Bytes& out) const;
 
     // False: the steps drop a column without which the rows cannot be recognized.
     bool passThrough(const std::vector<sql::Step>& steps);

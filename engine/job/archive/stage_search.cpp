@@ -1,6 +1,7 @@
 #include "engine/job/archive/stage_search.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/wire/varint.h"
 #include "engine/job/archive/stage_replay.h"
 #include "engine/query/pipeline/table/output_rows.h"
 
@@ -38,33 +39,10 @@ LocateHit hitOfFrame(const FrameEntry& frame, const Archive& archive, const Mani
     return hit;
 }
 
-Status StageSearch::follow(Offset offset, std::uint64_t batch, CommandReply& reply)
+Status StageSearch::follow(const LocateCommand& what, std::uint64_t batch, CommandReply& reply)
 {
-    BoxCatalog catalog = archive_.catalog();
-    catalog.skipDeletedSegments();
-    std::string reached;
-    for (const sql::Stage& stage : plan_.stages) {
-        std::vector<Trails> wanted;
-        std::uint64_t lastBatch = batch;
-        for (const sql::StageInput& input : stage.inputs) {
-            wanted.push_back(input.fromSource ? Trails{RowTrail(offset)}
-                                              : trailsInto(input, stage));
-            if (!input.fromSource && !wanted.back().empty()) lastBatch = UINT64_MAX;
-        }
-        emitted_.emplace_back();
-        const std::set<ShardId> shards =
-            shardsOfStage(known_.assignment, static_cast<std::uint32_t>(emitted_.size()));
-        const auto search = [&](std::span<const FrameEntry> frames) {
-            for (const FrameEntry& frame : frames)
-                if (frame.batch >= batch && shards.contains(frame.shard))
-                    searchFrame(frame, wanted, reply.hits);
-            return frames.front().batch < lastBatch && emitted_.back().size() < kRowsFollowedMax;
-        };
-        FS_TRY_STATUS(catalog.forEachBatch(BoxCatalog::withBatches(batch, lastBatch), search));
-        if (emitted_.back().size() == kRowsFollowedMax)
-            note("only the first rows in stage " + stage.name + " were followed");
-        if (!emitted_.back().empty()) reached += (reached.empty() ? "" : ", ") + stage.name;
-    }
+    crossesShuffles_ = what.partition != kNoPartition;
+    FS_TRY(const std::string reached, search({RowTrail(what.offset)}, batch, reply));
     if (batch < archive_.firstBatch()) note("retention may have deleted frames of stages");
     reply.message += reached.empty()
                          ? "; no stage has the record: it is a header, rejected or filtered out"
@@ -73,14 +51,64 @@ Status StageSearch::follow(Offset offset, std::uint64_t batch, CommandReply& rep
     return {};
 }
 
+Status StageSearch::resume(const LocateCommand& what, CommandReply& reply)
+{
+    crossesShuffles_ = true;
+    NumberReader reader(what.trails);
+    while (reader.ok() && !reader.rest().empty()) {
+        const std::uint64_t stage = takeVarint(reader);
+        RowTrail trail(reader);
+        if (stage < plan_.stages.size() && received_[stage].size() < kRowsFollowedMax)
+            received_[stage].push_back(std::move(trail));
+    }
+    if (!reader.ok())
+        return Error{Errc::kCorrupt, "locate: the request is unreadable: use the engine's version"};
+    FS_TRY(const std::string reached, search({}, archive_.firstBatch(), reply));
+    if (!reached.empty()) reply.message = "stages reached: " + printable(reached + notes_);
+    return {};
+}
+
+Result<std::string> StageSearch::search(const Trails& ofSource, std::uint64_t batch,
+                                        CommandReply& reply)
+{
+    BoxCatalog catalog = archive_.catalog();
+    catalog.skipDeletedSegments();
+    std::string reached;
+    for (const sql::Stage& stage : plan_.stages) {
+        std::vector<Trails> wanted;
+        std::uint64_t lastBatch = batch;
+        for (const sql::StageInput& input : stage.inputs) {
+            wanted.push_back(input.fromSource ? ofSource : trailsInto(input, stage));
+            if (!input.fromSource && !wanted.back().empty()) lastBatch = UINT64_MAX;
+        }
+        emitted_.emplace_back();
+        const std::set<ShardId> shards =
+            shardsOfStage(known_.assignment, static_cast<std::uint32_t>(emitted_.size()));
+        const auto visit = [&](std::span<const FrameEntry> frames) {
+            for (const FrameEntry& frame : frames)
+                if (frame.batch >= batch && shards.contains(frame.shard))
+                    searchFrame(frame, wanted, reply.hits);
+            return frames.front().batch < lastBatch && emitted_.back().size() < kRowsFollowedMax;
+        };
+        FS_TRY_STATUS(catalog.forEachBatch(BoxCatalog::withBatches(batch, lastBatch), visit));
+        if (emitted_.back().size() == kRowsFollowedMax)
+            note("only the first rows in stage " + stage.name + " were followed");
+        if (!emitted_.back().empty()) reached += (reached.empty() ? "" : ", ") + stage.name;
+        if (!stage.shuffle || !crossesShuffles_) continue;
+        for (const RowTrail& trail : emitted_.back()) {
+            appendVarint(reply.trails, emitted_.size() - 1);
+            trail.write(reply.trails);
+        }
+    }
+    return reached;
+}
+
 StageSearch::Trails StageSearch::trailsInto(const sql::StageInput& input, const sql::Stage& stage)
 {
     const sql::Stage& from = plan_.stages[input.from];
-    Trails trails = emitted_[input.from];
-    if (from.shuffle && !trails.empty()) {
+    if (from.shuffle && !crossesShuffles_ && !emitted_[input.from].empty())
         note("not followed through the shuffle after stage " + from.name);
-        return {};
-    }
+    Trails trails = from.shuffle ? received_[input.from] : emitted_[input.from];
     for (RowTrail& trail : trails) {
         if (trail.passThrough(from.steps) && trail.passThrough(input.steps)) continue;
         note("not followed from stage " + from.name + " to " + stage.name

@@ -22,11 +22,16 @@ public:
     }
 
     // Appends the hits in order of stages, and the outcome to the message. `batch` has the record.
-    Status follow(Offset offset, std::uint64_t batch, CommandReply& reply);
+    // If `what` names a partition, the reply has the trails of the rows that enter a shuffle.
+    Status follow(const LocateCommand& what, std::uint64_t batch, CommandReply& reply);
+    // The same for the rows that other partitions have sent, which `what.trails` describes.
+    Status resume(const LocateCommand& what, CommandReply& reply);
 
 private:
     using Trails = std::vector<RowTrail>;
 
+    // Returns the names of the stages that were reached.
+    Result<std::string> search(const Trails& ofSource, std::uint64_t batch, CommandReply& reply);
     Trails trailsInto(const sql::StageInput& input, const sql::Stage& stage);
     void searchFrame(const FrameEntry& entry, const std::vector<Trails>& wanted,
                      std::vector<LocateHit>& hits);
@@ -36,7 +41,9 @@ private:
     const Archive& archive_;
     const ControlState& known_;
     WorkCount& work_;
-    std::vector<Trails> emitted_;  // by stage; the last is being searched
+    std::vector<Trails> emitted_;             // by stage; the last is being searched
+    std::map<std::size_t, Trails> received_;  // by the stage that has sent them
+    bool crossesShuffles_ = false;
     std::string notes_;
 };
 

@@ -1,5 +1,6 @@
 #include "engine/query/state/keyed_state.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/query/state/key_changes.h"
 #include "engine/query/state/key_emitter.h"
 #include "engine/query/state/spill_reshard.h"
@@ -334,7 +335,8 @@ Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
 {
     beginFrame();
     if (spill_ && StateManifest::isOne(packed)) return spill_->adopt(packed);
-    if (!spent_ && !spilled_) spent_.emplace();  // the next pack may be a delta on this one
+    // The next pack may be a delta on this one.
+    if (!spent_ && !spilled_ && !mutant(Mutant::kDeltaKeepsDeleted)) spent_.emplace();
     NumberReader reader(packed);
     // Read ahead, so that the table has time to fetch their places: with millions of keys the load
     // is waiting for memory and little else.

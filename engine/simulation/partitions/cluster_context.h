@@ -2,6 +2,7 @@
 // What the machines and workers of a simulated partitioned cluster share.
 #include "engine/common/env/sim/sim_broker.h"
 #include "engine/common/model/cluster.h"
+#include "engine/common/model/command.h"
 #include "engine/simulation/checkers/violations.h"
 #include "engine/simulation/partitions/shared_sink.h"
 
@@ -45,6 +46,7 @@ struct ClusterContext {
     bool losesCopies = false;  // then the job may stop, with an error that names the loss
     NamedLoss namedLoss = {};
     Instant sinkDownUntil = {};
+    std::function<void(const CommandReply&)> onReply = {};  // to an operator; may be empty
     Violations violations = {};
     std::map<std::string, std::uint64_t> counts = {};  // of what has happened
     std::map<std::uint32_t, Epoch> newestEpochs = {};  // with which each partition was started

@@ -1,7 +1,7 @@
 #include "engine/simulation/partitions/partition_run.h"
 
 #include "engine/common/env/sim/faults.h"
-#include "engine/simulation/partitions/sim_cluster.h"
+#include "engine/simulation/partitions/sim_backups.h"
 
 namespace foreshard::sim {
 namespace {
@@ -108,6 +108,7 @@ private:
     void runFaults()
     {
         const Instant end = world_.now() + length_;
+        if (world_.seed() % 4 == 2) backups_.emplace(context_, cluster_).runUntil(end);
         world_.network().setFaults(rates_.network);
         BrokerFaults broker;
         if (random_.chance(500)) broker.delayMax = 1ms * (1 + below(30));
@@ -302,6 +303,7 @@ private:
     std::uint32_t machines_;
     ClusterContext context_;
     SimCluster cluster_;
+    std::optional<SimBackups> backups_;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/repair/repair_driver.h"
+#include "engine/cluster/partition/savepoint/savepoint_coordinator.h"
 #include "engine/common/wire/codec.h"
 #include "engine/storage/control_log/control_member.h"
 
@@ -89,6 +90,9 @@ private:
         made.log = [this](LogLevel, std::string_view text) {
             world_.note(self_.name + ": " + std::string(text));
         };
+        made.services.emplace_back([](const CoordinatorPort& port) {
+            return std::make_unique<SavepointCoordinator>(port);
+        });
         return made;
     }
 
@@ -113,6 +117,7 @@ private:
         FS_TRY_STATUS(open(kOperator, env_.strand, [this](const auto&, const SharedBytes& bytes) {
             const Result<Message> message = decode(bytes);
             const auto* reply = message.ok() ? std::get_if<CommandReply>(&*message) : nullptr;
+            if (reply != nullptr && cluster_.onReply) cluster_.onReply(*reply);
             if (reply != nullptr)
                 ++cluster_.counts[reply->ok ? "commands_accepted" : "commands_refused"];
         }));

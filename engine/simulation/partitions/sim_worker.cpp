@@ -4,6 +4,7 @@
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/cluster/partition/log/partition_log.h"
 #include "engine/cluster/partition/repair/checkpoint_copies.h"
+#include "engine/cluster/partition/savepoint/savepoint_worker.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/forwarding_disk.h"
 #include "engine/common/wire/codec.h"
@@ -180,8 +181,8 @@ Status SimWorker::startEngine()
         sink.onChecked = [this] { log_->releaseBatches(); };
         sink.nextShard = nextShard(log_->member().state().assignment);
     }
-    sink_ = std::make_unique<SinkDriver>(*envs_.sink, std::move(sink));
-    FS_TRY_STATUS(sink_->start());
+    owner_.sink = std::make_unique<SinkDriver>(*envs_.sink, std::move(sink));
+    FS_TRY_STATUS(owner_.sink->start());
     SimEngine::Options engine;
     engine.dataDirectory = directory_;
     engine.shape = cluster_.shapes[options_.partition];
@@ -199,9 +200,14 @@ Status SimWorker::startEngine()
         options.edge.partition = doors_->partition;
         options.edge.clusterTimes = [this] { return times_; };
         options.edge.logs = logs_;
+        options.edge.pause = std::make_shared<SourcePause>();
+        owner_.savepoints = std::make_unique<SavepointWorker>(
+            control_, services_, log_->member(), options.edge.pause, log_->claimNumber());
         options.edge.parcelCopy = log_->parcelCopy();
         if (cluster_.losesCopies)
-            options.edge.opened = [this](const BoxEnds& ends) { return sink_->checkAgainst(ends); };
+            options.edge.opened = [this](const BoxEnds& ends) {
+                return owner_.sink->checkAgainst(ends);
+            };
         // Small enough for senders to reach.
         const auto budget = std::make_shared<BrokerBudget>();
         budget->inboxBytes = 32U << 10U;
@@ -251,7 +257,7 @@ void SimWorker::fail(const Error& error)
     const bool fenced = error.reason == ErrorReason::kFenced;
     if (fenced) ++cluster_.counts["workers_fenced"];
     // A restore fails with a loss only if no local copy can repair the log.
-    const bool mayLose = sink_ ? cluster_.losesTails : cluster_.losesCopies;
+    const bool mayLose = owner_.sink ? cluster_.losesTails : cluster_.losesCopies;
     const bool isLoss = (mayLose && error.reason == ErrorReason::kBrokerLoss)
                         || (cluster_.losesCopies && error.reason == ErrorReason::kNeedsResink);
     if (isLoss) cluster_.namedLoss.note(error.message, cluster_.world.now());

@@ -11,6 +11,7 @@ class Agent;
 class CopiedRepository;
 class PartitionLog;
 struct PartitionLogOptions;
+class SavepointWorker;
 class SinkDriver;
 }  // namespace foreshard
 
@@ -93,7 +94,10 @@ private:
         std::optional<Env> control;
         std::optional<Env> sink;
     } envs_;  // whose network reaches the nodes
-    std::unique_ptr<SinkDriver> sink_;
+    struct {
+        std::unique_ptr<SavepointWorker> savepoints;
+        std::unique_ptr<SinkDriver> sink;
+    } owner_;
     std::unique_ptr<SimEngine> engine_;
 };
 

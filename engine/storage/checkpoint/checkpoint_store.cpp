@@ -46,6 +46,18 @@ Pieces seal(const CheckpointInfo& info, const Pieces& state, const Bytes& output
     return sealed;
 }
 
+void noteSizeAndChecksum(CheckpointInfo& info, const Pieces& sealed)
+{
+    info.bytes = sizeOf(sealed);
+    std::vector<std::uint32_t> records;
+    for (const SharedBytes& record : sealed) {
+        const Result<EnvelopeHead> head = peekEnvelope(record);
+        FS_CHECK(head.ok());
+        records.push_back(head->crc);
+    }
+    info.crc = checksumOf(records);
+}
+
 Status give(BytesView record, const std::string& where, const CheckpointInfo& info,
             const Take& take)
 {
@@ -106,6 +118,13 @@ Status fetch(Repository& repository, const CheckpointInfo& info, const Take& tak
 }
 
 }  // namespace
+
+Pieces sealCheckpoint(CheckpointInfo& info, const Pieces& state)
+{
+    Pieces sealed = seal(info, state, {});
+    noteSizeAndChecksum(info, sealed);
+    return sealed;
+}
 
 Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(Env& env,
                                                                const DataDirectory& dataDirectory,
@@ -182,14 +201,7 @@ void CheckpointStore::sealAndAppend(CheckpointInfo info, Pieces state,
 void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
                              std::function<void(Result<CheckpointInfo>)> done)
 {
-    info.bytes = sizeOf(sealed);
-    std::vector<std::uint32_t> records;
-    for (const SharedBytes& record : sealed) {
-        const Result<EnvelopeHead> head = peekEnvelope(record);
-        FS_CHECK(head.ok());
-        records.push_back(head->crc);
-    }
-    info.crc = checksumOf(records);
+    noteSizeAndChecksum(info, sealed);
     struct Storing {
         CheckpointInfo info;
         int copiesLeft = 1;  // 0: it has been answered

@@ -23,6 +23,9 @@ class SpillStore;
 class StateFileCollector;
 class StateFilePublisher;
 
+// The records of a checkpoint without pending outputs. Sets the size and checksum in `info`.
+Pieces sealCheckpoint(CheckpointInfo& info, const Pieces& state);
+
 class CheckpointStore {
 public:
     static Result<std::unique_ptr<CheckpointStore>> open(Env& env,

@@ -5,6 +5,13 @@
 
 namespace foreshard {
 
+// While a savepoint of the whole job has this blob, a partition deletes no checkpoint or batch.
+inline constexpr char kJobSavepointKey[] = "job-savepoint";
+inline bool holdsJobSavepoint(const ControlState& state)
+{
+    return state.blobs.contains(kJobSavepointKey);
+}
+
 // Both return null if there is no such savepoint.
 const Savepoint* findSavepoint(const ControlState& state, const std::string& name);
 const Savepoint* findSavepoint(const ControlState& state, ShardId shard, CheckpointId checkpoint);

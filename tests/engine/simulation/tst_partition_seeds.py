@@ -33,6 +33,7 @@ class PartitionSeeds(unittest.TestCase):
         self.assertEqual(again[:-1], seeds[-REPEATED:])
         for event in ("zombie_messages", "workers_fenced", "cuts_read_again", "rows_shuffled",
                       "late_messages", "leader_changes_checked", "splits_assigned",
+                      "savepoints_checked",
                       "merges_assigned"):
             self.assertGreater(total["counts"][event], 0, event)
 

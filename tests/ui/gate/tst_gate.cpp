@@ -30,7 +30,7 @@ bool holdsOneOf(const CommandBody& body)
 bool onlyReads(const CommandBody& body)
 {
     return holdsOneOf<StatusCommand, LocateCommand, SubscribeCommand, FollowCommand,
-                      LoadHistoryCommand, HistoryCommand, TailCommand>(body);
+                      LoadHistoryCommand, HistoryCommand, TailCommand, ResultsCommand>(body);
 }
 
 }  // namespace

@@ -33,8 +33,9 @@ Agent::Agent(Env env, std::string machine, PartitionWorkers& workers, LogSink lo
 
 Agent::~Agent() { env_.network.close(kAgent); }
 
-Status Agent::start()
+Status Agent::start(std::uint64_t generation)
 {
+    header_.generation = generation;
     FS_TRY_STATUS(env_.network.open(kAgent, env_.strand,
                                     [this](const std::string&, const SharedBytes& m) { take(m); }));
     lastTick_ = env_.strand.now();
@@ -130,7 +131,10 @@ void Agent::reconcile(Worker& worker, Instant now)
             state = {state.partition, worker.wanted, true};
         if (worker.assigned != rows_.at(state.partition).version) assign(worker);
         if (state.epoch != worker.wanted || !isWanted) stop(worker);
-        if (now - worker.started > kStableAfter) state.failures = 0;
+        if (now - worker.started > kStableAfter) {
+            state.failures = 0;
+            hasRun_ = hasRun_ || worker.guest;
+        }
         const bool overdue =
             worker.killAt ? now >= *worker.killAt : now - worker.heard > kWorkerSilence;
         if (overdue && !std::exchange(worker.killed, true)) processes_.kill(state.partition);
@@ -209,6 +213,7 @@ void Agent::workerEnded(std::uint32_t partition, const std::string& reason, Epoc
     state.fencedBy = fencedBy;
     worker.summary.clear();
     if (!worker.killAt) {
+        hasStarted_ = true;
         state.problem = reason.empty() ? "the worker exited" : reason;
         if (worker.killed) state.problem = "the worker stopped responding and was killed";
         const Nanos delay = kFirstRetry * (1U << std::min(state.failures++, kRetryDoublingsMax));

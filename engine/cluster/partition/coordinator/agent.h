@@ -27,7 +27,8 @@ public:
     Agent(const Agent&) = delete;
     Agent& operator=(const Agent&) = delete;
 
-    Status start();
+    // Only a coordinator of this Roster::generation hears the agent.
+    Status start(std::uint64_t generation = 0);
     // `summary` comes from worker_summary.h.
     void workerReported(std::uint32_t partition, ClusterSnapshot summary);
     // `fencedBy`: the epoch of the claim that displaced the worker, if known.
@@ -90,7 +91,7 @@ private:
     bool stopping_ = false;
     std::optional<Instant> firstTable_;
     bool hasRun_ = false;      // a worker of this process has reached the running state
-    bool hasStarted_ = false;  // a worker was started
+    bool hasStarted_ = false;  // an owner was started, or a guest has failed
     Lifetime lifetime_;
 };
 

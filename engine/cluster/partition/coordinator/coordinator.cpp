@@ -25,13 +25,19 @@ std::string clusterName(const Roster& roster)
     return "cluster " + std::to_string(roster.cluster);
 }
 
-Result<PartitionTable> storedTable(const ControlOptions& options, std::uint32_t partitions)
+Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& roster)
 {
+    const std::uint32_t partitions = roster.partitions;
     const auto& blobs = options.member->state().blobs;
     PartitionTable table;
     table.balance = options.balance;
     if (const auto stored = blobs.find(PartitionTable::kKey); stored != blobs.end()) {
         FS_TRY(table, decodePartitionTable(stored->second).during("read the partition table"));
+    }
+    if (std::exchange(table.generation, roster.generation) != roster.generation) {
+        table.rows.clear();
+        table.filled.clear();
+        table.logEnds.clear();
     }
     table.rows.resize(partitions);
     for (std::uint32_t id = 0; id < partitions; ++id)
@@ -83,7 +89,7 @@ Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& k
                                                         const ControlOptions& options)
 {
     FS_CHECK(keeper.isReady());
-    FS_TRY(PartitionTable table, storedTable(options, keeper.roster().partitions));
+    FS_TRY(PartitionTable table, storedTable(options, keeper.roster()));
     std::unique_ptr<Coordinator> made(new Coordinator(env, keeper, options, std::move(table)));
     Coordinator* const self = made.get();
     FS_TRY_STATUS(env.network.open(kCoordinator, env.strand,
@@ -114,7 +120,10 @@ void Coordinator::serve(ServiceNetwork& network,
                                *options_.member,
                                clients_,
                                [this](const Say& event) { note(event); },
-                               [this](const Command& command) { return core_.execute(command); }};
+                               [this](const Command& command) { return core_.execute(command); },
+                               [this] { return *snapshot(); },
+                               [this](const Machine& machine) { drain(machine); },
+                               [this](bool lends) { view_.setLends(lends); }};
     for (const MakeCoordinatorService& make : services)
         services_.all.push_back(make(port));
 }
@@ -183,8 +192,8 @@ void Coordinator::fromAgent(const std::string& machine, const SharedBytes& bytes
     if (const auto* relayed = std::get_if<Relayed>(&message->body))
         return clients_.fromWorker(machine, *relayed);
     auto* const report = std::get_if<AgentReport>(&message->body);
-    if (report != nullptr && view_.heard(machine, std::move(*report)))
-        sendTable(view_.hosts().at(machine));
+    if (report == nullptr || report->generation != view_.table().generation) return;
+    if (view_.heard(machine, std::move(*report))) sendTable(view_.hosts().at(machine));
 }
 
 void Coordinator::fromWorker(ServiceNetwork& network, const ServicePeer& from,
@@ -331,6 +340,8 @@ void Coordinator::record(const HistoryEvent& event)
         printable(event.text.substr(0, kEventBytesMax)
                   + (event.actor.empty() ? "" : ", requested by " + event.actor));
     events_.push({++eventSeq_, event.wallMs, event.severity, event.kind, text, event.code});
+    for (const auto& service : services_.all)
+        service->noted(eventSeq_, event);
     const bool info = event.severity == EventSeverity::kInfo;
     logEvent(options_.log, info ? LogLevel::kInfo : LogLevel::kWarning, event.kind, text);
 }

@@ -42,10 +42,9 @@ Error notForCoordinator(const CommandBody& body)
 {
     if (std::holds_alternative<StopCommand>(body))
         return {Errc::kInvalid, "a partitioned cluster stops with its machines: send each SIGTERM"};
-    if (std::holds_alternative<AutoscaleCommand>(body)
-        || std::holds_alternative<MemberCommand>(body))
+    if (std::holds_alternative<MemberCommand>(body))
         return {Errc::kInvalid,
-                "a partitioned cluster is resized by hand: use `cluster join` and `cluster leave`"};
+                "a cluster's members are its machines: use `cluster join` and `cluster leave`"};
     return {Errc::kInvalid,
             "this command applies to one partition: add --partition, or open a partition in the "
             "console"};

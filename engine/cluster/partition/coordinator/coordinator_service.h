@@ -4,6 +4,7 @@
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/client_sessions.h"
 #include "engine/cluster/partition/coordinator/service_network.h"
+#include "engine/common/model/history.h"
 
 namespace foreshard {
 
@@ -18,6 +19,12 @@ struct CoordinatorPort {
     std::function<void(const Say&)> note;
     // As CoordinatorCore::execute(); the change is committed with the next tick.
     std::function<Result<std::string>(const Command&)> execute;
+    // REQUIRES: view.isComplete().
+    std::function<ClusterSnapshot()> status = {};
+    // Moves the machine's work away for the next few seconds.
+    std::function<void(const Machine&)> drain = {};
+    // Whether overloaded partitions receive guests, whatever the balance mode is.
+    std::function<void(bool)> lendMachines = {};
 };
 
 class CoordinatorService {
@@ -32,6 +39,8 @@ public:
     {
         return false;
     }
+    // Each event of the coordinator, with its number.
+    virtual void noted(std::uint64_t /*seq*/, const HistoryEvent& /*event*/) {}
     // Adds to the status of the cluster.
     virtual void complete(ClusterSnapshot& /*status*/) {}
 };

@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/coordinator/coordinator_view.h"
 
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/cluster/partition/coordinator/worker_load.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 
@@ -177,7 +178,11 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
     for (const EventSnapshot& event : std::exchange(summary.events, {})) {
         if (event.seq <= partition.lastEvent) continue;
         partition.lastEvent = event.seq;
-        events_.push_back({event.severity, event.code, partitionName(id) + ": " + event.text});
+        // The previous leader has listed it. A repeated warning is better than a missed one.
+        if (event.severity == EventSeverity::kInfo && (summary.wallMs - event.wallMs) * 1ms > now_)
+            continue;
+        events_.push_back(
+            {event.severity, event.code, partitionName(id) + ": " + textInCluster(id, event.text)});
     }
     row.recordsApplied = summary.recordsApplied =
         std::max(summary.recordsApplied, before.recordsApplied);

@@ -45,6 +45,7 @@ public:
     // Treats the machine as leaving for a few seconds.
     void removing(const std::string& machine);
     void suspect(const std::string& machine, Nanos span);
+    void setLends(bool lends) { lends_ = lends; }
     std::vector<Say> takeEvents() { return std::exchange(events_, {}); }
 
     Nanos now() const { return now_; }
@@ -60,6 +61,8 @@ public:
     // False: the coordinator itself is probably cut off.
     bool hearsQuorum() const { return hearsQuorum_; }
     bool allowsGuests() const { return allowsGuests_; }
+    // Autoscaling lends machines to overloaded partitions, as the balance mode `auto` does.
+    bool lends() const { return lends_; }
     TableUpdate updateFor(const Host& host) const;
     PartitionSnapshot describe(std::uint32_t partition) const;
     // Regardless of a move.
@@ -81,6 +84,7 @@ private:
     Nanos now_{0};
     bool hearsQuorum_ = false;
     bool allowsGuests_ = false;
+    bool lends_ = false;
     std::map<std::string, Host> hosts_;
     std::vector<Partition> partitions_;
     LogEnds logEnds_;

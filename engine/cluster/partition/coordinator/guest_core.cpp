@@ -25,6 +25,11 @@ bool isLent(const PartitionTable& table, const std::string& machine)
     });
 }
 
+BalanceMode lendingMode(const CoordinatorView& view, const PartitionTable& table)
+{
+    return view.lends() ? BalanceMode::kAuto : table.balance;
+}
+
 std::string loadText(Ppm load) { return std::to_string(load / (kOneNode / 100)) + " %"; }
 
 }  // namespace
@@ -152,7 +157,7 @@ void GuestCore::lend(PartitionTable& draft, PartitionAssignment& row, std::vecto
     const GuestReport& report = currentReport(row);
     const Ppm load = report.operatorLoad;
     const bool overloaded = report.saturated || load > kOverloaded * workingNodes(row);
-    if (!overloaded || !row.target.empty() || draft.balance == BalanceMode::kOff) {
+    if (!overloaded || !row.target.empty() || lendingMode(view_, draft) == BalanceMode::kOff) {
         known.notOverloadedAt = view_.now();
         known.advised = known.advised && load > kCalm;
         return;
@@ -168,7 +173,7 @@ void GuestCore::lend(PartitionTable& draft, PartitionAssignment& row, std::vecto
     if (machine.empty()) return;
     const std::string need = "the operators of " + partitionName(row.partition)
                              + " are overloaded at " + loadText(load) + " of a processor";
-    if (draft.balance == BalanceMode::kAuto) {
+    if (lendingMode(view_, draft) == BalanceMode::kAuto) {
         const double perNode = load / static_cast<double>(kOneNode * workingNodes(row));
         known.nodeSize = report.saturated ? std::clamp(perNode, kNodeSizeMin, 1.0) : 1;
         invite(row, machine).lent = true;
@@ -190,7 +195,7 @@ void GuestCore::takeBack(const PartitionTable& draft, PartitionAssignment& row,
     const bool isCalm =
         !report.saturated
         && report.operatorLoad < known.nodeSize * static_cast<double>(kCalm * others);
-    if (!isCalm || draft.balance != BalanceMode::kAuto
+    if (!isCalm || lendingMode(view_, draft) != BalanceMode::kAuto
         || view_.now() - known.heard >= kReportLasts) {
         known.notCalmAt = view_.now();
         return;

@@ -80,6 +80,8 @@ void PartitionMachine::Parts::followLeadership()
     if (coordinator || !keeper || !keeper->isReady()) return;
     // etcd may elect a machine that has not yet learned of its removal.
     if (machineWithKey(keeper->roster(), options.self.key) == nullptr) return;
+    // The host restarts after a switch.
+    if (keeper->roster().generation != options.roster.generation) return;
     auto started = Coordinator::start(env, *keeper, control);
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
@@ -116,7 +118,7 @@ Status PartitionMachine::start()
 {
     FS_TRY_STATUS(parts_->door.start());
     FS_TRY_STATUS(parts_->router.start());
-    return parts_->agent.start();
+    return parts_->agent.start(parts_->options.roster.generation);
 }
 
 Env& PartitionMachine::env() { return parts_->env; }

@@ -6,11 +6,13 @@ std::shared_ptr<void> ServiceNetwork::listen(const std::string& service, Strand&
                                              Handler handler)
 {
     auto kept = std::make_shared<Handler>(std::move(handler));
-    const std::lock_guard lock(mutex_);
-    Listener& listener = listeners_[service];
-    FS_CHECK(listener.handler.expired());
-    listener = {&strand, kept};
-    return kept;
+    for (std::shared_ptr<const Listeners> seen = listeners_;;) {
+        auto changed = std::make_shared<Listeners>(*seen);
+        Listener& listener = (*changed)[service];
+        FS_CHECK(listener.handler.expired());
+        listener = {&strand, kept};
+        if (listeners_.compare_exchange_strong(seen, std::move(changed))) return kept;
+    }
 }
 
 void ServiceNetwork::send(ServicePeer to, std::string service, SharedBytes message) const
@@ -20,9 +22,9 @@ void ServiceNetwork::send(ServicePeer to, std::string service, SharedBytes messa
 
 void ServiceNetwork::deliver(Routed routed)
 {
-    const std::lock_guard lock(mutex_);
-    const auto found = listeners_.find(routed.service);
-    if (found == listeners_.end() || found->second.handler.expired()) return;
+    const std::shared_ptr<const Listeners> listeners = listeners_;
+    const auto found = listeners->find(routed.service);
+    if (found == listeners->end() || found->second.handler.expired()) return;
     found->second.strand->post([handler = found->second.handler, routed = std::move(routed)] {
         if (const auto take = handler.lock()) (*take)(routed.from, routed.message);
     });

@@ -7,8 +7,8 @@
 #include "engine/common/env/env.h"
 #include "engine/common/model/scaling/partition_table.h"
 
+#include <atomic>
 #include <map>
-#include <mutex>
 
 namespace foreshard {
 
@@ -31,10 +31,11 @@ private:
         Strand* strand = nullptr;
         std::weak_ptr<Handler> handler;
     };
+    using Listeners = std::map<std::string, Listener>;
 
     std::function<void(Routed)> route_;
-    std::mutex mutex_;
-    std::map<std::string, Listener> listeners_;
+    // Replaced as a whole, because it changes rarely and every message reads it.
+    std::atomic<std::shared_ptr<const Listeners>> listeners_{std::make_shared<Listeners>()};
 };
 
 // Between a guest's node and the owner: MachineMessage.

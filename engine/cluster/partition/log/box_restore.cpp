@@ -113,7 +113,8 @@ BoxRestore::BoxRestore(const RestoreContext& context, const Summary& summary,
       start_(summary.startFor(floors_.required))
 {
     if (start_ == nullptr) return;
-    if (context.copy != RestoreDepth::kHistory) wanted_ = floors_.restored;
+    if (context.copy != RestoreDepth::kHistory && context.copy != RestoreDepth::kLogged)
+        wanted_ = floors_.restored;
     start_ = summary.startFor(wanted_);
     if (start_ == nullptr) start_ = &summary.marks.front();
     seek(*start_);
@@ -177,6 +178,8 @@ bool BoxRestore::isWanted(const LoggedBatch& batch) const
 // One shard with few records and an old checkpoint must not cause all later input to be read again.
 bool BoxRestore::rebuilds(const LoggedBatch& batch) const
 {
+    if (context_.copy == RestoreDepth::kLogged)
+        return !batch.cut.empty() && anyAbove(batch, batch.cutFrames(), floors_.restored);
     const Offset later = summary_.end.nextOffset - batch.headers.front().sourceAfter.nextOffset;
     const bool isForReaders = context_.copy && context_.copy != RestoreDepth::kBoxes;
     return !batch.cut.empty()

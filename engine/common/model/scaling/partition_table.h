@@ -52,7 +52,8 @@ struct PartitionTable {
     BalanceMode balance = BalanceMode::kOff;
     std::uint64_t moves = 0;
     std::uint64_t failovers = 0;
-    LogEnds logEnds;  // as of this version
+    LogEnds logEnds;               // as of this version
+    std::uint64_t generation = 0;  // of the rows and the log ends
     friend bool operator==(const PartitionTable&, const PartitionTable&) = default;
 };
 
@@ -77,6 +78,7 @@ struct AgentReport {
     bool ended = false;
     std::vector<WorkerReport> workers = {};
     LossReport losses = {};
+    std::uint64_t generation = 0;  // with which the process has started
 };
 
 // Coordinator to agent: the rows that changed after version `base`.

@@ -1,6 +1,7 @@
 #include "engine/dataflow/edge/stages/stage_cutter.h"
 
 #include "engine/common/base/split_mix.h"
+#include "engine/common/model/hottest_key.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/stage_slots.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
@@ -8,6 +9,7 @@
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
 #include <utility>
@@ -37,6 +39,34 @@ void routeInput(sql::RowBatch& batch, const sql::Stage& stage, const sql::StageI
     if (!input.retracts) return assignSlotsInRuns(batch, range);
     // A retraction must reach the shard that has the row.
     sql::assignSlots(batch, sql::allColumns(batch.columns.size()), range.first, range.last);
+}
+
+// A few rows of each batch are enough to learn the key of a hot slot.
+void nameSomeKeys(const sql::RowBatch& batch, const sql::ColumnList& key, const Sharder& sharder,
+                  std::vector<KeyName>& names)
+{
+    constexpr std::size_t kNamesMax = 8;
+    constexpr std::size_t kRowsPerName = 16;
+    if (key.empty() || batch.origins.empty()) return;
+    SplitMix64 random(batch.origins.front());
+    for (std::size_t left = std::min(kNamesMax, batch.size() / kRowsPerName + 1); left > 0;
+         --left) {
+        const std::size_t row = random.below(batch.size());
+        Bytes text;
+        for (const std::size_t& place : key) {
+            const sql::Column& column = batch.columns[place];
+            if (&place != key.data()) text += ',';
+            if (column.isNullAt(row))
+                text += "NULL";
+            else if (column.type.isText())
+                text += BytesView(column.texts[row]).substr(0, kHottestKeyBytesMax);
+            else
+                sql::appendCellText(text, column.cells[row], column.type);
+        }
+        text.resize(std::min(text.size(), kHottestKeyBytesMax));
+        const std::uint32_t slot = batch.slots[row];
+        names.push_back({sharder.owners()[slot], slot, text.empty() ? "''" : std::move(text)});
+    }
 }
 
 bool isPartial(const sql::Stage& stage)
@@ -183,6 +213,7 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
             FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
             sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
             routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
+            nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
             if (fromSource && routing.timed && input.timeColumn && !sends && !isPartial(stage)
                 && input.clock == sql::Clock::kEvent)
                 setStreamTimes(batch, *records,

@@ -206,13 +206,12 @@ struct ScriptedMachine final : Network, PartitionWorkers {
 };
 
 struct CoordinatorRig : WorkerScript {
-    explicit CoordinatorRig(const std::string& started = "abcd", std::uint64_t seed = 1,
-                            std::uint32_t dataFormat = kDataFormat)
+    explicit CoordinatorRig(const std::string& started = "abcd", std::uint64_t seed = 1)
         : world(seed)
     {
         roster.cluster = roster.version = 7;
         roster.partitions = 8;
-        roster.dataFormat = dataFormat;
+        roster.dataFormat = kDataFormat;
         for (std::uint32_t i = 0; i < 4; ++i) {
             const auto name = static_cast<char>('a' + i);
             roster.machines.push_back({{name},

@@ -266,9 +266,11 @@ private Q_SLOTS:
         QCOMPARE(rig.countsAfter(2s), "2222");
     }
 
-    void hungWorker_isKilled_andDoesNotBlockAMoveInDataFormat3()
+    void hungWorker_isKilled_andDoesNotBlockAMove()
     {
-        CoordinatorRig rig("abcd", 1, 3);
+        CoordinatorRig rig;
+        rig.restoring = {3};  // so the move is not live
+        rig.world.runFor(1s);
         rig.hanging = {'d'};
         QVERIFY(rig.ask({.body = MovePartitionCommand{3, "a"}}).ok);
         QCOMPARE(rig.countsAfter(1s), "2222");

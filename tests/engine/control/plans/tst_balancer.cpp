@@ -48,6 +48,7 @@ struct Rig : ControlStage {
             entry.lastN = 3;
             entry.hottestSlotPpm = hottest;
             entry.hottestKey = key;
+            entry.hottestSlot = 5;
             report.shards.push_back(entry);
             owners[id] = owner.node;
         }
@@ -197,6 +198,20 @@ private Q_SLOTS:
         QCOMPARE(rig.last().key, isolate.key);
         QCOMPARE(rig.last().over, 2U);
         QCOMPARE(rig.last().shard, ShardId{0});
+    }
+
+    void hotKey_ofASqlJob_getsItsOwnShard()
+    {
+        Rig rig;
+        rig.assignment.stages = rig.assignment.shards.at(ShardId{0}).stage = 1;
+        rig.hottest = 720'000;
+        rig.key = "big,7";
+        rig.load = {{ShardId{0}, 950'000}};
+        const auto asked = rig.run(10s);
+        QVERIFY(asked.has_value());
+        const PlanStep step{PlanStepKind::kSplit, ShardId{0}, kOther, {{5, 6}}};
+        QVERIFY(std::get<PlanCommand>(asked->body).steps == std::vector{step});
+        QCOMPARE(rig.last().command, "isolate 'big,7' --stage 1");
     }
 
     void propose_saysItOnce_andAsksForNothing()

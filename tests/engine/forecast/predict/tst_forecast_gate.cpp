@@ -46,6 +46,7 @@ private Q_SLOTS:
     void coverage_countsLoadsBelowP90();
     void core_whenTheModelIsRight_usesIt();
     void core_onSteadyLoads_isNoWorseThanTheirMean();
+    void core_withSlowTicksThatAreAnswered_findsNoSilence();
     void core_whenTheModelIsSpoilt_isSoonNoWorseThanWithoutIt();
     void core_whenRepliesAreLostOrDoubled_staysSound();
     void core_whenRepliesAreTenTicksLate_saysWhatItWouldWithoutThem();
@@ -157,6 +158,18 @@ void ForecastGateTest::core_whenTheModelIsRight_usesIt()
     // Half a second of silence, and the reactive estimate decides.
     core.tick(now + 100ms, 101, {{.shard = ShardId{3}, .actual = 100}});
     QCOMPARE(core.status(now + 500ms).gate, std::string("reactive (no answer for 250 ms)"));
+}
+
+void ForecastGateTest::core_withSlowTicksThatAreAnswered_findsNoSilence()
+{
+    ForecastCore core;
+    PredictReply reply;
+    for (Instant now; reply.tick < 5; now = now + 400ms) {
+        core.tick(now, ++reply.tick, {});
+        QVERIFY(core.status(now).gateCode != GateCode::kNoAnswer);
+        core.reply(now + 5ms, reply);
+        QVERIFY(core.status(now + 390ms).gateCode == GateCode::kOnTrial);
+    }
 }
 
 void ForecastGateTest::core_onSteadyLoads_isNoWorseThanTheirMean()

@@ -1,5 +1,5 @@
 #include "engine/forecast/predict/predictor_service.h"
-#include "engine/common/wire/codec.h"
+#include "engine/common/wire/partition_codec.h"
 #include "tests/engine/forecast/predict/predict_fakes.h"
 
 #include <QTest>
@@ -58,6 +58,12 @@ struct Fixture {
         const auto message = decode(network.sent.back());
         return std::get<PredictReply>(message.value());
     }
+    void askFor(std::uint32_t partition, std::uint64_t tick, Ppm load)
+    {
+        const PredictRequest request{tick, {{.shard = ShardId{2}, .actual = load}}};
+        const Routed routed{"predict", {"m", partition}, {}, encode(request)};
+        network.deliver("hub", encodePartitionMessage({routed}));
+    }
 };
 
 }  // namespace
@@ -72,7 +78,37 @@ private Q_SLOTS:
     void request_whenTheModelFails_carriesItsReason();
     void request_whenTheModelIsDamaged_carriesItsReason();
     void garbage_isDroppedWithoutAnAnswer();
+    void partitions_haveTheirOwnHistoryAndGetOnlyTheNewestAnswer();
+    void client_beyondTheLimit_isNotAnswered();
 };
+
+void PredictorServiceTest::partitions_haveTheirOwnHistoryAndGetOnlyTheNewestAnswer()
+{
+    Fixture f;
+    QVERIFY(f.service.start().ok());
+    f.strand.runAll();
+    f.askFor(0, 50, 900);
+    f.askFor(1, 7, 101);
+    f.askFor(0, 51, 100);
+    f.strand.runAll();
+    QCOMPARE(f.network.sent.size(), std::size_t{2});
+    for (const Bytes& sent : f.network.sent) {
+        const auto routed = std::get<Routed>(decodePartitionMessage(sent).value().body);
+        const auto reply = std::get<PredictReply>(decode(routed.message).value());
+        QCOMPARE(reply.loads.at(0).shard.value, 2U);
+        QCOMPARE(reply.loads.at(0).p50, 100 + static_cast<Ppm>(routed.to.partition));
+    }
+}
+
+void PredictorServiceTest::client_beyondTheLimit_isNotAnswered()
+{
+    Fixture f;
+    QVERIFY(f.service.start().ok());
+    for (std::uint32_t partition = 0; partition <= PredictorService::kClientsMax; ++partition)
+        f.askFor(partition, 1, 100);
+    f.strand.runAll();
+    QCOMPARE(f.network.sent.size(), PredictorService::kClientsMax);
+}
 
 void PredictorServiceTest::request_beforeTheModelIsLoaded_isAnsweredWithTheReason()
 {

@@ -1,0 +1,81 @@
+#include "app/host/engine_history.h"
+
+#include "app/host/history_file.h"
+#include "engine/common/model/data_directory.h"
+
+namespace foreshard {
+
+std::unique_ptr<EngineHistory> EngineHistory::open(Options options,
+                                                   const std::unique_ptr<EngineParts>& parts,
+                                                   Network& network, ControlOptions& control)
+{
+    const std::string path = DataDirectory(control.dataDirectory).history();
+    if (options.bytesMax == 0 || !createHistoryFile(path, control.log)) return nullptr;
+    std::unique_ptr<EngineHistory> made(new EngineHistory(parts));
+    EngineHistory& self = *made;
+    const auto announcer = [&self](EventSeverity severity, EventCode code) {
+        return [&self, severity, code](const std::string& text) {
+            self.announce(severity, code, text, std::make_shared<std::atomic_flag>());
+        };
+    };
+    HistoryDriver::Options history;
+    history.dataDirectory = control.dataDirectory;
+    history.bytesMax = options.bytesMax;
+    history.trouble = announcer(EventSeverity::kWarning, EventCode::kHistoryProblem);
+    history.restarted = announcer(EventSeverity::kInfo, EventCode::kEngineRestarted);
+    history.inCluster = options.inCluster;
+    self.reader_ = std::make_unique<HistoryService>(network, path);
+    if (const Status status = self.reader_->start(self.readStrand_); !status.ok() && control.log)
+        control.log(LogLevel::kError, "history: not served: " + status.error().message);
+    self.writer_ = std::make_unique<HistoryDriver>(self.writeStrand_, std::move(history));
+    control.onHistory = [&self](HistoryEntry entry) { self.writer_->record(std::move(entry)); };
+    return made;
+}
+
+void EngineHistory::start()
+{
+    writeStrand_.post([this] { writer_->start(); });
+    sampleSoon();
+}
+
+void EngineHistory::stop()
+{
+    readStrand_.stop();
+    writeStrand_.stop();
+}
+
+void EngineHistory::sampleStages()
+{
+    ControlDriver* const control = writer_ ? parts_->control() : nullptr;
+    ClusterSnapshot last = control == nullptr ? ClusterSnapshot{} : control->snapshot();
+    if (!last.stages.empty()) writer_->sampleLast(std::move(last));
+}
+
+void EngineHistory::close()
+{
+    writer_.reset();
+    reader_.reset();
+}
+
+void EngineHistory::sampleSoon()
+{
+    writeStrand_.postAfter(1s, [this] {
+        parts_->controlSeats()->post([this](ControlDriver& control) {
+            writer_->sample(std::make_shared<const ClusterSnapshot>(control.snapshot()));
+        });
+        sampleSoon();
+    });
+}
+
+// Repeats until a control takes the event: before the first election there is none.
+void EngineHistory::announce(EventSeverity severity, EventCode code, const std::string& text,
+                             const std::shared_ptr<std::atomic_flag>& noted)
+{
+    if (noted->test()) return;
+    parts_->controlSeats()->post([=](ControlDriver& control) {
+        if (!noted->test_and_set()) control.note(severity, code, text);
+    });
+    writeStrand_.postAfter(250ms, [=, this] { announce(severity, code, text, noted); });
+}
+
+}  // namespace foreshard
