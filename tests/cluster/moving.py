@@ -19,12 +19,15 @@ class MovingTest(PartitionedTest):
             roles=roles, partitions=partitions, sink=f"sqlite:{self.folder}/out.db", **settings,
             query=f"CREATE TABLE t (customer TEXT, total BIGINT) WITH (uri = '{self.orders.uri}');"
             + self.QUERY)
+        self.start_input()
+        self.progresses()
+
+    def start_input(self):
         self.stopped = threading.Event()
         self.publisher = threading.Thread(target=self.publish)
         self.publisher.start()
         self.addCleanup(self.publisher.join)
         self.addCleanup(self.stopped.set)
-        self.progresses()
 
     def publish(self):
         while not self.stopped.wait(0.1):
@@ -62,7 +65,10 @@ class MovingTest(PartitionedTest):
         return self.wait_for(met)
 
     def node_of(self, machine):
-        [row] = (one for one in self.until(bool)["machines"] if one["name"] == machine.name)
+        return self.node_named(machine.name)
+
+    def node_named(self, name):
+        [row] = (one for one in self.until(bool)["machines"] if one["name"] == name)
         return int(re.search(r"node (\d+)", row["roles"])[1])
 
     def assert_all_counted(self):

@@ -3,6 +3,7 @@ import collections
 import contextlib
 import json
 import pathlib
+import shutil
 import zlib
 
 from brokers import Kafka, NatsServer
@@ -118,6 +119,15 @@ class PartitionedTest(ClusterTest):
         epoch = self.running()["partitions"][partition]["epoch"]
         self.leader().ctl("move-partition", partition, to.name)
         return self.running(lambda status: status["partitions"][partition]["epoch"] > epoch)
+
+    def lose_cluster(self):
+        """Nothing but the input and the sinks is left for the next cluster."""
+        for machine in self.machines:
+            if machine.runs():
+                machine.end()
+            self.wait_for(lambda one=machine: not worker_pids(one))
+            shutil.rmtree(machine.host.folder, ignore_errors=True)
+        self.machines, self.token = [], None
 
     def assert_results(self, expected, *flags):
         """Waits until `results` prints `expected`."""

@@ -5,7 +5,6 @@ import concurrent.futures
 import contextlib
 import json
 import os
-import shutil
 import signal
 import sqlite3
 import unittest
@@ -80,15 +79,6 @@ class BackupTest(PartitionedTest):
                 sqlite3.connect(f"file:{self.folder}/out.db?mode=ro", uri=True)) as sink:
             return sink.execute("SELECT customer, orders, spent FROM o").fetchall()
         return []
-
-    def lose_cluster(self):
-        """Nothing but the input and the sinks is left for the next cluster."""
-        for machine in self.machines:
-            if machine.runs():
-                machine.end()
-            self.wait_for(lambda one=machine: not worker_pids(one))
-            shutil.rmtree(machine.host.folder, ignore_errors=True)
-        self.machines, self.token = [], None
 
     def start_one(self, partitions, *flags, **job):
         self.start_cluster(*flags, roles=("edge",), partitions=partitions, predictor="off", **job)
