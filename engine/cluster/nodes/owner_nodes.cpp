@@ -124,8 +124,7 @@ void OwnerNodes::toNode(Carried carried)
 void OwnerNodes::fromOwnNode(Carried carried) const
 {
     // Control sees the same trouble with the repository.
-    if (carried.life == ownLife() && carried.to != kTroubleDoor)
-        toEngine(std::move(carried));
+    if (carried.life == ownLife() && carried.to != kTroubleDoor) toEngine(std::move(carried));
 }
 
 void OwnerNodes::toEngine(Carried carried) const
