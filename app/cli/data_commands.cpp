@@ -100,8 +100,8 @@ void addOrigin(CLI::App& command, Origin& origin)
 Status checkOrigin(const Origin& origin, const std::string& command)
 {
     if (!origin.data.empty() || !origin.endpoint.empty()) return {};
-    return Error{Errc::kInvalid,
-                 "--connect or --data is required: see `foreshard " + command + " --help`"};
+    return Error{Errc::kInvalid, command + ": --connect or --data is required: see `foreshard "
+                                     + command + " --help`"};
 }
 
 Result<CommandReply> askOrigin(const Origin& origin, CommandBody body, std::uint32_t partition)

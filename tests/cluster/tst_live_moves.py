@@ -26,21 +26,33 @@ class LiveMovesTest(MovingTest):
         here, there = self.node_of(home), self.node_of(guest)
         last = max(self.shards(partition))
         self.assertIn("dry run", self.accepted(partition, "--dry-run", "move", last, there))
-        self.accepted(partition, "split", last, there)
-        self.shards(partition, lambda shards: shards.get(last + 1, {}).get("node") == there)
-        self.progresses()
-        self.accepted(partition, "undo")
-        self.shards(partition, lambda shards: last + 1 not in shards)
         self.accepted(partition, "move", last, there)
         self.shards(partition, lambda shards: shards[last]["node"] == there)
         self.progresses()
+        # Before the split, whose new shard may count as restored.
         self.assertEqual(self.running()["partitions"][partition]["restores"], 0)
+        self.accepted(partition, "split", last, here)
+        self.shards(partition, lambda shards: shards.get(last + 1, {}).get("node") == here)
+        self.progresses()
+        self.accepted(partition, "undo")
+        self.shards(partition, lambda shards: last + 1 not in shards
+                    and shards[last]["node"] == there)
         refused = self.ctl_of(partition, "move", last, 7, check=False)
         self.assertIn("no such node", refused.stderr)
         worker = worker_pids(home)[partition]
         guest.end()
         self.shards(partition, lambda shards: shards[last]["node"] == here)
         self.assertEqual(worker_pids(home)[partition], worker)
+        self.assert_all_counted()
+
+    def test_a_split_to_node_0_works_after_its_machine_is_drained(self):
+        self.start_job(roles=("edge", "node"))
+        self.assertEqual(self.node_of(self.machines[0]), 0)
+        self.leader().ctl("drain", 0)
+        self.wait_for(lambda: not worker_pids(self.machines[0]))
+        last = max(self.shards(0))
+        self.accepted(0, "split", last, 0)
+        self.shards(0, lambda shards: shards.get(last + 1, {}).get("node") == 1)
         self.assert_all_counted()
 
     def test_standby_is_on_another_machine_until_that_is_drained(self):

@@ -109,7 +109,7 @@ class PartitionsTest(PartitionedTest):
         self.assertIn("0 to 2", first.call("rebuild", check=False).stderr)
         self.assertNotEqual(first.ctl("--partition", 3, "status", check=False).returncode, 0)
         self.assertEqual(second.ctl("--partition", 1, "split", 0, check=False).returncode, 5)
-        first.ctl("--partition", 1, "split", 0, 0)
+        first.ctl("--partition", 1, "split", 0)
         self.wait_for(lambda: 3 == len(json.loads(
             second.ctl("--partition", 1, "shards", "--json").stdout)["shards"]))
         for machine in self.machines:

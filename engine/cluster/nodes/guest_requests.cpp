@@ -50,6 +50,24 @@ GuestWishes wishesOf(const CommandBody& body, const AssignmentState& assignment)
     return wishes;
 }
 
+// In data format 3, a partition's only node was node 0, and scripts may name it.
+SharedBytes withNodeZeroAs(NodeId home, const SharedBytes& bytes)
+{
+    Result<Message> message = decode(bytes);
+    auto* const command = message.ok() ? std::get_if<Command>(&*message) : nullptr;
+    if (command == nullptr) return bytes;
+    const auto replace = [home](NodeId& node) {
+        if (node == NodeId{}) node = home;
+    };
+    if (auto* const split = std::get_if<SplitCommand>(&command->body)) replace(split->to);
+    if (auto* const isolate = std::get_if<IsolateCommand>(&command->body)) replace(isolate->to);
+    if (auto* const plan = std::get_if<PlanCommand>(&command->body)) {
+        for (PlanStep& step : plan->steps)
+            if (step.kind != PlanStepKind::kMove) replace(step.to);
+    }
+    return encode(*command);
+}
+
 bool wantsStandby(const AssignmentState& assignment, StandbyFor setting)
 {
     return std::ranges::any_of(assignment.shards, [setting](const auto& shard) {
@@ -184,9 +202,12 @@ bool GuestRequests::isMet(const GuestWishes& wishes, const Usage& usage) const
 
 void GuestRequests::release(const std::function<bool(const Held&)>& isDue)
 {
+    const bool hasNodeZero = std::ranges::count(row_.guests, NodeId{}, &PartitionGuest::node) > 0;
     for (Held& one : std::exchange(held_, {})) {
         if (isDue(one))
-            seat_.env.network.send(one.client, kOutsideDoor, one.command);
+            seat_.env.network.send(
+                one.client, kOutsideDoor,
+                hasNodeZero ? one.command : withNodeZeroAs(seat_.self.node, one.command));
         else
             held_.push_back(std::move(one));
     }

@@ -252,7 +252,9 @@ Result<CommandRoutes> routeCommand(const CommandBody& body, const ClusterSnapsho
 CommandReply combineReplies(PartitionReplies replies)
 {
     CommandReply total;
-    for (auto& [partition, reply] : replies) {
+    for (auto& entry : replies) {
+        const std::uint32_t partition = entry.first;
+        CommandReply& reply = entry.second;
         if (!reply.ok && std::exchange(total.ok, false)) total.code = reply.code;
         reply.message = textInCluster(partition, reply.message);
         renumberSteps(partition, reply.steps);

@@ -284,7 +284,7 @@ void SimWorker::exit(const std::string& reason, Epoch fencedBy)
     });
 }
 
-void SimWorker::relay(const std::string& client, SharedBytes command)
+void SimWorker::relay(const std::string& client, const SharedBytes& command)
 {
     // The name is already open if the client has asked before.
     static_cast<void>(plain_.network.open(

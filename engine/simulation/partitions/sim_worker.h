@@ -40,7 +40,7 @@ public:
     void deliver(Routed routed) { services_.deliver(std::move(routed)); }
     void stop();
     void exit(const std::string& reason, Epoch fencedBy = {});
-    void relay(const std::string& client, SharedBytes command);
+    void relay(const std::string& client, const SharedBytes& command);
     void setTimes(const std::vector<TableTime>& times) { times_ = times; }
 
     const Options& options() const { return options_; }

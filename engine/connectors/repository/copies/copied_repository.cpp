@@ -23,7 +23,6 @@ std::string CopiedRepository::pathOf(const std::string& name) const
 Status CopiedRepository::start(std::set<std::string> expected, IsAlias isAlias)
 {
     const std::string folder = objectCopies(options_.dataDirectory).path();
-    FS_TRY_STATUS(disk_.createDirectories(folder));
     FS_TRY(const auto names, disk_.list(folder));
     const std::lock_guard lock(mutex_);
     // After the first call, stored() counts the files.
@@ -53,7 +52,9 @@ void CopiedRepository::put(const std::string& name, Pieces data, Strand& strand,
             static_cast<void>(disk_.remove(pathOf(name)));
         done(writes->remote);
     };
-    // A checkpoint frees space, so it must not wait for a full disk.
+    // A checkpoint frees space, so it must not wait for a full disk. The folder is created only
+    // now, so that a rescued copy can be moved into a partition that has not started.
+    static_cast<void>(disk_.createDirectories(objectCopies(options_.dataDirectory).path()));
     disk_.writeWholeLater(
         pathOf(name), [data] { return sealSourceFile(kObjectCopyMagic, joined(data)); }, strand,
         [finish](const Status&) { finish(); });
