@@ -77,7 +77,7 @@ public:
     void relay(std::uint32_t partition, const std::string& client, SharedBytes command) override
     {
         if (host_.workers_.contains(partition))
-            host_.workers_[partition]->relay(client, std::move(command));
+            host_.workers_[partition]->relay(client, command);
     }
 
 private:
