@@ -76,8 +76,7 @@ public:
     }
     void relay(std::uint32_t partition, const std::string& client, SharedBytes command) override
     {
-        if (host_.workers_.contains(partition))
-            host_.workers_[partition]->relay(client, command);
+        if (host_.workers_.contains(partition)) host_.workers_[partition]->relay(client, command);
     }
 
 private:
