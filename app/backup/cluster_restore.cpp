@@ -176,7 +176,7 @@ private:
 Error withDivisionAdvice(const Error& error, const SavedJob& job)
 {
     if (error.code != Errc::kUnsupported) return error;
-    return error.during("the state cannot be divided anew")
+    return error.during("the state cannot be divided among the partitions")
         .withAdvice(job.partitions == 0
                         ? "continue the run without --partitions, or start a new job"
                         : "restore it with --partitions " + std::to_string(job.partitions));
@@ -210,7 +210,8 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
     Result<Generation> made =
         divideJob(old, {engine.edge.schema, roster.partitions, engine.control.shards,
                         engine.control.policy, engine.edge.doors->files.get(), seeder.wallNow()});
-    if (!made.ok() && sinkPatience) return made.error().during("the state cannot be divided anew");
+    if (!made.ok() && sinkPatience)
+        return made.error().during("the state cannot be divided among the partitions");
     if (!made.ok()) return withDivisionAdvice(made.error(), job);
     if (made->partitions.empty()) return {};
     FS_TRY(std::string problem, findSinkMismatch(job, sinks, old, *made));

@@ -10,7 +10,7 @@ namespace {
 
 constexpr char kProducerService[] = "producers";
 constexpr char kRelayDoor[] = "door/producer-relay";
-// In front of "MACHINE/PRODUCER", the name under which the edge of a partition knows a producer.
+// The prefix of "MACHINE/PRODUCER", which is a producer's name at the edge of a partition.
 constexpr std::string_view kRelayedProducer = "peer:producer/";
 constexpr Nanos kListenAgain = 500ms;
 

@@ -31,7 +31,7 @@ public:
         // "history".
         std::function<void(HistoryEntry)> onHistory = {};
         std::function<void()> onLeaderHeard = {};           // several times a second
-        std::vector<MakeCoordinatorService> services = {};  // made anew for each term
+        std::vector<MakeCoordinatorService> services = {};  // recreated for each term
         // For RosterKeeper::NodeRules; empty: no machine is.
         std::function<bool(const Machine&)> isProvisioned = {};
     };
