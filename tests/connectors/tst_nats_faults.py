@@ -19,8 +19,8 @@ HAS_FILTER_LISTS = nats_version() >= (2, 10)
 class Source(BrokerSourceTest):
     def setUp(self):
         super().setUp()
-        server = NatsServer(self)
-        self.nats, self.proxy = server.client(), NatsProxy(self, server)
+        self.server = NatsServer(self)
+        self.nats, self.proxy = self.server.client(), NatsProxy(self, self.server)
         self.nats.stream("S", "s.*")
         self.source = f"nats:{self.proxy.address}/S?refresh=50"
         self.mirror = self.source.replace("/S?", "/M?")
@@ -58,6 +58,19 @@ class Source(BrokerSourceTest):
         self.assert_each_once(range(5))
         self.assertGreater(len(expiries), 1)
         self.assertLessEqual(len(checks_after_expiry), 2)  # of the consumer and of its reader
+
+    def test_subject_catches_up_from_the_first_half_of_the_newest_block(self):
+        """With its own filter, nats-server 2.9.10 needs minutes for this."""
+        source = f"nats:{self.server.address}/S?subject=s.a"
+        self.nats.publish("s.b", *["{}"] * 20_000)
+        self.nats.publish("s.a", row(0))
+        self.take(source)
+        for first in range(1, 20_001, 1000):
+            self.nats.publish("s.a", *rows(first, first + 1000))
+            self.nats.publish("s.b", *["{}"] * 1000)
+        self.nats.publish("s.b", *["{}"] * 50_000)
+        self.assertEqual(self.follow(source, "--until-end").wait(60), 0, self.read("said"))
+        self.assert_each_once(range(20_001))
 
     def test_consumer_with_a_list_of_filters_is_refused(self):
         filters = {"filter_subjects": ["s.a", "s.b"]}

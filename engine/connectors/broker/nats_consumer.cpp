@@ -15,6 +15,8 @@ constexpr std::int64_t kBatchMessages = 8192;
 constexpr std::int64_t kBatchBytes = 8 << 20;  // beside the largest message
 constexpr Nanos kRequestLife = 1s;
 constexpr Nanos kSilenceMax = 250ms;
+// For the notice that ends a request with deliveries, which may never come: see noteExpiry().
+constexpr Nanos kNoticeWait = 20ms;
 constexpr Nanos kIdleLife = 30s;  // of a consumer that is not durable
 constexpr Nanos kAckWait = 1h;    // nothing relies on a second delivery
 
@@ -85,7 +87,7 @@ Result<JetStreamConsumerInfo> NatsConsumer::findOrCreate() const
     jsConsumerConfig_Init(&config);
     config.DeliverPolicy = js_DeliverByStartSequence;
     config.OptStartSeq = wanted_.from;
-    config.FilterSubject = wanted_.subject.c_str();
+    if (!wanted_.filtersHere) config.FilterSubject = wanted_.subject.c_str();
     natsStatus status = NATS_NOT_FOUND;
     if (wanted_.durable.empty()) {
         config.AckPolicy = js_AckNone;
@@ -141,6 +143,7 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
     std::vector<NatsDelivery> out;
     FS_TRY_STATUS(request());
     if (natsConnection_IsClosed(client_.connection.get())) return trouble("the connection is lost");
+    patience = std::min(patience, std::max<Nanos>(answerDue_ - FeedClock::now(), kNoticeWait));
     for (NatsMessage& message : inbox_.take(patience))
         FS_TRY_STATUS(take(std::move(message), out));
     const auto now = FeedClock::now();
@@ -150,13 +153,45 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
         if (awaited_ > 0 && now > answerDue_) FS_TRY_STATUS(checkSilence());
         return out;
     }
-    answerDue_ = now + kRequestLife + kSilenceMax;
+    answerDue_ = std::max(now, requestedAt_ + kRequestLife) + kNoticeWait;
     inbox_.gather(batch_ == kBatchMessages && out.back().pending > kBatchMessages);
     requestOver_ = sentDue_ = now + kRequestLife + kNatsPatience;
     if (!wanted_.durable.empty())
         receipts_.push_back({out.back().sequence, natsMsg_GetReply(out.back().message.get())});
     FS_TRY_STATUS(request());
+    measurePace(out);
+    std::erase_if(out, [this](const NatsDelivery& one) {
+        return wanted_.filtersHere
+               && !subjectsOverlap(wanted_.subject, textOf(natsMsg_GetSubject(one.message.get())));
+    });
     return out;
+}
+
+void NatsConsumer::measurePace(const std::vector<NatsDelivery>& deliveries)
+{
+    constexpr Nanos kSpan = 250ms;
+    constexpr std::size_t kMessagesMin = 1000;  // in that span, and in a backlog
+    constexpr std::size_t kBytesMin = 1U << 20U;
+    const auto now = FeedClock::now();
+    const bool hasBacklog = deliveries.back().pending >= kMessagesMin;
+    pace_.messages += deliveries.size();
+    for (const NatsDelivery& one : deliveries)
+        pace_.bytes += static_cast<std::size_t>(natsMsg_GetDataLength(one.message.get()));
+    const bool isMeasuring = hasBacklog && pace_.since != FeedClock::time_point{};
+    if (isMeasuring && now - pace_.since < kSpan) return;
+    const bool crawls = isMeasuring && pace_.messages < kMessagesMin && pace_.bytes < kBytesMin;
+    pace_.wantsReplacement = wanted_.filtersHere ? !hasBacklog : crawls;
+    pace_.since = hasBacklog ? now : FeedClock::time_point{};
+    pace_.messages = pace_.bytes = 0;
+}
+
+std::unique_ptr<NatsConsumer> NatsConsumer::replacement(std::uint64_t from)
+{
+    if (!pace_.wantsReplacement || pace_.isIrreplaceable || wanted_.subject.empty()) return nullptr;
+    auto other =
+        open(client_, {wanted_.stream, wanted_.subject, {}, from, nullptr, !wanted_.filtersHere});
+    pace_.isIrreplaceable = true;  // the login may be restricted to this subject
+    return other.ok() ? std::move(*other) : nullptr;
 }
 
 // The server reports when a request expires. If it has not, the consumer's server may have failed.
@@ -169,7 +204,9 @@ Status NatsConsumer::checkSilence()
     const natsStatus status =
         js_GetConsumerInfo(Into(info), client_.jetStream.get(), wanted_.stream.c_str(),
                            name_.c_str(), &brief, nullptr);
-    answerDue_ = FeedClock::now() + kRequestLife;
+    // A busy server has received the request late, and is about to end it.
+    const bool endsSoon = status == NATS_OK && info->NumWaiting > 0 && FeedClock::now() > requestedAt_ + kRequestLife;
+    answerDue_ = FeedClock::now() + (endsSoon ? kNoticeWait : kRequestLife);
     if (status == NATS_OK) noteExpiry(*info);
     return status == NATS_OK || !inbox_.isEmpty() ? Status{} : trouble(natsReason(status));
 }

@@ -31,6 +31,7 @@ public:
         std::string durable;     // empty: one without acknowledgements, which ends with this object
         std::uint64_t from = 1;  // unless the durable one is there already
         jsOptions* patience = nullptr;  // for open(); null: kNatsPatience
+        bool filtersHere = false;       // the server delivers every subject
     };
     static Result<std::unique_ptr<NatsConsumer>> open(const NatsClient& client, Wanted wanted);
     ~NatsConsumer();
@@ -44,6 +45,10 @@ public:
     Result<std::optional<std::uint64_t>> askIfDrained();
     // Fails within half a second if the consumer's server neither delivers nor answers.
     Status checkSilence();
+    // nats-server 2.9.10 recounts its backlog for each delivery of a filtered consumer in the first
+    // half of the newest block, and manages a few hundred a second. Such a consumer, unless it is
+    // durable, is replaced by one without a filter until that has caught up. Null: this one stays.
+    std::unique_ptr<NatsConsumer> replacement(std::uint64_t from);
     // Of a durable one: what was pulled in front of `sequence`, as far as whole pulls go.
     void acknowledge(std::uint64_t sequence);
 
@@ -59,6 +64,7 @@ private:
     Status request();
     void noteExpiry(const jsConsumerInfo& info);
     Status take(NatsMessage message, std::vector<NatsDelivery>& out);
+    void measurePace(const std::vector<NatsDelivery>& deliveries);
     Error trouble(const std::string& why) const;
 
     const NatsClient& client_;
@@ -75,6 +81,13 @@ private:
     FeedClock::time_point requestOver_;
     FeedClock::time_point answerDue_;
     std::deque<Receipt> receipts_;
+    struct {
+        FeedClock::time_point since;  // unset without a backlog
+        std::size_t messages = 0;
+        std::size_t bytes = 0;
+        bool wantsReplacement = false;
+        bool isIrreplaceable = false;
+    } pace_;
 };
 
 }  // namespace foreshard

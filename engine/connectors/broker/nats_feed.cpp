@@ -152,6 +152,7 @@ Status NatsReader::work(bool room, Nanos patience)
     if (!isAttached()) FS_TRY_STATUS(attach());
     if (isAtEnd()) return {};
     if (durable_ && next() >= durable_->firstNew()) replay_.reset();
+    if (auto other = replay_ ? replay_->replacement(next()) : nullptr) replay_ = std::move(other);
     if (room) {
         FS_TRY(const std::vector<NatsDelivery> deliveries, consumer().pull(patience));
         FS_TRY_STATUS(take(deliveries));
