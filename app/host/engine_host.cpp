@@ -12,6 +12,7 @@
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_output.h"
 #include "engine/job/directory/source_guard.h"
+#include "engine/common/env/real/background_priority.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/common/env/real/process_stats.h"
@@ -343,6 +344,7 @@ Status EngineHost::startParts()
     controlStrand_ = std::make_unique<StrandThread>("fs-control");
     edgeStrand_ = std::make_unique<StrandThread>("fs-edge");
     queryStrand_ = std::make_unique<StrandThread>("fs-query");
+    if (options_.partition != nullptr) queryStrand_->post(useBackgroundPriority);
     controlEnv_ = envOn(*controlStrand_);
     const std::uint32_t here = options_.membersEndpoint.empty() ? options_.members : 1;
     for (std::uint32_t i = 1; i < here; ++i) {

@@ -1,5 +1,6 @@
 #include "engine/connectors/repository/store_pool.h"
 
+#include "engine/common/env/real/background_priority.h"
 #include "engine/common/env/real/helper_thread.h"
 
 #include <algorithm>
@@ -136,6 +137,7 @@ private:
     {
         if (group.slots[slot].joinable()) group.slots[slot].join();
         const auto serve = [self = shared_from_this(), &group, slot] {
+            if (&group == &self->putters_) useBackgroundPriority();
             &group == &self->putters_ ? self->servePuts(slot) : self->serveWork(slot);
             const std::lock_guard lock(self->mutex_);
             group.running.erase(slot);

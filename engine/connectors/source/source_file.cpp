@@ -15,6 +15,7 @@ constexpr std::size_t kCrcBytes = 4;
 Bytes sealSourceFile(std::uint32_t magic, BytesView body)
 {
     Bytes out;
+    out.reserve(kHeadBytes + body.size() + kCrcBytes);
     appendNumber(out, magic);
     appendNumber(out, kVersion);
     out += body;

@@ -107,19 +107,15 @@ RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const K
     if (!chain.empty() && !spill) restored.state->reserve(chain.front().keys);
     StateSpill::attach(*restored.state, spill, disk);
     const auto read = spill ? CheckpointStore::readStored : CheckpointStore::read;
-    const auto load = [&](const CheckpointData& data) { return restored.state->load(data.state); };
+    const auto load = [&](const CheckpointData& data) {
+        if (withOutputs) restored.outputs += data.outputs;
+        return restored.state->load(data.state);
+    };
     for (const CheckpointInfo& info : chain) {
         restored.bad = info.id;
+        restored.outputs.clear();  // only those of the newest checkpoint are pending
         restored.status = read(disk, dataDirectory, info, load);
         if (!restored.status.ok()) return restored;
-    }
-    if (withOutputs && !chain.empty()) {
-        Result<Bytes> outputs = CheckpointStore::loadOutputs(disk, dataDirectory, chain.back());
-        if (!outputs.ok()) {
-            restored.status = outputs.error();
-            return restored;
-        }
-        restored.outputs = *std::move(outputs);
     }
     restored.bad = {};
     return restored;

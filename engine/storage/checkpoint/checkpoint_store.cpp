@@ -102,6 +102,19 @@ Result<Bytes> cachedCopy(Disk& disk, const std::string& path, const CheckpointIn
     return file->read(info.position, static_cast<std::size_t>(info.bytes));
 }
 
+// The first record of the cached copy, which has the outputs.
+Result<CheckpointData> firstCachedRecord(Disk& disk, const std::string& path, const CheckpointInfo& info)
+{
+    FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
+    FS_TRY(const Bytes start, file->read(info.position, kEnvelopeHeadBytes));
+    FS_TRY(const EnvelopeHead head, peekEnvelope(start));
+    FS_TRY(const Bytes record, file->read(info.position, kEnvelopeHeadBytes + head.payloadLength));
+    FS_TRY(CheckpointData data, decodeCheckpointData(record));
+    if (data.shard != info.shard || data.epoch != info.epoch || data.n != info.n || data.kind != info.kind)
+        return damaged(info, path);
+    return data;
+}
+
 Status fetch(Repository& repository, const CheckpointInfo& info, const Take& take)
 {
     CheckpointObject object{storedAt(info), info.epoch};
@@ -214,7 +227,9 @@ void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
         if (!status.ok()) return done(status.error());
         if (storing->copiesLeft == 0) done(storing->info);
     });
-    const Result<JournalPosition> at = journal_->append(sealed, stored);
+    // One that would soon displace itself from the cache leaves only its outputs there.
+    const bool isCached = repository == nullptr || info.bytes <= kCacheBytes / 2;
+    const Result<JournalPosition> at = journal_->append(isCached ? sealed : Pieces{sealed.front()}, stored);
     if (!at.ok()) return done(at.error());
     storing->info.file = segmentPath(DataDirectory::names().checkpoints(node_), at->segment);
     storing->info.position = at->position;
@@ -227,7 +242,8 @@ void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
 void CheckpointStore::trimCache()
 {
     const auto& segments = journal_->segmentBytes();
-    while (segments.size() > 1 && journal_->totalBytes() > kCacheBytes) {
+    // The two newest segments may have writes under way.
+    while (segments.size() > 2 && journal_->totalBytes() > kCacheBytes) {
         // The next checkpoint tries again; a disk that is at fault shows in appends.
         if (!journal_->remove(segments.begin()->first).ok()) return;
     }
@@ -308,6 +324,10 @@ Result<std::vector<CheckpointStore::Part>> CheckpointStore::load(
 Result<Bytes> CheckpointStore::loadOutputs(Disk& disk, const DataDirectory& dataDirectory,
                                            const CheckpointInfo& info)
 {
+    if (disk.repository() != nullptr) {
+        Result<CheckpointData> first = firstCachedRecord(disk, dataDirectory.at(info.file), info);
+        if (first.ok()) return std::move(first->outputs);
+    }
     Bytes outputs;
     FS_TRY_STATUS(
         readStored(disk, dataDirectory, info, [&outputs](const CheckpointData& data) -> Status {

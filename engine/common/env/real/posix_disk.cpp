@@ -1,6 +1,7 @@
 #include "engine/common/env/real/posix_disk.h"
 
 #include "engine/common/base/crash_point.h"
+#include "engine/common/env/real/background_priority.h"
 #include "engine/common/env/real/compressed_file.h"
 #include "engine/common/env/real/directory_owner.h"
 #include "engine/common/env/real/file_shrinker.h"
@@ -11,11 +12,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <cstdio>
 #include <ctime>
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <system_error>
@@ -72,6 +75,59 @@ bool lockSoon(int fd)
     return false;
 }
 
+// The blocks of a large deleted file. A disk that discards or thinly provisions blocks stalls in
+// proportion to the rate at which they are freed, so that is spread over 20 s.
+class DeletedFile {
+public:
+    // Call before the deletion. Null: the blocks are better freed at once.
+    static std::shared_ptr<DeletedFile> hold(const std::string& path)
+    {
+        struct stat info = {};
+        if (::lstat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink != 1
+            || static_cast<std::uint64_t>(info.st_size) < kBulkBytes)
+            return nullptr;
+        const auto file = std::make_shared<DeletedFile>();
+        file->fd_ = UniqueFd(::open(path.c_str(), O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+        file->size_ = info.st_size;
+        rlimit files{};
+        const bool hasDescriptors = ::getrlimit(RLIMIT_NOFILE, &files) == 0
+                                    && static_cast<rlim_t>(file->fd_.get()) < files.rlim_cur / 2;
+        return hasDescriptors && file->hasRoom() ? file : nullptr;
+    }
+
+    static void free(const std::shared_ptr<DeletedFile>& file, Strand& strand, int stepsLeft = kSteps)
+    {
+        if (stepsLeft == 0 || !file->hasRoom()) return;
+        // A reader keeps the whole file until it closes it.
+        if (file->isUnused() && ::ftruncate(file->fd_.get(), file->size_ / kSteps * stepsLeft) != 0)
+            return;
+        strand.postAfter(kStepEvery, [file, &strand, stepsLeft] { free(file, strand, stepsLeft - 1); });
+    }
+
+private:
+    static constexpr int kSteps = 100;
+    static constexpr Nanos kStepEvery = 200ms;
+    static constexpr std::uint64_t kRoomMin = 4ULL << 30U;
+
+    bool hasRoom() const
+    {
+        struct statvfs disk = {};
+        return ::fstatvfs(fd_.get(), &disk) == 0 && disk.f_bavail * disk.f_frsize >= kRoomMin;
+    }
+
+    // Only the sole user of a file gets a write lease. SIGURG is ignored if the lease is broken.
+    bool isUnused() const
+    {
+        const int fd = fd_.get();
+        struct stat info = {};
+        return ::fstat(fd, &info) == 0 && info.st_nlink == 0 && ::fcntl(fd, F_SETSIG, SIGURG) == 0
+               && ::fcntl(fd, F_SETLEASE, F_WRLCK) == 0 && ::fcntl(fd, F_SETLEASE, F_UNLCK) == 0;
+    }
+
+    UniqueFd fd_{-1};
+    off_t size_ = 0;
+};
+
 std::string normal(const std::string& path)
 {
     return std::filesystem::path(path).lexically_normal().string();
@@ -118,6 +174,7 @@ void PosixDisk::startLater()
 {
     std::call_once(laterStarted_, [this] {
         later_ = std::make_unique<StrandThread>("fs-later");
+        later_->post(useBackgroundPriority);
         work_ = std::make_unique<StrandThread>("fs-work");
     });
 }
@@ -211,7 +268,12 @@ Status PosixDisk::remove(const std::string& path)
 {
     crashPoint("remove.before");
     const std::unique_lock alone = shrinker_->leave(path);
+    const std::shared_ptr<DeletedFile> large = DeletedFile::hold(path);
     if (::unlink(path.c_str()) != 0 && errno != ENOENT) return posixError(errno, "remove", path);
+    if (large) {
+        startLater();
+        later_->post([large, &later = *later_] { DeletedFile::free(large, later); });
+    }
     crashPoint("remove.after");
     return {};
 }
@@ -221,7 +283,7 @@ Status PosixDisk::writeWhole(const std::string& path, BytesView data)
     const std::string temporary = path + ".tmp";
     const auto write = [&]() -> Status {
         FS_TRY(const UniqueFd fd, openHere(temporary, O_WRONLY | O_CREAT | O_TRUNC, "create"));
-        FS_TRY_STATUS(writeAt(fd.get(), data, 0, temporary));
+        FS_TRY_STATUS(data.size() < kBulkBytes ? writeAt(fd.get(), data, 0, temporary) : writeInSteps(fd.get(), {data}, 0, temporary));
         return syncData(fd.get(), temporary);
     };
     Status status = write();

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/crash_point.h"
 #include "engine/common/base/error_reason.h"
+#include "engine/common/env/real/background_priority.h"
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/common/env/real/posix_io.h"
 
@@ -17,6 +18,7 @@ namespace {
 // Pages of this much of the durable tail stay cached for readers that follow; older ones are given
 // back, because a log that fills the page cache slows every later write down.
 constexpr std::uint64_t kCachedTailBytes = 4U << 20U;
+constexpr std::size_t kBulkStepBytes = 1U << 20U;
 
 void complete(AppendJob& job, const Status& status)
 {
@@ -86,7 +88,8 @@ void dropCachedHead(FileState& file)
 std::size_t writeJobs(FileState& file, const std::vector<AppendJob>& jobs)
 {
     for (std::size_t i = 0; i < jobs.size(); ++i) {
-        const Status status = writeAllAt(file.fd.get(), jobs[i].data, file.written, file.path);
+        const Pieces& data = jobs[i].data;
+        const Status status = jobs[i].bytes < kBulkBytes ? writeAllAt(file.fd.get(), data, file.written, file.path) : writeInSteps(file.fd.get(), std::vector<BytesView>(data.begin(), data.end()), file.written, file.path);
         if (!status.ok()) {
             // Cut off the torn append, so that readers find whole appends only. If even that fails,
             // its checksum tells.
@@ -128,6 +131,31 @@ void runGroup(FileState& file, std::vector<AppendJob>& jobs)
 
 }  // namespace
 
+Status writeInSteps(int fd, const std::vector<BytesView>& pieces, std::uint64_t position, const std::string& path)
+{
+    // Waiting reports a write error once per descriptor, and the caller's sync must get it.
+    const std::string same = "/proc/self/fd/" + std::to_string(fd);
+    const UniqueFd waiter(::open(same.c_str(), O_RDONLY | O_CLOEXEC));
+    const auto first = static_cast<off64_t>(position);
+    std::uint64_t begun = position;
+    for (BytesView rest : pieces) {
+        while (!rest.empty()) {
+            const BytesView step = rest.substr(0, kBulkStepBytes - position % kBulkStepBytes);
+            FS_TRY_STATUS(writeAt(fd, step, position, path));
+            rest.remove_prefix(step.size());
+            position += step.size();
+            if (position % kBulkStepBytes != 0) continue;
+            // Hints; their failure changes nothing.
+            const auto from = static_cast<off64_t>(std::exchange(begun, position));
+            if (from > first)
+                ::sync_file_range(waiter.get(), first, from - first, SYNC_FILE_RANGE_WAIT_BEFORE);
+            ::sync_file_range(waiter.get(), from, static_cast<off64_t>(position) - from,
+                              SYNC_FILE_RANGE_WRITE);
+        }
+    }
+    return {};
+}
+
 FileState::FileState(std::string filePath, UniqueFd file, OpenMode openMode, std::uint64_t size)
     : path(std::move(filePath)),
       fd(std::move(file)),
@@ -140,7 +168,11 @@ FileState::FileState(std::string filePath, UniqueFd file, OpenMode openMode, std
 {
 }
 
-AppendHelper::AppendHelper(std::string threadName) : threadName_(std::move(threadName)) {}
+AppendHelper::AppendHelper(std::string threadName, bool isForBulk)
+    : threadName_(std::move(threadName)),
+      bulk_(isForBulk ? nullptr : std::make_unique<AppendHelper>(threadName_ + "-bulk", true))
+{
+}
 
 AppendHelper::~AppendHelper() { stop(); }
 
@@ -176,10 +208,12 @@ void AppendHelper::stop()
     }
     wake_.notify_one();
     if (ending.joinable()) ending.join();
+    if (bulk_) bulk_->stop();
 }
 
 void AppendHelper::run()
 {
+    if (!bulk_) useBackgroundPriority();
     for (;;) {
         std::vector<AppendJob> batch;
         {
@@ -190,7 +224,13 @@ void AppendHelper::run()
         }
         // Files are independent, so jobs of one file may pass those of another to share a sync.
         std::vector<std::vector<AppendJob>> groups;
+        std::vector<AppendJob> bulky;
         for (AppendJob& job : batch) {
+            if (bulk_ && (job.file->isBulky || job.bytes >= kBulkBytes)) {
+                job.file->isBulky = true;
+                bulky.push_back(std::move(job));
+                continue;
+            }
             const auto group = std::find_if(groups.begin(), groups.end(), [&job](const auto& g) {
                 return g.front().file == job.file;
             });
@@ -201,6 +241,9 @@ void AppendHelper::run()
         }
         for (std::vector<AppendJob>& group : groups)
             runGroup(*group.front().file, group);
+        // Only now, because the groups may have had earlier appends of the same files.
+        for (AppendJob& job : bulky)
+            bulk_->post(std::move(job));
     }
 }
 

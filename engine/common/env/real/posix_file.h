@@ -14,6 +14,13 @@
 
 namespace foreshard {
 
+// A write or deletion of this size would delay every sync on the same disk, so it is done in steps,
+// and on a thread that serves no small appends.
+inline constexpr std::size_t kBulkBytes = 8U << 20U;
+
+// As writeAllAt(), but at most one step is in the disk's queue while the next one is written.
+Status writeInSteps(int fd, const std::vector<BytesView>& pieces, std::uint64_t position, const std::string& path);
+
 // One open file as its handle and its helper share it. Lives until the last queued append is done,
 // even when the handle is gone before.
 struct FileState {
@@ -33,6 +40,7 @@ struct FileState {
     std::uint64_t durable;  // by a sync of this handle, or written before it was opened
     std::uint64_t cacheDropped;
     std::uint64_t begun;  // the disk was told to write up to here
+    bool isBulky = false;  // its helper passes all further appends on
 };
 
 // One append on its way.
@@ -49,7 +57,7 @@ struct AppendJob {
 // last sync ran is written together and made durable by one fdatasync (group commit).
 class AppendHelper {
 public:
-    explicit AppendHelper(std::string threadName);
+    explicit AppendHelper(std::string threadName, bool isForBulk = false);
     // Finishes what is queued.
     ~AppendHelper();
     AppendHelper(const AppendHelper&) = delete;
@@ -65,6 +73,7 @@ private:
     void run();
 
     const std::string threadName_;
+    const std::unique_ptr<AppendHelper> bulk_;  // null in that helper itself
     std::mutex mutex_;
     std::condition_variable wake_;
     std::vector<AppendJob> queue_;
