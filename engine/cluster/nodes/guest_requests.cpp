@@ -76,6 +76,17 @@ bool wantsStandby(const AssignmentState& assignment, StandbyFor setting)
     });
 }
 
+// A handover would discard the checkpoint that follows a move, which forces a full one, and would
+// have to fetch the previous checkpoint from the repository to learn what the sink has confirmed.
+bool awaitsCheckpoint(const ShardSnapshot& shard, WallMillis now)
+{
+    constexpr std::uint64_t kLargeBytes = 1U << 20U;
+    constexpr WallMillis kAwaitedAgeMaxMs = 30'000;
+    const CheckpointInfo& last = shard.lastCheckpoint;
+    return shard.hasCheckpoint && last.epoch != shard.epoch && last.n < shard.applied
+           && last.bytes >= kLargeBytes && std::abs(now - last.wallMs) < kAwaitedAgeMaxMs;
+}
+
 }  // namespace
 
 GuestRequests::GuestRequests(const WorkerSeat& seat, PartitionEngine engine)
@@ -144,6 +155,7 @@ GuestRequests::Usage GuestRequests::usageOf(const ClusterSnapshot& status)
         const Ppm ahead = shard.ahead.empty() ? shard.predicted : shard.ahead.back().p50;
         usage.operatorLoad = std::min(kLoadMax, usage.operatorLoad + ahead);
         usage.isSettled = usage.isSettled && shard.state == ShardState::kLive;
+        usage.awaitsCheckpoint = usage.awaitsCheckpoint || awaitsCheckpoint(shard, status.wallMs);
     }
     usage.saturated = usage.isSettled && status.flow.shardsBlocked == 0 && waiting > kOneNode;
     for (const MoveSnapshot& move : status.moves)
@@ -175,8 +187,8 @@ void GuestRequests::act(const Usage& usage, LogIndex version)
     const Instant now = seat_.env.strand.now();
     release([&](const Held& one) { return now >= one.until || isMet(one.wishes, usage); });
     const PartitionGuest* const target = row_.isWarmingUp() ? row_.guest(row_.target) : nullptr;
-    if (target != nullptr && usage.isSettled && usage.up.contains(target->node)
-        && !usage.inService.contains(seat_.self.node))
+    if (target != nullptr && usage.isSettled && !usage.awaitsCheckpoint
+        && usage.up.contains(target->node) && !usage.inService.contains(seat_.self.node))
         seat_.services.send({target->machine, seat_.partition}, kHandOverService,
                             encodePartitionMessage({HandOver{row_.epoch}}));
     // Only the partition's own planner can split the shards that are too busy for one node.

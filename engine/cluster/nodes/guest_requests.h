@@ -39,6 +39,7 @@ private:
         bool saturated = false;
         bool isSettled = false;  // every shard is live, and none is moving
         bool balances = false;
+        bool awaitsCheckpoint = false;  // of a large shard that has just moved
     };
 
     static Usage usageOf(const ClusterSnapshot& status);

@@ -44,12 +44,19 @@ bool SendWindow::confirm(Number upTo, Instant now)
 bool SendWindow::goBackIfSilent(Instant now)
 {
     if (inFlight_.empty() || now - lastProgress_ < wait_) return false;
+    const Nanos longer = std::min(wait_ * 2, patience_.most);
+    goBack();
+    lastProgress_ = now;
+    wait_ = longer;
+    return true;
+}
+
+void SendWindow::goBack()
+{
     inFlight_.clear();
     bytes_ = 0;
     sentUpTo_ = confirmed_;
-    lastProgress_ = now;
-    wait_ = std::min(wait_ * 2, patience_.most);
-    return true;
+    wait_ = patience_.least;
 }
 
 }  // namespace foreshard

@@ -32,6 +32,8 @@ public:
     bool confirm(Number upTo, Instant now);
     // True when the receiver was silent for too long: nothing counts as sent behind confirmed().
     bool goBackIfSilent(Instant now);
+    // The same at once, for a receiver that has been replaced.
+    void goBack();
 
     Number confirmed() const { return confirmed_; }
     // The next item to leave is the first behind this one.

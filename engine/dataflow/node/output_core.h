@@ -46,6 +46,8 @@ public:
 
     // The next one to send now; null: none. It counts as sent. Valid until the next call.
     Pending* next(Instant now);
+    // What is in flight counts as lost, and is next again.
+    void sendAgain() { window_.goBack(); }
     // What the sink has confirmed: nothing up to here can be sent again.
     FrameNo floor() const { return pending_.empty() ? last_ : pending_.front().previous; }
 

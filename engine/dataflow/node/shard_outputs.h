@@ -44,7 +44,9 @@ public:
     // The shard has a new epoch, and the same owner.
     void goOn(Epoch epoch)
     {
-        if (owed_) owed_->head.epoch = epoch;
+        if (!owed_) return;
+        owed_->head.epoch = epoch;
+        owed_->core.sendAgain();  // the receiver may be a new one, and drops those of other epochs
     }
     // While it follows another node's shard nothing leaves: that one sends the same, and what the
     // sink has taken of that is taken.
