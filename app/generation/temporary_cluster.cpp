@@ -18,6 +18,8 @@ constexpr Nanos kLookAtCatchUpEvery = 700ms;
 constexpr Nanos kSayCatchUpEvery = 10s;
 constexpr Nanos kTemporaryStopMax = 20s;
 constexpr std::int64_t kCaughtUpLagMs = 2'000;
+// The agent's growing pauses spread so many restarts over 6 s.
+constexpr std::uint32_t kTemporaryRestartsMax = 6;
 
 // Whether all input that was known `before` has been read.
 bool hasReadAllOf(const ClusterSnapshot& before, const ClusterSnapshot& now)
@@ -85,9 +87,23 @@ Result<std::optional<ClusterSnapshot>> TemporaryCluster::look()
     if (!status.ok() || status->partitions.empty()) return std::optional<ClusterSnapshot>();
     for (const PartitionSnapshot& row : status->partitions)
         if (row.state == PartitionState::kFailing && !row.problem.empty())
-            return Error{Errc::kInvalid, "the new job fails: " + printable(row.problem)};
+            FS_TRY_STATUS(noteFailure(row));
     if (startObstacle(*status, {})) return std::optional<ClusterSnapshot>();
+    problem_.clear();
     return std::optional(std::move(*status));
+}
+
+// A worker retries by itself, and its machine restarts one that has exited.
+Status TemporaryCluster::noteFailure(const PartitionSnapshot& row)
+{
+    const ClusterBackup& cluster = preparation_->next.cluster;
+    const auto now = std::chrono::steady_clock::now();
+    if (std::exchange(problem_, printable(row.problem)).empty()) {
+        failingSince_ = now;
+        cluster.say("the new job is retrying: " + problem_);
+    }
+    if (row.restarts < kTemporaryRestartsMax && now - failingSince_ <= cluster.patience) return {};
+    return Error{Errc::kInvalid, "the new job fails: " + problem_};
 }
 
 Result<ClusterSnapshot> TemporaryCluster::catchUp(std::optional<Nanos> patience)
@@ -99,7 +115,8 @@ Result<ClusterSnapshot> TemporaryCluster::catchUp(std::optional<Nanos> patience)
         FS_TRY(std::optional<ClusterSnapshot> now, look());
         if (now && before && hasReadAllOf(*before, *now)) return std::move(*now);
         const auto time = std::chrono::steady_clock::now();
-        const std::string progress = now ? catchUpProgress(now->source) : "the new job is starting";
+        std::string progress = now ? catchUpProgress(now->source) : "the new job is starting";
+        if (!problem_.empty()) progress = "the new job is retrying: " + problem_;
         if (patience && time - began > *patience)
             return Error{Errc::kTimeout, progress}.withAdvice("raise --timeout");
         if (time - saidAt >= kSayCatchUpEvery) {

@@ -8,11 +8,21 @@ import sqlite3
 import subprocess
 
 from moving import MovingTest
+from partitioned import NatsOrders
 
 BY_SHOP = "SELECT shop, count(*) AS orders, max(total) AS top FROM t GROUP BY shop"
 
 
 class GenerationTest(MovingTest):
+    def start_on(self, kafka, partitions):
+        """With the logs in a stand-in for Kafka."""
+        self.orders = NatsOrders(self, inputs=partitions, keyed=False)
+        self.start_cluster("--replica", f"kafka:{kafka.address}", "--checkpoints",
+                           f"dir:{self.folder}/checkpoints", roles=("edge",),
+                           partitions=partitions, **self.settings(self.QUERY))
+        self.start_input()
+        self.progresses()
+
     def change(self, *flags, check=True):
         return self.machines[0].call("cluster", "settings", "--timeout", 90, *flags, check=check)
 
@@ -20,10 +30,17 @@ class GenerationTest(MovingTest):
         command = subprocess.Popen(
             [self.program, "cluster", "settings", "--data", self.machines[0].data, "--timeout",
              "90", *map(str, flags)], stderr=subprocess.PIPE, text=True,
-            env=os.environ | {"FORESHARD_CRASH_AT": crash_at})
+            env=os.environ | ({"FORESHARD_CRASH_AT": crash_at} if crash_at else {}))
         self.addCleanup(command.__exit__, None, None, None)
         self.addCleanup(command.kill)
         return command
+
+    def await_line(self, command, text):
+        said = ""
+        while text not in said:
+            line = command.stderr.readline()
+            self.assertTrue(line, said)
+            said += line
 
     def assert_ends(self, command, code):
         said = command.communicate(timeout=200)[1]

@@ -3,9 +3,11 @@ is computed here."""
 import csv
 import os
 import signal
+import threading
 import unittest
 
 from changing import BY_SHOP, GenerationTest
+from kafka_broker import KafkaBroker
 from partitioned import NatsOrders, worker_pids
 
 
@@ -24,8 +26,8 @@ class Repartitioning(GenerationTest):
         self.runs_with(3)
         self.assert_all_counted()
         for machine in self.machines:
-            self.assertEqual(len(list((machine.data / "generations").iterdir())), 1)
-            self.assertFalse((machine.data / "partitions").exists())
+            self.wait_for(lambda data=machine.data: len(list(data.glob("generations/*"))) == 1
+                          and not (data / "partitions").exists())
 
     def test_a_frozen_machine_loses_its_worker_and_follows_the_switch(self):
         self.start_job(("edge", "node"), partitions=2)
@@ -71,6 +73,27 @@ class Reprocessing(GenerationTest):
         self.machines[0].start()
         self.running(lambda status: len(status["partitions"]) == 3)
         self.shops_progress()
+        self.assert_shops_counted()
+
+    def test_topics_that_kafka_announces_late_or_refuses_for_a_while_only_delay_the_change(self):
+        kafka = KafkaBroker(self)
+        self.start_on(kafka, partitions=1)
+        kafka.announced_after = 20
+        self.change("--partitions", 2)
+        self.runs_with(2)
+        self.assertNotIn("Leader not available", self.machines[0].said())
+
+        kafka.announced_after, old = 0, set(kafka.topics)
+        allowed = threading.Event()
+
+        def refuse_new_topics(_request):
+            with kafka.changed:
+                kafka.forbidden = set() if allowed.is_set() else set(kafka.topics) - old
+        kafka.before_response = refuse_new_topics
+        command = self.start_change(None, "--config", self.job(BY_SHOP), "--reprocess")
+        self.await_line(command, "the new job is retrying")
+        allowed.set()
+        self.assert_ends(command, 0)
         self.assert_shops_counted()
 
     def test_files_get_every_output_of_the_new_job_once(self):

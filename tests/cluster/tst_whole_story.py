@@ -7,6 +7,7 @@ import unittest
 
 from changing import BY_SHOP, GenerationTest
 from partitioned import KafkaOrders, NatsOrders
+from program import rows_of
 
 
 class WholeStory(GenerationTest):
@@ -70,6 +71,9 @@ class WholeStory(GenerationTest):
         self.change("--config", self.job(BY_SHOP, **self.AUTOSCALING), "--reprocess")
         self.shops_progress()
         machine.call("cluster", "backup", "--stop", "--to", self.folder / "backup")
+        # The kill must not take the last outputs with it, or the restore would need `resink`.
+        self.wait_for(lambda: rows_of(machine.call("results", check=False).stdout)[1:]
+                      == [list(map(str, row)) for row in self.shops_in_sink()])
         self.lose_cluster()
         self.start_cluster("--from", self.folder / "backup", *store, roles=("edge", "node"),
                            partitions=3, **self.settings(BY_SHOP))

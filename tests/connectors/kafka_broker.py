@@ -9,9 +9,9 @@ import socketserver
 import threading
 
 from kafka_log import Partition, Producer
-from kafka_protocol import Connection
+from kafka_protocol import UNKNOWN_TOPIC_OR_PARTITION, Connection
 
-UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED = 3, 29
+TOPIC_AUTHORIZATION_FAILED = 29
 
 
 class Listener(socketserver.ThreadingTCPServer):
@@ -33,6 +33,8 @@ class KafkaBroker:
         self.requests = collections.Counter()  # by the name of their handler in Connection
         # A test may change the following at any time.
         self.forbidden = set()  # topics that the user has no permission for
+        self.announced_after = 0  # so many metadata responses deny that a new topic exists
+        self.denials = collections.Counter()  # that are left, by topic
         self.before_response = lambda request: None
 
         self.nodes = [(node, *Listener(test, self).server_address) for node in (1, 2, 3)]

@@ -6,6 +6,7 @@ import socketserver
 from kafka_wire import decode, encode, header_of, read_frame, schema
 
 OFFSET_OUT_OF_RANGE, UNSUPPORTED_VERSION, TOPIC_ALREADY_EXISTS = 1, 35, 36
+UNKNOWN_TOPIC_OR_PARTITION = 3
 API_VERSIONS = 18
 EARLIEST = -2
 NO_THROTTLE = 0
@@ -68,6 +69,9 @@ class Connection(socketserver.StreamRequestHandler):
         topics = []
         for name in names:
             error, _ = broker.find(name, 0)
+            if broker.denials[name] > 0:
+                broker.denials[name] -= 1
+                error = UNKNOWN_TOPIC_OR_PARTITION
             topics.append((error, name, False, [
                 (0, index, nodes[index % len(nodes)] if one.has_leader else -1, nodes, nodes)
                 for index, one in enumerate([] if error else broker.topics[name])]))
@@ -80,6 +84,7 @@ class Connection(socketserver.StreamRequestHandler):
             exists = name in self.broker.topics
             if not exists:
                 self.broker.create(name, max(partitions, 1), dict(config))
+                self.broker.denials[name] = self.broker.announced_after
             results.append((name, TOPIC_ALREADY_EXISTS if exists else 0, None))
         return NO_THROTTLE, results
 

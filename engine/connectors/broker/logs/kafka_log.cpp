@@ -8,11 +8,13 @@
 #include "engine/connectors/broker/logs/log_thread.h"
 
 #include <algorithm>
+#include <thread>
 
 namespace foreshard {
 namespace {
 
 constexpr rd_kafka_resp_err_t kNoError = RD_KAFKA_RESP_ERR_NO_ERROR;
+constexpr Nanos kLookForLeaderEvery = 25ms;
 
 // Owns the clients that all logs of a process share.
 class KafkaLogs final : public BrokerLogs, public std::enable_shared_from_this<KafkaLogs> {
@@ -60,7 +62,16 @@ public:
         if (Status found = find(); found.ok() || found.error().code != Errc::kNotFound)
             return found;
         FS_TRY_STATUS(createLogTopic(logs_->address(), logs_->producer(), name_));
-        return check(find().ok() ? kNoError : RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE);
+        // The brokers learn of a new topic and its leader only after the controller has answered.
+        const auto deadline = std::chrono::steady_clock::now() + kLogRequestMs * 1ms;
+        for (; std::chrono::steady_clock::now() < deadline;
+             std::this_thread::sleep_for(kLookForLeaderEvery)) {
+            Status found = find();
+            if (found.ok() ? leader_ >= 0 && extent().ok()
+                           : found.error().reason == ErrorReason::kBrokerRefused)
+                return found;
+        }
+        return check(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE);
     }
 
     Positions append(const std::vector<Bytes>& messages) override
