@@ -7,6 +7,7 @@
 #include "engine/connectors/repository/piece_reader.h"
 #include "engine/common/wire/little_endian.h"
 
+#include <thread>
 #include <utility>
 
 namespace foreshard {
@@ -104,8 +105,7 @@ public:
             return data;
         };
         // Only the leader's word counts as damage.
-        if (size > tail.size() && allowsDirect_
-            && std::chrono::steady_clock::now() >= directAgain_) {
+        if (size > tail.size() && readsDirectly()) {
             if (Result<Bytes> data = assemble(true); data.ok()) return data;
         }
         return assemble(false);
@@ -141,6 +141,7 @@ public:
             const auto size = NumberReader(payloadOf(manifest)).take<std::uint64_t>();
             if (kManifestHeadBytes + size == payloadOf(manifest).size()) return {};  // no chunks
         }
+        FS_TRY_STATUS(removeChunksDirectly(name));
         for (;;) {
             FS_TRY(const NatsMessage chunk, last(prefix_ + name + ".*"));
             if (!chunk) return {};
@@ -155,6 +156,35 @@ private:
         return prefix_ + name + "." + std::to_string(k);
     }
     jsCtx* js() const { return link_->jetStream(); }
+
+    bool readsDirectly() const
+    {
+        return allowsDirect_ && std::chrono::steady_clock::now() >= directAgain_;
+    }
+
+    // last() would make the server encode each chunk, which delays all its other streams. With one
+    // replica, any server is the leader.
+    Status removeChunksDirectly(const std::string& name)
+    {
+        for (std::uint64_t k = 0; hasOneReplica_ && readsDirectly(); ++k) {
+            const Result<NatsMessage> chunk = fromAnyServer(chunkOf(name, k));
+            if (!chunk.ok()) break;
+            FS_TRY_STATUS(erase(*chunk));
+            paceRemovals();
+        }
+        return {};
+    }
+
+    // Freeing many blocks at once stalls the server's disk. A lasting backlog has priority.
+    void paceRemovals()
+    {
+        constexpr Nanos kPause = 25ms;
+        constexpr Nanos kBacklogEndsAfter = 5s;
+        constexpr std::uint64_t kPacedChunksMax = 1024;
+        const auto now = std::chrono::steady_clock::now();
+        if (now - std::exchange(removals_.last, now) > kBacklogEndsAfter) removals_.count = 0;
+        if (++removals_.count <= kPacedChunksMax) std::this_thread::sleep_for(kPause);
+    }
 
     // The next call may connect anew, perhaps to another server.
     Error failed(const std::string& what, natsStatus status)
@@ -186,6 +216,7 @@ private:
         if (status != NATS_OK) return failed("open", status);
         streamKnown_ = true;
         allowsDirect_ = info->Config != nullptr && info->Config->AllowDirect;
+        hasOneReplica_ = info->Config != nullptr && info->Config->Replicas <= 1;
         return {};
     }
 
@@ -263,10 +294,15 @@ private:
     std::shared_ptr<NatsLink> link_;
     bool streamKnown_ = false;  // and had a leader
     bool allowsDirect_ = false;
+    bool hasOneReplica_ = false;
     std::chrono::steady_clock::time_point directAgain_;
     ElectionWatch elections_;
     jsErrCode code_{};  // of the last request
     std::string lastPut_;
+    struct {
+        std::chrono::steady_clock::time_point last;
+        std::uint64_t count = 0;
+    } removals_;
 };
 
 }  // namespace
