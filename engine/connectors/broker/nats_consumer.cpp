@@ -205,7 +205,8 @@ Status NatsConsumer::checkSilence()
         js_GetConsumerInfo(Into(info), client_.jetStream.get(), wanted_.stream.c_str(),
                            name_.c_str(), &brief, nullptr);
     // A busy server has received the request late, and is about to end it.
-    const bool endsSoon = status == NATS_OK && info->NumWaiting > 0 && FeedClock::now() > requestedAt_ + kRequestLife;
+    const bool endsSoon =
+        status == NATS_OK && info->NumWaiting > 0 && FeedClock::now() > requestedAt_ + kRequestLife;
     answerDue_ = FeedClock::now() + (endsSoon ? kNoticeWait : kRequestLife);
     if (status == NATS_OK) noteExpiry(*info);
     return status == NATS_OK || !inbox_.isEmpty() ? Status{} : trouble(natsReason(status));

@@ -103,14 +103,16 @@ Result<Bytes> cachedCopy(Disk& disk, const std::string& path, const CheckpointIn
 }
 
 // The first record of the cached copy, which has the outputs.
-Result<CheckpointData> firstCachedRecord(Disk& disk, const std::string& path, const CheckpointInfo& info)
+Result<CheckpointData> firstCachedRecord(Disk& disk, const std::string& path,
+                                         const CheckpointInfo& info)
 {
     FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
     FS_TRY(const Bytes start, file->read(info.position, kEnvelopeHeadBytes));
     FS_TRY(const EnvelopeHead head, peekEnvelope(start));
     FS_TRY(const Bytes record, file->read(info.position, kEnvelopeHeadBytes + head.payloadLength));
     FS_TRY(CheckpointData data, decodeCheckpointData(record));
-    if (data.shard != info.shard || data.epoch != info.epoch || data.n != info.n || data.kind != info.kind)
+    if (data.shard != info.shard || data.epoch != info.epoch || data.n != info.n
+        || data.kind != info.kind)
         return damaged(info, path);
     return data;
 }
@@ -229,7 +231,8 @@ void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
     });
     // One that would soon displace itself from the cache leaves only its outputs there.
     const bool isCached = repository == nullptr || info.bytes <= kCacheBytes / 2;
-    const Result<JournalPosition> at = journal_->append(isCached ? sealed : Pieces{sealed.front()}, stored);
+    const Result<JournalPosition> at =
+        journal_->append(isCached ? sealed : Pieces{sealed.front()}, stored);
     if (!at.ok()) return done(at.error());
     storing->info.file = segmentPath(DataDirectory::names().checkpoints(node_), at->segment);
     storing->info.position = at->position;

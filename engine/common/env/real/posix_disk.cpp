@@ -95,13 +95,15 @@ public:
         return hasDescriptors && file->hasRoom() ? file : nullptr;
     }
 
-    static void free(const std::shared_ptr<DeletedFile>& file, Strand& strand, int stepsLeft = kSteps)
+    static void free(const std::shared_ptr<DeletedFile>& file, Strand& strand,
+                     int stepsLeft = kSteps)
     {
         if (stepsLeft == 0 || !file->hasRoom()) return;
         // A reader keeps the whole file until it closes it.
         if (file->isUnused() && ::ftruncate(file->fd_.get(), file->size_ / kSteps * stepsLeft) != 0)
             return;
-        strand.postAfter(kStepEvery, [file, &strand, stepsLeft] { free(file, strand, stepsLeft - 1); });
+        strand.postAfter(kStepEvery,
+                         [file, &strand, stepsLeft] { free(file, strand, stepsLeft - 1); });
     }
 
 private:
@@ -283,7 +285,8 @@ Status PosixDisk::writeWhole(const std::string& path, BytesView data)
     const std::string temporary = path + ".tmp";
     const auto write = [&]() -> Status {
         FS_TRY(const UniqueFd fd, openHere(temporary, O_WRONLY | O_CREAT | O_TRUNC, "create"));
-        FS_TRY_STATUS(data.size() < kBulkBytes ? writeAt(fd.get(), data, 0, temporary) : writeInSteps(fd.get(), {data}, 0, temporary));
+        FS_TRY_STATUS(data.size() < kBulkBytes ? writeAt(fd.get(), data, 0, temporary)
+                                               : writeInSteps(fd.get(), {data}, 0, temporary));
         return syncData(fd.get(), temporary);
     };
     Status status = write();

@@ -89,7 +89,11 @@ std::size_t writeJobs(FileState& file, const std::vector<AppendJob>& jobs)
 {
     for (std::size_t i = 0; i < jobs.size(); ++i) {
         const Pieces& data = jobs[i].data;
-        const Status status = jobs[i].bytes < kBulkBytes ? writeAllAt(file.fd.get(), data, file.written, file.path) : writeInSteps(file.fd.get(), std::vector<BytesView>(data.begin(), data.end()), file.written, file.path);
+        const Status status =
+            jobs[i].bytes < kBulkBytes
+                ? writeAllAt(file.fd.get(), data, file.written, file.path)
+                : writeInSteps(file.fd.get(), std::vector<BytesView>(data.begin(), data.end()),
+                               file.written, file.path);
         if (!status.ok()) {
             // Cut off the torn append, so that readers find whole appends only. If even that fails,
             // its checksum tells.
@@ -131,7 +135,8 @@ void runGroup(FileState& file, std::vector<AppendJob>& jobs)
 
 }  // namespace
 
-Status writeInSteps(int fd, const std::vector<BytesView>& pieces, std::uint64_t position, const std::string& path)
+Status writeInSteps(int fd, const std::vector<BytesView>& pieces, std::uint64_t position,
+                    const std::string& path)
 {
     // Waiting reports a write error once per descriptor, and the caller's sync must get it.
     const std::string same = "/proc/self/fd/" + std::to_string(fd);

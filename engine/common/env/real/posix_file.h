@@ -19,7 +19,8 @@ namespace foreshard {
 inline constexpr std::size_t kBulkBytes = 8U << 20U;
 
 // As writeAllAt(), but at most one step is in the disk's queue while the next one is written.
-Status writeInSteps(int fd, const std::vector<BytesView>& pieces, std::uint64_t position, const std::string& path);
+Status writeInSteps(int fd, const std::vector<BytesView>& pieces, std::uint64_t position,
+                    const std::string& path);
 
 // One open file as its handle and its helper share it. Lives until the last queued append is done,
 // even when the handle is gone before.
