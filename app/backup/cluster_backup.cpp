@@ -1,6 +1,6 @@
 #include "app/backup/cluster_backup.h"
 
-#include "app/backup/backup_folder.h"
+#include "app/partition/blocking_calls.h"
 #include "engine/job/directory/repository_binding.h"
 
 #include <future>
@@ -13,16 +13,11 @@ constexpr Nanos kAskForSavepointAgain = 300ms;
 
 Status copyCut(const ClusterBackup& request, const SavepointCut& cut)
 {
-    for (std::uint32_t partition = 0; partition < cut.size(); ++partition) {
-        const DataDirectory data = backupPartition(request.to, partition);
-        PosixDisk disk;
-        disk.keepPrivate(request.to);
-        FS_TRY_STATUS(disk.createDirectories(data.path()));
-        FS_TRY_STATUS(restorePartition(
-            request.folder, request.here.roster, request.words, {partition, data.path()},
-            request.withHistory ? Reading::kRecords : Reading::kState, cut[partition]));
-        FS_TRY_STATUS(attachRepository(disk, data.path()));
-        FS_TRY_STATUS(embedRepository(disk, data).during(partitionName(partition)));
+    FS_TRY(const SavedJob job, copyLogs(request, cut));
+    for (std::uint32_t i = 0; i < job.partitions; ++i) {
+        FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&] {
+                          return embedRepository(*job.disks[i], job.folders[i]);
+                      }).during(partitionName(i)));
     }
     return {};
 }
@@ -60,6 +55,28 @@ Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::stri
     }
 }
 
+Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
+{
+    const Roster& roster = request.here.roster;
+    SavedJob job;
+    job.partitions = roster.partitions;
+    job.sinkStream = partitionStream(sinkClusterOf(roster), 0);
+    for (std::uint32_t i = 0; i < job.partitions; ++i) {
+        job.folders.push_back(backupPartition(request.to, i));
+        PosixDisk& disk = *job.disks.emplace_back(std::make_unique<PosixDisk>());
+        disk.keepPrivate(request.to);
+        FS_TRY_STATUS(disk.createDirectories(job.folders.back().path()));
+    }
+    const Reading reading = request.withHistory ? Reading::kRecords : Reading::kState;
+    FS_TRY_STATUS(runInParallel(job.partitions, [&](std::size_t i) -> Status {
+        const PartitionCopy copy{static_cast<std::uint32_t>(i), job.folders[i].path()};
+        FS_TRY_STATUS(
+            restorePartition(request.folder, roster, request.words, copy, reading, cut[i]));
+        return attachRepository(*job.disks[i], copy.path);
+    }));
+    return job;
+}
+
 Status backUpCluster(const ClusterBackup& request)
 {
     const Roster& roster = request.here.roster;
@@ -67,8 +84,7 @@ Status backUpCluster(const ClusterBackup& request)
         return Error{Errc::kUnsupported, "only a partitioned cluster has backups"}.withAdvice(
             "stop the machines, and copy their directories and the checkpoints");
     const std::string prefix(request.stops ? kStoppingSavepoint : "backup-");
-    const std::string name =
-        request.name.empty() ? prefix + std::to_string(SystemRandom().next() >> 32U) : request.name;
+    const std::string name = prefix + std::to_string(SystemRandom().next() >> 32U);
     bool asked = false;
     Status status =
         writeBackup(request.to, roster.partitions, partitionStream(sinkClusterOf(roster), 0), [&] {

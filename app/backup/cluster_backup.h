@@ -1,5 +1,6 @@
 #pragma once
 // Backs up a running partitioned cluster through one of its machines. Blocks.
+#include "app/backup/backup_folder.h"
 #include "app/partition/partition_copies.h"
 #include "engine/cluster/partition/savepoint/savepoint_messages.h"
 
@@ -10,7 +11,6 @@ struct ClusterBackup {
     Membership here;
     RunWords words;
     std::string to;
-    std::string name;          // of the savepoint; empty: a new one
     bool stops = false;        // the sources stay stopped
     bool withHistory = false;  // all the input that the logs retain
     Nanos patience = 60s;      // for the savepoint
@@ -21,6 +21,9 @@ struct ClusterBackup {
 
 // Repeats a savepoint that fails for a passing reason.
 Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::string& name);
+// Copies the partition logs up to the savepoint into `request.to`. The checkpoints stay in the
+// cluster's repository, so the result is valid only as long as the savepoint.
+Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut);
 Status backUpCluster(const ClusterBackup& request);
 
 }  // namespace foreshard

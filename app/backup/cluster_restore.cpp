@@ -2,10 +2,12 @@
 
 #include "app/backup/sink_match.h"
 #include "app/machine/checkpoint_upload.h"
+#include "app/partition/blocking_calls.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/worker_losses.h"
 #include "engine/cluster/partition/log/log_seed.h"
 #include "engine/common/base/error_reason.h"
+#include "engine/common/env/real/worker_pool.h"
 #include "engine/common/model/job_rules.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/broker/logs/open_logs.h"
@@ -142,26 +144,30 @@ public:
     Status copy(const SavedPartition& saved, std::uint32_t partition)
     {
         if (saved.control().index == 0) return {};
-        FS_TRY_STATUS(uploadCheckpoints(saved.disk(), saved.data(), roster_.checkpoints,
-                                        partitionStream(storageOf(roster_), partition)));
+        FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&] {
+            return uploadCheckpoints(saved.disk(), saved.data(), roster_.checkpoints,
+                                     partitionStream(storageOf(roster_), partition));
+        }));
         FS_TRY(const partition_log::LogStart start, logStartOf(saved, wallNow()));
         partition_log::LogSeed seed(*logs_, partition);
-        FS_TRY_STATUS(seed.begin(start, random_.next()));
+        FS_TRY_STATUS(seed.begin(start, SystemRandom().next()));
         FS_TRY_STATUS(addSavedBatches(saved, roster_.partitions, seed));
         return seed.flush();
     }
 
-    // With a `sinkProblem`, the partition refuses to start until `resink` has run.
+    // With a `sinkProblem`, the partition refuses to start until `resink` has run. Any thread.
     Status write(NewPartition made, std::uint32_t partition, const std::string& sinkProblem)
     {
         FS_TRY(const auto repository,
                openRepository(roster_.checkpoints, partitionStream(storageOf(roster_), partition)));
         if (!sinkProblem.empty()) made.checkpoints[kSinkAheadObject] = {SharedBytes(sinkProblem)};
-        for (auto& [name, content] : made.checkpoints)
-            FS_TRY_STATUS(putAndWait(*repository, strand_, name, std::move(content)));
+        FS_TRY_STATUS(runInParallel(made.checkpoints.size(), [&](std::size_t i) {
+            auto& object = *std::next(made.checkpoints.begin(), static_cast<std::ptrdiff_t>(i));
+            return putAndWait(*repository, strand_, object.first, std::move(object.second));
+        }));
         partition_log::LogSeed seed(*logs_, partition);
-        FS_TRY_STATUS(
-            seed.begin({made.control, made.files, 1, made.frames, wallNow()}, random_.next()));
+        FS_TRY_STATUS(seed.begin({made.control, made.files, 1, made.frames, wallNow()},
+                                 SystemRandom().next()));
         FS_TRY_STATUS(seed.addPlaceholders(made.position));
         return seed.flush();
     }
@@ -170,7 +176,6 @@ private:
     const Roster& roster_;
     StrandThread strand_{"fs-upload"};
     std::shared_ptr<BrokerLogs> logs_;
-    SystemRandom random_;
 };
 
 Error withDivisionAdvice(const Error& error, const SavedJob& job)
@@ -180,6 +185,35 @@ Error withDivisionAdvice(const Error& error, const SavedJob& job)
         .withAdvice(job.partitions == 0
                         ? "continue the run without --partitions, or start a new job"
                         : "restore it with --partitions " + std::to_string(job.partitions));
+}
+
+Result<Generation> divideOnAllProcessors(const std::vector<SavedPartition>& old,
+                                         GenerationOptions options)
+{
+    // One more thread fills the time in which the others wait for the repository.
+    options.threads = WorkerPool::defaultCount() + 1;
+    options.runThreads = runInParallel;
+    Generation made;
+    FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&]() -> Status {
+        FS_TRY(made, divideJob(old, options));
+        return {};
+    }));
+    return made;
+}
+
+// The sinks of a running job may still receive their last outputs, or be locked by its workers.
+Status awaitSinks(const std::function<Result<SinkMismatch>()>& compare, Nanos patience)
+{
+    const auto deadline = std::chrono::steady_clock::now() + patience;
+    for (;; std::this_thread::sleep_for(50ms)) {
+        const Result<SinkMismatch> found = compare();
+        if (found.ok() && found->text.empty()) return {};
+        const Error error = found.ok() ? Error{Errc::kInvalid, found->text} : found.error();
+        const bool mayPass = found.ok()
+                                 ? found->mayPass
+                                 : error.code == Errc::kUnavailable || error.code == Errc::kBusy;
+        if (!mayPass || std::chrono::steady_clock::now() > deadline) return error;
+    }
 }
 
 }  // namespace
@@ -196,7 +230,8 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
     std::vector<SavedPartition> old;
     for (std::size_t i = 0; i < job.folders.size(); ++i) {
         FS_TRY_STATUS(schemaOf(*job.disks[i], job.folders[i]));
-        FS_TRY_STATUS(checkRestorable(job.folders[i]));
+        // A division reads everything before it writes.
+        if (job.partitions == roster.partitions) FS_TRY_STATUS(checkRestorable(job.folders[i]));
         FS_TRY(SavedPartition saved, SavedPartition::open(*job.disks[i], job.folders[i]));
         old.push_back(std::move(saved));
     }
@@ -207,29 +242,31 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
             FS_TRY_STATUS(seeder.copy(old[i], i).during(partitionName(i)));
         return {};
     }
-    Result<Generation> made =
-        divideJob(old, {engine.edge.schema, roster.partitions, engine.control.shards,
-                        engine.control.policy, engine.edge.doors->files.get(), seeder.wallNow()});
+    Result<Generation> made = divideOnAllProcessors(
+        old, {engine.edge.schema, roster.partitions, engine.control.shards, engine.control.policy,
+              engine.edge.doors->files.get(), seeder.wallNow()});
     if (!made.ok() && sinkPatience)
         return made.error().during("the state cannot be divided among the partitions");
     if (!made.ok()) return withDivisionAdvice(made.error(), job);
     if (made->partitions.empty()) return {};
-    FS_TRY(std::string problem, findSinkMismatch(job, sinks, old, *made));
-    for (Nanos left = sinkPatience.value_or(0s); !problem.empty() && left > 0s; left -= 200ms) {
-        std::this_thread::sleep_for(200ms);
-        FS_TRY(problem, findSinkMismatch(job, sinks, old, *made));
+    const auto compare = [&] { return findSinkMismatch(job, sinks, old, *made); };
+    std::string problem;
+    if (sinkPatience) {
+        FS_TRY_STATUS(awaitSinks(compare, *sinkPatience));
+    } else {
+        FS_TRY(const SinkMismatch mismatch, compare());
+        problem = mismatch.text;
     }
-    if (!problem.empty() && sinkPatience) return Error{Errc::kInvalid, problem};
     if (!problem.empty()) {
         problem +=
             ": the partitions start after `foreshard resink --from-checkpoints` has "
             "rewritten the sink, or `--start-empty` has emptied it";
         log(LogLevel::kWarning, problem);
     }
-    for (std::uint32_t i = 0; i < roster.partitions; ++i)
-        FS_TRY_STATUS(
-            seeder.write(std::move(made->partitions[i]), i, problem).during(partitionName(i)));
-    return {};
+    return runInParallel(roster.partitions, [&](std::size_t i) {
+        const auto id = static_cast<std::uint32_t>(i);
+        return seeder.write(std::move(made->partitions[i]), id, problem).during(partitionName(id));
+    });
 }
 
 }  // namespace foreshard

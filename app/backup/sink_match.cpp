@@ -44,19 +44,19 @@ Result<SinkContent> readSink(const SinkUri& sink, const OutputLayout& layout)
 }
 
 // Empty if the sink has exactly the outputs of these shards.
-std::string differenceOf(const SinkContent& content, std::uint32_t stage,
-                         const std::map<ShardId, SavedShard>& shards, const AssignmentState& map)
+SinkMismatch differenceOf(const SinkContent& content, std::uint32_t stage,
+                          const std::map<ShardId, SavedShard>& shards, const AssignmentState& map)
 {
-    if (!content.isCertain) return "was not closed cleanly, or has lost rows";
+    if (!content.isCertain) return {"was not closed cleanly, or has lost rows", true};
     for (const auto& [shard, n] : content.frames) {
         const auto saved = shards.find(shard);
         // Lower numbers are those of merged shards, or of an earlier generation.
         if (saved == shards.end() ? shard >= nextShard(map) : n > saved->second.lastN)
-            return "has outputs from after the savepoint";
+            return {"has outputs from after the savepoint"};
     }
     for (const auto& [shard, saved] : shards)
         if (saved.stage == stage && frameOf(content.frames, shard) < saved.outputN)
-            return "lacks outputs from before the savepoint";
+            return {"lacks outputs from before the savepoint", true};
     return {};
 }
 
@@ -71,9 +71,9 @@ bool marksRowsByPartition(const SinkUri& sink, const OutputLayout& layout)
 
 }  // namespace
 
-Result<std::string> findSinkMismatch(const SavedJob& job, const SinkSettings& saved,
-                                     const std::vector<SavedPartition>& old,
-                                     const Generation& generation)
+Result<SinkMismatch> findSinkMismatch(const SavedJob& job, const SinkSettings& saved,
+                                      const std::vector<SavedPartition>& old,
+                                      const Generation& generation)
 {
     const std::uint64_t cluster = sinkClusterOf(job.sinkStream);
     const bool isDivided = old.size() > 1 || generation.partitions.size() > 1;
@@ -82,20 +82,22 @@ Result<std::string> findSinkMismatch(const SavedJob& job, const SinkSettings& sa
             return Error{Errc::kUnsupported, "a zmq: sink cannot be checked against the state"};
         FS_TRY(const SinkOutput rows, sinkOutputOf(saved.schema, sink.output));
         const std::string name = "sink " + sink.uri + ' ';
-        if (job.sinkStream == 0) return name + "lacks the earlier outputs";
+        if (job.sinkStream == 0) return SinkMismatch{name + "lacks the earlier outputs"};
         if (isDivided && marksRowsByPartition(sink, rows.layout))
-            return name + "has no primary key, so only their old partitions can delete its rows";
+            return SinkMismatch{
+                name + "has no primary key, so only their old partitions can delete its rows"};
         for (std::uint32_t i = 0; i < generation.oldShards.size(); ++i) {
             const SinkUri own = job.partitions == 0 ? sink : sinkOfPartition(sink, cluster, i);
             FS_TRY(const SinkContent content, readSink(own, rows.layout).during("sink " + own.uri));
             if (!content.frames.empty() && content.stream != partitionStream(cluster, i))
-                return name + "has the outputs of another job";
-            const std::string difference = differenceOf(
+                return SinkMismatch{name + "has the outputs of another job"};
+            const SinkMismatch difference = differenceOf(
                 content, rows.stage, generation.oldShards[i], old[i].control().assignment);
-            if (!difference.empty()) return name + difference;
+            if (!difference.text.empty())
+                return SinkMismatch{name + difference.text, difference.mayPass};
         }
     }
-    return std::string();
+    return SinkMismatch{};
 }
 
 }  // namespace foreshard

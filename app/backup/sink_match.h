@@ -7,10 +7,15 @@
 
 namespace foreshard {
 
-// Says how the first sink that cannot be continued differs; empty if all can. `saved` has the
-// schema of the old partitions, and the sinks of the new job.
-Result<std::string> findSinkMismatch(const SavedJob& job, const SinkSettings& saved,
-                                     const std::vector<SavedPartition>& old,
-                                     const Generation& generation);
+struct SinkMismatch {
+    std::string text;      // empty: all sinks can be continued
+    bool mayPass = false;  // if the old partitions are still writing
+};
+
+// Says how the first sink that cannot be continued differs. `saved` has the schema of the old
+// partitions, and the sinks of the new job.
+Result<SinkMismatch> findSinkMismatch(const SavedJob& job, const SinkSettings& saved,
+                                      const std::vector<SavedPartition>& old,
+                                      const Generation& generation);
 
 }  // namespace foreshard

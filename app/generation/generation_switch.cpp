@@ -1,5 +1,6 @@
 #include "app/generation/generation_switch.h"
 
+#include "app/generation/generation_note.h"
 #include "app/local_cluster/readiness.h"
 #include "app/machine/cluster_client.h"
 #include "engine/cluster/membership/generation_change.h"
@@ -18,8 +19,11 @@ constexpr Nanos kRenewChangeEvery = 1s;
 
 class GenerationSwitch {
 public:
-    explicit GenerationSwitch(const NextGeneration& next)
-        : next_(next), cluster_(next.cluster), old_(next.cluster.here.roster)
+    GenerationSwitch(const NextGeneration& next, GenerationNote note)
+        : next_(next),
+          cluster_(next.cluster),
+          old_(next.cluster.here.roster),
+          note_(std::move(note))
     {
     }
 
@@ -27,17 +31,21 @@ public:
                const std::function<Status(const GenerationWork&)>& prepare)
     {
         FS_TRY_STATUS(begin());
-        GenerationWork preparation{next_, cluster_, isAbandoned_};
+        GenerationWork preparation{next_, cluster_, isAbandoned_, afterSwitch_};
         preparation.stop.to = folder;
-        preparation.stop.name = switchSavepoint(next_.roster.generation);
         preparation.stop.say = [](const std::string& /*text*/) {};
         Status status = renew();
+        if (status.ok()) status = whileRenewing([this] { return replaceNote(); });
         if (status.ok()) status = whileRenewing([&] { return prepare(preparation); });
         if (!status.ok()) return abandon(status.error());
         crashPoint("change.built");
         const Result<Roster> switched = ask(GenerationStep::kSwitched, next_.roster.settings);
         if (!switched.ok()) FS_TRY_STATUS(abandon(switched.error()));
         crashPoint("change.committed");
+        for (const auto& step : std::exchange(afterSwitch_, {}))
+            if (const Status done = step(); !done.ok()) cluster_.say(done.error().message);
+        // The next command ignores the note of another previous generation.
+        static_cast<void>(GenerationNote::remove(cluster_.folder));
         cluster_.say("the cluster has switched to generation "
                      + generationName(next_.roster.generation));
         FS_TRY_STATUS(awaitPartitions());
@@ -66,6 +74,22 @@ private:
         }
     }
 
+    // The leader has accepted this change, so any other change of this generation was abandoned.
+    Status replaceNote() const
+    {
+        const std::optional<GenerationNote> earlier = GenerationNote::read(cluster_.folder);
+        if (earlier && earlier->previous == note_.previous) deleteAbandoned(*earlier);
+        return note_.write(cluster_.folder);
+    }
+
+    void deleteAbandoned(const GenerationNote& note) const
+    {
+        const Status deleted = note.deleteGeneration(old_);
+        if (deleted.ok()) return;
+        cluster_.say(deleted.error().message);
+        sayUnused(note.generation);
+    }
+
     // Fails only if the leader refuses.
     Status renew() const
     {
@@ -89,8 +113,9 @@ private:
     }
 
     // Succeeds if the switch was committed after all.
-    Status abandon(const Error& cause) const
+    Status abandon(const Error& cause)
     {
+        afterSwitch_.clear();
         const Result<Roster> roster = ask(GenerationStep::kAbandoned);
         if (!roster.ok()) {
             cluster_.say(
@@ -100,7 +125,8 @@ private:
         }
         if (roster->generation == next_.roster.generation) return {};
         cluster_.say("the cluster keeps its job and its partitions");
-        sayUnused(next_.roster.generation);
+        // Otherwise the cluster may have used the generation, and replaced it since.
+        if (roster->generation == old_.generation) deleteAbandoned(note_);
         return cause;
     }
 
@@ -132,10 +158,17 @@ private:
     const NextGeneration& next_;
     const ClusterBackup& cluster_;
     const Roster& old_;
+    GenerationNote note_;
+    std::vector<std::function<Status()>> afterSwitch_;
     std::atomic<bool> isAbandoned_{false};
 };
 
 }  // namespace
+
+Result<SavepointCut> GenerationWork::stopSources() const
+{
+    return takeSavepoint(stop, switchSavepoint(next.roster.generation));
+}
 
 Status switchToGeneration(const NextGeneration& next,
                           const std::function<Status(const GenerationWork&)>& prepare)
@@ -147,7 +180,8 @@ Status switchToGeneration(const NextGeneration& next,
     FS_TRY(const std::shared_ptr<void> lock,
            disk.lock(data.at("next.lock")).during("another `cluster settings` is running"));
     FS_TRY_STATUS(removeTree(folder));
-    Status status = GenerationSwitch(next).run(folder, prepare);
+    FS_TRY(GenerationNote note, GenerationNote::of(next));
+    Status status = GenerationSwitch(next, std::move(note)).run(folder, prepare);
     if (const Status removed = removeTree(folder); !removed.ok())
         next.cluster.say(removed.error().message);
     return status;

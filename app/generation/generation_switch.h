@@ -7,7 +7,7 @@
 namespace foreshard {
 
 struct NextGeneration {
-    ClusterBackup cluster;  // the running generation; without `to` and `name`
+    ClusterBackup cluster;  // the running generation; without `to`
     Roster roster;          // after the switch
     RunWords words;         // of its settings
     bool acceptsPartial = false;
@@ -20,6 +20,10 @@ struct GenerationWork {
     const NextGeneration& next;
     ClusterBackup stop;  // for the stopping savepoint; `to` is a missing folder for any purpose
     const std::atomic<bool>& isAbandoned;
+    // Run right after the switch, or destroyed if there is none. The workers make up for a failure.
+    std::vector<std::function<Status()>>& afterSwitch;
+
+    Result<SavepointCut> stopSources() const;
 };
 
 // `prepare` stops the sources, and writes the new generation's logs and checkpoints. If it fails,

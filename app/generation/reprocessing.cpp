@@ -1,4 +1,5 @@
 #include "app/generation/temporary_cluster.h"
+#include "app/partition/blocking_calls.h"
 #include "app/partition/connectors/job_record.h"
 #include "app/partition/partition_options.h"
 #include "engine/connectors/drivers/sinks.h"
@@ -37,9 +38,12 @@ Status checkOutputsAreRetained(const NextGeneration& next, const TemporaryCluste
     return {};
 }
 
-// Writes the outputs of all partitions in one transaction, and rolls that back.
-Status rehearseTable(const NextGeneration& next, const TemporaryCluster& built, const SinkUri& sink)
+// Writes the outputs of all partitions in one transaction, which is committed after the switch.
+// Unless `mayCommit`, the transaction is only a check, and the new workers fill the table.
+Status rewriteTable(const GenerationWork& preparation, const TemporaryCluster& built,
+                    const SinkUri& sink, bool mayCommit)
 {
+    const NextGeneration& next = preparation.next;
     std::error_code unknown;
     if (isOnDisk(sink) && !std::filesystem::exists(sink.target, unknown)) return {};
     const std::uint64_t cluster = sinkClusterOf(next.roster);
@@ -53,11 +57,38 @@ Status rehearseTable(const NextGeneration& next, const TemporaryCluster& built, 
                             .rewrite = &rewrite};
         FS_TRY(const bool isWhole, hasAllOutputs(disk, data));
         if (!isWhole) filling.content = SinkFilling::Content::kResults;
+        // The partition log may have older records than the directory.
+        mayCommit = mayCommit && (isWhole || holdsResults(sink));
         if (tookNoStream(disk, data) || (!isWhole && !holdsResults(sink)))
             filling.content = SinkFilling::Content::kNothing;
         FS_TRY_STATUS(fillSink(disk, {data, {}}, sinkOfPartition(sink, cluster, i), filling));
     }
-    return rewrite ? rewrite->endRewrite(false) : Status{};
+    if (!rewrite) return {};
+    if (!mayCommit) return rewrite->endRewrite(false);
+    preparation.afterSwitch.emplace_back(
+        [store = std::shared_ptr<Store>(std::move(rewrite)), uri = sink.uri] {
+            return store->endRewrite(true).during("the workers fill sink " + uri + " instead");
+        });
+    return {};
+}
+
+Status rewriteTables(const GenerationWork& preparation, const TemporaryCluster& built,
+                     const std::vector<SinkUri>& sinks)
+{
+    for (auto sink = sinks.begin(); sink != sinks.end(); ++sink) {
+        if (sink->kind != SinkKind::kDatabase) continue;
+        // An open transaction locks the whole SQLite file.
+        const bool mayCommit = std::none_of(sink + 1, sinks.end(), [&sink](const SinkUri& later) {
+            std::error_code unknown;
+            return isOnDisk(later)
+                   && std::filesystem::equivalent(later.target, sink->target, unknown);
+        });
+        // The old job may still be writing its last outputs.
+        FS_TRY_STATUS(repeatWhile({Errc::kUnavailable, Errc::kBusy}, [&] {
+                          return rewriteTable(preparation, built, *sink, mayCommit);
+                      }).during("sink " + sink->uri));
+    }
+    return {};
 }
 
 // The first worker of each partition then treats every sink as an added one.
@@ -85,12 +116,10 @@ Status buildFromSources(const GenerationWork& preparation)
     FS_TRY_STATUS(next.checkRejects(caughtUp.source));
     FS_TRY_STATUS(checkOutputsAreRetained(next, built, sinks));
     next.cluster.say("the new job has caught up: stopping the old job's sources");
-    FS_TRY_STATUS(takeSavepoint(preparation.stop, preparation.stop.name));
+    FS_TRY_STATUS(preparation.stopSources());
     FS_TRY_STATUS(built.catchUp(next.cluster.patience));
     FS_TRY_STATUS(built.stop());
-    for (const SinkUri& sink : sinks)
-        if (sink.kind == SinkKind::kDatabase)
-            FS_TRY_STATUS(rehearseTable(next, built, sink).during("sink " + sink.uri));
+    FS_TRY_STATUS(rewriteTables(preparation, built, sinks));
     return sinks.empty() ? Status{} : recordJobWithoutSinks(next.roster, job.edge.schema);
 }
 

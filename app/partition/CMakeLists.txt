@@ -1,5 +1,5 @@
 fs_add_module(app_partition
-    SOURCES broker_watch.cpp predecessor.cpp server_trials.cpp settings_change.cpp
+    SOURCES blocking_calls.cpp broker_watch.cpp predecessor.cpp server_trials.cpp settings_change.cpp
         detail_service.cpp history_mirror.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp

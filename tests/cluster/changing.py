@@ -35,6 +35,20 @@ class GenerationTest(MovingTest):
         self.addCleanup(command.kill)
         return command
 
+    @staticmethod
+    def await_stop(command):
+        os.waitid(os.P_PID, command.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
+    def generations_in_broker(self):
+        """Those that have a JetStream log or repository."""
+        client = self.orders.server.client()
+        names = [name.split("_") for name in client.api("STREAM.NAMES")["streams"]]
+        logs = {int(words[1], 16) for words in names if words[0] == "FS"}
+        for words in names:
+            if words[0] == "FORESHARD" and all(abs(int(words[2], 16) - one) > 99 for one in logs):
+                logs.add(int(words[2], 16))
+        return logs
+
     def await_line(self, command, text):
         said = ""
         while text not in said:

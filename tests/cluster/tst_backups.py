@@ -5,6 +5,7 @@ import concurrent.futures
 import contextlib
 import json
 import os
+import random
 import signal
 import sqlite3
 import unittest
@@ -199,6 +200,27 @@ class Backups(BackupTest):
             shown = rows_of(self.call("results", "--data", "copy", "--view", view).stdout)[1:]
             self.assertEqual(text_rows(shown), text_rows(expected))
         self.call("verify", "--data", "copy")
+
+    def test_spilled_state_is_divided_backed_up_and_restored(self):
+        keys, chance = range(30000), random.Random(1)
+        job = {"state_memory": "16MB", "shards": 1, "query": f"""
+            CREATE TABLE t (k BIGINT, pad TEXT) WITH (path = '{self.folder}/in.jsonl');
+            SELECT k, count(*) AS n, length(max(pad)) AS bytes FROM t GROUP BY k"""}
+        self.append("in.jsonl", *(json.dumps({"k": k, "pad": chance.randbytes(600).hex()})
+                                  for k in keys))
+        self.run_to_end("data", **job)
+        self.assertTrue(list(self.folder.glob("data/state/*")))
+        self.append("in.jsonl", *(json.dumps({"k": k, "pad": ""}) for k in keys))
+        replica = ("--replica", f"jetstream:{self.orders.server.address}")
+        machine = self.start_one(1, "--from", self.folder / "data", *replica, **job)
+        self.wait_for(lambda: any(
+            ".state" in subject for name in self.orders.client.api("STREAM.NAMES")["streams"]
+            for subject in self.orders.client.api(f"STREAM.INFO.{name}", subjects_filter=">")[
+                "state"].get("subjects", ())))
+        machine.call("cluster", "backup", "--to", self.backup)
+        self.lose_cluster()
+        self.start_one(1, "--from", self.backup, *replica, **job)
+        self.assert_soon(self.shown, [(k, 2, 1200) for k in keys])
 
     def test_state_that_cannot_be_divided_is_refused_and_the_run_stays(self):
         query = self.table + "SELECT count(*) AS orders FROM t GROUP BY customer"

@@ -1,9 +1,12 @@
 """`cluster settings --partitions` and `--reprocess` while input keeps arriving. Every expected row
 is computed here."""
+import contextlib
 import csv
 import os
 import signal
+import sqlite3
 import threading
+import time
 import unittest
 
 from changing import BY_SHOP, GenerationTest
@@ -14,7 +17,9 @@ from partitioned import NatsOrders, worker_pids
 class Repartitioning(GenerationTest):
     def test_a_command_that_is_killed_before_or_after_the_switch_loses_nothing(self):
         self.start_job(("edge", "node"), partitions=2)
-        self.killed_change("change.built", "--partitions", 3)
+        # The command passes this point before and after it fences the old logs.
+        self.assert_ends(self.start_change("change.built:2", "--partitions", 3), -signal.SIGKILL)
+        abandoned = self.generations_in_broker()
         self.assertIn("is changing the partitions",
                       self.machines[0].call("cluster", "resume", check=False).stderr)
         self.runs_with(2)
@@ -22,6 +27,7 @@ class Repartitioning(GenerationTest):
         self.machines[0].end()
         self.machines[0].start()
         self.runs_with(4)
+        self.assertEqual((len(abandoned), len(abandoned & self.generations_in_broker())), (2, 1))
         self.change("--partitions", 3)
         self.runs_with(3)
         self.assert_all_counted()
@@ -32,8 +38,8 @@ class Repartitioning(GenerationTest):
     def test_a_frozen_machine_loses_its_worker_and_follows_the_switch(self):
         self.start_job(("edge", "node"), partitions=2)
         late = self.machines[1]
-        command = self.start_change("change.built:1:stop", "--partitions", 3)
-        os.waitid(os.P_PID, command.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+        command = self.start_change("change.built:2:stop", "--partitions", 3)
+        self.await_stop(command)
         late.process.send_signal(signal.SIGSTOP)
         self.addCleanup(late.process.send_signal, signal.SIGCONT)
         self.assertEqual(len(worker_pids(late)), 1)
@@ -44,6 +50,48 @@ class Repartitioning(GenerationTest):
         self.running(lambda status: late.name in {one["machine"] for one in status["partitions"]})
         self.runs_with(3)
         self.assert_all_counted()
+
+    def restart_worker_during_change(self, point):
+        """The restart advances the processing time, which closes a window after the savepoint."""
+        self.orders = NatsOrders(self, inputs=1)
+        self.start_cluster(roles=("edge",), partitions=1, **self.settings(
+            "SELECT min(n) AS first_n, count(*) AS orders FROM tumble(t, p, INTERVAL '1' SECOND) "
+            "GROUP BY window_start", columns="n BIGINT, p AS proctime()",
+            sink=f"csv:{self.folder}/out.csv?mode=immediate"))
+        self.start_input()
+        self.wait_for(self.windows)
+        command = self.start_change(f"{point}:stop", "--partitions", 2)
+        self.await_stop(command)
+        before = self.windows()
+        os.kill(worker_pids(self.machines[0])[0], signal.SIGKILL)
+        return command, before
+
+    def windows(self):
+        return sorted((int(row["first_n"]), int(row["orders"]))
+                      for path in self.folder.glob("out.p*.csv")
+                      for row in csv.DictReader(path.read_text().splitlines()))
+
+    def assert_each_row_is_in_one_window(self):
+        sent = len(self.stop_input())
+        self.wait_for(lambda: any(first + orders == sent for first, orders in self.windows()))
+        self.assertEqual(sum(orders for _, orders in self.windows()), sent)
+
+    def test_a_batch_after_the_savepoint_abandons_the_change(self):
+        command, before = self.restart_worker_during_change("change.built:1")
+        self.wait_for(lambda: self.windows() != before)
+        command.send_signal(signal.SIGCONT)
+        self.await_line(command, "the log does not end at the savepoint")
+        self.assertNotEqual(command.wait(), 0)
+        self.assertEqual(len(self.generations_in_broker()), 1)
+        self.assert_each_row_is_in_one_window()
+
+    def test_a_worker_cannot_append_between_the_check_and_the_switch(self):
+        command, before = self.restart_worker_during_change("change.built:2")
+        self.wait_for(lambda: self.machines[0].said().count("restarting the worker") >= 4
+                      or self.windows() != before)
+        command.send_signal(signal.SIGCONT)
+        command.communicate(timeout=200)  # on a slow machine, the change may have expired
+        self.assert_each_row_is_in_one_window()
 
     def test_state_that_cannot_be_divided_resumes_the_old_partitions(self):
         self.orders = NatsOrders(self, inputs=2)
@@ -73,6 +121,18 @@ class Reprocessing(GenerationTest):
         self.machines[0].start()
         self.running(lambda status: len(status["partitions"]) == 3)
         self.shops_progress()
+        self.assert_shops_counted()
+
+    def test_a_reader_of_the_table_sees_the_old_rows_and_then_the_new_ones(self):
+        self.start_job(("edge",), partitions=2)
+        before = sum(row[1] for row in self.sunk())
+        command = self.start_change(None, "--config", self.job(BY_SHOP), "--reprocess")
+        while command.poll() is None:
+            with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
+                [(orders,)] = sink.execute("SELECT total(orders) FROM results")
+            self.assertGreaterEqual(orders, before)
+            time.sleep(0.01)
+        self.assert_ends(command, 0)
         self.assert_shops_counted()
 
     def test_topics_that_kafka_announces_late_or_refuses_for_a_while_only_delay_the_change(self):
@@ -116,6 +176,7 @@ class Reprocessing(GenerationTest):
         job = self.job("SELECT sum(customer) AS n FROM t", columns="customer BIGINT")
         self.assertIn("the new job rejects",
                       self.change("--config", job, "--reprocess", check=False).stderr)
+        self.assertEqual(len(self.generations_in_broker()), 1)
         self.progresses()
         self.stop_input()
         self.assert_all_counted()

@@ -55,15 +55,22 @@ class WholeStory(GenerationTest):
         self.until(lambda now: now["recovery_count"] > status["recovery_count"])
         self.progresses()
 
+    def peak_arrives(self):
+        """Returns the status with three machines. generation_trials.py has a forecast peak."""
+        self.until(lambda status: status["capacity"]["wanted"] and status["capacity"]["records"]
+                   and status["capacity"]["offered_load"] > 0)
+        self.machines[0].ctl("expect", "1000x", "--in", "0", "--for", "7d")
+        return self.sized(3)
+
+    def peak_passes(self):
+        self.machines[0].ctl("expect", "--cancel", "1")
+
     def tell(self, orders, *store):
         self.orders = orders
         self.becomes_a_cluster(store)
         machine = self.machines[0]
-        self.until(lambda status: status["capacity"]["wanted"] and status["capacity"]["records"]
-                   and status["capacity"]["offered_load"] > 0)
-        machine.ctl("expect", "1000x", "--in", "0", "--for", "7d")
-        self.splits_a_shard_and_loses_its_machine(self.sized(3))
-        machine.ctl("expect", "--cancel", "1")
+        self.splits_a_shard_and_loses_its_machine(self.peak_arrives())
+        self.peak_passes()
         self.sized(1)
         self.assert_all_counted()
 

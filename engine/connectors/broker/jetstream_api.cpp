@@ -68,6 +68,14 @@ Error creationError(const BrokerAddress& address, const std::string& stream, nat
     return error.during(what + " is refused").withAdvice(advice);
 }
 
+Status deleteStream(const NatsClient& client, const std::string& stream)
+{
+    const natsStatus status =
+        js_DeleteStream(client.jetStream.get(), stream.c_str(), nullptr, nullptr);
+    if (status == NATS_OK || status == NATS_NOT_FOUND) return {};
+    return Error{Errc::kUnavailable, natsReason(status)}.during("delete the stream " + stream);
+}
+
 std::optional<AccountLimits> askAccount(natsConnection* connection, std::int64_t replicas)
 {
     NatsMessage reply;

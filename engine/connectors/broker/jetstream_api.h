@@ -26,6 +26,9 @@ natsStatus ensureStream(JetStreamInfo& info, jsCtx* context, const StreamSpec& s
 Error creationError(const BrokerAddress& address, const std::string& stream, natsStatus status,
                     jsErrCode code);
 
+// Blocks. A missing stream is no error.
+Status deleteStream(const NatsClient& client, const std::string& stream);
+
 // The account's limits and usage for streams with so many replicas; 0: no limit.
 struct AccountLimits {
     std::uint64_t bytesMax = 0;  // both sizes are divided by the replicas

@@ -33,7 +33,7 @@ rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name
     return code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
 }
 
-void deleteKafkaTopic(rd_kafka_t* client, const std::string& name)
+rd_kafka_resp_err_t deleteKafkaTopic(rd_kafka_t* client, const std::string& name)
 {
     const Handle<rd_kafka_DeleteTopic_t, rd_kafka_DeleteTopic_destroy> request(
         rd_kafka_DeleteTopic_new(name.c_str()));
@@ -41,6 +41,14 @@ void deleteKafkaTopic(rd_kafka_t* client, const std::string& name)
     const KafkaQueue answers(rd_kafka_queue_new(client));
     rd_kafka_DeleteTopics(client, &one, 1, nullptr, answers.get());
     const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
+    if (!answer) return RD_KAFKA_RESP_ERR__TIMED_OUT;
+    if (const auto code = rd_kafka_event_error(answer.get())) return code;
+    std::size_t count = 0;
+    const auto* const results = rd_kafka_DeleteTopics_result_topics(
+        rd_kafka_event_DeleteTopics_result(answer.get()), &count);
+    const auto code =
+        count == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_topic_result_error(*results);
+    return code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
 }
 
 }  // namespace foreshard

@@ -9,7 +9,7 @@ namespace foreshard {
 rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name, int partitions,
                                      int replicas, const BrokerSettings& settings,
                                      std::string* explanation = nullptr);
-// Blocks as long, and ignores a failure.
-void deleteKafkaTopic(rd_kafka_t* client, const std::string& name);
+// Blocks as long. A missing topic is no error.
+rd_kafka_resp_err_t deleteKafkaTopic(rd_kafka_t* client, const std::string& name);
 
 }  // namespace foreshard

@@ -103,6 +103,13 @@ private:
 
 Status makeStoreFolder(const std::string& folder) { return PosixDisk().createDirectories(folder); }
 
+Status deleteStoreFolder(const std::string& folder)
+{
+    std::error_code error;
+    fs::remove_all(folder, error);
+    return error ? Status{posixError(error.value(), "remove", folder)} : Status{};
+}
+
 MakeStore folderStore(const std::string& folder)
 {
     return [folder](const std::atomic<bool>&) { return std::make_unique<FolderStore>(folder); };

@@ -8,6 +8,8 @@ namespace foreshard {
 
 // Durably; it may be there.
 Status makeStoreFolder(const std::string& folder);
+// With its objects; it may be missing.
+Status deleteStoreFolder(const std::string& folder);
 
 // Never makes the folder: that might lie below the point where a file system is yet to be mounted.
 MakeStore folderStore(const std::string& folder);

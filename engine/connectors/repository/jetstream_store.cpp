@@ -317,6 +317,13 @@ Result<MakeStore> jetStreamStore(BrokerAddress address, const std::string& clust
     });
 }
 
+Status deleteJetStreamStore(BrokerAddress address, const std::string& cluster)
+{
+    FS_TRY(address, withSettingsFile(std::move(address)));
+    FS_TRY(const NatsClient client, connectNats(address));
+    return jetstream::deleteStream(client, objectStreamOf(address, cluster));
+}
+
 Status tryJetStreamStore(BrokerAddress address, const std::string& cluster, std::uint64_t streams)
 {
     FS_TRY(address, withSettingsFile(std::move(address)));

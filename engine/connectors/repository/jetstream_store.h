@@ -11,5 +11,7 @@ namespace foreshard {
 Result<MakeStore> jetStreamStore(BrokerAddress address, const std::string& cluster);
 // As tryJetStream().
 Status tryJetStreamStore(BrokerAddress address, const std::string& cluster, std::uint64_t streams);
+// Blocks. A missing stream is no error.
+Status deleteJetStreamStore(BrokerAddress address, const std::string& cluster);
 
 }  // namespace foreshard

@@ -109,4 +109,18 @@ Result<std::shared_ptr<Repository>> reopenRepository(const std::string& uri, std
     return poolOf(publicRepositoryUri(uri), std::move(make));
 }
 
+Status deleteRepository(const std::string& uri, std::uint64_t cluster)
+{
+    FS_TRY(const Place place, parse(uri));
+    if (const auto* folder = std::get_if<Folder>(&place))
+        return deleteStoreFolder(folder->path + "/" + hexOf(cluster));
+    if (const auto* servers = std::get_if<BrokerAddress>(&place))
+        return deleteJetStreamStore(*servers, hexOf(cluster));
+    FS_TRY(const std::shared_ptr<Repository> repository, reopenRepository(uri, cluster));
+    FS_TRY(const std::vector<std::string> names, repository->list());
+    for (const std::string& name : names)
+        FS_TRY_STATUS(repository->remove(name));
+    return {};
+}
+
 }  // namespace foreshard

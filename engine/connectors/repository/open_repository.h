@@ -33,4 +33,7 @@ Result<std::shared_ptr<Repository>> openRepository(const std::string& uri, std::
 // The same for one that was opened before. A folder that is missing is not made but away.
 Result<std::shared_ptr<Repository>> reopenRepository(const std::string& uri, std::uint64_t cluster);
 
+// Deletes all objects, and their folder or stream. Blocks. A missing repository is no error.
+Status deleteRepository(const std::string& uri, std::uint64_t cluster);
+
 }  // namespace foreshard

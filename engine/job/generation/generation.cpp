@@ -15,6 +15,8 @@
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/assignment_core.h"
 
+#include <atomic>
+
 namespace foreshard {
 namespace {
 
@@ -115,18 +117,14 @@ public:
                    decodeProgress(saved.position().stageProgress, before_.stages.count));
         }
         const AssignmentEntry bootstrap = firstShards();
-        FS_TRY(const PlanPointer whole, sql::planOf(options_.schema));
-        StateDivision division(whole.get(), before_.stages, after_.stages, options_.partitions,
-                               bootstrap.shards);
         Generation made;
-        FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(before_.schema));
-        for (std::size_t i = 0; i < old_.size(); ++i) {
-            FS_TRY(made.oldShards.emplace_back(), addPartition(*job, i, division));
-        }
+        FS_TRY(auto states, divideShards(bootstrap, made));
         FS_TRY(const std::vector<SourcePosition> positions, newPositions(bootstrap));
-        auto states = std::move(division).finish();
-        for (std::size_t i = 0; i < states.size(); ++i)
-            made.partitions.push_back(newPartition(bootstrap, positions[i], std::move(states[i])));
+        made.partitions.resize(states.size());
+        FS_TRY_STATUS(options_.runThreads(states.size(), [&](std::size_t i) {
+            made.partitions[i] = newPartition(bootstrap, positions[i], std::move(states[i]));
+            return Status{};
+        }));
         FS_TRY(made.partitions.front().files,
                readSourceAids(old_.front().disk(), old_.front().data()));
         return made;
@@ -150,27 +148,53 @@ private:
         return entry;
     }
 
-    Result<std::map<ShardId, SavedShard>> addPartition(const CompiledJob& job,
-                                                       std::size_t partition,
-                                                       StateDivision& division)
+    // Fills `made.oldShards`.
+    Result<std::vector<std::vector<StateDivision::Shard>>> divideShards(
+        const AssignmentEntry& bootstrap, Generation& made) const
+    {
+        std::vector<std::pair<std::size_t, ShardId>> shards;
+        made.oldShards.resize(old_.size());
+        for (std::size_t i = 0; i < old_.size(); ++i) {
+            const AssignmentState& assignment = old_[i].control().assignment;
+            for (const auto& [id, owner] : assignment.shards) {
+                if (assignment.logsSource(owner)) continue;
+                shards.emplace_back(i, id);
+                made.oldShards[i][id] = {};
+            }
+        }
+        FS_TRY(const PlanPointer whole, sql::planOf(options_.schema));
+        std::vector divisions(options_.threads,
+                              StateDivision(whole.get(), before_.stages, after_.stages,
+                                            options_.partitions, bootstrap.shards));
+        std::atomic<std::size_t> next{0};
+        FS_TRY_STATUS(options_.runThreads(divisions.size(), [&](std::size_t thread) -> Status {
+            FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(before_.schema));
+            for (std::size_t i = next++; i < shards.size(); i = next++) {
+                const auto [partition, id] = shards[i];
+                FS_TRY(made.oldShards[partition].at(id),
+                       addShard(*job, partition, id, divisions[thread]));
+            }
+            return {};
+        }));
+        for (; divisions.size() > 1; divisions.pop_back())
+            divisions.front().merge(std::move(divisions.back()));
+        return std::move(divisions.front()).finish();
+    }
+
+    Result<SavedShard> addShard(const CompiledJob& job, std::size_t partition, ShardId id,
+                                StateDivision& division) const
     {
         const SavedPartition& saved = old_[partition];
-        std::map<ShardId, SavedShard> shards;
-        for (const auto& [id, owner] : saved.control().assignment.shards) {
-            if (saved.control().assignment.logsSource(owner)) continue;
-            KeyedState state(job.keyed());
-            FS_TRY(const SavedShard shard, saved.load(job, id, state));
-            if (job.routeOf(shard.stage).to == OutputRoute::To::kEdge
-                && shard.outputN > progress_[partition].shards[id].outputN)
-                return Error{Errc::kBusy,
-                             "rows are between two stages: the run did not stop "
-                             "cleanly"}
-                    .withAdvice("start it once more, and stop it with SIGTERM");
-            FS_TRY_STATUS(addRowFiles(saved, state, shard.stage, division));
-            FS_TRY_STATUS(division.add(shard.stage, state));
-            shards[id] = shard;
-        }
-        return shards;
+        KeyedState state(job.keyed());
+        FS_TRY(const SavedShard shard, saved.load(job, id, state));
+        const ProgressByShard& progress = progress_[partition].shards;
+        const FrameNo passed = progress.contains(id) ? progress.at(id).outputN : 0;
+        if (job.routeOf(shard.stage).to == OutputRoute::To::kEdge && shard.outputN > passed)
+            return Error{Errc::kBusy, "rows are between two stages: the run did not stop cleanly"}
+                .withAdvice("start it once more, and stop it with SIGTERM");
+        FS_TRY_STATUS(addRowFiles(saved, state, shard.stage, division));
+        FS_TRY_STATUS(division.add(shard.stage, state));
+        return shard;
     }
 
     // A stage resumes at its lowest old watermark, so that no pending row is late. Its shuffles

@@ -14,6 +14,10 @@ struct GenerationOptions {
     IntervalPolicySetting policy = {};
     FileTree* files = nullptr;  // for the sources
     WallMillis wallMs = 0;
+    // Each thread has one old shard in memory at a time.
+    std::size_t threads = 1;
+    // Calls the function with each number below the count, possibly at the same time. Required.
+    std::function<Status(std::size_t, const std::function<Status(std::size_t)>&)> runThreads = {};
 };
 
 struct NewPartition {

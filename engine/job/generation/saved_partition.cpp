@@ -1,10 +1,27 @@
 #include "engine/job/generation/saved_partition.h"
 
+#include "engine/common/wire/codec.h"
 #include "engine/dataflow/node/output_core.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/single_control_log.h"
 
 namespace foreshard {
+namespace {
+
+Result<Frame> readSavedFrame(Disk& disk, const std::string& path, const FrameEntry& entry,
+                             OpenSegment& segment)
+{
+    FS_TRY(const File* const file, segment.open(disk, path));
+    FS_TRY(const Bytes sealed, file->read(entry.place.position, entry.place.size));
+    Result<Frame> frame = decodeFrame(sealed);
+    if (frame.ok() && frame->header.shard == entry.shard && frame->header.n == entry.n)
+        return frame;
+    return damagedSegment(
+        path, entry.place.position,
+        frame.ok() ? "a frame that does not match its index" : frame.error().message);
+}
+
+}  // namespace
 
 Result<SavedPartition> SavedPartition::open(Disk& disk, const DataDirectory& data)
 {
@@ -70,8 +87,10 @@ Result<SavedShard> SavedPartition::load(const CompiledJob& job, ShardId shard,
     saved.outputN = outputs.last();
     const auto frames = frames_.find(shard);
     if (frames == frames_.end() || !archive_) return saved;
+    OpenSegment segment;  // the archive's own are for one thread
     for (const FrameEntry& entry : frames->second) {
-        FS_TRY(const Frame frame, archive_->read(entry));
+        FS_TRY(const Frame frame,
+               readSavedFrame(*disk_, archive_->pathOf(entry.place), entry, segment));
         FS_TRY(const PackedOutput output,
                job.replayFrame(state, saved.stage, frame, archive_->deadOffsets()));
         saved.lastN = entry.n;

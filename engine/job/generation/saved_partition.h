@@ -1,6 +1,6 @@
 #pragma once
 // SavedPartition reads the state that a data directory has at the end of its buffer boxes: that of
-// a stopped run, or of one partition in a backup. Changes nothing. Calls block; one thread.
+// a stopped run, or of one partition in a backup. Changes nothing. Calls block; any thread.
 #include "engine/job/archive/archive.h"
 #include "engine/query/compiled/compiled_job.h"
 #include "engine/query/state/keyed_state.h"

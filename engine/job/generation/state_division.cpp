@@ -152,6 +152,23 @@ Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
     return status;
 }
 
+void StateDivision::merge(StateDivision other)
+{
+    for (std::size_t partition = 0; partition < shards_.size(); ++partition) {
+        // Leaves the keys that both have.
+        viewCopies_[partition].merge(other.viewCopies_[partition]);
+        for (const auto& [key, copies] : other.viewCopies_[partition])
+            viewCopies_[partition][key] += copies;
+        for (std::size_t i = 0; i < shards_[partition].size(); ++i) {
+            Shard& shard = shards_[partition][i];
+            Shard& added = other.shards_[partition][i];
+            shard.state.insert(shard.state.end(), added.state.begin(), added.state.end());
+            if (!added.open.empty()) shard.state.emplace_back(std::move(added.open));
+            shard.keys += added.keys;
+        }
+    }
+}
+
 std::vector<std::vector<StateDivision::Shard>> StateDivision::finish() &&
 {
     for (std::size_t partition = 0; partition < shards_.size(); ++partition) {

@@ -35,6 +35,8 @@ public:
 
     // `stage` counts in the old plan. kUnsupported names what cannot be divided.
     Status add(std::uint32_t stage, const KeyedState& state);
+    // REQUIRES: `other` was constructed with the same arguments.
+    void merge(StateDivision other);
     // By partition, and in the order of `shards`.
     std::vector<std::vector<Shard>> finish() &&;
 

@@ -193,6 +193,13 @@ void Coordinator::fromAgent(const std::string& machine, const SharedBytes& bytes
         return clients_.fromWorker(machine, *relayed);
     auto* const report = std::get_if<AgentReport>(&message->body);
     if (report == nullptr || report->generation != view_.table().generation) return;
+    // The fence of a change of generation must hold, unless that change is abandoned.
+    const Roster& roster = keeper_.roster();
+    if (roster.change.step == GenerationStep::kPreparing
+        || roster.generation != report->generation) {
+        for (WorkerReport& worker : report->workers)
+            worker.fencedBy = {};
+    }
     if (view_.heard(machine, std::move(*report))) sendTable(view_.hosts().at(machine));
 }
 

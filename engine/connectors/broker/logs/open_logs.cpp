@@ -1,6 +1,7 @@
 #include "engine/connectors/broker/logs/open_logs.h"
 
 #include "engine/connectors/broker/jetstream_trial.h"
+#include "engine/connectors/broker/kafka_topics.h"
 #include "engine/connectors/broker/logs/jetstream_log.h"
 #include "engine/connectors/broker/logs/kafka_log.h"
 #include "engine/connectors/broker/logs/kafka_trial.h"
@@ -29,6 +30,20 @@ std::string clusterInHex(std::uint64_t cluster)
     return hex.data();
 }
 
+Status deleteLogTopics(const BrokerAddress& address, const std::string& cluster,
+                       const std::vector<std::string>& names)
+{
+    FS_TRY(const auto admin,
+           KafkaClient::open(address, {RD_KAFKA_PRODUCER, {{"socket.timeout.ms", "10000"}}}));
+    for (const std::string& name : names) {
+        const std::string topic = logTopicOf(address, cluster, name);
+        if (const auto code = deleteKafkaTopic(admin->get(), topic))
+            return Error{Errc::kUnavailable, rd_kafka_err2str(code)}.during("delete the topic "
+                                                                            + topic);
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<std::shared_ptr<BrokerLogs>> openBrokerLogs(const std::string& uri, std::uint64_t cluster)
@@ -46,6 +61,18 @@ Result<std::uint32_t> tryBrokerLogs(const std::string& uri, std::uint64_t cluste
     if (uri.starts_with("kafka:")) return tryKafkaLog(address, clusterInHex(cluster));
     const jetstream::StreamSpec spec = logStreamOf(address, clusterInHex(cluster), "trial");
     return tryJetStream(address, {spec.name, spec.subjects, streams});
+}
+
+Status deleteBrokerLogs(const std::string& uri, std::uint64_t cluster,
+                        const std::vector<std::string>& names)
+{
+    FS_TRY(const BrokerAddress address, logAddressOf(uri));
+    const std::string hex = clusterInHex(cluster);
+    if (uri.starts_with("kafka:")) return deleteLogTopics(address, hex, names);
+    FS_TRY(const NatsClient client, connectNats(address));
+    for (const std::string& name : names)
+        FS_TRY_STATUS(jetstream::deleteStream(client, logStreamOf(address, hex, name).name));
+    return {};
 }
 
 }  // namespace foreshard

@@ -10,5 +10,8 @@ Result<std::shared_ptr<BrokerLogs>> openBrokerLogs(const std::string& uri, std::
 // For a new cluster that will create so many streams. As tryJetStream(), for either broker.
 Result<std::uint32_t> tryBrokerLogs(const std::string& uri, std::uint64_t cluster,
                                     std::uint64_t streams);
+// Blocks. A missing log is no error.
+Status deleteBrokerLogs(const std::string& uri, std::uint64_t cluster,
+                        const std::vector<std::string>& names);
 
 }  // namespace foreshard
