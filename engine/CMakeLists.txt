@@ -18,8 +18,9 @@ set(FORESHARD_ENGINE_FOLDERS
     control
     cluster/etcd cluster/membership cluster/nodes cluster/overview cluster/partition/capacity
         cluster/partition/coordinator cluster/partition/cuts cluster/partition/log
-        cluster/partition/repair cluster/partition/savepoint cluster/replica
-    job/archive job/assembly job/directory job/generation job/migration
+        cluster/partition/producers cluster/partition/repair cluster/partition/savepoint
+        cluster/replica
+    job/archive job/assembly job/change job/directory job/generation job/migration
     simulation simulation/raft)
 foreach(folder IN LISTS FORESHARD_ENGINE_FOLDERS)
     add_subdirectory(${folder})

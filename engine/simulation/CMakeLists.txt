@@ -9,7 +9,10 @@ fs_add_module(engine_simulation
         checkers/rebuild_checker.cpp checkers/record_checker.cpp checkers/replacement_checker.cpp checkers/source_checker.cpp
         partitions/partition_run.cpp partitions/partition_scale.cpp partitions/shared_sink.cpp partitions/sim_backups.cpp partitions/sim_cluster.cpp
         partitions/sim_machine.cpp partitions/sim_topics.cpp partitions/sim_worker.cpp partitions/sim_worker_node.cpp
+        partitions/cluster_context.cpp partitions/settings_process.cpp partitions/sim_preparation.cpp
+        partitions/sim_producers.cpp partitions/sim_repartitioning.cpp partitions/sim_sink_changes.cpp
         partitions/topic_job.cpp
     DEPENDS fs_engine_env_sim fs_engine_assembly fs_engine_sink fs_engine_simulation_raft fs_engine_sql
     PRIVATE_DEPENDS nlohmann_json::nlohmann_json fs_engine_broker_source fs_engine_partition_coordinator
-        fs_engine_cluster_nodes fs_partition_log fs_partition_repair fs_partition_savepoint)
+        fs_engine_cluster_nodes fs_partition_log fs_partition_repair fs_partition_savepoint
+        fs_partition_producers fs_engine_job_change fs_engine_generation)

@@ -107,10 +107,8 @@ SimulationReport simulateLog(std::uint64_t seed)
 
 SimulationReport runWorld(const SimulateCommand& command, const SimulationOptions& options)
 {
-    if (command.faults == kPartitioned) return simulatePartitions(options);
-    if (command.faults == kLostTails) return simulatePartitions(options, BrokerLoss::kTails);
-    if (command.faults == kLostCopies)
-        return simulatePartitions(options, BrokerLoss::kTailsAndCopies);
+    if (const auto scenario = partitionScenarioNamed(command.faults))
+        return simulatePartitions(options, *scenario);
     return command.faults == kLogAlone ? simulateLog(options.seed) : simulate(options);
 }
 
@@ -163,6 +161,9 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kApplyParcelTwice, kPartitioned},
         {Mutant::kSavepointBeforeDrain, kPartitioned},
         {Mutant::kFollowOwnTail, kPartitioned},
+        {Mutant::kSwitchAfterAbandon, "generations"},
+        {Mutant::kAckBeforeShuffle, "producers"},
+        {Mutant::kRecordUnfilledSink, "sink-changes"},
         {Mutant::kIgnoreLogEnd, kLostTails},
         {Mutant::kIgnoreParcelGap, kLostTails},
         {Mutant::kCopyWithoutSync, kLostTails},
@@ -250,8 +251,7 @@ std::string summaryJson(const Totals& totals, Nanos real)
 
 Status checkSimulateCommand(const SimulateCommand& command)
 {
-    if (command.faults != kLogAlone && command.faults != kPartitioned
-        && command.faults != kLostTails && command.faults != kLostCopies)
+    if (command.faults != kLogAlone && !partitionScenarioNamed(command.faults))
         FS_TRY_STATUS(checkFaultSet(command.faults));
     if (command.mutant.empty()) return {};
     if (!kMutantsBuilt)

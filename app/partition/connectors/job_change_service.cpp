@@ -4,6 +4,7 @@
 #include "app/partition/connectors/job_record.h"
 #include "engine/common/base/crash_point.h"
 #include "engine/job/archive/proof_range.h"
+#include "engine/job/change/job_change.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_change.h"
 #include "engine/job/directory/source_binding.h"
@@ -61,37 +62,43 @@ public:
         if (!record) return {};
         const SinkSettings settings = sinkSettingsOf(options);
         FS_TRY_STATUS(adoptRecordedJob(port_.disk, settings.dataDirectory, *record));
-        const SinkComparison sinks = compareSinkNames(record->sinks, settings.sinks);
-        if (!record->complete || sinks.any() || !isSameStream(record->schema, settings.schema))
-            FS_TRY_STATUS(change(options, std::move(*record), sinks));
+        FS_TRY(JobChangeCore change,
+               JobChangeCore::begin(std::move(*record),
+                                    {port_.log.claimNumber(), port_.here.roster.version,
+                                     settings.sinks, settings.schema}));
+        for (; change.step() != JobChangeCore::Step::kDone; change.advance())
+            FS_TRY_STATUS(takeStep(options, change));
+        for (const std::string& sink : change.sinks().omitted)
+            say(LogLevel::kInfo, "sink " + sink + " is detached and receives no further outputs");
         return unbindOtherSinks(port_.disk, settings);
     }
 
 private:
     Repository& repository() const { return *port_.disk.repository(); }
 
-    Status change(const EngineHostOptions& options, JobRecord record, const SinkComparison& sinks)
+    Status takeStep(const EngineHostOptions& options, JobChangeCore& change) const
     {
-        const std::uint64_t version = port_.here.roster.version;
-        if (version < record.rosterVersion)
-            return Error{Errc::kUnavailable,
-                         "the partition has run with newer settings than this machine has: the "
-                         "worker starts once the leader has sent them"};
-        record = {port_.log.claimNumber(), false, version, namesOfSinks(sinks.kept),
-                  std::move(record.schema)};
-        FS_TRY_STATUS(writeJobRecord(repository(), port_.strand, record));
-        // Whoever claims the partition after this check finds the record.
-        FS_TRY_STATUS(patiently([&]() -> Status {
-            FS_TRY(const bool owns, port_.log.isOwner(*options.edge.logs));
-            return owns ? Status{} : Error{Errc::kStale, "another worker owns the partition"};
-        }));
-        FS_TRY(record.schema, applyLimits(options));
-        if (!sinks.added.empty()) FS_TRY_STATUS(fill(options, sinks.added));
-        record.complete = true;
-        record.sinks = namesOfSinks(sinkSettingsOf(options).sinks);
-        FS_TRY_STATUS(writeJobRecord(repository(), port_.strand, record));
-        for (const std::string& sink : sinks.omitted)
-            say(LogLevel::kInfo, "sink " + sink + " is detached and receives no further outputs");
+        using Step = JobChangeCore::Step;
+        switch (change.step()) {
+            case Step::kStoreBegun:
+            case Step::kStoreComplete:
+                return writeJobRecord(repository(), port_.strand, change.record());
+            case Step::kCheckOwner:
+                return patiently([&]() -> Status {
+                    FS_TRY(const bool owns, port_.log.isOwner(*options.edge.logs));
+                    if (owns) return {};
+                    return Error{Errc::kStale, "another worker owns the partition"};
+                });
+            case Step::kApplyLimits: {
+                FS_TRY(StreamSchema schema, applyLimits(options));
+                change.setSchema(std::move(schema));
+                break;
+            }
+            case Step::kFillSinks:
+                return fill(options, change.sinks().added);
+            case Step::kDone:
+                break;
+        }
         return {};
     }
 

@@ -1,7 +1,5 @@
 #pragma once
-// Carries the chunks of producers from an edge machine to the owner of partition (producer id mod
-// N), and the replies back. Neither side keeps state: a producer repeats what is not acknowledged,
-// and the partition drops repeats.
+// Connects engine/cluster/partition/producers to the sockets of a machine, and to a worker.
 #include "app/partition/worker_service.h"
 
 namespace foreshard {

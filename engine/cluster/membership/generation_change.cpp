@@ -1,5 +1,6 @@
 #include "engine/cluster/membership/generation_change.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/common/base/partition_share.h"
 
 #include <iomanip>
@@ -35,7 +36,11 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
 Status switchGeneration(Roster& roster, const GenerationAsked& asked)
 {
     if (roster.generation == asked.change.generation) return {};
-    const GenerationChange next = roster.change;
+    GenerationChange next = roster.change;
+    if (mutant(Mutant::kSwitchAfterAbandon) && asked.from == roster.generation) {
+        next = asked.change;
+        next.step = GenerationStep::kPreparing;
+    }
     if (next.step != GenerationStep::kPreparing || next.generation != asked.change.generation)
         return Error{Errc::kStale,
                      "the leader has abandoned the change: this command was silent for too long"}

@@ -45,6 +45,9 @@ enum class Mutant : std::uint8_t {
     kCommitBeforeSinkCheck,     // a partition's new owner commits before its sinks are checked
     kFollowOwnTail,             // a move's target keeps the uncommitted batches of its own past
     kDeltaKeepsDeleted,         // the first delta after a move omits the deletions of loaded keys
+    kSwitchAfterAbandon,        // a cluster switches to a generation that it has abandoned
+    kAckBeforeShuffle,          // a producer's chunk is acknowledged by the bytes of the shuffle
+    kRecordUnfilledSink,        // a job record lists an added sink before that has been filled
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
@@ -66,7 +69,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 28> kMutantNames{{
+inline constexpr std::array<MutantName, 31> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -94,6 +97,9 @@ inline constexpr std::array<MutantName, 28> kMutantNames{{
     {Mutant::kCommitBeforeSinkCheck, "commit-before-sink-check"},
     {Mutant::kFollowOwnTail, "follow-own-tail"},
     {Mutant::kDeltaKeepsDeleted, "delta-keeps-deleted"},
+    {Mutant::kSwitchAfterAbandon, "switch-after-abandon"},
+    {Mutant::kAckBeforeShuffle, "ack-before-shuffle"},
+    {Mutant::kRecordUnfilledSink, "record-unfilled-sink"},
     {Mutant::kLoseTombstone, "lose-tombstone"},
 }};
 

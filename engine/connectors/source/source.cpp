@@ -1,5 +1,6 @@
 #include "engine/connectors/source/source.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/source/file_set_source.h"
 #include "engine/connectors/source/interleaved_source.h"
@@ -32,7 +33,8 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
     parser->deferFields(help.deferBytesMin);
     if (uri.kind == SourceKind::kPushed) {
         FS_CHECK(help.pushed != nullptr);
-        if (help.doors != nullptr && help.doors->partition.count > 1) help.pushed->followSource();
+        const bool isDivided = help.doors != nullptr && help.doors->partition.count > 1;
+        if (isDivided && !mutant(Mutant::kAckBeforeShuffle)) help.pushed->followSource();
         return openPushed(name, std::move(parser), *help.pushed, request.resumeAt,
                           request.ratePerSecond);
     }

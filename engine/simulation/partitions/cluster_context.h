@@ -1,5 +1,7 @@
 #pragma once
 // What the machines and workers of a simulated partitioned cluster share.
+#include "engine/cluster/partition/log/partition_log.h"
+#include "engine/common/env/forwarding_disk.h"
 #include "engine/common/env/sim/sim_broker.h"
 #include "engine/common/model/cluster.h"
 #include "engine/common/model/command.h"
@@ -33,15 +35,47 @@ private:
     Instant last_;
 };
 
+// Roster::settings lists the further sinks, as one digit each. The job always has sink 0.
+inline constexpr std::size_t kSimSinks = 3;
+std::vector<std::size_t> sinksOf(const Roster& roster);
+
+// The first generation has the storageOf() 1, and the later ones count on.
+inline constexpr std::uint64_t kFirstStorage = 1;
+// Tells a partition from those of other generations.
+std::uint64_t partitionKey(const Roster& roster, std::uint32_t partition);
+std::string partitionFolder(const Roster& roster, std::uint32_t machine, std::uint32_t partition);
+
+class RepositoryDisk final : public ForwardingDisk {
+public:
+    RepositoryDisk(Disk& disk, Repository& repository)
+        : ForwardingDisk(disk), repository_(repository)
+    {
+    }
+    Repository* repository() override { return &repository_; }
+
+private:
+    Repository& repository_;
+};
+
 struct ClusterContext {
+    const ClusterShape& shapeOf(std::uint32_t partition) const;
+    // The job with the shuffles of that generation.
+    const StreamSchema& schemaOf(const Roster& generation);
+    std::shared_ptr<BrokerLogs> logsOf(std::uint64_t storage, ProcessId process,
+                                       std::uint32_t machine);
+    // For a copy of the partition, whose reader always reaches the input.
+    PartitionLogOptions copyOptions(const Roster& generation, std::uint32_t partition);
+
     World& world;
     TopicJob job;
     std::vector<ClusterShape> shapes;                           // of each partition's engine
     std::function<void(const std::string& line)> explain = {};  // may be empty
 
-    Roster roster = {};
+    Roster roster = {};                                  // the newest that a machine has heard of
+    std::map<std::uint32_t, StreamSchema> schemas = {};  // by the number of partitions
     SimBroker broker{world, ~world.seed()};
-    SharedSink sink{job.sinkRows};
+    std::vector<SharedSink> sinks = std::vector(kSimSinks, SharedSink(job.sinkRows));
+    bool changesSinks = false;
     bool losesTails = false;   // the broker may
     bool losesCopies = false;  // then the job may stop, with an error that names the loss
     NamedLoss namedLoss = {};
@@ -49,9 +83,9 @@ struct ClusterContext {
     std::function<void(const CommandReply&)> onReply = {};  // to an operator; may be empty
     Violations violations = {};
     std::map<std::string, std::uint64_t> counts = {};  // of what has happened
-    std::map<std::uint32_t, Epoch> newestEpochs = {};  // with which each partition was started
-    // Of frames and outputs, by partition, whether it is an output, shard and number.
-    std::map<std::tuple<std::uint32_t, bool, ShardId, FrameNo>, std::uint64_t> digests = {};
+    std::map<std::uint64_t, Epoch> newestEpochs = {};  // of a start, by partitionKey()
+    // Of frames and outputs, by partitionKey(), whether it is an output, shard and number.
+    std::map<std::tuple<std::uint64_t, bool, ShardId, FrameNo>, std::uint64_t> digests = {};
 };
 
 }  // namespace foreshard::sim

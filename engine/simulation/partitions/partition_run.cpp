@@ -2,6 +2,7 @@
 
 #include "engine/common/env/sim/faults.h"
 #include "engine/simulation/partitions/sim_backups.h"
+#include "engine/simulation/partitions/sim_client.h"
 
 namespace foreshard::sim {
 namespace {
@@ -30,22 +31,37 @@ constexpr std::array kClusterFaultNames = {
     "isolate-machine", "make-zombie",    "cut-links",     "cut-broker",
     "stop-broker",     "move-partition", "reshard",       "kill-guests"};
 
+JobInput inputOf(PartitionScenario scenario)
+{
+    if (scenario == PartitionScenario::kProducers) return JobInput::kProducers;
+    return scenario == PartitionScenario::kGenerations ? JobInput::kShuffledTopics
+                                                       : JobInput::kAnyTopics;
+}
+
 class PartitionRun {
 public:
-    PartitionRun(const SimulationOptions& options, BrokerLoss loss)
-        : random_(options.seed ^ 0x7061727473ULL),
-          length_(options.length > 0s ? options.length : 5s),
+    PartitionRun(const SimulationOptions& options, PartitionScenario scenario)
+        : scenario_(scenario),
+          random_(options.seed ^ 0x7061727473ULL),
+          length_(options.length > 0s                           ? options.length
+                  : scenario == PartitionScenario::kGenerations ? 8s
+                                                                : 5s),
           changesLeader_(random_.chance(150)),
           rates_(drawFaults(options.seed, length_)),
           world_(options.seed, {.disk = rates_.disk, .onLine = options.onLine}),
           partitions_(2 + below(random_.chance(300) ? 3 : 1)),
           machines_(3 + below(2)),
-          context_{world_, drawTopicJob(random_, partitions_, length_ + (changesLeader_ ? 5s : 1s)),
+          context_{world_,
+                   drawTopicJob(random_, partitions_, length_ + (changesLeader_ ? 5s : 1s),
+                                inputOf(scenario)),
                    std::vector(partitions_, drawEngine()), options.onLine},
           cluster_(context_, machines_, below(2))
     {
-        context_.losesTails = loss != BrokerLoss::kNone;
-        context_.losesCopies = loss == BrokerLoss::kTailsAndCopies;
+        context_.losesCopies = scenario == PartitionScenario::kLostCopies;
+        context_.losesTails = context_.losesCopies || scenario == PartitionScenario::kLostTails;
+        if (scenario == PartitionScenario::kProducers) client_ = startProducers(context_);
+        // Dividing the state replays frames with the usual limit.
+        if (scenario == PartitionScenario::kGenerations) return;
         const std::size_t outputBytes = 50 + below(500);
         if (!context_.job.schema.keyField.empty() || random_.chance(800)) return;
         for (ClusterShape& shape : context_.shapes)
@@ -62,6 +78,7 @@ public:
         for (const auto& [input, messages] : context_.job.topics)
             if (!context_.violations.any()) world_.runUntil(messages.back().at);
         if (context_.losesCopies) world_.runFor(30s);
+        if (client_) cluster_.await("progress", [this] { return client_->awaited(); });
         cluster_.await("progress", [this] { return hasStopped() ? "" : cluster_.checkCaughtUp(); });
         cluster_.await("results", [this] { return hasStopped() ? "" : cluster_.checkResults(); });
         if (hasStopped()) {
@@ -100,6 +117,8 @@ private:
         shape.ratePerSecond = 0;
         shape.predictor = shape.watched = false;
         shape.sink = true;
+        // An added sink needs all earlier outputs.
+        if (scenario_ == PartitionScenario::kSinkChanges) shape.retainBytes = 0;
         if (random_.chance(100)) shape.stateMemory = 1000U << below(4);
         return shape;
     }
@@ -108,7 +127,12 @@ private:
     void runFaults()
     {
         const Instant end = world_.now() + length_;
-        if (world_.seed() % 4 == 2) backups_.emplace(context_, cluster_).runUntil(end);
+        if (scenario_ == PartitionScenario::kSinkChanges)
+            client_ = startSinkChanges(context_, cluster_, end);
+        if (scenario_ == PartitionScenario::kGenerations)
+            client_ = startRepartitioning(context_, cluster_, end);
+        else if (world_.seed() % 4 == 2)
+            backups_.emplace(context_, cluster_).runUntil(end);
         world_.network().setFaults(rates_.network);
         BrokerFaults broker;
         if (random_.chance(500)) broker.delayMax = 1ms * (1 + below(30));
@@ -128,7 +152,7 @@ private:
             if (world_.now() >= end) break;
             const std::uint32_t kind = kinds[below(kinds.size())];
             const Nanos span = std::min<Nanos>(1ms * below(4000), end - world_.now());
-            const std::uint32_t partition = below(partitions_);
+            const std::uint32_t partition = below(context_.roster.partitions);
             const SimWorker* const worker = cluster_.workerOf(partition);
             std::uint32_t machine = below(machines_);
             if (worker != nullptr && random_.chance(600)) machine = worker->options().machine;
@@ -294,6 +318,7 @@ private:
         return made;
     }
 
+    PartitionScenario scenario_;
     SplitMix64 random_;
     Nanos length_;
     bool changesLeader_;  // under load, before any other fault
@@ -304,13 +329,23 @@ private:
     ClusterContext context_;
     SimCluster cluster_;
     std::optional<SimBackups> backups_;
+    std::unique_ptr<SimClient> client_;
 };
 
 }  // namespace
 
-SimulationReport simulatePartitions(const SimulationOptions& options, BrokerLoss loss)
+std::optional<PartitionScenario> partitionScenarioNamed(std::string_view word)
 {
-    return PartitionRun(options, loss).run();
+    constexpr std::array<std::string_view, 6> kWords = {
+        "partitions", "lost-tails", "lost-copies", "generations", "producers", "sink-changes"};
+    const auto* const found = std::ranges::find(kWords, word);
+    if (found == kWords.end()) return std::nullopt;
+    return static_cast<PartitionScenario>(found - kWords.begin());
+}
+
+SimulationReport simulatePartitions(const SimulationOptions& options, PartitionScenario scenario)
+{
+    return PartitionRun(options, scenario).run();
 }
 
 }  // namespace foreshard::sim

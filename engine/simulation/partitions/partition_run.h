@@ -5,14 +5,19 @@
 
 namespace foreshard::sim {
 
-enum class BrokerLoss : std::uint8_t {
-    kNone,
-    kTails,          // `--faults lost-tails`: streams lose their newest messages
-    kTailsAndCopies  // `--faults lost-copies`: so does a machine; the job may stop instead
+enum class PartitionScenario : std::uint8_t {
+    kFaults,
+    kLostTails,    // streams lose their newest messages
+    kLostCopies,   // so does a machine; the job may stop instead
+    kGenerations,  // the number of partitions changes during the faults
+    kProducers,    // the input is pushed
+    kSinkChanges   // sinks are added and removed during the faults
 };
 
+// By the word after `--faults`.
+std::optional<PartitionScenario> partitionScenarioNamed(std::string_view word);
+
 // Uses the seed, the length and onLine of `options`.
-SimulationReport simulatePartitions(const SimulationOptions& options,
-                                    BrokerLoss loss = BrokerLoss::kNone);
+SimulationReport simulatePartitions(const SimulationOptions& options, PartitionScenario scenario);
 
 }  // namespace foreshard::sim

@@ -67,6 +67,20 @@ std::unique_ptr<SinkTarget> SharedSink::open(std::uint32_t partition, Strand& st
                                     std::move(isReachable), opensAt);
 }
 
+FrameNo SharedSink::has(std::uint32_t partition, ShardId shard)
+{
+    return frameOf(progress_[partition].frames, shard);
+}
+
+void SharedSink::catchUp(std::uint32_t partition, const OutputBatch& batch)
+{
+    if (batch.n <= has(partition, batch.shard)) return;
+    Progress& progress = progress_[partition];
+    progress.stream = kStream;
+    progress.frames[batch.shard] = batch.n;
+    add(batch.packed);
+}
+
 void SharedSink::add(BytesView packed)
 {
     using enum TopicJob::SinkRows;

@@ -14,9 +14,14 @@ public:
     std::unique_ptr<SinkTarget> open(std::uint32_t partition, Strand& strand,
                                      SinkTarget::Events events, std::function<bool()> isReachable,
                                      Instant opensAt);
+    FrameNo has(std::uint32_t partition, ShardId shard);
+    // As a worker fills an added sink: takes the batch unless the table has it.
+    void catchUp(std::uint32_t partition, const OutputBatch& batch);
     const RowCounts& rows() const { return rows_; }
 
 private:
+    static constexpr std::uint64_t kStream = 1;  // as in SimEngine::nodeOptions()
+
     class Target;
     struct Progress {
         std::uint64_t stream = 0;

@@ -1,6 +1,5 @@
 #include "engine/simulation/partitions/sim_backups.h"
 
-#include "engine/cluster/partition/log/partition_log.h"
 #include "engine/cluster/partition/savepoint/savepoint_messages.h"
 #include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 #include "engine/job/archive/archive.h"
@@ -28,7 +27,7 @@ void SimBackups::runUntil(Instant end)
 {
     if (context_.world.now() >= end) return;
     const auto machine = static_cast<std::uint32_t>(random_.below(SimCluster::kControlMachines));
-    cluster_.send(machine, jobSavepointCommand(SavepointAction::kCreate, "backup").body);
+    cluster_.send(machine, jobSavepointCommand(SavepointAction::kCreate, "backup"));
     context_.world.at(context_.world.now() + 1ms * (100 + random_.below(900)),
                       [this, end] { runUntil(end); });
 }
@@ -36,13 +35,7 @@ void SimBackups::runUntil(Instant end)
 Result<SourcePosition> SimBackups::copy(std::uint32_t partition, std::uint64_t lastBatch)
 {
     if (lastBatch == 0) return SourcePosition{};
-    PartitionLogOptions log;
-    log.dataDirectory = "backup-" + std::to_string(++copies_);
-    log.partition = partition;
-    log.schema = context_.job.schema;
-    std::uint64_t cutsRead = 0;
-    log.doors = *topicDoors({context_.world, context_.job.topics, [] { return true; }, cutsRead});
-    log.doors.partition = {partition, context_.roster.partitions};
+    PartitionLogOptions log = context_.copyOptions(context_.roster, partition);
     log.lastBatch = lastBatch;
     FS_TRY_STATUS(copyPartition(env_.disk, env_.random, *logs_, log, RestoreDepth::kRecovery));
     FS_TRY(const Archive archive, Archive::open(env_.disk, log.dataDirectory));
@@ -54,7 +47,8 @@ Result<SourcePosition> SimBackups::copy(std::uint32_t partition, std::uint64_t l
 
 void SimBackups::check(const std::vector<std::uint64_t>& cut)
 {
-    const std::size_t stages = describeJob(context_.job.schema).value().stages.size();
+    const std::size_t stages =
+        describeJob(context_.schemaOf(context_.roster)).value().stages.size();
     // By shuffle: the rows that were sent and not received.
     std::map<std::size_t, std::int64_t> inFlight;
     for (std::uint32_t partition = 0; partition < cut.size(); ++partition) {

@@ -21,7 +21,6 @@ private:
     ProcessId process_;
     Env env_;
     std::shared_ptr<BrokerLogs> logs_;
-    std::uint64_t copies_ = 0;
 };
 
 }  // namespace foreshard::sim

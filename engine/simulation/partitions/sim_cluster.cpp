@@ -1,7 +1,6 @@
 #include "engine/simulation/partitions/sim_cluster.h"
 
 #include "engine/common/model/data_directory.h"
-#include "engine/dataflow/shuffle/partitioned_job.h"
 
 namespace foreshard::sim {
 
@@ -9,15 +8,11 @@ SimCluster::SimCluster(ClusterContext& context, std::uint32_t machines, std::uin
     : context_(context)
 {
     Roster& roster = context.roster;
-    roster.cluster = roster.version = 1;
+    roster.cluster = kFirstStorage;
+    roster.version = 1;
     roster.nextMember = kControlMachines;
     roster.dataFormat = kDataFormat;
     roster.partitions = static_cast<std::uint32_t>(context.shapes.size());
-    const Result<PartitionedJob> job = partitionJob(context.job.schema, roster.partitions);
-    if (job.ok())
-        context.job.schema = job->schema;
-    else
-        context.violations.report("job", job.error().message);
     for (std::uint32_t i = 0; i < machines; ++i) {
         Machine& machine = roster.machines.emplace_back();
         machine.name = 'm' + std::to_string(i);
@@ -49,7 +44,7 @@ SimWorker* SimCluster::workerOf(std::uint32_t partition) const
     for (const SimMachine& machine : machines_) {
         if (!machine.workers().contains(partition)) continue;
         SimWorker* const worker = machine.workers().at(partition).get();
-        if (worker->options().epoch == Epoch{}) continue;
+        if (worker->options().epoch == Epoch{} || worker->isOfOldGeneration()) continue;
         if (newest == nullptr || newest->options().epoch < worker->options().epoch) newest = worker;
     }
     return newest;
@@ -58,10 +53,16 @@ SimWorker* SimCluster::workerOf(std::uint32_t partition) const
 void SimCluster::send(std::uint32_t machine, CommandBody body, std::uint32_t partition)
 {
     Command command;
-    command.id = ++context_.counts["commands"];
     command.body = std::move(body);
     command.partition = partition;
+    send(machine, std::move(command));
+}
+
+std::uint64_t SimCluster::send(std::uint32_t machine, Command command)
+{
+    command.id = ++context_.counts["commands"];
     machines_[machine].send(command);
+    return command.id;
 }
 
 CommandBody SimCluster::drawPlan(SplitMix64& random, std::uint32_t shards, std::uint32_t nodes)
@@ -77,6 +78,8 @@ std::string SimCluster::checkRunning()
 {
     status_ = machines_[leader()].snapshot().value_or(ClusterSnapshot{});
     if (status_.partitions.empty()) return "there is no coordinator";
+    if (const GenerationStep step = context_.roster.change.step; step != GenerationStep::kNone)
+        return std::string("a change of generation is still at the step ") + nameOf(step);
     for (const PartitionSnapshot& row : status_.partitions) {
         const SimWorker* const worker = workerOf(row.id);
         if (row.state != PartitionState::kRunning)
@@ -106,8 +109,11 @@ std::string SimCluster::checkCaughtUp()
 std::string SimCluster::checkResults()
 {
     if (std::string problem = checkCaughtUp(); !problem.empty()) return problem;
-    std::string wrong = firstDifference(context_.sink.rows(), context_.job.outputs);
-    if (!wrong.empty()) return "the sink" + wrong;
+    std::string wrong;
+    for (const std::size_t sink : sinksOf(context_.roster)) {
+        wrong = firstDifference(context_.sinks[sink].rows(), context_.job.outputs);
+        if (!wrong.empty()) return "sink " + std::to_string(sink) + wrong;
+    }
     RowCounts rows;
     for (const PartitionSnapshot& row : status_.partitions) {
         const Status read = workerOf(row.id)->addResults(rows);

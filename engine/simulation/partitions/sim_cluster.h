@@ -17,6 +17,8 @@ public:
     // The one with the highest epoch; may be null.
     SimWorker* workerOf(std::uint32_t partition) const;
     void send(std::uint32_t machine, CommandBody body, std::uint32_t partition = kNoPartition);
+    // Returns the id that it gives to the command.
+    std::uint64_t send(std::uint32_t machine, Command command);
     // A move, split or merge of some of `shards`.
     static CommandBody drawPlan(SplitMix64& random, std::uint32_t shards, std::uint32_t nodes);
 

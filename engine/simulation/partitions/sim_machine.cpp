@@ -2,8 +2,9 @@
 
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/cluster/partition/producers/producer_route.h"
 #include "engine/cluster/partition/repair/repair_driver.h"
-#include "engine/cluster/partition/savepoint/savepoint_coordinator.h"
+#include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/wire/codec.h"
 #include "engine/storage/control_log/control_member.h"
 
@@ -18,6 +19,7 @@ public:
           world_(cluster_.world),
           self_(cluster_.roster.machines[host.index_]),
           address_(dialedName(self_)),
+          startedWith_(host.roster_),
           id_(world_.startProcess(self_.name, {&host.logDisk_, &world_.sites().addNetwork()})),
           local_(world_.env(world_.strand(id_, "machine"))),
           env_{local_.strand, local_.disk, *this, local_.random},
@@ -33,12 +35,18 @@ public:
 
     Status open(const std::string& name, Strand& strand, Handler handler) override
     {
+        if (name == kRelayDoor)
+            return world_.network().open(id_, producerAddressOf(host_.index_), strand,
+                                         std::move(handler));
         if (name != kMachinesDoor) return local_.network.open(name, strand, std::move(handler));
         return world_.network().open(id_, address_, strand, std::move(handler));
     }
     void close(const std::string& name) override { local_.network.close(name); }
     void send(const std::string& from, const std::string& to, SharedBytes message) override
     {
+        if (from == kRelayDoor)
+            return world_.network().send(id_, producerAddressOf(host_.index_), to,
+                                         std::move(message));
         if (from != kMachinesDoor) return local_.network.send(from, to, std::move(message));
         if (host_.cutUntil_[to] <= world_.now())
             world_.network().send(id_, address_, to, std::move(message));
@@ -50,13 +58,13 @@ public:
         FS_CHECK(!worker);
         worker = std::make_unique<SimWorker>(
             cluster_,
-            SimWorker::Options{partition, epoch, host_.index_, *host_.dataDisk_, env_.strand,
-                               machine_.agent(),
-                               [this, partition] {
-                                   host_.workers_.erase(partition);
-                                   repairs_.workerEnded(partition);
-                               },
-                               std::bind_front(&PartitionMachine::route, &machine_, partition)});
+            SimWorker::Options{
+                partition, epoch, host_.index_, *host_.dataDisk_, env_.strand, machine_.agent(),
+                [this, partition] {
+                    host_.workers_.erase(partition);
+                    repairs_.workerEnded(partition);
+                },
+                std::bind_front(&PartitionMachine::route, &machine_, partition), host_.roster_});
     }
     void assign(const PartitionAssignment& row) override
     {
@@ -85,25 +93,45 @@ private:
 
     PartitionMachine::Options options()
     {
-        PartitionMachine::Options made{self_, cluster_.roster};
+        PartitionMachine::Options made{self_, startedWith_};
+        made.onRoster = [this](const Roster& roster) {
+            if (roster.version > cluster_.roster.version) cluster_.roster = roster;
+            env_.strand.postAfter(1ms * (env_.random.next() % 100),
+                                  [this, roster] { store(roster); });
+        };
         made.log = [this](LogLevel, std::string_view text) {
             world_.note(self_.name + ": " + std::string(text));
         };
         made.services.emplace_back([](const CoordinatorPort& port) {
-            return std::make_unique<SavepointCoordinator>(port);
+            return std::make_unique<GenerationCoordinator>(port);
         });
         return made;
+    }
+
+    // As in `serve`, the workers that start before a restart already read the new roster.
+    void store(const Roster& roster)
+    {
+        if (roster.version <= host_.roster_.version) return;
+        const Roster before = std::exchange(host_.roster_, roster);
+        if (before.generation != roster.generation)
+            env_.strand.postAfter(300ms, [this] { exit(50ms); });
+        else if (before.settings != roster.settings)
+            machine_.agent().restartWorkers();
     }
 
     RepairDriver::Options repairOptions()
     {
         RepairDriver::Options made;
-        made.partitions = cluster_.roster.partitions;
+        made.partitions = startedWith_.partitions;
         made.endsFile = "log.ends";
-        made.folderOf = [this](std::uint32_t id) { return self_.name + "/p" + std::to_string(id); };
-        made.openLogs = [logs = cluster_.broker.logs(repairId_, host_.index_)] { return logs; };
+        if (startedWith_.generation != 0) made.endsFile += std::to_string(startedWith_.generation);
+        made.folderOf = std::bind_front(partitionFolder, startedWith_, host_.index_);
+        made.openLogs = [logs = cluster_.logsOf(storageOf(startedWith_), repairId_, host_.index_)] {
+            return logs;
+        };
         made.openRepository = [this](std::uint32_t id) {
-            return cluster_.broker.repository(id, repairId_, host_.index_);
+            return cluster_.broker.repository(partitionKey(startedWith_, id), repairId_,
+                                              host_.index_);
         };
         made.log = options().log;
         return made;
@@ -121,6 +149,9 @@ private:
                 ++cluster_.counts[reply->ok ? "commands_accepted" : "commands_refused"];
         }));
         if (!self_.is(MachineRole::kControl)) return {};
+        if (cluster_.job.input == JobInput::kProducers)
+            FS_TRY_STATUS(forwarder_.emplace(*this, machine_.services(), startedWith_.partitions)
+                              .start(env_.strand));
         ControlMember::Options log{self_.name, {}};
         log.raft.core.id = self_.member;
         log.raft.core.electionTimeout = 600ms;
@@ -156,6 +187,7 @@ private:
     World& world_;
     Machine self_;
     std::string address_;
+    Roster startedWith_;
     ProcessId id_;
     Env local_;
     Env env_;
@@ -163,14 +195,21 @@ private:
     ProcessId repairId_;  // a simulated process has one disk
     RepairDriver repairs_;
     std::unique_ptr<ControlMember> member_;
+    std::optional<ProducerForwarder> forwarder_;
     bool leads_ = false;
     bool stopping_ = false;
     Lifetime lifetime_;
 };
 
+std::string producerAddressOf(std::uint32_t machine)
+{
+    return "producers/m" + std::to_string(machine);
+}
+
 SimMachine::SimMachine(ClusterContext& cluster, std::uint32_t index)
     : cluster_(cluster),
       index_(index),
+      roster_(cluster.roster),
       logDisk_(cluster.world.sites().addDisk()),
       dataDisk_(&cluster.world.sites().addDisk())
 {

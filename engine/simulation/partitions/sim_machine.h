@@ -8,6 +8,9 @@
 
 namespace foreshard::sim {
 
+// On the world's network. Every machine with the role control forwards chunks.
+std::string producerAddressOf(std::uint32_t machine);
+
 class SimMachine {
 public:
     using Workers = std::map<std::uint32_t, std::unique_ptr<SimWorker>>;  // by partition
@@ -33,6 +36,7 @@ public:
     bool leads() const;
     // Empty unless the coordinator runs here.
     std::optional<ClusterSnapshot> snapshot();
+    const Roster& roster() const { return roster_; }
     const Workers& workers() const { return workers_; }
 
 private:
@@ -40,6 +44,7 @@ private:
 
     ClusterContext& cluster_;
     std::uint32_t index_;
+    Roster roster_;  // stored
     SimDisk& logDisk_;
     SimDisk* dataDisk_;
     std::map<std::string, Instant> cutUntil_;  // by dialedName()

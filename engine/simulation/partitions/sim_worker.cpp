@@ -2,57 +2,44 @@
 
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
-#include "engine/cluster/partition/log/partition_log.h"
+#include "engine/cluster/partition/producers/producer_route.h"
 #include "engine/cluster/partition/repair/checkpoint_copies.h"
 #include "engine/cluster/partition/savepoint/savepoint_worker.h"
 #include "engine/common/base/error_reason.h"
-#include "engine/common/env/forwarding_disk.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/column_frame.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/senders.h"
+#include "engine/connectors/sink/fan_out_target.h"
 #include "engine/connectors/sink/sink_driver.h"
 #include "engine/job/archive/results.h"
 #include "engine/simulation/message_text.h"
+#include "engine/simulation/partitions/sim_preparation.h"
 #include "engine/simulation/partitions/sim_worker_node.h"
 #include "engine/simulation/shard_events.h"
 #include "engine/simulation/sim_engine.h"
 #include "engine/storage/control_log/assignment_core.h"
 
 namespace foreshard::sim {
-namespace {
-
-class WorkerDisk final : public ForwardingDisk {
-public:
-    WorkerDisk(Disk& disk, Repository& repository) : ForwardingDisk(disk), repository_(repository)
-    {
-    }
-    Repository* repository() override { return &repository_; }
-
-private:
-    Repository& repository_;
-};
-
-}  // namespace
 
 SimWorker::SimWorker(ClusterContext& cluster, Options options)
     : cluster_(cluster),
       options_(std::move(options)),
-      directory_('m' + std::to_string(options_.machine) + "/p"
-                 + std::to_string(options_.partition)),
+      directory_(partitionFolder(options_.roster, options_.machine, options_.partition)),
       network_(cluster.world.sites().addNetwork()),
       process_(
           cluster.world.startProcess(directory_ + " epoch " + std::to_string(options_.epoch.value),
                                      {&options_.disk, &network_})),
-      logs_(cluster.broker.logs(process_, options_.machine)),
-      repository_(cluster.broker.repository(options_.partition, process_, options_.machine)),
+      logs_(cluster.logsOf(storageOf(options_.roster), process_, options_.machine)),
+      repository_(cluster.broker.repository(partitionKey(options_.roster, options_.partition),
+                                            process_, options_.machine)),
       doors_(topicDoors(
           {cluster.world, cluster.job.topics, brokerProbe(), cluster.counts["cuts_read_again"]})),
       plain_(cluster.world.env(cluster.world.strand(process_, "worker"))),
       copied_(std::make_unique<CopiedRepository>(
           *repository_, plain_.disk, plain_.strand,
           CopiedRepository::Options{directory_, options_.partition, plain_.random.next()})),
-      disk_(std::make_unique<WorkerDisk>(plain_.disk, *copied_)),
+      disk_(std::make_unique<RepositoryDisk>(plain_.disk, *copied_)),
       control_(cluster.world.strand(process_, "control")),
       services_([this](Routed routed) {
           options_.parent.post(std::bind_front(options_.route, std::move(routed)));
@@ -60,13 +47,16 @@ SimWorker::SimWorker(ClusterContext& cluster, Options options)
 {
     ++cluster.counts["workers_started"];
     if (options_.epoch == Epoch{}) ++cluster.counts["guests_started"];
-    doors_->partition = {options_.partition, cluster.roster.partitions};
-    if (cluster.shapes[options_.partition].sink)
+    doors_->partition = {options_.partition, options_.roster.partitions};
+    if (cluster.shapeOf(options_.partition).sink)
         network_.setTap([this](const auto& from, const auto& to, BytesView message) {
             observe(from, to, message);
         });
     openNode();
-    control_.post([this] { report(); });
+    control_.post([this] {
+        if (options_.partition < options_.roster.partitions) return report();
+        exit("the cluster no longer has the partition");
+    });
 }
 
 SimWorker::~SimWorker() { cluster_.world.crash(process_, Ending::kKilled); }
@@ -102,7 +92,7 @@ void SimWorker::assign(const PartitionAssignment& row)
     node_->links().assign(row);
     if (!owns || std::exchange(restore_.hasBegun, true)) return;
     if (std::exchange(options_.epoch, row.epoch) == Epoch{}) ++cluster_.counts["guests_promoted"];
-    Epoch& newest = cluster_.newestEpochs[options_.partition];
+    Epoch& newest = cluster_.newestEpochs[partitionKey(options_.roster, options_.partition)];
     newest = std::max(newest, row.epoch);
     plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { restore(); });
 }
@@ -124,14 +114,14 @@ Result<PartitionLogOptions> SimWorker::logOptions()
 {
     FS_TRY_STATUS(disk_->createDirectories(directory_));
     FS_TRY(const auto checkpoints, repository_->list());
-    const ClusterShape& shape = cluster_.shapes[options_.partition];
+    const ClusterShape& shape = cluster_.shapeOf(options_.partition);
     PartitionLogOptions log;
     log.dataDirectory = directory_;
     log.partition = options_.partition;
     log.epoch = options_.epoch.value;
     log.startMs = plain_.strand.wallNow();
-    log.mustExist = !checkpoints.empty();
-    log.schema = cluster_.job.schema;
+    log.mustExist = !std::ranges::all_of(checkpoints, isJobRecord);
+    log.schema = cluster_.schemaOf(options_.roster);
     log.doors = *doors_;
     log.retainBytes = shape.retainBytes;
     log.logSnapshotBytesMin = shape.logSnapshotBytesMin;
@@ -142,17 +132,15 @@ Result<PartitionLogOptions> SimWorker::logOptions()
     return log;
 }
 
-Status SimWorker::openLog()
-{
-    FS_TRY(PartitionLogOptions log, logOptions());
-    log_ = std::make_unique<PartitionLog>(*disk_, plain_.random, *logs_, std::move(log));
-    return {};
-}
-
 void SimWorker::restore()
 {
-    Status status = log_ ? Status{} : openLog();
-    if (status.ok()) status = log_->restore(options_.agent.losses().logEnd(options_.partition));
+    const Status status = [this]() -> Status {
+        if (!log_) {
+            FS_TRY(PartitionLogOptions log, logOptions());
+            log_ = std::make_unique<PartitionLog>(*disk_, plain_.random, *logs_, std::move(log));
+        }
+        return log_->restore(options_.agent.losses().logEnd(options_.partition));
+    }();
     const bool isLost = !status.ok() && cluster_.losesTails
                         && status.error().reason == ErrorReason::kBrokerLoss && log_
                         && log_->awaitsRepair();
@@ -161,34 +149,50 @@ void SimWorker::restore()
         restore_.problem = status.error().message;
         return plain_.strand.postAfter(isLost ? 300ms : 50ms, [this] { restore(); });
     }
-    if (status.ok()) status = startEngine();
-    if (!status.ok()) fail(status.error());
+    if (!status.ok()) return fail(status.error());
+    owner_.preparation = std::make_unique<SimPreparation>(
+        cluster_, SimPreparation::Worker{*this, plain_, *log_, *logs_, *repository_},
+        [this](const Status& prepared) {
+            const Status started = prepared.ok() ? startEngine() : prepared;
+            if (!started.ok()) fail(started.error());
+        });
+    owner_.preparation->advance();
 }
 
-Status SimWorker::startEngine()
+Status SimWorker::startSink()
 {
-    const auto failed = [this](const Error& error) { fail(error); };
-    FS_TRY_STATUS(log_->start(*envs_.control, failed));
-    FS_TRY_STATUS(startCopies(*copied_, log_->member().state().checkpoints.all()));
     SinkDriver::Options sink;
-    sink.open = [this](Env& env, SinkTarget::Events events) {
-        return cluster_.sink.open(options_.partition, env.strand, std::move(events), brokerProbe(),
-                                  cluster_.sinkDownUntil);
+    sink.open = [this](Env& env, const SinkTarget::Events& events) {
+        std::vector<std::unique_ptr<SinkTarget>> targets;
+        for (const std::size_t table : sinksOf(options_.roster))
+            targets.push_back(cluster_.sinks[table].open(options_.partition, env.strand, events,
+                                                         brokerProbe(), cluster_.sinkDownUntil));
+        return fanOut(std::move(targets));
     };
-    sink.onFailure = failed;
+    sink.onFailure = [this](const Error& error) { fail(error); };
     if (cluster_.losesCopies && !log_->hasAllBatches()) {
         log_->holdBatches();
         sink.onChecked = [this] { log_->releaseBatches(); };
         sink.nextShard = nextShard(log_->member().state().assignment);
     }
     owner_.sink = std::make_unique<SinkDriver>(*envs_.sink, std::move(sink));
-    FS_TRY_STATUS(owner_.sink->start());
+    return owner_.sink->start();
+}
+
+Status SimWorker::startEngine()
+{
+    FS_TRY_STATUS(log_->start(*envs_.control, [this](const Error& error) { fail(error); }));
+    FS_TRY_STATUS(startCopies(*copied_, log_->member().state().checkpoints.all()));
+    FS_TRY_STATUS(startSink());
+    owner_.chunks = listenForChunks(services_, plain_.strand, node_->links());
     SimEngine::Options engine;
     engine.dataDirectory = directory_;
-    engine.shape = cluster_.shapes[options_.partition];
-    engine.schema = cluster_.job.schema;
+    engine.shape = cluster_.shapeOf(options_.partition);
+    engine.schema = cluster_.schemaOf(options_.roster);
     engine.seed = plain_.random.next();
-    engine.doors.disk = [this](Disk& disk) { return std::make_unique<WorkerDisk>(disk, *copied_); };
+    engine.doors.disk = [this](Disk& disk) {
+        return std::make_unique<RepositoryDisk>(disk, *copied_);
+    };
     engine.host = {process_, &*envs_.control, &log_->member(),
                    [](Env&, const auto& work) { return work(); }};
     engine.replay = doors_;
@@ -220,7 +224,7 @@ Status SimWorker::startEngine()
     };
     engine_ = std::make_unique<SimEngine>(cluster_.world, std::move(engine));
     FS_TRY_STATUS(engine_->start());
-    node_->lead(*engine_, log_->member());
+    node_->lead(*engine_, log_->member(), options_.roster);
     return {};
 }
 
@@ -302,9 +306,8 @@ void SimWorker::observe(const std::string& from, const std::string& to, BytesVie
                          + describeSealed(message));
     const auto compare = [this](bool output, ShardId shard, FrameNo n, std::uint64_t digest) {
         if (cluster_.losesCopies) return;  // a lost frame may have had no effect yet
-        if (cluster_.digests.try_emplace({options_.partition, output, shard, n}, digest)
-                .first->second
-            == digest)
+        const std::uint64_t key = partitionKey(options_.roster, options_.partition);
+        if (cluster_.digests.try_emplace({key, output, shard, n}, digest).first->second == digest)
             return;
         cluster_.violations.report(
             "replay", directory_ + (output ? " has other outputs" : " has other records")
@@ -344,8 +347,8 @@ std::uint64_t SimWorker::restores() const
 
 Status SimWorker::addResults(RowCounts& rows) const
 {
-    FS_TRY(const auto job,
-           compileJob(cluster_.job.schema, cluster_.shapes[options_.partition].frameOutputBytes));
+    FS_TRY(const auto job, compileJob(cluster_.schemaOf(options_.roster),
+                                      cluster_.shapeOf(options_.partition).frameOutputBytes));
     FS_TRY(const ResultTable table, readResults(*disk_, directory_, *job));
     ResultTable::Line line;
     for (std::size_t row = 0; row < table.size(); ++row) {

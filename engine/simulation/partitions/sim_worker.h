@@ -9,8 +9,6 @@
 namespace foreshard {
 class Agent;
 class CopiedRepository;
-class PartitionLog;
-struct PartitionLogOptions;
 class SavepointWorker;
 class SinkDriver;
 }  // namespace foreshard
@@ -18,6 +16,7 @@ class SinkDriver;
 namespace foreshard::sim {
 
 class SimEngine;
+class SimPreparation;
 class SimWorkerNode;
 
 class SimWorker {
@@ -31,6 +30,7 @@ public:
         Agent& agent;
         Strand::Task destroy;               // called on `parent` after the worker has exited
         std::function<void(Routed)> route;  // likewise on `parent`
+        Roster roster;                      // that the machine had stored at the start
     };
 
     SimWorker(ClusterContext& cluster, Options options);
@@ -46,6 +46,10 @@ public:
     const Options& options() const { return options_; }
     ProcessId process() const { return process_; }
     bool isRunning() const { return engine_ && cluster_.world.alive(process_); }
+    bool isOfOldGeneration() const
+    {
+        return options_.roster.generation != cluster_.roster.generation;
+    }
     // All shard numbers are below this; 0 until the engine runs.
     std::uint32_t shards() const;
     // Grows whenever a shard gets a new epoch or is restored.
@@ -56,8 +60,8 @@ private:
     void openNode();
     Result<PartitionLogOptions> logOptions();
     void follow();
-    Status openLog();
     void restore();
+    Status startSink();
     Status startEngine();
     std::function<bool()> brokerProbe() const;
     void report();
@@ -66,7 +70,10 @@ private:
     bool isZombie() const
     {
         return options_.epoch != Epoch{}
-               && options_.epoch < cluster_.newestEpochs[options_.partition];
+               && (isOfOldGeneration()
+                   || options_.epoch
+                          < cluster_
+                                .newestEpochs[partitionKey(options_.roster, options_.partition)]);
     }
 
     ClusterContext& cluster_;
@@ -95,6 +102,8 @@ private:
         std::optional<Env> sink;
     } envs_;  // whose network reaches the nodes
     struct {
+        std::unique_ptr<SimPreparation> preparation;
+        std::shared_ptr<void> chunks;
         std::unique_ptr<SavepointWorker> savepoints;
         std::unique_ptr<SinkDriver> sink;
     } owner_;

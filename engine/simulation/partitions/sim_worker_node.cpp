@@ -1,5 +1,7 @@
 #include "engine/simulation/partitions/sim_worker_node.h"
 
+#include "engine/cluster/partition/producers/producer_route.h"
+#include "engine/common/base/crc32c.h"
 #include "engine/query/compiled/compiled_job.h"
 
 namespace foreshard::sim {
@@ -29,9 +31,10 @@ private:
 SimWorkerNode::SimWorkerNode(ClusterContext& cluster, WorkerSeat seat, Strand& strand,
                              std::string directory, std::function<void(const Error&)> failed)
     : cluster_(cluster),
-      shape_(cluster.shapes[seat.partition]),
+      shape_(cluster.shapeOf(seat.partition)),
       directory_(std::move(directory)),
-      id_(seat.self.node)
+      id_(seat.self.node),
+      services_(seat.services)
 {
     const Env env{strand, seat.env.disk, seat.env.network, seat.env.random};
     seat.beginNode = [this, &strand, failed = std::move(failed)](NodeStart start) {
@@ -61,7 +64,9 @@ Result<NodeOptions> SimWorkerNode::optionsFor(const NodeJob& job)
 void SimWorkerNode::configure(SimEngine::Options& engine)
 {
     engine.nodesElsewhere = &links_->supervisor();
-    engine.doors.network = [this](Network&) { return std::make_unique<BorrowedNetwork>(*links_); };
+    engine.doors.network = [this](Network&) {
+        return withProducerReplies(std::make_unique<BorrowedNetwork>(*links_), services_);
+    };
 }
 
 void SimWorkerNode::complete(Term term, EngineOptions& engine)
@@ -73,10 +78,11 @@ void SimWorkerNode::complete(Term term, EngineOptions& engine)
     };
 }
 
-void SimWorkerNode::lead(SimEngine& engine, const ReplicatedLog& log)
+void SimWorkerNode::lead(SimEngine& engine, const ReplicatedLog& log, const Roster& roster)
 {
     PartitionEngine led;
-    led.job.schema = cluster_.job.schema;
+    led.job.schema = cluster_.schemaOf(roster);
+    led.job.sinks = crc32c(roster.settings);
     led.job.boxEnds = boxEnds_;
     led.withControl = std::bind_front(&ControlSeats::post, engine.parts().controlSeats());
     led.holdBack = [](const StandStill&) {};

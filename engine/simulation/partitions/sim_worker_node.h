@@ -17,7 +17,7 @@ public:
     // To become the owner, in this order.
     void configure(SimEngine::Options& engine);
     void complete(Term term, EngineOptions& engine);
-    void lead(SimEngine& engine, const ReplicatedLog& log);
+    void lead(SimEngine& engine, const ReplicatedLog& log, const Roster& roster);
 
 private:
     Result<NodeOptions> optionsFor(const NodeJob& job);
@@ -26,6 +26,7 @@ private:
     const ClusterShape& shape_;
     std::string directory_;
     NodeId id_;
+    ServiceNetwork& services_;
     BoxEnds boxEnds_;
     std::unique_ptr<CompiledJob> job_;
     std::optional<WorkerNodes> links_;

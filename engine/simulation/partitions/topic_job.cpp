@@ -30,11 +30,14 @@ public:
                     random_.chance(500)};
         if (random_.chance(400)) topic.inputs *= 2;
         if (random_.chance(200)) topic.inputs = 1 + static_cast<std::uint32_t>(random_.below(5));
+        topic.keyed = topic.keyed && job_.input == JobInput::kAnyTopics;
+        topic.csv = topic.csv && job_.input != JobInput::kProducers;
         std::string uri = "kafka:broker:9092/" + topic.name
                           + (topic.csv ? "?format=csv&columns=k,g,v,t" : "?format=json");
         if (topic.keyed)
             uri +=
                 "&partitioned-by=k&partitioner=murmur2&partitions=" + std::to_string(topic.inputs);
+        if (job_.input == JobInput::kProducers) uri = "zmq:ipc://simulated";
         job_.text += ' ' + uri + " (" + std::to_string(topic.inputs) + " inputs)";
         topics_.push_back(topic);
         return uri;
@@ -123,11 +126,17 @@ private:
     Instant at_ = World::kStart;
 };
 
-TopicJob drawSqlJob(SplitMix64& random, std::uint32_t partitions, Nanos length)
+TopicJob drawSqlJob(SplitMix64& random, std::uint32_t partitions, Nanos length, JobInput input)
 {
     TopicJob job;
-    job.text = drawView(random, random.chance(450));
-    const sql::Plan plan = sql::compileSql(kTopicTables + drawHelpers(random) + job.text).value();
+    job.input = input;
+    const bool isPushed = input == JobInput::kProducers;
+    sql::Plan plan;
+    // A job has at most one source for producers.
+    while (plan.sources.empty() || (isPushed && plan.sources.size() > 1)) {
+        job.text = drawView(random, random.chance(450) && !isPushed);
+        plan = sql::compileSql(kTopicTables + drawHelpers(random) + job.text).value();
+    }
     TopicProducer producer(random, job);
     std::vector<NamedSource> sources(plan.sources.size());
     for (NamedSource& source : sources)
@@ -138,11 +147,12 @@ TopicJob drawSqlJob(SplitMix64& random, std::uint32_t partitions, Nanos length)
     return job;
 }
 
-TopicJob drawFlagsJob(SplitMix64& random, std::uint32_t partitions, Nanos length)
+TopicJob drawFlagsJob(SplitMix64& random, std::uint32_t partitions, Nanos length, JobInput input)
 {
     TopicJob job;
-    const auto sizeMs =
-        static_cast<std::int64_t>(random.chance(500) ? 0 : 1000U << random.below(5));
+    job.input = input;
+    const bool hasWindows = !random.chance(500) && input != JobInput::kProducers;
+    const auto sizeMs = static_cast<std::int64_t>(hasWindows ? 1000U << random.below(5) : 0);
     job.text = sizeMs == 0 ? "aggregate"
                            : "window:tumbling?lateness=5s&size=" + std::to_string(sizeMs) + "ms";
     job.sinkRows =
@@ -178,9 +188,9 @@ TopicJob drawFlagsJob(SplitMix64& random, std::uint32_t partitions, Nanos length
 
 }  // namespace
 
-TopicJob drawTopicJob(SplitMix64& random, std::uint32_t partitions, Nanos length)
+TopicJob drawTopicJob(SplitMix64& random, std::uint32_t partitions, Nanos length, JobInput input)
 {
-    return (random.chance(600) ? drawSqlJob : drawFlagsJob)(random, partitions, length);
+    return (random.chance(600) ? drawSqlJob : drawFlagsJob)(random, partitions, length, input);
 }
 
 }  // namespace foreshard::sim

@@ -6,6 +6,12 @@
 
 namespace foreshard::sim {
 
+enum class JobInput : std::uint8_t {
+    kAnyTopics,
+    kShuffledTopics,  // none is declared as partitioned by the key
+    kProducers        // each input partition stands for a producer; the job ignores event time
+};
+
 struct TopicJob {
     // What is compared of a sink's row.
     enum class SinkRows : std::uint8_t {
@@ -22,9 +28,10 @@ struct TopicJob {
     RowCounts results;
     RowCounts outputs;
     SinkRows sinkRows = SinkRows::kCells;
+    JobInput input = JobInput::kAnyTopics;
 };
 
 // The input is produced within `length`, and ends with rows that close all earlier windows.
-TopicJob drawTopicJob(SplitMix64& random, std::uint32_t partitions, Nanos length);
+TopicJob drawTopicJob(SplitMix64& random, std::uint32_t partitions, Nanos length, JobInput input);
 
 }  // namespace foreshard::sim
