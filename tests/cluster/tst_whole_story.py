@@ -56,7 +56,7 @@ class WholeStory(GenerationTest):
         self.progresses()
 
     def peak_arrives(self):
-        """Returns the status with three machines. generation_trials.py has a forecast peak."""
+        """Returns the status with three machines."""
         self.until(lambda status: status["capacity"]["wanted"] and status["capacity"]["records"]
                    and status["capacity"]["offered_load"] > 0)
         self.machines[0].ctl("expect", "1000x", "--in", "0", "--for", "7d")
