@@ -7,7 +7,7 @@
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/source/source_file.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
-#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 namespace foreshard {
 namespace {
@@ -26,10 +26,10 @@ Result<GenerationNote> GenerationNote::of(const NextGeneration& next)
     GenerationNote note{storageOf(next.cluster.here.roster), next.roster.generation,
                         next.roster.partitions};
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
-    FS_TRY(const auto plan, sql::planOf(job.edge.schema));
-    if (shufflesRecords(job.edge.schema, note.partitions)) note.shuffles.push_back(0);
-    for (std::uint32_t stage = 0; plan && stage < plan->stages.size(); ++stage)
-        if (plan->stages[stage].shuffle) note.shuffles.push_back(stage + 1);
+    FS_TRY(const JobDescription description, describeJob(job.edge.schema));
+    if (countShuffles(job.edge.schema, note.partitions) == 0) return note;
+    for (std::uint32_t stage = 0; stage <= description.stages.size(); ++stage)
+        note.shuffles.push_back(stage);
     return note;
 }
 
