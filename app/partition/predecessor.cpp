@@ -2,7 +2,7 @@
 
 #include "app/partition/blocking_calls.h"
 #include "app/partition/partition_options.h"
-#include "engine/cluster/partition/log/log_summary.h"
+#include "engine/cluster/partition/log/generation_fence.h"
 #include "engine/cluster/partition/repair/repair_driver.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/drivers/sinks.h"
@@ -16,59 +16,10 @@
 namespace foreshard {
 namespace {
 
-// No partition table reaches this epoch, so no later claim succeeds.
-constexpr std::uint64_t kRetiredEpoch = 1ULL << 40U;
-// More than the failovers of a partition can add before the switch.
-constexpr std::uint64_t kFenceEpochs = 256;
-
 // In the end the worker exits, so that the cluster's status shows the problem.
 Status whileBusy(const std::function<Status()>& attempt)
 {
     return repeatWhile({Errc::kUnavailable, Errc::kBusy}, attempt);
-}
-
-// Claims the log until its epoch is at least `epochAfter` of the present one. `visit` gets every
-// entry from a snapshot to that claim.
-Status claimLog(BrokerLog& log, const std::function<std::uint64_t(std::uint64_t)>& epochAfter,
-                const partition_log::FencedLog::Visit& visit)
-{
-    FS_TRY(const LogExtent extent, log.extent());
-    FS_TRY(const auto anchor, partition_log::FencedLog::findAnchor(log, extent));
-    partition_log::FencedLog reader(anchor);
-    FS_TRY_STATUS(reader.readUntil(log, extent.end, visit));
-    const std::uint64_t epoch = epochAfter(reader.cursor().epoch);
-    // Repeats only if another claim arrived first.
-    while (reader.cursor().epoch < epoch) {
-        FS_TRY(const std::uint64_t end,
-               reader.claim(log, SystemRandom().next() | 1U, epoch, anchor));
-        FS_TRY_STATUS(reader.readUntil(log, end, visit));
-    }
-    return {};
-}
-
-Status retireLog(BrokerLog& log)
-{
-    return claimLog(log, [](std::uint64_t /*epoch*/) { return kRetiredEpoch; }, {});
-}
-
-Status fenceLogAt(BrokerLog& log, std::uint64_t lastBatch)
-{
-    partition_log::Summary summary;
-    const auto take = [&summary](BytesView bytes) -> Status {
-        if (bytes.empty()) {
-            summary.claimed(1);  // the owner does not matter here
-            return {};
-        }
-        FS_TRY(const partition_log::Entry entry, partition_log::decodeLogEntry(bytes));
-        return summary.apply(entry, bytes.size());
-    };
-    FS_TRY_STATUS(claimLog(
-        log, [](std::uint64_t epoch) { return epoch + kFenceEpochs; }, take));
-    if (summary.end.batch == lastBatch) return {};
-    return Error{Errc::kStale,
-                 "the log does not end at the savepoint: a worker has restarted, or has finished "
-                 "a slow read"}
-        .withAdvice("repeat the command");
 }
 
 // The stream in the sink's progress, even if that has no rows yet; 0: none.
@@ -109,7 +60,8 @@ private:
         for (std::uint32_t old = port_.partition; old < roster_.change.partitions;
              old += roster_.partitions) {
             const std::unique_ptr<BrokerLog> log = logs->open("p-" + std::to_string(old));
-            Status status = whileBusy([&log] { return retireLog(*log); });
+            SystemRandom random;
+            Status status = whileBusy([&] { return partition_log::retireLog(*log, random); });
             // No worker can restore from a deleted or damaged log either.
             const auto harmless = {Errc::kNotFound, Errc::kGap, Errc::kCorrupt};
             if (!status.ok() && std::ranges::count(harmless, status.error().code) == 0)
@@ -170,9 +122,10 @@ Status fenceGeneration(const Roster& roster, const std::vector<std::uint64_t>& l
     FS_TRY(const auto logs, openBrokerLogs(roster.replica, storageOf(roster)));
     return runInParallel(lastBatches.size(), [&](std::size_t i) {
         const std::unique_ptr<BrokerLog> log = logs->open("p-" + std::to_string(i));
+        SystemRandom random;
         // The owner may trim what an attempt is about to read.
         return repeatWhile({Errc::kUnavailable, Errc::kGap},
-                           [&] { return fenceLogAt(*log, lastBatches[i]); })
+                           [&] { return partition_log::fenceLogAt(*log, random, lastBatches[i]); })
             .during("fence " + partitionName(static_cast<std::uint32_t>(i)));
     });
 }

@@ -9,6 +9,7 @@ from program import THOROUGH
 SEEDS = 100 if THOROUGH else 20
 REPEATED = 10 if THOROUGH else 4
 LOST_TAIL_SEEDS = 200 if THOROUGH else 24
+PROTOCOL_SEEDS = 100 if THOROUGH else 10
 
 
 def simulate(*arguments):
@@ -36,6 +37,27 @@ class PartitionSeeds(unittest.TestCase):
                       "savepoints_checked",
                       "merges_assigned"):
             self.assertGreater(total["counts"][event], 0, event)
+
+    def assert_exact_with(self, faults, *events):
+        *seeds, total = reports("--faults", faults, "--seed", f"1..{PROTOCOL_SEEDS}")
+
+        self.assertEqual(total["passed"], PROTOCOL_SEEDS)
+        self.assertEqual(reports("--faults", faults, "--seed", "2")[0], seeds[1])
+        for event in events:
+            self.assertGreater(total["counts"].get(event, 0), 0, event)
+
+    def test_the_number_of_partitions_changes_exactly(self):
+        self.assert_exact_with("generations", "generations_switched", "logs_retired")
+
+    def test_no_worker_of_a_new_generation_starts_from_the_old_table(self):
+        reports("--faults", "generations", "--seed", "900003")
+
+    def test_forwarded_chunks_count_once(self):
+        self.assert_exact_with("producers", "chunks_sent", "chunks_repeated", "rows_shuffled")
+
+    def test_added_sinks_get_every_output_once(self):
+        self.assert_exact_with("sink-changes", "sink_changes", "sink_changes_continued",
+                               "outputs_replayed")
 
     def test_lost_tails_are_repaired(self):
         total = reports("--faults", "lost-tails", "--seed", f"1..{LOST_TAIL_SEEDS}")[-1]

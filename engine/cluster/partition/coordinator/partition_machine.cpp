@@ -49,6 +49,9 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
 {
     MachineDoor::Heard heard;
     heard.roster = [this](const Roster& roster) {
+        // Until the host restarts, a new worker would take the old table's epoch and log end into
+        // the log of the new generation.
+        if (roster.generation != options.roster.generation) agent.shutDown([] {});
         if (options.onRoster) options.onRoster(roster);
     };
     heard.beginNode = [](NodeLife, const NodeJob&) {};
