@@ -239,6 +239,37 @@ private Q_SLOTS:
         QVERIFY(rig.disk().open("data/" + saved[1].file, OpenMode::kRead).ok());
     }
 
+    void cache_keepsTheSegmentThatIsBeingWritten()
+    {
+        NodeRig rig;
+        const auto store = [&rig](const Pieces& state) {
+            rig.store->store(listing(0, 1, 3).info, state, [](const Result<CheckpointInfo>&) {});
+        };
+        const CheckpointInfo first = rig.save({Bytes("a")});
+        // Each is sealed on the strand, so all are queued before the first one is written.
+        const Pieces state = {Bytes(CheckpointStore::kSealedHereMax, 'a')};
+        for (std::uint64_t all = 0; all <= CheckpointStore::kCacheBytes; all += sizeOf(state)) {
+            store(state);
+            rig.with.kept.objects.clear();
+        }
+        QVERIFY(rig.disk().open("data/" + first.file, OpenMode::kRead).ok());
+    }
+
+    void outputs_ofALargeCheckpoint_needNoRepository()
+    {
+        NodeRig rig;
+        const SharedBytes piece = Bytes(CheckpointStore::kCacheBytes / 16, 'a');
+        rig.store->store(
+            listing(0, 1, 3).info, Pieces(9, piece),
+            [&rig](const Result<CheckpointInfo>& done) { rig.answers.push_back(done); }, "owed");
+        rig.run();
+        rig.with.kept.unanswered.back()({});
+        const CheckpointInfo info = rig.answers.at(0).value();
+        rig.with.kept.away = "away";
+        QVERIFY(rig.disk().open("data/" + info.file, OpenMode::kRead).value()->size() < info.bytes);
+        QCOMPARE(CheckpointStore::loadOutputs(rig.with, "data", info).value(), Bytes("owed"));
+    }
+
     void whatIsOvertakenOrFencedOrEnded_goesAfterTheGrace()
     {
         KeeperRig rig;

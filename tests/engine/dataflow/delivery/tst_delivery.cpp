@@ -78,6 +78,7 @@ private Q_SLOTS:
     void confirmation_freesWhatItNames_alsoBetweenTheNumbers();
     void duplicateAndLateConfirmations_areNoNews();
     void silentReceiver_isServedAgain_afterEverLongerWaits();
+    void replacedReceiver_isServedAgain_atOnce();
     void anyConfirmation_endsTheLongWaits();
     void silence_countsFromTheFirstItemInFlight();
     void confirmationOfWhatWasGivenUp_isNotSentAgain();
@@ -150,6 +151,18 @@ void DeliveryTest::silentReceiver_isServedAgain_afterEverLongerWaits()
         QCOMPARE(window.bytesInFlight(), std::uint64_t{0});
         QVERIFY(!window.goBackIfSilent(at(now + 1h)));  // nothing is in flight
     }
+    QCOMPARE(window.newestEverSent(), SendWindow::Number{2});
+}
+
+void DeliveryTest::replacedReceiver_isServedAgain_atOnce()
+{
+    SendWindow window(100, kPatience);
+    window.sent(1, 10, {});
+    window.sent(2, 100, {});
+    window.confirm(1, {});
+    window.goBack();
+    QVERIFY(window.open());
+    QCOMPARE(window.sentUpTo(), SendWindow::Number{1});
     QCOMPARE(window.newestEverSent(), SendWindow::Number{2});
 }
 

@@ -82,6 +82,7 @@ class PosixDiskTest : public QObject {
 private Q_SLOTS:
     void appends_whenQueued_completeInOrderAndAreInTheFile();
     void appends_onManyFiles_keepTheOrderOfEach();
+    void appends_aroundALargeOne_keepTheirOrder();
     void append_whenTheHandleGoes_isStillDone();
     void append_whenTheDiskIsFull_keepsWholeAppendsAndFailsForEver();
     void append_overTheSizeLimit_keepsWholeAppendsAndFailsForEver();
@@ -95,6 +96,7 @@ private Q_SLOTS:
     void list_whenFilled_isSorted();
     void createDirectories_whenDeep_makesAll();
     void remove_whenAbsent_isNoError();
+    void remove_ofALargeFile_leavesItWholeForAReader();
     void lock_twiceInOneProcess_isBusy();
     void lock_heldByAChild_namesIt();
     void lock_lookedAt_namesItsHolderAndIsNotTaken();
@@ -154,6 +156,35 @@ void PosixDiskTest::appends_onManyFiles_keepTheOrderOfEach()
         QCOMPARE(one.size(), std::size_t{kAppends});
         QVERIFY(std::is_sorted(one.begin(), one.end()));
     }
+}
+
+void PosixDiskTest::appends_aroundALargeOne_keepTheirOrder()
+{
+    Fixture f;
+    const auto file = f.create(f.at("log"));
+    const Pieces large = {Bytes((5U << 20U) + 3, 'a'), Bytes("b"), Bytes(4U << 20U, 'c')};
+    std::string order;
+    file->append("first", true, f.strand, [&order](const Status&) { order += '1'; });
+    file->appendAll(large, true, f.strand, [&order](const Status&) { order += '2'; });
+    QVERIFY(f.append(*file, "last").ok());
+    QCOMPARE(order, std::string("12"));
+    QVERIFY(f.disk.readWhole(f.at("log")).value() == "first" + joined(large) + "last");
+}
+
+void PosixDiskTest::remove_ofALargeFile_leavesItWholeForAReader()
+{
+    Fixture f;
+    const Bytes content((9U << 20U) + 1, 'a');
+    QVERIFY(f.disk.writeWhole(f.at("large"), content).ok());
+    const auto reader = f.disk.open(f.at("large"), OpenMode::kRead);
+    QVERIFY(f.disk.remove(f.at("large")).ok());
+    // The thread that frees the blocks has made its first step before this write.
+    std::promise<void> done;
+    f.disk.writeWholeLater(f.at("small"), [] { return Bytes("x"); }, f.strand,
+                           [&done](const Status&) { done.set_value(); });
+    done.get_future().wait();
+    QVERIFY(f.disk.list(f.at("")).value() == std::vector<std::string>{"small"});
+    QVERIFY((*reader)->read(0, content.size()).value() == content);
 }
 
 void PosixDiskTest::append_whenTheHandleGoes_isStillDone()
