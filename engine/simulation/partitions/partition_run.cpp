@@ -38,14 +38,18 @@ JobInput inputOf(PartitionScenario scenario)
                                                        : JobInput::kAnyTopics;
 }
 
+Nanos usualLengthOf(PartitionScenario scenario)
+{
+    if (scenario == PartitionScenario::kMoves) return 12s;
+    return scenario == PartitionScenario::kGenerations ? 8s : 5s;
+}
+
 class PartitionRun {
 public:
     PartitionRun(const SimulationOptions& options, PartitionScenario scenario)
         : scenario_(scenario),
           random_(options.seed ^ 0x7061727473ULL),
-          length_(options.length > 0s                           ? options.length
-                  : scenario == PartitionScenario::kGenerations ? 8s
-                                                                : 5s),
+          length_(options.length > 0s ? options.length : usualLengthOf(scenario)),
           changesLeader_(random_.chance(150)),
           rates_(drawFaults(options.seed, length_)),
           world_(options.seed, {.disk = rates_.disk, .onLine = options.onLine}),
@@ -74,7 +78,10 @@ public:
             world_.runFor(1s);
         else if (cluster_.await("progress", [this] { return cluster_.checkRunning(); }))
             cluster_.changeLeader(random_.chance(700));
-        context_.losesTails ? loseTails() : runFaults();
+        if (scenario_ == PartitionScenario::kMoves)
+            runMoves();
+        else
+            context_.losesTails ? loseTails() : runFaults();
         for (const auto& [input, messages] : context_.job.topics)
             if (!context_.violations.any()) world_.runUntil(messages.back().at);
         if (context_.losesCopies) world_.runFor(30s);
@@ -119,6 +126,12 @@ private:
         shape.sink = true;
         // An added sink needs all earlier outputs.
         if (scenario_ == PartitionScenario::kSinkChanges) shape.retainBytes = 0;
+        if (scenario_ == PartitionScenario::kMoves) {
+            // The state counts as large, so a move's target continues its chain of checkpoints.
+            shape.piecesOfBytes = 1 + below(100);
+            shape.policy.kind = PolicyKind::kFixed;
+            shape.policy.fixedMs = 100 + below(400);
+        }
         if (random_.chance(100)) shape.stateMemory = 1000U << below(4);
         return shape;
     }
@@ -167,6 +180,48 @@ private:
         world_.note("the faults end");
         world_.network().setFaults({});
         context_.broker.setFaults({});
+    }
+
+    // Moves a partition repeatedly, also back to a zombie, and restores what its new owner stored.
+    void runMoves()
+    {
+        const Instant end = world_.now() + length_;
+        const std::uint32_t partition = below(partitions_);
+        while (!context_.violations.any() && world_.now() < end) {
+            world_.runFor(1ms * (100 + below(500)));
+            const SimWorker* const worker = cluster_.workerOf(partition);
+            if (worker == nullptr) continue;
+            std::uint32_t owner = worker->options().machine;
+            std::string target;
+            if (random_.chance(400)) {
+                target = context_.roster.machines[owner].name;
+                world_.note("fault: " + target + " is isolated");
+                cutLinks(owner, 1000, 3s);
+                if (!leavesSoon(partition, owner)) continue;
+                // Input arrives after the claim, so the two workers cut different batches.
+                world_.runFor(1ms * below(150));
+                inject(ClusterFault::kPauseWorker, 0, partition, 1s);
+                world_.runFor(2500ms);
+                const SimWorker* const successor = cluster_.workerOf(partition);
+                if (successor == nullptr) continue;
+                owner = successor->options().machine;
+            }
+            cluster_.send(below(SimCluster::kControlMachines),
+                          MovePartitionCommand{partition, target});
+            if (!leavesSoon(partition, owner)) continue;
+            ++context_.counts[target.empty() ? "moves" : "moves_to_zombies"];
+            world_.runFor(1ms * below(1500));
+            if (random_.chance(700)) inject(ClusterFault::kKillWorker, 0, partition, 0s);
+        }
+    }
+
+    bool leavesSoon(std::uint32_t partition, std::uint32_t machine)
+    {
+        for (const Instant end = world_.now() + 3s; world_.now() < end; world_.runFor(50ms)) {
+            const SimWorker* const worker = cluster_.workerOf(partition);
+            if (worker != nullptr && worker->options().machine != machine) return true;
+        }
+        return false;
     }
 
     bool hasStopped() const
@@ -336,8 +391,9 @@ private:
 
 std::optional<PartitionScenario> partitionScenarioNamed(std::string_view word)
 {
-    constexpr std::array<std::string_view, 6> kWords = {
-        "partitions", "lost-tails", "lost-copies", "generations", "producers", "sink-changes"};
+    constexpr std::array<std::string_view, 7> kWords = {"partitions",  "lost-tails", "lost-copies",
+                                                        "generations", "producers",  "sink-changes",
+                                                        "moves"};
     const auto* const found = std::ranges::find(kWords, word);
     if (found == kWords.end()) return std::nullopt;
     return static_cast<PartitionScenario>(found - kWords.begin());

@@ -11,7 +11,8 @@ enum class PartitionScenario : std::uint8_t {
     kLostCopies,   // so does a machine; the job may stop instead
     kGenerations,  // the number of partitions changes during the faults
     kProducers,    // the input is pushed
-    kSinkChanges   // sinks are added and removed during the faults
+    kSinkChanges,  // sinks are added and removed during the faults
+    kMoves         // a partition moves repeatedly, and its new owners fail
 };
 
 // By the word after `--faults`.

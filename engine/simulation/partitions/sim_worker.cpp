@@ -12,6 +12,7 @@
 #include "engine/common/wire/senders.h"
 #include "engine/connectors/sink/fan_out_target.h"
 #include "engine/connectors/sink/sink_driver.h"
+#include "engine/job/archive/archive.h"
 #include "engine/job/archive/results.h"
 #include "engine/simulation/message_text.h"
 #include "engine/simulation/partitions/sim_preparation.h"
@@ -21,6 +22,30 @@
 #include "engine/storage/control_log/assignment_core.h"
 
 namespace foreshard::sim {
+namespace {
+
+std::uint64_t digestOfFrame(const FrameHeader& header)
+{
+    return SplitMix64(header.batch).next() ^ static_cast<std::uint64_t>(header.wallMs)
+           ^ (header.lastOffset << 48U);
+}
+
+// Frames before the newest checkpoint are never delivered again, but `rebuild` reads them.
+Status checkStoredFrames(const Archive& archive, const ClusterContext& cluster, std::uint64_t key)
+{
+    FS_TRY(const std::vector<FrameEntry> entries, archive.allFrames());
+    for (const FrameEntry& entry : entries) {
+        const auto delivered = cluster.digests.find({key, false, entry.shard, entry.n});
+        if (delivered == cluster.digests.end()) continue;
+        FS_TRY(const Frame frame, archive.read(entry));
+        if (digestOfFrame(frame.header) != delivered->second)
+            return Error{Errc::kCorrupt, "the stored frame " + std::to_string(entry.n) + " of "
+                                             + nameOf(entry.shard) + " is not the delivered one"};
+    }
+    return {};
+}
+
+}  // namespace
 
 SimWorker::SimWorker(ClusterContext& cluster, Options options)
     : cluster_(cluster),
@@ -318,9 +343,7 @@ void SimWorker::observe(const std::string& from, const std::string& to, BytesVie
     if (isZombie()) ++cluster_.counts["zombie_messages"];
     if (isFrameType(type)) {
         const FrameHeader header = decodeFrameHeader(message).value();
-        compare(false, header.shard, header.n,
-                SplitMix64(header.batch).next() ^ static_cast<std::uint64_t>(header.wallMs)
-                    ^ (header.lastOffset << 48U));
+        compare(false, header.shard, header.n, digestOfFrame(header));
     } else if (static_cast<WireType>(type) == WireType::kOutputBatch) {
         const auto batch = std::get<OutputBatch>(decode(message).value());
         compare(true, batch.shard, batch.n, hashText(batch.packed));
@@ -349,6 +372,9 @@ Status SimWorker::addResults(RowCounts& rows) const
 {
     FS_TRY(const auto job, compileJob(cluster_.schemaOf(options_.roster),
                                       cluster_.shapeOf(options_.partition).frameOutputBytes));
+    FS_TRY(const Archive archive, Archive::open(*disk_, DataDirectory(directory_)));
+    FS_TRY_STATUS(
+        checkStoredFrames(archive, cluster_, partitionKey(options_.roster, options_.partition)));
     FS_TRY(const ResultTable table, readResults(*disk_, directory_, *job));
     ResultTable::Line line;
     for (std::size_t row = 0; row < table.size(); ++row) {

@@ -59,6 +59,9 @@ class PartitionSeeds(unittest.TestCase):
         self.assert_exact_with("sink-changes", "sink_changes", "sink_changes_continued",
                                "outputs_replayed")
 
+    def test_a_moved_partition_is_restored_exactly(self):
+        self.assert_exact_with("moves", "moves", "moves_to_zombies")
+
     def test_lost_tails_are_repaired(self):
         total = reports("--faults", "lost-tails", "--seed", f"1..{LOST_TAIL_SEEDS}")[-1]
 
