@@ -8,6 +8,7 @@ namespace {
 using Fitness = PartitionPlacement::Fitness;
 
 constexpr Nanos kReportLasts = 3s;
+constexpr Nanos kCalmLagMax = 3s;
 constexpr double kNodeSizeMin = 0.05;
 
 std::ptrdiff_t workingNodes(const PartitionAssignment& row)
@@ -192,8 +193,10 @@ void GuestCore::takeBack(const PartitionTable& draft, PartitionAssignment& row,
     Partition& known = partitions_[row.partition];
     const std::ptrdiff_t others = workingNodes(row) - 1;
     const GuestReport& report = currentReport(row);
+    // A report never says `saturated` while a shard moves, which takes long with a backlog.
+    const bool lags = view_.partitions()[row.partition].summary.flow.lagMs >= kCalmLagMax / 1ms;
     const bool isCalm =
-        !report.saturated
+        !report.saturated && !lags
         && report.operatorLoad < known.nodeSize * static_cast<double>(kCalm * others);
     if (!isCalm || lendingMode(view_, draft) != BalanceMode::kAuto
         || view_.now() - known.heard >= kReportLasts) {

@@ -51,6 +51,7 @@ struct WorkerScript {
     std::set<char> warming;  // targets that are not ready yet
     std::set<std::uint32_t> restoring;
     std::uint64_t stateBytes = 0;
+    std::int64_t lagMs = 0;
     int starts = 0;
 };
 
@@ -163,6 +164,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         made.source.recordsIn = 10;
         made.recoveriesDone = 1;
         made.latency.p99 = partition;
+        made.flow.lagMs = script.lagMs;
         made.shards.emplace_back().state =
             script.restoring.contains(partition) ? ShardState::kRestoring : ShardState::kLive;
         made.stages.emplace_back().figures.stateBytes = script.stateBytes;

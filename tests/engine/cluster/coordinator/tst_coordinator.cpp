@@ -250,6 +250,10 @@ private Q_SLOTS:
         rig.world.runFor(10s);
         QCOMPARE(rig.guests(), "a3");
         rig.loads[3] = rig.operatorLoads[3] = 0;
+        rig.lagMs = 50'000;
+        rig.world.runFor(GuestCore::kCalmLasts + 3s);
+        QCOMPARE(rig.guests(), "a3");
+        rig.lagMs = 0;
         rig.world.runFor(GuestCore::kCalmLasts + 3s);
         QCOMPARE(rig.guests(), "");
     }
