@@ -5,7 +5,8 @@
 
 namespace foreshard {
 
-// Of the calling thread, for good. On a saturated machine it still gets a sixth of a usual share.
+// Permanently lowers the calling thread's priority. On a saturated machine, the thread still gets
+// a sixth of the CPU time of a normal thread.
 inline void useBackgroundPriority()
 {
     constexpr int kNiceness = 8;
