@@ -16,14 +16,17 @@ class ExpiringInputTest(PartitionedTest):
         self.machine, = self.machines
         self.feed(orders)
 
-    def counted(self):
-        lines = self.machine.call("results", check=False).stdout.splitlines()[1:]
+    def counted(self, check=False):
+        lines = self.machine.call("results", check=check).stdout.splitlines()[1:]
         return sum(int(line.split(",")[1]) for line in lines)
 
     def feed(self, orders):
-        before = self.counted()
+        """`results` reads the worker's disk, which can be ahead of the partition log. A record is
+        applied only after the log has it."""
+        before, applied = self.counted(), self.until(bool)["records_applied"]
         orders.send(300)
         self.wait_for(lambda: self.counted() == before + 300)
+        self.until(lambda status: status["records_applied"] >= applied + 300)
 
     def lose_disk(self):
         self.machine.end()
@@ -68,7 +71,7 @@ class ExpiringInputTest(PartitionedTest):
                    key="customer")
         self.lose_disk()
         orders.kafka.java.delete(orders.topic)
-        self.assertEqual(self.counted(), 300)
+        self.assertEqual(self.counted(check=True), 300)
 
     def test_topic_with_a_size_limit_is_copied(self):
         self.check_kafka_copy({"retention.bytes": "1000000"}, 0)
