@@ -1,7 +1,10 @@
 #include "app/backup/cluster_backup.h"
 
+#include "app/backup/run_backup.h"
 #include "app/partition/blocking_calls.h"
+#include "app/partition/partition_options.h"
 #include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/sink_binding.h"
 
 #include <future>
 #include <thread>
@@ -11,10 +14,29 @@ namespace {
 
 constexpr Nanos kAskForSavepointAgain = 300ms;
 
+// The copy of an undivided job is the directory of a run.
+Status bindSinksOfRun(const ClusterBackup& request, Disk& disk, const std::string& path)
+{
+    RunWords words = request.words;
+    words.data = path;
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, request.here.roster));
+    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(job), outputStreamOf(request.here.roster, 0)));
+    return {};
+}
+
+// The only edge has the job as a run would.
+Status backUpWithoutBroker(const ClusterBackup& request)
+{
+    if (!request.here.self.is(MachineRole::kEdge) || request.stops)
+        return Error{Errc::kInvalid, "the cluster has no broker"}.withAdvice(
+            "run the command on the edge, without --stop; a stopped edge gives a final backup");
+    return backUpJobFolder(request.folder.path, request.to);
+}
+
 Status copyCut(const ClusterBackup& request, const SavepointCut& cut)
 {
     FS_TRY(const SavedJob job, copyLogs(request, cut));
-    for (std::uint32_t i = 0; i < job.partitions; ++i) {
+    for (std::uint32_t i = 0; i < job.folders.size(); ++i) {
         FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&] {
                           return embedRepository(*job.disks[i], job.folders[i]);
                       }).during(partitionName(i)));
@@ -43,7 +65,7 @@ Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::stri
         const auto reply = request.ask(jobSavepointCommand(SavepointAction::kCreate, name));
         if (reply.ok()) {
             const std::optional<SavepointCut> cut = decodeSavepointCut(reply->history);
-            if (!cut || cut->size() != request.here.roster.partitions)
+            if (!cut || cut->size() != partitionCountOf(request.here.roster))
                 return Error{Errc::kUnsupported, "the leader's reply is invalid: upgrade it"};
             request.say(reply->message);
             return *cut;
@@ -60,18 +82,19 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
     const Roster& roster = request.here.roster;
     SavedJob job;
     job.partitions = roster.partitions;
-    job.sinkStream = partitionStream(sinkClusterOf(roster), 0);
-    for (std::uint32_t i = 0; i < job.partitions; ++i) {
+    job.sinkStream = outputStreamOf(roster, 0);
+    for (std::uint32_t i = 0; i < partitionCountOf(roster); ++i) {
         job.folders.push_back(backupPartition(request.to, i));
         PosixDisk& disk = *job.disks.emplace_back(std::make_unique<PosixDisk>());
         disk.keepPrivate(request.to);
         FS_TRY_STATUS(disk.createDirectories(job.folders.back().path()));
     }
     const Reading reading = request.withHistory ? Reading::kRecords : Reading::kState;
-    FS_TRY_STATUS(runInParallel(job.partitions, [&](std::size_t i) -> Status {
+    FS_TRY_STATUS(runInParallel(job.folders.size(), [&](std::size_t i) -> Status {
         const PartitionCopy copy{static_cast<std::uint32_t>(i), job.folders[i].path()};
         FS_TRY_STATUS(
             restorePartition(request.folder, roster, request.words, copy, reading, cut[i]));
+        if (isUndivided(roster)) FS_TRY_STATUS(bindSinksOfRun(request, *job.disks[i], copy.path));
         return attachRepository(*job.disks[i], copy.path);
     }));
     return job;
@@ -80,17 +103,20 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
 Status backUpCluster(const ClusterBackup& request)
 {
     const Roster& roster = request.here.roster;
-    if (roster.partitions == 0)
-        return Error{Errc::kUnsupported, "only a partitioned cluster has backups"}.withAdvice(
-            "stop the machines, and copy their directories and the checkpoints");
+    if (awaitsUpgrade(roster))
+        return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
+            .withAdvice("upgrade every machine first");
+    if (!request.here.self.is(MachineRole::kControl) && isUndivided(roster))
+        return Error{Errc::kReadOnly, "this machine does not have the job's settings"}.withAdvice(
+            "run the command on an edge");
+    if (roster.replica.empty()) return backUpWithoutBroker(request);
     const std::string prefix(request.stops ? kStoppingSavepoint : "backup-");
     const std::string name = prefix + std::to_string(SystemRandom().next() >> 32U);
     bool asked = false;
-    Status status =
-        writeBackup(request.to, roster.partitions, partitionStream(sinkClusterOf(roster), 0), [&] {
-            asked = true;
-            return saveAndCopy(request, name);
-        });
+    Status status = writeBackup(request.to, roster.partitions, outputStreamOf(roster, 0), [&] {
+        asked = true;
+        return saveAndCopy(request, name);
+    });
     // Otherwise the savepoint expires.
     if (asked) static_cast<void>(request.ask(jobSavepointCommand(SavepointAction::kRelease, name)));
     if (!status.ok() && asked && request.stops)

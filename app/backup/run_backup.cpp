@@ -122,6 +122,12 @@ Status backUpRun(const std::string& data, const std::string& to)
         return Error{Errc::kInvalid, data + " is not the data directory of a run"}.withAdvice(
             "for a machine of a cluster, use `foreshard cluster backup`");
     FS_TRY_STATUS(prepareDataFormat(data));
+    return backUpJobFolder(data, to);
+}
+
+Status backUpJobFolder(const std::string& data, const std::string& to)
+{
+    PosixDisk disk;
     FS_TRY_STATUS(attachRepository(disk, data));
     FS_TRY(const auto sinks, boundSinks(disk, data));
     allowAllOpenFiles();
@@ -145,11 +151,17 @@ Status restoreRun(const std::string& from, const std::string& data)
     if (job.lock)
         return Error{Errc::kInvalid, from + " is a data directory, not a backup"}.withAdvice(
             "pass the folder that `backup --to` has written");
+    return copySavedRun(job, data);
+}
+
+Status copySavedRun(const SavedJob& job, const std::string& data)
+{
     FS_TRY_STATUS(checkEmptyFolder(data, "--data"));
     const DataDirectory& saved = job.folders.front();
     FS_TRY_STATUS(checkRestorable(saved));
     allowAllOpenFiles();
     Disk& disk = *job.disks.front();
+    if (job.lock) return copyRun(disk, saved, data);
     OpenFiles files(disk, saved);
     OpenFiles last(disk, saved);  // without the schema, `run` refuses an unfinished copy
     FS_TRY(const std::vector<std::string> names, disk.list(saved.path()));

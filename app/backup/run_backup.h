@@ -4,9 +4,15 @@
 
 namespace foreshard {
 
+struct SavedJob;
+
 // The engine may be running, and is not disturbed: the copy is what a crash would have left.
 Status backUpRun(const std::string& data, const std::string& to);
 // kInvalid: `data` is not empty, or the backup is that of a cluster.
 Status restoreRun(const std::string& from, const std::string& data);
+// As backUpRun(), also for the edge of a cluster without a broker.
+Status backUpJobFolder(const std::string& data, const std::string& to);
+// Makes the empty folder `data` the directory of a run. REQUIRES: the job has no partitions.
+Status copySavedRun(const SavedJob& job, const std::string& data);
 
 }  // namespace foreshard

@@ -9,7 +9,9 @@
 #include "app/cli/ctl_client.h"
 #include "app/cli/run_settings.h"
 #include "app/host/wire_keys.h"
+#include "app/machine/take_over.h"
 #include "app/settings/add_option.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/partition/savepoint/savepoint_messages.h"
 #include "engine/common/base/hex.h"
@@ -40,7 +42,7 @@ Status backUpTheCluster(const BackupFlags& flags)
     ClusterBackup request;
     request.folder = {flags.data};
     FS_TRY(request.here, request.folder.read());
-    if (request.here.roster.partitions != 0) {
+    if (!request.here.roster.settings.empty()) {
         FS_TRY(request.words, runWordsOf(request.here.roster.settings));
     }
     request.to = flags.backup;
@@ -58,8 +60,8 @@ Status resumeTheCluster(const BackupFlags& flags)
 {
     const MachineFolder folder{flags.data};
     FS_TRY(const Membership here, folder.read());
-    if (here.roster.partitions == 0)
-        return Error{Errc::kInvalid, "only a partitioned cluster can be stopped by a backup"};
+    if (awaitsUpgrade(here.roster))
+        return Error{Errc::kInvalid, "no backup has stopped this cluster: it is not upgraded yet"};
     FS_TRY(const CommandReply reply,
            askLeaderThrough(folder, jobSavepointCommand(SavepointAction::kRestore, "stop")));
     say(reply.message);
@@ -129,6 +131,23 @@ Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags)
     FS_TRY(SavedJob job, SavedJob::open(absoluteFolder(path))
                              .during(takesOver ? "cannot take over the data directory" : "--from"));
     return std::make_shared<SavedJob>(std::move(job));
+}
+
+Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,
+                                const Machine& first, const LogSink& log)
+{
+    FS_TRY_STATUS(checkEmptyFolder(flags.folder.path, "--data"));
+    FS_TRY_STATUS(checkSameSource(flags.saved->folders.front(), engine)
+                      .during("cannot restore " + flags.from));
+    const Status copied = copySavedRun(*flags.saved, flags.folder.path);
+    Result<Roster> roster =
+        copied.ok() ? takeOverRun(flags.folder, engine, flags.roster, first, log) : copied.error();
+    if (roster.ok()) return roster;
+    // The folder was empty, and must be so for the next attempt.
+    FS_TRY(const std::vector<std::string> names, PosixDisk().list(flags.folder.path));
+    for (const std::string& name : names)
+        if (name != "lost+found") FS_TRY_STATUS(removeTree(flags.folder.path + '/' + name));
+    return roster.error().during("cannot restore " + flags.from);
 }
 
 Result<Roster> continueSavedJob(const InitFlags& flags, Machine first)

@@ -5,7 +5,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/cluster_client.h"
-#include "app/machine/machine_host.h"
+#include "app/machine/machine_setup.h"
 #include "app/machine/take_over.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/server_trials.h"
@@ -21,8 +21,8 @@
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/connectors/drivers/sinks.h"
-#include "engine/job/directory/sink_binding.h"
-#include "engine/job/directory/source_binding.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/job/migration/migration.h"
 #include "engine/common/env/real/directory_owner.h"
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/common/env/real/private_file.h"
@@ -101,8 +101,6 @@ Status checkPlaces(const InitFlags& flags)
     if (roster.checkpoints.empty())
         return Error{Errc::kInvalid,
                      "nodes need shared checkpoint storage: specify --checkpoints or --replica"};
-    if (!roster.replica.empty() && roster.partitions == 0)
-        FS_TRY_STATUS(checkReplicaUri(roster.replica).during("--replica"));
     FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints).during("--checkpoints"));
     if (roster.checkpoints.starts_with("dir:") && !roster.checkpoints.starts_with("dir:/"))
         return Error{Errc::kInvalid,
@@ -158,6 +156,8 @@ Result<Roster> createFirstMachine(const InitFlags& flags, const EngineHostOption
                                   Machine first)
 {
     const auto log = [](LogLevel, std::string_view text) { say(text); };
+    if (flags.saved && isUndivided(flags.roster))
+        return restoreUndivided(flags, engine, first, log);
     if (flags.saved) return continueSavedJob(flags, first);
     if (holdsRun(flags.folder))
         return takeOverRun(flags.folder, engine, flags.roster, first, log)
@@ -190,6 +190,12 @@ Status choosePartitionBroker(InitFlags& flags)
     if (roster.replica.empty()) {
         FS_TRY(roster.replica, replicaOfSource(words));
     }
+    return {};
+}
+
+Status checkBroker(const Roster& roster)
+{
+    if (roster.replica.empty()) return {};
     FS_TRY_STATUS(openBrokerLogs(roster.replica, 1).during("--replica"));
     if (!roster.checkpoints.empty() || !roster.replica.starts_with("kafka:")) return {};
     return Error{Errc::kInvalid,
@@ -316,14 +322,8 @@ Status settings(ClusterFlags& flags)
                      "shards, routing, policy and balance are stored in the control log: leave "
                      "them unchanged, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
-    std::vector<std::string> changes;
-    if (here.roster.partitions != 0) {
-        FS_TRY(changes, checkSettingsChange(flags.folder, here, before, options));
-    } else {
-        PosixDisk disk;
-        FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
-        FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(options), 0));
-    }
+    FS_TRY(const std::vector<std::string> changes,
+           checkSettingsChange(flags.folder, here, before, options));
     if (!before.storedPlan.empty()) addStoredPlan(here.roster.settings, before.storedPlan);
     if (flags.dryRun) return printChanges(changes);
     FS_TRY_STATUS(checkGenerationIsCurrent(flags.folder, here.roster, patience));
@@ -427,9 +427,9 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
               "continue the job of this backup or stopped run; --partitions may differ from its "
               "number");
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
-              "replicate the buffer boxes so that another edge can take over: "
-              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222; with --partitions, the broker "
-              "for the partition logs (default: that of the source); options: "
+              "the broker for the partition logs, from which another machine can take over: "
+              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222 (default with --partitions: "
+              "that of the source); options: "
               "?prefix=NAME&replicas=N&max-bytes=SIZE&topic-config=NAME=VALUE");
     command.add_flag("--ignore-refusals", flags.ignoreRefusals,
                      "only warn if the broker or a sink refuses what the cluster needs");
@@ -450,12 +450,14 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster)
 {
     std::vector<std::string> unused;
-    FS_TRY(const RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
+    FS_TRY(RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
     for (const std::string& key : unused)
         say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
-    FS_TRY(EngineHostOptions options, roster.partitions != 0
-                                          ? partitionedJobOptions(words, roster)
-                                          : clusterEngineOptions(words, roster, flags.folder.path));
+    if (isUndivided(roster)) {
+        words.data = flags.folder.path;
+        words.security.keys = flags.folder.keys().path;
+    }
+    FS_TRY(EngineHostOptions options, partitionedJobOptions(words, roster));
     if (!roster.replica.empty() && std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
         say(roster.partitions != 0
                 ? "the sink is a file: every machine must reach it at the same path"
@@ -491,8 +493,9 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     FS_TRY(flags.saved, openJobToContinue(flags));
     if (flags.saved) blank.runStream = flags.saved->sinkStream;
     if (flags.saved && blank.partitions == 0)
-        blank.partitions = std::max(1U, flags.saved->partitions);
+        blank.partitions = flags.saved->partitions;
     if (blank.partitions != 0) FS_TRY_STATUS(choosePartitionBroker(flags));
+    FS_TRY_STATUS(checkBroker(blank));
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));

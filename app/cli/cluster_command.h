@@ -48,6 +48,9 @@ Result<FoundedCluster> foundCluster(InitFlags& flags, const EngineHostOptions& e
 
 // The backup of --from, or the run that a partitioned cluster takes over; null if there is neither.
 Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags);
+// Copies InitFlags::saved into the folder of the first machine, for a cluster without --partitions.
+Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,
+                                const Machine& first, const LogSink& log);
 // Seeds the broker with InitFlags::saved, and creates the first machine.
 Result<Roster> continueSavedJob(const InitFlags& flags, Machine first);
 

@@ -14,9 +14,12 @@ namespace {
 Status checkGenerationFlags(const InitFlags& flags, const GenerationFlags& asked,
                             const Roster& roster)
 {
-    if (roster.partitions == 0)
-        return Error{Errc::kUnsupported, "--partitions and --reprocess need a partitioned cluster"}
-            .withAdvice("create one with `cluster init --partitions`");
+    if (roster.replica.empty())
+        return Error{Errc::kUnsupported, "--partitions and --reprocess need a broker"}.withAdvice(
+            "take a backup, and create a cluster with `cluster init --from` and --replica");
+    if (isUndivided(roster) && flags.roster.partitions == 0)
+        return Error{Errc::kInvalid, "a new generation has partitions, which every node may run"}
+            .withAdvice("add --partitions, which may be 1");
     if (roster.dataFormat < kFirstFormatWithGenerations)
         return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
             .withAdvice("upgrade every machine first");
@@ -40,6 +43,7 @@ Status planGeneration(const InitFlags& flags, const GenerationFlags& asked, Next
 {
     Roster& roster = next.roster = next.cluster.here.roster;
     roster.generation = SystemRandom().next() | 1U;
+    roster.runSchema.clear();
     if (flags.roster.partitions != 0) roster.partitions = flags.roster.partitions;
     // A new job has new stream ids, so that the sinks refuse the old one.
     roster.runStream =
@@ -76,7 +80,7 @@ Status printPlannedChange(std::string text, const std::vector<std::string>& note
 
 Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience)
 {
-    if (roster.partitions == 0 || roster.dataFormat < kFirstFormatWithGenerations) return {};
+    if (roster.replica.empty() || roster.dataFormat < kFirstFormatWithGenerations) return {};
     // Abandoning no generation changes nothing.
     GenerationAsked nothing;
     nothing.change.step = GenerationStep::kAbandoned;
@@ -93,6 +97,8 @@ Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, con
     NextGeneration next;
     next.cluster.folder = flags.folder;
     next.cluster.here = here;
+    // So that sinkClusterOf() leads to the stream of an undivided job too.
+    next.cluster.here.roster.runStream = outputStreamOf(here.roster, 0);
     FS_TRY(next.cluster.words, runWordsOf(here.roster.settings));
     next.cluster.patience = patience;
     next.cluster.ask = std::bind_front(askLeaderThrough, flags.folder);

@@ -71,18 +71,26 @@ Status checkKind(const std::string& kind)
 Status addAuditLog(const HistoryFlags& flags, std::vector<HistoryRow>& rows)
 {
     PosixDisk disk;
-    FS_TRY(const ControlState state, SingleControlLog::read(disk, flags.data));
-    std::set<std::pair<WallMillis, std::string>> known;
+    FS_TRY(const ControlState state,
+           SingleControlLog::read(disk, MachineFolder{flags.data}.logDirectory()));
+    // The engine of an undivided cluster records a command a moment after the leader has.
+    constexpr WallMillis kRelayMs = 1000;
+    std::multiset<std::pair<std::string, WallMillis>> known;
     for (const HistoryRow& row : rows)
-        known.emplace(row.event.wallMs, row.event.text.substr(0, AuditLog::kTextBytesMax));
+        known.emplace(row.event.text.substr(0, AuditLog::kTextBytesMax), row.event.wallMs);
     std::vector<HistoryEvent> events = AuditLog::read(state);
     for (LoggedEvent& logged : EventLog::read(state))
         if (logged.event.kind != EventKind::kCommand) events.push_back(std::move(logged.event));
     for (HistoryEvent& event : events) {
         const std::string kind = nameOf(event.kind);
         if (!flags.query.kind.empty() && flags.query.kind != kind) continue;
-        if (event.wallMs < flags.query.since || known.contains({event.wallMs, event.text}))
+        if (event.wallMs < flags.query.since) continue;
+        const auto same = known.lower_bound({event.text, event.wallMs});
+        if (same != known.end() && same->first == event.text
+            && same->second - event.wallMs < kRelayMs) {
+            known.erase(same);
             continue;
+        }
         rows.emplace_back().kind = kind;
         rows.back().event = std::move(event);
     }

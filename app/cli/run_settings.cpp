@@ -1,6 +1,7 @@
 #include "app/cli/run_settings.h"
 
 #include "app/cli/commands.h"
+#include "app/partition/undivided/edge_folder.h"
 #include "app/host/pipeline_options.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
@@ -105,8 +106,15 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& data, Partit
             return Error{Errc::kInvalid,
                          "--partition: " + data
                              + " is not a machine of a partitioned cluster: remove the flag"};
-        FS_TRY_STATUS(checkDataFolder(data));
-        return std::vector<PartitionCopy>{{kNoPartition, data}};
+        PartitionCopy copy{kNoPartition, data};
+        if (here.ok() && here->self.is(MachineRole::kEdge)) {
+            FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
+            const auto warn = [](LogLevel, std::string_view text) { say(text, Tone::kWarning); };
+            const PartitionCopy current = currentJobFolder(folder, *here, words, reading, warn);
+            if (current.path != folder.path) copy = current;
+        }
+        FS_TRY_STATUS(checkDataFolder(copy.path));
+        return std::vector{copy};
     }
     const std::uint32_t count = here->roster.partitions;
     if (partition ? *partition >= count : !takesAll)

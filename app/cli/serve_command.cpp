@@ -2,7 +2,6 @@
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/elastic_machine.h"
-#include "app/machine/machine_host.h"
 #include "app/partition/partitioned_host.h"
 #include "app/partition/worker.h"
 #include "app/settings/add_option.h"
@@ -16,8 +15,6 @@
 
 namespace foreshard {
 namespace {
-
-constexpr int kStepMillis = 10;
 
 struct ServeFlags {
     MachineOptions machine;
@@ -97,12 +94,13 @@ Status serve(ServeFlags& flags)
     FS_TRY(std::unique_ptr<MetricsServer> metrics, MetricsServer::listen(flags.metrics));
     options.metrics = metrics.release();  // lives as long as the process
     options.readSettings = [](const Bytes& settings) { return runWordsOf(settings); };
-    options.log = logFor(options.verbose, flags.worker);
+    const Result<Membership> here = options.folder.read();
+    const bool namesWorker = here.ok() && here->roster.partitions != 0;
+    options.log = logFor(options.verbose, namesWorker ? flags.worker : std::nullopt);
     if (flags.worker) return runWorker(options, *flags.worker);
-    const auto stopAsked = [asked = std::make_shared<bool>(false)](int millis) {
-        return *asked = *asked || waitForSignal(millis) != 0;
+    options.stopAsked = [asked = std::make_shared<bool>(false)] {
+        return *asked = *asked || waitForSignal(0) != 0;
     };
-    options.stopAsked = [stopAsked] { return stopAsked(0); };
     options.drainTimeout = std::chrono::seconds(flags.drainSeconds);
     options.elastic = !flags.token.empty();
     if (flags.token == "-")
@@ -113,16 +111,7 @@ Status serve(ServeFlags& flags)
                            options.stopAsked, options.log));
         if (!joined) return {};
     }
-    FS_TRY(const Membership here, options.folder.read());
-    if (here.roster.partitions != 0) return servePartitions(std::move(options));
-    FS_TRY(MachineHost* const host, MachineHost::start(std::move(options)));
-    while (!stopAsked(kStepMillis)) {
-        FS_TRY(const bool belongs, host->step());
-        if (belongs) continue;
-        say("machine: removed from the cluster");
-        return {};
-    }
-    return host->stop();
+    return servePartitions(std::move(options));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "app/cli/run_settings.h"
 #include "app/host/engine_sink_door.h"
 #include "app/partition/partition_resink.h"
+#include "app/partition/undivided/edge_folder.h"
 #include "app/settings/add_option.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/directory/resink.h"
@@ -140,9 +141,12 @@ Result<ResinkReport> resinkDirectoryOrCluster(const PartitionResink& request)
     std::error_code unknown;
     const MachineFolder folder{
         std::filesystem::absolute(request.options.data, unknown).lexically_normal()};
-    if (const Result<Membership> here = folder.read(); here.ok() && here->roster.partitions > 0) {
+    if (const Result<Membership> here = folder.read(); here.ok()) {
+        const bool isPartitioned = here->roster.partitions > 0;
+        if (!isPartitioned && !here->self.is(MachineRole::kEdge)) return resink(request.options);
         FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
-        return resinkPartitions(folder, *here, words, request);
+        if (isPartitioned) return resinkPartitions(folder, *here, words, request);
+        FS_TRY_STATUS(refreshEdgeFolder(folder, *here, words, request.options.log));
     }
     if (!request.only && !request.startEmpty) return resink(request.options);
     return Error{Errc::kInvalid,

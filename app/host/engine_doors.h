@@ -9,19 +9,6 @@
 
 namespace foreshard {
 
-class NodeSupervisor;
-
-// What an engine borrows from the machine that leads a cluster. That has locked the data directory,
-// listens for everybody, and ends the process instead of closing the engine.
-struct MachineDoors {
-    std::shared_ptr<PosixDisk> disk;
-    std::shared_ptr<ZmqNetwork> wires;
-    Network* network = nullptr;  // of the parts
-    Strand* control = nullptr;   // on which ControlOptions::member lives
-    NodeSupervisor* nodes = nullptr;
-    std::uint64_t cluster = 0;
-};
-
 // What those may fill who come from outside.
 PeerBounds outsiderBounds();
 PeerBounds producerBounds();

@@ -13,6 +13,7 @@ std::unique_ptr<EngineHistory> EngineHistory::open(Options options,
     if (options.bytesMax == 0 || !createHistoryFile(path, control.log)) return nullptr;
     std::unique_ptr<EngineHistory> made(new EngineHistory(parts));
     EngineHistory& self = *made;
+    self.completeSample_ = std::move(options.completeSample);
     const auto announcer = [&self](EventSeverity severity, EventCode code) {
         return [&self, severity, code](const std::string& text) {
             self.announce(severity, code, text, std::make_shared<std::atomic_flag>());
@@ -61,7 +62,9 @@ void EngineHistory::sampleSoon()
 {
     writeStrand_.postAfter(1s, [this] {
         parts_->controlSeats()->post([this](ControlDriver& control) {
-            writer_->sample(std::make_shared<const ClusterSnapshot>(control.snapshot()));
+            const auto sample = std::make_shared<ClusterSnapshot>(control.snapshot());
+            if (completeSample_) completeSample_(*sample);
+            writer_->sample(sample);
         });
         sampleSoon();
     });

@@ -120,16 +120,15 @@ Nanos modelLoadDelay(const EngineHostOptions& options, Disk& disk)
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
 {
     std::unique_ptr<EngineHost> host(new EngineHost(std::move(options)));
-    const bool alone = !host->options_.machine;
-    if (alone) FS_TRY_STATUS(host->openAlone());
-    const Status started = alone ? host->startParts() : host->startOnMachine();
+    FS_TRY_STATUS(host->openDoors());
+    const Status started = host->startParts();
     if (started.ok()) return host;
     // Others use its strands until the process ends.
-    if (!alone || host->options_.partition != nullptr) static_cast<void>(host.release());
+    if (host->options_.partition != nullptr) static_cast<void>(host.release());
     return started.error();
 }
 
-Status EngineHost::openAlone()
+Status EngineHost::openDoors()
 {
     if (const PartitionHooks* const worker = options_.partition) {
         disk_ = worker->disk;
@@ -156,27 +155,8 @@ Status EngineHost::openSinkDoor()
     if (options_.sink.kind != SinkUri::Kind::kZmq) return {};
     FS_TRY(const auto stream, describeForSink(*disk_, sinkSettingsOf(options_), directory_.stream,
                                               options_.sink.output));
-    Network& network = options_.machine ? *options_.machine->network : *network_;
-    FS_TRY(sinkDoor_, foreshard::openSinkDoor(network, options_.control.dataDirectory, stream));
+    FS_TRY(sinkDoor_, foreshard::openSinkDoor(*network_, options_.control.dataDirectory, stream));
     return {};
-}
-
-Status EngineHost::startOnMachine()
-{
-    const MachineDoors& machine = *options_.machine;
-    disk_ = machine.disk;
-    network_ = machine.wires;
-    FS_TRY_STATUS(openDirectory());
-    FS_TRY_STATUS(openSinkDoor());
-    edgeStrand_ = std::make_unique<StrandThread>("fs-edge");
-    queryStrand_ = std::make_unique<StrandThread>("fs-query");
-    controlEnv_ = envOn(*machine.control);
-    edgeEnv_ = envOn(*edgeStrand_);
-    queryEnv_ = envOn(*queryStrand_);
-    parts_ = std::make_unique<EngineParts>(engineOptions(), seats());
-    FS_TRY_STATUS(startSink());
-    FS_TRY_STATUS(parts_->start());
-    return startPredictor();
 }
 
 NodeJob EngineHost::nodeJob() const
@@ -226,7 +206,7 @@ bool EngineHost::close()
     background_.advisor.callOff();
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
-    if (history_ && !options_.machine && state() == EngineState::kDone) history_->sampleStages();
+    if (history_ && state() == EngineState::kDone) history_->sampleStages();
     if (disk_) disk_->endWork();
     // No strand runs any more, so the parts may be destroyed on this thread; the doors follow.
     const bool began = parts_ && parts_->began();
@@ -255,11 +235,10 @@ Status EngineHost::openDirectory()
     ControlOptions& control = options_.control;
     DirectorySettings wanted{sinkSettingsOf(options_), options_.adoptSource, control.log};
     if (options_.shardsGiven) wanted.shards = control.shards;
-    if (options_.machine) {
-        wanted.cluster = options_.machine->cluster;
+    if (options_.partition != nullptr) wanted.cluster = options_.partition->stream;
+    if (options_.partition != nullptr && options_.partition->usesMachineFolder) {
         FS_TRY_STATUS(bindDirectory(*disk_, random_, wanted, directory_));
     } else {
-        if (options_.partition != nullptr) wanted.cluster = options_.partition->stream;
         wanted.repository = options_.repository;
         wanted.members = options_.members;
         wanted.membersElsewhere = !options_.membersEndpoint.empty();
@@ -281,8 +260,7 @@ Status EngineHost::openDirectory()
 
 std::unique_ptr<Env> EngineHost::envOn(Strand& strand)
 {
-    Network& beyond = options_.machine ? *options_.machine->network : *network_;
-    Network& network = sinkDoor_ ? *sinkDoor_ : beyond;
+    Network& network = sinkDoor_ ? *sinkDoor_ : *network_;
     return std::make_unique<Env>(Env{strand, *disk_, network, random_});
 }
 
@@ -309,9 +287,9 @@ EngineOptions EngineHost::engineOptions()
         if (options_.edge.opened) FS_TRY_STATUS(options_.edge.opened(ends));
         return sink_ ? runOn(*sinkEnv_, [&] { return sink_->checkAgainst(ends); }) : Status{};
     };
-    history_ = EngineHistory::open(
-        {options_.historyBytes, options_.machine || options_.partition != nullptr}, parts_,
-        *network_, control);
+    EngineHistory::Options history{options_.historyBytes, options_.partition != nullptr};
+    if (options_.partition != nullptr) history.completeSample = options_.partition->completeSample;
+    history_ = EngineHistory::open(std::move(history), parts_, *network_, control);
     return engine;
 }
 
@@ -325,7 +303,6 @@ EngineSeats EngineHost::seats()
     seats.query = queryEnv_.get();
     for (const Seat& node : nodes_)
         seats.nodes.push_back(node.env.get());
-    if (options_.machine) seats.nodesElsewhere = options_.machine->nodes;
     if (options_.partition != nullptr) seats.nodesElsewhere = options_.partition->nodes;
     seats.run = runOn;
     seats.pulse = [this](NodeId id) { return pulseOf(id); };
@@ -393,7 +370,7 @@ Status EngineHost::listenForProducers()
 {
     const auto source = sourceOfKind(options_.edge.schema, SourceKind::kPushed);
     const bool replaced = options_.edge.doors && options_.edge.doors->openInstead;
-    // In a partitioned cluster, the machines listen.
+    // In a cluster, the machines listen.
     if (!source || replaced || options_.partition != nullptr) return {};
     return network_->listen(source->path, kSourceDoor, producerBounds());
 }
@@ -454,7 +431,7 @@ Status EngineHost::startSink()
         SinkDriver::Options options;
         options.open = std::bind_front(openTargets, settings.sinks, streams, options_.control.log);
         options.onFailure = [this](const Error& e) { stateChanged(EngineState::kFailed, &e); };
-        if (!options_.machine && options_.partition == nullptr)
+        if (options_.partition == nullptr)
             options.aheadMarker = DataDirectory(settings.dataDirectory).at(kResinkMarker);
         if (options_.partition != nullptr) options_.partition->adjustSink(options);
         sink_ = std::make_unique<SinkDriver>(*sinkEnv_, std::move(options));

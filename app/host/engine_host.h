@@ -59,7 +59,6 @@ struct EngineHostOptions {
     std::uint64_t historyBytes = 64U << 20U;  // of history.sqlite; 0: none is kept
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
-    std::optional<MachineDoors> machine;      // none: the engine is this process
     PartitionHooks* partition = nullptr;        // set: the engine runs one partition
     std::uint64_t stateMemory = 0;              // --state-memory; 0: no limit
 };
@@ -112,7 +111,7 @@ public:
     }
     ZmqNetwork& network() { return *network_; }
 
-    // For the machine that leads a cluster.
+    // For the worker of a cluster.
     Network& partsNetwork() { return edgeEnv_->network; }
     NodeJob nodeJob() const;
     void withControl(std::function<void(ControlDriver&)> work)
@@ -133,10 +132,9 @@ private:
     explicit EngineHost(EngineHostOptions options);
     // Opens the data directory, and adapts the options to what it holds.
     Status openDirectory();
-    Status openAlone();
+    Status openDoors();
     Status openSinkDoor();
     Status startParts();
-    Status startOnMachine();
     Status listenForProducers();
     Status listenForMembers();
     EngineOptions engineOptions();

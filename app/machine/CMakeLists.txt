@@ -1,6 +1,6 @@
 fs_add_module(app_machine
-    SOURCES cluster_client.cpp leader_admin.cpp machine_folder.cpp machine_host.cpp machine_node.cpp
-        cluster_options.cpp elastic_machine.cpp machine_pool.cpp outage_watch.cpp token.cpp
+    SOURCES cluster_client.cpp leader_admin.cpp machine_folder.cpp machine_node.cpp
+        elastic_machine.cpp outage_watch.cpp token.cpp
         machine_setup.cpp checkpoint_upload.cpp take_over.cpp
-    DEPENDS fs_app_host fs_app_monitor fs_app_provision fs_engine_cluster fs_engine_replica fs_engine_etcd
+    DEPENDS fs_app_host fs_app_monitor fs_app_provision fs_engine_cluster fs_engine_etcd
         fs_engine_cluster_nodes fs_engine_migration)

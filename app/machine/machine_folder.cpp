@@ -2,13 +2,16 @@
 
 #include "app/host/wire_keys.h"
 #include "engine/common/base/hex.h"
+#include "engine/cluster/etcd/etcd_mark.h"
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/private_file.h"
 #include "engine/common/wire/cluster_codec.h"
 #include "engine/common/wire/envelope.h"
+#include "engine/job/migration/migration.h"
 
 #include <array>
 #include <unistd.h>
@@ -41,6 +44,19 @@ Result<Roster> decodeRosterFile(BytesView file)
 
 // The mark is unreadable if root ran `cluster leave`.
 bool hasLeft(const MachineFolder& folder) { return ::access(folder.leftMark().c_str(), F_OK) == 0; }
+
+constexpr char kOwnLogFolder[] = "/machine";
+
+Status copyFiles(Disk& disk, const DataDirectory& from, const DataDirectory& to)
+{
+    FS_TRY(const std::vector<std::string> names, disk.list(from.path()));
+    if (!names.empty()) FS_TRY_STATUS(disk.createDirectories(to.path()));
+    for (const std::string& name : names) {
+        FS_TRY(const Bytes bytes, disk.readWhole(from.at(name)));
+        FS_TRY_STATUS(disk.writeWhole(to.at(name), bytes));
+    }
+    return {};
+}
 
 std::string hostName()
 {
@@ -116,6 +132,35 @@ Status MachineFolder::keep(const Roster& roster) const
 {
     FS_TRY_STATUS(allowMachines(keys(), keysOf(roster)));
     return writePrivate(rosterFile(), encodeRosterFile(roster));
+}
+
+std::string MachineFolder::logDirectory() const
+{
+    const std::string own = path + kOwnLogFolder;
+    return ::access(own.c_str(), F_OK) == 0 ? own : path;
+}
+
+Status MachineFolder::separateLog() const
+{
+    const DataDirectory data = path;
+    if (logDirectory() == path) {
+        const std::string own = path + kOwnLogFolder;
+        const DataDirectory staged = own + ".new";
+        PosixDisk disk;
+        disk.keepPrivate(path);
+        FS_TRY_STATUS(removeTree(staged.path()));
+        FS_TRY_STATUS(disk.createDirectories(staged.path()));
+        FS_TRY_STATUS(copyFiles(disk, data.controlLog(), staged.controlLog()));
+        FS_TRY_STATUS(copyFiles(disk, data.replication(), staged.replication()));
+        const Result<Bytes> mark = disk.readWhole(etcdMarkPath(data));
+        if (!mark.ok() && mark.error().code != Errc::kNotFound) return mark.error();
+        if (mark.ok()) FS_TRY_STATUS(disk.writeWhole(etcdMarkPath(staged), *mark));
+        if (::rename(staged.path().c_str(), own.c_str()) != 0)
+            return posixError(errno, "rename", staged.path());
+        FS_TRY_STATUS(disk.syncDirectory(path));
+    }
+    FS_TRY_STATUS(removeTree(data.replication()));
+    return removeTree(etcdMarkPath(data));
 }
 
 std::string endpointOf(const KeyFolder& keys, const Machine& machine)

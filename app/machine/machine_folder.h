@@ -19,6 +19,8 @@ struct MachineFolder {
     KeyFolder keys() const { return {path + "/keys"}; }
     std::string rosterFile() const { return path + "/roster"; }
     std::string nodeData() const { return path + "/node"; }
+    // Has the machine's copy of the cluster's control log.
+    std::string logDirectory() const;
     std::string provisioner() const { return path + "/provisioner"; }
     // There since its copy of the control log was begun: a copy that is lost must not vote again.
     std::string memberMark() const { return path + "/member.begun"; }
@@ -34,6 +36,9 @@ struct MachineFolder {
     Result<Membership> read() const;
     // And lets its machines in.
     Status keep(const Roster& roster) const;
+    // Moves the cluster's control log into a folder of its own, and leaves a copy for the job of an
+    // undivided cluster. May be repeated. REQUIRES: the log is closed.
+    Status separateLog() const;
 };
 
 // Fills in the host name where the machine has no name or host.

@@ -82,7 +82,7 @@ Status MemberLog::open(Env& env, const MachineOptions& machine, const Membership
                        const std::function<void(const Error&)>& failed)
 {
     const MachineFolder& folder = machine.folder;
-    const DataDirectory data = folder.path;
+    const DataDirectory data = folder.logDirectory();
     const Roster& roster = now.roster;
     FS_TRY(const RunWords words, machine.readSettings(roster.settings));
     if (!roster.etcd.empty()) {
@@ -98,8 +98,8 @@ Status MemberLog::open(Env& env, const MachineOptions& machine, const Membership
     ControlMember::Options options{data, {}, words.keepCheckpoints};
     options.raft.core.id = now.self.member;
     options.raft.core.electionTimeout = kElectionTimeout;
-    // No record waits for the control log of a partitioned cluster.
-    if (roster.partitions != 0) options.raft.core.heartbeat = kElectionTimeout / 4;
+    // No record waits for this log.
+    options.raft.core.heartbeat = kElectionTimeout / 4;
     options.raft.core.seed = env.random.next();
     if (roster.version == 1) options.raft.first.members.voters = {now.self.member};
     // The entries of the earlier run are not in Raft's log, so other members need a snapshot.

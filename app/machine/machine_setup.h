@@ -1,6 +1,6 @@
 #pragma once
-// What the machines of single-reader and partitioned clusters share: options, endpoints, the copy
-// of the control log, and the stored membership list.
+// What every machine has: options, endpoints, the copy of the control log, and the stored
+// membership list.
 #include "app/host/run_options.h"
 #include "app/machine/machine_folder.h"
 #include "app/monitor/metrics_server.h"

@@ -3,12 +3,9 @@
 // time without a leader is no failover: most machines were down, and JetStream, which does not
 // sync, may have lost what only that edge's disk has. Time arrives with each call.
 #include "engine/common/base/time.h"
-#include "engine/common/model/cluster.h"
-#include "engine/common/model/machine_snapshot.h"
 
 #include <atomic>
 #include <cstdint>
-#include <vector>
 
 namespace foreshard {
 
@@ -33,11 +30,5 @@ private:
     std::atomic<Instant> waitsSince_{};   // 0: it does not
     Instant handedOn_;
 };
-
-// Whether every machine with a node was heard in this process.
-bool allNodesHeard(const Roster& roster, const std::vector<MachineSnapshot>& machines);
-// Those whose machine was heard, and then not for `span`.
-std::vector<NodeId> nodesSilentFor(Nanos span, const Roster& roster,
-                                   const std::vector<MachineSnapshot>& machines);
 
 }  // namespace foreshard

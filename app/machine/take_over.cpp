@@ -72,6 +72,18 @@ Status describeRun(Disk& disk, const EngineHostOptions& engine, Roster& roster)
 
 }  // namespace
 
+Status checkSameSource(const DataDirectory& saved, const EngineHostOptions& engine)
+{
+    PosixDisk disk;
+    DryRunDisk dry(disk);
+    const Result<StreamSchema> bound =
+        bindSource(dry, saved.path(), sinkSettingsOf(engine).schema, engine.adoptSource);
+    if (bound.ok()) return {};
+    if (bound.error().code != Errc::kInvalid) return bound.error();
+    return bound.error().withAdvice("use the job that `foreshard explain --data " + saved.path()
+                                    + "` shows");
+}
+
 Status checkFirstMember(Disk& disk, const DataDirectory& data)
 {
     FS_TRY(const ControlState first, SingleControlLog::read(disk, data));
@@ -134,13 +146,12 @@ Status bindClusterRepository(PosixDisk& disk, const MachineFolder& folder, const
     return bindRepository(disk, folder.path, roster.checkpoints, roster.cluster);
 }
 
-Status inheritJob(Disk& disk, const MachineFolder& folder, const Roster& roster)
+Status inheritJob(Disk& disk, const DataDirectory& data, const Roster& roster)
 {
-    const DataDirectory data = folder.path;
     if (roster.runSchema.empty() || pathExists(data.schema())) return {};
     if (roster.runMigrated) FS_TRY_STATUS(disk.writeWhole(data.at(kMigratedMarker), {}));
     FS_TRY(const StreamSchema schema, decodeSchema(roster.runSchema));
-    FS_TRY_STATUS(bindSource(disk, folder.path, schema, false));
+    FS_TRY_STATUS(bindSource(disk, data.path(), schema, false));
     return {};
 }
 
@@ -154,7 +165,7 @@ Result<bool> copyLogToEtcd(const MachineFolder& folder, const Roster& roster)
     Env env{strand, disk, network, random};
     bool copied = false;
     FS_TRY_STATUS(EngineHost::runOn(env, [&]() -> Status {
-        FS_TRY(copied, seedEtcd(env, folder.path, roster.etcd, roster.cluster)
+        FS_TRY(copied, seedEtcd(env, folder.logDirectory(), roster.etcd, roster.cluster)
                            .during("copy the control log to etcd"));
         return {};
     }));

@@ -15,10 +15,13 @@ struct EngineHostOptions;
 // The directory has a job and does not belong to a cluster.
 bool holdsRun(const MachineFolder& folder);
 
-// A cluster continues the first member's copy of the control log. kInvalid: that copy is behind.
+// kInvalid: the backup has another query or source.
+Status checkSameSource(const DataDirectory& saved, const EngineHostOptions& engine);
+
+// A cluster continues the first member's copy of the control log. kInvalid: that copy is outdated.
 Status checkFirstMember(Disk& disk, const DataDirectory& data);
 
-// For a single-reader cluster. Returns the stored membership list. kInvalid: the directory has
+// For an undivided cluster. Returns the stored membership list. kInvalid: the directory has
 // another job, and is unchanged.
 Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions& engine,
                            Roster blank, Machine first, const LogSink& log);
@@ -27,7 +30,7 @@ Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions&
 Status bindClusterRepository(PosixDisk& disk, const MachineFolder& folder, const Roster& roster);
 
 // Gives an edge the stored job of the directory that the cluster has taken over.
-Status inheritJob(Disk& disk, const MachineFolder& folder, const Roster& roster);
+Status inheritJob(Disk& disk, const DataDirectory& data, const Roster& roster);
 
 // See seedEtcd().
 Result<bool> copyLogToEtcd(const MachineFolder& folder, const Roster& roster);

@@ -78,6 +78,12 @@ void MetricsServer::publish(const std::string& page)
     page_ = std::move(whole);
 }
 
+void MetricsServer::withdraw()
+{
+    const std::lock_guard lock(mutex_);
+    page_ = response("503 Service Unavailable", "The partition runs on another machine.\n");
+}
+
 void MetricsServer::setNotReady(std::string why)
 {
     const std::lock_guard lock(mutex_);

@@ -29,6 +29,8 @@ public:
 
     // Any thread. Until the first page the answer is 503.
     void publish(const std::string& page);
+    // Any thread. The answer is 503 again.
+    void withdraw();
     // Any thread. /readyz succeeds for a few seconds after each call; /healthz always does.
     void leaderHeard() { leaderHeard_ = std::chrono::steady_clock::now(); }
     // Any thread. /readyz fails with this sentence unless it is empty.

@@ -9,9 +9,12 @@ namespace foreshard {
 
 BrokerWatch::BrokerWatch(EdgeOptions& edge, const LogSink& log)
     : logs_(edge.logs),
-      keeper_(logs_, budget_,
-              {edge.partition, countShuffles(edge.schema, edge.partition.count),
-               edge.boxes.retainBytes > 0 || edge.boxes.retainAge.count() > 0, log})
+      keeper_(
+          logs_, budget_,
+          {{edge.partition.index, std::max(1U, edge.partition.count)},
+           edge.partition.isPartitioned() ? countShuffles(edge.schema, edge.partition.count) : 0,
+           edge.boxes.retainBytes > 0 || edge.boxes.retainAge.count() > 0,
+           log})
 {
     edge.budget = budget_;
     strand_.postAfter(1s, [this] { tick(); });

@@ -26,8 +26,9 @@ private:
         const std::uint64_t number = takeVarint(reader);
         if (!reader.ok() || from.partition != kNoPartition) return;
         engine.withControl([this, from, number](ControlDriver& control) {
-            ClusterSnapshot details =
-                detailsOf(control.snapshot(), port_.partition, port_.here.roster.partitions);
+            ClusterSnapshot details = control.snapshot();
+            if (const std::uint32_t count = port_.here.roster.partitions; count != 0)
+                details = detailsOf(std::move(details), port_.partition, count);
             details.seq = number;
             port_.services.send(from, kDetailService, encode(std::move(details)));
         });

@@ -46,6 +46,8 @@ Result<PartitionCopy> temporaryFolder(std::uint32_t partition)
     return PartitionCopy{partition, path, {nullptr, remove}};
 }
 
+}  // namespace
+
 Result<PartitionCopy> restoreCopy(const MachineFolder& folder, const Roster& roster,
                                   const RunWords& words, std::uint32_t partition, Reading reading)
 {
@@ -60,8 +62,6 @@ Offset firstOffsetIn(const PartitionCopy& copy)
     const Result<Archive> archive = Archive::open(disk, copy.path);
     return archive.ok() ? archive->begin() : 0;
 }
-
-}  // namespace
 
 std::string PartitionCopy::shownPath(const std::string& file) const
 {
@@ -81,11 +81,12 @@ Status restorePartition(const MachineFolder& folder, const Roster& roster, RunWo
     words.data = into.path;
     FS_TRY(const EngineHostOptions options, partitionOptions(words, roster, partition));
     PosixDisk disk;
+    disk.keepPrivate(into.path);
     SystemRandom random;
     FS_TRY_STATUS(bindPartition(disk, options, roster));
     const std::string local = generationFolder(folder.path, roster);
-    const std::uint64_t knownEnd =
-        knownLogEnd(disk, logEndsFile(local), partitionFolder(local, partition), partition);
+    const std::uint64_t knownEnd = knownLogEnd(
+        disk, logEndsFile(local), partitionFolder(folder.path, roster, partition), partition);
     const auto attempt = [&]() -> Status {
         FS_TRY(PartitionLogOptions log, partitionLogOptions(disk, options));
         log.lastBatch = lastBatch;
@@ -113,8 +114,7 @@ Result<std::vector<PartitionCopy>> copyPartitions(const MachineFolder& folder,
     const auto find = [&](std::uint32_t partition) -> Result<PartitionCopy> {
         if (!running.contains(partition))
             return restoreCopy(folder, here.roster, words, partition, reading);
-        PartitionCopy local{partition,
-                            partitionFolder(generationFolder(folder.path, here.roster), partition)};
+        PartitionCopy local{partition, partitionFolder(folder.path, here.roster, partition)};
         if (reading == Reading::kState || firstOffsetIn(local) == 0) return local;
         // After a move, the broker may have older records than the worker.
         Result<PartitionCopy> copy = restoreCopy(folder, here.roster, words, partition, reading);

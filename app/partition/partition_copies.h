@@ -27,6 +27,12 @@ Status restorePartition(const MachineFolder& folder, const Roster& roster, RunWo
                         const PartitionCopy& into, Reading reading,
                         std::optional<std::uint64_t> lastBatch = {});
 
+// Likewise into a temporary directory.
+Result<PartitionCopy> restoreCopy(const MachineFolder& folder, const Roster& roster,
+                                  const RunWords& words, std::uint32_t partition, Reading reading);
+// Of the records that the copy retains without a gap.
+Offset firstOffsetIn(const PartitionCopy& copy);
+
 // Blocks. `only`: empty for all partitions.
 Result<std::vector<PartitionCopy>> copyPartitions(const MachineFolder& folder,
                                                   const Membership& here, const RunWords& words,

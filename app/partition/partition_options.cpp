@@ -1,9 +1,11 @@
 #include "app/partition/partition_options.h"
 
 #include "app/host/pipeline_options.h"
+#include "app/machine/take_over.h"
 #include "app/partition/connectors/job_record.h"
 #include "app/provision/provisioner_spec.h"
 #include "engine/cluster/membership/generation_change.h"
+#include "engine/cluster/partition/coordinator/coordinator_view.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
@@ -33,6 +35,8 @@ constexpr std::uint32_t kShardsOfAPartition = 2;
 // A successor fetches from the broker what follows the checkpoints, which is slower than the local
 // replay that the recovery target assumes.
 constexpr char kPartitionPolicy[] = "promise:1s,10%,4MB";
+// Detecting a failure and waiting for a restart already exceed the 1 s target of one process.
+constexpr char kUndividedPolicy[] = "promise:3s";
 
 Error needsOnePartition(const std::string& what, const std::string& cause,
                         const std::string& advice)
@@ -63,7 +67,7 @@ Status checkConnectors(const EngineHostOptions& options, std::uint32_t partition
     if (partitions > 1 && options.sink.kind == SinkUri::Kind::kZmq)
         return needsOnePartition("a zmq: sink", "its process accepts one writer",
                                  "use a database, a broker or files");
-    return checkDivisible(options.edge.schema);
+    return partitions == 0 ? Status{} : checkDivisible(options.edge.schema);
 }
 
 bool skipsLostInput(const StreamSchema& schema)
@@ -140,9 +144,21 @@ std::string generationFolder(const std::string& machineData, const Roster& roste
     return DataDirectory(machineData).at("generations/" + generationName(roster.generation));
 }
 
-std::string partitionFolder(const std::string& machineData, std::uint32_t partition)
+std::string partitionFolder(const std::string& generationData, std::uint32_t partition)
 {
-    return DataDirectory(machineData).at("partitions/" + std::to_string(partition));
+    return DataDirectory(generationData).at("partitions/" + std::to_string(partition));
+}
+
+std::string partitionFolder(const std::string& machineData, const Roster& roster,
+                            std::uint32_t partition)
+{
+    if (isUndivided(roster)) return machineData;
+    return partitionFolder(generationFolder(machineData, roster), partition);
+}
+
+SinkUri sinkOfPartition(const SinkUri& sink, const Roster& roster, std::uint32_t partition)
+{
+    return isUndivided(roster) ? sink : sinkOfPartition(sink, sinkClusterOf(roster), partition);
 }
 
 Result<std::string> replicaOfSource(const RunWords& words)
@@ -168,22 +184,30 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
 {
     FS_TRY_STATUS(checkWords(words, roster));
     words.nodes = 1;
-    words.balance = "off";      // the coordinator balances
-    words.durability = "none";  // the partition log repairs the local copy
-    if (words.policy == RunWords{}.policy) words.policy = kPartitionPolicy;
+    if (!isUndivided(roster)) {
+        words.balance = "off";      // the coordinator balances
+        words.durability = "none";  // the partition log repairs the local copy
+    }
+    if (words.policy == RunWords{}.policy)
+        words.policy = isUndivided(roster) ? kUndividedPolicy : kPartitionPolicy;
     words.provisioner = RunWords{}.provisioner;
     FS_TRY(EngineHostOptions options, engineOptions(words));
     FS_TRY_STATUS(checkConnectors(options, roster.partitions));
-    FS_TRY(PartitionedJob job, partitionJob(options.edge.schema, roster.partitions));
-    options.edge.schema = std::move(job.schema);
     // The cluster has one predictor, and the coordinator autoscales.
     options.predictor = false;
     options.control.autoscale = {};
+    options.noRestart.clear();
+    if (isUndivided(roster)) {
+        options.control.silence = CoordinatorView::kNodeSilence;
+        if (roster.localAck) options.edge.ack = AckMode::kLocal;
+        return options;
+    }
+    FS_TRY(PartitionedJob job, partitionJob(options.edge.schema, roster.partitions));
+    options.edge.schema = std::move(job.schema);
     options.edge.feedsPredictor = !options.predictorEndpoint.empty();
     options.edge.ratePerSecond /= roster.partitions;
     if (words.shards == 0) options.control.shards = kShardsOfAPartition;
     options.shardsGiven = false;
-    options.noRestart.clear();
     return options;
 }
 
@@ -193,9 +217,12 @@ Result<EngineHostOptions> partitionOptions(const RunWords& words, const Roster& 
     FS_TRY(EngineHostOptions options, partitionedJobOptions(words, roster));
     EdgeOptions& edge = options.edge;
     edge.dataDirectory = words.data;
+    if (!roster.replica.empty()) {
+        FS_TRY(edge.logs, openBrokerLogs(roster.replica, storageOf(roster)));
+    }
+    if (isUndivided(roster)) return options;
     edge.skipsLostInput = skipsLostInput(edge.schema);
     edge.partition = edge.doors->partition = {partition, roster.partitions};
-    FS_TRY(edge.logs, openBrokerLogs(roster.replica, storageOf(roster)));
     if (roster.change.step == GenerationStep::kBuilding) FS_TRY_STATUS(detachSinks(options));
     if (options.sink.kind != SinkUri::Kind::kNull)
         options.sink = sinkOfPartition(options.sink, sinkClusterOf(roster), partition);
@@ -209,13 +236,15 @@ Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Ro
     const std::string& data = options.control.dataDirectory;
     FS_TRY_STATUS(checkDataFormat(disk, data));
     FS_TRY_STATUS(stampDataFormat(disk, data, roster.dataFormat));
-    FS_TRY_STATUS(markPartitioned(disk, data));
+    FS_TRY_STATUS(isUndivided(roster) ? inheritJob(disk, data, roster)
+                                      : markPartitioned(disk, data));
     // The partition's JobRecord says from when another lateness or keep applies.
     const Result<StreamSchema> stored = schemaOf(disk, data);
     if (!stored.ok() || !isSameUpToLimits(*stored, options.edge.schema))
         FS_TRY_STATUS(bindSource(disk, data, options.edge.schema, options.adoptSource));
+    if (disk.repository() != nullptr) return {};
     return bindRepository(disk, data, roster.checkpoints,
-                          partitionStream(storageOf(roster), options.edge.partition.index));
+                          repositoryStreamOf(roster, options.edge.partition.index));
 }
 
 Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOptions& options)
@@ -232,6 +261,8 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
     log.retainBytes = options.edge.boxes.retainBytes;
     log.retainAge = options.edge.boxes.retainAge;
     log.keepCheckpoints = options.control.keepCheckpoints;
+    log.keepsHistory = !options.edge.partition.isPartitioned();
+    log.keepsUnlogged = options.edge.ack == AckMode::kLocal;
     log.log = options.control.log;
     return log;
 }
@@ -239,6 +270,7 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
 Result<bool> copyPartitionHistory(EngineHostOptions options, const Roster& roster,
                                   const std::string& directory, const std::vector<SinkUri>& sinks)
 {
+    if (roster.replica.empty()) return false;
     SystemRandom random;
     options.control.dataDirectory = directory;
     // The stages after a shuffle need no input from the source's broker.

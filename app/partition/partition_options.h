@@ -1,13 +1,19 @@
 #pragma once
-// Turns the settings of a partitioned cluster into the options of its workers.
+// Turns the settings of a cluster into the options of its workers.
 #include "app/host/run_options.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/log/partition_log.h"
 
 namespace foreshard {
 
-// Has the partitions of the roster's generation, and stands for `machineData` below.
+// Has the partitions of the roster's generation.
 std::string generationFolder(const std::string& machineData, const Roster& roster);
-std::string partitionFolder(const std::string& machineData, std::uint32_t partition);
+std::string partitionFolder(const std::string& generationData, std::uint32_t partition);
+// The machine's own directory, if the cluster is undivided.
+std::string partitionFolder(const std::string& machineData, const Roster& roster,
+                            std::uint32_t partition);
+// The file, subject or part of a table that the partition writes.
+SinkUri sinkOfPartition(const SinkUri& sink, const Roster& roster, std::uint32_t partition);
 
 // The --replica URI of the job's first broker, with its login. kInvalid: the job has none.
 Result<std::string> replicaOfSource(const RunWords& words);

@@ -11,9 +11,14 @@
 #include "app/partition/history_mirror.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/predecessor.h"
+#include "app/partition/undivided/edge_folder.h"
+#include "app/partition/undivided/undivided_lead.h"
+#include "app/partition/undivided/upgrade_node.h"
 #include "app/partition/worker_processes.h"
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/membership/succession.h"
 #include "engine/cluster/overview/overview_service.h"
+#include "engine/cluster/overview/undivided_status.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/env/real/crash_handler.h"
@@ -30,26 +35,36 @@ namespace {
 constexpr Nanos kHostStep = 100ms;
 constexpr Nanos kSampleEvery = 1s;
 constexpr Nanos kLeadTransferMax = 2s;
+constexpr Nanos kLastOwnerStopsWithin = 25s;
 constexpr Nanos kRepairRequestMax = 5s;  // the repair strand may be waiting for the broker
 constexpr Nanos kFlushTakes = 300ms;     // of the last messages and the history
+
+constexpr char kNoLeader[] =
+    "machine: no leader: workers keep running, but partitions cannot move: start a majority of the "
+    "control machines";
+constexpr char kNoLeaderOfUndivided[] =
+    "machine: no leader: most control machines are unreachable, the next edge is waiting, or this "
+    "machine was removed: read the log of an edge";
 
 RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster& roster)
 {
     RepairDriver::Options options;
-    options.partitions = roster.partitions;
+    options.partitions = partitionCountOf(roster);
     const std::string folder = generationFolder(machine.folder.path, roster);
     const std::uint64_t storage = storageOf(roster);
     options.endsFile = logEndsFile(folder);
-    options.folderOf = std::bind_front(partitionFolder, folder);
+    options.folderOf = [&machine, roster](std::uint32_t id) {
+        return partitionFolder(machine.folder.path, roster, id);
+    };
     // The stored roster has the current addresses and logins.
     options.openLogs = [&machine, storage]() -> Result<std::shared_ptr<BrokerLogs>> {
         FS_TRY(const Membership now, machine.folder.read());
         return openBrokerLogs(now.roster.replica, storage);
     };
     options.openRepository = [&machine,
-                              storage](std::uint32_t id) -> Result<std::shared_ptr<Repository>> {
+                              roster](std::uint32_t id) -> Result<std::shared_ptr<Repository>> {
         FS_TRY(const Membership now, machine.folder.read());
-        return reopenRepository(now.roster.checkpoints, partitionStream(storage, id));
+        return reopenRepository(now.roster.checkpoints, repositoryStreamOf(roster, id));
     };
     options.log = machine.log;
     return options;
@@ -74,6 +89,7 @@ public:
     {
         FS_TRY_STATUS(open());
         std::uint32_t format = now_.roster.dataFormat;
+        const bool upgrades = awaitsUpgrade(now_.roster);
         const std::uint64_t generation = now_.roster.generation;
         for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
             FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
@@ -83,9 +99,10 @@ public:
                 std::this_thread::sleep_for(kFlushTakes);
                 return {};
             }
-            if (generation != now_.roster.generation) {
-                options_.log(LogLevel::kInfo,
-                             {LogTopic::kMachine, "machine: the generation changed: restarting"});
+            if (generation != now_.roster.generation || upgrades != awaitsUpgrade(now_.roster)) {
+                const std::string changed = upgrades ? "data format" : "generation";
+                options_.log(LogLevel::kInfo, {LogTopic::kMachine,
+                                               "machine: the " + changed + " changed: restarting"});
                 std::this_thread::sleep_for(kFlushTakes);
                 CrashHandler::startAnew();
             }
@@ -99,12 +116,11 @@ public:
                 options_.log(LogLevel::kInfo,
                              {LogTopic::kMachine,
                               "machine: the " + changed + " changed: restarting workers"});
-                strand_.post([this] { machine_->agent().restartWorkers(); });
+                strand_.post([this] { restartWorkers(); });
             }
             std::this_thread::sleep_for(kHostStep);
         }
-        stop();
-        return {};
+        return stop();
     }
 
 private:
@@ -128,7 +144,8 @@ private:
         disk_.keepPrivate(folder.path);
         FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
         FS_TRY_STATUS(stampDataFormat(disk_, data, now_.roster.dataFormat));
-        FS_TRY_STATUS(markPartitioned(disk_, data));
+        undivided_.is = isUndivided(now_.roster);
+        FS_TRY_STATUS(undivided_.is ? openUndivided(words) : markPartitioned(disk_, data));
         LeaderAdmin::stayDownAfterDrill(folder);
         // After a restart in place, the previous workers are exiting.
         waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
@@ -140,17 +157,58 @@ private:
         };
         wires_.emplace(WireSecurity{folder.keys().path, false, refused});
         env_.emplace(Env{strand_, disk_, *wires_, random_});
-        if (now_.self.is(MachineRole::kControl)) FS_TRY_STATUS(openHistory(words.historyBytes));
+        if (now_.self.is(MachineRole::kControl) && !undivided_.is)
+            FS_TRY_STATUS(openHistory(words.historyBytes));
         services_.forecasts.emplace(options_, now_.self, strand_).configure(now_.roster.settings);
         FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
         FS_TRY(services_.producers,
                openProducerRelay(options_, now_, words, *wires_, machine_->services()));
-        if (now_.self.is(MachineRole::kNode)) cleaner_.emplace(options_, now_, *env_, workers_);
+        if (now_.self.is(MachineRole::kNode) && !undivided_.is)
+            cleaner_.emplace(options_, now_, *env_, workers_);
         options_.log(LogLevel::kInfo,
                      {LogTopic::kMachine,
                       "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles)});
         return {};
+    }
+
+    Status openUndivided(const RunWords& words)
+    {
+        const bool upgrades = awaitsUpgrade(now_.roster);
+        if (now_.self.is(MachineRole::kControl) && !upgrades)
+            FS_TRY_STATUS(options_.folder.separateLog());
+        if (now_.self.is(MachineRole::kEdge))
+            FS_TRY_STATUS(bindEdgeFolder(options_.folder, now_.roster, words));
+        undivided_.lead.emplace(options_, now_.roster, strand_, member_, leads_,
+                                [this] { machine_->door().lead(member_.log->term()); });
+        if (!upgrades || !now_.self.is(MachineRole::kNode)) return {};
+        return undivided_.node.emplace().open(options_, now_);
+    }
+
+    void addUndivided(PartitionMachine::Options& machine)
+    {
+        machine.services.emplace_back(makeUndividedStatus);
+        machine.mayCoordinate = [this](RosterKeeper& keeper) {
+            return mayLead(keeper.roster(), keeper.self())
+                   && undivided_.lead->mayCoordinate(keeper);
+        };
+        machine.onLeaderHeard = [this, before = std::move(machine.onLeaderHeard)] {
+            if (before) before();
+            undivided_.lead->leaderHeard();
+        };
+        if (undivided_.node) undivided_.node->addTo(machine, machine_);
+    }
+
+    bool ownsUndividedJob()
+    {
+        return undivided_.is && keeper_ != nullptr
+               && machine_->agent().ownerOf(0) == keeper_->self().name;
+    }
+
+    // The guests of an undivided job read the settings when they become the owner.
+    void restartWorkers()
+    {
+        if (!undivided_.is || ownsUndividedJob()) machine_->agent().restartWorkers();
     }
 
     Status openHistory(std::uint64_t bytesMax)
@@ -175,19 +233,21 @@ private:
         machine.log = options_.log;
         machine.onRoster = [this](const Roster& roster) { follower_.offer(roster); };
         machine.onNoLeader = [this] {
-            options_.log(LogLevel::kWarning,
-                         "machine: no leader: workers keep running, but partitions cannot move: "
-                         "start a majority of the control machines");
+            options_.log(LogLevel::kWarning, undivided_.is ? kNoLeaderOfUndivided : kNoLeader);
             // The machine may have been removed, and then joins again.
-            if (options_.elastic && !stopping_ && workers_.isIdle()) CrashHandler::startAnew();
+            if (options_.elastic && !stopping_ && (workers_.isIdle() || undivided_.is))
+                CrashHandler::startAnew();
         };
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
         if (history_)
             machine.onHistory = std::bind_front(&HistoryMirror::record,
                                                 &history_->mirror.emplace(*history_->writer));
-        machine.services.emplace_back(makeOverviewService);
-        machine.services.emplace_back(makeEventService);
+        if (undivided_.is)
+            addUndivided(machine);
+        else
+            machine.services.emplace_back(makeOverviewService);
+        if (!undivided_.is) machine.services.emplace_back(makeEventService);
         // A temporary cluster has the settings of another, whose machines it must not scale.
         if (now_.roster.change.step != GenerationStep::kBuilding)
             services_.forecasts->addTo(machine);
@@ -201,21 +261,24 @@ private:
         repairs_->driver.start();
         workers_.reportTo(*machine_, repairs_->driver);
         FS_TRY_STATUS(machine_->start());
-        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode));
+        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !undivided_.is);
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
     }
 
     Status openMember()
     {
         const auto onLead = [this](bool leads) {
-            leads_ = leads;
+            if (leads_.exchange(leads) && !leads && !stopping_ && ownsUndividedJob())
+                options_.log(LogLevel::kWarning,
+                             "machine: no longer the leader: the job moves to the next leader");
             machine_->lead(leads);
         };
         FS_TRY_STATUS(member_.open(machine_->env(), options_, now_, onLead,
                                    [this](const Error& error) { follower_.fail(error); }));
         keeper_ = &machine_->attach(*member_.log, member_.raft ? &member_.raft->raft() : nullptr,
                                     [this] { member_.etcd->giveWay(); });
-        machine_->setAdmin(admin_.emplace(options_.folder, now_.self, *keeper_, stopping_));
+        machine_->setAdmin(
+            services_.admin.emplace(options_.folder, now_.self, *keeper_, stopping_));
         return {};
     }
 
@@ -229,6 +292,8 @@ private:
             const ProcessFacts process{programVersion(), snapshot->state, startedMs,
                                        strand_.wallNow(), readProcessStats()};
             options_.metrics->publish(metricsPage(process, *snapshot));
+        } else if (options_.metrics != nullptr && undivided_.is) {
+            options_.metrics->withdraw();
         } else if (options_.metrics != nullptr) {
             options_.metrics->publish("# The leader reports the cluster's metrics.\n");
         }
@@ -245,17 +310,35 @@ private:
         return *outcome == 1;
     }
 
-    void stop()
+    Status stop()
     {
         stopping_ = true;
         Agent& agent = machine_->agent();
         const std::optional<bool> led =
-            await(options_.drainTimeout, [&agent](const auto& done) { agent.drain(done); });
+            await(options_.drainTimeout, [this, &agent](const auto& done) {
+                if (undivided_.node) return machine_->door().drain(done);
+                if (awaitsUpgrade(machine_->door().roster())) return done(false);
+                ownsUndividedJob() ? done(true) : agent.drain(done);
+            });
         if (!led)
             options_.log(LogLevel::kWarning,
                          "machine: --drain-timeout is over: the remaining partitions fail over");
-        await(2 * Agent::kStopGrace,
-              [&agent](const auto& done) { agent.shutDown([done] { done(true); }); });
+        const std::optional<bool> ownedAlone =
+            await(kLastOwnerStopsWithin + Agent::kStopGrace, [this, &agent](const auto& done) {
+                // With --ack local, no successor is as good as this machine.
+                const bool isAlone =
+                    ownsUndividedJob()
+                    && (!keeper_->isReady()
+                        || !checkSuccession(keeper_->roster(), keeper_->machines(), {}).ok());
+                agent.shutDown([done, isAlone] { done(isAlone); },
+                               isAlone ? kLastOwnerStopsWithin : Agent::kStopGrace);
+            });
+        if (ownedAlone == true && now_.roster.localAck && !now_.roster.replica.empty()
+            && !workers_.hasEndedWell())
+            return Error{Errc::kUnavailable,
+                         "machine: the partition log lacks acknowledged records: they are lost if "
+                         "another edge becomes the leader: start this machine before the broker "
+                         "recovers"};
         await(kRepairRequestMax,
               [this](const auto& done) { repairs_->driver.flush([done] { done(true); }); });
         const std::optional<bool> handed = await(kLeadTransferMax, [this](const auto& done) {
@@ -264,8 +347,10 @@ private:
             done(asked);
         });
         if (handed == true) waitUntil(kLeadTransferMax, [this] { return !leads_; });
+        if (undivided_.is) strand_.post([this] { machine_->door().sayFarewell(); });
         std::this_thread::sleep_for(kFlushTakes);
         if (led != false && options_.elastic) leaveElastic(options_.folder, now_, options_.log);
+        return {};
     }
 
     MachineOptions options_;
@@ -278,17 +363,22 @@ private:
     StrandThread strand_{"fs-machine"};
     std::optional<Env> env_;
     std::unique_ptr<History> history_;
-    WorkerProcesses workers_{options_, strand_};
+    WorkerProcesses workers_{options_, strand_, follower_};
     std::optional<PartitionMachine> machine_;
     std::unique_ptr<Repairs> repairs_;
     std::optional<FolderCleaner> cleaner_;
     struct {
         std::optional<MachineForecasts> forecasts;
         std::shared_ptr<void> producers;
+        std::optional<LeaderAdmin> admin;
     } services_;
+    struct {
+        bool is = false;
+        std::optional<UndividedLead> lead;
+        std::optional<UpgradeNode> node;
+    } undivided_;
     MemberLog member_;
     RosterKeeper* keeper_ = nullptr;
-    std::optional<LeaderAdmin> admin_;
     std::atomic<bool> leads_{false};
     std::atomic<bool> stopping_{false};
 };

@@ -7,21 +7,20 @@ namespace foreshard {
 
 class SavepointService final : public WorkerService {
 public:
-    explicit SavepointService(const WorkerPort& port) : services_(port.services), log_(port.log) {}
+    explicit SavepointService(WorkerPort port) : port_(std::move(port)) {}
 
     Status complete(Env& control, EngineOptions& options) override
     {
         options.edge.pause = std::make_shared<SourcePause>();
         return EngineHost::runOn(control, [&] {
-            worker_.emplace(control.strand, services_, log_.member(), options.edge.pause,
-                            log_.claimNumber());
+            worker_.emplace(control.strand, port_.services, port_.log, options.edge.pause,
+                            port_.claim);
             return Status{};
         });
     }
 
 private:
-    ServiceNetwork& services_;
-    PartitionLog& log_;
+    WorkerPort port_;
     std::optional<SavepointWorker> worker_;
 };
 

@@ -1,6 +1,5 @@
 #include "app/partition/server_trials.h"
 
-#include "engine/cluster/replica/replica_format.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
@@ -34,7 +33,7 @@ void tryBrokers(const Roster& roster, const EngineHostOptions& job, ServerAnswer
         const bool shared = roster.checkpoints == roster.replica;
         const std::uint64_t logs =
             roster.partitions == 0
-                ? replica::kStreams + 3  // and those for refills, source files and marks
+                ? 1
                 : roster.partitions * (1 + countShuffles(job.edge.schema, roster.partitions));
         const Result<std::uint32_t> replicas =
             tryBrokerLogs(roster.replica, roster.cluster, logs + (shared ? repositories : 0));

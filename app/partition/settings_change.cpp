@@ -6,6 +6,7 @@
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/sink_name.h"
@@ -47,16 +48,18 @@ Status checkKeptSinks(const std::vector<SinkUri>& before, const std::vector<Sink
 // Partition 0 stands for all in a table or topic that they share.
 std::uint32_t targetsOf(const SinkUri& sink, const Roster& roster)
 {
-    return sinkOfPartition(sink, sinkClusterOf(roster), 1).partition != 0 ? 1 : roster.partitions;
+    return sinkOfPartition(sink, roster, 1).partition != 0 ? 1 : partitionCountOf(roster);
 }
 
 Status checkReaddressed(const SinkSettings& settings, const SinkUri& sink, const Roster& roster)
 {
     if (!hasStore(sink)) return {};
     PosixDisk disk;
-    const SinkUri first = sinkOfPartition(sink, sinkClusterOf(roster), 0);
-    FS_TRY(const auto owner, ownerOfSink(disk, settings, first).during("sink " + sink.uri));
-    if (owner == partitionStream(sinkClusterOf(roster), 0)) return {};
+    const SinkUri first = sinkOfPartition(sink, roster, 0);
+    const auto owner = ownerOfSink(disk, settings, first).during("sink " + sink.uri);
+    // The server may be reachable only from the workers, which check it again.
+    if (!owner.ok()) return owner.error().code == Errc::kUnavailable ? Status{} : owner.error();
+    if (*owner == outputStreamOf(roster, 0)) return {};
     return Error{Errc::kInvalid,
                  "sink " + sink.uri
                      + " cannot replace the sink of the same name: it does not have the job's "
@@ -74,9 +77,8 @@ Result<bool> checkAddedSink(const SinkSettings& settings, const SinkUri& sink, c
     PosixDisk disk;
     bool isKnown = false;
     for (std::uint32_t i = 0; i < targetsOf(sink, roster); ++i) {
-        FS_TRY(const bool known,
-               checkCatchUp(disk, settings, sinkOfPartition(sink, sinkClusterOf(roster), i),
-                            partitionStream(sinkClusterOf(roster), i)));
+        FS_TRY(const bool known, checkCatchUp(disk, settings, sinkOfPartition(sink, roster, i),
+                                              outputStreamOf(roster, i)));
         isKnown = isKnown || known;
     }
     return isKnown;
@@ -85,8 +87,14 @@ Result<bool> checkAddedSink(const SinkSettings& settings, const SinkUri& sink, c
 Status checkHistoryIsWhole(const MachineFolder& folder, const Roster& roster, RunWords words,
                            const std::vector<SinkUri>& sinks)
 {
+    // Without a broker, the only edge has all that there is.
+    PosixDisk disk;
+    if (roster.replica.empty()) {
+        FS_TRY(const bool isWhole, hasAllOutputs(disk, folder.path, sinks));
+        if (isWhole) return {};
+    }
     words.data = DataDirectory(folder.path).at("history." + std::to_string(::getpid()));
-    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
+    for (std::uint32_t i = 0; i < partitionCountOf(roster); ++i) {
         FS_TRY(EngineHostOptions options, partitionOptions(words, roster, i));
         const Result<bool> isWhole =
             copyPartitionHistory(std::move(options), roster, words.data, sinks);
@@ -154,16 +162,16 @@ Status recordJobBeforeChange(const Roster& roster, const RunWords& before)
 {
     FS_TRY(const EngineHostOptions running, partitionedJobOptions(before, roster));
     StrandThread strand("fs-record");
-    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
+    for (std::uint32_t i = 0; i < partitionCountOf(roster); ++i) {
         FS_TRY(const auto repository,
-               openRepository(roster.checkpoints, partitionStream(storageOf(roster), i)));
+               openRepository(roster.checkpoints, repositoryStreamOf(roster, i)));
         FS_TRY(const auto objects, repository->list());
         FS_TRY(const std::optional<JobRecord> known, readJobRecord(*repository, objects));
         if (known) continue;
         JobRecord first;
         first.schema = running.edge.schema;
         for (const SinkUri& sink : sinkSettingsOf(running).sinks)
-            first.sinks.push_back(sinkOfPartition(sink, sinkClusterOf(roster), i).uri);
+            first.sinks.push_back(sinkOfPartition(sink, roster, i).uri);
         FS_TRY_STATUS(writeJobRecord(*repository, strand, first));
     }
     return {};

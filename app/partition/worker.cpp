@@ -1,5 +1,7 @@
 #include "app/partition/worker.h"
 
+#include "app/machine/outage_watch.h"
+#include "app/machine/take_over.h"
 #include "app/partition/connectors/job_change_service.h"
 #include "app/partition/connectors/producer_relay.h"
 #include "app/partition/connectors/remote_sink.h"
@@ -7,6 +9,8 @@
 #include "app/partition/partition_options.h"
 #include "app/partition/predecessor.h"
 #include "app/partition/savepoint_service.h"
+#include "app/partition/undivided/cluster_news.h"
+#include "app/partition/undivided/local_log.h"
 #include "app/partition/worker_advice.h"
 #include "app/partition/worker_forecasts.h"
 #include "app/partition/worker_node.h"
@@ -22,12 +26,15 @@
 #include "engine/common/wire/senders.h"
 
 #include <sys/socket.h>
+#include <thread>
 #include <unistd.h>
 
 namespace foreshard {
 namespace {
 
 constexpr std::size_t kParserThreadsMax = 4;
+constexpr Nanos kPredecessorExitsWithin = 2s;
+constexpr Nanos kGuestsStartWithin = 3s;
 
 // Diverts what the engine sends to its clients.
 class RelayNetwork final : public Network {
@@ -51,7 +58,7 @@ private:
     WorkerOutbox& outbox_;
 };
 
-WorkerServices makeWorkerServices(const WorkerPort& port)
+WorkerServices makeWorkerServices(const WorkerPort& port, WorkerNodes& nodes)
 {
     WorkerServices services;
     services.push_back(makeDetailService(port));
@@ -61,7 +68,19 @@ WorkerServices makeWorkerServices(const WorkerPort& port)
     services.push_back(makeProducerService(port));
     services.push_back(makeRemoteSinkService(port));
     services.push_back(std::make_unique<SavepointService>(port));
+    if (isUndivided(port.here.roster)) services.push_back(makeClusterNewsService(port, nodes));
     return services;
+}
+
+// Control gives up a stop that gets no further, but the edge keeps appending to the partition log.
+// The machine kills a worker that takes too long.
+[[noreturn]] void finishCopy(EngineHost& engine)
+{
+    constexpr Nanos kCalmLasts = 2s;
+    const auto hasProblem = [&engine] { return !engine.snapshot().source.problem.empty(); };
+    while (waitUntil(kCalmLasts, hasProblem))
+        std::this_thread::sleep_for(100ms);
+    ::_exit(0);
 }
 
 class PartitionWorker {
@@ -80,7 +99,8 @@ public:
         while (!engine.waitUntilOver(1h)) {
         }
         if (const Status outcome = engine.outcome(); !outcome.ok()) {
-            losses_.storeSinkMarker(*owner_.logs);
+            if (stopAsked_ && isUndivided_ && here_.roster.localAck) finishCopy(engine);
+            if (owner_.logs) losses_.storeSinkMarker(*owner_.logs);
             fail(outcome.error());
         }
         // An engine that has reached the end of its input still answers.
@@ -92,18 +112,24 @@ public:
     }
 
 private:
-    std::string folder() const
-    {
-        return partitionFolder(generationFolder(machine_.folder.path, here_.roster), partition_);
-    }
+    const std::string& folder() const { return folder_; }
 
-    Status start()
+    Result<EngineHostOptions> engineOptions() const
     {
         FS_TRY(RunWords words, machine_.readSettings(here_.roster.settings));
         words.data = folder();
         words.security.keys = machine_.folder.keys().path;
         FS_TRY(EngineHostOptions options, partitionOptions(words, here_.roster, partition_));
         options.control.log = machine_.log;
+        return options;
+    }
+
+    Status start()
+    {
+        disk_.keepPrivate(machine_.folder.path);
+        if (isUndivided_) return startUndivided();
+        FS_TRY(EngineHostOptions options, engineOptions());
+        FS_TRY_STATUS(bindFolder(options));
         FS_TRY_STATUS(openNode(options));
         Epoch epoch;
         while ((epoch = role_.await()) == Epoch{})
@@ -112,13 +138,48 @@ private:
         return startEngine(std::move(options));
     }
 
-    Status openNode(const EngineHostOptions& options)
+    // A guest needs no settings, which a machine without the role control does not have.
+    Status startUndivided()
     {
-        disk_.keepPrivate(machine_.folder.path);
+        EngineHostOptions guest;
+        guest.control.dataDirectory = machine_.folder.nodeData();
+        guest.control.log = machine_.log;
+        guest.security.keys = machine_.folder.keys().path;
+        FS_TRY_STATUS(disk_.createDirectories(guest.control.dataDirectory));
+        const std::string lock = DataDirectory(guest.control.dataDirectory).lock();
+        waitUntil(kPredecessorExitsWithin, [&] { return disk_.lock(lock).ok(); });
+        FS_TRY(owner_.lock, disk_.lock(lock));
+        if (here_.self.is(MachineRole::kEdge))
+            FS_TRY_STATUS(bindClusterRepository(disk_, machine_.folder, here_.roster));
+        FS_TRY_STATUS(openNode(guest));
+        const Epoch epoch = role_.await();
+        owner_.isUndivided = true;
+        FS_TRY(here_, machine_.folder.read());
+        if (!isUndivided(here_.roster)) return Error{Errc::kStale, "the job has been divided"};
+        FS_TRY(EngineHostOptions options, engineOptions());
+        FS_TRY_STATUS(bindPartition(disk_, options, here_.roster));
+        FS_TRY_STATUS(options.edge.logs ? restore_.claim(options, epoch)
+                                        : owner_.localLog.claim(disk_, folder()));
+        // After a loss, a late node's disk may have the only checkpoints that are left.
+        const bool isLost = restore_.foundLoss();
+        waitUntil(isLost ? OutageWatch::kLateComers : kGuestsStartWithin,
+                  [&] { return node_->links().hasHeardGuests(isLost); });
+        return startEngine(std::move(options));
+    }
+
+    Status bindFolder(const EngineHostOptions& options)
+    {
         FS_TRY_STATUS(disk_.createDirectories(folder()));
         FS_TRY(const std::shared_ptr<void> lock, disk_.lock(DataDirectory(folder()).lock()));
-        FS_TRY_STATUS(withDeletionAdvice(bindPartition(disk_, options, here_.roster), folder()));
-        FS_TRY(std::shared_ptr<Repository> repository, losses_.openRepository(here_.roster));
+        return withDeletionAdvice(bindPartition(disk_, options, here_.roster), folder());
+    }
+
+    Status openNode(const EngineHostOptions& options)
+    {
+        std::shared_ptr<Repository> repository;
+        if (disk_.repository() != nullptr) {
+            FS_TRY(repository, losses_.openRepository(here_.roster));
+        }
         FS_TRY(node_, WorkerNode::open(options, services_,
                                        {here_, machine_.folder.path, std::move(repository),
                                         [this] { role_.shardsArrived(); },
@@ -130,45 +191,64 @@ private:
     Status startEngine(EngineHostOptions options)
     {
         PartitionHooks& hooks = owner_.hooks;
-        FS_TRY_STATUS(losses_.addHooks(hooks, here_.roster));
+        PartitionLog* const log = restore_.log();
+        if (log != nullptr) FS_TRY_STATUS(losses_.addHooks(hooks, here_.roster));
         node_->addHooks(hooks);
-        hooks.stream = partitionStream(sinkClusterOf(here_.roster), partition_);
+        hooks.stream = outputStreamOf(here_.roster, partition_);
+        hooks.usesMachineFolder = isUndivided_;
         hooks.makeNetwork = [this] {
             return std::make_unique<RelayNetwork>(node_->links(), outbox_);
         };
         hooks.complete = std::bind_front(&PartitionWorker::complete, this);
         options.partition = &hooks;
         owner_.logs = options.edge.logs;
-        PartitionLog& log = *restore_.log();
-        owner_.services = makeWorkerServices({machine_, here_, partition_, services_,
-                                              node_->links(), node_->strand(), *hooks.disk, log});
+        const auto isOwner = [this, log] {
+            return log != nullptr ? log->isOwner(*owner_.logs) : Result<bool>(true);
+        };
+        owner_.services =
+            makeWorkerServices({machine_, here_, partition_, services_, node_->links(),
+                                node_->strand(), *hooks.disk, controlLog(), claim(), isOwner},
+                               node_->links());
         for (const auto& service : owner_.services)
             FS_TRY_STATUS(service->configure(options));
         FS_TRY(std::unique_ptr<EngineHost> engine, EngineHost::start(std::move(options)));
-        node_->lead(*engine, log.member());
+        node_->lead(*engine, controlLog());
         for (const auto& service : owner_.services)
             service->started(*engine);
         engine_ = engine.release();
         return {};
     }
 
-    Status complete(Env& control, EngineOptions& engine)
+    // Without a broker there is no partition log.
+    ReplicatedLog& controlLog() { return owner_.logs ? restore_.log()->member() : owner_.localLog; }
+    Term claim() { return owner_.logs ? restore_.log()->claimNumber() : owner_.localLog.term(); }
+
+    void addPartitionShare(EdgeOptions& edge)
     {
-        PartitionLog& log = *restore_.log();
-        node_->complete(log.claimNumber(), engine);
         const auto threads = std::clamp<std::size_t>(
-            WorkerPool::defaultCount() / engine.edge.partition.count, 1, kParserThreadsMax);
-        engine.edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
-        engine.edge.replica = log.replica();
-        engine.edge.batchBytes = restore_.watch().limitBatch(engine.edge.batchBytes);
-        losses_.addCopies(engine.edge);
-        engine.edge.clusterTimes = [this] {
+            WorkerPool::defaultCount() / edge.partition.count, 1, kParserThreadsMax);
+        edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
+        losses_.addCopies(edge);
+        edge.clusterTimes = [this] {
             const std::lock_guard lock(times_.mutex);
             return times_.tables;
         };
-        engine.control.member = &log.member();
+    }
+
+    Status complete(Env& control, EngineOptions& engine)
+    {
+        PartitionLog* const log = restore_.log();
+        node_->complete(claim(), engine);
+        if (!isUndivided_) addPartitionShare(engine.edge);
+        if (log != nullptr) {
+            engine.edge.replica = log->replica();
+            engine.edge.batchBytes = restore_.watch().limitBatch(engine.edge.batchBytes);
+        }
+        engine.control.member = &controlLog();
         FS_TRY_STATUS(EngineHost::runOn(control, [&] {
-            return log.start(control, [this](const Error& error) { fail(error); });
+            if (log == nullptr)
+                return owner_.localLog.start(control, folder(), engine.control.keepCheckpoints);
+            return log->start(control, [this](const Error& error) { fail(error); });
         }));
         for (const auto& service : owner_.services)
             FS_TRY_STATUS(service->complete(control, engine));
@@ -181,7 +261,8 @@ private:
             EngineHost* const engine = engine_;
             if (message->kind == WorkerMessage::Kind::kStop) {
                 // The engine would wait for its held batches.
-                if (engine == nullptr || restore_.log()->holdsBatches()) break;
+                if (engine == nullptr) break;
+                if (owner_.logs && restore_.log()->holdsBatches() && !here_.roster.localAck) break;
                 CrashHandler::stopRestarting();
                 engine->stop();
                 stopAsked_ = true;
@@ -235,7 +316,7 @@ private:
             service->observe(status);
         ClusterSnapshot summary = summarizeWorker(status, node_->id());
         node_->meter().complete(summary);
-        restore_.update(engine, status, summary.partitions.front());
+        if (owner_.logs) restore_.update(engine, status, summary.partitions.front());
         return summary;
     }
 
@@ -244,15 +325,24 @@ private:
     {
         const PartitionLog* const log = restore_.log();
         const bool fenced = log != nullptr && error.code == Errc::kStale;
-        outbox_.sendNow({WorkerMessage::Kind::kFailure,
-                         std::to_string(fenced ? log->fencedBy() : 0),
-                         withPartitionAdvice(error, folder()).message});
+        WorkerMessage failure{WorkerMessage::Kind::kFailure,
+                              std::to_string(fenced ? log->fencedBy() : 0), error.message};
+        if (!isUndivided_) failure.body = withPartitionAdvice(error, folder()).message;
+        if (owner_.isUndivided && endsMachine(error, engine_ != nullptr)) {
+            failure.kind = WorkerMessage::Kind::kFatal;
+            failure.label = std::to_string(static_cast<int>(error.code));
+        } else if (owner_.isUndivided && engine_ == nullptr) {
+            failure.body.insert(0, "the engine failed to start: ");
+        }
+        outbox_.sendNow(failure);
         ::_exit(1);
     }
 
     const MachineOptions& machine_;
     std::uint32_t partition_;
     Membership here_;
+    const bool isUndivided_ = isUndivided(here_.roster);
+    const std::string folder_ = partitionFolder(machine_.folder.path, here_.roster, partition_);
     WorkerOutbox outbox_{STDIN_FILENO};
     ServiceNetwork services_{[this](Routed routed) {
         outbox_.send(
@@ -262,6 +352,9 @@ private:
     PosixDisk disk_;  // has the repository without the local copies
     std::unique_ptr<WorkerNode> node_;
     struct {
+        std::atomic<bool> isUndivided{false};  // and this worker owns it
+        std::shared_ptr<void> lock;            // of the node's folder, if the job is undivided
+        LocalLog localLog;
         PartitionHooks hooks;
         std::shared_ptr<BrokerLogs> logs;
         WorkerServices services;
@@ -291,7 +384,7 @@ Status runWorker(const MachineOptions& options, std::uint32_t partition)
     nameThisThread("foreshard-p" + std::to_string(partition));
     FS_TRY(Membership here, options.folder.read());
     // The machine is about to restart with a new generation.
-    if (partition >= here.roster.partitions)
+    if (partition >= partitionCountOf(here.roster))
         return Error{Errc::kStale, "the cluster no longer has " + partitionName(partition)};
     PartitionWorker(options, std::move(here), partition).run();
 }

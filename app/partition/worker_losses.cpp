@@ -1,5 +1,6 @@
 #include "app/partition/worker_losses.h"
 
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/repair/checkpoint_copies.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/wire/partition_codec.h"
@@ -29,7 +30,8 @@ void WorkerLosses::takeReply(const WorkerMessage& reply)
 Result<std::shared_ptr<Repository>> WorkerLosses::openRepository(const Roster& roster)
 {
     // The other repositories acknowledge only what is durable.
-    if (!roster.checkpoints.starts_with("jetstream:"))
+    // The nodes of an undivided cluster repair the repository from their own checkpoint journals.
+    if (!roster.checkpoints.starts_with("jetstream:") || isUndivided(roster))
         return std::shared_ptr<Repository>(disk_.repository(), [](const Repository*) {});
     const auto copied =
         std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
@@ -55,8 +57,8 @@ Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
 {
     constexpr std::uint32_t kFirstFormatWithStamps = 4;
     if (roster.dataFormat >= kFirstFormatWithStamps) parcelCopy_ = log_.load()->parcelCopy();
-    hooks.adjustSink = [this](SinkDriver::Options& sink) {
-        sink.aheadMarker = markerPath();
+    hooks.adjustSink = [this, isShared = !isUndivided(roster)](SinkDriver::Options& sink) {
+        if (isShared) sink.aheadMarker = markerPath();
         PartitionLog& log = *log_.load();
         if (log.hasAllBatches()) return;
         log.holdBatches();

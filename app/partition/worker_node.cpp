@@ -1,6 +1,7 @@
 #include "app/partition/worker_node.h"
 
 #include "app/host/state_memory.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/common/env/real/crash_handler.h"
 
 namespace foreshard {
@@ -30,17 +31,23 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
     Machine machine = options.here.self;
     // An older program may run the partition next, and knows only node 0.
     if (options.here.roster.dataFormat < kFirstFormatWithGuests) machine.node = {};
+    const Roster& roster = options.here.roster;
+    if (!machine.is(MachineRole::kNode)) machine.node = kAnyNode;
     self.id_ = machine.node;
+    if (isUndivided(roster)) self.repositoryUri_ = roster.checkpoints;
     self.standby_ = engine.control.standby;
     self.disk_->keepPrivate(options.machineData);
-    self.disk_->useRepository(std::move(options.repository));
+    if (options.repository) self.disk_->useRepository(std::move(options.repository));
     self.disk_->startThreads();
     self.wires_ = std::make_shared<ZmqNetwork>(engine.security);
     CrashHandler::install({});
-    FS_TRY(self.node_,
-           MachineNode::open(*self.disk_, self.random_,
-                             {self.id_, engine.control.dataDirectory, 0, engine.control.log,
-                              nodeAdjustment(engine), std::move(options.failed)}));
+    MachineNode::Options node{self.id_, engine.control.dataDirectory, roster.cluster,
+                              engine.control.log};
+    if (!isUndivided(roster)) {
+        node.adjust = nodeAdjustment(engine);
+        node.failed = std::move(options.failed);
+    }
+    FS_TRY(self.node_, MachineNode::open(*self.disk_, self.random_, std::move(node)));
     self.meter_.watch(self.node_->strand());
     WorkerSeat seat{Env{self.strand_, *self.disk_, *self.wires_, self.random_}, services,
                     engine.edge.partition.index, std::move(machine), self.node_->marks()};
@@ -53,6 +60,7 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
         strand.post([&strand, span] { strand.spend(span, false); });
     };
     seat.onShardsArrived = std::move(options.onShardsArrived);
+    seat.isUndivided = isUndivided(roster);
     self.links_.emplace(std::move(seat));
     return made;
 }
@@ -79,6 +87,7 @@ void WorkerNode::lead(EngineHost& engine, const ReplicatedLog& log)
 {
     PartitionEngine led{engine.nodeJob()};
     led.job.boxEnds = boxEnds_;
+    led.job.repository = repositoryUri_;
     led.withControl = std::bind_front(&EngineHost::withControl, &engine);
     led.holdBack = std::bind_front(&EngineHost::holdBack, &engine);
     led.log = &log;

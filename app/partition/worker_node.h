@@ -16,7 +16,7 @@ public:
     struct Options {
         Membership here;
         std::string machineData;
-        std::shared_ptr<Repository> repository;
+        std::shared_ptr<Repository> repository;    // null: the owner names it
         Strand::Task onShardsArrived;              // see WorkerSeat
         std::function<void(const Error&)> failed;  // the node cannot start
     };
@@ -37,6 +37,7 @@ private:
     WorkerNode() = default;
 
     NodeId id_;
+    std::string repositoryUri_;  // for the guests that do not have the settings
     StandbyFor standby_ = StandbyFor::kNone;
     BoxEnds boxEnds_;
     std::atomic<bool> hasBegun_{false};

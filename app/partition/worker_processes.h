@@ -11,8 +11,9 @@ namespace foreshard {
 
 class WorkerProcesses final : public PartitionWorkers {
 public:
-    WorkerProcesses(const MachineOptions& options, Strand& strand)
-        : options_(options), strand_(strand)
+    // `follower` gets the failures that end the machine.
+    WorkerProcesses(const MachineOptions& options, Strand& strand, RosterFollower& follower)
+        : options_(options), strand_(strand), follower_(follower)
     {
     }
     // REQUIRES: called before start().
@@ -22,6 +23,8 @@ public:
         repairs_ = &repairs;
     }
     bool isIdle() const { return children_.empty(); }
+    // Of the worker that has exited last. Any thread.
+    bool hasEndedWell() const { return endedWell_; }
     bool runs(std::uint32_t partition) const { return children_.contains(partition); }
 
     void start(std::uint32_t partition, Epoch epoch) override;
@@ -48,9 +51,11 @@ private:
 
     const MachineOptions& options_;
     Strand& strand_;
+    RosterFollower& follower_;
     PartitionMachine* machine_ = nullptr;
     RepairDriver* repairs_ = nullptr;
     std::map<std::uint32_t, Child> children_;
+    std::atomic<bool> endedWell_{true};
 };
 
 }  // namespace foreshard

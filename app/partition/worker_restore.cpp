@@ -30,8 +30,10 @@ Status WorkerRestore::claim(EngineHostOptions& options, Epoch epoch)
 {
     options.edge.doors->onTracesAtRisk = [this] { checkpoints_.request(); };
     watch_ = std::make_unique<BrokerWatch>(options.edge, say_);
-    FS_TRY(const std::shared_ptr<void> lock,
-           disk_.lock(DataDirectory(options.control.dataDirectory).lock()));
+    std::shared_ptr<void> lock;  // the machine has that of an undivided job
+    if (options.edge.partition.isPartitioned()) {
+        FS_TRY(lock, disk_.lock(DataDirectory(options.control.dataDirectory).lock()));
+    }
     for (;; std::this_thread::sleep_for(kRestoreAgain)) {
         Status status = attempt(options, epoch);
         const bool isLost = !status.ok() && status.error().reason == ErrorReason::kBrokerLoss
@@ -41,6 +43,7 @@ Status WorkerRestore::claim(EngineHostOptions& options, Epoch epoch)
         problem_ = std::make_shared<std::string>(again ? status.error().message : "");
         if (status.ok()) watch_->measureNow();
         if (!again) return status;
+        foundLoss_ = foundLoss_ || isLost;
         if (isLost) std::this_thread::sleep_for(kRepairTakes);
     }
 }
@@ -54,6 +57,7 @@ Status WorkerRestore::attempt(const EngineHostOptions& options, Epoch epoch)
         log.budget = options.edge.budget;
         log.onLostInput = std::bind_front(&WorkerRestore::noteLoss, this);
         log.replayBytesMax = [this] { return watch_->replayBytesMax(); };
+        log.replicas = [this] { return watch_->replicas(); };
         log.requestCheckpoints = [this] { checkpoints_.request(); };
         log_.emplace(disk_, random_, *options.edge.logs, std::move(log));
         logMade_ = true;

@@ -22,6 +22,8 @@ public:
     // Tries again while the broker is unavailable or is being repaired.
     Status claim(EngineHostOptions& options, Epoch epoch);
 
+    // claim() had to wait for a repair.
+    bool foundLoss() const { return foundLoss_; }
     // Any thread. The error that claim() is retrying; empty: none.
     std::string problem() const { return *problem_.load(); }
     // Any thread. Null until claim() has reached the repository.
@@ -40,6 +42,7 @@ private:
     LogSink say_;
     SystemRandom random_;
     FollowPace pace_;
+    bool foundLoss_ = false;
     std::optional<PartitionLog> log_;
     std::atomic<bool> logMade_{false};
     std::unique_ptr<BrokerWatch> watch_;

@@ -4,7 +4,7 @@
 #include "app/host/engine_host.h"
 #include "app/machine/machine_setup.h"
 #include "engine/cluster/partition/coordinator/service_network.h"
-#include "engine/cluster/partition/log/partition_log.h"
+#include "engine/storage/control_log/replicated_log.h"
 
 namespace foreshard {
 
@@ -14,10 +14,13 @@ struct WorkerPort {
     const Membership& here;  // as of the start of the process
     std::uint32_t partition;
     ServiceNetwork& services;
-    Network& network;  // within the process
-    Strand& strand;    // for brief work; frames to and from other machines pass here
-    PosixDisk& disk;   // has the partition's repository
-    PartitionLog& log;
+    Network& network;    // within the process
+    Strand& strand;      // for brief work; frames to and from other machines pass here
+    PosixDisk& disk;     // has the partition's repository
+    ReplicatedLog& log;  // the partition's control log; usable from complete() on
+    Term claim;          // higher than that of every earlier owner
+    // Whether no other worker has claimed the partition. Blocks.
+    std::function<Result<bool>()> isOwner;
 };
 
 class WorkerService {

@@ -381,24 +381,27 @@ class Upgrade(ClusterTest):
         self.assertEqual(joined.returncode, 2, joined.stderr)
         self.assertIn("the cluster writes format 4: upgrade foreshard", joined.stderr)
 
-    def test_one_machine_at_a_time(self):
+    def start_with_the_old_program(self):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
         hosts = self.hosts(4)
         self.found(hosts, ["edge,node"] * 3 + ["node"], "--replica", self.jetstream(hosts[:1]),
                    sink=f"jsonl:{self.folder}/out.jsonl")
-        feed = Feed(self, 300, every=0.01)
-        *edges, last = self.machines
+        return Feed(self, 300, every=0.01)
+
+    def test_one_machine_at_a_time(self):
+        feed = self.start_with_the_old_program()
         old_format = self.goes_on().get("data_format", 2)
-        for machine in edges:
+        first = self.machines[0]
+        for machine in self.machines[1:]:
             self.restart(machine, PROGRAM)
             self.assertEqual(self.format_seen_by(machine), old_format)
-        tell("three of four machines are upgraded; one goes back and forth")
-        self.restart(edges[0], self.program)
-        self.restart(edges[0], PROGRAM)
-        last.end(signal.SIGTERM)
-        time.sleep(3)
-        self.assertEqual(self.format_seen_by(edges[0]), old_format, "it switched without a machine")
-        self.restart(last, PROGRAM)
+        self.assertIs(self.leader(), first)
+        tell("all machines but the leader are upgraded; one goes back and forth")
+        self.restart(self.machines[1], self.program)
+        self.restart(self.machines[1], PROGRAM)
+        began = time.monotonic()
+        self.restart(first, PROGRAM)
+        tell(f"the leader is upgraded, and the job runs again after {time.monotonic() - began:.1f} s")
         self.wait_for(lambda: all(self.format_seen_by(one) == 4 for one in self.machines))
         tell("the cluster writes format 4; its leader is killed")
         leader = self.leader()
@@ -408,6 +411,22 @@ class Upgrade(ClusterTest):
         if old_format == 2:
             self.assert_old_program_is_refused(leader)
         self.restart(leader, PROGRAM)
+        self.assert_exact_in_the_sink(feed)
+
+    def test_the_edges_first(self):
+        feed = self.start_with_the_old_program()
+        *edges, node = self.machines
+        for machine in reversed(edges[1:]):
+            self.restart(machine, PROGRAM)
+        self.assertEqual(edges[0].end(signal.SIGTERM), 0)
+        edges[0].command[0] = PROGRAM
+        edges[0].start()
+        self.wait_for(lambda: self.format_seen_by(edges[0]) == 4)
+        self.goes_on(without=[node])
+        self.restart(node, PROGRAM)
+        self.assert_exact_in_the_sink(feed)
+
+    def assert_exact_in_the_sink(self, feed):
         self.assert_exact(feed)
         self.wait_for(lambda: self.read("out.jsonl").count("\n") >= len(feed.lines))
         offsets = [json.loads(row)["offset"] for row in self.read("out.jsonl").splitlines()]

@@ -5,7 +5,6 @@ import signal
 import time
 import unittest
 
-from brokers import nats_version
 from machines import ClusterTest, Feed, Machine, Service, is_live, reviews
 from program import PROGRAM, rows_of
 
@@ -49,7 +48,8 @@ class Cluster(ClusterTest):
         hosts = self.hosts(3)
         self.found(hosts, (ALL, ALL, "control"), "--replica", self.jetstream(hosts[:1]))
         feed = Feed(self, 500)
-        self.assertIn("%d.%d" % nats_version(), self.goes_on()["source"]["acknowledgement"])
+        self.goes_on()
+        self.until(lambda status: "with 1 replica:" in status["source"]["acknowledgement"])
         everywhere = ",".join(f"tcp://{one.name}@{one.host.at('clients')}" for one in self.machines)
         keys = self.keys_for("operator")
         first = self.leader()
@@ -199,10 +199,10 @@ class Cluster(ClusterTest):
         shutil.rmtree(hosts[0].folder / "nats")
         for one in self.brokers + others:
             one.start()
-        self.wait_for(lambda: all("for the previous leader" in one.said() for one in others))
+        self.wait_for(lambda: any("for the previous leader" in one.said() for one in others))
         others[0].end()
         leader.start()
-        self.wait_for(lambda: "JetStream lost commit marks" in leader.said())
+        self.wait_for(lambda: "the broker has lost acknowledged" in leader.said())
         time.sleep(1.5)  # longer than a node is usually waited for
         others[0].start()
         self.whole()

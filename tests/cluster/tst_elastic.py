@@ -3,20 +3,23 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 import signal
 import unittest
 
 from elastic import ElasticTest
 from machines import Feed, Service, is_live
+from partitioned import worker_pids
 from program import PROGRAM, rows_of
 
 
 def children_of(machine):
+    """Without its worker."""
     children = []
     for thread in pathlib.Path(f"/proc/{machine.process.pid}/task").iterdir():
         with contextlib.suppress(OSError):  # the thread has exited
             children += map(int, (thread / "children").read_text().split())
-    return children
+    return [pid for pid in children if pid not in worker_pids(machine).values()]
 
 
 def is_running(pid):
@@ -58,7 +61,7 @@ class Elastic(ElasticTest):
         for count in 3, 2:
             self.scale(count)
             self.settled(count)
-        self.assertRegex(leader.said(), r"first live shard, \d+ ms after the request")
+        self.wait_for(lambda: re.search(r"is in service, \d+ ms after the request", leader.said()))
         self.assert_undisturbed()
         self.wait_for(lambda: not (leader.data / "provisioner/1").exists())
         [child] = children_of(leader)

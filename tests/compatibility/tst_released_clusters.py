@@ -39,6 +39,18 @@ class ReleasedClusters(unittest.TestCase):
     def test_a_cluster_with_a_single_reader_resumes(self):
         self.assert_each_release_resumes("single-reader")
 
+    def test_a_single_readers_input_is_imported_from_the_replica_if_no_edge_has_it(self):
+        with ArchivedCluster(PROGRAM.resolve(), "single-reader") as cluster:
+            subprocess.run(["tar", "-xJf", RELEASED / "clusters/cc1581b7.tar.xz", "-C", HOME,
+                            "--no-same-owner", "single-reader"], check=True)
+            cluster.callback(shutil.rmtree, cluster.folder, ignore_errors=True)
+            for machine in MACHINES:
+                shutil.rmtree(cluster.folder / machine / "box")
+            self.assert_resumes(cluster)
+            # Also on the edges that have not led: 1,200 orders and three that close the windows.
+            streams = {cluster.call("rebuild", "--data", one).stdout for one in MACHINES}
+            self.assertEqual([stream.count("}\n") for stream in streams], [1203])
+
     def test_a_partitioned_cluster_resumes(self):
         self.assert_each_release_resumes("partitioned")
 

@@ -205,17 +205,17 @@ std::vector<Bytes> diskRecordSeeds()
             opened(encodeControlSnapshot(controlSnapshot()))};
 }
 
-// Whatever a node's machine sends, it is heard under no other name than that node's or a viewer's.
+// Whatever a node's machine sends, it is heard under no other name than a viewer's.
 void runMachines(BytesView input)
 {
     test::DoorRig rig;
     rig.greet("one");
-    rig.assign(NodeId{0}, ShardId{0});
     for (const char* sender : {"token", "one"}) {
         rig.comes(sender, sealedFrom(input));
         for (const test::DoorRig::Sent& sent : rig.sent) {
             const std::optional<PeerKey> key = provenKey(sent.from);
-            FS_CHECK(sent.from == kMachinesDoor || sent.from == "node/0"
+            FS_CHECK(sent.from == kMachinesDoor || sent.from == "agent/one"
+                     || sent.from == "router/one"
                      || (key && key->role == PeerRole::kViewer && key->name == "one"));
         }
     }

@@ -56,13 +56,7 @@ public:
         heard.refused = [this](const std::string& text) { refused.push_back(text); };
         door.emplace(env_, MachineDoor::Options{roster().machines.front(), roster(), "1"}, heard);
         FS_CHECK(door->start().ok());
-        door->lead(MachineDoor::Lead{
-            kTerm,
-            {},
-            &seats,
-            &*door,
-            [](NodeId) {},
-            [](NodeId, const std::vector<OperatorMark>&, const Task& done) { done(); }});
+        door->lead(kTerm);
     }
     ~DoorRig() override { door.reset(); }
 
@@ -75,20 +69,11 @@ public:
     {
         comes(name, encodeMachineMessage({protocol, kCluster, std::move(body)}));
     }
-    // Gives the life that its node is to be in.
-    NodeLife greet(const std::string& name, std::uint64_t process = 1)
+    void greet(const std::string& name)
     {
         Hello hello;
-        hello.process = process;
+        hello.process = 1;
         comes(name, hello);
-        return sent.empty() ? NodeLife{} : answer<Welcome>().life;
-    }
-    void assign(NodeId node, ShardId shard, bool follows = false)
-    {
-        Assign assign;
-        assign.shard = shard;
-        assign.follows = follows;
-        door->send("control", nodeAddress(node), encode(assign));
     }
     template <class Body>
     Body answer() const
@@ -96,13 +81,12 @@ public:
         return std::get<Body>(decodeMachineMessage(sent.back().message)->body);
     }
 
-    NodeSeats seats{2, {}};
     std::optional<MachineDoor> door;
     std::vector<Sent> sent;
     std::vector<std::string> refused;
     Instant time{1'000'000'000};
 
-private:
+protected:
     Instant now() const override { return time; }
     WallMillis wallNow() const override { return 0; }
     void post(Task task) override { task(); }

@@ -181,8 +181,7 @@ const FolderTable kCluster = {
      {"common/wire", "storage/control_log", "dataflow/edge", "control/view", "cluster/membership",
       "cluster/partition/coordinator"}},
     {"cluster/replica",
-     {"common/env/real", "common/wire", "storage/box", "connectors/broker", "connectors/format",
-      "connectors/source", "dataflow/edge"}},
+     {"common/wire", "storage/box", "connectors/broker", "connectors/source", "dataflow/edge"}},
 };
 
 const FolderTable kJob = {

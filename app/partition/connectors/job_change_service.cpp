@@ -63,9 +63,8 @@ public:
         const SinkSettings settings = sinkSettingsOf(options);
         FS_TRY_STATUS(adoptRecordedJob(port_.disk, settings.dataDirectory, *record));
         FS_TRY(JobChangeCore change,
-               JobChangeCore::begin(std::move(*record),
-                                    {port_.log.claimNumber(), port_.here.roster.version,
-                                     settings.sinks, settings.schema}));
+               JobChangeCore::begin(std::move(*record), {port_.claim, port_.here.roster.version,
+                                                         settings.sinks, settings.schema}));
         for (; change.step() != JobChangeCore::Step::kDone; change.advance())
             FS_TRY_STATUS(takeStep(options, change));
         for (const std::string& sink : change.sinks().omitted)
@@ -85,7 +84,7 @@ private:
                 return writeJobRecord(repository(), port_.strand, change.record());
             case Step::kCheckOwner:
                 return patiently([&]() -> Status {
-                    FS_TRY(const bool owns, port_.log.isOwner(*options.edge.logs));
+                    FS_TRY(const bool owns, port_.isOwner());
                     if (owns) return {};
                     return Error{Errc::kStale, "another worker owns the partition"};
                 });
@@ -122,7 +121,8 @@ private:
     {
         const std::string& own = options.control.dataDirectory;
         const std::string copy = DataDirectory(own).at("history");
-        FS_TRY(const bool isWhole, hasAllOutputs(port_.disk, own, added));
+        FS_TRY(bool isWhole, hasAllOutputs(port_.disk, own, added));
+        isWhole = isWhole || !options.edge.logs;  // there is no other copy
         // After a move, the log has older records than the buffer boxes.
         if (!isWhole) {
             say(LogLevel::kInfo, "restoring earlier records from the broker for an added sink");

@@ -2,7 +2,10 @@
 
 #include "app/host/partition_hooks.h"
 #include "app/host/pipeline_options.h"
+#include "engine/cluster/membership/machine_door.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/producers/producer_route.h"
+#include "engine/common/wire/senders.h"
 #include "engine/connectors/format/source_kinds.h"
 
 namespace foreshard {
@@ -93,8 +96,13 @@ Result<std::shared_ptr<void>> openProducerRelay(const MachineOptions& machine,
     if (!here.self.is(MachineRole::kEdge)) return std::shared_ptr<void>();
     const std::optional<std::string> endpoint = producerEndpointOf(words);
     if (!endpoint) return std::shared_ptr<void>();
+    if (awaitsUpgrade(here.roster)) {
+        FS_TRY_STATUS(wires.listen(machine.producers.empty() ? *endpoint : machine.producers,
+                                   kProducersDoor, producerBounds()));
+        return std::shared_ptr<void>();
+    }
     const auto relay =
-        std::make_shared<ProducerRelay>(machine, here.roster.partitions, wires, services);
+        std::make_shared<ProducerRelay>(machine, partitionCountOf(here.roster), wires, services);
     FS_TRY_STATUS(relay->start(*endpoint));
     return std::shared_ptr<void>(relay);
 }

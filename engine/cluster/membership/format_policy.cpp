@@ -12,15 +12,23 @@ constexpr std::int64_t kRecentMs = 500;  // five Hellos
 }  // namespace
 
 std::optional<Roster> withUpgradedFormat(const Roster& roster,
-                                         const std::vector<MachineSnapshot>& machines)
+                                         const std::vector<MachineSnapshot>& machines,
+                                         Awaited awaited)
 {
     const auto readsIt = [&machines](const Machine& machine) {
         const auto seen = std::ranges::find(machines, machine.name, &MachineSnapshot::name);
         return seen != machines.end() && seen->dataFormat >= kDataFormat && seen->lastHeardMs >= 0
                && seen->lastHeardMs < kRecentMs;
     };
-    if (roster.dataFormat >= kDataFormat || !std::ranges::all_of(roster.machines, readsIt))
-        return std::nullopt;
+    if (roster.dataFormat >= kDataFormat) return std::nullopt;
+    int margin = 0;  // of the upgraded voters over the others
+    for (const Machine& machine : roster.machines) {
+        const bool reads = readsIt(machine);
+        if (!reads && (awaited == Awaited::kAll || machine.is(MachineRole::kEdge)))
+            return std::nullopt;
+        if (machine.is(MachineRole::kControl)) margin += reads ? 1 : -1;
+    }
+    if (margin <= 0 && roster.etcd.empty()) return std::nullopt;
     Roster next = roster;
     next.dataFormat = kDataFormat;
     ++next.version;

@@ -1,5 +1,7 @@
 #include "engine/cluster/membership/generation_change.h"
 
+#include "engine/cluster/membership/partition_count.h"
+#include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/base/partition_share.h"
 
@@ -19,9 +21,10 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
 {
     const GenerationChange& change = asked.change;
     if (roster.change == change) return {};
-    if (roster.partitions == 0 || roster.dataFormat < kFirstFormatWithGenerations)
+    if ((isUndivided(roster) && roster.replica.empty())
+        || roster.dataFormat < kFirstFormatWithGenerations)
         return Error{Errc::kUnsupported,
-                     "only a partitioned cluster with upgraded machines has generations"};
+                     "only a cluster with a broker and upgraded machines has generations"};
     if (change.generation == 0 || change.generation == storageOf(roster) || change.partitions == 0
         || change.partitions > PartitionShare::kCountMax)
         return Error{Errc::kInvalid, "the new generation is invalid: upgrade foreshard"};
@@ -31,6 +34,15 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
     if (roster.change.step != GenerationStep::kNone) return anotherChangeRuns();
     roster.change = change;
     return {};
+}
+
+// Every machine that may run a partition is a node.
+void grantNodeRole(const Roster& roster, Machine& machine)
+{
+    if (machine.is(MachineRole::kNode)) return;
+    while (machineOfNode(roster, machine.node) != nullptr)
+        ++machine.node.value;
+    machine.roles |= bitOf(MachineRole::kNode);
 }
 
 Status switchGeneration(Roster& roster, const GenerationAsked& asked)
@@ -45,12 +57,14 @@ Status switchGeneration(Roster& roster, const GenerationAsked& asked)
         return Error{Errc::kStale,
                      "the leader has abandoned the change: this command was silent for too long"}
             .withAdvice("repeat the command");
-    roster.change = {GenerationStep::kSwitched, storageOf(roster), roster.partitions,
-                     partitionStream(sinkClusterOf(roster), 0)};
+    roster.change = {GenerationStep::kSwitched, storageOf(roster), partitionCountOf(roster),
+                     outputStreamOf(roster, 0)};
     roster.generation = next.generation;
     roster.partitions = next.partitions;
     roster.runStream = next.sinkStream;
     roster.settings = asked.settings;
+    for (Machine& machine : roster.machines)
+        if (machine.is(MachineRole::kEdge)) grantNodeRole(roster, machine);
     return {};
 }
 

@@ -1,12 +1,11 @@
 #include "engine/cluster/membership/machine_door.h"
 
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/storage/consensus/raft_member.h"
 #include "engine/common/model/addresses.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/plain_text.h"
 #include "engine/common/wire/cluster_codec.h"
-#include "engine/common/wire/envelope.h"
 #include "engine/common/wire/senders.h"
 
 #include <algorithm>
@@ -16,14 +15,10 @@
 namespace foreshard {
 namespace {
 
-constexpr Nanos kHelloEvery = 100ms;
-constexpr Nanos kPartitionedHelloEvery = 200ms;  // agents send heartbeats of their own
+constexpr Nanos kHelloEvery = 200ms;      // agents send heartbeats of their own
+constexpr Nanos kNodeHelloEvery = 100ms;  // the heartbeat of an earlier leader's node
 constexpr Nanos kAloneFor = 15s;
 constexpr Nanos kDrainNeedsLeaderWithin = 2s;
-constexpr Nanos kCountAgain = 1s;
-constexpr Nanos kTroubleAgain = 10s;
-constexpr std::size_t kTroubleBytesMax = 600;
-constexpr std::size_t kMarksMax = 16;
 constexpr std::size_t kClientNameBytesMax = 512;
 constexpr std::string_view kRaft = "raft/";
 constexpr std::string_view kNode = "node/";
@@ -42,12 +37,6 @@ std::uint32_t numberBehind(std::string_view prefix, const std::string& name)
     return number;
 }
 
-bool isAssign(BytesView message)
-{
-    const Result<EnvelopeHead> head = peekEnvelope(message);
-    return head.ok() && static_cast<WireType>(head->type) == WireType::kAssign;
-}
-
 std::string titleOf(const std::string& from)
 {
     const std::optional<PeerKey> key = provenKey(from);
@@ -59,22 +48,6 @@ std::string skewOf(std::uint32_t other, std::uint32_t own)
     return "version " + std::to_string(other) + " of the protocol, and this machine has "
            + std::to_string(own)
            + ": only adjacent versions are compatible: upgrade one version at a time";
-}
-
-bool isTroubleDue(std::map<NodeId, Instant>& toldAt, NodeId node, Instant now)
-{
-    const auto [told, first] = toldAt.try_emplace(node, now);
-    if (!first && now - told->second < kTroubleAgain) return false;
-    told->second = now;
-    return true;
-}
-
-std::string troubleText(const Machine& sender, BytesView text)
-{
-    return nameOf(sender.node) + " (machine " + sender.name
-           + ") can neither restore nor checkpoint: " + printable(text.substr(0, kTroubleBytesMax))
-           + ": check the repository; if only that machine stays affected, stop it "
-             "so that its shards move to the others";
 }
 
 // Only machines with the role control listen, so the leader relays between two others.
@@ -106,7 +79,6 @@ MachineDoor::MachineDoor(Env& env, Options options, Heard heard)
     hello_.version = options_.version;
     hello_.marks = options_.marks;
     hello_.dataFormat = kDataFormat;
-    predictorElsewhere_ = countOf(table_.roster(), MachineRole::kPredictor) > 0;
 }
 
 MachineDoor::~MachineDoor()
@@ -121,7 +93,7 @@ Status MachineDoor::start()
                        [this](const std::string& from, const SharedBytes& m) { take(from, m); }));
     const auto passOn = [this](const char* to) {
         return [this, to](const std::string& from, SharedBytes message) {
-            if (lead_) return env_.network.send(from, to, std::move(message));
+            if (term_ != 0) return env_.network.send(from, to, std::move(message));
             toLeader({from, to, {}, std::move(message)});
         };
     };
@@ -134,10 +106,9 @@ Status MachineDoor::start()
 void MachineDoor::tick()
 {
     if (hello_.ends && hello_.leaving) return;  // its key may be revoked at any moment
-    const Nanos period = table_.roster().partitions == 0 ? kHelloEvery : kPartitionedHelloEvery;
+    const Nanos period = awaitsUpgrade(table_.roster()) ? kNodeHelloEvery : kHelloEvery;
     env_.strand.postAfter(period, lifetime_.guard([this] { tick(); }));
     const Instant now = env_.strand.now();
-    if (lead_) lead_->seats->tick(now);
     const NodePulse pulse = heard_.pulse();
     hello_.beat = pulse.beat;
     hello_.behind = pulse.behind;
@@ -156,7 +127,7 @@ void MachineDoor::tick()
     }
     table_.speaks(options_.self, options_.protocol);
     if (options_.self.is(MachineRole::kControl)) say(kHere, hello_);
-    heard_.machines(table_.snapshot(lead_ ? options_.self.key : leader_.key, now));
+    heard_.machines(table_.snapshot(term_ != 0 ? options_.self.key : leader_.key, now));
 }
 
 void MachineDoor::drain(std::function<void(bool)> done)
@@ -171,14 +142,12 @@ void MachineDoor::sayFarewell()
     hello_.ends = true;
     hello_.life = {};
     const Machine* leader = machineWithKey(table_.roster(), leader_.key);
-    if (leader != nullptr) say(lead_ ? kHere : dialedName(*leader), hello_);
+    if (leader != nullptr) say(term_ != 0 ? kHere : dialedName(*leader), hello_);
 }
 
 void MachineDoor::adopt(const Roster& roster)
 {
-    if (!table_.adopt(roster)) return;
-    predictorElsewhere_ = countOf(roster, MachineRole::kPredictor) > 0;
-    heard_.roster(roster);
+    if (table_.adopt(roster)) heard_.roster(roster);
 }
 
 void MachineDoor::answer(const std::string& to, RosterAnswered answered)
@@ -217,7 +186,7 @@ void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
     if (asked != nullptr) {
         const std::optional<PeerKey> key = provenKey(from);
         if (key) heard_.asked(from, key->key, std::move(*asked));
-        if (!key || lead_) return;
+        if (!key || term_ != 0) return;
         // A token names the edges that there were when it was made; another may lead by now.
         for (const Machine& other : table_.roster().machines) {
             if (mayLead(table_.roster(), other) && other.key != options_.self.key)
@@ -261,45 +230,9 @@ void MachineDoor::onHello(const Machine& sender, const std::string& from, const 
 {
     const Instant now = env_.strand.now();
     if (hello.process == 0 || !table_.heard(sender, from, hello, now)) return;
-    Welcome welcome{hello.sentAt, now, lead_ ? lead_->term : 0, hello.process};
+    Welcome welcome{hello.sentAt, now, term_, hello.process};
     if (hello.roster < table_.roster().version) welcome.roster = {seenBy(table_.roster(), &sender)};
-    if (lead_ && sender.is(MachineRole::kNode) && lead_->seats->has(sender.node))
-        seatNode(sender, hello, welcome);
     if (welcome.term != 0 || !welcome.roster.empty()) say(from, std::move(welcome));
-}
-
-void MachineDoor::seatNode(const Machine& sender, const Hello& hello, Welcome& welcome)
-{
-    NodeSeats& seats = *lead_->seats;
-    const NodeId node = sender.node;
-    seats.setLeaving(node, hello.leaving);
-    welcome.draining = hello.leaving && seats.canDrain() && !seats.isDismissed(node);
-    if (seats.isFrozen(node, welcome.now)) return;
-    if (hello.ends) {
-        if (seats.living(node) != 0) lead_->nodeEnded(node);
-        return;
-    }
-    // A record that has ended its process is counted before the node can meet it again.
-    if (Counted& counted = counted_[node];
-        !hello.marks.empty() && counted.process != hello.process) {
-        if (counted.asked != Instant{} && welcome.now - counted.asked < kCountAgain) return;
-        counted.asked = welcome.now;
-        std::vector<OperatorMark> marks = hello.marks;
-        marks.resize(std::min(marks.size(), kMarksMax));
-        auto done = lifetime_.guard([this, node, process = hello.process] {
-            counted_[node] = {process, {}};
-        });
-        return lead_->countTries(node, std::move(marks),
-                                 [&strand = env_.strand, done] { strand.post(done); });
-    }
-    welcome.marksCounted = true;
-    const std::uint32_t before = seats.living(node);
-    welcome.life = {lead_->term, seats.seat(node, hello.process)};
-    if (welcome.life.incarnation != before) warden_.newLife(node);
-    if (hello.life == welcome.life)
-        seats.heard(node, hello, welcome.now);
-    else
-        welcome.job = {lead_->job};
 }
 
 void MachineDoor::onWelcome(const Machine& sender, const Welcome& welcome)
@@ -344,11 +277,7 @@ bool MachineDoor::onCarried(const Machine& sender, Carried carried)
         carry(std::move(carried));
         return true;
     }
-    if (carried.from.starts_with(kNode)) return fromNode(sender, std::move(carried));
     if (isOutsider(carried.from)) return fromClient(sender, std::move(carried));
-    if (carried.from == kPredictor) {
-        return sender.is(MachineRole::kPredictor) && (!lead_ || deliver(kPredictor, "control"));
-    }
     if (carried.to == kCoordinator) return deliver(kAgent + sender.name, kCoordinator);
     // The rest is a leader's. One that has been deposed may not know yet.
     if (!mayLead(table_.roster(), sender)) return false;
@@ -356,44 +285,15 @@ bool MachineDoor::onCarried(const Machine& sender, Carried carried)
     if (carried.to.starts_with(kNode))
         return carried.life != hello_.life || deliver(carried.from, mailboxOf(carried.life));
     if (carried.from == kCoordinator) return deliver(kCoordinator, kAgent);
-    if (carried.to == kPredictor) return deliver("control", kPredictor);
+    if (carried.to == kPredictor) return true;  // an earlier leader then uses the measured load
     return isOutsider(carried.to) && deliver(carried.from, carried.to);
-}
-
-bool MachineDoor::fromNode(const Machine& sender, Carried carried)
-{
-    const NodeId node = sender.node;
-    if (!sender.is(MachineRole::kNode) || carried.from != nodeAddress(node)) return false;
-    if (!lead_ || carried.life.term < lead_->term || !lead_->seats->has(node)) return true;
-    NodeSeats& seats = *lead_->seats;
-    const std::uint32_t incarnation = carried.life.incarnation;
-    if (carried.life.term > lead_->term || incarnation == 0
-        || incarnation > seats.newestIncarnation(node))
-        return false;
-    if (incarnation != seats.living(node) || seats.isFrozen(node, env_.strand.now())) return true;
-    if (carried.to == kTroubleDoor) {
-        const Instant now = env_.strand.now();
-        // Control has seen the trouble of this machine's node.
-        if (!seats.isTroubled(node) && sender.key != options_.self.key && lead_->trouble
-            && isTroubleDue(troubleAt_, node, now))
-            lead_->trouble(troubleText(sender, carried.message));
-        seats.noteTrouble(node, now);
-        return true;
-    }
-    const Result<Message> message = decode(carried.message);
-    if (!message.ok()) return false;
-    const WardenCore::Verdict verdict = warden_.judge(node, incarnation, carried.to, *message);
-    if (verdict == WardenCore::Verdict::kPass)
-        lead_->engine->send(carried.from, carried.to, std::move(carried.message));
-    return verdict != WardenCore::Verdict::kForged;
 }
 
 bool MachineDoor::fromClient(const Machine& sender, Carried carried)
 {
     const bool control = sender.is(MachineRole::kControl);
     const bool keyed = carried.from.find(' ') != std::string::npos;
-    const bool door = (carried.to == kRoster && keyed) || carried.to == kOutsideDoor
-                      || (carried.to == kSourceDoor && sender.is(MachineRole::kEdge));
+    const bool door = (carried.to == kRoster && keyed) || carried.to == kOutsideDoor;
     const bool proven = !keyed || (control && provenKey(carried.from));
     if (!door || !proven || carried.from.size() > kClientNameBytesMax) return false;
     std::string name = std::string(keyed ? kVia : kAt) + sender.name + '/' + carried.from;
@@ -403,7 +303,7 @@ bool MachineDoor::fromClient(const Machine& sender, Carried carried)
         if (asked != nullptr) heard_.asked(name, provenKey(carried.from)->key, std::move(*asked));
         return asked != nullptr;
     }
-    if (!lead_) return true;
+    if (term_ == 0) return true;
     const PeerRole role = control ? PeerRole::kOperator : PeerRole::kViewer;
     if (!keyed) name = provenName(name, {role, sender.name, sender.key});
     env_.network.send(name, carried.to, std::move(carried.message));
@@ -414,10 +314,8 @@ bool MachineDoor::fromClient(const Machine& sender, Carried carried)
 
 void MachineDoor::send(const std::string& from, const std::string& to, SharedBytes message)
 {
-    const bool elsewhere = to.starts_with(kNode) || to.starts_with(kRaft) || to.starts_with(kVia)
-                           || to.starts_with(kAt) || to == kCoordinator || from == kCoordinator
-                           || to.starts_with(kRouter)
-                           || (predictorElsewhere_ && (to == kPredictor || from == kPredictor));
+    const bool elsewhere = to.starts_with(kRaft) || to.starts_with(kVia) || to.starts_with(kAt)
+                           || to == kCoordinator || from == kCoordinator || to.starts_with(kRouter);
     if (!elsewhere) return env_.network.send(from, to, std::move(message));
     env_.strand.post(
         lifetime_.guard([this, carried = Carried{from, to, {}, std::move(message)}]() mutable {
@@ -428,7 +326,6 @@ void MachineDoor::send(const std::string& from, const std::string& to, SharedByt
 void MachineDoor::carry(Carried carried)
 {
     const Roster& roster = table_.roster();
-    if (carried.to.starts_with(kNode)) return toNode(std::move(carried));
     if (carried.to.starts_with(kRouter)) {
         const Machine* const leader = machineWithKey(roster, leader_.key);
         const std::string name = carried.to.substr(std::string_view(kRouter).size());
@@ -441,8 +338,7 @@ void MachineDoor::carry(Carried carried)
             say(*way, std::move(carried));
         return;
     }
-    if (carried.from == kPredictor || carried.to == kCoordinator)
-        return toLeader(std::move(carried));
+    if (carried.to == kCoordinator) return toLeader(std::move(carried));
     if (carried.to.starts_with(kRaft)) {
         const MemberId id{numberBehind(kRaft, carried.to)};
         const auto member = std::ranges::find_if(roster.machines, [id](const Machine& one) {
@@ -452,9 +348,7 @@ void MachineDoor::carry(Carried carried)
         return;
     }
     const Machine* machine = nullptr;
-    if (carried.to == kPredictor) {
-        machine = table_.living(MachineRole::kPredictor, env_.strand.now());
-    } else if (carried.to.starts_with(kAgent)) {
+    if (carried.to.starts_with(kAgent)) {
         machine = machineNamed(roster, carried.to.substr(std::string_view(kAgent).size()));
     } else {
         const bool keyed = carried.to.starts_with(kVia);
@@ -464,20 +358,6 @@ void MachineDoor::carry(Carried carried)
         carried.to = rest.substr(slash + 1, keyed ? rest.size() : rest.find(' ') - slash - 1);
     }
     if (machine != nullptr) say(table_.wayTo(*machine), std::move(carried));
-}
-
-void MachineDoor::toNode(Carried carried)
-{
-    const NodeId node{numberBehind(kNode, carried.to)};
-    const Machine* machine = machineOfNode(table_.roster(), node);
-    if (!lead_ || machine == nullptr || !lead_->seats->has(node)) return;
-    carried.life = {lead_->term, lead_->seats->living(node)};
-    if (carried.life.incarnation == 0) return;
-    if (isAssign(carried.message)) {
-        const Result<Message> assign = decode(carried.message);
-        if (assign.ok()) warden_.assigned(node, std::get<Assign>(*assign));
-    }
-    say(table_.wayTo(*machine), std::move(carried));
 }
 
 void MachineDoor::toLeader(Carried carried)

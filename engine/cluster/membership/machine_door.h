@@ -1,19 +1,20 @@
 #pragma once
-// MachineDoor joins the parts of an engine that run on several machines. It is the Network of those
-// that are on this one, under the same names as in one process: what is for a part elsewhere it
-// carries there, and what comes it lets in if the sender's machine has the role for it. Clients and
-// producers may come to any machine; the door passes them on to the leader.
+// MachineDoor is the Network of a machine: it carries messages for other machines there, and lets a
+// message in if the sender's machine has the role for it. Clients may come to any machine; the door
+// passes them on to the leader.
 //
-// Every machine dials every one with kControl, and says Hello ten times a second. Frames go back
-// the way that Hello came, Raft by the sender's own connection, so that it never waits behind them.
+// Every machine dials every one with kControl, and says Hello several times a second. Replies go
+// back the way that Hello came. Raft uses the sender's own connection, and so never waits for them.
+//
+// During an upgrade, the door also connects this machine's node and producers to a leader of data
+// format 2 or 3, which runs the engine of an undivided cluster in its own process.
 //
 // Lives on the strand of its Env; Network and NodeDoor may be called on any.
 #include "engine/cluster/membership/edge_clock.h"
 #include "engine/cluster/membership/machine_table.h"
 #include "engine/cluster/membership/node_port.h"
-#include "engine/cluster/membership/node_seats.h"
-#include "engine/cluster/membership/warden_core.h"
 #include "engine/common/env/env.h"
+#include "engine/control/control_options.h"
 
 #include <atomic>
 #include <functional>
@@ -28,7 +29,7 @@ namespace foreshard {
 inline constexpr char kMachinesDoor[] = "door/machines";
 inline constexpr char kClientsDoor[] = "door/clients";
 inline constexpr char kProducersDoor[] = "door/producers";
-// In a partitioned cluster. The coordinator addresses an agent as kAgent plus the machine's name.
+// The coordinator addresses an agent as kAgent plus the machine's name.
 inline constexpr char kCoordinator[] = "coordinator";
 inline constexpr char kAgent[] = "agent/";
 // The same for the routers of any two machines. Without a name: the leader's.
@@ -46,7 +47,7 @@ public:
     // All are called on the door's strand.
     struct Heard {
         std::function<void(const Roster&)> roster;  // a newer one
-        // The node of this machine is to begin anew; the marks are counted.
+        // An earlier leader starts the node of this machine; the marks are counted.
         std::function<void(NodeLife, const NodeJob&)> beginNode;
         std::function<NodePulse()> pulse;  // of that node
         std::function<void(const std::string& from, const std::string& key, RosterAsked)> asked;
@@ -55,17 +56,6 @@ public:
         std::function<void()> alone;  // no leader was heard for long; again and again
         std::function<void()> led = {};  // a leader is heard; each time
     };
-    // An engine runs on this machine. All of it outlives the door.
-    struct Lead {
-        Term term = 0;
-        NodeJob job;
-        NodeSeats* seats = nullptr;
-        Network* engine = nullptr;  // as its parts have it
-        std::function<void(NodeId)> nodeEnded = {};
-        // Counts the tries, then calls `done` on any strand.
-        std::function<void(NodeId, std::vector<OperatorMark>, Strand::Task done)> countTries = {};
-        std::function<void(const std::string&)> trouble = {};  // of a node elsewhere; escaped
-    };
 
     MachineDoor(Env& env, Options options, Heard heard);
     ~MachineDoor() override;
@@ -73,12 +63,12 @@ public:
     MachineDoor& operator=(const MachineDoor&) = delete;
 
     Status start();
-    // Empty: this machine has stopped leading.
-    void lead(std::optional<Lead> lead) { lead_ = std::move(lead); }
+    // 0: this machine has stopped leading.
+    void lead(Term term) { term_ = term; }
     void adopt(const Roster& roster);
     void answer(const std::string& to, RosterAnswered answered);
-    // Asks the leader to drain this machine's node. `done` is called once, with false if no leader
-    // answers.
+    // Asks an earlier leader to drain this machine's node. `done` is called once, with false if no
+    // leader answers.
     void drain(std::function<void(bool)> done);
     // This machine is about to end: nobody has to wait for its silence.
     void sayFarewell();
@@ -97,14 +87,11 @@ private:
     void take(const std::string& from, const SharedBytes& bytes);
     void take(const Machine& sender, const std::string& from, MachineBody body);
     void onHello(const Machine& sender, const std::string& from, const Hello& hello);
-    void seatNode(const Machine& sender, const Hello& hello, Welcome& welcome);
     void onWelcome(const Machine& sender, const Welcome& welcome);
     // False: no machine that keeps the rules sends that.
     bool onCarried(const Machine& sender, Carried carried);
-    bool fromNode(const Machine& sender, Carried carried);
     bool fromClient(const Machine& sender, Carried carried);
     void carry(Carried carried);
-    void toNode(Carried carried);
     void toLeader(Carried carried);
     void say(const std::string& way, MachineBody body);
 
@@ -122,15 +109,7 @@ private:
         Instant heard = {};
     } leader_;
     std::atomic<std::int64_t> edgeAhead_{0};
-    std::atomic<bool> predictorElsewhere_{false};
-    std::optional<Lead> lead_;
-    WardenCore warden_;
-    struct Counted {
-        std::uint64_t process = 0;
-        Instant asked;
-    };
-    std::map<NodeId, Counted> counted_;  // whose marks
-    std::map<NodeId, Instant> troubleAt_;  // when it was last told
+    Term term_ = 0;  // while this machine leads
     Lifetime lifetime_;
 };
 

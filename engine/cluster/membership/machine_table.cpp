@@ -67,16 +67,6 @@ std::string MachineTable::wayTo(const Machine& machine) const
     return peer == peers_.end() ? std::string() : peer->second.way;
 }
 
-const Machine* MachineTable::living(MachineRole role, Instant now) const
-{
-    for (const Machine& machine : roster_.machines) {
-        const auto peer = peers_.find(machine.key);
-        if (!machine.is(role) || peer == peers_.end() || peer->second.process == 0) continue;
-        if (!peer->second.ended && now - peer->second.heard < kLately) return &machine;
-    }
-    return nullptr;
-}
-
 std::vector<MachineSnapshot> MachineTable::snapshot(const std::string& leaderKey, Instant now) const
 {
     std::vector<MachineSnapshot> all;

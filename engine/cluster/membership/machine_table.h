@@ -34,8 +34,6 @@ public:
     Status checkFormat(const Machine& machine) const;
     // By which its last Hello came; empty: none did.
     std::string wayTo(const Machine& machine) const;
-    // The first with this role that was heard lately; null: none.
-    const Machine* living(MachineRole role, Instant now) const;
     std::vector<MachineSnapshot> snapshot(const std::string& leaderKey, Instant now) const;
 
 private:

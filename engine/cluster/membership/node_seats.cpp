@@ -40,18 +40,6 @@ void NodeSeats::heard(NodeId node, const Hello& hello, Instant now)
     seat.behind = hello.behind;
 }
 
-void NodeSeats::setLeaving(NodeId node, bool leaving)
-{
-    if (leaving != isLeaving(node))
-        seats_.at(node.value).exit = leaving ? Exit::kLeaving : Exit::kStaying;
-}
-
-void NodeSeats::dismiss(NodeId node)
-{
-    Exit expected = Exit::kLeaving;
-    seats_.at(node.value).exit.compare_exchange_strong(expected, Exit::kDismissed);
-}
-
 void NodeSeats::noteTrouble(NodeId node, Instant now)
 {
     seats_.at(node.value).troubled = true;

@@ -1,35 +1,24 @@
 #pragma once
-// NodeSeats is the leader's supervisor of nodes that are processes of their own. It cannot start
-// one: it decides which life each is to be in, and the node's machine learns that from the answer
-// to its next Hello. A life is of one process, so a machine that was started again gets the next.
-// NodeSupervisor is for control's strand, the rest for that of the door.
+// NodeSeats tracks the lives of nodes that run in other processes. It cannot start one: it decides
+// which life each is to be in, and the node learns that from the answer to its next Hello. A life
+// belongs to one process, so a worker that was started again gets the next. The first three methods
+// and isTroubled() are for the control strand, the rest for one other strand.
 #include "engine/control/control_options.h"
 #include "engine/common/model/cluster.h"
 
 #include <atomic>
 #include <cstdint>
-#include <functional>
 #include <vector>
 
 namespace foreshard {
 
-class NodeSeats final : public NodeSupervisor {
+class NodeSeats {
 public:
-    using Drill = std::function<void(DrillKind, const StandStill&)>;
+    explicit NodeSeats(std::size_t nodes) : seats_(nodes) {}
 
-    // `drill`: on control's strand.
-    NodeSeats(std::size_t nodes, Drill drill) : seats_(nodes), drill_(std::move(drill)) {}
-
-    void restart(NodeId node) override { ++seats_.at(node.value).incarnation; }
-    std::uint32_t newestIncarnation(NodeId node) const override
-    {
-        return seats_.at(node.value).incarnation;
-    }
-    NodePulse pulse(NodeId node) const override;
-    void drill(DrillKind kind, std::uint32_t, const StandStill& still) override
-    {
-        drill_(kind, still);
-    }
+    void restart(NodeId node) { ++seats_.at(node.value).incarnation; }
+    std::uint32_t newestIncarnation(NodeId node) const { return seats_.at(node.value).incarnation; }
+    NodePulse pulse(NodeId node) const;
 
     bool has(NodeId node) const { return node.value < seats_.size(); }
     // Gives the incarnation that the node is to be in.
@@ -46,29 +35,15 @@ public:
         return now < seats_.at(node.value).frozenUntil;
     }
 
-    // A stopping machine is leaving, and waits until control dismisses its node. Any thread.
-    void setLeaving(NodeId node, bool leaving);
-    bool isLeaving(NodeId node) const { return seats_.at(node.value).exit != Exit::kStaying; }
-    void dismiss(NodeId node);
-    bool isDismissed(NodeId node) const { return seats_.at(node.value).exit == Exit::kDismissed; }
     // The node has recently reported that it cannot use the repository.
     void noteTrouble(NodeId node, Instant now);
     bool isTroubled(NodeId node) const { return seats_.at(node.value).troubled; }
-    // Only a running engine moves shards.
-    void setCanDrain(bool can) { canDrain_ = can; }
-    bool canDrain() const { return canDrain_; }
 
 private:
-    enum class Exit : std::uint8_t {
-        kStaying,
-        kLeaving,
-        kDismissed
-    };
     struct Seat {
         std::atomic<std::uint32_t> incarnation{1};
         std::atomic<std::uint64_t> beat{0};
         std::atomic<bool> behind{false};
-        std::atomic<Exit> exit{Exit::kStaying};
         std::atomic<bool> troubled{false};
         Instant troubledAt;
         std::uint32_t given = 0;
@@ -78,8 +53,6 @@ private:
     };
 
     std::vector<Seat> seats_;
-    Drill drill_;
-    std::atomic<bool> canDrain_{false};
 };
 
 }  // namespace foreshard

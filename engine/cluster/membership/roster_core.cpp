@@ -303,23 +303,4 @@ std::vector<PeerKey> keysOf(const Roster& roster)
     return keys;
 }
 
-std::vector<NodePlace> placesOf(const Roster& roster)
-{
-    std::vector<NodePlace> places(1);
-    for (const Machine& machine : roster.machines) {
-        if (!machine.is(MachineRole::kNode)) continue;
-        places.resize(std::max<std::size_t>(places.size(), machine.node.value + 1));
-        places[machine.node.value] = machine.place;
-    }
-    return places;
-}
-
-bool isSameEngine(const Roster& before, const Roster& now)
-{
-    const auto predicts = [](const Roster& roster) {
-        return countOf(roster, MachineRole::kPredictor) > 0;
-    };
-    return predicts(before) == predicts(now) && before.settings == now.settings;
-}
-
 }  // namespace foreshard

@@ -38,9 +38,5 @@ Result<Roster> changed(Roster roster, const std::string& asker, const RosterWish
 Roster seenBy(Roster roster, const Machine* machine);
 // Whom a machine lets in for the cluster's sake.
 std::vector<PeerKey> keysOf(const Roster& roster);
-// By the number of the node, and one at least; a number that nobody has is a node that never comes.
-std::vector<NodePlace> placesOf(const Roster& roster);
-// An engine that was started with `before` may go on under `now`.
-bool isSameEngine(const Roster& before, const Roster& now);
 
 }  // namespace foreshard

@@ -120,12 +120,13 @@ void RosterKeeper::saw(std::vector<MachineSnapshot> machines)
     }
 }
 
-void RosterKeeper::upgradeFormat()
+void RosterKeeper::upgradeFormat(Awaited awaited)
 {
-    const std::optional<Roster> next = withUpgradedFormat(*logged_, machines_);
-    if (!next) return;
-    propose(*next, [this, format = std::to_string(next->dataFormat)] {
-        options_.audit("every machine reads data format " + format + ": the cluster now writes it");
+    const std::optional<Roster> next = withUpgradedFormat(*logged_, machines_, awaited);
+    if (!next || proposing_) return;
+    const std::string who = awaited == Awaited::kAll ? "every machine" : "every edge";
+    propose(*next, [this, who, format = std::to_string(next->dataFormat)] {
+        options_.audit(who + " reads data format " + format + ": the cluster now writes it");
     });
 }
 
@@ -261,7 +262,7 @@ void RosterKeeper::settleMembers()
     }
 }
 
-bool RosterKeeper::handOver()
+bool RosterKeeper::handOver(const std::function<bool(const MachineSnapshot&)>& fits)
 {
     if (!leads_ || !logged_) return false;
     // From the one behind this machine on: a lead that is handed on and on comes to every edge.
@@ -271,7 +272,7 @@ bool RosterKeeper::handOver()
     for (const MachineSnapshot& seen : inTurn) {
         const Machine* machine = machineNamed(*logged_, seen.name);
         if (!isHeard(seen) || machine == nullptr || machine->key == options_.self.key) continue;
-        if (!mayLead(*logged_, *machine)) continue;
+        if (!mayLead(*logged_, *machine) || (fits && !fits(seen))) continue;
         if (options_.raft == nullptr) options_.resign();
         if (options_.raft == nullptr || options_.raft->handOver(machine->member).ok()) return true;
     }

@@ -4,6 +4,7 @@
 // before it learns and votes, and until it votes no more, so that a majority can always be reached.
 // A lead that falls to a machine without kEdge is handed on. Lives on the strand of the log's
 // member.
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/storage/consensus/raft_member.h"
 #include "engine/storage/control_log/replicated_log.h"
 #include "engine/common/env/env.h"
@@ -45,6 +46,7 @@ public:
     void setNodeRules(NodeRules rules) { nodeRules_ = std::move(rules); }
     // It leads, and the log has a roster and all that was ever committed on this disk.
     bool isReady() const;
+    const Machine& self() const { return options_.self; }
     // Of the log. REQUIRES: isReady() has been true.
     const Roster& roster() const { return *logged_; }
     void ask(const std::string& from, const std::string& key, const RosterAsked& asked);
@@ -54,8 +56,10 @@ public:
     Status checkMajority(const Machine& without) const;
     void saw(std::vector<MachineSnapshot> machines);
     const std::vector<MachineSnapshot>& machines() const { return machines_; }
-    // Asks another edge to lead. False: none is there.
-    bool handOver();
+    // Switches the data format if these machines read the new one. REQUIRES: isReady().
+    void upgradeFormat(Awaited awaited = Awaited::kAll);
+    // Asks another machine to lead, one that `fits` if that is set. False: none is there.
+    bool handOver(const std::function<bool(const MachineSnapshot&)>& fits = {});
 
 private:
     struct Request {
@@ -73,7 +77,6 @@ private:
     // True once the machine is no member of the Raft log, for good.
     bool letGo(const Machine& machine);
     void settleMembers();
-    void upgradeFormat();
 
     Strand& strand_;
     ReplicatedLog& log_;

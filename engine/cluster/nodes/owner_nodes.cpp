@@ -12,12 +12,13 @@ namespace {
 constexpr Nanos kGuestRunsWithin = 500ms;
 // A guest's worker that restarts is back by then.
 constexpr Nanos kSpreadGuestAfter = 300ms;
+constexpr Nanos kControlIsReadyAfter = 150ms;
 constexpr std::size_t kGuestMarksMax = 16;
 constexpr std::size_t kGuestTroubleBytesMax = 600;
 
 }  // namespace
 
-OwnerNodes::OwnerNodes(const WorkerSeat& seat) : seat_(seat), seats_(kMachinesMax, {}) {}
+OwnerNodes::OwnerNodes(const WorkerSeat& seat) : seat_(seat), seats_(kMachinesMax) {}
 
 void OwnerNodes::assign(const PartitionAssignment& row)
 {
@@ -30,22 +31,28 @@ void OwnerNodes::assign(const PartitionAssignment& row)
 void OwnerNodes::adopt(const PartitionAssignment& row)
 {
     for (const PartitionGuest& guest : std::exchange(guests_, row.guests)) {
-        if (row.guest(guest.machine) == nullptr && engine_)
-            engine_->withControl([node = guest.node](auto& control) { control.nodeGone(node); });
+        const PartitionGuest* const now = row.guest(guest.machine);
+        if (now == nullptr || (seat_.isUndivided && guest.lent && !now->lent))
+            reportGone(guest.node);
     }
     std::erase_if(guests_, [this](const PartitionGuest& guest) { return !seats_.has(guest.node); });
+}
+
+void OwnerNodes::reportGone(NodeId node) const
+{
+    if (engine_) engine_->withControl([node](ControlDriver& control) { control.nodeGone(node); });
 }
 
 void OwnerNodes::configure(Term term, ControlOptions& control)
 {
     term_ = term;
     const PoolMembers all = members({});
-    control.nodes = all.rbegin()->first.value + 1;
+    control.nodes = all.empty() ? 1 : all.rbegin()->first.value + 1;
     control.nodesMax = kMachinesMax;
     control.places.assign(control.nodes, {});
     for (const auto& [node, member] : all)
         control.places[node.value] = member.place;
-    control.homeNode = seat_.self.node;
+    if (!seat_.isUndivided) control.homeNode = seat_.self.node;
     control.provider = this;
     control.spreadAfter = kSpreadGuestAfter;
 }
@@ -53,8 +60,14 @@ void OwnerNodes::configure(Term term, ControlOptions& control)
 void OwnerNodes::lead(PartitionEngine engine)
 {
     engine_ = std::move(engine);
-    seat_.beginNode({ownLife(), engine_->job, true});
+    if (seat_.hasNode()) seat_.beginNode({ownLife(), engine_->job, true});
     leads_ = true;
+    if (!seat_.isUndivided) return;
+    // The silence of a machine that was lost with the previous leader need not be awaited again.
+    seat_.env.strand.postAfter(kControlIsReadyAfter, lifetime_.guard([this] {
+        for (const PartitionGuest& guest : guests_)
+            if (!guest.lent && seats_.living(guest.node) == 0) reportGone(guest.node);
+    }));
 }
 
 PoolMembers OwnerNodes::members(Instant now) const
@@ -73,14 +86,16 @@ PoolMembers OwnerNodes::members(Instant now) const
         member.troubled = seats_.isTroubled(guest.node);
         member.reserved = movesAway ? guest.machine != row.target : !guest.lent;
     }
-    all[seat_.self.node] = {seat_.self.place, std::nullopt, true, movesAway};
+    if (seat_.hasNode()) all[seat_.self.node] = {seat_.self.place, std::nullopt, true, movesAway};
+    for (auto& [node, member] : all)
+        member.needed = fillsEmptyNodes_;
     return all;
 }
 
 void OwnerNodes::restart(NodeId node)
 {
     seats_.restart(node);
-    if (node != seat_.self.node) return;
+    if (!seat_.isHome(node)) return;
     seat_.env.strand.post(lifetime_.guard([this, life = ownLife()] {
         if (engine_ && life == ownLife()) seat_.beginNode({life, engine_->job, true});
     }));
@@ -88,7 +103,7 @@ void OwnerNodes::restart(NodeId node)
 
 NodePulse OwnerNodes::pulse(NodeId node) const
 {
-    if (node != seat_.self.node) return seats_.pulse(node);
+    if (!seat_.isHome(node)) return seats_.pulse(node);
     // Before its start, the node counts as waiting for the machine and not as silent.
     return leads_ ? seat_.pulse() : NodePulse{0, true};
 }
@@ -98,14 +113,14 @@ void OwnerNodes::drill(DrillKind kind, std::uint32_t /*member*/, const StandStil
     seat_.env.strand.post(lifetime_.guard([this, kind, still] {
         if (kind == DrillKind::kDelayBox && engine_) engine_->holdBack(still);
         if (kind != DrillKind::kFreezeNode || !still.node) return;
-        if (*still.node == seat_.self.node) return seat_.freezeNode(still.span);
+        if (seat_.isHome(*still.node)) return seat_.freezeNode(still.span);
         seats_.freeze(*still.node, seat_.env.strand.now() + still.span);
     }));
 }
 
 void OwnerNodes::toNode(Carried carried)
 {
-    if (carried.to == nodeAddress(seat_.self.node))
+    if (seat_.hasNode() && carried.to == nodeAddress(seat_.self.node))
         return seat_.env.network.send(carried.from, mailboxOf(ownLife()), carried.message);
     seat_.env.strand.post(lifetime_.guard([this, carried = std::move(carried)]() mutable {
         const auto guest = std::ranges::find_if(
@@ -190,7 +205,9 @@ void OwnerNodes::fromGuest(const PartitionGuest& guest, Carried carried)
     if (carried.to == kTroubleDoor) {
         const std::string text =
             nameOf(node) + " (machine " + guest.machine + ") can neither restore nor checkpoint: "
-            + printable(BytesView(carried.message).substr(0, kGuestTroubleBytesMax));
+            + printable(BytesView(carried.message).substr(0, kGuestTroubleBytesMax))
+            + ": check the repository; if only that machine stays affected, stop it so that its "
+              "shards move to the others";
         if (!seats_.isTroubled(node))
             engine_->withControl([text](ControlDriver& control) {
                 control.note(EventSeverity::kError, EventCode::kDiskProblem, text);

@@ -13,13 +13,15 @@ class OwnerNodes final : public NodeSupervisor, public NodeProvider {
 public:
     explicit OwnerNodes(const WorkerSeat& seat);
 
-    // Any thread may call these five.
+    // Any thread may call these six.
     void assign(const PartitionAssignment& row);
     // Before the engine starts. `term`: higher than that of every earlier engine of the partition.
     void configure(Term term, ControlOptions& control);
     bool owns() const { return term_ != 0; }
     void toNode(Carried carried);
     void fromOwnNode(Carried carried) const;
+    // While the coordinator autoscales an undivided cluster, every node is needed.
+    void fillEmptyNodes(bool fills) { fillsEmptyNodes_ = fills; }
 
     void lead(PartitionEngine engine);
     void take(const ServicePeer& from, MachineBody body);
@@ -40,6 +42,7 @@ public:
 private:
     NodeLife ownLife() const { return {term_, seats_.newestIncarnation(seat_.self.node)}; }
     void adopt(const PartitionAssignment& row);
+    void reportGone(NodeId node) const;
     void onHello(const PartitionGuest& guest, const Hello& hello);
     bool hasCountedMarks(NodeId node, const Hello& hello);
     void fromGuest(const PartitionGuest& guest, Carried carried);
@@ -49,6 +52,7 @@ private:
     const WorkerSeat& seat_;
     std::atomic<Term> term_{0};
     std::atomic<bool> leads_{false};
+    std::atomic<bool> fillsEmptyNodes_{false};
     NodeSeats seats_;
     WardenCore warden_;
     std::optional<PartitionEngine> engine_;

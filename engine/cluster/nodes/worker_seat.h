@@ -19,6 +19,11 @@ struct WorkerSeat {
     std::function<void(Nanos)> freezeNode = {};
     // The worker is the target of a move, and has all shards. Called repeatedly, on the strand.
     Strand::Task onShardsArrived = {};
+    // Of an undivided cluster: the guests are all of its nodes, and `self` may have none.
+    bool isUndivided = false;
+
+    bool hasNode() const { return !isUndivided || self.is(MachineRole::kNode); }
+    bool isHome(NodeId node) const { return hasNode() && node == self.node; }
 };
 
 // The engine of a worker that owns its partition.

@@ -18,12 +18,8 @@ public:
 
     // Nothing: JetStream does not have all of it. REQUIRES: batch <= mark.batch.
     Result<std::optional<WholeBatch>> read(std::uint64_t batch, const Mark& mark);
-    // The same among the refills only.
-    Result<std::optional<WholeBatch>> readRefill(std::uint64_t batch, const Mark& mark);
     // The source's files that the mark names; nothing when they are not found. REQUIRES: mark.aids.
     Result<std::optional<std::vector<SourceAid>>> readAids(const Mark& mark);
-    // In front of this sequence the stream has nothing of `batch` or a later one.
-    Result<std::uint64_t> seek(std::size_t stream, std::uint64_t batch, const Mark& mark);
 
 private:
     struct Place {
@@ -32,6 +28,9 @@ private:
     };
     using Key = std::pair<std::uint64_t, std::uint64_t>;  // batch, term
 
+    // In front of this sequence the stream has nothing of `batch` or a later one.
+    Result<std::uint64_t> seek(std::size_t stream, std::uint64_t batch, const Mark& mark);
+    Result<std::optional<WholeBatch>> readRefill(std::uint64_t batch, const Mark& mark);
     Status seekAll(std::uint64_t batch, const Mark& mark);
     Result<std::optional<WholeBatch>> gather(Key key, const Mark& mark, bool fromLeaders);
     // False: the stream has no more.

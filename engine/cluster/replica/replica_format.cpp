@@ -20,14 +20,6 @@ constexpr std::uint32_t kCompressedPieceMagic = 0x5A525346;  // "FSRZ"
 
 Error senseless(const std::string& what) { return {Errc::kCorrupt, what + " is invalid"}; }
 
-void appendTerms(Bytes& out, const Terms& terms)
-{
-    for (const TermStart& start : terms) {
-        appendNumber(out, start.term);
-        appendNumber(out, start.batch);
-    }
-}
-
 // The rest of `in`; empty when that is no table of terms.
 Terms takeTerms(NumberReader& in)
 {
@@ -54,26 +46,6 @@ std::uint64_t agreeUpTo(const Terms& one, const Terms& other)
                     b == other.end() ? UINT64_MAX : b->batch - 1);
 }
 
-Terms withStart(Terms terms, TermStart start)
-{
-    std::erase_if(terms, [&start](const TermStart& one) { return one.batch >= start.batch; });
-    terms.push_back(start);
-    return terms;
-}
-
-Bytes encodeMark(const Mark& mark)
-{
-    Bytes body;
-    for (const std::uint64_t number :
-         {mark.owner, mark.batch, mark.nextOffset, mark.retention.keepFrom,
-          mark.retention.wholeFrom, mark.aids, std::uint64_t{mark.pushed}})
-        appendNumber(body, number);
-    for (const std::uint64_t end : mark.ends)
-        appendNumber(body, end);
-    appendTerms(body, mark.terms);
-    return sealSourceFile(kMarkMagic, body);
-}
-
 Result<Mark> decodeMark(BytesView bytes)
 {
     const std::string what = "the commit mark in JetStream";
@@ -91,28 +63,6 @@ Result<Mark> decodeMark(BytesView bytes)
         || mark.retention.keepFrom > mark.retention.wholeFrom)
         return senseless(what);
     return mark;
-}
-
-std::vector<Bytes> encodePieces(Piece whole, std::size_t bytesMax)
-{
-    // Column frames exist only once every machine reads format 3, which includes compressed pieces.
-    const Result<EnvelopeHead> head = peekEnvelope(whole.bytes);
-    const bool compress = head.ok() && static_cast<WireType>(head->type) == WireType::kColumnFrame;
-    std::vector<Bytes> messages;
-    for (std::size_t at = 0; at < whole.bytes.size(); at += bytesMax) {
-        Bytes body;
-        appendNumber(body, whole.term);
-        appendNumber(body, whole.batch);
-        for (const std::size_t number : {std::size_t{whole.part}, std::size_t{whole.parts},
-                                         std::size_t{whole.box.value}, at, whole.bytes.size()})
-            appendNumber(body, static_cast<std::uint32_t>(number));
-        const BytesView plain = whole.bytes.substr(at, bytesMax);
-        const Bytes compressed = compress ? compressLz4(plain) : Bytes{};
-        const bool smaller = compress && compressed.size() < plain.size();
-        body += smaller ? BytesView(compressed) : plain;
-        messages.push_back(sealSourceFile(smaller ? kCompressedPieceMagic : kPieceMagic, body));
-    }
-    return messages;
 }
 
 Result<Piece> decodePiece(BytesView bytes)
@@ -139,22 +89,6 @@ Result<Piece> decodePiece(BytesView bytes)
     return piece;
 }
 
-bool WholeBatch::add(std::uint64_t batch, std::size_t parts, BoxId box, SharedBytes sealed)
-{
-    const Result<EnvelopeHead> head = peekEnvelope(sealed);
-    if (!head.ok() || head->payloadLength + kEnvelopeHeadBytes != sealed.size()) return false;
-    Result<FrameHeader> header = decodeFrameHeader(sealed);
-    if (!header.ok() || header->batch != batch || header->part != frames.size()
-        || header->parts != parts)
-        return false;
-    frames.push_back({box, header->shard, std::move(sealed)});
-    numbers.push_back(header->n);
-    firstOffset = std::min(
-        firstOffset, header->records > 0 ? header->firstOffset : header->sourceAfter.nextOffset);
-    if (after.cursor.empty()) after = std::move(header->sourceAfter);
-    return true;
-}
-
 void Assembly::add(const Piece& piece)
 {
     if (parts_.empty()) wanted_ = piece.parts;
@@ -178,21 +112,17 @@ void Assembly::add(const Piece& piece)
 std::optional<WholeBatch> Assembly::takeBatch(std::uint64_t batch)
 {
     WholeBatch whole;
-    for (auto& [number, part] : parts_)
-        if (!whole.add(batch, wanted_, part.box, std::move(part.bytes))) return std::nullopt;
-    return whole;
-}
-
-Bytes encodeAids(const std::vector<SourceAid>& aids)
-{
-    Bytes out;
-    for (const SourceAid& aid : aids) {
-        for (const BytesView field : {BytesView(aid.name), BytesView(aid.bytes)}) {
-            appendNumber(out, static_cast<std::uint32_t>(field.size()));
-            out += field;
-        }
+    for (auto& [number, part] : parts_) {
+        const Result<EnvelopeHead> head = peekEnvelope(part.bytes);
+        if (!head.ok() || head->payloadLength + kEnvelopeHeadBytes != part.bytes.size())
+            return std::nullopt;
+        const Result<FrameHeader> header = decodeFrameHeader(part.bytes);
+        if (!header.ok() || header->batch != batch || header->part != whole.size()
+            || header->parts != wanted_)
+            return std::nullopt;
+        whole.emplace_back(std::move(part.bytes));
     }
-    return out;
+    return whole;
 }
 
 Result<std::vector<SourceAid>> decodeAids(BytesView bytes)
@@ -206,14 +136,6 @@ Result<std::vector<SourceAid>> decodeAids(BytesView bytes)
             return senseless("the bundle of the source's files");
     }
     return aids;
-}
-
-Bytes encodeLocalTerms(const LocalTerms& local)
-{
-    Bytes body;
-    appendNumber(body, local.cluster);
-    appendTerms(body, local.terms);
-    return sealSourceFile(kTermsMagic, body);
 }
 
 Result<LocalTerms> decodeLocalTerms(BytesView bytes)

@@ -16,7 +16,6 @@ inline constexpr std::size_t kStreams = 8;
 // A leader publishes no more batches than this beyond its mark. So whatever lies in a stream in
 // front of a piece of batch b is of a batch below b + kRoundBatches.
 inline constexpr std::uint64_t kRoundBatches = 32;
-inline constexpr std::size_t kTermsMax = 32768;
 
 // The batches from this one on, up to the next start, were cut in this term.
 struct TermStart {
@@ -30,7 +29,6 @@ std::uint64_t termOf(const Terms& terms, std::uint64_t batch);
 inline std::uint64_t lastTerm(const Terms& terms) { return terms.empty() ? 0 : terms.back().term; }
 // Up to this batch both mean the same batches; UINT64_MAX: they always do.
 std::uint64_t agreeUpTo(const Terms& one, const Terms& other);
-Terms withStart(Terms terms, TermStart start);
 
 // Only the newest one counts. Without terms: there is none.
 struct Mark {
@@ -46,7 +44,6 @@ struct Mark {
     std::uint64_t term() const { return lastTerm(terms); }
     friend bool operator==(const Mark&, const Mark&) = default;
 };
-Bytes encodeMark(const Mark& mark);
 // These and the following: kCorrupt; kUnsupported, when it is of another version.
 Result<Mark> decodeMark(BytesView bytes);
 
@@ -62,21 +59,11 @@ struct Piece {
     BytesView bytes = {};
     std::shared_ptr<const Bytes> expanded = {};  // owns `bytes` if the message was compressed
 };
-// The messages of `whole.bytes`, each with at most `bytesMax` of them.
-std::vector<Bytes> encodePieces(Piece whole, std::size_t bytesMax);
 // The piece borrows from `bytes`.
 Result<Piece> decodePiece(BytesView bytes);
 
-// A batch of which every frame was checked.
-struct WholeBatch {
-    std::vector<SealedFrame> frames;
-    std::vector<FrameNo> numbers;  // of each frame
-    Offset firstOffset = UINT64_MAX;
-    SourcePosition after;
-
-    // False: it is not the next part of `batch`, or is damaged.
-    bool add(std::uint64_t batch, std::size_t parts, BoxId box, SharedBytes sealed);
-};
+// The sealed frames of a batch, in the order of their parts.
+using WholeBatch = Pieces;
 
 // Puts the pieces of one term and batch together; they may come in any order, and again.
 class Assembly {
@@ -99,7 +86,6 @@ private:
     std::uint32_t whole_ = 0;
 };
 
-Bytes encodeAids(const std::vector<SourceAid>& aids);
 Result<std::vector<SourceAid>> decodeAids(BytesView bytes);
 
 // The file that says of which terms the batches of a data directory are.
@@ -107,7 +93,6 @@ struct LocalTerms {
     std::uint64_t cluster = 0;
     Terms terms;
 };
-Bytes encodeLocalTerms(const LocalTerms& local);
 Result<LocalTerms> decodeLocalTerms(BytesView bytes);
 
 }  // namespace foreshard::replica

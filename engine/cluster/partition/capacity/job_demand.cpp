@@ -25,7 +25,8 @@ void JobDemand::heard(std::uint32_t partition, const PartitionDemand& demand)
     const PartitionSnapshot row = view_.describe(partition);
     const bool isSteady = row.state == PartitionState::kRunning
                           && !isWarmingUp(view_.partitions()[partition].summary);
-    if (isSteady || !known.wasSteady)
+    // More machines take over only the operators of an undivided job.
+    if (!view_.isUndivided() && (isSteady || !known.wasSteady))
         known.rest = std::max(0.0, nodesOfLoad(row.load) - demand.arrived);
     known.wasSteady = known.wasSteady || isSteady;
     if (demand.measured) known.measuredAt = view_.now();

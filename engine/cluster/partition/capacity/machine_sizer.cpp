@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/capacity/machine_sizer.h"
 
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/partition/coordinator/undivided_rules.h"
 
 namespace foreshard {
 namespace {
@@ -47,6 +48,11 @@ MachineSizer::Steps MachineSizer::tick(Instant now, const Wish& wish,
 
 bool MachineSizer::isCordoned(const Host& host) const
 {
+    if (view_.isUndivided()) {
+        const std::vector<NodeSnapshot>& nodes = view_.partitions().front().summary.nodes;
+        const auto node = std::ranges::find(nodes, host.machine.node, &NodeSnapshot::id);
+        return node != nodes.end() && node->cordoned;
+    }
     return std::ranges::count(view_.table().cordoned, host.machine.name) > 0;
 }
 
@@ -59,6 +65,7 @@ bool MachineSizer::isLive(const Host& host) const
 
 bool MachineSizer::hasWork(const Host& host) const
 {
+    if (view_.isUndivided()) return servesUndivided(view_, host);
     return std::ranges::any_of(view_.table().rows, [&name = host.machine.name](const auto& row) {
         return row.owner == name || row.target == name || row.guest(name) != nullptr;
     });
@@ -66,6 +73,10 @@ bool MachineSizer::hasWork(const Host& host) const
 
 bool MachineSizer::isFilled(const Host& host) const
 {
+    if (view_.isUndivided()) {
+        const NodeSnapshot* const node = view_.guestNode(0, host.machine.node);
+        return isRunning(host) && node != nullptr && node->shards > 0;
+    }
     const std::string& name = host.machine.name;
     const auto isArriving = [&](const PartitionAssignment& row) {
         return row.target == name

@@ -170,7 +170,7 @@ std::string Agent::ownerOf(std::uint32_t partition) const
 void Agent::stop(Worker& worker)
 {
     if (!worker.report.alive || worker.killAt) return;
-    worker.killAt = env_.strand.now() + kStopGrace;
+    worker.killAt = env_.strand.now() + stopping_.value_or(kStopGrace);
     processes_.stop(worker.report.partition);
 }
 
@@ -262,9 +262,10 @@ void Agent::drain(std::function<void(bool)> done)
     report();
 }
 
-void Agent::shutDown(Strand::Task done)
+void Agent::shutDown(Strand::Task done, Nanos grace)
 {
-    stopping_ = header_.leaving = true;
+    stopping_ = grace;
+    header_.leaving = true;
     stopped_ = std::move(done);
     reconcile();
 }

@@ -47,8 +47,9 @@ public:
     // Asks the coordinator to move the partitions away. `done` is called once they have moved, or
     // no machine can take them, or with false if no leader answers.
     void drain(std::function<void(bool)> done);
-    // Stops all workers permanently, tells the coordinator, and calls `done`.
-    void shutDown(Strand::Task done);
+    // Stops all workers permanently, tells the coordinator, and calls `done`. A worker is killed
+    // after `grace`.
+    void shutDown(Strand::Task done, Nanos grace = kStopGrace);
 
 private:
     struct Worker {
@@ -88,7 +89,7 @@ private:
     std::vector<TableTime> times_;
     std::function<void(bool)> drained_;
     Strand::Task stopped_;
-    bool stopping_ = false;
+    std::optional<Nanos> stopping_;  // the grace
     std::optional<Instant> firstTable_;
     bool hasRun_ = false;      // a worker of this process has reached the running state
     bool hasStarted_ = false;  // an owner was started, or a guest has failed

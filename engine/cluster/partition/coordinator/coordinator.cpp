@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/coordinator/coordinator.h"
 
 #include "engine/cluster/membership/machine_door.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/common/model/event_logging.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/version_skew.h"
@@ -15,6 +16,8 @@ namespace {
 constexpr Nanos kCoordinatorTick = 100ms;
 constexpr std::uint64_t kTicksPerSnapshot = 2;
 constexpr Nanos kCommitWaitMax = 5s;
+constexpr std::uint32_t kExitsBeforeResigning = 4;
+constexpr Nanos kResignAfter = 10s;
 constexpr Nanos kRefusalEventEvery = 10s;
 constexpr std::size_t kActorBytesMax = 256;
 constexpr std::size_t kEventBytesMax = 1000;
@@ -27,13 +30,9 @@ std::string clusterName(const Roster& roster)
 
 Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& roster)
 {
-    const std::uint32_t partitions = roster.partitions;
-    const auto& blobs = options.member->state().blobs;
-    PartitionTable table;
-    table.balance = options.balance;
-    if (const auto stored = blobs.find(PartitionTable::kKey); stored != blobs.end()) {
-        FS_TRY(table, decodePartitionTable(stored->second).during("read the partition table"));
-    }
+    const std::uint32_t partitions = partitionCountOf(roster);
+    FS_TRY(PartitionTable table, storedPartitionTable(options.member->state()));
+    if (table.rows.empty()) table.balance = options.balance;
     if (std::exchange(table.generation, roster.generation) != roster.generation) {
         table.rows.clear();
         table.filled.clear();
@@ -70,12 +69,19 @@ CommandReply replyTo(const Command& command, LogIndex version, const Result<std:
 
 }  // namespace
 
+Result<PartitionTable> storedPartitionTable(const ControlState& state)
+{
+    const auto stored = state.blobs.find(PartitionTable::kKey);
+    if (stored == state.blobs.end()) return PartitionTable{};
+    return decodePartitionTable(stored->second).during("read the partition table");
+}
+
 Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options,
                          PartitionTable table)
     : env_(env),
       keeper_(keeper),
       options_(options),
-      view_(options.member->term(), std::move(table)),
+      view_(options.member->term(), std::move(table), keeper.self().name),
       clients_(env, view_, clusterName(keeper.roster())),
       machines_(env.strand, options, [this](Effects effects) { perform(std::move(effects)); }),
       running_(kCoordinatorTick),
@@ -147,8 +153,23 @@ void Coordinator::tick()
         if (view_.isComplete()) service->tick();
     core_.decide();
     commit();
-    if (++ticks_ % kTicksPerSnapshot == 0 && view_.isComplete())
+    if (shouldResign()) keeper_.handOver();
+    if (++ticks_ % kTicksPerSnapshot == 0 && hasStatus())
         clients_.publish([this] { return *snapshot(); });
+}
+
+bool Coordinator::hasStatus() const
+{
+    return view_.isComplete()
+           && std::ranges::all_of(services_.all, [](const auto& one) { return one->hasStatus(); });
+}
+
+// An undivided job moves with the leadership, and another edge may be able to run it.
+bool Coordinator::shouldResign() const
+{
+    return view_.isUndivided() && view_.now() > kResignAfter
+           && view_.partitions().front().worker.failures >= kExitsBeforeResigning
+           && view_.workerState(0) == PartitionState::kFailing;
 }
 
 void Coordinator::commit(const std::function<void()>& then)
@@ -245,7 +266,13 @@ Status Coordinator::authorize(const std::string& from, Command& command)
     }
     if (command.protocol != kProtocol)
         return Error{Errc::kReadOnly, skewText({.client = command.protocol})};
-    if (const std::string text = auditText(command); !text.empty()) audit(text, command.actor);
+    const std::string text = auditText(command);
+    if (text.empty()) return {};
+    // The engine of an undivided cluster lists and logs its commands itself.
+    if (view_.isUndivided())
+        audit_.record(text, command.actor, env_.strand.wallNow());
+    else
+        audit(text, command.actor);
     return {};
 }
 
@@ -265,9 +292,20 @@ Status Coordinator::dispatch(const std::string& from, const Command& command)
         if (asksStatus) return {};  // clients ask again
         return Error{Errc::kBusy, "the leader is still starting: try again in a moment"};
     }
+    // ClusterDriver would compare the version with a shard map. The clients of an undivided cluster
+    // see the version of the partition's map, and the others that of the table.
+    Command unversioned = command;
+    if (view_.isUndivided() || command.expectVersion == view_.table().version)
+        unversioned.expectVersion = 0;
     for (const auto& service : services_.all) {
-        FS_TRY(const bool taken, service->take(from, command));
+        FS_TRY(const bool taken, service->take(from, view_.isUndivided() ? unversioned : command));
         if (taken) return {};
+    }
+    if (view_.isUndivided()) {
+        if (machines_.take(from, unversioned)) return {};
+        Command forEngine = command;
+        if (!relayed) forEngine.partition = 0;
+        return clients_.toWorker(from, std::move(forEngine));
     }
     if (relayed && !std::holds_alternative<StopCommand>(body))
         return clients_.toWorker(from, command);
@@ -279,9 +317,6 @@ Status Coordinator::dispatch(const std::string& from, const Command& command)
         clients_.toHistory(from, command);
         return {};
     }
-    // ClusterDriver compares the version with the shard map, which is empty here.
-    Command unversioned = command;
-    if (command.expectVersion == view_.table().version) unversioned.expectVersion = 0;
     if (machines_.take(from, unversioned)) return {};
     FS_TRY(const std::string text, core_.execute(command));
     commit([this, from, command, text] {
@@ -363,7 +398,7 @@ void Coordinator::refused(const std::string& text)
 
 std::optional<ClusterSnapshot> Coordinator::snapshot()
 {
-    if (!view_.isComplete()) return std::nullopt;
+    if (!hasStatus()) return std::nullopt;
     ClusterSnapshot all = view_.snapshot();
     all.seq = ++snapshotSeq_;
     all.wallMs = env_.strand.wallNow();

@@ -1,5 +1,5 @@
 #pragma once
-// Coordinator runs on the leader of a partitioned cluster for one term. It commits the decisions of
+// Coordinator runs on the leader of a cluster for one term. It commits the decisions of
 // CoordinatorCore, sends the table to the agents, and answers clients. No record passes through the
 // coordinator. Lives on the machine's strand.
 #include "engine/cluster/membership/audit_log.h"
@@ -36,6 +36,8 @@ public:
 private:
     Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options, PartitionTable table);
     void tick();
+    bool hasStatus() const;
+    bool shouldResign() const;
     void commit(const std::function<void()>& then = {});
     void sendTable(const CoordinatorView::Host& host);
     void fromAgent(const std::string& machine, const SharedBytes& bytes);
@@ -73,5 +75,8 @@ private:
     } services_;
     Lifetime lifetime_;
 };
+
+// As the control log has it; without rows if none is stored.
+Result<PartitionTable> storedPartitionTable(const ControlState& state);
 
 }  // namespace foreshard

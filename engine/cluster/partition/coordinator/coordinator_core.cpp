@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/coordinator/coordinator_core.h"
 
+#include "engine/cluster/partition/coordinator/undivided_rules.h"
 #include "engine/common/base/overloaded.h"
 
 #include <algorithm>
@@ -64,6 +65,11 @@ CoordinatorCore::Fitness CoordinatorCore::fitness(const std::string& machine) co
 
 void CoordinatorCore::decide()
 {
+    if (view_.isUndivided()) {
+        if (!isCommitted()) return;
+        overtakeEpochs();
+        return placeUndivided(view_, draft_.rows.front());
+    }
     // The view describes the committed table, so the rules wait until the draft has caught up.
     if (!view_.isComplete() || !view_.hearsQuorum() || !isCommitted()) return;
     forgetAbsentMachines();
@@ -99,7 +105,8 @@ void CoordinatorCore::forgetAbsentMachines()
 void CoordinatorCore::overtakeEpochs()
 {
     for (const auto& [name, host] : view_.hosts()) {
-        if (!host.machine.is(MachineRole::kNode)) continue;
+        if (!host.machine.is(view_.isUndivided() ? MachineRole::kEdge : MachineRole::kNode))
+            continue;
         for (const WorkerReport& worker : host.report.workers) {
             const Epoch used = std::max(worker.epoch, worker.fencedBy);
             if (worker.partition >= draft_.rows.size() || used > kPlausibleEpochMax) continue;
@@ -329,6 +336,7 @@ std::optional<CoordinatorCore::Change> CoordinatorCore::takeChange()
 
 bool CoordinatorCore::isDrained(const std::string& machine) const
 {
+    if (view_.isUndivided()) return mayLeaveUndivided(view_, guests_, machine);
     const auto uses = [&machine](const PartitionAssignment& row) {
         return row.owner == machine || row.guest(machine) != nullptr;
     };

@@ -19,7 +19,7 @@ struct CoordinatorPort {
     std::function<void(const Say&)> note;
     // As CoordinatorCore::execute(); the change is committed with the next tick.
     std::function<Result<std::string>(const Command&)> execute;
-    // REQUIRES: view.isComplete().
+    // REQUIRES: view.isComplete(), and every service hasStatus().
     std::function<ClusterSnapshot()> status = {};
     // Moves the machine's work away for the next few seconds.
     std::function<void(const Machine&)> drain = {};
@@ -41,6 +41,8 @@ public:
     }
     // Each event of the coordinator, with its number.
     virtual void noted(std::uint64_t /*seq*/, const HistoryEvent& /*event*/) {}
+    // False: the status of the cluster cannot be completed yet.
+    virtual bool hasStatus() const { return true; }
     // Adds to the status of the cluster.
     virtual void complete(ClusterSnapshot& /*status*/) {}
 };

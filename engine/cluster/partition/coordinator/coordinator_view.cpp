@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/coordinator/coordinator_view.h"
 
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/cluster/partition/coordinator/worker_load.h"
@@ -47,9 +48,10 @@ void markReplaced(CoordinatorView::Partition& partition)
 
 }  // namespace
 
-CoordinatorView::CoordinatorView(Term term, PartitionTable table)
+CoordinatorView::CoordinatorView(Term term, PartitionTable table, std::string leader)
     : term_(term),
       table_(std::move(table)),
+      leader_(std::move(leader)),
       partitions_(table_.rows.size()),
       logEnds_(table_.logEnds)
 {
@@ -62,6 +64,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
 {
     now_ += ran;
     allowsGuests_ = roster.dataFormat >= kFirstFormatWithGuests;
+    isUndivided_ = foreshard::isUndivided(roster);
     std::erase_if(hosts_, [&roster](const auto& one) {
         return machineWithKey(roster, one.second.machine.key) == nullptr;
     });
@@ -72,6 +75,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
         if (joined) one = {machine, {}, NodeState::kStarting, now_};
         const auto hello = std::ranges::find(seen, machine.name, &MachineSnapshot::name);
         const Nanos quiet = (hello == seen.end() ? -1 : hello->lastHeardMs) * 1ms;
+        one.isSilent = quiet > kNodeSilence;
         if (now_ - one.heard >= (quiet >= kLostAfter ? kLostAfter : kGivenUpAfter))
             setState(one, NodeState::kDead);
         if (machine.is(MachineRole::kControl) && quiet >= 0ms && quiet < kLostAfter / 2) ++voters;
@@ -96,7 +100,8 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
 void CoordinatorView::setState(Host& host, NodeState state)
 {
     const NodeState before = std::exchange(host.state, state);
-    if (before == state || host.report.ended) return;
+    // The engine of an undivided cluster reports on its nodes itself.
+    if (before == state || host.report.ended || isUndivided_) return;
     const std::string name = "machine " + host.machine.name;
     if (state == NodeState::kDead)
         events_.push_back(
@@ -120,6 +125,8 @@ bool CoordinatorView::heard(const std::string& machine, AgentReport report)
     }
     for (WorkerReport& worker : report.workers)
         takeWorker(machine, worker);
+    // Only an edge has copies of an undivided cluster's log.
+    if (isUndivided_ && !one.machine.is(MachineRole::kEdge)) report.losses = {};
     takeLosses(one, report.losses);
     one.report = std::move(report);
     if (one.report.ended) {
@@ -174,6 +181,10 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
     if (std::exchange(partition.replaced, false)) {
         addCounters(retired_, partition.summary);
         partition.lastEvent = 0;
+    }
+    if (isUndivided_) {
+        summary.events.clear();
+        partition.assignedAt.reset();
     }
     for (const EventSnapshot& event : std::exchange(summary.events, {})) {
         if (event.seq <= partition.lastEvent) continue;
@@ -235,7 +246,7 @@ bool CoordinatorView::isLost(const std::string& name) const
 {
     const Host* const found = host(name);
     return found == nullptr || found->state == NodeState::kDead
-           || !found->machine.is(MachineRole::kNode);
+           || !(found->machine.is(MachineRole::kNode) || found->machine.is(MachineRole::kEdge));
 }
 
 bool CoordinatorView::isLeaving(const Host& host) const

@@ -14,6 +14,8 @@ namespace foreshard {
 class CoordinatorView {
 public:
     static constexpr Nanos kLostAfter = 1s;
+    // After this time, an undivided cluster restores the shards of a node elsewhere.
+    static constexpr Nanos kNodeSilence = 800ms;
     // For a machine that was never heard, or that sends but does not receive.
     static constexpr Nanos kGivenUpAfter = 5s;
 
@@ -24,6 +26,7 @@ public:
         Nanos heard{0};  // when the agent last confirmed the current table
         Nanos removingUntil{0};
         Nanos suspectUntil{0};  // the machine or one of its workers failed recently
+        bool isSilent = false;  // was heard, and then not for kNodeSilence
     };
     struct Partition {
         WorkerReport worker;
@@ -36,7 +39,7 @@ public:
         bool replaced = false;  // `summary` is that of a previous worker
     };
 
-    CoordinatorView(Term term, PartitionTable table);
+    CoordinatorView(Term term, PartitionTable table, std::string leader = {});
 
     void tick(Nanos ran, const Roster& roster, const std::vector<MachineSnapshot>& seen);
     // False: the report is out of order, or the machine is unknown.
@@ -61,6 +64,8 @@ public:
     // False: the coordinator itself is probably cut off.
     bool hearsQuorum() const { return hearsQuorum_; }
     bool allowsGuests() const { return allowsGuests_; }
+    bool isUndivided() const { return isUndivided_; }
+    const std::string& leader() const { return leader_; }
     // Autoscaling lends machines to overloaded partitions, as the balance mode `auto` does.
     bool lends() const { return lends_; }
     TableUpdate updateFor(const Host& host) const;
@@ -84,7 +89,9 @@ private:
     Nanos now_{0};
     bool hearsQuorum_ = false;
     bool allowsGuests_ = false;
+    bool isUndivided_ = false;
     bool lends_ = false;
+    std::string leader_;
     std::map<std::string, Host> hosts_;
     std::vector<Partition> partitions_;
     LogEnds logEnds_;

@@ -120,17 +120,22 @@ void GuestCore::decide(PartitionTable& draft, PartitionAssignment& row, std::vec
     takeBack(draft, row, events);
 }
 
+bool GuestCore::isDrained(const PartitionAssignment& row, const PartitionGuest& guest) const
+{
+    const GuestReport& report = partitions_[row.partition].report;
+    return guest.leaving && report.epoch == row.epoch && report.version >= row.version
+           && std::ranges::count(report.inService, guest.node) == 0;
+}
+
 void GuestCore::release(const PartitionTable& draft, PartitionAssignment& row)
 {
     Partition& known = partitions_[row.partition];
     const PartitionState state = view_.workerState(row.partition);
     const bool cannotDrain = state == PartitionState::kFailing || state == PartitionState::kDone;
-    const bool isCurrent = known.report.epoch == row.epoch && known.report.version >= row.version
-                           && row == view_.table().rows[row.partition];
+    const bool isCommitted = row == view_.table().rows[row.partition];
     std::erase_if(row.guests, [&](const PartitionGuest& guest) {
-        const bool drained =
-            isCurrent && std::ranges::count(known.report.inService, guest.node) == 0;
-        return view_.isLost(guest.machine) || (guest.leaving && (drained || cannotDrain));
+        return view_.isLost(guest.machine) || (isCommitted && isDrained(row, guest))
+               || (guest.leaving && cannotDrain);
     });
     for (PartitionGuest& guest : row.guests) {
         const bool isKept = guest.lent || guest.machine == row.target;

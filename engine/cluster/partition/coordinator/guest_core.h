@@ -21,6 +21,8 @@ public:
     void decide(PartitionTable& draft, PartitionAssignment& row, std::vector<Say>& events);
     // Also keeps a guest that was leaving. REQUIRES: the view has the machine.
     PartitionGuest& invite(PartitionAssignment& row, const std::string& machine);
+    // The owner has seen the committed `row`, and has taken the leaving guest out of service.
+    bool isDrained(const PartitionAssignment& row, const PartitionGuest& guest) const;
 
 private:
     struct Partition {

@@ -1,6 +1,5 @@
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 
-#include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/coordinator.h"
 #include "engine/cluster/partition/coordinator/service_router.h"
 
@@ -14,7 +13,9 @@ constexpr Nanos kLogAgainAfter = 10s;
 struct PartitionMachine::Parts {
     Parts(Env& outer, Options given, PartitionWorkers& workers)
         : options(std::move(given)),
-          door(outer, {options.self, options.roster, options.version, options.protocol}, hooks()),
+          door(outer,
+               {options.self, options.roster, options.version, options.protocol, options.marks},
+               hooks()),
           env{outer.strand, outer.disk, door, outer.random},
           agent(env, options.self.name, workers, options.log),
           router(outer.strand, door, options.self.name, agent, workers)
@@ -31,7 +32,6 @@ struct PartitionMachine::Parts {
     void warn(const std::string& text);
 
     Options options;
-    NodeSeats noSeats{0, {}};  // nodes run inside the workers
     MachineDoor door;
     Env env;
     Agent agent;
@@ -39,6 +39,7 @@ struct PartitionMachine::Parts {
     ControlOptions control;
     std::unique_ptr<RosterKeeper> keeper;
     std::unique_ptr<Coordinator> coordinator;
+    std::optional<AuditLog> audit;  // while this machine leads without a coordinator
     bool leads = false;
     bool deposed = false;  // since the coordinator started
     Instant nextWarning;
@@ -54,13 +55,13 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
         if (roster.generation != options.roster.generation) agent.shutDown([] {});
         if (options.onRoster) options.onRoster(roster);
     };
-    heard.beginNode = [](NodeLife, const NodeJob&) {};
-    heard.pulse = [] { return NodePulse{}; };
-    // Without the coordinator, a change would be neither drained nor audited. Requests are
-    // repeated.
+    heard.beginNode = options.beginNode;
+    heard.pulse = options.pulse;
+    // Requests are repeated until the coordinator can drain a machine. But a machine may have to
+    // leave before the coordinator can start.
     heard.asked = [this](const std::string& from, const std::string& key,
                          const RosterAsked& asked) {
-        if (coordinator) keeper->ask(from, key, asked);
+        if (coordinator || audit) keeper->ask(from, key, asked);
     };
     heard.machines = [this](std::vector<MachineSnapshot> machines) {
         if (keeper) keeper->saw(std::move(machines));
@@ -78,19 +79,25 @@ void PartitionMachine::Parts::followLeadership()
 {
     if (std::exchange(deposed, false) || (coordinator && coordinator->hasFailed())) {
         coordinator.reset();
-        door.lead(std::nullopt);
+        audit.reset();
+        door.lead(0);
     }
     if (coordinator || !keeper || !keeper->isReady()) return;
     // etcd may elect a machine that has not yet learned of its removal.
     if (machineWithKey(keeper->roster(), options.self.key) == nullptr) return;
     // The host restarts after a switch.
     if (keeper->roster().generation != options.roster.generation) return;
+    if (options.mayCoordinate && !options.mayCoordinate(*keeper)) {
+        if (!audit) audit.emplace(*control.member);
+        return;
+    }
+    audit.reset();
     auto started = Coordinator::start(env, *keeper, control);
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
     coordinator->serve(router.services(), options.services);
     const Term term = control.member->term();
-    door.lead(MachineDoor::Lead{term, {}, &noSeats});
+    door.lead(term);
     coordinator->note(
         {EventSeverity::kInfo, EventCode::kLeaderChanged,
          "machine " + options.self.name + " is the leader in term " + std::to_string(term)});
@@ -136,13 +143,17 @@ RosterKeeper& PartitionMachine::attach(ReplicatedLog& log, RaftMember* raft,
         parts.door.answer(to, std::move(answered));
     };
     keeper.audit = [&parts](const std::string& text) {
-        if (parts.coordinator) parts.coordinator->audit(text);
+        if (parts.coordinator) return parts.coordinator->audit(text);
+        // The keeper may change the data format before this machine's first look at the log.
+        if (!parts.audit) parts.audit.emplace(*parts.control.member);
+        parts.audit->record(text, {}, parts.env.strand.wallNow());
+        parts.options.log(LogLevel::kInfo, {LogTopic::kCommand, "command: " + text});
     };
     keeper.refused = [&parts](const std::string& text) { parts.refused(text); };
     parts.control.member = &log;
     parts.keeper = std::make_unique<RosterKeeper>(parts.env.strand, log, std::move(keeper));
     const auto drain = [&parts](const Machine& machine) {
-        return parts.coordinator && parts.coordinator->drain(machine);
+        return !parts.coordinator || parts.coordinator->drain(machine);
     };
     const auto isProvisioned = [&parts](const Machine& machine) {
         return parts.options.isProvisioned && parts.options.isProvisioned(machine);
@@ -167,6 +178,8 @@ void PartitionMachine::lead(bool leads)
 void PartitionMachine::refused(const std::string& text) { parts_->refused(text); }
 
 Agent& PartitionMachine::agent() { return parts_->agent; }
+
+MachineDoor& PartitionMachine::door() { return parts_->door; }
 
 ServiceNetwork& PartitionMachine::services() { return parts_->router.services(); }
 

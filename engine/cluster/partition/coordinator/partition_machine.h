@@ -1,11 +1,12 @@
 #pragma once
-// PartitionMachine is the cluster logic of one machine of a partitioned cluster: the transport, the
+// PartitionMachine is the cluster logic of one machine of a cluster: the transport, the
 // membership list, the agent and, while the machine leads, the coordinator. Everything runs on the
 // strand of its Env, including the control log and all callbacks.
 //
 // The host delivers traffic to kMachinesDoor and kClientsDoor and dials dialedName() of every
 // control machine, as for MachineDoor. On a machine with the role control, the host then opens the
 // control log on env(), forwards the log's leadership changes to lead(), and calls attach().
+#include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/agent.h"
 #include "engine/cluster/partition/coordinator/coordinator_service.h"
@@ -17,7 +18,7 @@ class MachineAdmin;
 
 class PartitionMachine {
 public:
-    // Every callback may be empty.
+    // Every callback but the last two may be empty.
     struct Options {
         Machine self;
         Roster roster;
@@ -34,6 +35,12 @@ public:
         std::vector<MakeCoordinatorService> services = {};  // recreated for each term
         // For RosterKeeper::NodeRules; empty: no machine is.
         std::function<bool(const Machine&)> isProvisioned = {};
+        // Asked again and again while this machine leads without a coordinator; empty: it may.
+        std::function<bool(RosterKeeper&)> mayCoordinate = {};
+        // Of the node that serves an earlier leader; see MachineDoor.
+        std::vector<OperatorMark> marks = {};
+        std::function<void(NodeLife, const NodeJob&)> beginNode = [](NodeLife, const NodeJob&) {};
+        std::function<NodePulse()> pulse = [] { return NodePulse{}; };
     };
 
     PartitionMachine(Env& env, Options options, PartitionWorkers& workers);
@@ -56,6 +63,7 @@ public:
 
     // To stop a machine: agent().drain(), agent().shutDown(), then RosterKeeper::handOver().
     Agent& agent();
+    MachineDoor& door();
     // Of the machine itself.
     ServiceNetwork& services();
     // Takes what the ServiceNetwork of a worker sends.

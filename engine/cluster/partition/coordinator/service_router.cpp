@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/coordinator/service_router.h"
 
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/common/wire/partition_codec.h"
 
 namespace foreshard {
@@ -47,9 +48,13 @@ void ServiceRouter::take(const std::string& sender, const SharedBytes& bytes)
     auto* const routed = message.ok() ? std::get_if<Routed>(&message->body) : nullptr;
     const Machine* const machine = machineNamed(door_.roster(), sender);
     if (routed == nullptr || machine == nullptr) return;
+    // In an undivided cluster, a machine without the role edge only runs a node.
+    const bool mayWork = machine->is(MachineRole::kEdge)
+                         || (machine->is(MachineRole::kNode)
+                             && (!isUndivided(door_.roster()) || routed->service == kNodeService));
     const bool mayBe =
         routed->from.partition != kNoPartition
-            ? machine->is(MachineRole::kNode)
+            ? mayWork
             : machine->is(MachineRole::kControl) || machine->is(MachineRole::kPredictor);
     routed->from.machine = sender;
     if (mayBe) deliver(std::move(*routed));

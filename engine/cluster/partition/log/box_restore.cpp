@@ -16,6 +16,7 @@ constexpr std::size_t kChunkBytes = 32U << 20U;
 constexpr std::size_t kSegmentBytes = 64U << 20U;
 // A new owner rebuilds this many of the newest records even if checkpoints cover them.
 constexpr Offset kGaplessRecords = 250'000;
+constexpr std::uint64_t kRestoredHistoryBytes = 64U << 20U;
 
 // Lets BoxStore open and read boxes, which posts and sends nothing.
 class Offline final : public Strand, public Network {
@@ -117,6 +118,13 @@ BoxRestore::BoxRestore(const RestoreContext& context, const Summary& summary,
         wanted_ = floors_.restored;
     start_ = summary.startFor(wanted_);
     if (start_ == nullptr) start_ = &summary.marks.front();
+    if (context.options.keepsHistory && context.copy != RestoreDepth::kRecovery) {
+        while (start_ != &summary.marks.front()
+               && summary.end.bytes - std::prev(start_)->bytes <= kRestoredHistoryBytes)
+            --start_;
+        if (summary.end.bytes - start_->bytes <= kRestoredHistoryBytes)
+            historyAfter_ = start_->batch;
+    }
     seek(*start_);
 }
 
@@ -151,6 +159,7 @@ Result<bool> BoxRestore::reuse(std::uint64_t agreed)
     if (span.last < oldest
         || (span.wholeFrom > 1 && span.wholeFrom + kBatchesInFlightMax > span.last))
         return false;
+    if (context_.copy == RestoreDepth::kHistory && span.wholeFrom > oldest + 1) return false;
     const Mark* before = &summary_.end;
     for (auto mark = summary_.marks.rbegin(); before->batch > span.last; ++mark)
         before = &*mark;
@@ -171,7 +180,7 @@ Result<bool> BoxRestore::reuse(std::uint64_t agreed)
 bool BoxRestore::isWanted(const LoggedBatch& batch) const
 {
     if (written_ > 0 || !chunk_.empty()) return batch.number() > written_;
-    return batch.number() + kBatchesKept > summary_.end.batch
+    return batch.number() > historyAfter_ || batch.number() + kBatchesKept > summary_.end.batch
            || anyAbove(batch, batch.headers.size(), wanted_);
 }
 

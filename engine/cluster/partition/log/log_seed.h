@@ -19,16 +19,26 @@ public:
 
     // `owner`: a random number. kInvalid: the log is in use.
     Status begin(const LogStart& start, std::uint64_t owner);
+    // In place of begin(), for a log that another machine may have begun with the same batches.
+    // Claims with epoch 0, and so can displace no worker. kStale: a worker has claimed the log.
+    Status resume(const LogStart& start, std::uint64_t owner);
+    // The newest batch that the log had then, or that was added.
+    std::uint64_t lastBatch() const { return summary_.end.batch + entry_.batches.size(); }
+    const Cursor& claim() const { return claim_; }
     // The sealed frames of the next batch, in the order of their parts.
-    Status add(Pieces frames);
+    Status add(Pieces frames, std::vector<SourceAid> files = {});
     // Adds enough batches without records for a restore, all with this position.
     Status addPlaceholders(const SourcePosition& position);
     Status flush();
 
 private:
+    Status readUntil(std::uint64_t end);
+    Status claimAfter(const LogStart& start, std::uint64_t owner, std::uint64_t epoch);
+
     std::unique_ptr<BrokerLog> log_;
     FencedLog writer_;
-    Mark start_;
+    Summary summary_;  // of the entries in the log
+    Cursor claim_;
     Cursor anchor_;
     Entry entry_;
     std::size_t bytes_ = 0;  // of entry_

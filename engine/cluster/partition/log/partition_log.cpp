@@ -13,7 +13,10 @@ namespace partition_log {
 // Carries the edge's calls to the writer's strand, and the writer's events back.
 class EdgePort final : public BoxReplica, public std::enable_shared_from_this<EdgePort> {
 public:
-    EdgePort(std::string broker, LogSink log) : broker_(std::move(broker)), log_(std::move(log)) {}
+    EdgePort(std::string broker, const PartitionLogOptions& options)
+        : broker_(std::move(broker)), log_(options.log), replicas_(options.replicas)
+    {
+    }
 
     void connect(Strand& strand, const std::shared_ptr<PartitionWriter>& writer)
     {
@@ -55,9 +58,19 @@ public:
     {
         if (log_) log_(LogLevel::kWarning, text);
     }
-    Sight sight() const override { return {broker_, {}, *trouble_.load(), {}}; }
+    Sight sight() const override
+    {
+        const std::uint32_t replicas = replicas_ ? replicas_() : 0;
+        const std::string copies =
+            " with " + std::to_string(replicas) + (replicas == 1 ? " replica" : " replicas");
+        return {replicas == 0 ? broker_ : broker_ + copies, kCaveat, *trouble_.load(), {}};
+    }
 
 private:
+    static constexpr char kCaveat[] =
+        "A broker may acknowledge before it syncs: after a power cut on all machines, start the "
+        "previous leader first.";
+
     void forward()
     {
         const auto writer = writer_.lock();
@@ -72,6 +85,7 @@ private:
 
     std::string broker_;
     LogSink log_;
+    std::function<std::uint32_t()> replicas_;
     Strand* strand_ = nullptr;
     std::weak_ptr<PartitionWriter> writer_;
     Heard heard_;
@@ -88,6 +102,16 @@ std::unique_ptr<BrokerLog> openLog(BrokerLogs& logs, std::uint32_t partition)
     return logs.open("p-" + std::to_string(partition));
 }
 
+Result<Cursor> endOfLog(BrokerLogs& logs, std::uint32_t partition)
+{
+    const auto log = openLog(logs, partition);
+    FS_TRY(const LogExtent extent, log->extent());
+    FS_TRY(const auto anchor, FencedLog::findAnchor(*log, extent));
+    FencedLog reader(anchor);
+    FS_TRY_STATUS(reader.readUntil(*log, extent.end, {}));
+    return reader.cursor();
+}
+
 std::string describeLog(const BrokerLogs& logs, std::uint32_t partition)
 {
     return "the log of partition " + std::to_string(partition) + " in " + logs.describe();
@@ -102,7 +126,7 @@ struct PartitionLog::Parts {
           name(partition_log::describeLog(logs, options.partition)),
           log(partition_log::openLog(logs, options.partition)),
           restore({disk, random, *log, options}),
-          port(std::make_shared<partition_log::EdgePort>(logs.describe(), options.log)),
+          port(std::make_shared<partition_log::EdgePort>(logs.describe(), options)),
           copy(std::make_shared<partition_log::TailCopy>(options)),
           writer(std::make_shared<partition_log::PartitionWriter>(*log, *copy, options)),
           requestId(random.next())
@@ -186,12 +210,8 @@ ReplicatedLog& PartitionLog::member() { return *parts_->writer; }
 
 Result<bool> PartitionLog::isOwner(BrokerLogs& logs) const
 {
-    const auto log = partition_log::openLog(logs, parts_->options.partition);
-    FS_TRY(const LogExtent extent, log->extent());
-    FS_TRY(const auto anchor, partition_log::FencedLog::findAnchor(*log, extent));
-    partition_log::FencedLog reader(anchor);
-    FS_TRY_STATUS(reader.readUntil(*log, extent.end, {}));
-    return reader.cursor().owner == parts_->restore.cursor().owner;
+    FS_TRY(const auto end, partition_log::endOfLog(logs, parts_->options.partition));
+    return end.owner == parts_->restore.cursor().owner;
 }
 
 std::uint64_t PartitionLog::claimNumber() const
@@ -203,6 +223,15 @@ std::uint64_t PartitionLog::claimNumber() const
 std::uint64_t PartitionLog::fencedBy() const
 {
     return std::max(parts_->restore.cursor().epoch, parts_->writer->newestEpoch());
+}
+
+Result<bool> hasNewestClaim(Disk& disk, BrokerLogs& logs, std::uint32_t partition,
+                            const DataDirectory& data)
+{
+    const Result<partition_log::Cursor> end = partition_log::endOfLog(logs, partition);
+    if (!end.ok() && end.error().code == Errc::kNotFound) return true;
+    if (!end.ok()) return end.error();
+    return end->epoch == 0 || end->owner == partition_log::readClaim(disk, data).cursor.owner;
 }
 
 Status copyPartition(Disk& disk, Random& random, BrokerLogs& logs,

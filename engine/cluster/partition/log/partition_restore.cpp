@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/log/partition_restore.h"
 
 #include "engine/cluster/partition/log/tail_records.h"
+#include "engine/cluster/partition/log/unlogged_batches.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/env/repository.h"
@@ -9,6 +10,7 @@
 #include "engine/connectors/source/source_file.h"
 #include "engine/storage/box/box_segments.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
+#include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
 
@@ -60,22 +62,26 @@ Error trimmedRecords(bool lacksStart)
 
 }  // namespace
 
-PartitionRestore::LocalClaim PartitionRestore::localClaim() const
+LocalClaim readClaim(Disk& disk, const DataDirectory& data)
 {
-    const Result<Bytes> bytes = context_.disk.readWhole(context_.data.at(kClaimFile));
+    const Result<Bytes> bytes = disk.readWhole(data.at(kClaimFile));
     if (!bytes.ok()) return {};
     const Result<BytesView> body = openSourceFile(kClaimMagic, *bytes, kClaimFile);
     NumberReader in(body.ok() ? *body : BytesView{});
     return {takeCursor(in), in.rest().empty() ? 0 : takeVarint(in)};
 }
 
-Status PartitionRestore::writeLocalClaim(const Cursor& claim) const
+Status noteClaim(Disk& disk, const DataDirectory& data, const Cursor& claim, std::uint64_t startMs)
 {
     Bytes body;
     appendCursor(body, claim);
-    appendVarint(body, startMs_);
-    return context_.disk.writeWhole(context_.data.at(kClaimFile),
-                                    sealSourceFile(kClaimMagic, body));
+    appendVarint(body, startMs);
+    return disk.writeWhole(data.at(kClaimFile), sealSourceFile(kClaimMagic, body));
+}
+
+Status PartitionRestore::writeLocalClaim(const Cursor& claim) const
+{
+    return noteClaim(context_.disk, context_.data, claim, startMs_);
 }
 
 // The boxes now agree with the log up to the current owner's last batch. The rest of the file is
@@ -142,10 +148,11 @@ Status PartitionRestore::checkNothingIsLost() const
     FS_TRY(const ControlState logged, controlStateOf(summary_.control));
     const Result<ControlState> local = SingleControlLog::read(context_.disk, context_.data);
     const Cursor claimed = localClaim().cursor;
-    // A successor may have continued without this directory's newest entries.
+    // A successor may have continued without this directory's newest entries. A control log with a
+    // roster is that of a machine, from before the conversion of its cluster.
     if (claimed.entry > 0 && claimed.epoch < cursor().epoch) return {};
     if (claimed.entry > cursor().entry || claimed.epoch > cursor().epoch
-        || (local.ok() && local->index > logged.index))
+        || (local.ok() && local->roster.empty() && local->index > logged.index))
         return lostMessages(context_.data.path() + " is ahead of the log");
     return {};
 }
@@ -276,10 +283,53 @@ Status PartitionRestore::reinstateRepaired()
         FS_TRY(reinstatement_, encodeLogEntry({{}, std::move(control), {}}));
         reinstatedAt_ = cursor().entry;
     }
-    FencedLog writer(cursor());
-    FS_TRY_STATUS(writer.append(context_.log, reinstatement_, summary_.marks.back().cursor));
-    extent_->end = writer.cursor().position;
+    FS_TRY_STATUS(appendEntry(reinstatement_));
     FS_TRY_STATUS(readToEnd());
+    return copyEntries();
+}
+
+Status PartitionRestore::appendEntry(BytesView entry)
+{
+    FencedLog writer(cursor());
+    FS_TRY_STATUS(writer.append(context_.log, entry, summary_.marks.back().cursor));
+    extent_->end = writer.cursor().position;
+    return {};
+}
+
+// Possible only while no other directory has continued the stream.
+Status PartitionRestore::appendUnlogged()
+{
+    constexpr std::size_t kEntryBytes = 2U << 20U;
+    const auto known =
+        std::ranges::find(summary_.owners, localClaim().cursor.owner, &Ownership::owner);
+    if (unlogged_.empty() && known != summary_.owners.end()) {
+        FS_TRY(std::vector<LoggedBatch> batches, readUnloggedBatches(context_, known->lastBatch));
+        if (batches.empty()) return {};
+        if (known->lastBatch != summary_.end.batch) {
+            if (const LogSink& log = context_.options.log)
+                log(LogLevel::kWarning,
+                    "dropping " + std::to_string(batches.size())
+                        + " batches that only this machine has: another leader has continued "
+                          "without them: their records are lost unless the source resends them");
+            return {};
+        }
+        // After a crash, the next restore then appends the rest.
+        FS_TRY_STATUS(noteClaim(context_.disk, context_.data, cursor(), localClaim().startMs));
+        for (auto batch = batches.begin(); batch != batches.end();) {
+            Entry entry;
+            for (std::size_t bytes = 0; batch != batches.end() && bytes < kEntryBytes; ++batch)
+                bytes += sizeOf(entry.batches.emplace_back(std::move(*batch)).frames);
+            FS_TRY(unlogged_.emplace_back(), encodeLogEntry(entry));
+        }
+        unloggedAt_ = cursor().entry;
+    }
+    while (!unlogged_.empty()) {
+        // A failed append may have arrived all the same.
+        if (cursor().entry == unloggedAt_) FS_TRY_STATUS(appendEntry(unlogged_.front()));
+        FS_TRY_STATUS(readToEnd());
+        unlogged_.pop_front();
+        unloggedAt_ = cursor().entry;
+    }
     return copyEntries();
 }
 
@@ -344,8 +394,15 @@ Status PartitionRestore::writeControlLog() const
 {
     const std::string directory = context_.data.controlLog();
     FS_TRY_STATUS(removeFiles(context_.disk, directory));
-    return summary_.control.empty() ? Status{}
-                                    : writeSegment(context_, directory, 1, {summary_.control});
+    if (summary_.control.empty()) return {};
+    Pieces entries{summary_.control};
+    // The backup of an undivided job may continue as a run, which would never end the savepoint.
+    if (context_.options.lastBatch && context_.options.keepsHistory) {
+        FS_TRY(const ControlState state, controlStateOf(summary_.control));
+        entries.emplace_back(encodeControlEntry(
+            {state.index + 1, 1, summary_.marks.back().wallMs, BlobWritten{kJobSavepointKey, {}}}));
+    }
+    return writeSegment(context_, directory, 1, entries);
 }
 
 Status PartitionRestore::writeSourceFiles() const
@@ -375,6 +432,8 @@ Status PartitionRestore::advance()
     if (const auto last = context_.options.lastBatch; last && !boxes_)
         FS_TRY_STATUS(rewindTo(*last));
     if (!context_.copy) FS_TRY_STATUS(claim());
+    if (!boxes_ && !context_.copy && context_.options.keepsUnlogged)
+        FS_TRY_STATUS(appendUnlogged());
     if (!boxes_ && !context_.copy) FS_TRY_STATUS(reinstateRepaired());
     if (!boxes_) FS_TRY_STATUS(prepareBoxes());
     FS_TRY_STATUS(boxes_->run());
@@ -401,6 +460,7 @@ Status PartitionRestore::run(std::uint64_t knownEnd)
     if (!status.ok() && status.error().code == Errc::kUnavailable) return status;
     boxes_.reset();
     extent_.reset();
+    unlogged_.clear();
     if (!status.ok() && status.error().code == Errc::kNotFound && !context_.copy
         && !context_.log.extent().ok())
         return lostMessages("the log does not exist");

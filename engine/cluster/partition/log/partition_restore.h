@@ -5,6 +5,15 @@
 
 namespace foreshard::partition_log {
 
+// The claim under which a directory's buffer boxes were written; all zero if unknown.
+struct LocalClaim {
+    Cursor cursor;
+    std::uint64_t startMs = 0;
+};
+LocalClaim readClaim(Disk& disk, const DataDirectory& data);
+// Records that the directory's buffer boxes agree with the log up to the claimant's last batch.
+Status noteClaim(Disk& disk, const DataDirectory& data, const Cursor& claim, std::uint64_t startMs);
+
 class PartitionRestore {
 public:
     explicit PartitionRestore(RestoreContext context) : context_(std::move(context)) {}
@@ -25,12 +34,6 @@ public:
     Summary takeSummary() { return std::move(summary_); }
 
 private:
-    // The claim under which the local boxes were written; all zero if unknown.
-    struct LocalClaim {
-        Cursor cursor;
-        std::uint64_t startMs = 0;
-    };
-
     Status advance();
     Status findEnd();
     Status readToEnd();
@@ -41,11 +44,13 @@ private:
     Status claim();
     Result<Bytes> reinstatements();
     Status reinstateRepaired();
+    Status appendEntry(BytesView entry);
+    Status appendUnlogged();
     Status prepareBoxes();
     Status writeControlLog() const;
     Status writeSourceFiles() const;
     void compareWith(const LocalClaim& local);
-    LocalClaim localClaim() const;
+    LocalClaim localClaim() const { return readClaim(context_.disk, context_.data); }
     Status writeLocalClaim(const Cursor& claim) const;
     Status noteFollowedOwner();
 
@@ -64,6 +69,8 @@ private:
     bool lacksStart_ = false;
     Bytes reinstatement_;             // a log entry
     std::uint64_t reinstatedAt_ = 0;  // its number
+    std::deque<Bytes> unlogged_;      // entries that are still to be appended
+    std::uint64_t unloggedAt_ = 0;    // the number of the first
     std::unique_ptr<BoxRestore> boxes_;
 };
 

@@ -73,9 +73,10 @@ Result<bool> SavepointCoordinator::take(const std::string& client, const Command
 void SavepointCoordinator::complete(ClusterSnapshot& status)
 {
     if (!port_.log.state().blobs.contains(kStoppedJobKey)) return;
+    const char* const text = "`cluster backup --stop` has stopped the source: see `cluster resume`";
     for (PartitionSnapshot& row : status.partitions)
-        if (row.problem.empty())
-            row.problem = "`cluster backup --stop` has stopped the source: see `cluster resume`";
+        if (row.problem.empty()) row.problem = text;
+    if (status.partitions.empty() && status.source.problem.empty()) status.source.problem = text;
 }
 
 std::optional<SavepointStep> SavepointCoordinator::wantedStep() const

@@ -1,3 +1,3 @@
-fs_add_test(tst_machines SOURCES tst_machines.cpp DEPENDS fs_engine_cluster)
+fs_add_test(tst_machines SOURCES tst_machines.cpp DEPENDS fs_engine_cluster_nodes)
 fs_add_test(tst_generation_change SOURCES tst_generation_change.cpp DEPENDS fs_engine_cluster)
 fs_add_test(tst_format_policy SOURCES tst_format_policy.cpp DEPENDS fs_engine_cluster)

@@ -61,7 +61,7 @@ private Q_SLOTS:
         const Roster roster = switchedRoster();
         QCOMPARE(roster.dataFormat, kDataFormat);
         QCOMPARE(roster.version, DoorRig::roster().version + 1);
-        QVERIFY(isSameEngine(DoorRig::roster(), roster));
+        QCOMPARE(roster.settings, DoorRig::roster().settings);
     }
     void cluster_withAnOldOrUnheardOrSilentMachine_doesNotSwitch()
     {
@@ -99,12 +99,26 @@ private Q_SLOTS:
         first.address = "127.0.0.1:7400";
         QCOMPARE(founded({}, first).value().dataFormat, kDataFormat);
     }
-    void oldMachine_beforeTheSwitch_getsItsNode()
+    void switch_thatAwaitsOnlyEdges_needsThemAndAMajority()
+    {
+        const auto switches = [](const std::vector<std::size_t>& upgraded) {
+            Leader leader;
+            for (std::size_t i = 0; i <= Leader::kLast; ++i)
+                leader.hear(i, std::ranges::count(upgraded, i) > 0 ? kDataFormat : 3);
+            return withUpgradedFormat(leader.table.roster(), leader.table.snapshot({}, kNow),
+                                      Awaited::kEdges)
+                .has_value();
+        };
+        QVERIFY(switches({0, 1}));
+        QVERIFY(!switches({0, 2, 3}));
+        QVERIFY(!switches({1, 2, 3}));
+    }
+    void oldMachine_beforeTheSwitch_isWelcome()
     {
         DoorRig rig;
         rig.comes("one", helloOf(0));
         QVERIFY(rig.refused.empty());
-        QCOMPARE(rig.answer<Welcome>().life.incarnation, 1U);
+        QCOMPARE(rig.answer<Welcome>().term, DoorRig::kTerm);
     }
     void oldMachine_afterTheSwitch_isRefusedUntilItIsUpgraded()
     {

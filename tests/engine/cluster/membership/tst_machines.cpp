@@ -1,4 +1,5 @@
 // What a machine with a valid key may say, and who may change the roster.
+#include "engine/cluster/nodes/owner_nodes.h"
 #include "engine/common/wire/senders.h"
 #include "tests/support/door_rig.h"
 
@@ -37,13 +38,11 @@ std::vector<std::pair<std::string, Message>> wordsOf(NodeId node, ShardId shard)
             {"sink", outputs}};
 }
 
-struct Seated : DoorRig {
-    Seated()
+struct Greeted : DoorRig {
+    Greeted()
     {
         greet("one");
         greet("two");
-        assign(NodeId{0}, ShardId{0});
-        assign(NodeId{1}, ShardId{1});
     }
     bool refuses(const std::string& name, MachineBody body)
     {
@@ -51,6 +50,56 @@ struct Seated : DoorRig {
         comes(name, std::move(body));
         return sent.empty() && refused.size() == before + 1 && refused.back().starts_with(name);
     }
+};
+
+// The worker of "edge", whose guests are nodes 0 and 1 with the shards of their numbers.
+struct Seated : DoorRig {
+    Seated()
+    {
+        PartitionAssignment row{0, "edge"};
+        row.guests = {{"one", NodeId{0}, {}, true}, {"two", NodeId{1}, {}, true}};
+        seat.isUndivided = true;
+        nodes.assign(row);
+        ControlOptions control;
+        nodes.configure(kTerm, control);
+        nodes.lead({{}, [this](const auto& /*work*/) { ++reported; }});
+        seatOf("one");
+        seatOf("two");
+        assign(NodeId{0}, ShardId{0});
+        assign(NodeId{1}, ShardId{1});
+    }
+    // Gives the incarnation that its node is to be in.
+    std::uint32_t seatOf(const std::string& name, std::uint64_t process = 1)
+    {
+        Hello hello;
+        hello.process = process;
+        nodes.take({name, 0}, hello);
+        return std::get<Welcome>(decodeMachineMessage(routed.message)->body).life.incarnation;
+    }
+    void assign(NodeId node, ShardId shard, bool follows = false)
+    {
+        Assign assign;
+        assign.shard = shard;
+        assign.follows = follows;
+        nodes.toNode({"control", nodeAddress(node), {}, encode(assign)});
+    }
+    bool passes(const std::string& name, Carried carried)
+    {
+        sent.clear();
+        nodes.take({name, 0}, std::move(carried));
+        return !sent.empty();
+    }
+    bool refuses(const std::string& name, Carried carried)
+    {
+        const int before = reported;
+        return !passes(name, std::move(carried)) && reported == before + 1;
+    }
+
+    Routed routed;  // the newest
+    int reported = 0;
+    ServiceNetwork services{[this](Routed one) { routed = std::move(one); }};
+    WorkerSeat seat{env_, services, 0, roster().machines.front()};
+    OwnerNodes nodes{seat};
 };
 
 Errc codeOf(const Result<Roster>& roster) { return roster.ok() ? Errc::kIo : roster.error().code; }
@@ -65,11 +114,10 @@ private Q_SLOTS:
     {
         Seated rig;
         for (const auto& [to, message] : wordsOf(NodeId{0}, ShardId{0})) {
-            rig.comes("one", Carried{"node/0", to, kFirst, encode(message)});
-            QCOMPARE(rig.sent.size(), 1U);
+            QVERIFY(rig.passes("one", Carried{"node/0", to, kFirst, encode(message)}));
             QCOMPARE(rig.sent.front().to, to);
         }
-        QVERIFY(rig.refused.empty());
+        QCOMPARE(rig.reported, 0);
     }
     void node_ofAnothersShardOrNameOrLaterLife_isRefused()
     {
@@ -80,17 +128,18 @@ private Q_SLOTS:
             const Bytes bytes = encode(message);
             QVERIFY(rig.refuses("one", Carried{"node/0", to, kFirst, bytes}));
             QVERIFY(rig.refuses("one", Carried{"node/1", to, kFirst, bytes}));
-            QVERIFY(rig.refuses("voter", Carried{"node/1", to, kFirst, bytes}));
-            QVERIFY(rig.refuses("token", Carried{"node/1", to, kFirst, bytes}));
-            QVERIFY(rig.refuses("two", Carried{"node/1", to, {DoorRig::kTerm, 2}, bytes}));
-            QVERIFY(rig.refuses("two", Carried{"node/1", to, {DoorRig::kTerm + 1, 1}, bytes}));
+            QVERIFY(!rig.passes("voter", Carried{"node/1", to, kFirst, bytes}));
+            QVERIFY(!rig.passes("two", Carried{"node/1", to, {DoorRig::kTerm, 2}, bytes}));
+            QVERIFY(!rig.passes("two", Carried{"node/1", to, {DoorRig::kTerm + 1, 1}, bytes}));
         }
+        QVERIFY(rig.refuses("one", Carried{"node/0", "control", kFirst, encode(OutputTaken{})}));
+        QVERIFY(rig.refuses("one", Carried{"node/0", "control", kFirst, encode(Command{})}));
     }
     void node_asAnotherPart_isRefused()
     {
-        Seated rig;
-        QVERIFY(rig.refuses("one", Carried{"node/0", "control", kFirst, encode(OutputTaken{})}));
-        QVERIFY(rig.refuses("one", Carried{"node/0", "control", kFirst, encode(Command{})}));
+        Greeted rig;
+        QVERIFY(rig.refuses("one", Carried{"node/0", "edge", kFirst, encode(Applied{})}));
+        QVERIFY(rig.refuses("token", Carried{"node/0", "edge", kFirst, encode(Applied{})}));
         QVERIFY(rig.refuses("one", Carried{"sink", "node/1", kFirst, encode(OutputTaken{})}));
         QVERIFY(rig.refuses("one", Carried{"control", "edge", {}, encode(Truncate{})}));
         QVERIFY(rig.refuses("one", Carried{"predictor", "control", {}, encode(PredictReply{})}));
@@ -101,7 +150,7 @@ private Q_SLOTS:
     }
     void client_ofANode_isAViewerWhateverItClaims()
     {
-        Seated rig;
+        Greeted rig;
         const std::string ann =
             provenName("peer:1", {PeerRole::kOperator, "ann", std::string(64, 'f')});
         QVERIFY(rig.refuses("one", Carried{ann, kOutsideDoor, {}, encode(Command{})}));
@@ -117,10 +166,7 @@ private Q_SLOTS:
     {
         Seated rig;
         const Bytes outputs = encode(wordsOf(NodeId{0}, ShardId{1}).back().second);
-        const auto passes = [&] {
-            rig.comes("one", Carried{"node/0", "sink", kFirst, outputs});
-            return !rig.sent.empty();
-        };
+        const auto passes = [&] { return rig.passes("one", {"node/0", "sink", kFirst, outputs}); };
         rig.assign(NodeId{0}, ShardId{1}, true);
         QVERIFY(!passes());
         rig.assign(NodeId{0}, ShardId{1});
@@ -131,13 +177,21 @@ private Q_SLOTS:
     void life_isOfOneProcess_andTheOldOneIsNotHeard()
     {
         Seated rig;
-        QCOMPARE(rig.greet("one", 2).incarnation, 0U);  // a twin
+        QCOMPARE(rig.seatOf("one", 2), 2U);
+        QVERIFY(!rig.passes("one", Carried{"node/0", "edge", kFirst, encode(Applied{})}));
+        QCOMPARE(rig.reported, 0);
+        rig.nodes.restart(NodeId{0});
+        QCOMPARE(rig.seatOf("one", 2), 3U);
+    }
+    void machine_isOfOneProcess_andANodeGetsNoSettings()
+    {
+        Greeted rig;
+        Hello twin;
+        twin.process = 2;
+        rig.comes("one", twin);
+        QVERIFY(rig.sent.empty());
         rig.time = rig.time + 1s;
-        QCOMPARE(rig.greet("one", 2).incarnation, 2U);
-        rig.comes("one", Carried{"node/0", "edge", kFirst, encode(Applied{})});
-        QVERIFY(rig.sent.empty() && rig.refused.empty());
-        rig.seats.restart(NodeId{0});
-        QCOMPARE(rig.greet("one", 2).incarnation, 3U);
+        rig.comes("one", twin);
         QVERIFY(rig.answer<Welcome>().roster.at(0).settings.empty());
     }
     void protocol_ofTheNeighbour_isHeardAndNoOther()

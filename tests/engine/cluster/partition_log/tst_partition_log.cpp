@@ -1,6 +1,5 @@
 #include "engine/cluster/partition/log/log_summary.h"
 #include "engine/cluster/partition/log/space_keeper.h"
-#include "engine/cluster/replica/replica_format.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/connectors/source/source_file.h"
 #include "tests/engine/cluster/partition_log/log_rig.h"
@@ -388,21 +387,6 @@ private Q_SLOTS:
             refused += restored ? 0 : 1;
         }
         QVERIFY(refused > 1000);
-    }
-
-    void singleReaderReplica_compressesOnlyFramesOfFormat3()
-    {
-        for (const WireType type : {WireType::kFrame, WireType::kColumnFrame}) {
-            const Bytes frame = seal(static_cast<std::uint16_t>(type), Bytes(3000, 'x'));
-            Bytes decoded;
-            for (const Bytes& message :
-                 replica::encodePieces({1, 1, 0, 1, {}, 0, 0, frame}, 2000)) {
-                QCOMPARE(message.starts_with("FSRP"), type == WireType::kFrame);
-                QCOMPARE(message.size() < 200, type == WireType::kColumnFrame);
-                decoded += replica::decodePiece(message)->bytes;
-            }
-            QCOMPARE(decoded, frame);
-        }
     }
 };
 
