@@ -18,11 +18,13 @@ std::ptrdiff_t workingNodes(const PartitionAssignment& row)
            });
 }
 
-bool isLent(const PartitionTable& table, const std::string& machine)
+// The machine is lent, or its own partition needs others.
+bool isTaken(const PartitionTable& table, const std::string& machine)
 {
     return std::ranges::any_of(table.rows, [&machine](const PartitionAssignment& row) {
         const PartitionGuest* const guest = row.guest(machine);
-        return guest != nullptr && guest->lent;
+        const bool borrows = std::ranges::any_of(row.guests, &PartitionGuest::lent);
+        return (guest != nullptr && guest->lent) || (row.owner == machine && borrows);
     });
 }
 
@@ -174,11 +176,13 @@ void GuestCore::lend(PartitionTable& draft, PartitionAssignment& row, std::vecto
     const double busiest = placement.loadOf(row.owner) / 2;
     const std::string machine =
         placement.leastLoadedOf(Fitness::kHealthy, [&](const std::string& name) {
-            return name != row.owner && !isLent(draft, name) && placement.loadOf(name) < busiest;
+            return name != row.owner && !isTaken(draft, name) && placement.loadOf(name) < busiest;
         });
     if (machine.empty()) return;
-    const std::string need = "the operators of " + partitionName(row.partition)
-                             + " are overloaded at " + loadText(load) + " of a processor";
+    // The load of input that waits in the broker is unknown.
+    const std::string need =
+        "the operators of " + partitionName(row.partition) + " are overloaded"
+        + (load > kOverloaded ? " at " + loadText(load) + " of a processor" : "");
     if (lendingMode(view_, draft) == BalanceMode::kAuto) {
         const double perNode = load / static_cast<double>(kOneNode * workingNodes(row));
         known.nodeSize = report.saturated ? std::clamp(perNode, kNodeSizeMin, 1.0) : 1;

@@ -107,14 +107,14 @@ void StageShuffles::send(std::int64_t streamMs, bool inputEnded)
     }
 }
 
-Result<std::vector<StageOutput>> StageShuffles::receive(std::size_t stage, bool onlyFull)
+Result<std::vector<StageOutput>> StageShuffles::receive(std::size_t stage, bool onlyFull,
+                                                        std::uint64_t bytesMax)
 {
     Shuffle& shuffle = shuffles_.at(stage);
     std::vector<StageOutput> outputs;
     if (shuffle.inbox.isEmpty() || (onlyFull && !shuffle.inbox.hasBacklog())) return outputs;
     ShuffleProgress next = shuffle.blocks.empty() ? shuffle.progress : shuffle.blocks.back();
-    for (std::uint64_t bytes = 0;
-         !shuffle.inbox.isEmpty() && bytes < context_.options.batchBytes;) {
+    for (std::uint64_t bytes = 0; !shuffle.inbox.isEmpty() && bytes < bytesMax;) {
         const Parcel parcel = shuffle.inbox.take();
         bytes += parcel.payload.size();
         FS_TRY_STATUS(receiveOutputs(parcel, next, outputs));

@@ -32,8 +32,9 @@ public:
     void send(std::int64_t streamMs, bool inputEnded);
 
     // The next block of rows for the readers of the stage; may be empty. `onlyFull`: a small
-    // block waits for more rows.
-    Result<std::vector<StageOutput>> receive(std::size_t stage, bool onlyFull);
+    // block waits for more rows. The block exceeds `bytesMax` by less than one parcel.
+    Result<std::vector<StageOutput>> receive(std::size_t stage, bool onlyFull,
+                                             std::uint64_t bytesMax);
     // The stage's oldest block joins the batch.
     void appended(std::size_t stage);
 

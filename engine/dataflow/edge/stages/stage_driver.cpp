@@ -111,6 +111,7 @@ Status StageDriver::assign(const RouteTable& routes)
                            "backup"};
     }
     watermarks_.assign(routes, progress_.shards);
+    pace_.assign(routes);
     for (const ShardId ended : exchange_.assign(routes, progress_.shards)) {
         progress_.shards.erase(ended);
         buffered_.erase(ended);
@@ -135,6 +136,7 @@ void StageDriver::onApplied(const Applied& applied)
 {
     if (!exchange_.isOwner(applied, applied.node)) return;
     watermarks_.heard(applied);
+    pace_.applied(applied.shard, applied.n, context_.env.strand.now());
     pollSoon();
 }
 
@@ -188,18 +190,29 @@ bool StageDriver::isWriting(std::size_t stage) const
     return pipelines_[stage].blocks() > 0 || std::ranges::any_of(inFlight_, hasStage);
 }
 
+Status StageDriver::cutShuffled(std::size_t stage, const Input& input, Routing routing)
+{
+    FS_CHECK(shuffles_ != nullptr);
+    OutputPipeline& pipeline = pipelines_[stage];
+    const ShufflePace::Grant grant = pace_.grant(cutter_.plan(), stage);
+    routing.frameBytes = std::min(routing.frameBytes, grant.frameBytes / kStageFrameFactor);
+    FS_TRY_STATUS(pipeline.repairFront(routing));
+    const std::uint64_t bytes = std::min(grant.bytes, context_.options.batchBytes);
+    // The pace does not count a block that is still being cut.
+    const bool waits = bytes < context_.options.batchBytes && pipeline.blocks() > 0;
+    if (input.stopped || !grant.isOpen || waits || !hasRoomAfter(stage)) return {};
+    FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage), bytes));
+    if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
+    return {};
+}
+
 Status StageDriver::cutOutputs(std::size_t stage, const Input& input, const Routing& routing)
 {
+    if (cutter_.plan().stages[stage].shuffle) return cutShuffled(stage, input, routing);
     OutputPipeline& pipeline = pipelines_[stage];
     FS_TRY_STATUS(pipeline.repairFront(routing));
-    if (!cutter_.plan().stages[stage].shuffle) {
-        while (mayCut(stage))
-            pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
-    } else if (!input.stopped && hasRoomAfter(stage)) {
-        FS_CHECK(shuffles_ != nullptr);
-        FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage)));
-        if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
-    }
+    while (mayCut(stage))
+        pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
     return {};
 }
 
@@ -284,6 +297,8 @@ void StageDriver::track(std::span<BoxFrame> frames, Instant dueAt, const SourceP
         frame.unsealed.setWatermark(header.eventTimeMs);
         watermarks_.sent(header.shard, {header.n, rows, payload.size(), dueAt});
         buffered_[header.shard].add(header.n, rows);
+        if (shuffles_ && rows > 0)
+            pace_.sent(header.shard, header.n, payload.size(), context_.env.strand.now());
     }
 }
 

@@ -5,6 +5,7 @@
 #include "engine/dataflow/edge/backlog_core.h"
 #include "engine/dataflow/edge/batch_core.h"
 #include "engine/dataflow/edge/edge_options.h"
+#include "engine/dataflow/edge/shuffle/shuffle_pace.h"
 #include "engine/dataflow/edge/shuffle/stage_shuffles.h"
 #include "engine/dataflow/edge/stages/buffered_rows.h"
 #include "engine/dataflow/edge/stages/output_pipeline.h"
@@ -91,6 +92,7 @@ private:
     bool hasRoomAfter(std::size_t stage) const;
     bool isWriting(std::size_t stage) const;
     bool mayCut(std::size_t stage);
+    Status cutShuffled(std::size_t stage, const Input& input, Routing routing);
     Status cutOutputs(std::size_t stage, const Input& input, const Routing& routing);
     void advanceWatermarks(const Input& input);
     Appended addOutputs(BatchCore::Cut& batch, const SourcePosition& position);
@@ -102,6 +104,7 @@ private:
     StageProgress progress_;
     ExchangeCore exchange_;
     WatermarkCore watermarks_;
+    ShufflePace pace_;
     std::deque<OutputPipeline> pipelines_;  // by stage
     std::deque<Appended> inFlight_;
     std::map<ShardId, BufferedRows> buffered_;

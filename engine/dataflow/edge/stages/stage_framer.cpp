@@ -12,10 +12,7 @@
 namespace foreshard {
 namespace {
 
-// Limits as multiples of Routing::frameBytes. Operators merge a key's changes within a frame, so
-// long stage frames save work in every later stage.
-constexpr std::uint64_t kSourceFrameFactor = 2;
-constexpr std::uint64_t kStageFrameFactor = 16;
+constexpr std::uint64_t kSourceFrameFactor = 2;  // like kStageFrameFactor
 // Frames with short rows are mostly packed numbers, which do not compress.
 constexpr std::size_t kCompressibleRowBytes = 48;
 

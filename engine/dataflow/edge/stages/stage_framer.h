@@ -5,6 +5,10 @@
 
 namespace foreshard {
 
+// The limit of a stage frame, as a multiple of Routing::frameBytes. Operators merge a key's changes
+// within a frame, so long frames save work in every later stage.
+inline constexpr std::uint64_t kStageFrameFactor = 16;
+
 // Adds the frames of stage 0, which hold the records without their fields.
 void addSourceFrames(RecordColumns& records, const Routing& routing, CutBlock& out);
 

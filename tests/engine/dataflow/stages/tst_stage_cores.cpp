@@ -2,6 +2,7 @@
 #include "engine/common/model/stage_slots.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/column_codec.h"
+#include "engine/dataflow/edge/shuffle/shuffle_pace.h"
 #include "engine/dataflow/edge/stages/exchange_core.h"
 #include "engine/dataflow/edge/stages/lookup_retry.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
@@ -104,6 +105,30 @@ class StageCoresTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void pace_admitsWhatTheReaderAppliesInFourSeconds()
+    {
+        constexpr std::uint64_t kMin = ShufflePace::kAllowanceMin;
+        sql::Plan plan = Chain().plan;
+        plan.stages[0].shuffle.emplace();
+        ShufflePace pace;
+        pace.assign(twoStages());
+        QCOMPARE(pace.grant(plan, 0).bytes, kMin);
+        pace.sent(kLast, 1, 10 * kMin, {});
+        pace.sent(kLast, 2, 10 * kMin, {});
+        QVERIFY(!pace.grant(plan, 0).isOpen);
+        pace.applied(kLast, 1, Instant{} + 8s);
+        QCOMPARE(pace.grant(plan, 0).bytes, 5 * kMin);
+        QVERIFY(!pace.grant(plan, 0).isOpen);
+        pace.applied(kLast, 2, Instant{} + 10s);
+        QVERIFY(pace.grant(plan, 0).isOpen);
+        QCOMPARE(pace.grant(plan, 0).frameBytes, 2 * kMin);
+
+        pace.sent(kLast, 3, 100 * kMin, {});
+        QVERIFY(!pace.grant(plan, 0).isOpen);
+        plan.stages[1].inputs.push_back({.fromSource = true});
+        QVERIFY(pace.grant(plan, 0).isOpen);
+    }
+
     void outputs_areAcceptedOnceAndInOrder_andConfirmedOnlyWhenDurable()
     {
         ExchangeCore core(Chain().plan);
