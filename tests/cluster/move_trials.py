@@ -19,7 +19,8 @@ from program import rows_of
 from trials import asked, spread, tell
 
 RATE = 5000
-PAD = 400  # bytes of state in each key
+PAD = 400  # bytes of text in each key
+KEY_BYTES = 500  # in a checkpoint, at least
 
 
 class Backlog(MovingTest):
@@ -43,7 +44,7 @@ class MovePause(Backlog):
     """The longest time without new rows in the sink of the partition that changes."""
 
     def start_with_state(self, mode):
-        keys, chance = 2 * asked("MEGABYTES", 200) * 1_000_000 // PAD, random.Random(1)
+        keys, chance = 2 * asked("MEGABYTES", 200) * 1_000_000 // KEY_BYTES, random.Random(1)
         for first in range(0, keys, 2000):
             self.send({"k": k, "pad": chance.randbytes(PAD // 2).hex()}
                       for k in range(first, min(keys, first + 2000)))
@@ -59,7 +60,7 @@ class MovePause(Backlog):
             thread.start()
             self.addCleanup(thread.join)
         self.addCleanup(self.stopped.set)
-        self.until(lambda status: status["partitions"][0]["state_bytes"] >= keys // 2 * PAD)
+        self.until(lambda status: status["partitions"][0]["state_bytes"] >= keys // 2 * KEY_BYTES)
         time.sleep(asked("SECONDS", 20))
         tell(f"{mode}: {self.running()['partitions'][0]['state_bytes'] / 1e6:.0f} MB; "
              f"undisturbed: {spread([self.pause(lambda: time.sleep(1)) for _ in range(3)])}")
@@ -107,9 +108,15 @@ class MovePause(Backlog):
         for name, change in ("partition", self.move_partition), ("shard", self.move_shard):
             pauses[name] = []
             for _ in range(asked("RUNS", 5)):
+                # The first checkpoint after a move is still part of that move.
+                self.shards(0, lambda shards: all(
+                    one["last_checkpoint"]["epoch"] == one["epoch"] for one in shards.values()))
                 time.sleep(3)
                 pauses[name].append(self.pause(change))
             tell(f"{mode}, a {name} moves: {spread(pauses[name])}")
+        seconds = self.took
+        calm = [self.pause(lambda: time.sleep(seconds)) for _ in range(3)]
+        tell(f"{mode}, nothing moves for as long as the last move took: {spread(calm)}")
         self.stopped.set()
         self.threads[0].join()
         self.until(lambda status: status["records_applied"] >= self.sent)

@@ -26,9 +26,14 @@ constexpr std::uint64_t kScrubBytesAtOnce = 4U << 20U;
 // this many bytes a second.
 constexpr Nanos kRoundStep = 500ms;
 constexpr std::uint64_t kRoundBytesPerSecond = 4U << 20U;
+// A checkpoint is fetched and loaded whole, which competes with the job. The bytes above this size
+// therefore count several times.
+constexpr std::uint64_t kRoundLargeBytes = 16U << 20U;
+constexpr std::uint64_t kRoundLargeFactor = 8;
 
 Nanos roundPause(std::uint64_t bytes)
 {
+    if (bytes > kRoundLargeBytes) bytes += (bytes - kRoundLargeBytes) * (kRoundLargeFactor - 1);
     const std::uint64_t millis = bytes * 1000 / kRoundBytesPerSecond;
     return std::max<Nanos>(kRoundStep, std::chrono::milliseconds(millis));
 }
