@@ -12,6 +12,7 @@
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/journal/clean_seal.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 
@@ -43,6 +44,25 @@ Result<std::unique_ptr<PosixDisk>> diskFor(const DataDirectory& data)
     FS_TRY(auto repository, reopenRepository(embeddedUri(data), kEmbeddedId));
     disk->useRepository(std::move(repository));
     return disk;
+}
+
+// A directory that lacks these parts would pass for that of a job which has not started.
+Status checkPartsOfBackup(const DataDirectory& data)
+{
+    PosixDisk disk;
+    const auto lacks = [](const std::string& part) {
+        return Error{Errc::kCorrupt, "the backup is incomplete: " + part + " is missing or empty"}
+            .withAdvice("use another copy of the backup");
+    };
+    FS_TRY(const std::vector<std::string> segments, disk.list(data.controlLog()));
+    if (std::ranges::none_of(segments, [](const auto& name) { return name.ends_with(".seg"); }))
+        return lacks(data.controlLog());
+    // The note names the folder in which the backup was written.
+    const Result<Bytes> note = disk.readWhole(data.at(kRepositoryNote));
+    if (!hasEmbedded(data) && note.ok()
+        && note->find(std::string("/") + kEmbeddedFolder) != Bytes::npos)
+        return lacks(data.at(kEmbeddedFolder));
+    return {};
 }
 
 Result<SavedJob> openStoppedRun(const std::string& path)
@@ -89,8 +109,8 @@ Result<SavedJob> SavedJob::open(const std::string& path)
     if (!in || magic != kManifestMagic || job.partitions > PartitionShare::kCountMax)
         return Error{Errc::kCorrupt, file + " is damaged: use another copy of the backup"};
     for (std::uint32_t i = 0; i == 0 || i < job.partitions; ++i) {
-        FS_TRY(job.disks.emplace_back(),
-               diskFor(job.folders.emplace_back(backupPartition(path, i))));
+        FS_TRY_STATUS(checkPartsOfBackup(job.folders.emplace_back(backupPartition(path, i))));
+        FS_TRY(job.disks.emplace_back(), diskFor(job.folders.back()));
     }
     return job;
 }

@@ -47,7 +47,8 @@ Status backUpTheCluster(const BackupFlags& flags)
     }
     request.to = flags.backup;
     request.stops = flags.stops;
-    request.withHistory = flags.withHistory;
+    // An undivided job is restored as a run, whose only remedy for a sink may be a full `resink`.
+    request.withHistory = flags.withHistory || isUndivided(request.here.roster);
     request.patience = std::chrono::seconds(flags.timeout);
     request.ask = std::bind_front(askLeaderThrough, request.folder);
     request.say = [](const std::string& text) { say(text); };

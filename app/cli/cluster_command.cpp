@@ -134,6 +134,10 @@ Status tryEtcd(const Roster& roster)
 Status checkServers(const InitFlags& flags, const EngineHostOptions& engine)
 {
     const bool isNew = !flags.saved && !holdsRun(flags.folder);
+    if (!flags.from.empty() && flags.saved->sinkStream != 0 && sinkSettingsOf(engine).sinks.empty())
+        say("the restored job has no sink: a backup does not contain the settings: if the original "
+            "job had a sink, create the cluster again with its --config",
+            Tone::kWarning);
     const ServerAnswers answers = tryServers(flags.roster, engine, isNew);
     for (const std::string& warning : answers.warnings)
         say(warning, Tone::kWarning);

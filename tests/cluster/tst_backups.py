@@ -6,6 +6,7 @@ import contextlib
 import json
 import os
 import random
+import shutil
 import signal
 import sqlite3
 import unittest
@@ -168,6 +169,11 @@ class Backups(BackupTest):
         self.assert_soon(self.in_sink, self.spent())
 
         self.lose_cluster()
+        for part in "control", "repository":
+            damaged = shutil.copytree(self.backup, self.folder / f"without-{part}")
+            shutil.rmtree(damaged / "partitions/1" / part)
+            self.assertIn(f"partitions/1/{part} is missing",
+                          self.init_messages("--from", damaged, **job))
         self.assertIn("has outputs from after the savepoint", self.init_messages(
             "--from", self.backup, "--partitions", 3, **job))
         machine = self.add(self.hosts(1)[0], "edge", "--from", self.backup, source=None, key=None,

@@ -64,6 +64,23 @@ class Undivided(BackupTest):
         self.run_to_end("alone", **job)
         self.assert_soon(self.in_sink, self.spent())
 
+    def test_a_default_backup_rewrites_a_sink_that_is_ahead(self):
+        replica = self.use_nats()
+        job = {"query": self.table + self.sink, "policy": "fixed:100"}
+        edge = self.start(("edge,node",), *replica, **job)
+        for _ in range(20):  # more batches than recovery needs
+            self.orders.send(10)
+            self.assert_soon(self.in_sink, self.spent())
+        edge.call("cluster", "backup", "--to", self.backup)
+        self.orders.send(100)
+        self.assert_soon(self.in_sink, self.spent())
+        self.lose_cluster()
+        edge = self.add(self.hosts(1)[0], "edge,node", "--from", self.backup, *replica,
+                        source=None, key=None, value=None, shards=2, **job)
+        edge.call("resink")
+        edge.start()
+        self.assert_soon(self.in_sink, self.spent())
+
     def test_a_job_without_a_broker_is_backed_up_on_its_edge(self):
         self.found(self.hosts(2), ("edge", "node"))
         feed = Feed(self, 500)
