@@ -190,10 +190,16 @@ bool StageDriver::isWriting(std::size_t stage) const
     return pipelines_[stage].blocks() > 0 || std::ranges::any_of(inFlight_, hasStage);
 }
 
-Status StageDriver::cutShuffled(std::size_t stage, const Input& input, Routing routing)
+Status StageDriver::cutOutputs(std::size_t stage, const Input& input, Routing routing)
 {
-    FS_CHECK(shuffles_ != nullptr);
     OutputPipeline& pipeline = pipelines_[stage];
+    if (!cutter_.plan().stages[stage].shuffle) {
+        FS_TRY_STATUS(pipeline.repairFront(routing));
+        while (mayCut(stage))
+            pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
+        return {};
+    }
+    FS_CHECK(shuffles_ != nullptr);
     const ShufflePace::Grant grant = pace_.grant(cutter_.plan(), stage);
     routing.frameBytes = std::min(routing.frameBytes, grant.frameBytes / kStageFrameFactor);
     FS_TRY_STATUS(pipeline.repairFront(routing));
@@ -203,16 +209,6 @@ Status StageDriver::cutShuffled(std::size_t stage, const Input& input, Routing r
     if (input.stopped || !grant.isOpen || waits || !hasRoomAfter(stage)) return {};
     FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage), bytes));
     if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
-    return {};
-}
-
-Status StageDriver::cutOutputs(std::size_t stage, const Input& input, const Routing& routing)
-{
-    if (cutter_.plan().stages[stage].shuffle) return cutShuffled(stage, input, routing);
-    OutputPipeline& pipeline = pipelines_[stage];
-    FS_TRY_STATUS(pipeline.repairFront(routing));
-    while (mayCut(stage))
-        pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
     return {};
 }
 

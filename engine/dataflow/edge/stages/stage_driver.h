@@ -92,8 +92,7 @@ private:
     bool hasRoomAfter(std::size_t stage) const;
     bool isWriting(std::size_t stage) const;
     bool mayCut(std::size_t stage);
-    Status cutShuffled(std::size_t stage, const Input& input, Routing routing);
-    Status cutOutputs(std::size_t stage, const Input& input, const Routing& routing);
+    Status cutOutputs(std::size_t stage, const Input& input, Routing routing);
     void advanceWatermarks(const Input& input);
     Appended addOutputs(BatchCore::Cut& batch, const SourcePosition& position);
     // Tracks and stamps the stage frames among these.

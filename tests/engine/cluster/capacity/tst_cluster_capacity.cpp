@@ -13,7 +13,11 @@ constexpr Term kSizedTerm = 1;
 
 // Two partitions on the machine "own". A machine whose name is a digit has that ordinal.
 struct SizedCluster {
-    SizedCluster() { join("own"); }
+    SizedCluster()
+    {
+        roster.partitions = 2;
+        join("own");
+    }
 
     static PartitionTable firstTable()
     {
