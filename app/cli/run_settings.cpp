@@ -106,6 +106,10 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& data, Partit
             return Error{Errc::kInvalid,
                          "--partition: " + data
                              + " is not a machine of a partitioned cluster: remove the flag"};
+        if (std::filesystem::exists(folder.leftMark(), unknown))
+            say(data + " belongs to a machine that has left its cluster, and is out of date: use "
+                       "the directory of a current edge",
+                Tone::kWarning);
         PartitionCopy copy{kNoPartition, data};
         if (here.ok() && here->self.is(MachineRole::kEdge)) {
             FS_TRY(const RunWords words, runWordsOf(here->roster.settings));

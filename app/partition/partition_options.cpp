@@ -176,8 +176,8 @@ Result<std::string> replicaOfSource(const RunWords& words)
     }
     return Error{
         Errc::kInvalid,
-        "--partitions needs a broker for its logs: the source is not a broker: add --replica "
-        "jetstream:HOST:PORT or --replica kafka:HOST:PORT"};
+        "a job with partitions needs a broker for its logs: the source is not a broker: add "
+        "--replica jetstream:HOST:PORT or --replica kafka:HOST:PORT"};
 }
 
 Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& roster)

@@ -43,7 +43,8 @@ nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot)
 
 std::string partitionLines(const ClusterSnapshot& snapshot)
 {
-    if (snapshot.partitions.empty()) return "no partitions: see `cluster init --partitions`\n";
+    if (snapshot.partitions.empty())
+        return "no partitions: the job is not divided: see `cluster settings --partitions`\n";
     std::vector<std::vector<std::string>> rows = {{"partition", "machine", "epoch", "state",
                                                    "applied", "records/s", "lag", "p99", "load",
                                                    "inputs"}};

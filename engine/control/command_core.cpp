@@ -72,7 +72,7 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
                 answered(needsRunning(life_, "remove a machine", "cluster"));
             },
             [&](const MovePartitionCommand&) {
-                answered(needsRunning(life_, "move a partition", "partitioned cluster"));
+                answered(needsRunning(life_, "move a partition", "cluster with --partitions"));
             },
             [&](const BalanceCommand& m) { balance(from, command, m.mode, effects); },
             [&](const auto&) { plan(now, from, command, effects); },

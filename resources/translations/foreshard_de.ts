@@ -1732,7 +1732,7 @@
     <message><source>Partition %1 has the highest load forecast: %2.</source><translation>Partition %1 hat die höchste Lastprognose: %2.</translation></message>
     <message><source>This job has no sink. Read its results with “foreshard results”.</source><translation>Dieser Job hat keine Senke. „foreshard results“ gibt seine Ergebnisse aus.</translation></message>
     <message><source>In the partitions' state</source><translation>Im Zustand der Partitionen</translation></message>
-    <message><source>Rows read</source><translation>Gelesen</translation></message>
+    <message><source>Sum of offsets</source><translation>Offset-Summe</translation></message>
     <message><source>%1 rows sent, %2 received</source><translation>%1 Zeilen gesendet, %2 empfangen</translation></message>
     <message><source>Shuffle</source><translation>Shuffle</translation></message>
     <message><source>%1 in memory, %2 spilled to disk</source><translation>%1 im Speicher, %2 ausgelagert</translation></message>

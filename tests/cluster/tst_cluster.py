@@ -34,7 +34,8 @@ class Cluster(ClusterTest):
         self.until(lambda status: {shard["node"] for shard in status["shards"]} == {0})
         kept.call("cluster", "leave")
         self.assertEqual(kept.process.wait(30), 0)
-        self.assertIn("has left", kept.call("serve", check=False).stderr)
+        for command in "serve", "results":
+            self.assertIn("has left", kept.call(command, check=False).stderr)
         self.until(lambda status: len(status["nodes"]) == 1)
         self.assert_exact(feed)
         self.until(lambda status: status["sink"]["caught_up"])

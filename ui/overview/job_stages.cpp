@@ -53,7 +53,7 @@ JobStage sourceStage(const ClusterSnapshot& snapshot, StageMoment moment)
             QObject::tr("%1 records unread").arg(formatCount(snapshot.flow.unreadRecords));
     const bool now = moment == StageMoment::kNow;
     stage.figures = {
-        {isWholeCluster(&snapshot) ? QObject::tr("Rows read") : QObject::tr("Read offset"),
+        {isWholeCluster(&snapshot) ? QObject::tr("Sum of offsets") : QObject::tr("Read offset"),
          formatCount(source.nextOffset)},
         {QObject::tr("Rejected"), now ? formatCount(source.recordsRejected) : unknownText(),
          now && isMany(source.recordsRejected, source.recordsIn)},
