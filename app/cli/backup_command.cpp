@@ -16,6 +16,7 @@
 #include "engine/cluster/partition/savepoint/savepoint_messages.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/lock_probe.h"
+#include "engine/job/migration/migration.h"
 
 #include <filesystem>
 

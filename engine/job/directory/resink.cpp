@@ -346,10 +346,13 @@ Status checkContinuable(const ShardFrames& held, const ControlState& known, std:
     return {};
 }
 
-bool hasCheckpointedFrames(const ControlState& known)
+Result<bool> hasCheckpointedFrames(Disk& disk, const DataDirectory& data, const ControlState& known)
 {
-    return !known.assignment.ended.empty()
-           || std::ranges::any_of(known.checkpoints.all(), [](auto& one) { return one.n > 0; });
+    if (std::ranges::any_of(known.checkpoints.all(), [](auto& one) { return one.n > 0; }))
+        return true;
+    // A restored partition has no buffer boxes if its shards were merged before the first record.
+    FS_TRY(const std::vector<std::string> boxes, disk.list(data.boxes()));
+    return !known.assignment.ended.empty() && !boxes.empty();
 }
 
 // A later stage needs only its own frames. Nothing says where those of a merged shard must end.
@@ -388,7 +391,8 @@ Result<bool> hasAllOutputs(Disk& disk, const std::string& dataDirectory,
                            const std::vector<SinkUri>& sinks)
 {
     FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
-    if (!hasCheckpointedFrames(known)) return true;
+    FS_TRY(const bool hasFrames, hasCheckpointedFrames(disk, dataDirectory, known));
+    if (!hasFrames) return true;
     FS_TRY(const StreamSchema schema, schemaOf(disk, dataDirectory));
     FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(schema));
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
@@ -413,7 +417,8 @@ Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const 
     using Content = SinkFilling::Content;
     const DataDirectory data = options.data;
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
-    if (!hasCheckpointedFrames(known)) return SinkCatchUp{};
+    FS_TRY(const bool hasFrames, hasCheckpointedFrames(disk, data, known));
+    if (!hasFrames) return SinkCatchUp{};
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const SinkOutput rows, sinkOutputOf(schema, uri.output));
     FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(schema));

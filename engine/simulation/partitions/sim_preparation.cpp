@@ -126,7 +126,8 @@ Status SimPreparation::fillSinks(const std::vector<SinkUri>& added)
     FS_TRY_STATUS(
         copyPartition(disk, worker_.env.random, worker_.logs, log, RestoreDepth::kHistory));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, log.dataDirectory));
-    if (known.assignment.ended.empty()
+    FS_TRY(const auto boxes, disk.list(DataDirectory(log.dataDirectory).boxes()));
+    if ((known.assignment.ended.empty() || boxes.empty())
         && std::ranges::all_of(known.checkpoints.all(), [](auto& one) { return one.n == 0; }))
         return {};
     FS_TRY(const auto job, compileJob(log.schema, cluster_.shapeOf(partition).frameOutputBytes));

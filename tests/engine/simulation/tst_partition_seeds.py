@@ -58,6 +58,7 @@ class PartitionSeeds(unittest.TestCase):
     def test_added_sinks_get_every_output_once(self):
         self.assert_exact_with("sink-changes", "sink_changes", "sink_changes_continued",
                                "outputs_replayed")
+        reports("--faults", "sink-changes", "--seed", "1200245")  # merged before the first record
 
     def test_a_moved_partition_is_restored_exactly(self):
         self.assert_exact_with("moves", "moves", "moves_to_zombies")
