@@ -2,11 +2,14 @@
 
 `./dev cluster Move...` runs one. Variables: FORESHARD_MEGABYTES of state in the partition,
 FORESHARD_RUNS, and FORESHARD_CAP, the share of a processor that each machine gets.
+MoveUpgrade needs FORESHARD_OLD, the path of a foreshard of data format 3.
 """
 import itertools
 import json
 import os
+import pathlib
 import random
+import signal
 import statistics
 import threading
 import time
@@ -15,7 +18,7 @@ import unittest
 from cpu_group import CpuGroup
 from moving import MovingTest
 from partitioned import NatsOrders, worker_pids
-from program import rows_of
+from program import PROGRAM, rows_of
 from trials import asked, spread, tell
 
 RATE = 5000
@@ -173,6 +176,26 @@ class MoveHotShards(Backlog):
         after = self.rate()
         tell(f"{before:,.0f} rows/s, then {after:,.0f}: {after / before:.2f} times")
         self.assertGreaterEqual(after / before, 1.7)
+
+
+@unittest.skipUnless(asked("OLD", ""), "FORESHARD_OLD names no earlier program")
+class MoveUpgrade(MovingTest):
+    def test_a_partitioned_cluster_upgrades_one_machine_at_a_time(self):
+        self.program = pathlib.Path(asked("OLD", "")).resolve()
+        self.start_job(("edge", "edge", "edge", "node"), partitions=4)
+        for machine in self.machines:
+            self.assertEqual(self.running()["data_format"], 3)
+            self.assertEqual(machine.end(signal.SIGTERM), 0, machine.said()[-2000:])
+            self.progresses()
+            machine.command[0] = PROGRAM
+            machine.start()
+            self.until(lambda status: all(0 <= (one["last_heard_ms"] or 0) < 500
+                                          for one in status["machines"]))
+            self.progresses()
+        self.running(lambda status: status["data_format"] == 4)
+        self.move(0)
+        self.assert_all_counted()
+        tell(f"{len(self.orders.lines)} records exact")
 
 
 if __name__ == "__main__":
