@@ -28,7 +28,7 @@ private:
     };
     using Key = std::pair<std::uint64_t, std::uint64_t>;  // batch, term
 
-    // In front of this sequence the stream has nothing of `batch` or a later one.
+    // Before this sequence, the stream has no part of `batch` or of a later batch.
     Result<std::uint64_t> seek(std::size_t stream, std::uint64_t batch, const Mark& mark);
     Result<std::optional<WholeBatch>> readRefill(std::uint64_t batch, const Mark& mark);
     Status seekAll(std::uint64_t batch, const Mark& mark);
