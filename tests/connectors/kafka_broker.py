@@ -1,5 +1,5 @@
 """A stand-in for Kafka, only for faults that a real broker cannot produce on demand: a response
-that is held back, late transaction markers, and a missing or outdated leader.
+that is held back, late or lost transaction markers, and a missing or outdated leader.
 
 Its three nodes share one state in memory. Other tests use Apache Kafka: see ../interop.
 """

@@ -18,6 +18,7 @@ class Partition:
         self.open_since = {}
         self.aborted = []
         self.holds_markers = False
+        self.loses_markers = 0  # so many of the next ones
         self.has_leader = True
         self.outdated_end = None  # what readers see until the next write
         self._sequenced = {}
@@ -46,6 +47,9 @@ class Partition:
         return first
 
     def write_marker(self, producer, committed):
+        if self.loses_markers:
+            self.loses_markers -= 1
+            return
         marker = self.append(make_marker(producer, committed))
         if producer in self.open_since and not committed:
             self.aborted.append(AbortedRange(producer, self.open_since[producer], marker))

@@ -8,7 +8,9 @@ from unittest import mock
 from broker_source import BrokerSourceTest, rows
 from brokers import Kafka
 from kafka_broker import KafkaBroker
-from sinks import SinkTest, main
+from sinks import STREAM, SinkTest, main
+
+ONE_SHARD = (*STREAM[:6], "--shards", "1")
 
 
 class Source(BrokerSourceTest):
@@ -119,6 +121,41 @@ class Sink(SinkTest):
             after_more("init_producer_id", 2)
         self.delivered()
         self.assert_each_once()
+
+    def lose_markers(self, *topics):
+        """Of the next transaction, whose commit is not confirmed until the event is set."""
+        self.broker.create("out", 3)
+        self.engine(stream=ONE_SHARD)
+        self.delivered(100)
+        for topic in topics:
+            for partition in self.broker.topics[topic]:
+                partition.loses_markers = 1
+        reached, resume = self.pause_after("end_txn")
+        self.feed(100)
+        self.wait_for(reached.is_set)
+        for partition in self.broker.topics["out"]:
+            partition.loses_markers = 0
+        return resume
+
+    def test_unconfirmed_transaction_without_markers_is_committed_once(self):
+        self.replace(self.lose_markers("out", "out.foreshard").set)
+        self.engine(stream=ONE_SHARD)
+        self.delivered()
+        self.assertIn("KAFKA-20734", self.read("said"))
+        self.assert_each_once()
+
+    def test_confirmed_transaction_without_markers_becomes_visible(self):
+        self.lose_markers("out", "out.foreshard").set()
+        self.wait_for(lambda: len(self.outputs()) == self.fed)
+        self.delivered()
+        self.assert_each_once()
+
+    def test_transaction_with_only_some_markers_is_reported_and_not_repeated(self):
+        self.replace(self.lose_markers("out.foreshard").set)
+        committed = self.outputs()
+        self.engine(stream=ONE_SHARD)
+        self.until(lambda status: "its outcome is unknown" in status["sink"]["problem"])
+        self.assertEqual(self.outputs(), committed)
 
     def test_progress_from_a_replaced_leader_repeats_no_rows(self):
         self.engine()

@@ -4,6 +4,7 @@
 #include "engine/common/base/time.h"
 #include "engine/connectors/broker/kafka_topics.h"
 #include "engine/connectors/sink/keyed_messages.h"
+#include "engine/connectors/sink/real/kafka_lost_markers.h"
 
 #include <algorithm>
 #include <array>
@@ -289,7 +290,8 @@ public:
         hasFenced_ = hasFenced_ || code == kFine;
         isClaiming_ = true;
         progressEnd_.reset();
-        return outcome(code);
+        FS_TRY_STATUS(outcome(code));
+        return repairLostMarkers();
     }
 
     Status checkMayBegin() override
@@ -348,6 +350,7 @@ public:
     {
         transaction_ = std::to_string(progress.writer) + '.' + std::to_string(progress.commits);
         FS_TRY_STATUS(outcome(rd_kafka_begin_transaction(producer_->get())));
+        std::size_t rows = 0;
         for (const OutputBatch& batch : batches) {
             FS_TRY(const std::vector<KeyedMessage> messages,
                    keyedMessagesOf(layout_, batch, timestamps_));
@@ -355,10 +358,11 @@ public:
                 FS_TRY_STATUS(send(address_.target, key ? BytesView(*key) : BytesView(),
                                    value ? BytesView(*value) : BytesView()));
             progress.marks[kOffsets] += messages.size();
+            rows += messages.size();
         }
         // So even a reader of all that is uncommitted sees no progress ahead of its rows.
         FS_TRY_STATUS(flush(address_.target));
-        FS_TRY_STATUS(send(progressTopic_, "progress", progressText(progress)));
+        FS_TRY_STATUS(send(progressTopic_, "progress", progressText(progress), rows));
         if (std::exchange(isClaiming_, false)) FS_TRY_STATUS(checkProgressWasCurrent());
         Status committed = outcome(rd_kafka_commit_transaction(producer_->get(), attemptMs_));
         if (!committed.ok() || !batches.empty())
@@ -390,6 +394,33 @@ private:
         if (all.end <= expectedEnd) return {};
         return Error{Errc::kUnavailable, "a broker sent outdated progress from topic "
                                              + progressTopic_ + ": its leader changed: retrying"};
+    }
+
+    Result<UnstableRange> unstableRange(const std::string& topic, int partition)
+    {
+        FS_TRY(const TopicClient::Range all, producer_->range(topic, partition));
+        FS_TRY(const TopicClient::Range stable, reader_->range(topic, partition));
+        return UnstableRange{topic, partition, stable.end, all.end};
+    }
+
+    // After a fence, every message of the progress topic should have its marker.
+    Status repairLostMarkers()
+    {
+        FS_TRY(const int progressPartitions, producer_->partitions(progressTopic_));
+        if (progressPartitions == 0) return {};
+        FS_TRY(const UnstableRange progress, unstableRange(progressTopic_, 0));
+        if (progress.begin >= progress.end) return {};
+        std::vector<UnstableRange> rows;
+        FS_TRY(const int partitions, producer_->partitions(address_.target));
+        for (int i = 0; i < partitions; ++i) {
+            FS_TRY(UnstableRange range, unstableRange(address_.target, i));
+            if (range.begin < range.end) rows.push_back(std::move(range));
+        }
+        const std::string problem = "Kafka ended a transaction without its markers (KAFKA-20734)";
+        FS_TRY_STATUS(
+            repeatUnmarkedTransactions(address_, producer_->get(), progress, rows).during(problem));
+        // The next fence waits for the new markers.
+        return Error{Errc::kUnavailable, problem + ": it was committed again: writing resumes"};
     }
 
     // Kafka applies max.message.bytes to a whole batch.
@@ -448,13 +479,17 @@ private:
         return all;
     }
 
-    Status send(const std::string& topic, BytesView key, BytesView value)
+    Status send(const std::string& topic, BytesView key, BytesView value,
+                std::optional<std::size_t> rows = std::nullopt)
     {
         const std::int32_t anyPartition = -1;
         // With VTYPE_HEADER, librdkafka before 2.12 frees the headers twice on failure (#4628).
         KafkaHeaders headers(rd_kafka_headers_new(1));
-        FS_TRY_STATUS(outcome(rd_kafka_header_add(headers.get(), "foreshard-transaction", -1,
+        FS_TRY_STATUS(outcome(rd_kafka_header_add(headers.get(), kTransactionHeader, -1,
                                                   transaction_.data(), std::ssize(transaction_))));
+        if (rows)
+            FS_TRY_STATUS(outcome(rd_kafka_header_add(headers.get(), kRowsHeader, -1,
+                                                      std::to_string(*rows).c_str(), -1)));
         const std::array<rd_kafka_vu_t, 6> parts = {{
             {RD_KAFKA_VTYPE_TOPIC, {.cstr = topic.c_str()}},
             {RD_KAFKA_VTYPE_PARTITION, {.i32 = topic == progressTopic_ ? 0 : anyPartition}},
