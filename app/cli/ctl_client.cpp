@@ -90,7 +90,12 @@ public:
         // An older engine might not even know the command, and so could not refuse it.
         if (isSkewed(snapshot_->protocol) && !onlyAsks(command)) return Message{refusal(command)};
         saySkew(*snapshot_);
-        const Asked asked{snapshot_->raft.term, startOf(*snapshot_)};
+        followsRelay_ = partition_ != kNoPartition;
+        while (followsRelay_ && !relayTerm_) {
+            if (Clock::now() - heardAt_ > patience) return silenceAt(endpoint_);
+            probe(lock, [this] { return relayTerm_.has_value(); });
+        }
+        const Asked asked{snapshot_->raft.term, startOf(*snapshot_), relayTerm_};
         send(command);
         return waitForReply(lock, asked);
     }
@@ -102,6 +107,7 @@ private:
     struct Asked {
         std::uint64_t term = 0;  // of the control log
         double start = 0;        // of the engine, in ms since 1970
+        std::optional<std::uint64_t> relayTerm;
     };
 
     static double startOf(const ClusterSnapshot& snapshot)
@@ -112,7 +118,8 @@ private:
     const char* whyGone(const Asked& asked) const
     {
         constexpr double kInexactMs = 500;
-        if (snapshot_->raft.term != asked.term) return "another member leads the control log";
+        if (snapshot_->raft.term != asked.term || relayTerm_ != asked.relayTerm)
+            return "another member leads the control log";
         const bool over = snapshot_->state == EngineState::kDone;
         const bool another = std::abs(startOf(*snapshot_) - asked.start) > kInexactMs;
         if (another && !over) return "the engine has restarted";
@@ -140,6 +147,7 @@ private:
         waiting_.at(0, 0);
         Command status;
         status.body = StatusCommand{};
+        if (followsRelay_) send(status);
         status.partition = partition_;
         send(status);
         heard_.wait_for(lock, kProbeEvery, done);
@@ -185,9 +193,15 @@ private:
         auto* const reply = std::get_if<CommandReply>(&*decoded);
         // The coordinator refuses a probe while the partition has no worker.
         if (snapshot_ && partition_ != kNoPartition && reply != nullptr && reply->id == 0) return;
+        auto* const snapshot = std::get_if<ClusterSnapshot>(&*decoded);
+        if (followsRelay_ && snapshot != nullptr && snapshot->partition != partition_) {
+            relayTerm_ = snapshot->raft.term;
+            heard_.notify_all();
+            return;
+        }
         if (snapshot_ && Clock::now() - heardAt_ > kGap) gapEnded_ = Clock::now();
         heardAt_ = Clock::now();
-        if (auto* snapshot = std::get_if<ClusterSnapshot>(&*decoded)) {
+        if (snapshot != nullptr) {
             snapshot_ = std::move(*snapshot);
             member_ = from;
         }
@@ -199,13 +213,17 @@ private:
     std::uint32_t partition_ = kNoPartition;
     std::size_t others_;                              // in the list, beside the first
     ProgressLine waiting_{"ctl", "", errorScreen()};  // e.g. for a restore
-    std::mutex mutex_;                                // guards the next six
+    std::mutex mutex_;                                // guards the next eight
     std::condition_variable heard_;
     std::string member_ = kEngine;
     Clock::time_point heardAt_;
     std::optional<Clock::time_point> gapEnded_;
     std::optional<ClusterSnapshot> snapshot_;
     std::optional<CommandReply> reply_;
+    // A partition's reply is lost with the leader that relays it, and the partition's own status
+    // does not show that leader's term.
+    bool followsRelay_ = false;
+    std::optional<std::uint64_t> relayTerm_;
     StrandThread strand_{"fs-ctl"};
     ZmqNetwork network_;
 };

@@ -1,4 +1,6 @@
 """Shards and partitions move between machines while a SQL job runs."""
+import signal
+import subprocess
 import unittest
 
 from moving import MovingTest
@@ -65,6 +67,25 @@ class LiveMovesTest(MovingTest):
         self.leader().ctl("drain", there)
         self.wait_for(lambda: not worker_pids(guest))
         self.assert_all_counted()
+
+    def test_command_to_a_partition_ends_when_the_relaying_leader_dies(self):
+        self.start_job(roles=("edge",) * 3)
+        leader = self.leader()
+        partition = 0 if self.owner(1) is leader else 1
+        owner, shard = self.owner(partition), max(self.shards(partition))
+        # The command cannot be committed, and so gets no reply, while the broker is frozen.
+        broker = self.orders.server.process
+        self.stopped.set()
+        self.publisher.join()
+        broker.send_signal(signal.SIGSTOP)
+        command = self.clients.spawn(
+            self.program, "ctl", "--connect", f"ipc://{owner.data}/ctl.sock", "--partition",
+            partition, "interval", shard, 700, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.wait_for(lambda: f"command: partition {partition}: " in leader.said()
+                      or command.poll() is not None)
+        leader.end()
+        broker.send_signal(signal.SIGCONT)
+        self.assertNotEqual(command.wait(60), 0)
 
 
 if __name__ == "__main__":
