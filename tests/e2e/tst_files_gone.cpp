@@ -143,7 +143,8 @@ void FilesGoneTest::checkpointFolder_moved_isAProblemAndTheFirstSignalEnds()
 void FilesGoneTest::dataFolder_removed_isNamed()
 {
     const auto run = startRun();
-    QVERIFY(QDir(data()).removeRecursively());
+    // A file that the program creates meanwhile makes one attempt fail.
+    QVERIFY(waitUntil([this] { return QDir(data()).removeRecursively(); }, kStopMax));
     addRows(1);
     QVERIFY(run->waitForEnd(kStopMax));
     const Outcome outcome = run->outcome();
