@@ -11,6 +11,7 @@ import unittest
 
 from changing import BY_SHOP, GenerationTest
 from kafka_broker import KafkaBroker
+from machines import Machine
 from partitioned import NatsOrders, worker_pids
 
 
@@ -51,6 +52,25 @@ class Repartitioning(GenerationTest):
         self.runs_with(3)
         self.assert_all_counted()
 
+    def test_an_input_that_was_never_read_starts_at_its_first_message(self):
+        self.orders = NatsOrders(self, inputs=2, keyed=False)
+        client, self.orders.uri = self.orders.client, f"nats:{self.orders.server.address}/S{{0..1}}"
+        client.api("STREAM.DELETE.ORDERS")
+        client.stream("S0", "orders.0")
+        self.orders.send(1)
+        # The second partition waits for its stream, so it has no position.
+        machine = Machine(self.hosts(1)[0], "m0", "edge", self.program)
+        machine.call("cluster", "init", "--config", self.job(self.QUERY), "--partitions", 2,
+                     *machine.identity(), "--ignore-refusals")
+        self.machines.append(machine)
+        machine.start()
+        self.wait_for(self.sunk)
+        self.change("--partitions", 3)
+        client.stream("S1", "orders.1")
+        self.start_input()
+        self.runs_with(3)
+        self.assert_all_counted()
+
     def restart_worker_during_change(self, point):
         """The restart advances the processing time, which closes a window after the savepoint."""
         self.orders = NatsOrders(self, inputs=1)
@@ -63,7 +83,10 @@ class Repartitioning(GenerationTest):
         command = self.start_change(f"{point}:stop", "--partitions", 2)
         self.await_stop(command)
         before = self.windows()
-        os.kill(worker_pids(self.machines[0])[0], signal.SIGKILL)
+        # After the fence, the worker is restarting anyway, and may not exist at this moment.
+        for pid in worker_pids(self.machines[0]).values():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
         return command, before
 
     def windows(self):

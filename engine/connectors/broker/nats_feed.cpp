@@ -116,6 +116,8 @@ Status NatsReader::step(bool room, Nanos patience)
 {
     if (!index_ && out_.hasBegun()) {
         FS_TRY(index_, out_.indexOf(id_));
+        // A cursor omits an input that was never read. That input has not lost a sequence 0.
+        out_.passTo(*index_, options_.address.traits().firstOffset);
     }
     if (FeedClock::now() < outage_.retryAt) return {};
     return settle(work(room, patience));
