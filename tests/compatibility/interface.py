@@ -112,9 +112,16 @@ class Probe:
 
     @staticmethod
     def metrics(port: int) -> Iterator[str]:
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=30)) as page:
-            page.request("GET", "/metrics")
-            text = page.getresponse().read().decode()
+        """The page is renewed less often than the status, so this waits for the recovery."""
+        end, text = time.monotonic() + 60, ""
+        while not re.search(r"^foreshard_recoveries_total [1-9]", text, re.M):
+            if time.monotonic() > end:
+                raise TimeoutError("the metrics do not show the recovery")
+            time.sleep(0.05)
+            page = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
+            with contextlib.closing(page):
+                page.request("GET", "/metrics")
+                text = page.getresponse().read().decode()
         yield from (f"metric {kind}" for kind in re.findall(r"^# TYPE (.*)", text, re.M))
         for name, labels in re.findall(r"^(\w+)\{(.*)\}", text, re.M):
             yield from (f"metric {name} label {one}" for one in re.findall(r'(\w+)="', labels))
