@@ -29,8 +29,11 @@ void addCapacityBenchOptions(CLI::App& command, CapacityBenchOptions& options)
     addOption(command, "--train-on FILE", options.trainOn,
               "capacity: first train a network on these other traces")
         ->excludes(model);
-    addOption(command, "--fault stale|constant|tenfold|holiday|daylight-saving|lost-history",
-              options.fault, "capacity: a fault that starts one day before the scored part");
+    addOption(command,
+              "--fault stale|constant|tenfold|holiday|daylight-saving|lost-history|slow-nodes",
+              options.fault,
+              "capacity: a fault that starts one day before the scored part; slow-nodes (15 % "
+              "slower) lasts throughout");
 }
 
 }  // namespace

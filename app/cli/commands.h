@@ -27,6 +27,7 @@ void addKeysCommand(CLI::App& app, int& exitCode);
 void addSignCommand(CLI::App& predict, int& exitCode);  // predict sign
 void addHistoryCommand(CLI::App& app, int& exitCode);
 void addWhyCommand(CLI::App& app, int& exitCode);
+void addBacktestCommand(CLI::App& app, int& exitCode);
 void addRehearseCommand(CLI::App& app, int& exitCode);
 void addCtlCommand(CLI::App& app, int& exitCode);
 void addSimulateCommand(CLI::App& app, int& exitCode);

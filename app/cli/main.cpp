@@ -189,6 +189,7 @@ int main(int argc, char** argv)
     addHistoryCommand(app, exitCode);
     addWhyCommand(app, exitCode);
     addRehearseCommand(app, exitCode);
+    addBacktestCommand(app, exitCode);
     addCtlCommand(app, exitCode);
     addPredictCommands(app, exitCode);
     addKeysCommand(app, exitCode);

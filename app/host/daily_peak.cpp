@@ -38,7 +38,8 @@ Result<LoadSeries> earlierShopLoad(const SynthOptions& stream, Nanos streamTime,
     };
     constexpr std::array<Peak, 6> kPeaks{
         {{25, 1.15}, {-15, 1}, {10, 1.25}, {-10, 0.95}, {20, 1.1}, {0, 1}}};
-    constexpr Minute kMinutes = std::ssize(kPeaks) * kMinutesPerDay;
+    // With fewer days, the peaks that the untrained model missed would still set the headroom.
+    constexpr Minute kMinutes = 12 * kMinutesPerDay;
     // Measured load varies by about this much, and the models must have seen such variation.
     constexpr double kNoise = 0.1;
     FS_TRY(const double loadPerRecord, loadOfOneRecord(status));
@@ -47,7 +48,8 @@ Result<LoadSeries> earlierShopLoad(const SynthOptions& stream, Nanos streamTime,
     SplitMix64 random(stream.seed);
     LoadSeries series{minuteOfTime(status.capacity.nowMs) - kMinutes, {}};
     for (Minute age = kMinutes; age > 0; --age) {
-        const Peak& peak = kPeaks[static_cast<std::size_t>((age - 1) / kMinutesPerDay)];
+        const Peak& peak =
+            kPeaks[static_cast<std::size_t>((age - 1) / kMinutesPerDay) % kPeaks.size()];
         const double rate = shop.rateAt(streamTime - (age - peak.early) * minute);
         const bool isPeak = rate > static_cast<double>(stream.rate);
         const double records = rate * (isPeak ? peak.height : 1) * toSeconds(minute);

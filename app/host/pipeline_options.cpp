@@ -54,7 +54,8 @@ Result<SqlJob> compileStatements(const RunWords& words)
 {
     FS_TRY_STATUS(checkFlagsBesideSql(words));
     FS_TRY(const std::string text, sqlTextOf(words));
-    return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, words.sqlFolder);
+    return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, words.sqlFolder,
+                         words.keepsEventTime);
 }
 
 Result<SqlJob> compileFlags(RunWords words)
@@ -64,7 +65,7 @@ Result<SqlJob> compileFlags(RunWords words)
     FS_TRY(StreamSchema flags, streamSchema(words));
     flags.source = splitName(words.source).second;
     FS_TRY(const std::string text, queryOfFlags(flags, unnest, envelope));
-    Result<SqlJob> job = compileSqlJob(text);
+    Result<SqlJob> job = compileSqlJob(text, "SQL", {}, words.keepsEventTime);
     if (job.ok()) return job;
     // A position in SQL that the user has not written would not help.
     return job.error().withoutPosition().during(

@@ -69,6 +69,7 @@ struct RunWords {
     std::vector<std::string> unnest;
     std::string envelope;
     std::string storedPlan;  // encoded; replaces the compiled one, so that a cluster's edges agree
+    bool keepsEventTime = false;  // see sql::CompileOptions
 
     bool hasSql() const { return !sql.empty() || !sqlFile.empty(); }
 };

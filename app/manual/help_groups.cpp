@@ -10,7 +10,7 @@ std::vector<HelpGroup> programGroups()
         {"Stored data commands",
          "rejects retry deadletter locate verify rebuild resink backup restore history why"},
         {"Cluster and service commands", "cluster serve keys member predictor produce sink"},
-        {"Planning commands", "predict rehearse"},
+        {"Planning commands", "backtest predict rehearse"},
         {"Help commands", "manual completion"},
         {"Test commands", "bench simulate crash-points"},
     };

@@ -71,6 +71,19 @@ void addProcess(Families& out, const ProcessFacts& process)
     out.add("process_resident_memory_bytes", "Resident memory.", process.stats.rssBytes);
 }
 
+void addIntervalGain(Families& out, const IntervalGain& gain)
+{
+    if (!gain.isKnown()) return;
+    for (const auto& [intervals, rate] :
+         {std::pair{"per-shard", gain.bytesPerSecond}, {"single", gain.singleBytesPerSecond}})
+        out.add("foreshard_checkpoint_estimated_bytes_per_second",
+                "Estimated checkpoint bytes with the job's intervals or the best single one.",
+                rate, {{"intervals", intervals}});
+    out.add("foreshard_checkpoint_single_interval_seconds",
+            "Estimated longest single interval with the same recovery time.",
+            gain.singleIntervalMs / 1000.0);
+}
+
 void addSource(Families& out, const SourceSnapshot& source)
 {
     out.add("foreshard_source_records_total", "Records that were accepted and are durable.",
@@ -276,6 +289,7 @@ void addTotals(Families& out, const ClusterSnapshot& snapshot)
             snapshot.checkpointBytes);
     out.add("foreshard_checkpoint_overhead_ratio", "Share of node time spent on checkpoints.",
             snapshot.checkpointOverhead);
+    addIntervalGain(out, snapshot.intervalGain);
     out.add("foreshard_recoveries_total", "Shard recoveries after a failure.",
             snapshot.recoveriesDone);
     out.add("foreshard_moves_total", "Shard moves between nodes.", snapshot.movesDone);

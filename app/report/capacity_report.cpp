@@ -149,6 +149,7 @@ ordered_json capacityJson(const CapacitySnapshot& capacity)
                          {"draining", capacity.draining},
                          {"offered_load", inNodes(capacity.offeredLoad)},
                          {"known_work_seconds", capacity.knownWork},
+                         {"lateness_correction", capacity.correction},
                          {"lead_ms", capacity.terms.leadMs},
                          {"lead_measured", capacity.leadMeasured},
                          {"provisioner", capacity.provisioner},
@@ -198,6 +199,9 @@ std::string capacitySummary(const CapacitySnapshot& capacity)
                     inNodes(capacity.offeredLoad), capacity.knownWork,
                     capacitySpanText(terms.leadMs).c_str(),
                     capacity.leadMeasured ? "measured" : "assumed");
+        if (capacity.correction >= 0.005)
+            out +=
+                line("\n  measured lateness adds %.0f %% of capacity", 100 * capacity.correction);
         out += capacityTotalLines(capacity.totals);
     }
     if (enabled || !capacity.advice.curve.empty()) out += capacityForecastLine(capacity);

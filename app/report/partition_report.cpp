@@ -82,8 +82,10 @@ std::string partitionedStatusText(const ClusterSnapshot& snapshot)
                        : line("the loss of a machine would pause its partitions for up to %.1f s\n",
                               static_cast<double>(longestMs) / 1000);
     const std::string& gate = snapshot.predictor.gate;
-    const std::string forecasts =
-        (gate.empty() ? "" : "\npredictor: " + gate) + capacitySummary(snapshot.capacity);
+    const IntervalGain& gain = snapshot.intervalGain;
+    const std::string forecasts = (gate.empty() ? "" : "\npredictor: " + gate)
+                                  + (gain.isKnown() ? "\nintervals: " + describe(gain) : "")
+                                  + capacitySummary(snapshot.capacity);
     return summaryLine(snapshot) + forecasts + "\n\n" + machinesTable(snapshot)
            + replicationLine(snapshot) + recovery + '\n' + partitionLines(snapshot);
 }

@@ -276,7 +276,8 @@ Json fullJson(const ClusterSnapshot& s)
     json["policy"] = textOf(s.policy);
     json["checkpoints"] = {{"count", s.checkpointCount},
                            {"bytes", s.checkpointBytes},
-                           {"overhead_fraction", s.checkpointOverhead}};
+                           {"overhead_fraction", s.checkpointOverhead},
+                           {"gain", Json::parse(jsonOf(s.intervalGain))}};
     json["checkpoints"]["recent"] = Json::array();
     for (const CheckpointInfo& info : s.checkpoints) {
         json["checkpoints"]["recent"].push_back(checkpointJson(info));
@@ -498,7 +499,9 @@ std::string statusText(const ClusterSnapshot& s)
     return summaryLine(s) + (problem.empty() ? "" : "\nPROBLEM: " + problem)
            + "\nshard map version " + std::to_string(s.raft.commit)
            + " (for --expect-version)\npredictor: " + s.predictor.gate + scoreText(s.predictor)
-           + "\nintervals: " + textOf(s.policy) + promiseText(s) + "\nplanner: " + nameOf(s.balance)
+           + "\nintervals: " + textOf(s.policy) + promiseText(s)
+           + (s.intervalGain.isKnown() ? "\n  " + describe(s.intervalGain) : "")
+           + "\nplanner: " + nameOf(s.balance)
            + openProposal(s) + capacitySummary(s.capacity) + sourceLines(s.source)
            + sinkLine(s.sink) + "\n" + watermarkLines(s.source) + operatorLines(s)
            + (s.machines.empty() ? "" : "\n" + machinesTable(s)) + "\n" + nodeLines(s) + "\n"

@@ -118,6 +118,19 @@ Result<std::optional<HistoryRow>> thinnedSample(const ReadRows& read, ShardId sh
     return lastOf(read, "sample", shard, at, at - (newest->event.wallMs - at) / 2);
 }
 
+Result<std::optional<HistoryRow>> lastComparison(const ReadRows& read, WallMillis until)
+{
+    HistoryQuery query;
+    query.kind = "interval";
+    query.until = until;
+    query.limit = kDecisionsSearched;
+    FS_TRY(const std::vector<HistoryRow> rows, read(query));
+    std::optional<HistoryRow> last;
+    for (const HistoryRow& row : rows)
+        if (row.event.code == EventCode::kIntervalsCompared) last = row;
+    return last;
+}
+
 }  // namespace
 
 Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<WallMillis> at)
@@ -156,6 +169,7 @@ Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<Wa
     query.limit = kDecisionsSearched;
     FS_TRY(const std::vector<HistoryRow> decisions, read(query));
     answer.decisions = tellingOf(decisions);
+    FS_TRY(answer.gain, lastComparison(read, answer.at));
     FS_TRY(answer.move, lastOf(read, "move", shard, answer.at));
     FS_TRY(answer.checkpoint, lastOf(read, "checkpoint", shard, answer.at));
     FS_TRY(answer.recovery, lastOf(read, "recovery", shard, answer.at));
@@ -204,6 +218,10 @@ std::string textOf(const ShardMoment& answer,
         out += "    previously: " + shown(what) + " (" + ago(before.wallMs, answer.at) + ")\n";
         out += groundsOf(answer.decisions.front());
     }
+    if (answer.gain) {
+        out += "  all shards: " + shown(answer.gain->event.text) + " ("
+               + ago(answer.gain->event.wallMs, answer.at) + ")\n";
+    }
     const std::pair<const char*, const std::optional<HistoryRow>*> last[] = {
         {"moved", &answer.move}, {"saved", &answer.checkpoint}, {"restored", &answer.recovery}};
     for (const auto& [what, row] : last) {
@@ -225,7 +243,7 @@ std::string jsonOf(const ShardMoment& moment)
         {"sample", jsonOf(moment.sample)},       {"next_second", jsonOf(moment.next)},
         {"decisions", jsonOf(moment.decisions)}, {"moved", jsonOf(moment.move)},
         {"saved", jsonOf(moment.checkpoint)},    {"restored", jsonOf(moment.recovery)},
-        {"around", jsonOf(moment.around)}};
+        {"around", jsonOf(moment.around)},       {"gain", jsonOf(moment.gain)}};
     return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -23,6 +23,7 @@ struct ShardMoment {
     std::optional<HistoryRow> move;     // the last one, and the last checkpoint and recovery
     std::optional<HistoryRow> checkpoint;
     std::optional<HistoryRow> recovery;
+    std::optional<HistoryRow> gain;  // the last comparison with a single interval
     std::vector<HistoryRow> around;  // of the whole cluster, in the minute before
 };
 

@@ -106,9 +106,9 @@ Result<SqlJob> jobOfPlan(sql::Plan plan)
 }  // namespace
 
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
-                             const std::string& folder)
+                             const std::string& folder, bool keepsEventTime)
 {
-    sql::CompileOptions compile{origin};
+    sql::CompileOptions compile{.origin = origin, .keepsEventTime = keepsEventTime};
     compile.checkTable = [&folder](const sql::Options& written, sql::TableUse use) -> Status {
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
         return checkTableOptions(options, use);

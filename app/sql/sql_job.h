@@ -15,8 +15,8 @@ struct SqlJob {
 };
 
 // Reads the start of a file whose table declares no columns. Relative paths start at `folder`, or
-// at the working directory. Errors: see sql::compileSql().
+// at the working directory. `keepsEventTime` and errors: see sql::compileSql().
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
-                             const std::string& folder = {});
+                             const std::string& folder = {}, bool keepsEventTime = false);
 
 }  // namespace foreshard

@@ -36,6 +36,7 @@ fs_add_module(engine_control_core
         scaling/action_log.cpp
         scaling/autoscaler.cpp
         scaling/capacity_core.cpp
+        scaling/capacity_feedback.cpp
         scaling/capacity_keeper.cpp
         scaling/capacity_plan.cpp
         scaling/capacity_trail.cpp
@@ -57,10 +58,13 @@ fs_add_module(engine_control_core
         shards/route_core.cpp
         shards/savepoint_core.cpp
         shards/standby_core.cpp
+        view/checkpoint_costs.cpp
         view/closing_forecast.cpp
         view/edge_table.cpp
         view/effects.cpp
         view/flow_meter.cpp
+        view/interval_comparison.cpp
+        view/interval_planner.cpp
         view/load_core.cpp
         view/load_tracker.cpp
         view/node_speeds.cpp

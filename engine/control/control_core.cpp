@@ -396,10 +396,7 @@ void ControlCore::appended(Instant now, const Ticket& ticket, const Outcome& out
         case ControlPart::kOwnership:
             return ownership_.committed(now, ticket.number, index, effects);
         case ControlPart::kListing:
-            if (listed.ok()) {
-                loads_.tracker().noteCheckpoint(listed->shard,
-                                                std::chrono::microseconds(listed->snapshotMicros));
-            }
+            if (listed.ok()) loads_.tracker().noteCheckpoint(*listed);
             checkpoints_.listed(now, ticket.number, listed, effects);
             if (listed.ok()) reshards_.listed(now, listed->shard, effects);
             return;

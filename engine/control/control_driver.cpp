@@ -366,6 +366,7 @@ void ControlDriver::performOne(Effect effect)
             [&](const ChangeMember& e) { supervisor_.changeMember(e.change); },
             [&](NoteLoads&) {
                 history_.decisions(core_->loads().all(), wall);
+                history_.gain(core_->loads().intervalGain(), wall);
                 history_.predictor(core_->loads().status(env_.strand.now()), wall);
             },
             [&](NoteCheckpoint& e) {

@@ -6,6 +6,8 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/policy_text.h"
 
+#include <cmath>
+
 namespace foreshard {
 namespace {
 
@@ -140,6 +142,18 @@ void HistoryWatch::decisions(const ShardTable<LoadTracker::ShardLoad>& loads, Wa
                                     load.tick.backlog, load.interval.code}));
         before = decided;
     }
+}
+
+void HistoryWatch::gain(const IntervalGain& gain, WallMillis now)
+{
+    if (!sink_ || !gain.isKnown() || std::abs(now - gainNotedMs_) < 60'000) return;
+    const auto differs = [](double one, double other) { return std::abs(one - other) > other / 5; };
+    if (!differs(gain.bytesPerSecond, gain_.bytesPerSecond)
+        && !differs(gain.singleBytesPerSecond, gain_.singleBytesPerSecond))
+        return;
+    gain_ = gain;
+    gainNotedMs_ = now;
+    note(eventOf(gain, now));
 }
 
 void HistoryWatch::predictor(const PredictorStatus& status, WallMillis now)

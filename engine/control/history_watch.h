@@ -26,6 +26,8 @@ public:
     }
     // Notes the intervals and classes that have changed.
     void decisions(const ShardTable<LoadTracker::ShardLoad>& loads, WallMillis now);
+    // Notes a clear change, at most once a minute.
+    void gain(const IntervalGain& gain, WallMillis now);
     void predictor(const PredictorStatus& status, WallMillis now);
     void command(const Command& command, WallMillis now);
     void assignment(const AssignmentEntry& entry);
@@ -42,6 +44,8 @@ private:
     HistorySink sink_;
     std::map<ShardId, Decision> decisions_;
     std::map<std::pair<PlanId, ShardId>, MovePhase> phases_;  // of the newest moves
+    IntervalGain gain_;
+    WallMillis gainNotedMs_ = 0;
     GateCode gateCode_ = GateCode::kUnknown;
     std::string gate_;
     std::string model_;

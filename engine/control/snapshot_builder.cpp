@@ -446,6 +446,7 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.proposals = rings_.proposals.copy();
     snapshot.drills = rings_.drills.copy();
     snapshot.predictor = parts_.loads.status(now);
+    snapshot.intervalGain = parts_.loads.intervalGain();
     snapshot.boxBytes = edge.boxBytes;
     snapshot.diskFreeBytes = edge.diskFreeBytes;
     snapshot.deadLetters = view_.letters.count();

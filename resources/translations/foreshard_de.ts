@@ -284,6 +284,7 @@
     <message><source>Savepoints keep %1 on disk</source><translation>Savepoints belegen %1</translation></message>
     <message><source>Savepoints, newest first</source><translation>Savepoints, neueste zuerst</translation></message>
     <message><source>Shard of the new savepoint</source><translation>Shard des neuen Savepoints</translation></message>
+    <message><source>Estimate: checkpoints write %1/s. One interval of %2 for all shards, with the same recovery time, would write %3/s.</source><translation>Schätzung: Checkpoints schreiben %1/s. Ein Intervall von %2 für alle Shards würde bei gleicher Wiederherstellungszeit %3/s schreiben.</translation></message>
     <message><source>Showing %1 of %2 checkpoints. Choose a shorter time range to see the others.</source><translation>%1 von %2 Checkpoints werden gezeigt. Ein kürzerer Zeitraum zeigt die übrigen.</translation></message>
     <message><source>Status</source><translation>Status</translation></message>
     <message><source>The checkpoint and all later records stay on disk until the savepoint is released, even beyond the retention limits.</source><translation>Der Checkpoint und alle späteren Records bleiben bis zur Freigabe des Savepoints auf der Platte, auch über die Aufbewahrungsgrenzen hinaus.</translation></message>
@@ -941,7 +942,7 @@
     <message><source>There is no 24-hour forecast: the predictor is starting or turned off.</source><translation>Keine 24-Stunden-Prognose: Der Prädiktor startet oder ist aus.</translation></message>
     <message><source>The 24-hour forecast starts when more load has been recorded.</source><translation>Die 24-Stunden-Prognose beginnt, wenn mehr Last aufgezeichnet ist.</translation></message>
     <message><source>Autoscaling follows measured load until the predictor answers.</source><translation>Die Autoskalierung folgt der gemessenen Last, bis der Prädiktor antwortet.</translation></message>
-    <message><source>Autoscaling follows measured load until there are about 40 h of history.</source><translation>Die Autoskalierung folgt der gemessenen Last, bis etwa 40 h Verlauf vorliegen.</translation></message>
+    <message><source>Autoscaling follows measured load until there are 36 h of history.</source><translation>Die Autoskalierung folgt der gemessenen Last, bis 36 h Verlauf vorliegen.</translation></message>
     <message><source>Autoscaling follows measured load, because the forecast saved too little in a replay.</source><translation>Die Autoskalierung folgt der gemessenen Last, weil die Prognose in der Simulation zu wenig sparte.</translation></message>
     <message><source>Autoscaling follows measured load, because the forecast recently did worse.</source><translation>Die Autoskalierung folgt der gemessenen Last, weil die Prognose zuletzt schlechter war.</translation></message>
     <message><source>No change of the node count is planned.</source><translation>Keine Änderung der Knotenzahl geplant.</translation></message>
@@ -2027,6 +2028,8 @@
     <message><source>%L1 splits</source><translation>%L1 Teilungen</translation></message>
     <message><source>%L1 splits and %2</source><translation>%L1 Teilungen und %2</translation></message>
     <message><source>%L1 steps</source><translation>%L1 Schritten</translation></message>
+    <message><source>  all shards: %1 (%2)</source><translation>  alle Shards: %1 (%2)</translation></message>
+    <message><source>checkpoints write %1, against %2 with one interval of %3 ms and the same recovery time (estimate)</source><translation>Checkpoints schreiben %1, gegenüber %2 mit einem Intervall von %3 ms und gleicher Wiederherstellungszeit (Schätzung)</translation></message>
     <message><source>  last %1: %2 (%3)</source><translation>  zuletzt %1: %2 (%3)</translation></message>
     <message><source>  last restored: shard %L1 recovered in %2 ms (%3): %4 records replayed (%5)</source><translation>  zuletzt wiederhergestellt: Shard %L1 ist nach %2 ms zurück (%3): Replay von %4 Records (%5)</translation></message>
     <message><source>  last saved: shard %L1: checkpoint %2, delta, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, Delta, Frame %3, %4 Bytes (%5) (%6)</translation></message>

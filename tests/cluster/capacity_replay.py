@@ -156,6 +156,7 @@ class Replay(PartitionedTest):
             "late_records": status["capacity"]["late_records"] - first["late_records"],
             "node_seconds": round((last["node_seconds"] - first["node_seconds"])
                                   / self.options.speed),
+            "node_hours_saved": round(last["node_hours_saved"] - first["node_hours_saved"], 2),
             "gate_open_share": share(lambda one: one["forecast"]["gate"] == "open"),
             "overloaded_share": share(lambda one: one["live"] < one["trace"]),
             "live_before_peak": samples[max(peak - 1, 0)]["live"] >= samples[peak]["trace"],

@@ -69,7 +69,7 @@ class PartitionAutoscale(MovingTest):
         self.start_job(("edge,node",), autoscale="1..2", capacity_clock="60x")
         leader = self.machines[0]
         self.until(lambda status: status["capacity"]["wanted"] and status["capacity"]["records"]
-                   and status["capacity"]["offered_load"] > 0)
+                   and status["capacity"]["history_minutes"] >= 2)
         self.assertIn("remove --partition",
                       self.ctl_of(0, "autoscale", "off", check=False).stderr)
         leader.ctl("expect", "1000x", "--in", "0", "--for", "1d")

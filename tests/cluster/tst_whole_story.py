@@ -58,7 +58,7 @@ class WholeStory(GenerationTest):
     def peak_arrives(self):
         """Returns the status with three machines."""
         self.until(lambda status: status["capacity"]["wanted"] and status["capacity"]["records"]
-                   and status["capacity"]["offered_load"] > 0)
+                   and status["capacity"]["history_minutes"] >= 2)
         self.machines[0].ctl("expect", "1000x", "--in", "0", "--for", "7d")
         return self.sized(3)
 

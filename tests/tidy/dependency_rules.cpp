@@ -48,6 +48,7 @@ const FolderTable& allowedProgramFolders()
         {"bench", {"host", "report"}},
         {"bench/nexmark", {"bench"}},
         {"bench/capacity", {"host"}},
+        {"backtest", {"bench", "bench/capacity", "host", "report", "sql"}},
         {"links", {"host", "report"}},
         {"monitor", {"host", "report"}},
         {"provision", {}},
@@ -67,7 +68,7 @@ const FolderTable& allowedProgramFolders()
         {"cli",
          {"host", "settings", "manual", "report", "bench", "bench/capacity", "bench/nexmark",
           "monitor", "forecast", "machine", "partition", "partition/undivided", "backup",
-          "generation", "local_cluster", "sql"}},
+          "generation", "local_cluster", "sql", "backtest"}},
         {"console/jobs", {"host", "sql", "settings", "links"}},
         {"console", {"host", "console/jobs", "manual", "report", "links"}},
     };

@@ -147,7 +147,8 @@ const FolderTable kControl = {
      {"common/wire", "forecast/capacity", "control", "control/memory", "control/plans",
       "control/pool", "control/view"}},
     {"control/shards", {"common/wire", "storage/control_log", "control/view"}},
-    {"control/view", {"common/wire", "storage/control_log", "forecast/predict"}},
+    {"control/view",
+     {"common/wire", "storage/control_log", "forecast/capacity", "forecast/predict"}},
 };
 
 const FolderTable kCluster = {

@@ -69,7 +69,7 @@ QString forecastUseText(CapacityGate gate)
             return QObject::tr("Autoscaling follows measured load until the predictor answers.");
         case CapacityGate::kShortHistory:
             return QObject::tr(
-                "Autoscaling follows measured load until there are about 40 h of history.");
+                "Autoscaling follows measured load until there are 36 h of history.");
         case CapacityGate::kNoSaving:
             return QObject::tr(
                 "Autoscaling follows measured load, because the forecast saved too little in a "

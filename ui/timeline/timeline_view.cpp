@@ -58,6 +58,17 @@ QString incompleteText(const TimelineWidget& timeline, const SnapshotHistory& hi
         .arg(formatCount(drawn), formatCount(taken));
 }
 
+QString intervalGainText(const IntervalGain& gain)
+{
+    if (!gain.isKnown()) return {};
+    return QObject::tr(
+               "Estimate: checkpoints write %1/s. One interval of %2 for all shards, with the same "
+               "recovery time, would write %3/s.")
+        .arg(formatBytes(static_cast<std::uint64_t>(gain.bytesPerSecond)),
+             formatMillis(gain.singleIntervalMs),
+             formatBytes(static_cast<std::uint64_t>(gain.singleBytesPerSecond)));
+}
+
 QToolButton* headerButton(const QString& text, const QString& tip, QWidget* parent)
 {
     auto* button = new QToolButton{parent};
@@ -76,7 +87,8 @@ TimelineView::TimelineView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       details_(new TimelineDetails{theme, this}),
       model_(new CheckpointTableModel{this}),
       savepoints_(new SavepointPanel{bridge, this}),
-      incomplete_(new QLabel{this})
+      incomplete_(new QLabel{this}),
+      gain_(new QLabel{this})
 {
     auto* column = new QVBoxLayout{this};
     column->setContentsMargins(0, 0, 0, 0);
@@ -86,11 +98,14 @@ TimelineView::TimelineView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     column->addWidget(header_);
     column->addWidget(pages_, 1);
     column->addWidget(incomplete_);
+    column->addWidget(gain_);
     column->addWidget(savepoints_);
-    incomplete_->setProperty("role", QStringLiteral("soft"));
-    incomplete_->setContentsMargins(space::kAroundPanel, space::kUnit, space::kAroundPanel, 0);
-    incomplete_->setWordWrap(true);
-    incomplete_->hide();
+    for (QLabel* note : {incomplete_, gain_}) {
+        note->setProperty("role", QStringLiteral("soft"));
+        note->setContentsMargins(space::kAroundPanel, space::kUnit, space::kAroundPanel, 0);
+        note->setWordWrap(true);
+        note->hide();
+    }
     details_->hide();
     connectBridge();
     connectDetails();
@@ -246,6 +261,9 @@ void TimelineView::refreshRetained()
         bridge_.takesCommands());
     incomplete_->setText(incompleteText(*timeline_, bridge_.history()));
     incomplete_->setVisible(!incomplete_->text().isEmpty() && !tableButton_->isChecked());
+    const SnapshotPtr& shown = bridge_.snapshot();
+    gain_->setText(shown ? intervalGainText(shown->intervalGain) : QString());
+    gain_->setVisible(!gain_->text().isEmpty());
 }
 
 void TimelineView::refresh()

@@ -61,6 +61,7 @@ private:
     CheckpointTableModel* model_;
     SavepointPanel* savepoints_;
     QLabel* incomplete_;
+    QLabel* gain_;
     TimelineLegend* legend_ = nullptr;
     QTableView* table_ = nullptr;
     QWidget* header_ = nullptr;

@@ -1,11 +1,11 @@
 #include "app/bench/capacity/capacity_bench.h"
 
-#include "app/bench/capacity/capacity_report.h"
 #include "app/host/model_cage.h"
 #include "app/host/program_paths.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/format/field_values.h"
+#include "engine/forecast/capacity/study/rule_replay.h"
 #include "engine/forecast/predict/capacity/capacity_training.h"
 #include "engine/forecast/predict/capacity/torch_load_network.h"
 
@@ -28,22 +28,6 @@ Result<std::int64_t> durationMs(const std::string& flag, const std::string& text
     return ms;
 }
 
-Result<CapacityTerms> termsOf(const CapacityBenchOptions& options)
-{
-    CapacityTerms terms{.maxNodes = 1'000'000};
-    FS_TRY(terms.leadMs, durationMs("--lead", options.lead));
-    FS_TRY(terms.lateAfterMs, durationMs("--max-wait", options.maxWait));
-    const std::string& share = options.lateShare;
-    const double percent =
-        share.ends_with('%') ? parseNumber(share.substr(0, share.size() - 1)).value_or(0) : 0;
-    if (percent < 0.001 || percent > 50)
-        return badValue("--late-share", share, "0.001% to 50%, such as 1%");
-    terms.lateShare = percent / 100;
-    if (!(options.meanNodes >= 0 && options.meanNodes <= 1000))
-        return badValue("--mean-nodes", std::to_string(options.meanNodes), "0 to 1000");
-    return terms;
-}
-
 Result<ForecastRun> scaledRun(const LoadTrace& trace, double meanNodes, StudyFault fault)
 {
     const Minute days = fault == StudyFault::kNone ? 1 : 4;
@@ -63,13 +47,13 @@ Result<ForecastRun> scaledRun(const LoadTrace& trace, double meanNodes, StudyFau
     if (meanNodes == 0 && mean > 1000)
         return Error{Errc::kInvalid, "the values are too large to be nodes: set --mean-nodes"};
     for (double& load : run.loads)
-        load *= meanNodes > 0 ? meanNodes / mean : 1;
+        load *= meanNodes > 0 ? meanNodes / mean : 1 / kUsableNodeShare;
     return run;
 }
 
-// Never gives a network that was trained on the trace. Null: only the linear model runs.
+// Never gives a network that was trained on `trace`. Null: only the linear model runs.
 Result<std::shared_ptr<LoadNetwork>> networkFor(Disk& disk, const CapacityBenchOptions& options,
-                                                const TraceOptions& format, std::string& origin)
+                                                const LoadTrace& trace, std::string& origin)
 {
     origin = "not used";
     if (options.model == "linear") return std::shared_ptr<LoadNetwork>();
@@ -80,10 +64,10 @@ Result<std::shared_ptr<LoadNetwork>> networkFor(Disk& disk, const CapacityBenchO
     training.traces = options.trainOn;
     training.epochs = kPretrainingEpochs;
     training.modulePaths = predictorModulePaths();
-    Result<VerifiedModel> model = trains ? trainCapacityModel(disk, training, format.stepMinutes)
+    FS_TRY(const double stepMinutes, traceStepMinutes(options.step));
+    Result<VerifiedModel> model = trains ? trainCapacityModel(disk, training, stepMinutes)
                                          : readModel(disk, path, {}, ModelKind::kCapacity);
     if (!model.ok() && !isBundled) return model.error();
-    FS_TRY(const LoadTrace trace, readTrainingTrace(disk, options.traces.front(), format));
     if (model.ok() && wasTrainedOn(model->manifest, trace)) {
         if (!isBundled)
             return Error{Errc::kInvalid,
@@ -98,7 +82,53 @@ Result<std::shared_ptr<LoadNetwork>> networkFor(Disk& disk, const CapacityBenchO
                                                                     nullptr, modelCage()});
 }
 
+// `trained`: the trace at the step at which training would read it.
+Result<CapacityReport> reportOf(const std::string& name, const LoadTrace& trace,
+                                const LoadTrace& trained, const CapacityBenchOptions& options)
+{
+    const auto fault = named<StudyFault>(options.fault);
+    if (!fault)
+        return badValue(
+            "--fault", options.fault,
+            "stale, constant, tenfold, holiday, daylight-saving, lost-history or slow-nodes");
+    CapacityReport report;
+    report.trace = name;
+    report.fault = options.fault;
+    FS_TRY(report.terms, capacityTermsOf(options));
+    FS_TRY(report.run, scaledRun(trace, options.meanNodes, *fault).during("cannot replay " + name));
+    PosixDisk disk;
+    FS_TRY(const auto network, networkFor(disk, options, trained, report.network));
+    runForecaster(report.run, leadStepsOf(report.terms, trace.stepMinutes), *fault, network.get(),
+                  options.watch);
+    if (!report.run.networkProblem.empty())
+        report.network = "unavailable: " + report.run.networkProblem;
+    report.study = studyCapacity(report.run, report.terms);
+    return report;
+}
+
 }  // namespace
+
+Result<CapacityTerms> capacityTermsOf(const CapacityBenchOptions& options)
+{
+    CapacityTerms terms{.maxNodes = 1'000'000};
+    FS_TRY(terms.leadMs, durationMs("--lead", options.lead));
+    FS_TRY(terms.lateAfterMs, durationMs("--max-wait", options.maxWait));
+    const std::string& share = options.lateShare;
+    const double percent =
+        share.ends_with('%') ? parseNumber(share.substr(0, share.size() - 1)).value_or(0) : 0;
+    if (percent < 0.001 || percent > 50)
+        return badValue("--late-share", share, "0.001% to 50%, such as 1%");
+    terms.lateShare = percent / 100;
+    if (!(options.meanNodes >= 0 && options.meanNodes <= 1000))
+        return badValue("--mean-nodes", std::to_string(options.meanNodes), "0 to 1000");
+    return terms;
+}
+
+Result<CapacityReport> studyTrace(const std::string& name, const LoadTrace& trace,
+                                  const CapacityBenchOptions& options)
+{
+    return reportOf(name, trace, trace, options);
+}
 
 Result<double> traceStepMinutes(const std::string& text)
 {
@@ -113,28 +143,14 @@ Result<std::string> runCapacityBench(const CapacityBenchOptions& options)
         return Error{Errc::kInvalid,
                      "bench capacity needs exactly one trace: give --trace FILE, for example from "
                      "`ctl load-history export`"};
-    const auto fault = named<StudyFault>(options.fault);
-    if (!fault)
-        return badValue("--fault", options.fault,
-                        "stale, constant, tenfold, holiday, daylight-saving or lost-history");
-    CapacityReport report;
-    report.trace = options.traces.front();
-    report.fault = options.fault;
-    FS_TRY(report.terms, termsOf(options));
+    const std::string& path = options.traces.front();
     TraceOptions format{options.column};
     FS_TRY(format.stepMinutes, traceStepMinutes(options.step));
     PosixDisk disk;
-    FS_TRY(const Bytes text, disk.readWhole(report.trace));
-    FS_TRY(const LoadTrace trace, parseLoadTrace(report.trace, text, format));
-    FS_TRY(report.run,
-           scaledRun(trace, options.meanNodes, *fault).during("cannot replay " + report.trace));
-    FS_TRY(const auto network, networkFor(disk, options, format, report.network));
-
-    runForecaster(report.run, leadStepsOf(report.terms, trace.stepMinutes), *fault, network.get(),
-                  options.watch);
-    if (!report.run.networkProblem.empty())
-        report.network = "unavailable: " + report.run.networkProblem;
-    report.study = studyCapacity(report.run, report.terms);
+    FS_TRY(const Bytes text, disk.readWhole(path));
+    FS_TRY(const LoadTrace trace, parseLoadTrace(path, text, format));
+    FS_TRY(const LoadTrace trained, readTrainingTrace(disk, path, format));
+    FS_TRY(const CapacityReport report, reportOf(path, trace, trained, options));
     return options.json ? report.json() : report.text();
 }
 

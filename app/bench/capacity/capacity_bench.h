@@ -1,7 +1,9 @@
 #pragma once
 // `foreshard bench capacity`: what each autoscaling policy would have cost on a recorded load.
+#include "app/bench/capacity/capacity_report.h"
 #include "engine/common/base/result.h"
 #include "engine/common/base/work_count.h"
+#include "engine/forecast/capacity/load_trace.h"
 
 #include <string>
 #include <vector>
@@ -25,6 +27,12 @@ struct CapacityBenchOptions {
 };
 
 Result<std::string> runCapacityBench(const CapacityBenchOptions& options);
+
+// Checks the options that do not describe the trace.
+Result<CapacityTerms> capacityTermsOf(const CapacityBenchOptions& options);
+// The benchmark for a trace that is not in a file. `name` is for messages.
+Result<CapacityReport> studyTrace(const std::string& name, const LoadTrace& trace,
+                                  const CapacityBenchOptions& options);
 
 // The value of --step; 0 for an empty one.
 Result<double> traceStepMinutes(const std::string& text);

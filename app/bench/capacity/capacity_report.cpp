@@ -42,6 +42,35 @@ void printScore(std::ostream& out, const std::string& name, const PolicyScore& s
 
 }  // namespace
 
+std::string unattendedTable(const CapacityStudy& study)
+{
+    std::ostringstream out;
+    out << "Unattended, as a job would run:\n"
+           "policy              node-hours     score  node starts a day      late records\n"
+        << std::fixed;
+    for (const UnattendedScore& one : study.unattended) {
+        out << std::left << std::setw(18) << one.name << std::right << std::setprecision(0)
+            << std::setw(12) << one.nodeHours << std::setprecision(3) << std::setw(10) << one.score
+            << std::setprecision(0) << std::setw(19) << one.startsPerDay << std::setprecision(2)
+            << std::setw(16) << 100 * one.lateShare << " %\n";
+    }
+    out << "The score is node-hours per hour of work, plus a penalty for missing the target. Lower "
+           "is better.\nThe gate followed the forecast for "
+        << std::setprecision(0) << 100 * study.openShare << " % of the scored time.\n";
+    return out.str();
+}
+
+nlohmann::ordered_json unattendedJson(const CapacityStudy& study)
+{
+    nlohmann::ordered_json json;
+    for (const UnattendedScore& one : study.unattended)
+        json[one.name] = {{"node_hours", one.nodeHours},
+                          {"late_share", one.lateShare},
+                          {"score", one.score},
+                          {"starts_per_day", one.startsPerDay}};
+    return json;
+}
+
 std::string CapacityReport::text() const
 {
     std::ostringstream out;
@@ -52,20 +81,17 @@ std::string CapacityReport::text() const
         << " min, lead " << leadMinutesOf(*this) << " min, tuned on " << daysOf(run.scoredFrom, run)
         << " days, scored on " << daysOf(run.loads.size() - run.scoredFrom, run)
         << " days\nLoad:    " << meanLoadOf(std::span(run.loads).first(run.scoredFrom))
-        << " nodes on average while tuning (--mean-nodes)\nNetwork: " << network
-        << "\n\npolicy              node-hours  relative  node starts a day  late at equal cost\n";
+        << " nodes on average while tuning (--mean-nodes)\nNetwork: " << network << "\n\n"
+        << unattendedTable(study)
+        << "\nWith hindsight: each policy's headroom is tuned on the scored part, which a job "
+           "cannot do."
+           "\npolicy              node-hours  relative  node starts a day  late at equal cost\n";
     for (const PolicyScore& score : study.policies)
         printScore(out, score.name, score, study.baseline.nodeHours);
     for (const PolicyScore& score : study.models)
         printScore(out, score.name + ", no gate", score, study.baseline.nodeHours);
-    out << std::setprecision(0) << "\nFigures are relative to " << study.baseline.name
-        << ", the best policy without a forecast.\nThe gate followed the forecast for "
-        << 100 * study.openShare
-        << " % of the scored time.\n\nUnattended, with headroom tuned on past load only:\n";
-    for (const auto& [name, score] : {std::pair{"reactive", study.unattendedReactive},
-                                      std::pair{"forecast", study.unattendedForecast}})
-        out << "  " << name << ": " << std::setprecision(0) << score.nodeHours << " node-hours, "
-            << std::setprecision(2) << 100 * score.lateShare << " % late\n";
+    out << "These figures are relative to " << study.baseline.name
+        << ", the best policy without a forecast.\n";
     return out.str();
 }
 
@@ -73,6 +99,7 @@ std::string CapacityReport::json() const
 {
     using Json = nlohmann::ordered_json;
     Json root{{"bench", "capacity"},
+              {"unattended", unattendedJson(study)},
               {"trace", trace},
               {"fault", fault},
               {"step_minutes", run.stepMinutes},
@@ -97,10 +124,6 @@ std::string CapacityReport::json() const
                     {"first_verdict", nameOf(study.verdict.gate)},
                     {"first_model", modelNameOf(study.verdict)},
                     {"first_saved_share", study.verdict.savedShare}};
-    for (const auto& [name, score] : {std::pair{"reactive", study.unattendedReactive},
-                                      std::pair{"forecast", study.unattendedForecast}})
-        root["unattended"][name] = {{"node_hours", score.nodeHours},
-                                    {"late_share", score.lateShare}};
     return root.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

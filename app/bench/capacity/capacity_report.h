@@ -2,6 +2,7 @@
 // The output of `foreshard bench capacity`.
 #include "engine/forecast/capacity/study/capacity_study.h"
 
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 namespace foreshard {
@@ -17,5 +18,9 @@ struct CapacityReport {
     std::string text() const;
     std::string json() const;
 };
+
+// The figures of the policies as a job would run them.
+std::string unattendedTable(const CapacityStudy& study);
+nlohmann::ordered_json unattendedJson(const CapacityStudy& study);
 
 }  // namespace foreshard

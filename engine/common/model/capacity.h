@@ -67,6 +67,12 @@ template <>
 inline constexpr std::array kNames<CapacityGate> = {"no-predictor", "short-history", "no-saving",
                                                     "recent-loss", "open"};
 
+// A forecast that saves no nodes still shows when load will rise.
+constexpr bool informsIntervals(CapacityGate gate)
+{
+    return gate == CapacityGate::kOpen || gate == CapacityGate::kNoSaving;
+}
+
 struct CapacityAdvice {
     Minute at = 0;  // the end of the history that the advice is based on
     CapacityGate gate = CapacityGate::kNoPredictor;

@@ -37,4 +37,15 @@ HistoryEvent eventOf(const IntervalChange& decision)
     return event;
 }
 
+HistoryEvent eventOf(const IntervalGain& gain, WallMillis wallMs)
+{
+    HistoryEvent event;
+    event.wallMs = wallMs;
+    event.kind = EventKind::kInterval;
+    event.code = EventCode::kIntervalsCompared;
+    event.text = describe(gain);
+    event.detail = jsonOf(gain);
+    return event;
+}
+
 }  // namespace foreshard

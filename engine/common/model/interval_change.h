@@ -2,6 +2,7 @@
 // Another checkpoint interval for a shard, and from what that followed.
 #include "engine/common/base/time.h"
 #include "engine/common/model/history.h"
+#include "engine/common/model/interval_gain.h"
 #include "engine/common/model/load.h"
 
 #include <cstdint>
@@ -24,5 +25,7 @@ struct IntervalChange {
 
 // As the history keeps it.
 HistoryEvent eventOf(const IntervalChange& decision);
+// REQUIRES: gain.isKnown().
+HistoryEvent eventOf(const IntervalGain& gain, WallMillis wallMs);
 
 }  // namespace foreshard

@@ -8,6 +8,8 @@
 #include "engine/common/model/checkpoint.h"
 #include "engine/common/model/drill.h"
 #include "engine/common/model/event.h"
+#include "engine/common/model/flow_snapshot.h"
+#include "engine/common/model/interval_gain.h"
 #include "engine/common/model/load.h"
 #include "engine/common/model/machine_snapshot.h"
 #include "engine/common/model/operator_figures.h"
@@ -219,18 +221,6 @@ struct SinkSnapshot {
     ProblemCode problemCode = ProblemCode::kUnknown;
 };
 
-// How records flow from the source to the sink. Rates and shares cover the last few seconds.
-struct FlowSnapshot {
-    bool measured = false;  // false: the engine neither measures this nor answers TailCommand
-    double readPerSecond = 0;
-    double writtenPerSecond = 0;         // rows that the sink has made durable
-    std::int64_t lagMs = 0;              // how long the oldest unprocessed record has waited
-    std::uint64_t unreadRecords = 0;     // an estimate of what waits at the source
-    std::uint64_t unappliedRecords = 0;  // in the buffer boxes
-    Ppm sourceBlocked = 0;               // share of the time in which reading waited for the nodes
-    std::uint32_t shardsBlocked = 0;     // waiting for the sink
-};
-
 struct ClusterSnapshotFields {
     std::uint64_t seq = 0;
     WallMillis wallMs = 0;
@@ -285,6 +275,7 @@ struct ClusterSnapshotFields {
     std::vector<PartitionSnapshot> partitions = {};  // not empty: a whole partitioned cluster
     std::uint32_t partition = kNoPartition;          // set: the engine of this partition
     bool servesResults = false;                      // the engine answers ResultsCommand
+    IntervalGain intervalGain = {};
 };
 
 // Its special members are compiled once, in message.cpp.

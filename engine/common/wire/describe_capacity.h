@@ -234,6 +234,7 @@ FS_DESCRIBE(CapacitySnapshot)
     FS_DETAIL(planned, Planned);
     FS_DETAIL(shares, Shares);
     FS_DETAIL(incidents, Incidents);
+    FS_DETAIL(correction, Correction);
 }
 
 FS_MESSAGE(CapacityState)
@@ -248,6 +249,7 @@ FS_MESSAGE(CapacityState)
     FS_DETAIL(actions, Actions);
     FS_DETAIL(totals, Totals);
     FS_DETAIL(incidents, Incidents);
+    FS_DETAIL(lateDebt, LateDebt);
 }
 
 }  // namespace foreshard

@@ -218,6 +218,13 @@ FS_DESCRIBE(OperatorSnapshot)
     FS_DETAIL(figures, Figures);
 }
 
+FS_DESCRIBE(IntervalGain)
+{
+    FS_DETAIL(bytesPerSecond, BytesPerSecond);
+    FS_DETAIL(singleBytesPerSecond, SingleBytesPerSecond);
+    FS_DETAIL(singleIntervalMs, SingleIntervalMs);
+}
+
 FS_MESSAGE(ClusterSnapshot)
 {
     FS_FIELD(seq, Seq);
@@ -272,6 +279,7 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(partitions, Partitions);
     FS_DETAIL(partition, Partition);
     FS_DETAIL(servesResults, ServesResults);
+    FS_DETAIL(intervalGain, IntervalGain);
 }
 
 FS_DESCRIBE(ListChange)

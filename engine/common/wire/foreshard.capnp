@@ -1422,6 +1422,7 @@ struct CapacitySnapshot {
   planned @22 :List(PlannedAction);
   shares @23 :List(ShardShares);
   incidents @24 :List(CapacityIncident);
+  correction @25 :Float64;
 }
 
 struct CapacityState {
@@ -1435,6 +1436,7 @@ struct CapacityState {
   actions @7 :List(CapacityAction);
   totals @8 :CapacityTotals;
   incidents @9 :List(CapacityIncident);
+  lateDebt @10 :Float64;
 }
 
 struct FlowSnapshot {
@@ -1446,6 +1448,12 @@ struct FlowSnapshot {
   unappliedRecords @5 :UInt64;
   sourceBlocked @6 :Int32;
   shardsBlocked @7 :UInt32;
+}
+
+struct IntervalGain {
+  bytesPerSecond @0 :Float64;
+  singleBytesPerSecond @1 :Float64;
+  singleIntervalMs @2 :UInt32;
 }
 
 struct ClusterSnapshot {
@@ -1501,6 +1509,7 @@ struct ClusterSnapshot {
   partitions @49 :List(PartitionSnapshot);
   partition @50 :UInt32 = 4294967295;
   servesResults @51 :Bool;
+  intervalGain @52 :IntervalGain;
 }
 
 # model/snapshot_change.h

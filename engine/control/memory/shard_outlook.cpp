@@ -4,14 +4,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 namespace foreshard {
 
-void ShardOutlook::update(const CapacityAdvice& advice,
+void ShardOutlook::update(std::vector<ForecastPoint> curve,
                           const std::vector<LoadExpectation>& expectations)
 {
-    curve_.clear();
-    if (advice.gate == CapacityGate::kOpen) curve_ = advice.curve;
+    curve_ = std::move(curve);
     expectations_ = expectations;
 }
 

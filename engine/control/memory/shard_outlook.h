@@ -29,8 +29,7 @@ public:
     {
     }
 
-    // The forecast is used only while its gate is open.
-    void update(const CapacityAdvice& advice, const std::vector<LoadExpectation>& expectations);
+    void update(std::vector<ForecastPoint> curve, const std::vector<LoadExpectation>& expectations);
     bool empty() const { return curve_.empty() && expectations_.empty(); }
     // The first minute with the highest total in [first, end). Nothing if no load is forecast.
     std::optional<ShardPeak> peak(Minute first, Minute end, Ppm ForecastPoint::*quantile) const;

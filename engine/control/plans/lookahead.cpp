@@ -30,6 +30,7 @@ Lookahead::Lookahead(PeakPlanner::Parts parts, LoadTracker& loads, const Planner
       planner_(planner),
       memory_(memory),
       outlook_(parts.view, loads, memory.history()),
+      intervalOutlook_(outlook_),
       log_(parts, memory.blobs())
 {
 }
@@ -37,7 +38,9 @@ Lookahead::Lookahead(PeakPlanner::Parts parts, LoadTracker& loads, const Planner
 void Lookahead::update(const CapacityAdvice& advice,
                        const std::vector<LoadExpectation>& expectations, std::uint32_t wantedNodes)
 {
-    outlook_.update(advice, expectations);
+    const std::vector<ForecastPoint> none;
+    outlook_.update(advice.gate == CapacityGate::kOpen ? advice.curve : none, expectations);
+    intervalOutlook_.update(informsIntervals(advice.gate) ? advice.curve : none, expectations);
     wantedNodes_ = wantedNodes;
     if (advice.curve.empty() && expectations.empty()) return;
     // Reading the profiles decodes many hours of history.
@@ -55,8 +58,9 @@ void Lookahead::tick(Instant now)
     // A shard may become hot while the total stays flat, so the next minute counts separately.
     const Minute next = memory_.minute() + 1;
     const Minute end = next + 1 + std::llround(toSeconds(kIntervalLead) * memory_.speed() / 60);
-    const std::optional<ShardPeak> current = outlook_.peak(next - 1, next, &ForecastPoint::p90);
-    const std::optional<ShardPeak> coming = outlook_.peak(next, end, &ForecastPoint::p90);
+    const std::optional<ShardPeak> current =
+        intervalOutlook_.peak(next - 1, next, &ForecastPoint::p90);
+    const std::optional<ShardPeak> coming = intervalOutlook_.peak(next, end, &ForecastPoint::p90);
     const bool wasSet = std::exchange(outlookSet_, current || coming);
     if (!wasSet && !outlookSet_) return;
     for (const auto& [id, shard] : parts_.view.assignment.shards) {

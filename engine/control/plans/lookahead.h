@@ -44,6 +44,7 @@ private:
     const Planner& planner_;
     const LoadMemory& memory_;
     ShardOutlook outlook_;
+    ShardOutlook intervalOutlook_;  // also has a forecast that saves no nodes
     PreparationLog log_;
     std::uint32_t wantedNodes_ = 0;
     Instant tickedAt_;

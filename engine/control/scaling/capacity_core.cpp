@@ -6,6 +6,7 @@
 #include "engine/control/scaling/expectations.h"
 #include "engine/forecast/capacity/capacity_rule.h"
 
+#include <cmath>
 #include <cstdlib>
 #include <utility>
 
@@ -17,6 +18,8 @@ CapacityCore::CapacityCore(const Options& options, CapacityState stored)
     if (state_.configured == options.settings) return;
     state_.configured = state_.settings = options.settings;
     state_.requested = 0;
+    state_.lateDebt = 0;
+    feedback_.forgetLateness();
     changed_ = true;
 }
 
@@ -35,11 +38,7 @@ void CapacityCore::tick(const CapacityInputs& inputs, const LoadSeries& series,
                         CapacityAdvice advice, Effects& effects)
 {
     measure(inputs);
-    if ((advice.gate == CapacityGate::kOpen) != (advice_.gate == CapacityGate::kOpen)) {
-        effects.say(EventSeverity::kInfo, EventCode::kCapacityGateChanged,
-                    "capacity forecast: " + describe(advice));
-    }
-    advice_ = std::move(advice);
+    takeAdvice(std::move(advice), effects);
     trail_.noteNodes(inputs.nowMs / kCapacityMinuteMs, inputs.live);
     trail_.noteForecast(advice_, terms().leadMs);
     if (state_.settings.mode != AutoscaleMode::kAuto) incidents_.close(inputs.nowMs);
@@ -63,9 +62,7 @@ void CapacityCore::tick(const CapacityInputs& inputs, const LoadSeries& series,
             std::max(kCapacityMinuteMs, static_cast<std::int64_t>(kRealHoldMs * inputs.speed)));
     }
     actions_.noteForecast(advice_);
-    closeMinutes(series);
-    follow({reactiveCapacity_, CapacityCause::kLoad}, reactiveTarget_);
-    cause_ = follow(planned(), target_);
+    decide(series);
     if (state_.settings.mode == AutoscaleMode::kAuto) {
         request(effects);
     } else {
@@ -102,61 +99,84 @@ void CapacityCore::measure(const CapacityInputs& inputs)
     }
 }
 
-void CapacityCore::closeMinutes(const LoadSeries& series)
+void CapacityCore::takeAdvice(CapacityAdvice advice, Effects& effects)
 {
-    if (closedUntil_ == series.end()) return;
+    if (window_.isFull()) feedback_.checkForecast(inputs_, window_.usualLoad(), advice, effects);
+    if ((advice.gate == CapacityGate::kOpen) != (advice_.gate == CapacityGate::kOpen)) {
+        effects.say(EventSeverity::kInfo, EventCode::kCapacityGateChanged,
+                    "capacity forecast: " + describe(advice));
+    }
+    advice_ = std::move(advice);
+}
+
+void CapacityCore::decide(const LoadSeries& series)
+{
+    policy_.update(series, inputs_.historyRevision, terms());
+    const Demand reactive{policy_.capacity(), CapacityCause::kLoad};
+    const Demand chosen =
+        withDeclared(advice_.gate == CapacityGate::kOpen
+                         ? Demand{nodesOfLoad(advice_.capacity), CapacityCause::kForecast}
+                         : reactive);
+    if (state_.settings.mode == AutoscaleMode::kAuto) {
+        if (policy_.isTuned()) feedback_.countRecords(inputs_, terms());
+        closeMinutes(series, {chosen.capacity, reactive.capacity, withDeclared(reactive).capacity});
+    }
+    const double lastMinute = series.minutes.empty() ? 0 : demandOf(series.minutes.back());
+    follow(reactive, lastMinute, reactiveTarget_);
+    cause_ = follow(chosen, lastMinute, target_);
+}
+
+void CapacityCore::closeMinutes(const LoadSeries& series, const SavingsEstimate::Plans& plans)
+{
     const Minute from = std::max(series.first, closedUntil_.value_or(series.end()));
     closedUntil_ = series.end();
-    reactiveCapacity_ = policy_.capacity(series, terms());
-    if (state_.settings.mode != AutoscaleMode::kAuto) return;
     if (!savings_) savings_.emplace(terms(), target_.nodes(), inputs_.speed);
-    if (savings_->terms() != terms()) savings_->setTerms(terms());
+    savings_->setTerms(terms());
     // A longer stretch was seeded or skipped by the clock, not served.
     constexpr Minute kServedAtOnceMax = 60;
     if (series.end() - from > kServedAtOnceMax) return;
     for (Minute minute = from; minute < series.end(); ++minute) {
         const MinuteLoad& served = series.minutes[static_cast<std::size_t>(minute - series.first)];
-        const SavingsEstimate::Step step = savings_->step(
-            served,
-            {static_cast<double>(target_.nodes()), static_cast<double>(reactiveTarget_.nodes())},
-            state_.totals);
+        feedback_.closeMinute(served, terms());
+        state_.lateDebt = feedback_.lateness().debt();
+        const SavingsEstimate::Step step =
+            savings_->step(served, plans, feedback_.lateness().correction(), state_.totals);
         trail_.noteReactiveNodes(minute, step.reactiveNodes);
         const CapacitySample sample{minute, served.load, 0, inputs_.live, step.reactiveNodes};
         if (incidents_.served(sample, step, target_.nodes())) changed_ = true;
     }
 }
 
-CapacityCore::Demand CapacityCore::planned() const
+CapacityCore::Demand CapacityCore::withDeclared(Demand demand) const
 {
-    Demand demand{reactiveCapacity_, CapacityCause::kLoad};
-    if (advice_.gate == CapacityGate::kOpen)
-        demand = {nodesOfLoad(advice_.capacity), CapacityCause::kForecast};
-    if (const LoadExpectation* expected = dueExpectation(state_.expectations)) {
-        const double capacity = policy_.capacityFor(declaredLoad(*expected));
-        if (capacity > demand.capacity) demand = {capacity, CapacityCause::kExpectation};
-    }
-    return demand;
+    const LoadExpectation* expected = dueExpectation(state_.expectations);
+    const double capacity = expected == nullptr ? 0 : declaredLoad(*expected) / kUsableNodeShare;
+    return capacity > demand.capacity ? Demand{capacity, CapacityCause::kExpectation} : demand;
 }
 
-CapacityCause CapacityCore::follow(Demand demand, NodeTarget& target) const
+CapacityCause CapacityCore::follow(Demand demand, double lastMinute, NodeTarget& target) const
 {
-    const double load = inputs_.load;
-    // An overload cannot wait for the end of the minute.
-    const double measured = load > target.nodes() ? policy_.capacityFor(load) : load;
-    if (measured > demand.capacity) demand = {measured, CapacityCause::kLoad};
     const CapacityTerms limits = terms();
-    const std::uint32_t nodes = nodesWanted(demand.capacity, load, inputs_.knownWork, limits);
-    target.demand(nodes, inputs_.steadyMs, limits.leadMs);
-    if (nodes > nodesWanted(demand.capacity, load, 0, limits)) return CapacityCause::kBacklog;
-    return demand.cause;
+    // An overload cannot wait for the end of the minute.
+    const double load = inputs_.load;
+    const double measured =
+        std::fmax(lastMinute, load > target.nodes() ? load / kUsableNodeShare : load);
+    const double leadSeconds =
+        static_cast<double>(std::max(limits.leadMs, kCapacityMinuteMs)) / 1000;
+    const double correction = feedback_.lateness().correction();
+    const double needed =
+        correction * nodesNeeded(demand.capacity, measured, inputs_.knownWork / leadSeconds);
+    target.follow(needed, inputs_.steadyMs, limits);
+    const double withoutBacklog = correction * nodesNeeded(demand.capacity, measured, 0);
+    if (wholeNodes(needed, limits) > wholeNodes(withoutBacklog, limits))
+        return CapacityCause::kBacklog;
+    return measured > demand.capacity ? CapacityCause::kLoad : demand.cause;
 }
 
 void CapacityCore::restartTargets(std::int64_t holdMs)
 {
     const std::uint32_t current = state_.requested != 0 ? state_.requested : inputs_.ordered();
-    const std::uint32_t nodes = std::clamp(current, terms().minNodes, terms().maxNodes);
-    target_.reset(nodes, inputs_.steadyMs + holdMs);
-    reactiveTarget_ = target_;
+    target_ = reactiveTarget_ = NodeTarget(wholeNodes(current, terms()), inputs_.steadyMs + holdMs);
 }
 
 CapacityAction CapacityCore::proposal() const
@@ -264,6 +284,8 @@ Result<std::string> CapacityCore::take(const AutoscaleCommand& command, bool dry
     proposed_ = 0;
     closedUntil_.reset();
     savings_.reset();
+    state_.lateDebt = 0;
+    feedback_.forgetLateness();
     changed_ = true;
     effects.say(EventSeverity::kInfo, EventCode::kAutoscaleChanged, text);
     return text;
@@ -299,6 +321,7 @@ CapacitySnapshot CapacityCore::snapshot() const
     shown.draining = inputs_.draining;
     shown.offeredLoad = loadOfNodes(inputs_.load);
     shown.knownWork = inputs_.knownWork;
+    shown.correction = feedback_.lateness().correction() - 1;
     shown.leadMeasured = state_.leadMs > 0;
     shown.advice = advice_;
     shown.expectations = state_.expectations;

@@ -1,13 +1,15 @@
 #pragma once
 // CapacityCore decides how many nodes the job needs. It follows the forecast while the outcome gate
 // is open and the reactive rule otherwise. Declared load, measured load and known work can only
-// raise the count. Pure; Autoscaler connects it to the other parts of control.
+// raise the count, and measured lateness corrects it. Pure; Autoscaler connects it to the other
+// parts of control.
 #include "engine/control/scaling/action_log.h"
+#include "engine/control/scaling/capacity_feedback.h"
 #include "engine/control/scaling/capacity_trail.h"
 #include "engine/control/scaling/demand_window.h"
 #include "engine/control/scaling/incident_log.h"
-#include "engine/control/scaling/node_target.h"
 #include "engine/control/scaling/savings_estimate.h"
+#include "engine/forecast/capacity/node_target.h"
 #include "engine/forecast/capacity/reactive_policy.h"
 
 #include <optional>
@@ -53,9 +55,11 @@ private:
     };
 
     void measure(const CapacityInputs& inputs);
-    void closeMinutes(const LoadSeries& series);
-    Demand planned() const;
-    CapacityCause follow(Demand demand, NodeTarget& target) const;
+    void takeAdvice(CapacityAdvice advice, Effects& effects);
+    void decide(const LoadSeries& series);
+    void closeMinutes(const LoadSeries& series, const SavingsEstimate::Plans& plans);
+    Demand withDeclared(Demand demand) const;
+    CapacityCause follow(Demand demand, double lastMinute, NodeTarget& target) const;
     void restartTargets(std::int64_t holdMs);
     CapacityAction proposal() const;
     void propose(Effects& effects);
@@ -74,7 +78,7 @@ private:
     DemandWindow window_;
     CapacityAdvice advice_;
     ReactivePolicy policy_;
-    double reactiveCapacity_ = 0;
+    CapacityFeedback feedback_{state_.lateDebt};
     std::optional<Minute> closedUntil_;
     std::optional<SavingsEstimate> savings_;
     NodeTarget target_;

@@ -2,13 +2,12 @@
 // What capacity control observes at one tick. Times and work are on the capacity clock, and loads
 // are in nodes.
 #include "engine/common/model/scaling/autoscale.h"
+#include "engine/forecast/capacity/capacity_rule.h"
 
 #include <algorithm>
 #include <cstdint>
 
 namespace foreshard {
-
-inline constexpr std::int64_t kCapacityMinuteMs = 60'000;
 
 struct CapacityInputs {
     std::int64_t nowMs = 0;
@@ -22,6 +21,7 @@ struct CapacityInputs {
     std::int64_t leadMs = 0;    // 0: not measured by this control
     std::uint64_t records = 0;  // applied since the previous tick
     std::uint64_t lateRecords = 0;
+    std::uint64_t historyRevision = 0;  // see LoadArchive
 
     std::uint32_t ordered() const { return live + starting; }
     std::uint32_t paidFor() const { return live + starting + draining; }

@@ -58,7 +58,8 @@ CapacityInputs CapacityKeeper::inputs(Instant now, const Observed& observed)
             .draining = pool.draining,
             .leadMs = pool.lead ? onCapacityClock(*pool.lead, speed) : 0,
             .records = observed.counts.records,
-            .lateRecords = observed.counts.late};
+            .lateRecords = observed.counts.late,
+            .historyRevision = archive_.revision()};
 }
 
 void CapacityKeeper::tick(Instant now, const Observed& observed, bool ending, Effects& effects)

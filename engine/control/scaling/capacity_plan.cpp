@@ -1,9 +1,9 @@
 #include "engine/control/scaling/capacity_plan.h"
 
 #include "engine/common/model/event_time.h"
+#include "engine/control/scaling/capacity_inputs.h"
 #include "engine/control/scaling/expectations.h"
-#include "engine/control/scaling/node_target.h"
-#include "engine/forecast/capacity/capacity_rule.h"
+#include "engine/forecast/capacity/node_target.h"
 
 #include <cmath>
 
@@ -35,7 +35,9 @@ std::pair<double, CapacityCause> projectedDemand(const CapacitySnapshot& now, Mi
                                                  Minute last)
 {
     const std::int64_t leadMs = now.terms.leadMs;
-    std::pair<double, CapacityCause> demand{now.reactiveWanted, CapacityCause::kLoad};
+    // The highest need at which the reactive rule keeps no more than its present nodes.
+    const double steady = (now.reactiveWanted - 0.01) / NodeTarget::kKept / (1 + now.correction);
+    std::pair<double, CapacityCause> demand{steady, CapacityCause::kLoad};
     for (const LoadExpectation& event : now.expectations)
         if (event.fromMs <= now.nowMs)
             demand.first = nodesOfLoad(event.baseLoad) / kUsableNodeShare;
@@ -50,6 +52,16 @@ std::pair<double, CapacityCause> projectedDemand(const CapacitySnapshot& now, Mi
         if (due && capacity > demand.first) demand = {capacity, CapacityCause::kExpectation};
     }
     return demand;
+}
+
+// Of the newest node.
+std::int64_t lifetimeEndMs(const CapacitySnapshot& now)
+{
+    std::int64_t endMs = 0;
+    for (const CapacityAction& action : now.actions)
+        if (action.kind == CapacityActionKind::kOrder)
+            endMs = action.takenMs + now.terms.leadMs + NodeTarget::kLifetimeMs;
+    return endMs;
 }
 
 std::vector<PlannedAction> ordersInProgress(const CapacitySnapshot& now)
@@ -76,8 +88,7 @@ std::vector<PlannedAction> planCapacity(const CapacitySnapshot& now)
     std::vector<PlannedAction> plan = ordersInProgress(now);
     if (now.advice.gate != CapacityGate::kOpen && now.expectations.empty()) return plan;
     const std::int64_t leadMs = now.terms.leadMs;
-    NodeTarget target;
-    target.reset(now.wanted, (plan.empty() ? now.nowMs : plan.back().readyMs) + leadMs / 4);
+    NodeTarget target(static_cast<int>(now.wanted), lifetimeEndMs(now));
     const Minute start = now.nowMs / kCapacityMinuteMs + 1;
     for (Minute minute = start; minute < start + kMinutesPerDay;) {
         const Minute step = minute - start < 30 ? 1 : minute - start < 360 ? 5 : 30;
@@ -85,7 +96,7 @@ std::vector<PlannedAction> planCapacity(const CapacitySnapshot& now)
         const auto [capacity, cause] = projectedDemand(now, minute, next - 1);
         const std::int64_t atMs = minute * kCapacityMinuteMs;
         const std::uint32_t before = target.nodes();
-        target.demand(nodesWanted(capacity, 0, 0, now.terms), atMs, leadMs);
+        target.follow((1 + now.correction) * capacity, atMs, now.terms);
         const std::uint32_t after = target.nodes();
         if (after > before)
             plan.push_back({CapacityActionKind::kOrder, cause, atMs, atMs + leadMs, before, after});

@@ -1,51 +1,49 @@
 #include "engine/control/scaling/savings_estimate.h"
 
-#include "engine/forecast/capacity/capacity_rule.h"
+#include <utility>
 
 namespace foreshard {
 
 SavingsEstimate::SavingsEstimate(const CapacityTerms& terms, std::uint32_t nodes, double clockSpeed)
     : terms_(terms),
       clockSpeed_(clockSpeed),
-      chosen_(static_cast<int>(nodes), 1, 0),
-      reactive_(chosen_)
+      chosen_(terms, 1, static_cast<int>(nodes)),
+      reactive_(chosen_),
+      declared_(chosen_)
 {
-    setTerms(terms);
 }
 
 void SavingsEstimate::setTerms(const CapacityTerms& terms)
 {
-    terms_ = terms;
-    for (FluidCluster* cluster : {&chosen_, &reactive_}) {
-        cluster->retune(
-            static_cast<int>((terms.leadMs + kCapacityMinuteMs / 2) / kCapacityMinuteMs),
-            static_cast<double>(terms.lateAfterMs) / kCapacityMinuteMs);
-    }
+    if (std::exchange(terms_, terms) == terms) return;
+    for (ModelCluster* cluster : {&chosen_, &reactive_, &declared_})
+        cluster->setTerms(terms);
 }
 
-SavingsEstimate::Step SavingsEstimate::step(const MinuteLoad& minute, Capacities capacities,
-                                            CapacityTotals& totals)
+SavingsEstimate::Step SavingsEstimate::step(const MinuteLoad& minute, const Plans& plans,
+                                            double correction, CapacityTotals& totals)
 {
     if (minute.load == MinuteLoad::kMissing) return {};
     const double load = demandOf(minute);
-    const auto serve = [&](FluidCluster& cluster, double capacity) {
-        const FluidTotals before = cluster.totals();
+    const auto serve = [&](ModelCluster& cluster, double planned) {
+        const FluidCluster& queue = cluster.queue();
+        cluster.resetTotals();
         cluster.serve(load);
-        const double waitMs = kCapacityMinuteMs * cluster.queue() / cluster.liveNodes();
-        cluster.resize(static_cast<int>(nodesWanted(capacity, load, 60 * cluster.queue(), terms_)));
-        return IncidentOutcome{load, cluster.totals().lateWork - before.lateWork,
-                               (cluster.totals().nodeSteps - before.nodeSteps) / 60,
+        const double waitMs = kCapacityMinuteMs * queue.queue() / queue.liveNodes();
+        cluster.follow(planned, correction);
+        return IncidentOutcome{load, queue.totals().lateWork, queue.totals().nodeSteps / 60,
                                static_cast<std::int64_t>(waitMs)};
     };
-    const IncidentOutcome chosen = serve(chosen_, capacities.chosen);
-    const IncidentOutcome reactive = serve(reactive_, capacities.reactive);
-    totals.nodeHoursSaved += reactive.nodeHours - chosen.nodeHours;
+    const IncidentOutcome chosen = serve(chosen_, plans.chosen);
+    const IncidentOutcome reactive = serve(reactive_, plans.reactive);
+    const IncidentOutcome declared = serve(declared_, plans.declared);
+    totals.nodeHoursSaved += declared.nodeHours - chosen.nodeHours;
     if (minute.nanosPerRecord != 0) {
         const double recordsPerNodeMinute =
             kUsableNodeShare * 60e9 / clockSpeed_ / minute.nanosPerRecord;
-        totals.lateRecordsSaved += (reactive.lateWork - chosen.lateWork) * recordsPerNodeMinute;
+        totals.lateRecordsSaved += (declared.lateWork - chosen.lateWork) * recordsPerNodeMinute;
     }
-    return {chosen, reactive, static_cast<std::uint32_t>(reactive_.liveNodes())};
+    return {chosen, reactive, static_cast<std::uint32_t>(reactive_.queue().liveNodes())};
 }
 
 }  // namespace foreshard

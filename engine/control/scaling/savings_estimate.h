@@ -1,17 +1,19 @@
 #pragma once
-// SavingsEstimate serves the measured load with two model clusters: one is sized by the capacity
-// that was chosen, the other by the reactive rule. Both share the model's errors, so their
-// difference is zero as long as the choices agree.
+// SavingsEstimate serves the measured load with model clusters: one is sized as the real cluster
+// is, the others without the forecast. All share the model's errors, so their difference is zero as
+// long as the choices agree. Pure.
 #include "engine/control/scaling/capacity_inputs.h"
-#include "engine/forecast/capacity/fluid_cluster.h"
+#include "engine/forecast/capacity/model_cluster.h"
 
 namespace foreshard {
 
 class SavingsEstimate {
 public:
-    struct Capacities {
+    // Capacities in nodes.
+    struct Plans {
         double chosen = 0;
         double reactive = 0;
+        double declared = 0;  // by the reactive rule and declared events
     };
 
     struct Step {
@@ -22,17 +24,19 @@ public:
 
     SavingsEstimate(const CapacityTerms& terms, std::uint32_t nodes, double clockSpeed);
 
-    const CapacityTerms& terms() const { return terms_; }
-    // Keeps both clusters, because the lead is often first measured during a peak.
+    // Keeps the clusters, because the lead is often first measured during a peak.
     void setTerms(const CapacityTerms& terms);
-    // Serves one minute, adds its savings to `totals`, then resizes both clusters.
-    Step step(const MinuteLoad& minute, Capacities capacities, CapacityTotals& totals);
+    // Serves one minute, adds the forecast's savings to `totals`, then resizes the clusters.
+    // Declared events count on both sides of those savings.
+    Step step(const MinuteLoad& minute, const Plans& plans, double correction,
+              CapacityTotals& totals);
 
 private:
     CapacityTerms terms_;
     double clockSpeed_;
-    FluidCluster chosen_;
-    FluidCluster reactive_;
+    ModelCluster chosen_;
+    ModelCluster reactive_;
+    ModelCluster declared_;
 };
 
 }  // namespace foreshard

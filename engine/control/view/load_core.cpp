@@ -2,6 +2,7 @@
 
 #include "engine/common/base/slow_pace.h"
 #include "engine/common/model/addresses.h"
+#include "engine/common/model/scaling/autoscale_text.h"
 
 #include <utility>
 
@@ -9,6 +10,15 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kPriceEvery = 1s;
+
+void reportForecastTrust(const LoadTracker& tracker, Effects& effects)
+{
+    if (tracker.trustsForecast())
+        return effects.say(EventSeverity::kInfo, EventCode::kForecastRestored,
+                           "the shard forecast matches the measured load again");
+    effects.say(EventSeverity::kWarning, EventCode::kForecastIgnored,
+                ignoredForecastText("shard", tracker.totals().forecast, tracker.totals().measured));
+}
 
 }  // namespace
 
@@ -34,7 +44,9 @@ void LoadCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects
     } else if (slowPace(owners_.size()) > 1) {
         return;  // the intervals of thousands of shards are decided once a second
     }
+    const bool trusted = tracker_.trustsForecast();
     tracker_.decide(view_.assignment, now);
+    if (trusted != tracker_.trustsForecast()) reportForecastTrust(tracker_, effects);
     effects.add(NoteLoads{});
     for (const auto& [id, owner] : view_.assignment.shards) {
         const NodeShardReport* entry = view_.nodes.reported(owner);

@@ -20,16 +20,7 @@ constexpr double kNoticed = 20;       // ppm: below this mean no shard stands ou
 // How far a shard's records may cost more or less than the edge expects of their classes.
 constexpr double kApartMax = 10;
 
-// Messages and the log cost a node so much beside what it packs.
-constexpr Nanos kCheckpointMin = 200us;
-
 Ppm shareOf(double part, double whole) { return clampPpm(part / whole * kOneNode); }
-
-// In nodes.
-double intervalLoad(const LoadTracker::ShardLoad& load)
-{
-    return std::max(load.forecast.p50, load.outlook) / 1e6;
-}
 
 LoadClassifier::Options classThresholds(std::uint32_t shards, std::uint32_t nodes)
 {
@@ -44,7 +35,7 @@ LoadClassifier::Options classThresholds(std::uint32_t shards, std::uint32_t node
 
 }  // namespace
 
-LoadTracker::LoadTracker(Options options) : options_(options) {}
+LoadTracker::LoadTracker(Options options) : options_(options), intervals_(options.intervalMax) {}
 
 void LoadTracker::onNodeReport(const NodeReport& report)
 {
@@ -168,6 +159,11 @@ PredictRequest LoadTracker::onEdgeReport(const EdgeReport& report,
     closings_.onWatermarks(report.stages, now);
     if (std::exchange(newCosts_, false) && options_.measuresSpeeds) speeds_.measure(costs_);
     ticksAReport_ = slowPace(owner.size());
+    // Catching up after a start says nothing about the load that follows.
+    if (std::exchange(backfilling_, report.offer.backfilling) && !backfilling_) {
+        forecasts_.restart();
+        intervals_.restart();
+    }
     request.shards.reserve(report.shards.size());
     auto node = owner.begin();
     for (const EdgeShardReport& entry : report.shards) {
@@ -203,36 +199,6 @@ double LoadTracker::meanOfUsual(const AssignmentState& assignment) const
     return assignment.shards.empty() ? 0 : sum / static_cast<double>(assignment.shards.size());
 }
 
-Nanos LoadTracker::checkpointCost(ShardId shard) const
-{
-    const Shard* const known = shards_.find(shard);
-    const bool measured = known != nullptr && known->checkpointCost;
-    return measured ? *known->checkpointCost : 2 * kCheckpointMin;
-}
-
-// A rise is met before it is there: the upper quantile counts. Of all shards of a node that is
-// about the sum of the middles and the root of the squares of what each may have more, as they err
-// apart from each other.
-std::map<NodeId, NodeAhead> LoadTracker::nodesAhead(const AssignmentState& assignment) const
-{
-    std::map<NodeId, NodeAhead> nodes;
-    std::map<NodeId, double> squares;
-    for (const auto& [id, shard] : assignment.shards) {
-        const ShardLoad& load = of(id);
-        const double more = (load.forecast.p90 - load.forecast.p50) / 1e6;
-        NodeAhead& node = nodes[shard.node];
-        node.load += load.forecast.p50 / 1e6;
-        node.queued += load.tick.backlog / 1e6;
-        node.bytesPerSecond += load.rate.bytes;
-        node.roots += std::sqrt(toSeconds(checkpointCost(id)) * intervalLoad(load));
-        node.rise += std::max(0, load.outlook - load.forecast.p50) / 1e6;
-        squares[shard.node] += more * more;
-    }
-    for (auto& [id, node] : nodes)
-        node.load += std::sqrt(squares[id]);
-    return nodes;
-}
-
 // Where windows open and close again within a horizon, their timers are not set yet: no less is
 // expected than they have taken lately.
 void LoadTracker::addClosing(ShardId id, ShardLoad& load) const
@@ -247,27 +213,44 @@ void LoadTracker::addClosing(ShardId id, ShardLoad& load) const
     }
 }
 
-void LoadTracker::decide(const AssignmentState& assignment, Instant now)
+void LoadTracker::forecast(const AssignmentState& assignment, Instant now)
 {
-    const std::uint32_t nodeCount = assignment.nodes > 0 ? assignment.nodes : options_.nodes;
-    classifier_.setOptions(classThresholds(options_.shards, nodeCount));
-    const double mean = meanOfUsual(assignment);
+    totals_ = {};
+    double upper = 0;
     for (const auto& [id, shard] : assignment.shards) {
         ShardLoad& load = loads_[id];
         load.ahead = forecasts_.forecast(id, now);
         closings_.setStage(id, shard.stage);
         addClosing(id, load);
-        if (!options_.forecasts)
+        totals_.forecast += load.ahead[kOneSecond].p50 / 1e6;
+        totals_.measured += load.rate.load / 1e6;
+        upper += load.ahead[kOneSecond].p90 / 1e6;
+        if (!options_.forecasts || !check_.isTrusted())
             load.ahead.fill({id, load.rate.load, load.rate.load, load.rate.load});
         load.forecast = load.ahead[kOneSecond];
     }
-    const std::map<NodeId, NodeAhead> nodes = nodesAhead(assignment);
-    std::vector<ShardInterval> intervals;
-    intervals.reserve(assignment.shards.size());
+    if (!options_.forecasts) return;
+    check_.observe(Nanos{now.nanos} / 1ms, {totals_.forecast, upper},
+                   {totals_.measured, totals_.measured});
+}
+
+void LoadTracker::decide(const AssignmentState& assignment, Instant now)
+{
+    const std::uint32_t nodeCount = assignment.nodes > 0 ? assignment.nodes : options_.nodes;
+    classifier_.setOptions(classThresholds(options_.shards, nodeCount));
+    const double mean = meanOfUsual(assignment);
+    forecast(assignment, now);
+    std::vector<IntervalPlanner::Shard> planned;
+    planned.reserve(assignment.shards.size());
     for (const auto& [id, shard] : assignment.shards) {
         ShardLoad& load = loads_[id];
         const double apart = mean >= kNoticed ? shards_[id].usual / mean : 0;
         load.loadClass = classifier_.classify(id, load.forecast.p50, apart, now);
+        planned.push_back({id, shard.node, shard.intervalOverrideMs, load.forecast,
+                           load.outlook / 1e6, load.tick.backlog / 1e6, load.rate.load / 1e6,
+                           load.rate.records, load.rate.bytes, &load.interval});
+        if (assignment.policy.kind == PolicyKind::kPromise && shard.intervalOverrideMs == 0)
+            continue;
         IntervalInputs inputs;
         inputs.overrideMs = shard.intervalOverrideMs;
         inputs.loadClass = load.loadClass;
@@ -275,14 +258,9 @@ void LoadTracker::decide(const AssignmentState& assignment, Instant now)
         if (bare != load.loadClass) inputs.closeTo = bare;
         inputs.predicted = load.forecast.p50;
         inputs.apart = apart;
-        inputs.load = intervalLoad(load);
-        inputs.checkpointCost = checkpointCost(id);
-        inputs.restoreTime = restoreTime_;
-        inputs.longest = options_.intervalMax;
-        inputs.node = nodes.at(shard.node);
-        intervals.push_back({inputs, &load.interval});
+        load.interval = decideInterval(assignment.policy, inputs);
     }
-    updateIntervals(assignment.policy, intervals);
+    intervals_.plan(now, assignment.policy, restoreTime_, planned);
 }
 
 const LoadTracker::ShardLoad& LoadTracker::of(ShardId shard) const
@@ -313,13 +291,6 @@ Ppm LoadTracker::nodeCpu(NodeId node) const
 }
 
 PredictorStatus LoadTracker::status(Instant now) const { return forecasts_.status(now); }
-
-void LoadTracker::noteCheckpoint(ShardId shard, Nanos cost)
-{
-    std::optional<Nanos>& known = shards_[shard].checkpointCost;
-    cost = std::max(cost, kCheckpointMin);
-    known = known ? (*known * 3 + cost) / 4 : cost;
-}
 
 void LoadTracker::noteRestore(Nanos time) { restoreTime_ = (restoreTime_ * 3 + time) / 4; }
 

@@ -5,10 +5,12 @@
 // says so. Pure: time arrives with each call.
 #include "engine/common/base/time.h"
 #include "engine/control/view/closing_forecast.h"
+#include "engine/control/view/interval_planner.h"
 #include "engine/control/view/node_speeds.h"
 #include "engine/common/model/message.h"
 #include "engine/common/model/record_cost.h"
 #include "engine/common/model/shard_table.h"
+#include "engine/forecast/capacity/forecast_check.h"
 #include "engine/forecast/predict/forecast_core.h"
 #include "engine/forecast/predict/interval_policy.h"
 #include "engine/forecast/predict/load_classifier.h"
@@ -74,8 +76,16 @@ public:
     const ShardTable<ShardLoad>& all() const { return loads_; }
     Ppm nodeCpu(NodeId node) const;  // over the last second
     PredictorStatus status(Instant now) const;
-    // What a checkpoint of the shard has taken its node.
-    void noteCheckpoint(ShardId shard, Nanos cost);
+    void noteCheckpoint(const CheckpointInfo& info) { intervals_.noteCheckpoint(info); }
+    const IntervalGain& intervalGain() const { return intervals_.gain(); }
+    // Sums over all shards, in nodes, at the last decide().
+    struct Totals {
+        double forecast = 0;
+        double measured = 0;
+    };
+    const Totals& totals() const { return totals_; }
+    // False while measured load replaces a forecast that stayed far from it.
+    bool trustsForecast() const { return check_.isTrusted(); }
     void noteRestore(Nanos time);
     void spoilModel(ModelFault fault, Instant until) { forecasts_.spoilModel(fault, until); }
     // From a node's death to its shard's state being loaded, as measured lately.
@@ -126,20 +136,22 @@ private:
         std::vector<Work> second;                  // the ticks of the last second
         double usual = 0;                          // load of the last seconds, the older ones less
         double usualClosing = 0;                   // likewise
-        std::optional<Nanos> checkpointCost = {};  // measured
     };
     void measure(Shard& shard, const NodeShardReport& entry);
     void fillIn(ShardTick& tick, const EdgeShardReport& report, NodeId node);
     void addClosing(ShardId shard, ShardLoad& load) const;
     Rate rateOf(const std::vector<Work>& second) const;
     double meanOfUsual(const AssignmentState& assignment) const;
-    Nanos checkpointCost(ShardId shard) const;
-    std::map<NodeId, NodeAhead> nodesAhead(const AssignmentState& assignment) const;
+    void forecast(const AssignmentState& assignment, Instant now);
 
     Options options_;
     ForecastCore forecasts_;
     ClosingForecast closings_;
     LoadClassifier classifier_;
+    IntervalPlanner intervals_;
+    ForecastCheck check_;
+    Totals totals_;
+    bool backfilling_ = false;
     std::map<NodeId, Node> nodes_;
     ShardTable<Shard> shards_;
     ShardTable<ShardLoad> loads_;

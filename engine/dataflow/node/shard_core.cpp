@@ -1,6 +1,7 @@
 #include "engine/dataflow/node/shard_core.h"
 
 #include "engine/common/base/check.h"
+#include "engine/common/model/checkpoint_chain.h"
 
 #include <algorithm>
 
@@ -83,8 +84,9 @@ bool ShardCore::beatOver(Instant now) const
 
 bool ShardCore::hasLongChain() const
 {
-    if (deltas_ < kDeltasMax) return false;
-    return fullBytes_ < kLarge || 2 * deltaBytes_ >= fullBytes_ || deltas_ >= kDeltasMaxOfLarge;
+    if (deltas_ < kChainDeltas) return false;
+    return fullBytes_ < kLargeCheckpointBytes || 2 * deltaBytes_ >= fullBytes_
+           || deltas_ >= kChainDeltasOfLarge;
 }
 
 void ShardCore::started(Instant now, CheckpointKind kind)

@@ -24,12 +24,6 @@ public:
     // second-newest one. Later repeats are full, so that old checkpoint files can be deleted.
     static constexpr Nanos kIdle = 1min;
     static constexpr Nanos kIdleAgain = 60min;
-    // A full checkpoint after this many deltas bounds how much a restore reads.
-    static constexpr std::uint32_t kDeltasMax = 16;
-    // But a full one of so many bytes is dear: it is due when the deltas have come to half of it,
-    // or after this many.
-    static constexpr std::uint64_t kLarge = 4U << 20U;
-    static constexpr std::uint32_t kDeltasMaxOfLarge = 64;
 
     enum class Verdict : std::uint8_t {
         kApply,      // the next frame

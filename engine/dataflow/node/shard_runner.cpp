@@ -189,14 +189,14 @@ void ShardRunner::packSome()
 {
     // The shard came to a seam, where all of it had to be packed.
     if (!packed_ || gone()) return;
-    const Instant began = context_.env.strand.now();
+    const Nanos usedBefore = context_.env.strand.used();
     bool all = state_->packMore(packStepOf(*state_, context_));
     if (const Nanos piece = std::min(packed_->toSpend, kPiece); piece.count() > 0) {
         context_.env.strand.spend(piece, context_.operatorSpec.workBusy);
         packed_->toSpend -= piece;
         all = all && packed_->toSpend.count() == 0;
     }
-    packed_->took += context_.env.strand.now() - began;
+    packed_->took += context_.env.strand.used() - usedBefore;
     if (all) return storePacked();
     checkpointNanos_ += context_.clock.lap().count();
     context_.packLater(lifetime_.guard([this] { packSome(); }), core_.packDeadline());

@@ -20,9 +20,10 @@ struct FluidTotals {
 class FluidCluster {
 public:
     // Work is late if the queue ahead of it takes longer than `patienceSteps`.
-    FluidCluster(int nodes, int leadSteps, double patienceSteps)
+    FluidCluster(int nodes, int leadSteps, double patienceSteps, double nodeSpeed = 1)
         : arrivals_(static_cast<std::size_t>(std::max(leadSteps, 1))),
           patience_(patienceSteps),
+          nodeSpeed_(nodeSpeed),
           live_(std::max(nodes, 1)),
           paid_(live_)
     {
@@ -34,40 +35,33 @@ public:
         if (++slot_ == arrivals_.size()) slot_ = 0;
         live_ += arrivals_[slot_];
         arrivals_[slot_] = 0;
-        const double next = queue_ + load - live_;
-        const double limit = live_ * patience_;
+        const double capacity = live_ * nodeSpeed_;
+        const double next = queue_ + load - capacity;
+        const double limit = capacity * patience_;
         const double high = std::max(queue_, next);
         if (high > limit) {
             // The queue changes linearly within the step.
             const double low = std::min(queue_, next);
             totals_.lateWork += low >= limit ? load : load * (high - limit) / (high - low);
         }
-        served_ = live_ + std::min(next, 0.0);
+        served_ = capacity + std::min(next, 0.0);
         queue_ = std::max(next, 0.0);
         totals_.work += load;
         totals_.nodeSteps += paid_;
     }
 
-    // Shrinking cancels the newest orders first.
+    // An order cannot be cancelled, so nothing is released while nodes are starting.
     void resize(int nodes)
     {
-        int change = std::max(nodes, 1) - paid_;
-        if (change >= 0) {
+        const int change = std::max(nodes, 1) - paid_;
+        if (change > 0) {
             arrivals_[slot_] += change;
             paid_ += change;
             totals_.starts += change;
             totals_.nodeSteps += change;  // serve() charges the other steps of the lead
-            return;
+        } else if (live_ == paid_) {
+            live_ = paid_ += change;
         }
-        for (std::size_t slot = slot_; change < 0 && paid_ > live_;) {
-            const int cancelled = std::min(arrivals_[slot], -change);
-            arrivals_[slot] -= cancelled;
-            paid_ -= cancelled;
-            change += cancelled;
-            slot = (slot == 0 ? arrivals_.size() : slot) - 1;
-        }
-        live_ += change;
-        paid_ += change;
     }
 
     // Keeps the nodes and the queue. Open orders arrive within the new lead.
@@ -82,9 +76,9 @@ public:
         patience_ = patienceSteps;
     }
 
-    double queue() const { return queue_; }    // in node-steps
-    double served() const { return served_; }  // in the last step
-    int nodes() const { return paid_; }        // live or ordered
+    double queue() const { return queue_; }                    // in node-steps
+    double busyNodes() const { return served_ / nodeSpeed_; }  // in the last step
+    int nodes() const { return paid_; }                        // live or ordered
     int liveNodes() const { return live_; }
     const FluidTotals& totals() const { return totals_; }
     void resetTotals() { totals_ = {}; }
@@ -93,6 +87,7 @@ private:
     std::vector<int> arrivals_;  // a ring with one slot for each step of the lead
     std::size_t slot_ = 0;
     double patience_;
+    double nodeSpeed_;
     int live_;
     int paid_;
     double queue_ = 0;

@@ -1,52 +1,23 @@
 #include "engine/forecast/capacity/reactive_policy.h"
 
-#include <array>
-#include <cstdlib>
-
 namespace foreshard {
-namespace {
 
-constexpr Minute kRetuneMinutes = 60;
-
-// The list is short because a longer one fits single bursts and does worse on later load.
-constexpr std::array kReactiveShapes{
-    // smooth, hold, weight, floor, growth, capped
-    RuleShape{0, 0, 1, 0, HeadroomGrowth::kProportional, false},
-    RuleShape{0, 0, 1, 0, HeadroomGrowth::kProportional, true},
-    RuleShape{0, 0, 1, 0, HeadroomGrowth::kConstant, true},
-    RuleShape{0, 0, 0.5, 120, HeadroomGrowth::kProportional, false},
-    RuleShape{0, 60, 1, 0, HeadroomGrowth::kProportional, false},
-    RuleShape{0, 15, 0.5, 60, HeadroomGrowth::kSquareRoot, true},
-    RuleShape{0, 240, 0.5, 180, HeadroomGrowth::kSquareRoot, true},
-    RuleShape{0, 240, 1, 480, HeadroomGrowth::kProportional, true},
-    RuleShape{15, 0, 1, 0, HeadroomGrowth::kProportional, true},
-    RuleShape{15, 0, 0.5, 120, HeadroomGrowth::kSquareRoot, false},
-    RuleShape{0, 60, 1, 0, HeadroomGrowth::kSquareRoot, true},
-    RuleShape{0, 0, 0, 0, HeadroomGrowth::kConstant, false},
-};
-
-}  // namespace
-
-TunedRule tuneReactiveRule(const ReplayPeriod& period)
+void ReactivePolicy::update(const LoadSeries& history, std::uint64_t revision,
+                            const CapacityTerms& terms)
 {
-    return tuneRule(period, period.loads, kReactiveShapes);
-}
-
-double ReactivePolicy::capacity(const LoadSeries& history, const CapacityTerms& terms)
-{
-    std::vector<double> loads(history.minutes.size());
-    std::ranges::transform(history.minutes, loads.begin(), demandOf);
-    const ReplayPeriod period{loads, 0, 1, terms};
-    const Minute measured = period.measuredMinutes();
-    if (measured < kMinutesPerDay) return latestCapacity(loads, 1, {});
-    if (!tunedAt_ || terms != tunedFor_ || std::abs(history.end() - *tunedAt_) >= kRetuneMinutes
-        || std::abs(measured - tunedOnMinutes_) >= kRetuneMinutes) {
-        setting_ = tuneReactiveRule(period.warmedUp()).setting;
-        tunedFor_ = terms;
-        tunedAt_ = history.end();
-        tunedOnMinutes_ = measured;
+    // A few milliseconds of control's time.
+    constexpr Minute kMinutesAtOnce = 3 * kMinutesPerDay;
+    if (!rules_ || revision != revision_ || terms != terms_ || end_ < history.first
+        || end_ > history.end()) {
+        rules_.emplace(terms, 1, 0);
+        terms_ = terms;
+        revision_ = revision;
+        end_ = history.first;
     }
-    return latestCapacity(loads, 1, setting_);
+    if (end_ == history.end()) return;
+    for (const Minute until = std::min(end_ + kMinutesAtOnce, history.end()); end_ < until; ++end_)
+        rules_->add({demandOf(history.minutes[static_cast<std::size_t>(end_ - history.first)])});
+    if (end_ == history.end()) capacity_ = rules_->capacity({});
 }
 
 }  // namespace foreshard

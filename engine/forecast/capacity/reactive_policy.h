@@ -1,27 +1,26 @@
 #pragma once
-// The capacity rule that uses no forecast. The rule tunes itself by replaying the load history.
+// The capacity that control plans without a forecast: a RuleBlend that follows the load history.
 // Pure.
-#include "engine/forecast/capacity/rule_replay.h"
-
-#include <optional>
+#include "engine/forecast/capacity/rule_blend.h"
 
 namespace foreshard {
 
-TunedRule tuneReactiveRule(const ReplayPeriod& period);
-
 class ReactivePolicy {
 public:
-    // The nodes to have after the last minute of `history`, including headroom. With less than a
-    // day of history, the headroom is fixed.
-    double capacity(const LoadSeries& history, const CapacityTerms& terms);
-    // For a load that is known, not guessed: measured within the current minute, or declared.
-    double capacityFor(double load) const { return load / kUsableNodeShare; }
+    // Takes the new minutes of `history`. `revision` changes whenever a past minute changes. The
+    // whole history is then read again, a few days with each call.
+    void update(const LoadSeries& history, std::uint64_t revision, const CapacityTerms& terms);
+
+    // The nodes to have after the last minute, including headroom.
+    double capacity() const { return capacity_; }
+    bool isTuned() const { return rules_ && rules_->isTuned(); }
 
 private:
-    RuleSetting setting_;
-    CapacityTerms tunedFor_;
-    std::optional<Minute> tunedAt_;
-    Minute tunedOnMinutes_ = 0;
+    std::optional<RuleBlend> rules_;
+    CapacityTerms terms_;
+    std::uint64_t revision_ = 0;
+    Minute end_ = 0;
+    double capacity_ = 0;
 };
 
 }  // namespace foreshard

@@ -8,7 +8,7 @@ file(SHA256 ${capacity_model} capacity_model_sha256)
 fs_add_module(engine_predict
     SOURCES caged_model.cpp features.cpp forecast_core.cpp forecast_gate.cpp interval_policy.cpp
         load_classifier.cpp model_manifest.cpp model_signature.cpp predictor_module.cpp reactive_estimator.cpp series_forecaster.cpp
-        interval_order.cpp spoiled_model.cpp
+        replay_budget.cpp spoiled_model.cpp
     DEPENDS fs_engine_model fs_engine_capacity_forecast
     PRIVATE_DEPENDS PkgConfig::SODIUM PkgConfig::CRYPTO nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
 set_property(SOURCE model_manifest.cpp PROPERTY

@@ -30,6 +30,12 @@ public:
     // tick. REQUIRES: `now` and `number` grow.
     void tick(Instant now, std::uint64_t number, const std::vector<ShardTick>& shards);
     void reply(Instant now, const PredictReply& reply);
+    // Forgets the shards' past loads.
+    void restart()
+    {
+        shards_ = {};
+        reactive_ = {};
+    }
 
     using Ahead = std::array<LoadForecast, kHorizonCount>;  // by horizon
     Ahead forecast(ShardId shard, Instant now) const;

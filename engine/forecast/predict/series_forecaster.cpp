@@ -18,6 +18,9 @@ constexpr double kFar = 20;
 constexpr double kBandStep = 0.4;
 constexpr double kBeyond = 0.1;
 constexpr double kFirstBand = 1.5;
+// At most a tenth of the errors can exceed ten times their mean. Without this limit, the band stays
+// wide after a spike, because its steps shrink with the usual error.
+constexpr double kWidestBand = 1 / kBeyond;
 // The model is not heard while its newest errors are so much larger, until they are as small again.
 constexpr double kErrorNew = 0.2;
 constexpr double kAstray = 2;
@@ -185,7 +188,8 @@ void SeriesForecaster::Ahead::learn(const Simple::Said& said, const Past& past, 
     }
     usual += kUsualNew * (std::min(std::abs(error), far) - usual);
     const auto follow = [this](double& band, bool beyond) {
-        band = std::max(0.0, band + kBandStep * usual * ((beyond ? 1.0 : 0.0) - kBeyond));
+        band = std::clamp(band + kBandStep * usual * ((beyond ? 1.0 : 0.0) - kBeyond), 0.0,
+                          kWidestBand * usual);
     };
     follow(above, error > past.above);
     follow(below, -error > past.below);

@@ -30,7 +30,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
                                  "share the query with CREATE VIEW");
     pushFilters(graph);
     FS_TRY(const ClockUse clocks, chooseOperators(graph));
-    markNeededColumns(graph, clocks.eventTime);
+    markNeededColumns(graph, clocks.eventTime || options.keepsEventTime);
     FS_TRY(Plan plan, buildStages(graph, clocks.reachMs));
     plan.text = text;
     return plan;

@@ -19,6 +19,7 @@ struct CompileOptions {
     std::function<Status(const Options&, TableUse)> checkTable = {};
     // The columns of a table that declares none. May be empty.
     std::function<Result<Fields>(const Options&)> inferColumns = {};
+    bool keepsEventTime = false;  // of the sources, even if no query uses it
 };
 
 // kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".

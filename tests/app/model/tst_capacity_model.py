@@ -28,6 +28,20 @@ class CapacityModel(ProgramTest):
         for rival in ("fixed", "flink", "flink_tuned", "hpa", "reactive"):
             self.assertLess(hours["forecast"], 0.8 * hours[rival], rival)
 
+    def test_unattended_figures_lead_and_the_score_follows_from_them(self):
+        trace = self.trace("a.csv", 1)
+        report = self.bench(trace, "--capacity-model", "linear")
+        figures = report["unattended"]
+        self.assertEqual(list(figures), ["forecast", "reactive", "flink", "hpa"])
+        for one in figures.values():
+            penalty = 1 + 20 * max(0, one["late_share"] - 0.01)
+            self.assertAlmostEqual(
+                one["score"] / penalty * 20 * 24 * report["scored_days"] / one["node_hours"], 1, 2)
+        self.assertEqual(min(figures, key=lambda name: figures[name]["score"]), "forecast")
+        self.assertGreater(figures["forecast"]["starts_per_day"], 24)
+        text = self.call("bench", "capacity", "--trace", trace, "--capacity-model", "linear").stdout
+        self.assertLess(text.index("Unattended"), text.index("With hindsight"))
+
     def test_bad_options_are_named(self):
         self.trace("a.csv", 1)
         for flag, value in (("--lead", "0"), ("--step", "1m"), ("--column", "lod"),

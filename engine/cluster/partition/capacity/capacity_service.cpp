@@ -234,7 +234,7 @@ private:
         const CapacityCore& core = sizing_->keeper.core();
         JobOutlook outlook{sizing_->archive.nowMs(), core.terms().leadMs, core.terms().lateAfterMs,
                            demand_.shareOf(from.partition)};
-        if (core.advice().gate == CapacityGate::kOpen) outlook.advice = core.advice();
+        if (informsIntervals(core.advice().gate)) outlook.advice = core.advice();
         outlook.expectations = state().expectations;
         port_.services.send(from, kDemandService,
                             encodeOutlook({told.predictor, std::move(outlook)}));

@@ -26,7 +26,7 @@ bool concernsCluster(const EventSnapshot& event)
 {
     return event.severity != EventSeverity::kInfo || event.code == EventCode::kAssignmentChanged
            || event.code == EventCode::kIntervalSet || event.code == EventCode::kProposalOpened
-           || event.code == EventCode::kShardRestored;
+           || event.code == EventCode::kShardRestored || event.code == EventCode::kForecastRestored;
 }
 
 PartitionState partitionStateOf(const ClusterSnapshot& engine)
@@ -180,6 +180,7 @@ void mergeInto(ClusterSnapshot& total, const ClusterSnapshot& one)
                &C::recordsPerSecondOfRun, &C::boxBytes, &C::deadLetters);
     addCounters(total, one);
     maxMembers(total, one, &C::checkpointOverhead);
+    total.intervalGain.add(one.intervalGain);
     if (one.diskFreeBytes != 0
         && (total.diskFreeBytes == 0 || one.diskFreeBytes < total.diskFreeBytes))
         total.diskFreeBytes = one.diskFreeBytes;
@@ -233,6 +234,7 @@ void markStopped(ClusterSnapshot& summary)
     summary.recordsPerSecond = summary.bytesPerSecond = 0;
     summary.flow.readPerSecond = summary.flow.writtenPerSecond = 0;
     summary.latency = summary.outputLatency = {};
+    summary.intervalGain = {};
     summary.diskFreeBytes = 0;
     summary.source.end = false;
     summary.source.problem.clear();

@@ -80,7 +80,10 @@ void StrandThread::spend(Nanos cost, bool busy)
     const Instant begin = now();
     if (!busy) {
         std::this_thread::sleep_for(cost);
-        waited_.fetch_add((now() - begin).count(), std::memory_order_relaxed);
+        // A longer delay is time lost to other processes.
+        constexpr Nanos kWakeUpMax = 100us;
+        waited_.fetch_add(std::min(now() - begin, cost + kWakeUpMax).count(),
+                          std::memory_order_relaxed);
         return;
     }
     const Instant end = begin + cost;

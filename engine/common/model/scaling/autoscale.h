@@ -212,6 +212,7 @@ struct CapacitySnapshot {
     std::vector<PlannedAction> planned;       // by time
     std::vector<ShardShares> shares;          // by time
     std::vector<CapacityIncident> incidents;  // newest last
+    double correction = 0;                    // the share of capacity that measured lateness adds
 };
 
 // What capacity control stores in the control log.
@@ -225,6 +226,7 @@ struct CapacityState {
     std::vector<CapacityAction> actions;
     CapacityTotals totals;
     std::vector<CapacityIncident> incidents;
+    double lateDebt = 0;  // see LatenessFeedback
     friend bool operator==(const CapacityState&, const CapacityState&) = default;
 };
 

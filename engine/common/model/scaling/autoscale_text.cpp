@@ -59,6 +59,12 @@ std::string capacitySpanText(std::int64_t ms)
                            : roundedText(seconds / 86'400) + " days";
 }
 
+std::string ignoredForecastText(const std::string& kind, double forecast, double measured)
+{
+    return "the " + kind + " forecast is ignored until it matches the measured load: it is "
+           + roundedText(forecast, 100) + " nodes, but the load is " + roundedText(measured, 100);
+}
+
 std::string nodeCountText(std::uint32_t nodes)
 {
     return std::to_string(nodes) + (nodes == 1 ? " node" : " nodes");
@@ -90,9 +96,7 @@ std::string describe(const CapacityAdvice& advice)
         case CapacityGate::kShortHistory:
             return "gate closed: the load history is too short";
         case CapacityGate::kNoSaving:
-            if (advice.savedShare >= 0.1)
-                return "gate closed: the forecast saved " + saved + ", which may be chance";
-            return "gate closed: the forecast saved only " + saved + " (10 % required)";
+            return "gate closed: the forecast saved only " + saved;
         case CapacityGate::kRecentLoss:
             return "gate closed: the forecast recently did worse than the reactive rule";
         case CapacityGate::kOpen:

@@ -6,8 +6,10 @@
 
 namespace foreshard {
 
-std::string capacityTimeText(std::int64_t ms);   // "2026-11-22 20:00:00"
-std::string capacitySpanText(std::int64_t ms);   // "1.5 min"
+std::string capacityTimeText(std::int64_t ms);  // "2026-11-22 20:00:00"
+std::string capacitySpanText(std::int64_t ms);  // "1.5 min"
+// `kind`: "capacity" or "shard". The loads are in nodes.
+std::string ignoredForecastText(const std::string& kind, double forecast, double measured);
 std::string nodeCountText(std::uint32_t nodes);  // "1 node"
 
 std::string describe(const AutoscaleSettings& settings);

@@ -1,6 +1,7 @@
 #pragma once
 // Turns the engine's load history into capacity advice: the forecast, the verdict of the outcome
-// gate, and the capacity that the forecast rule orders. Pure apart from the network.
+// gate, and the capacity to plan while that gate is open. Pure apart from the network.
+#include "engine/forecast/capacity/forecast/lead_forecaster.h"
 #include "engine/forecast/capacity/forecast/outcome_gate.h"
 
 #include <memory>
@@ -18,16 +19,16 @@ public:
                           const CapacityTerms& terms);
 
 private:
-    LeadForecaster& update(std::uint64_t historyId, const LoadSeries& history, std::size_t lead);
+    // Returns the number of new steps.
+    std::size_t forecast(std::uint64_t historyId, const LoadSeries& history, std::size_t lead);
+    const OutcomeGate& judge(std::size_t newSteps, const CapacityTerms& terms);
 
     std::shared_ptr<LoadNetwork> network_;
     std::unique_ptr<LeadForecaster> forecaster_;
+    std::unique_ptr<OutcomeGate> gate_;
     std::uint64_t historyId_ = 0;
     Minute end_ = 0;
-    GateVerdict verdict_;
     CapacityTerms judgedFor_;
-    Minute nextReview_ = 0;
-    Minute nextCheck_ = 0;
 };
 
 }  // namespace foreshard

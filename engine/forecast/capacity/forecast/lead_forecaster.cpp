@@ -29,14 +29,6 @@ std::vector<std::size_t> curveHorizons(int stepMinutes)
 
 }  // namespace
 
-ForecastRecord ForecastRecord::slice(std::size_t first, std::size_t end) const
-{
-    const std::size_t count = end - first;
-    return {loads.subspan(first, count),
-            {peaks[0].subspan(first, count), peaks[1].subspan(first, count)},
-            stepMinutes};
-}
-
 void LeadForecaster::extend(std::span<const LoadStep> steps)
 {
     const std::size_t day = stepsIn(kMinutesPerDay, features_.stepMinutes());

@@ -5,6 +5,7 @@
 #include "engine/common/model/capacity.h"
 #include "engine/forecast/capacity/forecast/linear_quantile.h"
 #include "engine/forecast/capacity/forecast/load_network.h"
+#include "engine/forecast/capacity/rule_blend.h"
 
 #include <array>
 #include <map>
@@ -13,16 +14,16 @@
 
 namespace foreshard {
 
-inline constexpr std::size_t kLinearModel = 0;
-inline constexpr std::size_t kNetworkModel = 1;
-
 // For each step, the load and each model's forecast after that step. NaN: there is none.
 struct ForecastRecord {
     std::span<const double> loads;
     std::array<std::span<const double>, 2> peaks;
     int stepMinutes = 1;
 
-    ForecastRecord slice(std::size_t first, std::size_t end) const;
+    RuleSignals at(std::size_t step) const
+    {
+        return {loads[step], {peaks[0][step], peaks[1][step]}};
+    }
 };
 
 class LeadForecaster {

@@ -1,163 +1,87 @@
 #include "engine/forecast/capacity/forecast/outcome_gate.h"
 
-#include "engine/forecast/capacity/reactive_policy.h"
-
 #include <cmath>
 
 namespace foreshard {
 namespace {
 
-constexpr double kSavingRequired = 0.1;
-constexpr int kEvidenceDays = 4;
-constexpr double kLossTolerated = 0.1;   // of the cost of a usual day
-constexpr double kBurstShareMax = 0.25;  // of the late work that the target allows
-
-constexpr std::array kForecastShapes{
-    RuleShape{},
-    RuleShape{.growth = HeadroomGrowth::kSquareRoot},
-    RuleShape{.growth = HeadroomGrowth::kConstant},
-    RuleShape{.growth = HeadroomGrowth::kConstant, .capped = true},
-};
-
-// The steps that have a forecast, less the first two days if the rest is long enough.
-ReplayPeriod forecastPeriod(const ForecastRecord& record, const CapacityTerms& terms)
-{
-    const std::span<const double> peaks = record.peaks[kLinearModel];
-    const auto first = std::ranges::find_if(peaks, [](double peak) { return !std::isnan(peak); });
-    ReplayPeriod period{record.loads, static_cast<std::size_t>(first - peaks.begin()),
-                        record.stepMinutes, terms};
-    const std::size_t day = stepsIn(kMinutesPerDay, record.stepMinutes);
-    period.from += std::min(2 * day, (peaks.size() - period.from) / 3);
-    return period;
-}
-
-double nodeStepsAt(ReplayPeriod period, double targetFactor, std::span<const double> signal,
-                   const RuleSetting& setting)
-{
-    period.terms.lateShare *= targetFactor;
-    return tuneRule(period, signal, {&setting.shape, 1}).nodeSteps;
-}
-
-// If a single missed burst uses up much of the lateness target, a saving may be chance.
-bool isDecidedByOneBurst(const ReplayPeriod& period)
-{
-    const std::span<const double> loads = period.loads.subspan(period.from);
-    const double mean = meanLoadOf(loads);
-    const double work = mean * static_cast<double>(period.measuredMinutes()) / period.stepMinutes;
-    const std::size_t lead = period.leadSteps();
-    double burst = 0;
-    for (std::size_t step = lead; step < loads.size(); ++step) {
-        const double excess = loads[step] - 3 * std::max(loads[step - lead], mean);
-        burst = excess > 0 ? burst + excess : 0;
-        if (burst > kBurstShareMax * period.terms.lateShare * work) return true;
-    }
-    return false;
-}
-
-// A saving that rests on luck disappears at a stricter or a looser target.
-bool isSavingRobust(const ReplayPeriod& period, std::span<const double> peaks,
-                    const GateVerdict& verdict)
-{
-    return std::ranges::all_of(std::array{0.5, 2.0}, [&](double factor) {
-        return nodeStepsAt(period, factor, peaks, verdict.forecast)
-               <= 0.97 * nodeStepsAt(period, factor, period.loads, verdict.reactive);
-    });
-}
-
-// A day is too short to tune both rules to equal lateness. Instead, late work is priced at what
-// the reactive rule pays to avoid it.
-bool hasLostRecently(const ReplayPeriod& period, std::span<const double> peaks,
-                     const GateVerdict& verdict)
-{
-    const FluidTotals usual = replayRule(period, period.loads, verdict.reactive);
-    const double price = (usual.nodeSteps - nodeStepsAt(period, 2, period.loads, verdict.reactive))
-                         / (period.terms.lateShare * usual.work);
-    const auto cost = [price](const FluidTotals& totals) {
-        return totals.nodeSteps + std::max(price, 1.0) * totals.lateWork;
-    };
-    const double usualDay =
-        cost(usual) * kMinutesPerDay / static_cast<double>(verdict.replayedMinutes);
-    return std::ranges::any_of(std::array{1, 7}, [&](int days) {
-        const ReplayPeriod recent = period.last(days * kMinutesPerDay);
-        return cost(replayRule(recent, peaks, verdict.forecast))
-                   - cost(replayRule(recent, recent.loads, verdict.reactive))
-               > kLossTolerated * usualDay;
-    });
-}
-
-GateVerdict judgePeriod(const ForecastRecord& record, const ReplayPeriod& period)
-{
-    GateVerdict verdict;
-    verdict.replayedMinutes = period.measuredMinutes();
-    if (verdict.replayedMinutes < kMinutesPerDay) return verdict;
-
-    const TunedRule reactive = tuneReactiveRule(period);
-    TunedRule forecast = tuneForecastRule(period, record.peaks[kLinearModel]);
-    if (!std::isnan(record.peaks[kNetworkModel].back())) {
-        const TunedRule network = tuneForecastRule(period, record.peaks[kNetworkModel]);
-        if (network.nodeSteps < forecast.nodeSteps) {
-            forecast = network;
-            verdict.model = kNetworkModel;
-        }
-    }
-    verdict.reactive = reactive.setting;
-    verdict.forecast = forecast.setting;
-    if (std::isfinite(forecast.nodeSteps + reactive.nodeSteps))
-        verdict.savedShare = 1 - forecast.nodeSteps / reactive.nodeSteps;
-
-    // A shorter replay must save as many node-hours as one of kEvidenceDays.
-    const double days = static_cast<double>(verdict.replayedMinutes) / kMinutesPerDay;
-    const double required = kSavingRequired * std::max(kEvidenceDays / days, 1.0);
-    const std::span<const double> peaks = record.peaks[verdict.model];
-    if (verdict.savedShare < required || isDecidedByOneBurst(period)
-        || !isSavingRobust(period, peaks, verdict))
-        verdict.gate = CapacityGate::kNoSaving;
-    else
-        verdict.gate = hasLostRecently(period, peaks, verdict) ? CapacityGate::kRecentLoss
-                                                               : CapacityGate::kOpen;
-    return verdict;
-}
-
-ForecastRecord lastMinutes(const ForecastRecord& record, Minute minutes)
-{
-    const std::size_t end = record.loads.size();
-    return record.slice(end - std::min(end, stepsIn(minutes, record.stepMinutes)), end);
-}
+constexpr Minute kGateHistoryMin = kMinutesPerDay * 3 / 2;
+// The gate closes only at no saving, so that it does not alternate between equal rules.
+constexpr double kSavingToOpen = 0.005;
+constexpr Minute kErrorMinutes = 15;
+constexpr double kErrorFactorMax = 3;
+constexpr double kExtraLatenessMinutes = 360;
 
 }  // namespace
 
-GateVerdict judgeOutcomes(const ForecastRecord& whole, const CapacityTerms& terms)
+OutcomeGate::OutcomeGate(const CapacityTerms& terms, int stepMinutes, std::size_t models)
+    : rules_(terms, stepMinutes, models),
+      terms_(terms),
+      stepMinutes_(stepMinutes),
+      withForecast_(terms, stepMinutes, 1),
+      withoutForecast_(withForecast_),
+      leadSteps_(leadStepsOf(terms, stepMinutes)),
+      errorSteps_(static_cast<double>(stepsIn(kErrorMinutes, stepMinutes))),
+      peak_(leadSteps_)
 {
-    const ForecastRecord record = lastMinutes(whole, kLoadHistoryMinutes);
-    const ReplayPeriod period = forecastPeriod(record, terms);
-    const GateVerdict overall = judgePeriod(record, period);
-    if (overall.gate != CapacityGate::kNoSaving) return overall;
-    if (isDecidedByOneBurst(period)) return overall;
-    // A pattern that is new in the history earns nothing on its first days.
-    for (const Minute days : {14, 7, kEvidenceDays}) {
-        if (days * kMinutesPerDay >= overall.replayedMinutes) continue;
-        const GateVerdict recent = judgePeriod(record, period.last(days * kMinutesPerDay));
-        if (recent.gate == CapacityGate::kOpen) return recent;
+}
+
+void OutcomeGate::add(const RuleSignals& signals)
+{
+    if (std::isnan(signals.demand)) return;
+    rules_.add(signals);
+    scoreForecasts(signals);
+    compareLateness(signals.demand);
+    if (rules_.minutes() >= kGateHistoryMin) judge();
+}
+
+void OutcomeGate::scoreForecasts(const RuleSignals& signals)
+{
+    const double peak = peak_.add(signals.demand);
+    pending_.push_back(signals);
+    if (pending_.size() <= leadSteps_) return;
+    const double offset = 0.1 * rules_.meanDemand() + 1e-9;
+    for (std::size_t model = 0; model < kCapacityModels; ++model) {
+        const double error = std::log((pending_.front().peaks[model] + offset) / (peak + offset));
+        if (std::isfinite(error)) logErrors_[model] += (error - logErrors_[model]) / errorSteps_;
     }
-    return overall;
+    pending_.pop_front();
 }
 
-GateVerdict checkLateness(GateVerdict verdict, const ForecastRecord& whole,
-                          const CapacityTerms& terms)
+void OutcomeGate::compareLateness(double demand)
 {
-    if (verdict.gate != CapacityGate::kOpen) return verdict;
-    const ForecastRecord record = lastMinutes(whole, kLoadHistoryMinutes);
-    const ReplayPeriod recent = forecastPeriod(record, terms).last(kGateReviewMinutes);
-    const double extra = replayRule(recent, record.peaks[verdict.model], verdict.forecast).lateWork
-                         - replayRule(recent, record.loads, verdict.reactive).lateWork;
-    const double dailyWork = verdict.reactive.meanLoad * kMinutesPerDay / record.stepMinutes;
-    if (extra > terms.lateShare * dailyWork) verdict.gate = CapacityGate::kRecentLoss;
-    return verdict;
+    extraLateWork_ *= std::exp(-stepMinutes_ / kExtraLatenessMinutes);
+    extraLateWork_ += withForecast_.serve(demand) - withoutForecast_.serve(demand);
+    withForecast_.follow(rules_.capacity(trusted()));
+    withoutForecast_.follow(rules_.capacity({}));
 }
 
-TunedRule tuneForecastRule(const ReplayPeriod& period, std::span<const double> peaks)
+RuleBlend::Sources OutcomeGate::trusted() const
 {
-    return tuneRule(period, peaks, kForecastShapes);
+    RuleBlend::Sources sources;
+    for (std::size_t model = 0; model < kCapacityModels; ++model)
+        sources.models[model] = std::abs(logErrors_[model]) < std::log(kErrorFactorMax);
+    return sources;
+}
+
+void OutcomeGate::judge()
+{
+    const std::optional<double> reactive = rules_.cost({});
+    const std::optional<double> linear = rules_.cost({false, {true, false}});
+    const std::optional<double> forecast = rules_.cost({false, {true, true}});
+    if (!reactive || !forecast) return;
+    const bool hadSaved =
+        verdict_.gate == CapacityGate::kOpen || verdict_.gate == CapacityGate::kRecentLoss;
+    verdict_.model = forecast == linear ? kLinearModel : kNetworkModel;
+    verdict_.savedShare = 1 - *forecast / *reactive;
+    const double dailyLateWork =
+        terms_.lateShare * rules_.meanDemand() * kMinutesPerDay / stepMinutes_;
+    if (verdict_.savedShare <= (hadSaved ? 0 : kSavingToOpen))
+        verdict_.gate = CapacityGate::kNoSaving;
+    else if (!trusted().models[verdict_.model] || extraLateWork_ > dailyLateWork)
+        verdict_.gate = CapacityGate::kRecentLoss;
+    else
+        verdict_.gate = CapacityGate::kOpen;
 }
 
 }  // namespace foreshard

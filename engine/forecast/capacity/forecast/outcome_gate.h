@@ -1,32 +1,48 @@
 #pragma once
-// Decides whether capacity follows the forecast. The gate replays the reactive rule and the
-// forecast rule over the stored days, each tuned to the lateness target, and compares their
-// node-hours. Pure.
-#include "engine/forecast/capacity/forecast/lead_forecaster.h"
-#include "engine/forecast/capacity/rule_replay.h"
+// OutcomeGate decides whether capacity follows the forecast. It does so while a rule with a
+// forecast has been cheaper than every rule without one, at the same lateness, and the latest
+// forecasts were neither far off nor made much work late. Pure.
+#include "engine/forecast/capacity/rule_blend.h"
+
+#include <deque>
 
 namespace foreshard {
 
 struct GateVerdict {
     CapacityGate gate = CapacityGate::kShortHistory;
     std::size_t model = kLinearModel;  // the one that needed fewer node-hours
-    RuleSetting forecast;
-    RuleSetting reactive;
     double savedShare = 0;
-    Minute replayedMinutes = 0;
 };
 
-// How often a verdict is renewed.
-inline constexpr Minute kGateReviewMinutes = 360;
-// How often an open gate is checked in between.
-inline constexpr Minute kGateCheckMinutes = 60;
+class OutcomeGate {
+public:
+    // As in RuleBlend.
+    OutcomeGate(const CapacityTerms& terms, int stepMinutes, std::size_t models);
 
-// Uses at most the last kLoadHistoryMinutes of the record.
-GateVerdict judgeOutcomes(const ForecastRecord& record, const CapacityTerms& terms);
-// Closes the gate if, within the last kGateReviewMinutes, the forecast rule made more work late
-// than the reactive rule, by more than the target allows in a day.
-GateVerdict checkLateness(GateVerdict verdict, const ForecastRecord& record,
-                          const CapacityTerms& terms);
-TunedRule tuneForecastRule(const ReplayPeriod& period, std::span<const double> peaks);
+    void add(const RuleSignals& signals);
+
+    const GateVerdict& verdict() const { return verdict_; }
+    const RuleBlend& rules() const { return rules_; }
+    // The demand and all models whose latest forecasts were not far off.
+    RuleBlend::Sources trusted() const;
+
+private:
+    void scoreForecasts(const RuleSignals& signals);
+    void compareLateness(double demand);
+    void judge();
+
+    RuleBlend rules_;
+    CapacityTerms terms_;
+    int stepMinutes_;
+    ModelCluster withForecast_;
+    ModelCluster withoutForecast_;
+    double extraLateWork_ = 0;  // with the forecast, in the last few hours
+    std::size_t leadSteps_;
+    double errorSteps_;
+    std::deque<RuleSignals> pending_;  // the steps whose lead has not passed
+    SlidingMax peak_;
+    std::array<double, kCapacityModels> logErrors_{};  // recent means
+    GateVerdict verdict_;
+};
 
 }  // namespace foreshard

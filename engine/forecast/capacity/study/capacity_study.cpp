@@ -1,82 +1,144 @@
 #include "engine/forecast/capacity/study/capacity_study.h"
 
-#include "engine/forecast/capacity/reactive_policy.h"
+#include "engine/forecast/capacity/lateness_feedback.h"
 #include "engine/forecast/capacity/study/rival_rules.h"
 
 #include <limits>
+#include <utility>
 
 namespace foreshard {
 namespace {
 
 constexpr int kScoringBisections = 14;
 
+// The capacity that is planned after each step.
+struct Plans {
+    std::vector<double> reactive;
+    std::vector<double> forecast;
+    std::array<std::vector<double>, kCapacityModels> models;  // each alone, without the gate
+    GateVerdict firstVerdict;
+    std::size_t openSteps = 0;
+};
+
+Plans plansOf(const ForecastRun& run, const CapacityTerms& terms)
+{
+    const auto isForecast = [](double peak) { return !std::isnan(peak); };
+    const bool hasNetwork = std::ranges::any_of(run.peaks[kNetworkModel], isForecast);
+    OutcomeGate gate(terms, run.stepMinutes, hasNetwork ? 2 : 1);
+    Plans plans;
+    for (std::size_t step = 0; step < run.loads.size(); ++step) {
+        if (step == run.scoredFrom) plans.firstVerdict = gate.verdict();
+        gate.add(run.record().at(step));
+        const RuleBlend& rules = gate.rules();
+        const bool isOpen = gate.verdict().gate == CapacityGate::kOpen;
+        plans.reactive.push_back(rules.capacity({}));
+        plans.forecast.push_back(isOpen ? rules.capacity(gate.trusted()) : plans.reactive.back());
+        plans.models[kLinearModel].push_back(rules.capacity({false, {true, false}}));
+        plans.models[kNetworkModel].push_back(rules.capacity({false, {false, true}}));
+        plans.openSteps += isOpen && step >= run.scoredFrom ? 1 : 0;
+    }
+    return plans;
+}
+
+// As in the engine, measured lateness corrects the plan from the second day on.
+FluidTotals replayUnattended(const ReplayPeriod& period, const std::vector<double>& plan,
+                             std::vector<int>& nodes)
+{
+    const std::size_t hourSteps = stepsIn(60, period.stepMinutes);
+    ModelCluster cluster = period.clusterAt(0);
+    LatenessFeedback feedback;
+    std::size_t served = 0;
+    double work = 0;
+    double late = 0;
+    for (std::size_t step = 0; step < period.loads.size(); ++step) {
+        if (step == period.from) cluster.resetTotals();
+        nodes.push_back(cluster.queue().liveNodes());
+        if (std::isnan(period.loads[step])) continue;
+        const double lateWork = cluster.serve(period.loads[step]);
+        nodes.back() = cluster.queue().liveNodes();
+        if (++served > 24 * hourSteps) {
+            work += period.loads[step];
+            late += lateWork;
+        }
+        if (served % hourSteps == 0)
+            feedback.addHour(std::exchange(work, 0), std::exchange(late, 0), period.terms);
+        cluster.follow(plan[step], feedback.correction());
+    }
+    return cluster.queue().totals();
+}
+
 class CapacityScorer {
 public:
     CapacityScorer(const ForecastRun& run, const CapacityTerms& terms)
         : run_(run),
-          scored_{run.loads, run.scoredFrom, run.stepMinutes, terms},
-          checkSteps_(stepsIn(kGateCheckMinutes, run.stepMinutes))
+          scored_{run.loads, run.scoredFrom, run.stepMinutes, terms, run.nodeSpeed},
+          plans_(plansOf(run, terms))
     {
-        for (std::size_t step = run.scoredFrom; step < run.loads.size(); step += checkSteps_) {
-            const ForecastRecord record = run.record().slice(0, step);
-            const bool isReview = verdicts_.size() % (kGateReviewMinutes / kGateCheckMinutes) == 0;
-            reactive_.push_back(isReview ? tuneReactiveRule(before(step)).setting
-                                         : reactive_.back());
-            verdicts_.push_back(checkLateness(
-                isReview ? judgeOutcomes(record, terms) : verdicts_.back(), record, terms));
-        }
     }
 
     CapacityStudy score() const
     {
-        const RuleSetting& reactive = reactive_.front();
+        CapacityStudy study;
+        study.unattended = {unattended("forecast", plans_.forecast),
+                            unattended("reactive", plans_.reactive),
+                            unattended("flink", replayFlinkDefaults(scored_)),
+                            unattended("hpa", replayHpaDefaults(scored_))};
+        study.verdict = plans_.firstVerdict;
+        study.openShare = static_cast<double>(plans_.openSteps) * run_.stepMinutes
+                          / static_cast<double>(minutesOf(run_.loads.size() - scored_.from));
+        addHindsight(study);
+        return study;
+    }
+
+private:
+    void addHindsight(CapacityStudy& study) const
+    {
         const std::vector<std::pair<const char*, HeadroomReplay>> rivals{
             {"fixed", tuned({fixedRule()})},
             {"flink", tuned({flinkRules().front()})},
             {"flink_tuned", tuned(flinkRules())},
             {"hpa", tuned(hpaRules())},
-            {"reactive", following(run_.loads, reactive)}};
-        CapacityStudy study;
+            {"reactive", following(plans_.reactive)}};
         double baseline = std::numeric_limits<double>::infinity();
         for (const auto& rival : rivals)
             baseline = std::min(baseline, fit(rival.second).nodeSteps);
         for (const auto& [name, replay] : rivals)
             study.policies.push_back(scoreOf(name, replay, baseline));
         study.baseline = std::ranges::min(study.policies, {}, &PolicyScore::nodeHours);
-        study.policies.push_back(scoreOf("forecast", gated(reactive), baseline));
+        study.policies.push_back(scoreOf("forecast", following(plans_.forecast), baseline));
         study.policies.push_back(scoreOf("oracle", tuned(oracleRules()), baseline));
         for (const std::size_t model : {kLinearModel, kNetworkModel}) {
-            const std::vector<double>& peaks = run_.peaks[model];
-            if (std::isnan(peaks[scored_.from])) continue;
-            const ReplayPeriod period =
-                before(scored_.from).last(verdicts_.front().replayedMinutes);
-            study.models.push_back(
-                scoreOf(model == kLinearModel ? "linear" : "network",
-                        following(peaks, tuneForecastRule(period, peaks).setting), baseline));
+            if (std::isnan(run_.peaks[model][scored_.from])) continue;
+            study.models.push_back(scoreOf(model == kLinearModel ? "linear" : "network",
+                                           following(plans_.models[model]), baseline));
         }
-        study.verdict = verdicts_.front();
-        study.openShare = static_cast<double>(std::ranges::count(verdicts_, CapacityGate::kOpen,
-                                                                 &GateVerdict::gate))
-                          / static_cast<double>(verdicts_.size());
-        study.unattendedReactive = unattended(false);
-        study.unattendedForecast = unattended(true);
-        return study;
     }
 
-private:
-    // The history that the engine would have at `step`.
-    ReplayPeriod before(std::size_t step) const
+    Minute minutesOf(std::size_t steps) const
     {
-        return ReplayPeriod{scored_.loads.first(step), 0, run_.stepMinutes, scored_.terms}
-            .last(kLoadHistoryMinutes)
-            .warmedUp();
+        return static_cast<Minute>(steps) * run_.stepMinutes;
     }
 
     double hours(double steps) const { return steps * run_.stepMinutes / 60; }
 
-    std::size_t checkOf(std::size_t step) const
+    double perDay(double count) const
     {
-        return (std::max(step, scored_.from) - scored_.from) / checkSteps_;
+        return count * kMinutesPerDay / static_cast<double>(scored_.measuredMinutes());
+    }
+
+    UnattendedScore unattended(const char* name, const FluidTotals& totals) const
+    {
+        const double excess = std::max(0.0, totals.lateShare() - scored_.terms.lateShare);
+        return {name, hours(totals.nodeSteps), totals.lateShare(),
+                totals.nodeSteps / totals.work * (1 + 20 * excess), perDay(totals.starts)};
+    }
+
+    UnattendedScore unattended(const char* name, const std::vector<double>& plan) const
+    {
+        std::vector<int> nodes;
+        UnattendedScore score = unattended(name, replayUnattended(scored_, plan, nodes));
+        score.nodes = std::move(nodes);
+        return score;
     }
 
     HeadroomFit fit(const HeadroomReplay& replay) const
@@ -84,14 +146,13 @@ private:
         return fitHeadroom(replay, scored_.terms.lateShare, kScoringBisections);
     }
 
-    CapacityCurve curveOf(std::span<const double> signal, const RuleSetting& setting) const
-    {
-        return {signal, run_.stepMinutes, setting.shape, setting.meanLoad};
-    }
-
+    // The setting that was cheapest on the history before the scored part.
     HeadroomReplay tuned(const std::vector<RivalRule>& rules) const
     {
-        const ReplayPeriod period = before(scored_.from);
+        const ReplayPeriod period =
+            ReplayPeriod{scored_.loads.first(scored_.from), 0, run_.stepMinutes, scored_.terms}
+                .last(kLoadHistoryMinutes)
+                .warmedUp();
         std::vector<double> costs(rules.size());
         std::ranges::transform(rules, costs.begin(), [&](const RivalRule& rule) {
             return fitHeadroom(std::bind_front(rule, period), period.terms.lateShare).nodeSteps;
@@ -100,54 +161,20 @@ private:
                                scored_);
     }
 
-    HeadroomReplay following(std::span<const double> signal, const RuleSetting& setting) const
+    HeadroomReplay following(const std::vector<double>& plan) const
     {
-        return [this, curve = curveOf(signal, setting)](double headroom) {
-            return replayCapacity(scored_,
-                                  [&](std::size_t step) { return curve.at(step, headroom); });
+        return [this, &plan](double headroom) {
+            return replaySteps(scored_, 2 * scored_.leadSteps() + 2,
+                               [&](std::size_t step, ModelCluster& cluster) {
+                                   cluster.follow((1 + headroom) * plan[step]);
+                               });
         };
-    }
-
-    // The gate keeps deciding during the scored part. The forecast rule keeps the setting with
-    // which the gate first opened, and both rules' capacities are varied in proportion.
-    HeadroomReplay gated(const RuleSetting& reactive) const
-    {
-        const auto open = std::ranges::find(verdicts_, CapacityGate::kOpen, &GateVerdict::gate);
-        if (open == verdicts_.end()) return following(run_.loads, reactive);
-        const double ratio = (1 + open->forecast.headroom) / (1 + reactive.headroom);
-        return [this, ratio, fallback = curveOf(run_.loads, reactive),
-                forecast = curveOf(run_.peaks[open->model], open->forecast)](double headroom) {
-            return replayCapacity(scored_, [&](std::size_t step) {
-                return verdicts_[checkOf(step)].gate == CapacityGate::kOpen
-                           ? forecast.at(step, (1 + headroom) * ratio - 1)
-                           : fallback.at(step, headroom);
-            });
-        };
-    }
-
-    UnattendedScore unattended(bool usesForecast) const
-    {
-        std::optional<CapacityCurve> curve;
-        std::size_t check = 0;
-        RuleSetting setting;
-        const FluidTotals totals = replayCapacity(scored_, [&](std::size_t step) {
-            if (!curve || check != checkOf(step)) {
-                check = checkOf(step);
-                const GateVerdict& verdict = verdicts_[check];
-                const bool follows = usesForecast && verdict.gate == CapacityGate::kOpen;
-                setting = follows ? verdict.forecast : reactive_[check];
-                curve = curveOf(follows ? run_.peaks[verdict.model] : run_.loads, setting);
-            }
-            return curve->at(step, setting.headroom);
-        });
-        return {hours(totals.nodeSteps), totals.lateShare()};
     }
 
     PolicyScore scoreOf(const char* name, const HeadroomReplay& replay, double baseline) const
     {
         const HeadroomFit atTarget = fit(replay);
-        const double days = static_cast<double>(scored_.measuredMinutes()) / kMinutesPerDay;
-        PolicyScore score{name, hours(atTarget.nodeSteps), replay(atTarget.headroom).starts / days,
+        PolicyScore score{name, hours(atTarget.nodeSteps), perDay(replay(atTarget.headroom).starts),
                           1};
         bisectHeadroom(kScoringBisections, [&](double headroom) {
             const FluidTotals totals = replay(headroom);
@@ -161,9 +188,7 @@ private:
 
     const ForecastRun& run_;
     ReplayPeriod scored_;
-    std::size_t checkSteps_;
-    std::vector<GateVerdict> verdicts_;  // one for each check
-    std::vector<RuleSetting> reactive_;
+    Plans plans_;
 };
 
 }  // namespace

@@ -18,6 +18,7 @@ void disturbLoads(ForecastRun& run, StudyFault fault, std::size_t start)
         run.loads.erase(at(0), at(start));
         run.scoredFrom -= start;
     }
+    if (fault == StudyFault::kSlowNodes) run.nodeSpeed = 0.85;
     if (fault != StudyFault::kHoliday) return;
     const std::vector<double> usual = run.loads;
     const std::size_t days = stepsIn(3 * kMinutesPerDay, run.stepMinutes);

@@ -14,11 +14,13 @@ enum class StudyFault : std::uint8_t {
     kTenfold,         // both models forecast ten times too much
     kHoliday,         // for three days, the load is halved and 3.5 hours late
     kDaylightSaving,  // the load comes an hour earlier from then on
-    kLostHistory
+    kLostHistory,
+    kSlowNodes  // throughout the trace, nodes deliver 15 % less than planned
 };
 template <>
-inline constexpr std::array kNames<StudyFault> = {
-    "none", "stale", "constant", "tenfold", "holiday", "daylight-saving", "lost-history"};
+inline constexpr std::array kNames<StudyFault> = {"none",         "stale",     "constant",
+                                                  "tenfold",      "holiday",   "daylight-saving",
+                                                  "lost-history", "slow-nodes"};
 
 struct ForecastRun {
     std::vector<double> loads;
@@ -26,6 +28,7 @@ struct ForecastRun {
     std::size_t scoredFrom = 0;
     std::array<std::vector<double>, 2> peaks{};
     std::string networkProblem{};
+    double nodeSpeed = 1;
 
     ForecastRecord record() const { return {loads, {peaks[0], peaks[1]}, stepMinutes}; }
 };

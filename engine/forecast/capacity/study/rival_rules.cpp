@@ -36,10 +36,12 @@ public:
         if (step < nextDecision_ || step < window_) return nodes;
         // Flink reserves capacity to catch up, in 30 minutes, on the backlog and a 5-minute
         // restart.
-        const double rate = meanLoadOf(period_.loads.subspan(step + 1 - window_, window_));
+        const double rate =
+            meanLoadOf(period_.loads.subspan(step + 1 - window_, window_)) / period_.nodeSpeed;
         const double backlog = cluster.queue() * std::min(period_.stepMinutes / 30.0, 1.0);
         const double reserve = backlog + rate * 5 / 30;
-        const int wanted = wholeNodes(rate / target_ + reserve, 0.4 * nodes, period_.terms);
+        const int wanted =
+            wholeNodes(std::max(rate / target_ + reserve, 0.4 * nodes), period_.terms);
         const int highest = static_cast<int>(recommended_.add(wanted));
         surplusSteps_ = wanted < nodes ? surplusSteps_ + 1 : 0;
         if (wanted > nodes && (nodes - backlog) * std::min(target_ + boundary_, 1.0) < rate) {
@@ -79,11 +81,11 @@ RivalRule hpaRule(Minute stabilisationMinutes)
         const double target = targetUtilisation(headroom);
         SlidingMax recommended(stepsIn(stabilisationMinutes, period.stepMinutes));
         const auto decide = [&](std::size_t, const FluidCluster& cluster) {
-            const double wanted = cluster.served() / target;
+            const double wanted = cluster.busyNodes() / target;
             const bool isTolerated = std::abs(wanted - cluster.nodes()) <= 0.1 * cluster.nodes();
             const bool isOrdered = wanted > cluster.liveNodes() && wanted < cluster.nodes();
             return wholeNodes(recommended.add(isTolerated || isOrdered ? cluster.nodes() : wanted),
-                              0, period.terms);
+                              period.terms);
         };
         return replayDecisions(period, stepsIn(kRivalWarmUpMinutes, period.stepMinutes), decide);
     };
@@ -98,7 +100,7 @@ RivalRule oracleRule(Minute holdMinutes)
             const double coming =
                 std::fmax(period.loads[std::min(step + lead, period.loads.size() - 1)], 0);
             const double backlog = cluster.queue() / static_cast<double>(lead + 1);
-            return wholeNodes(peak.add(coming) * (1 + headroom) + backlog, 0, period.terms);
+            return wholeNodes(peak.add(coming) * (1 + headroom) + backlog, period.terms);
         };
         return replayDecisions(period, 3 * lead, decide);
     };
@@ -110,7 +112,7 @@ RivalRule fixedRule()
 {
     return [](const ReplayPeriod& period, double headroom) {
         const int nodes = wholeNodes(meanLoadOf(period.loads.subspan(period.from)) * (1 + headroom),
-                                     0, period.terms);
+                                     period.terms);
         return replayDecisions(period, 2 * period.leadSteps(),
                                [nodes](std::size_t, const FluidCluster&) { return nodes; });
     };
@@ -129,5 +131,15 @@ std::vector<RivalRule> flinkRules()
 std::vector<RivalRule> hpaRules() { return {hpaRule(5), hpaRule(15), hpaRule(60)}; }
 
 std::vector<RivalRule> oracleRules() { return {oracleRule(1), oracleRule(5), oracleRule(15)}; }
+
+FluidTotals replayFlinkDefaults(const ReplayPeriod& period)
+{
+    return flinkRule({})(period, 1 / 0.7 - 1);
+}
+
+FluidTotals replayHpaDefaults(const ReplayPeriod& period)
+{
+    return hpaRule(5)(period, 1 / 0.8 - 1);
+}
 
 }  // namespace foreshard

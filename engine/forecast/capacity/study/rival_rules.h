@@ -1,6 +1,6 @@
 #pragma once
 // Models of other autoscalers, for comparison in the capacity benchmark. Pure.
-#include "engine/forecast/capacity/rule_replay.h"
+#include "engine/forecast/capacity/study/rule_replay.h"
 
 #include <vector>
 
@@ -17,5 +17,9 @@ std::vector<RivalRule> flinkRules();
 std::vector<RivalRule> hpaRules();
 // Knows the true peak within the lead.
 std::vector<RivalRule> oracleRules();
+
+// With the default target utilisation too: 70 % for Flink, and 80 % for the HPA.
+FluidTotals replayFlinkDefaults(const ReplayPeriod& period);
+FluidTotals replayHpaDefaults(const ReplayPeriod& period);
 
 }  // namespace foreshard

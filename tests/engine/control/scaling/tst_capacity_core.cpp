@@ -53,14 +53,14 @@ struct ScalingRig {
     // The forecast orders eight nodes seven minutes before the load.
     void preparePeak()
     {
-        forecast(2);
+        forecast(1.7);
         run(1800, 1.5);
         forecast(8);
         run(420, 1.5);
     }
     void endPeak()
     {
-        forecast(2);
+        forecast(1.7);
         run(1800, 1.5);
     }
     bool take(const auto& command) { return core.take(command, false, effects).ok(); }
@@ -173,10 +173,12 @@ private Q_SLOTS:
     void plan_forecastPeak_ordersOneLeadEarlier()
     {
         ScalingRig rig;
-        rig.forecast(2);
-        for (const auto& [minute, nodes] : {std::pair{0, 2}, {29, 2}, {30, 6}, {60, 6}, {61, 2}})
-            rig.advice.curve.push_back(
-                {.minute = kStartMinute + minute, .capacity = nodes * kOneNode});
+        rig.forecast(1.7);
+        for (const auto& [minute, nodes] :
+             {std::pair{0, 1.7}, {29, 1.7}, {30, 6}, {60, 6}, {61, 1.7}})
+            rig.advice.curve.push_back({.minute = kStartMinute + minute,
+                                        .p90 = loadOfNodes(nodes),
+                                        .capacity = loadOfNodes(nodes)});
         rig.run(600, 1.5);
         const std::vector<PlannedAction> plan = rig.core.snapshot().planned;
         QCOMPARE(plan.size(), std::size_t{2});
@@ -184,7 +186,7 @@ private Q_SLOTS:
         QCOMPARE(plan[0].readyMs, (kStartMinute + 30) * kCapacityMinuteMs);
         QCOMPARE(plan[0].toNodes, 6U);
         QCOMPARE(plan[1].toNodes, 2U);
-        rig.forecast(2, CapacityGate::kNoSaving);
+        rig.forecast(1.7, CapacityGate::kNoSaving);
         rig.run(600, 1.5);
         QVERIFY(rig.core.snapshot().planned.empty());
     }
@@ -262,8 +264,8 @@ private Q_SLOTS:
     void tick_openGate_ordersAheadAndRecordsTheOutcome()
     {
         ScalingRig rig;
-        rig.forecast(2);
-        rig.advice.curve = {{kStartMinute + 35, 6 * kOneNode, 7 * kOneNode, 8 * kOneNode}};
+        rig.forecast(1.7);
+        rig.advice.curve = {{kStartMinute + 35, kOneNode, 7 * kOneNode, 8 * kOneNode}};
         rig.run(1800, 1.5);
         rig.forecast(8);
         rig.run(420, 1.5);
@@ -280,13 +282,51 @@ private Q_SLOTS:
         QCOMPARE(rig.count(EventCode::kCapacityGateChanged), 1);
     }
 
-    void tick_needlessEventWithinOneMinute_showsAsALoss()
+    void savings_neitherCreditNorChargeADeclaredEvent()
+    {
+        for (const double load : {2.0, 18.0}) {
+            ScalingRig rig;
+            rig.run(600, 2);
+            QVERIFY(rig.take(ExpectCommand{.factor = 10, .inMs = 600'000, .forMs = 600'000}));
+            rig.run(600, 2);
+            QVERIFY(rig.inputs.live >= 20);
+            rig.run(600, load);
+            QCOMPARE(rig.core.state().totals.nodeHoursSaved, 0.0);
+            QCOMPARE(rig.core.state().totals.lateRecordsSaved, 0.0);
+        }
+    }
+
+    void tick_forecastFarFromTheLoad_isIgnoredWithinAMinute()
     {
         ScalingRig rig;
-        rig.run(610, 2);
-        QVERIFY(rig.take(ExpectCommand{.factor = 10, .forMs = 10'000}));
-        rig.run(900, 2);
-        QVERIFY(rig.core.state().totals.nodeHoursSaved < -1);
+        rig.run(600, 1.5);
+        rig.forecast(20);
+        for (Minute minute = kStartMinute; minute < kStartMinute + 60; ++minute)
+            rig.advice.curve.push_back({minute, 14 * kOneNode, 15 * kOneNode, 16 * kOneNode});
+        rig.run(45, 1.5);
+        QCOMPARE(rig.core.advice().gate, CapacityGate::kRecentLoss);
+        QCOMPARE(rig.count(EventCode::kForecastIgnored), 1);
+        rig.run(1000, 1.5);
+        QCOMPARE(rig.wanted(), rig.core.snapshot().reactiveWanted);
+        rig.run(120, 14);
+        QCOMPARE(rig.core.advice().gate, CapacityGate::kOpen);
+        QCOMPARE(rig.count(EventCode::kForecastRestored), 1);
+    }
+
+    void tick_measuredLateness_addsCapacityThatSurvivesARestart()
+    {
+        ScalingRig rig;
+        rig.series.first -= 2 * kMinutesPerDay;
+        rig.series.minutes.assign(2 * kMinutesPerDay, {loadOfNodes(10)});
+        rig.inputs.records = 100;
+        rig.run(3600, 10);
+        const std::uint32_t before = rig.wanted();
+        rig.inputs.lateRecords = 100;
+        rig.run(5 * 3600, 10);
+        QVERIFY(rig.wanted() >= before + 2);
+        const ScalingRig next(kAutoSettings,
+                              *decodeCapacityState(encodeCapacityState(rig.core.state())));
+        QVERIFY(next.core.snapshot().correction > 0.2);
     }
 
     void tick_wrongForecast_showsTheLossAndCoversTheMeasuredLoad()

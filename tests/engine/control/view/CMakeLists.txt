@@ -2,4 +2,4 @@ fs_add_test(tst_control_tables SOURCES tst_control_tables.cpp DEPENDS fs_engine_
 fs_add_test(tst_load_tracker SOURCES tst_load_tracker.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_silence SOURCES tst_silence.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_sink_monitor SOURCES tst_sink_monitor.cpp DEPENDS fs_engine_control_core)
-fs_add_test(tst_interval_order SOURCES tst_interval_order.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_interval_planner SOURCES tst_interval_planner.cpp DEPENDS fs_engine_control_core)

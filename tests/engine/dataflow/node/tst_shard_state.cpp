@@ -1,4 +1,5 @@
 #include "engine/common/base/result.h"
+#include "engine/common/model/checkpoint_chain.h"
 #include "engine/dataflow/node/shard_core.h"
 
 #include <QtTest>
@@ -148,16 +149,16 @@ private Q_SLOTS:
         ShardCore core = liveCore();
         Instant now = kBegin;
         std::vector<CheckpointKind> kinds;
-        for (FrameNo n = 1; n <= ShardCore::kDeltasMax + 3; ++n) {
+        for (FrameNo n = 1; n <= kChainDeltas + 3; ++n) {
             core.applied(n);
             now = now + 500ms;
             kinds.push_back(checkpoint(core, now, n));
         }
         QCOMPARE(kinds.front(), CheckpointKind::kFull);
-        for (std::size_t i = 1; i <= ShardCore::kDeltasMax; ++i)
+        for (std::size_t i = 1; i <= kChainDeltas; ++i)
             QCOMPARE(kinds[i], CheckpointKind::kDelta);
-        QCOMPARE(kinds[ShardCore::kDeltasMax + 1], CheckpointKind::kFull);
-        QCOMPARE(kinds[ShardCore::kDeltasMax + 2], CheckpointKind::kDelta);
+        QCOMPARE(kinds[kChainDeltas + 1], CheckpointKind::kFull);
+        QCOMPARE(kinds[kChainDeltas + 2], CheckpointKind::kDelta);
     }
 
     void fullCheckpoint_ofALargeState_waitsForItsDeltasToCount()
@@ -174,11 +175,11 @@ private Q_SLOTS:
                 core.committed(CheckpointId{n}, full ? fullBytes : deltaBytes);
             }
         };
-        const std::uint64_t large = 100 * ShardCore::kLarge;
+        const std::uint64_t large = 100 * kLargeCheckpointBytes;
         QCOMPARE(deltasBeforeTheNextFull(large, large / 50), FrameNo{25});
-        QCOMPARE(deltasBeforeTheNextFull(large, large), FrameNo{ShardCore::kDeltasMax});
-        QCOMPARE(deltasBeforeTheNextFull(large, 1), FrameNo{ShardCore::kDeltasMaxOfLarge});
-        QCOMPARE(deltasBeforeTheNextFull(1000, 1), FrameNo{ShardCore::kDeltasMax});
+        QCOMPARE(deltasBeforeTheNextFull(large, large), FrameNo{kChainDeltas});
+        QCOMPARE(deltasBeforeTheNextFull(large, 1), FrameNo{kChainDeltasOfLarge});
+        QCOMPARE(deltasBeforeTheNextFull(1000, 1), FrameNo{kChainDeltas});
     }
 
     void delta_isBuiltOnTheNewestListedOne()

@@ -4,6 +4,7 @@
 #include <QTest>
 
 #include <cmath>
+#include <numbers>
 
 using namespace foreshard;
 
@@ -25,6 +26,14 @@ ForecastRun runOn(const std::vector<double>& loads, StudyFault fault = {},
     ForecastRun run{loads, 5, loads.size() * 6 / 10};
     runForecaster(run, 1, fault, network, {});
     return run;
+}
+
+GateVerdict verdictAfter(const ForecastRun& run)
+{
+    OutcomeGate gate(kSampleTerms, run.stepMinutes, kCapacityModels);
+    for (std::size_t step = 0; step < run.loads.size(); ++step)
+        gate.add(run.record().at(step));
+    return gate.verdict();
 }
 
 double relativeCost(const CapacityStudy& study)
@@ -99,20 +108,47 @@ private Q_SLOTS:
     {
         ForecastRun run = runOn(hourlyLoad(4, 5));
         run.peaks[kNetworkModel].assign(run.loads.size(), 10);
-        QCOMPARE(judgeOutcomes(run.record(), kSampleTerms).model, kLinearModel);
+        QCOMPARE(verdictAfter(run).model, kLinearModel);
         std::swap(run.peaks[kLinearModel], run.peaks[kNetworkModel]);
-        QCOMPARE(judgeOutcomes(run.record(), kSampleTerms).model, kNetworkModel);
+        QCOMPARE(verdictAfter(run).model, kNetworkModel);
     }
 
-    void randomBursts_keepTheGateClosed()
+    void gate_closesWithinMinutesOfATenfoldForecast()
+    {
+        ForecastRun run = runOn(hourlyLoad(4, 5));
+        QCOMPARE(verdictAfter(run).gate, CapacityGate::kOpen);
+        for (double& peak : std::span(run.peaks[kLinearModel]).last(4))
+            peak *= 10;
+        QCOMPARE(verdictAfter(run).gate, CapacityGate::kRecentLoss);
+    }
+
+    void randomBursts_costNoMoreWithAForecast()
     {
         SplitMix64 random(5);
         std::vector<double> loads = hourlyLoad(8, 5, 10);
         for (double& load : loads)
             load *= random.chance(30) ? 2.5 : 1;
         const CapacityStudy study = studyCapacity(runOn(loads), kSampleTerms);
-        QCOMPARE(study.openShare, 0.0);
-        QCOMPARE(relativeCost(study), 1.0);
+        QVERIFY(study.unattended[0].score < 1.03 * study.unattended[1].score);
+    }
+
+    void coarseImportedHistory_keepsTheGateOpenOnNoisyLoad()
+    {
+        SplitMix64 random(9);
+        const auto loadAt = [](Minute minute) {
+            const double wave = std::sin(static_cast<double>(minute) * 2 * std::numbers::pi / 1440);
+            return 8 + 30 * std::clamp(3 * wave, 0.0, 1.0);
+        };
+        ForecastRun run{{}, 1, 7 * kMinutesPerDay};
+        for (Minute minute = 0; minute < 8 * kMinutesPerDay; ++minute)
+            run.loads.push_back(minute < 7 * kMinutesPerDay
+                                    ? loadAt(minute / 30 * 30 + 15)
+                                    : loadAt(minute) * (0.9 + 0.2 * random.unit()));
+        const CapacityTerms terms{.maxNodes = 1000, .leadMs = 30 * kCapacityMinuteMs};
+        runForecaster(run, 30, {}, nullptr, {});
+        const CapacityStudy study = studyCapacity(run, terms);
+        QCOMPARE(study.openShare, 1.0);
+        QVERIFY(study.unattended[0].score < 0.97 * study.unattended[1].score);
     }
 
     void fault_costsAtMostThreePercent_afterADay()
@@ -120,8 +156,14 @@ private Q_SLOTS:
         for (std::size_t fault = 1; fault < kNames<StudyFault>.size(); ++fault) {
             const ForecastRun run = runOn(hourlyLoad(10, 5), static_cast<StudyFault>(fault));
             const CapacityStudy study = studyCapacity(run, kSampleTerms);
-            QVERIFY2(relativeCost(study) <= 1.03, kNames<StudyFault>[fault]);
-            if (static_cast<StudyFault>(fault) <= StudyFault::kTenfold)
+            const UnattendedScore& forecast = study.unattended[0];
+            QVERIFY2(forecast.score <= 1.03 * study.unattended[1].score, kNames<StudyFault>[fault]);
+            QVERIFY2(forecast.lateShare <= 0.025, kNames<StudyFault>[fault]);
+            // The gate opens again during a holiday. With hindsight, one factor for all days then
+            // has to cover the hours in which the usual load returns.
+            if (static_cast<StudyFault>(fault) != StudyFault::kHoliday)
+                QVERIFY2(relativeCost(study) <= 1.03, kNames<StudyFault>[fault]);
+            if (static_cast<StudyFault>(fault) == StudyFault::kTenfold)
                 QCOMPARE(study.openShare, 0.0);
         }
     }

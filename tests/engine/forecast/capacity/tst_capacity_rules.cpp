@@ -1,3 +1,5 @@
+#include "engine/forecast/capacity/forecast_check.h"
+#include "engine/forecast/capacity/lateness_feedback.h"
 #include "engine/forecast/capacity/load_trace.h"
 #include "engine/forecast/capacity/reactive_policy.h"
 #include "tests/engine/forecast/capacity/sample_loads.h"
@@ -7,6 +9,20 @@
 #include <cmath>
 
 using namespace foreshard;
+
+namespace {
+
+double reactiveCapacityAfter(const std::vector<double>& loads,
+                             const CapacityTerms& terms = kSampleTerms)
+{
+    const LoadSeries history = seriesOf(loads);
+    ReactivePolicy policy;
+    for (int call = 0; call < 20; ++call)
+        policy.update(history, 0, terms);
+    return policy.capacity();
+}
+
+}  // namespace
 
 class CapacityRulesTest : public QObject {
     Q_OBJECT
@@ -23,40 +39,108 @@ private Q_SLOTS:
         QCOMPARE(cluster.totals().nodeSteps, 3.0 + 4 + 4);
     }
 
-    void shrinking_cancelsOrdersBeforeItReleasesNodes()
+    void node_staysForTenMinutesAfterItsStart()
     {
-        FluidCluster cluster(3, 2, 1);
-        cluster.resize(5);
-        cluster.serve(0);
-        cluster.resize(4);
-        QCOMPARE(cluster.liveNodes(), 3);
-        cluster.serve(0);
-        QCOMPARE(cluster.liveNodes(), 4);
+        ModelCluster cluster(kSampleTerms, 1, 2);
+        cluster.serve(1);
+        cluster.follow(6);
+        int minutesLive = 0;
+        for (int minute = 0; minute < 60; ++minute) {
+            cluster.serve(1);
+            minutesLive += cluster.queue().liveNodes() == 6 ? 1 : 0;
+            cluster.follow(1.5);
+        }
+        QCOMPARE(minutesLive, 10);
+        QCOMPARE(cluster.queue().nodes(), 2);
     }
 
-    void wantedNodes_coverMeasuredLoadAndKnownWork_whateverTheForecast()
+    void target_releasesOnlyAfterAMinuteOfClearlyLowerNeed()
+    {
+        NodeTarget target(10, 0);
+        std::int64_t nowMs = 0;
+        const auto follow = [&](int seconds, double needed) {
+            for (; seconds > 0; --seconds)
+                target.follow(needed, nowMs += 1000, kSampleTerms);
+            return target.nodes();
+        };
+        QCOMPARE(follow(600, 8.5), 10U);
+        QCOMPARE(follow(30, 6), 10U);
+        QCOMPARE(follow(30, 1), 7U);
+        QCOMPARE(follow(1, 1e30), 1000U);
+    }
+
+    void neededNodes_coverMeasuredLoadAndKnownWork_whateverTheForecast()
     {
         for (const double forecast : {0.0, -5.0, std::nan("")})
-            QCOMPARE(nodesWanted(forecast, 6.2, 600, kSampleTerms), 9U);
-        QCOMPARE(nodesWanted(1e30, 1, 0, kSampleTerms), 1000U);
-        QCOMPARE(nodesWanted(0, 0, 0, kSampleTerms), 1U);
+            QCOMPARE(wholeNodes(nodesNeeded(forecast, 6.2, 2), kSampleTerms), 9);
+        QCOMPARE(wholeNodes(0, kSampleTerms), 1);
     }
 
     void reactivePolicy_keepsHeadroomOnlyWhereTheLoadNeedsIt()
     {
-        QCOMPARE(ReactivePolicy().capacity({}, kSampleTerms), 0.0);
-        QVERIFY(ReactivePolicy().capacity(seriesOf(hourlyLoad(2, 1, 10)), kSampleTerms) < 14);
-        QVERIFY(ReactivePolicy().capacity(seriesOf(hourlyLoad(2, 1, 25)), kSampleTerms) > 25);
+        QCOMPARE(reactiveCapacityAfter({}), 0.0);
+        QVERIFY(reactiveCapacityAfter(hourlyLoad(2, 1, 10)) < 14);
+        QVERIFY(reactiveCapacityAfter(hourlyLoad(2, 1, 25)) > 25);
+    }
+
+    void reactivePolicy_keepsNoHeadroomForAnOldBurst()
+    {
+        std::vector<double> loads = hourlyLoad(14, 1, 10);
+        const double usual = reactiveCapacityAfter(loads);
+        std::fill_n(loads.begin() + 4 * kMinutesPerDay, 20, 400);
+        QVERIFY(reactiveCapacityAfter(loads) < 1.2 * usual);
     }
 
     void tuning_meetsTheTarget_acrossGaps()
     {
-        std::vector<double> loads = hourlyLoad(3, 5);
+        std::vector<double> loads = hourlyLoad(4, 5);
         std::fill_n(loads.begin() + 300, 100, std::nan(""));
-        const ReplayPeriod period{loads, 50, 5, kSampleTerms};
-        const FluidTotals totals = replayRule(period, loads, tuneReactiveRule(period).setting);
+        RuleBlend rules(kSampleTerms, 5, 0);
+        ModelCluster cluster(kSampleTerms, 5, 12);
+        for (const double load : loads) {
+            rules.add({load});
+            if (!rules.isTuned()) cluster.resetTotals();
+            if (std::isnan(load)) continue;
+            cluster.serve(load);
+            cluster.follow(rules.capacity({}));
+        }
+        const FluidTotals& totals = cluster.queue().totals();
         QVERIFY(totals.lateShare() <= 0.01);
         QVERIFY(totals.nodeSteps < 2.3 * totals.work);
+    }
+
+    void feedback_addsCapacityWhileRecordsAreLate_andOneHourCountsLittle()
+    {
+        LatenessFeedback feedback;
+        const auto run = [&feedback](int hours, double late) {
+            for (; hours > 0; --hours)
+                feedback.addHour(1000, late, kSampleTerms);
+            return feedback.correction();
+        };
+        QVERIFY(run(100, 0) < 1);
+        QVERIFY(run(1, 1000) < 1.05);
+        QVERIFY(run(12, 200) > 1.2);
+        QVERIFY(run(1000, 1000) < 1.36);
+        QCOMPARE(LatenessFeedback(feedback.debt()).correction(), feedback.correction());
+        QVERIFY(run(30 * 24, 0) < 1);
+        QCOMPARE(LatenessFeedback(std::nan("")).correction(), 1.0);
+    }
+
+    void check_distrustsAForecastThatStaysFarOff_inEitherDirection()
+    {
+        for (const double wrong : {0.1, 30.0}) {
+            ForecastCheck check;
+            std::int64_t nowMs = 0;
+            const auto observe = [&](int seconds, double forecast) {
+                for (; seconds > 0; --seconds)
+                    check.observe(nowMs += 1000, {forecast, forecast}, {3, 3});
+                return check.isTrusted();
+            };
+            QVERIFY(observe(25, wrong) && observe(1, 4) && observe(25, wrong));
+            QVERIFY(!observe(10, wrong));
+            QVERIFY(!observe(50, 4));
+            QVERIFY(observe(20, 4));
+        }
     }
 
     void trace_ofSamples_keepsItsStepAndGaps()

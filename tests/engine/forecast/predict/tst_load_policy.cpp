@@ -1,6 +1,7 @@
 #include "engine/common/base/result.h"  // first: moc 6.4 cannot begin with <compare>, as ids.h does
 #include "engine/forecast/predict/interval_policy.h"
 #include "engine/forecast/predict/load_classifier.h"
+#include "engine/forecast/predict/replay_budget.h"
 
 #include <QTest>
 
@@ -86,15 +87,15 @@ void LoadPolicyTest::classify_onAnIdleMachine_isWhatStandsOut()
 void LoadPolicyTest::decide_byClass_isTheClassInterval()
 {
     const auto decide = [](LoadClass loadClass, Ppm predicted) {
-        return decideInterval({}, {.loadClass = loadClass, .predicted = predicted, .node = {}});
+        return decideInterval({}, {.loadClass = loadClass, .predicted = predicted});
     };
     QCOMPARE(decide(LoadClass::kHigh, 203'000).ms, 100U);
     QCOMPARE(decide(LoadClass::kHigh, 203'000).reason,
              std::string("high: predicted 20 % of a node"));
-    QCOMPARE(decideInterval({}, {.predicted = 300, .apart = 3, .node = {}}).reason,
+    QCOMPARE(decideInterval({}, {.predicted = 300, .apart = 3}).reason,
              std::string("low: predicted 0.03 % of a node, 3.0 times the mean shard"));
     // It stays high a little below the threshold, and says so.
-    IntervalInputs near{.loadClass = LoadClass::kHigh, .predicted = 690'000, .node = {}};
+    IntervalInputs near{.loadClass = LoadClass::kHigh, .predicted = 690'000};
     near.closeTo = LoadClassifier().bare(near.predicted, 0);
     QCOMPARE(decideInterval({}, near).reason,
              std::string("high: predicted 69 % of a node, close to medium"));
@@ -105,7 +106,7 @@ void LoadPolicyTest::decide_byClass_isTheClassInterval()
 void LoadPolicyTest::decide_whenOverridden_isTheOverride()
 {
     const auto decision =
-        decideInterval({}, {.overrideMs = 250, .loadClass = LoadClass::kHigh, .node = {}});
+        decideInterval({}, {.overrideMs = 250, .loadClass = LoadClass::kHigh});
     QCOMPARE(decision.ms, 250U);
     QVERIFY(decision.reason.find("override") != std::string::npos);
 }
@@ -118,15 +119,26 @@ void LoadPolicyTest::decide_whenFixed_isTheFixedInterval()
 }
 
 // The promise of a second for a shard that shares its node with nobody, or with `others`.
-IntervalInputs inputsOf(double load, double others = 0, Nanos cost = 1ms)
+struct NodeInputs {
+    NodeAhead node;
+    double load = 0;
+    double others = 0;
+    CheckpointCost cost;
+};
+
+NodeInputs inputsOf(double load, double others = 0, Nanos cost = 1ms)
 {
-    IntervalInputs inputs;
-    inputs.load = load;
-    inputs.checkpointCost = cost;
-    inputs.restoreTime = 50ms;
-    inputs.node.load = load + others;
-    inputs.node.roots = std::sqrt(toSeconds(cost) * load) + std::sqrt(toSeconds(cost) * others);
-    return inputs;
+    return {{.load = load + others, .restoreTime = 50ms}, load, others, {toSeconds(cost)}};
+}
+
+IntervalDecision decidePromise(const IntervalPolicySetting& policy, const NodeInputs& inputs)
+{
+    IntervalDecision own;
+    IntervalDecision other;
+    const std::vector<BudgetedShard> shards{{inputs.load, inputs.cost, 0, &own},
+                                            {inputs.others, inputs.cost, 0, &other}};
+    divideReplayBudget(policy, inputs.node, shards);
+    return own;
 }
 
 void LoadPolicyTest::promise_whenLoadGrows_shortensTheInterval()
@@ -153,8 +165,8 @@ void LoadPolicyTest::promise_whenIdle_isTheLongestInterval()
 {
     QCOMPARE(decidePromise({}, inputsOf(0)).ms, 10000U);
     QCOMPARE(decidePromise({}, inputsOf(0.001)).ms, 10000U);
-    IntervalInputs outputsWait = inputsOf(0.001);
-    outputsWait.longest = 1s;
+    NodeInputs outputsWait = inputsOf(0.001);
+    outputsWait.node.longest = 1s;
     QCOMPARE(decidePromise({}, outputsWait).ms, 1000U);
 }
 
@@ -162,7 +174,7 @@ void LoadPolicyTest::promise_whenOverloaded_saysItCannotBeKept()
 {
     // Its checkpoints are as close as its time allows, and it is back in time for now.
     QVERIFY(decidePromise({}, inputsOf(0.95)).reachable);
-    IntervalInputs behind = inputsOf(0.95);
+    NodeInputs behind = inputsOf(0.95);
     behind.node.queued = 1.2;
     const auto decision = decidePromise({}, behind);
     QVERIFY(!decision.reachable);
@@ -172,8 +184,8 @@ void LoadPolicyTest::promise_whenOverloaded_saysItCannotBeKept()
 
 void LoadPolicyTest::promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain()
 {
-    IntervalInputs slow = inputsOf(0.01);
-    slow.restoreTime = 5s;
+    NodeInputs slow = inputsOf(0.01);
+    slow.node.restoreTime = 5s;
     const auto decision = decidePromise({}, slow);
     QVERIFY(!decision.reachable);
     QVERIFY(decision.ms >= 1000U);
@@ -190,7 +202,7 @@ void LoadPolicyTest::promise_whenCheckpointsAreDear_keepsToItsShareOfTheTime()
 
 void LoadPolicyTest::promise_ofBytes_limitsTheInterval()
 {
-    IntervalInputs inputs = inputsOf(0.01);
+    NodeInputs inputs = inputsOf(0.01);
     inputs.node.bytesPerSecond = 1e6;
     IntervalPolicySetting policy;
     policy.bufferedBytesMax = 500'000;

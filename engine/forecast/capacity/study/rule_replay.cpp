@@ -1,15 +1,8 @@
-#include "engine/forecast/capacity/rule_replay.h"
+#include "engine/forecast/capacity/study/rule_replay.h"
 
 #include <limits>
 
 namespace foreshard {
-
-std::size_t leadStepsOf(const CapacityTerms& terms, int stepMinutes)
-{
-    const std::int64_t stepMs = std::int64_t{60'000} * stepMinutes;
-    const auto leadMs = std::clamp<std::int64_t>(terms.leadMs, 1, 60'000 * kMinutesPerDay);
-    return static_cast<std::size_t>((leadMs + stepMs - 1) / stepMs);
-}
 
 Minute ReplayPeriod::measuredMinutes() const
 {
@@ -30,6 +23,14 @@ ReplayPeriod ReplayPeriod::warmedUp() const
     ReplayPeriod rest = *this;
     rest.from += std::min((loads.size() - from) / 8, stepsIn(kMinutesPerDay / 2, stepMinutes));
     return rest;
+}
+
+ModelCluster ReplayPeriod::clusterAt(std::size_t step) const
+{
+    double highest = 0;
+    for (const double load : loads.subspan(step, std::min(leadSteps() + 1, loads.size() - step)))
+        highest = std::fmax(highest, load);
+    return {terms, stepMinutes, wholeNodes(highest / nodeSpeed, terms), nodeSpeed};
 }
 
 double bisectHeadroom(int rounds, const std::function<bool(double headroom)>& isEnough)
@@ -63,35 +64,6 @@ HeadroomFit fitHeadroom(const HeadroomReplay& replay, double lateShare, int bise
             std::lerp(missed.nodeSteps, met.nodeSteps,
                       (missed.lateShare() - lateShare) / (missed.lateShare() - met.lateShare()));
     return fit;
-}
-
-TunedRule tuneRule(const ReplayPeriod& period, std::span<const double> signal,
-                   std::span<const RuleShape> shapes)
-{
-    const double meanLoad = meanLoadOf(period.loads.subspan(period.from));
-    const double unavoidable =
-        replayCapacity(period, [&](std::size_t) { return period.terms.maxNodes; }).lateShare();
-    const double target =
-        period.terms.lateShare + (unavoidable >= period.terms.lateShare ? unavoidable : 0);
-    TunedRule best{.setting = {}, .nodeSteps = std::numeric_limits<double>::infinity()};
-    for (const RuleShape& shape : shapes) {
-        const CapacityCurve curve(signal, period.stepMinutes, shape, meanLoad);
-        const auto replay = [&](double headroom) {
-            return replayCapacity(period,
-                                  [&](std::size_t step) { return curve.at(step, headroom); });
-        };
-        const HeadroomFit fit = fitHeadroom(replay, target);
-        if (fit.nodeSteps < best.nodeSteps) best = {{shape, fit.headroom, meanLoad}, fit.nodeSteps};
-    }
-    return best;
-}
-
-FluidTotals replayRule(const ReplayPeriod& period, std::span<const double> signal,
-                       const RuleSetting& setting)
-{
-    const CapacityCurve curve(signal, period.stepMinutes, setting.shape, setting.meanLoad);
-    return replayCapacity(period,
-                          [&](std::size_t step) { return curve.at(step, setting.headroom); });
 }
 
 }  // namespace foreshard

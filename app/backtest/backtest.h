@@ -1,0 +1,17 @@
+#pragma once
+// `foreshard backtest`: what would have been forecast for a job's past input, and what autoscaling
+// by that forecast would have saved.
+#include "app/bench/capacity/capacity_bench.h"
+#include "app/host/run_options.h"
+
+namespace foreshard {
+
+struct BacktestOptions {
+    RunWords job;
+    CapacityBenchOptions capacity;  // without a trace
+    double nodeRate = 0;            // records per second of a busy node; 0: see capacity.meanNodes
+};
+
+Result<std::string> runBacktest(const BacktestOptions& options);
+
+}  // namespace foreshard

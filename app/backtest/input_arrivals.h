@@ -1,0 +1,20 @@
+#pragma once
+// Reads a job's input from its beginning to its present end, and counts the records by event time.
+// Nothing is consumed, committed or stored.
+#include "app/backtest/arrival_counts.h"
+#include "app/host/run_options.h"
+#include "engine/common/base/work_count.h"
+
+namespace foreshard {
+
+struct InputArrivals {
+    std::string source;  // without secrets
+    ArrivalCounts counts;
+    std::uint64_t records = 0;  // in `counts`
+    std::uint64_t untimed = 0;  // rejected, or without a valid time
+};
+
+// `watch` is told the number of records so far.
+Result<InputArrivals> countArrivals(RunWords words, const WorkWatch& watch);
+
+}  // namespace foreshard
