@@ -139,9 +139,20 @@ class Sink(SinkTest):
 
     def test_unconfirmed_transaction_without_markers_is_committed_once(self):
         self.replace(self.lose_markers("out", "out.foreshard").set)
+        repaired, reported = threading.Event(), threading.Event()
+
+        def hold_the_next_fence(name):
+            """The repair is a sink problem only until the sink has started again."""
+            if name == "end_txn":
+                repaired.set()
+            elif name == "init_producer_id" and repaired.is_set():
+                reported.wait()
+        self.broker.before_response = hold_the_next_fence
+        self.addCleanup(reported.set)
         self.engine(stream=ONE_SHARD)
+        self.wait_for(lambda: "KAFKA-20734" in self.read("said"))
+        reported.set()
         self.delivered()
-        self.assertIn("KAFKA-20734", self.read("said"))
         self.assert_each_once()
 
     def test_confirmed_transaction_without_markers_becomes_visible(self):
