@@ -163,7 +163,7 @@ private Q_SLOTS:
             // has to cover the hours in which the usual load returns.
             if (static_cast<StudyFault>(fault) != StudyFault::kHoliday)
                 QVERIFY2(relativeCost(study) <= 1.03, kNames<StudyFault>[fault]);
-            if (static_cast<StudyFault>(fault) == StudyFault::kTenfold)
+            if (static_cast<StudyFault>(fault) <= StudyFault::kTenfold)
                 QCOMPARE(study.openShare, 0.0);
         }
     }
