@@ -129,7 +129,8 @@ void RosterFollower::fail(const Error& error)
 void RosterFollower::reportRefusal(Strand& strand, const KeyRefusal& refusal,
                                    const std::function<void(const std::string&)>& report)
 {
-    constexpr Nanos kRosterArrives = 2s;
+    // A follower learns of a new member through its log, which waits while the disk stalls.
+    constexpr Nanos kRosterArrives = 20s;
     if (refusal.unlistedKey.empty()) return strand.post(std::bind_front(report, refusal.text));
     strand.postAfter(kRosterArrives, [this, refusal, report] {
         if (!isMemberKey(refusal.unlistedKey)) report(refusal.text);
