@@ -67,7 +67,7 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now) const
                          && (isUrgent || now - last_.start > (repeated_ ? kIdleAgain : kIdle));
     if (inFlight_ || (idle && !repeats)) return std::nullopt;
     if (now < pausedUntil_) return std::nullopt;
-    if (!requested_ && !beatOver(now)) return std::nullopt;
+    if (!requested_ && now < nextDue()) return std::nullopt;
     Due due;
     due.reason = requested_.value_or(CheckpointReason::kInterval);
     const bool full = needFull_ || (idle && repeated_) || newest_.value == 0 || hasLongChain();
@@ -76,10 +76,22 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now) const
     return due;
 }
 
-bool ShardCore::beatOver(Instant now) const
+Instant ShardCore::nextDue() const
 {
-    const std::int64_t beat = std::max<std::int64_t>(1, interval_.count());
-    return now.nanos / beat != last_.start.nanos / beat;
+    if (unaligned_.checkpointsLeft > 0) return unaligned_.due;
+    const std::int64_t period = std::max<std::int64_t>(1, interval_.count());
+    return {(last_.start.nanos / period + 1) * period};
+}
+
+void ShardCore::setInterval(Nanos interval, Instant now)
+{
+    if (interval == interval_) return;
+    const double shareLeft = toSeconds(nextDue() - now) / toSeconds(std::max(interval_, Nanos{1}));
+    const auto left = duration_cast<Nanos>(interval * std::max(shareLeft, 0.0));
+    unaligned_ = {std::clamp(now + left, last_.start + interval / 2, last_.start + interval),
+                  kUnalignedCheckpoints};
+    interval_ = interval;
+    last_.packDeadline = std::min(last_.packDeadline, last_.start + interval / 2);
 }
 
 bool ShardCore::hasLongChain() const
@@ -96,6 +108,8 @@ void ShardCore::started(Instant now, CheckpointKind kind)
     repeated_ = applied_ == checkpointed_ && !rebase_;
     startedN_ = applied_;
     last_.start = now;
+    if (unaligned_.checkpointsLeft > 0)
+        unaligned_ = {now + interval_, unaligned_.checkpointsLeft - 1};
     last_.packDeadline = requested_ ? now : now + interval_ / 2;
     requested_.reset();
     deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;

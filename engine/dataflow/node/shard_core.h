@@ -24,6 +24,7 @@ public:
     // second-newest one. Later repeats are full, so that old checkpoint files can be deleted.
     static constexpr Nanos kIdle = 1min;
     static constexpr Nanos kIdleAgain = 60min;
+    static constexpr std::uint32_t kUnalignedCheckpoints = 8;
 
     enum class Verdict : std::uint8_t {
         kApply,      // the next frame
@@ -53,11 +54,9 @@ public:
     // The newest checkpoint of this shard that the node knows to be listed.
     CheckpointId newest() const { return newest_; }
 
-    void setInterval(Nanos interval)
-    {
-        interval_ = interval;
-        last_.packDeadline = std::min(last_.packDeadline, last_.start + interval / 2);
-    }
+    // The elapsed share of the interval is kept, but the next checkpoint follows the last one after
+    // between half and all of the new interval.
+    void setInterval(Nanos interval, Instant now);
     Nanos interval() const { return interval_; }
     // Asks for a checkpoint as soon as possible, whatever the interval.
     void request(CheckpointReason reason) { requested_ = reason; }
@@ -94,9 +93,7 @@ public:
     }
 
 private:
-    // A multiple of the interval, counted from the start of time, lies behind the last checkpoint.
-    // Shards with the same interval are due together: what they save is written and synced at once.
-    bool beatOver(Instant now) const;
+    Instant nextDue() const;
     bool hasLongChain() const;
 
     FrameNo applied_;
@@ -108,6 +105,12 @@ private:
         Instant start;
         Instant packDeadline;
     } last_;  // checkpoint
+    // Checkpoints are due at multiples of the interval, so that shards share their writes and
+    // syncs. Aligning costs half a checkpoint, and therefore waits until the interval is stable.
+    struct {
+        Instant due;
+        std::uint32_t checkpointsLeft = 0;
+    } unaligned_;
     std::optional<FrameNo> target_;
     ShardState state_ = ShardState::kReplaying;
     std::optional<CheckpointReason> requested_;

@@ -316,7 +316,7 @@ void ShardRunner::onCheckpointNow(CheckpointReason reason)
 
 void ShardRunner::onInterval(std::uint32_t intervalMs)
 {
-    core_.setInterval(std::chrono::milliseconds(intervalMs));
+    core_.setInterval(std::chrono::milliseconds(intervalMs), context_.env.strand.now());
 }
 
 void ShardRunner::onFrame(const SharedFrame& frame)
@@ -383,7 +383,7 @@ bool ShardRunner::goOn(const Assign& assign)
     announcing_ = false;
     const bool hasBase = std::ranges::count(assign.chain, core_.newest(), &CheckpointInfo::id) > 0;
     core_.goOn(restoredN(assign), hasBase && !reslotted);
-    core_.setInterval(std::chrono::milliseconds(assign.intervalMs));
+    onInterval(assign.intervalMs);
     outputs_.goOn(assign.epoch);
     const Instant now = context_.env.strand.now();
     outputs_.checkpointed(restoredN(assign), now);

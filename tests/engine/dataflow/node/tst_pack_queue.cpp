@@ -42,7 +42,7 @@ private Q_SLOTS:
         ShardCore core(0, {}, 4s, Instant{});
         core.started(start, CheckpointKind::kFull);
         QVERIFY(core.packDeadline() == start + 2s);
-        core.setInterval(2s);
+        core.setInterval(2s, start);
         QVERIFY(core.packDeadline() == start + 1s);
         core.request(CheckpointReason::kClose);
         QVERIFY(core.packDeadline() == start);

@@ -121,10 +121,34 @@ private Q_SLOTS:
         QVERIFY(!core.due(kBegin + 5s));  // one is under way
         core.committed(CheckpointId{1}, 1);
         QVERIFY(core.due(kBegin + 5s));
-        core.setInterval(10s);
+        core.setInterval(10s, kBegin + 5s);
         QVERIFY(!core.due(kBegin + 5s));
         core.request(CheckpointReason::kCommand);
         QCOMPARE(core.due(kBegin + 5s)->reason, CheckpointReason::kCommand);
+    }
+
+    void changingInterval_addsNoCheckpoints_andAStableOneIsAlignedAgain()
+    {
+        ShardCore core = liveCore();
+        Instant now = kBegin;
+        Instant last;
+        const auto checkpointsIn20s = [&](const std::function<Nanos(int)>& intervalAt) {
+            int count = 0;
+            for (int ms = 0; ms < 20'000; ++ms, now = now + 1ms) {
+                core.setInterval(intervalAt(ms), now);
+                core.applied(core.appliedN() + 1);
+                if (!core.due(now)) continue;
+                core.started(now, CheckpointKind::kDelta);
+                core.committed(CheckpointId{1}, 1);
+                last = now;
+                ++count;
+            }
+            return count;
+        };
+        const int count = checkpointsIn20s([](int ms) { return 1300ms + ms / 170 % 5 * 310ms; });
+        QVERIFY2(count >= 10 && count <= 16, qPrintable(QString::number(count)));
+        QVERIFY(checkpointsIn20s([](int) { return 1s; }) <= 21);
+        QCOMPARE(Nanos{last.nanos} % 1s, Nanos{0});
     }
 
     // They are written and synced together then.
