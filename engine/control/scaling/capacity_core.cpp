@@ -113,17 +113,18 @@ void CapacityCore::decide(const LoadSeries& series)
 {
     policy_.update(series, inputs_.historyRevision, terms());
     const Demand reactive{policy_.capacity(), CapacityCause::kLoad};
-    const Demand chosen =
-        withDeclared(advice_.gate == CapacityGate::kOpen
-                         ? Demand{nodesOfLoad(advice_.capacity), CapacityCause::kForecast}
-                         : reactive);
+    const bool isOpen = advice_.gate == CapacityGate::kOpen;
+    const Demand chosen = withDeclared(
+        isOpen ? Demand{nodesOfLoad(advice_.capacity), CapacityCause::kForecast} : reactive);
+    const LatenessFeedback& lateness = feedback_.lateness();
     if (state_.settings.mode == AutoscaleMode::kAuto) {
         if (policy_.isTuned()) feedback_.countRecords(inputs_, terms());
-        closeMinutes(series, {chosen.capacity, reactive.capacity, withDeclared(reactive).capacity});
+        closeMinutes(series, {chosen.capacity, reactive.capacity, withDeclared(reactive).capacity,
+                              lateness.correction(isOpen), lateness.correction(false)});
     }
     const double lastMinute = series.minutes.empty() ? 0 : demandOf(series.minutes.back());
-    follow(reactive, lastMinute, reactiveTarget_);
-    cause_ = follow(chosen, lastMinute, target_);
+    follow(reactive, lastMinute, lateness.correction(false), reactiveTarget_);
+    cause_ = follow(chosen, lastMinute, lateness.correction(isOpen), target_);
 }
 
 void CapacityCore::closeMinutes(const LoadSeries& series, const SavingsEstimate::Plans& plans)
@@ -137,10 +138,11 @@ void CapacityCore::closeMinutes(const LoadSeries& series, const SavingsEstimate:
     if (series.end() - from > kServedAtOnceMax) return;
     for (Minute minute = from; minute < series.end(); ++minute) {
         const MinuteLoad& served = series.minutes[static_cast<std::size_t>(minute - series.first)];
-        feedback_.closeMinute(served, terms());
+        const SavingsEstimate::Step step = savings_->step(served, plans, state_.totals);
+        const bool isOpen = advice_.gate == CapacityGate::kOpen;
+        feedback_.closeMinute(
+            served, isOpen ? std::optional(step.avoidableLateShare) : std::nullopt, terms());
         state_.lateDebt = feedback_.lateness().debt();
-        const SavingsEstimate::Step step =
-            savings_->step(served, plans, feedback_.lateness().correction(), state_.totals);
         trail_.noteReactiveNodes(minute, step.reactiveNodes);
         const CapacitySample sample{minute, served.load, 0, inputs_.live, step.reactiveNodes};
         if (incidents_.served(sample, step, target_.nodes())) changed_ = true;
@@ -154,7 +156,8 @@ CapacityCore::Demand CapacityCore::withDeclared(Demand demand) const
     return capacity > demand.capacity ? Demand{capacity, CapacityCause::kExpectation} : demand;
 }
 
-CapacityCause CapacityCore::follow(Demand demand, double lastMinute, NodeTarget& target) const
+CapacityCause CapacityCore::follow(Demand demand, double lastMinute, double correction,
+                                   NodeTarget& target) const
 {
     const CapacityTerms limits = terms();
     // An overload cannot wait for the end of the minute.
@@ -163,7 +166,6 @@ CapacityCause CapacityCore::follow(Demand demand, double lastMinute, NodeTarget&
         std::fmax(lastMinute, load > target.nodes() ? load / kUsableNodeShare : load);
     const double leadSeconds =
         static_cast<double>(std::max(limits.leadMs, kCapacityMinuteMs)) / 1000;
-    const double correction = feedback_.lateness().correction();
     const double needed =
         correction * nodesNeeded(demand.capacity, measured, inputs_.knownWork / leadSeconds);
     target.follow(needed, inputs_.steadyMs, limits);
@@ -321,7 +323,7 @@ CapacitySnapshot CapacityCore::snapshot() const
     shown.draining = inputs_.draining;
     shown.offeredLoad = loadOfNodes(inputs_.load);
     shown.knownWork = inputs_.knownWork;
-    shown.correction = feedback_.lateness().correction() - 1;
+    shown.correction = feedback_.lateness().correction(advice_.gate == CapacityGate::kOpen) - 1;
     shown.leadMeasured = state_.leadMs > 0;
     shown.advice = advice_;
     shown.expectations = state_.expectations;

@@ -59,7 +59,8 @@ private:
     void decide(const LoadSeries& series);
     void closeMinutes(const LoadSeries& series, const SavingsEstimate::Plans& plans);
     Demand withDeclared(Demand demand) const;
-    CapacityCause follow(Demand demand, double lastMinute, NodeTarget& target) const;
+    CapacityCause follow(Demand demand, double lastMinute, double correction,
+                         NodeTarget& target) const;
     void restartTargets(std::int64_t holdMs);
     CapacityAction proposal() const;
     void propose(Effects& effects);

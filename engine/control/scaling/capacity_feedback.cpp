@@ -37,14 +37,16 @@ void CapacityFeedback::countRecords(const CapacityInputs& inputs, const Capacity
     if (inputs.live < terms.maxNodes) minute_.late += static_cast<double>(inputs.lateRecords);
 }
 
-void CapacityFeedback::closeMinute(const MinuteLoad& minute, const CapacityTerms& terms)
+void CapacityFeedback::closeMinute(const MinuteLoad& minute,
+                                   std::optional<double> reactiveLateShare,
+                                   const CapacityTerms& terms)
 {
     const Counts counts = std::exchange(minute_, {});
     if (minute.load == MinuteLoad::kMissing) return;
-    hour_ = {hour_.records + counts.records, hour_.late + counts.late};
-    if (++minutes_ % 60 != 0) return;
-    const Counts hour = std::exchange(hour_, {});
-    lateness_.addHour(hour.records, hour.late, terms);
+    hour_.work += counts.records;
+    hour_.late += counts.late;
+    hour_.reactiveLate += reactiveLateShare ? *reactiveLateShare * counts.records : counts.late;
+    if (++minutes_ % 60 == 0) lateness_.addHour(std::exchange(hour_, {}), terms);
 }
 
 }  // namespace foreshard

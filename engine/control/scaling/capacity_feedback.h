@@ -19,7 +19,9 @@ public:
     // For the ticks in which autoscaling sizes the cluster with tuned rules.
     void countRecords(const CapacityInputs& inputs, const CapacityTerms& terms);
     // The records of a minute that is a gap in the load history, such as a backfill, are dropped.
-    void closeMinute(const MinuteLoad& minute, const CapacityTerms& terms);
+    // `reactiveLateShare`: modelled, if the cluster follows the forecast.
+    void closeMinute(const MinuteLoad& minute, std::optional<double> reactiveLateShare,
+                     const CapacityTerms& terms);
     // After a change of the settings.
     void forgetLateness() { lateness_ = LatenessFeedback(); }
     const LatenessFeedback& lateness() const { return lateness_; }
@@ -36,7 +38,7 @@ private:
     ForecastCheck check_;
     LatenessFeedback lateness_;
     Counts minute_;
-    Counts hour_;
+    LatenessFeedback::Hour hour_;
     Minute minutes_ = 0;
 };
 

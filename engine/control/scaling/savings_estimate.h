@@ -14,12 +14,16 @@ public:
         double chosen = 0;
         double reactive = 0;
         double declared = 0;  // by the reactive rule and declared events
+        // See LatenessFeedback.
+        double chosenCorrection = 1;
+        double reactiveCorrection = 1;
     };
 
     struct Step {
         IncidentOutcome chosen;
         IncidentOutcome reactive;
         std::uint32_t reactiveNodes = 0;  // live
+        double avoidableLateShare = 0;    // without the forecast, but with declared events
     };
 
     SavingsEstimate(const CapacityTerms& terms, std::uint32_t nodes, double clockSpeed);
@@ -28,8 +32,7 @@ public:
     void setTerms(const CapacityTerms& terms);
     // Serves one minute, adds the forecast's savings to `totals`, then resizes the clusters.
     // Declared events count on both sides of those savings.
-    Step step(const MinuteLoad& minute, const Plans& plans, double correction,
-              CapacityTotals& totals);
+    Step step(const MinuteLoad& minute, const Plans& plans, CapacityTotals& totals);
 
 private:
     CapacityTerms terms_;

@@ -16,6 +16,7 @@ TunedRule::TunedRule(const RuleShape& shape, const CapacityTerms& terms, int ste
     : shape_(shape),
       terms_(terms),
       smoothSteps_(static_cast<double>(stepsIn(shape.smoothMinutes, stepMinutes))),
+      startUpSteps_(2 * static_cast<double>(leadStepsOf(terms, stepMinutes))),
       held_(stepsIn(shape.holdMinutes, stepMinutes))
 {
     trials_.reserve(kHeadroomTrials);
@@ -30,7 +31,8 @@ void TunedRule::add(double demand, double signal, double meanDemand)
     base_ = held_.add(smoothed_);
     meanDemand_ = meanDemand;
     for (Trial& trial : trials_) {
-        trial.lateInHour += trial.cluster.serve(demand);
+        const double late = trial.cluster.serve(demand);
+        if (steps_ > startUpSteps_) trial.lateInHour += late;
         trial.cluster.follow(capacityOf(base_, trial.headroom));
     }
 }

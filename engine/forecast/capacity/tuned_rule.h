@@ -49,6 +49,8 @@ private:
     RuleShape shape_;
     CapacityTerms terms_;
     double smoothSteps_;
+    // No headroom helps until the first nodes have started and have cleared the backlog.
+    double startUpSteps_;
     SlidingMax held_;
     std::vector<Trial> trials_;  // by headroom
     double steps_ = 0;

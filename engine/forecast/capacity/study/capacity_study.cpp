@@ -17,7 +17,7 @@ struct Plans {
     std::vector<double> forecast;
     std::array<std::vector<double>, kCapacityModels> models;  // each alone, without the gate
     GateVerdict firstVerdict;
-    std::size_t openSteps = 0;
+    std::vector<bool> isOpen;  // the gate
 };
 
 Plans plansOf(const ForecastRun& run, const CapacityTerms& terms)
@@ -35,34 +35,38 @@ Plans plansOf(const ForecastRun& run, const CapacityTerms& terms)
         plans.forecast.push_back(isOpen ? rules.capacity(gate.trusted()) : plans.reactive.back());
         plans.models[kLinearModel].push_back(rules.capacity({false, {true, false}}));
         plans.models[kNetworkModel].push_back(rules.capacity({false, {false, true}}));
-        plans.openSteps += isOpen && step >= run.scoredFrom ? 1 : 0;
+        plans.isOpen.push_back(isOpen);
     }
     return plans;
 }
 
 // As in the engine, measured lateness corrects the plan from the second day on.
-FluidTotals replayUnattended(const ReplayPeriod& period, const std::vector<double>& plan,
+FluidTotals replayUnattended(const ReplayPeriod& period, const Plans& plans, bool usesForecast,
                              std::vector<int>& nodes)
 {
     const std::size_t hourSteps = stepsIn(60, period.stepMinutes);
     ModelCluster cluster = period.clusterAt(0);
+    ModelCluster reactive(period.terms, period.stepMinutes, cluster.queue().liveNodes());
     LatenessFeedback feedback;
+    LatenessFeedback::Hour hour;
     std::size_t served = 0;
-    double work = 0;
-    double late = 0;
     for (std::size_t step = 0; step < period.loads.size(); ++step) {
         if (step == period.from) cluster.resetTotals();
         nodes.push_back(cluster.queue().liveNodes());
         if (std::isnan(period.loads[step])) continue;
-        const double lateWork = cluster.serve(period.loads[step]);
+        const double late = cluster.serve(period.loads[step]);
+        const double modelledLate = reactive.serve(period.loads[step]);
+        const bool isOpen = usesForecast && plans.isOpen[step];
         nodes.back() = cluster.queue().liveNodes();
         if (++served > 24 * hourSteps) {
-            work += period.loads[step];
-            late += lateWork;
+            hour.work += period.loads[step];
+            hour.late += late;
+            hour.reactiveLate += isOpen ? modelledLate : late;
         }
-        if (served % hourSteps == 0)
-            feedback.addHour(std::exchange(work, 0), std::exchange(late, 0), period.terms);
-        cluster.follow(plan[step], feedback.correction());
+        if (served % hourSteps == 0) feedback.addHour(std::exchange(hour, {}), period.terms);
+        cluster.follow((isOpen ? plans.forecast : plans.reactive)[step],
+                       feedback.correction(isOpen));
+        reactive.follow(plans.reactive[step], feedback.correction(false));
     }
     return cluster.queue().totals();
 }
@@ -79,13 +83,15 @@ public:
     CapacityStudy score() const
     {
         CapacityStudy study;
-        study.unattended = {unattended("forecast", plans_.forecast),
-                            unattended("reactive", plans_.reactive),
+        study.unattended = {unattended("forecast", true), unattended("reactive", false),
                             unattended("flink", replayFlinkDefaults(scored_)),
                             unattended("hpa", replayHpaDefaults(scored_))};
         study.verdict = plans_.firstVerdict;
-        study.openShare = static_cast<double>(plans_.openSteps) * run_.stepMinutes
-                          / static_cast<double>(minutesOf(run_.loads.size() - scored_.from));
+        const auto open =
+            std::count(plans_.isOpen.begin() + static_cast<std::ptrdiff_t>(scored_.from),
+                       plans_.isOpen.end(), true);
+        study.openShare =
+            static_cast<double>(open) / static_cast<double>(run_.loads.size() - scored_.from);
         addHindsight(study);
         return study;
     }
@@ -114,11 +120,6 @@ private:
         }
     }
 
-    Minute minutesOf(std::size_t steps) const
-    {
-        return static_cast<Minute>(steps) * run_.stepMinutes;
-    }
-
     double hours(double steps) const { return steps * run_.stepMinutes / 60; }
 
     double perDay(double count) const
@@ -133,10 +134,11 @@ private:
                 totals.nodeSteps / totals.work * (1 + 20 * excess), perDay(totals.starts)};
     }
 
-    UnattendedScore unattended(const char* name, const std::vector<double>& plan) const
+    UnattendedScore unattended(const char* name, bool usesForecast) const
     {
         std::vector<int> nodes;
-        UnattendedScore score = unattended(name, replayUnattended(scored_, plan, nodes));
+        UnattendedScore score =
+            unattended(name, replayUnattended(scored_, plans_, usesForecast, nodes));
         score.nodes = std::move(nodes);
         return score;
     }

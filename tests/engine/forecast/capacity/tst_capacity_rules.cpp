@@ -114,16 +114,29 @@ private Q_SLOTS:
         LatenessFeedback feedback;
         const auto run = [&feedback](int hours, double late) {
             for (; hours > 0; --hours)
-                feedback.addHour(1000, late, kSampleTerms);
-            return feedback.correction();
+                feedback.addHour({1000, late, late}, kSampleTerms);
+            return feedback.correction(true);
         };
         QVERIFY(run(100, 0) < 1);
         QVERIFY(run(1, 1000) < 1.05);
         QVERIFY(run(12, 200) > 1.2);
         QVERIFY(run(1000, 1000) < 1.36);
-        QCOMPARE(LatenessFeedback(feedback.debt()).correction(), feedback.correction());
+        QCOMPARE(LatenessFeedback(feedback.debt()).correction(true), feedback.correction(false));
         QVERIFY(run(30 * 24, 0) < 1);
-        QCOMPARE(LatenessFeedback(std::nan("")).correction(), 1.0);
+        QCOMPARE(LatenessFeedback(std::nan("")).correction(true), 1.0);
+    }
+
+    void feedback_hasTheReactiveRulesCorrectionReady_whenTheGateCloses()
+    {
+        LatenessFeedback feedback;
+        for (int hour = 0; hour < 100; ++hour)
+            feedback.addHour({1000, 0, 200}, kSampleTerms);
+        QVERIFY(feedback.correction(true) < 1);
+        QVERIFY(feedback.correction(false) > 1.3);
+        // Slow nodes affect both plans, although the model does not show them.
+        for (int hour = 0; hour < 1000; ++hour)
+            feedback.addHour({1000, 200, 0}, kSampleTerms);
+        QCOMPARE(feedback.correction(false), feedback.correction(true));
     }
 
     void check_distrustsAForecastThatStaysFarOff_inEitherDirection()
