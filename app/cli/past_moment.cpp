@@ -5,13 +5,13 @@
 
 namespace foreshard {
 
-Result<PastMoment> openPast(const std::string& data, const std::string& at)
+Result<PastMoment> openPast(const std::string& data, const std::string& at, bool isOfCluster)
 {
     PastMoment past;
     if (!at.empty()) {
         FS_TRY(past.at, parseMoment("--at", at));
     }
-    FS_TRY_STATUS(checkDataFolder(data));
+    if (!isOfCluster) FS_TRY_STATUS(checkDataFolder(data));
     FS_TRY(past.history, openHistory(data));
     return past;
 }

@@ -1,14 +1,18 @@
 // `foreshard why`: how a shard was at a moment, and from what that had followed.
 #include "app/cli/commands.h"
 #include "app/cli/past_moment.h"
+#include "app/machine/machine_folder.h"
+#include "app/partition/partition_options.h"
 #include "app/report/capacity_report.h"
 #include "app/report/shard_moment.h"
 #include "app/settings/add_option.h"
+#include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/control/scaling/autoscaler.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/wire/codec.h"
 
+#include <filesystem>
 #include <memory>
 #include <string>
 
@@ -34,23 +38,59 @@ std::optional<CapacityState> storedCapacityState(const std::string& data)
     return state.ok() ? std::optional(*state) : std::nullopt;
 }
 
-int whyCapacity(const WhyFlags& flags, const PastMoment& past)
+int whyCapacity(const WhyFlags& flags, const PastMoment& past, bool hasTotals)
 {
     const Result<std::vector<HistoryEvent>> events = capacityEvents(*past.history, past.at);
     if (!events.ok()) return reportError(events.error());
-    const CapacityPast answer{storedCapacityState(flags.data), *events};
+    const CapacityPast answer{hasTotals ? storedCapacityState(flags.data) : std::nullopt, *events};
     return printOut(flags.json ? jsonOf(answer) : textOf(answer));
+}
+
+// `partition`: whose history `past` is, or 0.
+int whyShard(const WhyFlags& flags, const PastMoment& past, std::uint32_t partition)
+{
+    const ReadRows read = [&past](const HistoryQuery& query) { return past.history->read(query); };
+    const ShardId shard{flags.shard - partition * kNumbersPerPartition};
+    Result<ShardMoment> answer = lookAt(read, shard, past.at);
+    if (!answer.ok()) {
+        Error error = answer.error();
+        error.message = textInCluster(partition, error.message);
+        return reportError(error);
+    }
+    if (!flags.json) return printOut(textInCluster(partition, textOf(*answer, shown)));
+    answer->shard = shardInCluster(partition, answer->shard);
+    return printOut(jsonOf(*answer));
+}
+
+// A control machine has the cluster's history. A shard's is on the machine that ran its partition.
+int whyOnMachine(const WhyFlags& flags, const Membership& machine)
+{
+    const std::uint32_t partition = flags.shard / kNumbersPerPartition;
+    if (flags.capacity && !machine.self.is(MachineRole::kControl))
+        return reportError(Error{Errc::kNotFound,
+                                 "no autoscaling history in " + flags.data
+                                     + ": the machine does not have the role control: use the "
+                                       "directory of one that has"});
+    const std::string data =
+        flags.capacity ? flags.data : partitionFolder(flags.data, machine.roster, partition);
+    if (std::error_code unknown; !std::filesystem::exists(data, unknown))
+        return reportError(Error{Errc::kNotFound,
+                                 "no data for " + nameOf(ShardId{flags.shard}) + ": partition "
+                                     + std::to_string(partition)
+                                     + " does not run on this machine: `foreshard ctl partitions` "
+                                       "names its machine"});
+    const Result<PastMoment> past = openPast(data, flags.at, flags.capacity);
+    if (!past.ok()) return reportError(past.error());
+    return flags.capacity ? whyCapacity(flags, *past, false) : whyShard(flags, *past, partition);
 }
 
 int why(const WhyFlags& flags)
 {
+    const Result<Membership> machine = MachineFolder{flags.data}.read();
+    if (machine.ok() && machine->roster.partitions > 0) return whyOnMachine(flags, *machine);
     const Result<PastMoment> past = openPast(flags.data, flags.at);
     if (!past.ok()) return reportError(past.error());
-    if (flags.capacity) return whyCapacity(flags, *past);
-    const ReadRows read = [&past](const HistoryQuery& query) { return past->history->read(query); };
-    const Result<ShardMoment> answer = lookAt(read, ShardId{flags.shard}, past->at);
-    if (!answer.ok()) return reportError(answer.error());
-    return printOut(flags.json ? jsonOf(*answer) : textOf(*answer, shown));
+    return flags.capacity ? whyCapacity(flags, *past, true) : whyShard(flags, *past, 0);
 }
 
 }  // namespace

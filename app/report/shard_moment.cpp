@@ -126,8 +126,11 @@ Result<std::optional<HistoryRow>> lastComparison(const ReadRows& read, WallMilli
     query.limit = kDecisionsSearched;
     FS_TRY(const std::vector<HistoryRow> rows, read(query));
     std::optional<HistoryRow> last;
-    for (const HistoryRow& row : rows)
+    for (const HistoryRow& row : rows) {
         if (row.event.code == EventCode::kIntervalsCompared) last = row;
+        const bool setsPolicy = row.event.code == EventCode::kIntervalSet && !row.event.shard;
+        if (setsPolicy) last.reset();
+    }
     return last;
 }
 

@@ -72,10 +72,16 @@ class PartitionAutoscale(MovingTest):
                    and status["capacity"]["history_minutes"] >= 2)
         self.assertIn("remove --partition",
                       self.ctl_of(0, "autoscale", "off", check=False).stderr)
+        shard = 1_000_000 + max(self.shards(1))
+        self.wait_for(lambda: f"shard {shard} at " in leader.call(
+            "why", "--shard", shard, check=False).stdout)
+        self.assertIn("partition 7 does not run on this machine",
+                      leader.call("why", "--shard", 7_000_001, check=False).stderr)
         leader.ctl("expect", "1000x", "--in", "0", "--for", "1d")
         self.assertEqual(owners(self.sized(2)), {"m0", "autoscale-0"})
         self.until(lambda status: status["capacity"]["lead_measured"])
         self.assertIn("scale from 1 to 2 nodes", leader.ctl("capacity").stdout)
+        self.wait_for(lambda: "scale from 1 to 2" in leader.call("why", "--capacity").stdout)
         self.progresses()
         leader.ctl("expect", "--cancel", "1")
         self.assertEqual(self.sized(1)["recovery_count"], 0)

@@ -10,8 +10,9 @@ std::string textInCluster(std::uint32_t partition, std::string_view text)
     std::string out;
     while (!text.empty()) {
         const bool opensQuote = text.front() == '\'' && (out.empty() || out.back() == ' ');
-        const bool isNamed =
-            out.ends_with("shard ") || out.ends_with("plan ") || out.ends_with("proposal ");
+        // "this shard" is followed by its load.
+        const bool isNamed = (out.ends_with("shard ") && !out.ends_with("this shard "))
+                             || out.ends_with("plan ") || out.ends_with("proposal ");
         std::uint32_t number = 0;
         const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
         if (isNamed && read.ec == std::errc{} && number < kNumbersPerPartition) {

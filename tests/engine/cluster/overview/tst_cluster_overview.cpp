@@ -57,6 +57,7 @@ private Q_SLOTS:
                  "the key's shard 2000000, 'shard 1', plan 2000007 on node 3 of 2 shards");
         QCOMPARE(textInCluster(2, "shard 4294967295 and 'shard 1"),
                  "shard 4294967295 and 'shard 1");
+        QCOMPARE(textInCluster(1, "shard 4: this shard 12 %"), "shard 1000004: this shard 12 %");
     }
 
     void details_areRenumbered_bounded_andMergedByTime()
