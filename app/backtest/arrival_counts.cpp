@@ -1,6 +1,6 @@
 #include "app/backtest/arrival_counts.h"
 
-#include "engine/common/model/scaling/autoscale_text.h"
+#include "engine/common/base/check.h"
 #include "engine/forecast/capacity/capacity_rule.h"
 
 #include <array>
@@ -10,6 +10,8 @@ namespace {
 
 constexpr Minute kBacktestMinutesMax = 90 * kMinutesPerDay;
 constexpr Minute kBacktestMinutesMin = 3 * kMinutesPerDay;
+// Three whole days of input are enough, although their ends are omitted.
+constexpr Minute kTrimmedMinutes = 6 * Minute{60};
 constexpr double kStrayRecordShare = 0.001;
 constexpr double kRecordsPerStepMin = 100;
 
@@ -43,19 +45,16 @@ int stepFor(double recordsPerMinute)
 
 Result<LoadTrace> rateTraceOf(const ArrivalCounts& counts, int stepMinutes)
 {
-    if (counts.empty())
-        return Error{Errc::kInvalid,
-                     "cannot backtest: no record has a valid event time: check the source and its "
-                     "time column"};
+    FS_CHECK(!counts.empty());
     const double stray = kStrayRecordShare * recordsWithin(counts.begin(), counts.end());
     const Minute end = minuteAfter(counts.rbegin(), stray);
     const Minute first =
         std::min(std::max(minuteAfter(counts.begin(), stray) + 1, end - kBacktestMinutesMax), end);
-    if (end - first < kBacktestMinutesMin)
+    if (end - first < kBacktestMinutesMin - kTrimmedMinutes)
         return Error{Errc::kInvalid,
                      "cannot backtest: the event times cover only "
-                         + capacitySpanText((end - first) * kCapacityMinuteMs)
-                         + ": give at least 3 days of input, or better several weeks"};
+                         + std::to_string((end - first) / 60)
+                         + " hours: give at least 3 days of input, or better several weeks"};
     if (stepMinutes == 0)
         stepMinutes = stepFor(recordsWithin(counts.lower_bound(first), counts.lower_bound(end))
                               / static_cast<double>(end - first));
@@ -65,6 +64,13 @@ Result<LoadTrace> rateTraceOf(const ArrivalCounts& counts, int stepMinutes)
             recordsWithin(counts.lower_bound(minute), counts.lower_bound(minute + stepMinutes))
             / (60.0 * stepMinutes));
     return trace;
+}
+
+std::uint64_t recordsOutside(const ArrivalCounts& counts, const LoadTrace& trace)
+{
+    const Minute end = trace.first + std::ssize(trace.values) * trace.stepMinutes;
+    return static_cast<std::uint64_t>(recordsWithin(counts.begin(), counts.lower_bound(trace.first))
+                                      + recordsWithin(counts.lower_bound(end), counts.end()));
 }
 
 }  // namespace foreshard

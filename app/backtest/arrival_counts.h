@@ -10,7 +10,8 @@ using ArrivalCounts = std::map<Minute, std::uint64_t>;
 
 // In records per second. The trace covers at most the last 90 days, and omits the thousandth of the
 // records at each end, whose times may be wrong. `stepMinutes` 0 chooses a step that has enough
-// records to show more than noise.
+// records to show more than noise. REQUIRES: `counts` is not empty.
 Result<LoadTrace> rateTraceOf(const ArrivalCounts& counts, int stepMinutes);
+std::uint64_t recordsOutside(const ArrivalCounts& counts, const LoadTrace& trace);
 
 }  // namespace foreshard

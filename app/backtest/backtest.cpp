@@ -25,6 +25,7 @@ struct BacktestReport {
     CapacityReport capacity;
     double nodeRate = 0;
     bool isNodeRateAssumed = false;
+    std::uint64_t omitted = 0;        // records outside the trace
     std::vector<BacktestStep> steps;  // the scored ones
 
     const UnattendedScore& forecast() const { return capacity.study.unattended[0]; }
@@ -78,13 +79,44 @@ std::string lastDayTable(const BacktestReport& report)
     return out;
 }
 
+// What makes the result less meaningful.
+std::string backtestNotes(const BacktestReport& report)
+{
+    std::string out;
+    const std::vector<double>& loads = report.capacity.run.loads;
+    if (static_cast<std::int64_t>(report.leadSteps()) * report.stepMs()
+        > report.capacity.terms.leadMs)
+        out += "Note:    the lead of " + capacitySpanText(report.capacity.terms.leadMs)
+               + " is rounded up to whole steps, which changes the result: see --step\n";
+    if (report.omitted > report.input.records / 10)
+        out +=
+            "Note:    " + std::to_string(report.omitted)
+            + " records are older than the last 90 days, or far from the others, and are not "
+              "used\n";
+    std::int64_t idle = 0;
+    std::int64_t longestIdle = 0;
+    for (const double load : loads) {
+        idle = load > 0 ? 0 : idle + report.stepMs();
+        longestIdle = std::max(longestIdle, idle);
+    }
+    if (longestIdle > 3 * kDayMs)
+        out += "Note:    the input has no records for " + capacitySpanText(longestIdle)
+               + ", which counts as no load\n";
+    if (std::ranges::max(loads) <= 1)
+        out +=
+            "Note:    one node is always enough for this input, so autoscaling cannot save "
+            "anything\n";
+    return out;
+}
+
 std::string backtestText(const BacktestReport& report)
 {
     const CapacityTerms& terms = report.capacity.terms;
     std::string out = "Input:   " + report.input.source + ": "
                       + std::to_string(report.input.records) + " records";
     if (report.input.untimed > 0)
-        out += ", and " + std::to_string(report.input.untimed) + " rejected or without a time";
+        out += ", and " + std::to_string(report.input.untimed) + " rejected or without a time ("
+               + report.input.firstUntimed + ")";
     out += "\nScored:  " + capacityTimeText(report.steps.front().timeMs) + " to "
            + capacityTimeText(report.steps.back().timeMs + report.stepMs()) + " UTC, in steps of "
            + capacitySpanText(report.stepMs()) + ", after "
@@ -95,7 +127,7 @@ std::string backtestText(const BacktestReport& report)
            + " and starts in "
            + capacitySpanText(static_cast<std::int64_t>(report.leadSteps()) * report.stepMs())
            + line("\nTarget:  at most %g %% of records wait longer than ", 100 * terms.lateShare)
-           + capacitySpanText(terms.lateAfterMs) + "\n\n";
+           + capacitySpanText(terms.lateAfterMs) + "\n" + backtestNotes(report) + "\n";
     out += line(
         "The forecast would have used %.1f %% %s node-hours than reactive autoscaling, with "
         "%.2f %% of the records late instead of %.2f %%.\n\n",
@@ -143,10 +175,13 @@ Result<int> backtestStepMinutes(const std::string& text)
 Result<std::string> runBacktest(const BacktestOptions& options)
 {
     FS_TRY_STATUS(capacityTermsOf(options.capacity));
+    if (std::isnan(options.nodeRate))
+        return Error{Errc::kInvalid, "--node-rate is not a number: give records per second"};
     FS_TRY(const int stepMinutes, backtestStepMinutes(options.capacity.step));
     BacktestReport report;
     FS_TRY(report.input, countArrivals(options.job, options.capacity.watch));
     FS_TRY(const LoadTrace rates, rateTraceOf(report.input.counts, stepMinutes));
+    report.omitted = recordsOutside(report.input.counts, rates);
     CapacityBenchOptions capacity = options.capacity;
     capacity.watch = {};
     LoadTrace loads = rates;

@@ -68,16 +68,40 @@ Result<SourceDoors> readOnlyDoors(const std::vector<std::string>& sources,
     return doors;
 }
 
+void noteUntimed(const ParsedBatch& block, std::size_t row, InputArrivals& arrivals)
+{
+    if (!arrivals.firstUntimed.empty()) return;
+    const RejectReason reason = block.records.reasons[row];
+    arrivals.firstUntimed =
+        (row < block.lines.size() ? "line " + std::to_string(block.lines[row]) + ": " : "")
+        + (reason == RejectReason::kNone ? "the time is missing, unreadable or not after 1970"
+                                         : rejectReasonText(reason));
+}
+
+Error withoutTimes(const InputArrivals& arrivals)
+{
+    const std::string cause =
+        arrivals.untimed > 0
+            ? "no record has a valid event time (" + arrivals.firstUntimed
+                  + "): check the source's format, its time column and the time format"
+        : arrivals.filtered > 0 ? "no record passes the filter: check --where"
+                                : arrivals.source + " has no records: check the source";
+    return {Errc::kInvalid, "cannot backtest: " + cause};
+}
+
 void countBlock(ParsedBatch& block, InputArrivals& arrivals)
 {
     block.readFields();
     arrivals.untimed += block.rejected;
+    arrivals.filtered += block.filtered;
     auto minute = arrivals.counts.end();
     for (std::size_t row = 0; row < block.records.size(); ++row) {
+        if (isFault(block.records.reasons[row])) noteUntimed(block, row, arrivals);
         if (block.records.kinds[row] != RecordKind::kData) continue;
         const std::int64_t timeMs = block.records.eventTimes[row];
         if (timeMs <= 0 || !isEventTime(timeMs)) {
             ++arrivals.untimed;
+            noteUntimed(block, row, arrivals);
             continue;
         }
         if (minute == arrivals.counts.end() || minute->first != timeMs / kCapacityMinuteMs)
@@ -103,7 +127,8 @@ Status countToEnd(Source& source, const WorkWatch& watch, InputArrivals& arrival
             lastInput = elapsed;
             continue;
         }
-        if (elapsed - lastInput > kSourcePatience) return Error{Errc::kUnavailable, trouble};
+        if (elapsed - lastInput > kSourcePatience)
+            return Error{Errc::kUnavailable, arrivals.source + ": " + trouble};
         std::this_thread::sleep_for(5ms);
     }
 }
@@ -125,7 +150,8 @@ Result<InputArrivals> countArrivals(RunWords words, const WorkWatch& watch)
     InputArrivals arrivals;
     for (const std::string& uri : input.sources)
         arrivals.source += (arrivals.source.empty() ? "" : ", ") + withoutSecrets(uri);
-    FS_TRY_STATUS(countToEnd(*source, watch, arrivals).during("read " + arrivals.source));
+    FS_TRY_STATUS(countToEnd(*source, watch, arrivals).during("cannot backtest"));
+    if (arrivals.counts.empty()) return withoutTimes(arrivals);
     return arrivals;
 }
 

@@ -12,9 +12,11 @@ struct InputArrivals {
     ArrivalCounts counts;
     std::uint64_t records = 0;  // in `counts`
     std::uint64_t untimed = 0;  // rejected, or without a valid time
+    std::uint64_t filtered = 0;
+    std::string firstUntimed;  // its line and the reason
 };
 
-// `watch` is told the number of records so far.
+// kInvalid if no record has a time. `watch` is told the number of records so far.
 Result<InputArrivals> countArrivals(RunWords words, const WorkWatch& watch);
 
 }  // namespace foreshard

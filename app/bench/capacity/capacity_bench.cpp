@@ -43,7 +43,7 @@ Result<ForecastRun> scaledRun(const LoadTrace& trace, double meanNodes, StudyFau
     if (mean <= 0 || meanLoadOf(std::span(run.loads).subspan(run.scoredFrom)) <= 0)
         return Error{
             Errc::kInvalid,
-            "the first 60 % or the rest of the trace has no load: check --column and the times"};
+            "the first 60 % or the rest of the trace has no load: check its values and times"};
     if (meanNodes == 0 && mean > 1000)
         return Error{Errc::kInvalid, "the values are too large to be nodes: set --mean-nodes"};
     for (double& load : run.loads)

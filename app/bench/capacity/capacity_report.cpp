@@ -50,9 +50,9 @@ std::string unattendedTable(const CapacityStudy& study)
         << std::fixed;
     for (const UnattendedScore& one : study.unattended) {
         out << std::left << std::setw(18) << one.name << std::right << std::setprecision(0)
-            << std::setw(12) << one.nodeHours << std::setprecision(3) << std::setw(10) << one.score
-            << std::setprecision(0) << std::setw(19) << one.startsPerDay << std::setprecision(2)
-            << std::setw(16) << 100 * one.lateShare << " %\n";
+            << std::setw(12) << one.nodeHours << std::setprecision(3) << ' ' << std::setw(9)
+            << one.score << std::setprecision(0) << std::setw(19) << one.startsPerDay
+            << std::setprecision(2) << std::setw(16) << 100 * one.lateShare << " %\n";
     }
     out << "The score is node-hours per hour of work, plus a penalty for missing the target. Lower "
            "is better.\nThe gate followed the forecast for "
@@ -81,7 +81,11 @@ std::string CapacityReport::text() const
         << " min, lead " << leadMinutesOf(*this) << " min, tuned on " << daysOf(run.scoredFrom, run)
         << " days, scored on " << daysOf(run.loads.size() - run.scoredFrom, run)
         << " days\nLoad:    " << meanLoadOf(std::span(run.loads).first(run.scoredFrom))
-        << " nodes on average while tuning (--mean-nodes)\nNetwork: " << network << "\n\n"
+        << " nodes on average while tuning (--mean-nodes)";
+    const auto missing =
+        std::ranges::count_if(run.loads, [](double load) { return std::isnan(load); });
+    if (missing > 0) out << "; steps without a value are skipped: " << missing;
+    out << "\nNetwork: " << network << "\n\n"
         << unattendedTable(study)
         << "\nWith hindsight: each policy's headroom is tuned on the scored part, which a job "
            "cannot do."

@@ -269,7 +269,7 @@ Status NatsReader::checkKind(const jsStreamConfig& config)
     if (config.Retention == js_InterestPolicy && (options_.group.empty() || !subject_.empty()))
         return refuse(
             "it retains only messages that a consumer is waiting for: specify consumer=NAME, and "
-            "use --where instead of subject=");
+            "use --where instead of subject=; a preview or backtest cannot read such a stream");
     return {};
 }
 

@@ -51,6 +51,24 @@ class Backtest(ProgramTest):
 
         text = self.backtest("--source", "csv:in.csv", "--time", "at", "--node-rate", "0.02")
         self.assertIn(f"{100 * report['saved_share']:.1f} % fewer node-hours", text)
+        self.assertRegex(text, r"1 rejected or without a time \(line \d+: ")
+        self.assertNotIn("Note:", text)
+
+    def test_notes_name_what_limits_the_result(self):
+        self.write(3)
+        text = self.backtest("--source", "csv:in.csv", "--time", "at", "--node-rate", "50000",
+                             "--lead", "1m")
+        self.assertIn("is rounded up to whole steps", text)
+        self.assertIn("one node is always enough", text)
+        self.assertRegex(text, r"\nforecast +\d+ +\d+\.\d{3} ")
+
+    def test_a_long_lead_does_not_inflate_the_node_count(self):
+        self.write(4)
+        report = json.loads(self.backtest("--source", "csv:in.csv", "--time", "at", "--json",
+                                          "--lead", "12h"))
+        peak = max(step["records_per_second"] for step in report["steps"])
+        self.assertLess(max(step["nodes"] for step in report["steps"]),
+                        3 * peak / report["node_records_per_second"])
 
     def test_a_stream_is_read_without_leaving_a_consumer(self):
         server = NatsServer(self)
@@ -69,6 +87,8 @@ class Backtest(ProgramTest):
         for arguments, advice in (
                 ((*flags, "at"), "at least 3 days"),
                 ((*flags, "k"), "valid event time"),
+                ((*flags, "at", "--where", "k = 'b'"), "check --where"),
+                ((*flags, "at", "--node-rate", "nan"), "--node-rate"),
                 (flags[:2], "add --time"),
                 ((*flags, "at", "--lead", "soon"), "--lead"),
                 (("--source", "synth:mixed", "--time", "time"), "use a file or a topic"),
