@@ -20,6 +20,7 @@
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/directory/stream_words.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/storage/control_log/savepoints.h"
 
 #include <thread>
@@ -218,10 +219,19 @@ Status awaitSinks(const std::function<Result<SinkMismatch>()>& compare, Nanos pa
 
 }  // namespace
 
+Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& compiled)
+{
+    FS_TRY(const StreamSchema stored, schemaOf(*job.disks.front(), job.folders.front()));
+    FS_TRY(const auto saved, sql::planOf(stored));
+    FS_TRY(const auto wanted, sql::planOf(compiled));
+    if (!saved || !wanted || !sql::isSameQuery(*saved, *wanted)) return std::string();
+    return sql::encodePlan(sql::withoutShuffles(*saved));
+}
+
 Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,
                    std::optional<Nanos> sinkPatience)
 {
-    words.storedPlan.clear();  // has the shuffles
+    FS_TRY(words.storedPlan, sql::withoutShuffles(words.storedPlan));
     Roster undivided = roster;
     undivided.partitions = 1;
     FS_TRY(const EngineHostOptions engine, partitionedJobOptions(words, undivided));

@@ -6,6 +6,9 @@
 
 namespace foreshard {
 
+// The encoded plan of the saved job, without shuffles. Empty unless that has the compiled query.
+Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& compiled);
+
 // Writes the logs and checkpoints of the cluster's partitions, which nothing uses until the roster
 // is stored. A refusal writes nothing. kInvalid: the job differs. kUnsupported names what cannot be
 // divided among another number of partitions. `sinkPatience` is for a job that is still running:

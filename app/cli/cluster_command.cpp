@@ -1,7 +1,7 @@
 // `foreshard cluster`: who belongs to a cluster.
 #include "app/cli/cluster_command.h"
 
-#include "app/backup/backup_folder.h"
+#include "app/backup/cluster_restore.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/cluster_client.h"
@@ -503,6 +503,11 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));
+    FS_TRY(const auto plan, flags.saved ? planToContinue(*flags.saved, engine.edge.schema) : Bytes());
+    if (!plan.empty()) {
+        addStoredPlan(blank.settings, plan);
+        FS_TRY(engine, checkSettings(flags, blank));
+    }
     if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     FS_TRY(const JobDescription job, describeJob(engine.edge.schema));
     if (!job.storedPlan.empty()) addStoredPlan(blank.settings, job.storedPlan);

@@ -6,6 +6,7 @@
 #include "app/generation/generation_switch.h"
 #include "app/machine/cluster_client.h"
 #include "app/partition/partition_options.h"
+#include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
 namespace foreshard {
@@ -31,10 +32,16 @@ Status checkGenerationFlags(const InitFlags& flags, const GenerationFlags& asked
     return {};
 }
 
-// The stored plan has the shuffles of the old generation, so the job is compiled again.
-Result<Bytes> settingsWithoutPlan(const InitFlags& flags, const Roster& roster)
+// The stored plan has the shuffles of the old generation. Only reprocessing compiles the job again.
+Result<Bytes> nextSettings(const InitFlags& flags, const Roster& roster, bool reprocesses)
 {
-    if (flags.sql.empty() && flags.configFile().empty()) return withoutStoredPlan(roster.settings);
+    if (flags.sql.empty() && flags.configFile().empty()) {
+        FS_TRY(const RunWords words, runWordsOf(roster.settings));
+        FS_TRY(const std::string plan, sql::withoutShuffles(words.storedPlan));
+        Bytes settings = withoutStoredPlan(roster.settings);
+        if (!reprocesses && !plan.empty()) addStoredPlan(settings, plan);
+        return settings;
+    }
     FS_TRY(const Bytes settings, readJobSettings(flags));
     return settings + kCurrentRulesLine;
 }
@@ -48,7 +55,7 @@ Status planGeneration(const InitFlags& flags, const GenerationFlags& asked, Next
     // A new job has new stream ids, so that the sinks refuse the old one.
     roster.runStream =
         partitionStream(asked.reprocess ? roster.generation : sinkClusterOf(roster), 0);
-    FS_TRY(roster.settings, settingsWithoutPlan(flags, roster));
+    FS_TRY(roster.settings, nextSettings(flags, roster, asked.reprocess));
     FS_TRY(const EngineHostOptions job, checkSettings(flags, roster));
     FS_TRY(const JobDescription description, describeJob(job.edge.schema));
     if (!description.storedPlan.empty()) addStoredPlan(roster.settings, description.storedPlan);

@@ -151,6 +151,7 @@ Bytes withoutStoredPlan(Bytes settings)
 
 void addStoredPlan(Bytes& settings, const std::string& plan)
 {
+    settings = withoutStoredPlan(std::move(settings));
     settings.insert(settings.rfind(kCurrentRulesLine), Bytes(kPlanLine) + toHex(plan) + '\n');
 }
 

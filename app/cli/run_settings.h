@@ -15,7 +15,7 @@ inline constexpr char kCurrentRulesLine[] = "#rules=2";
 // Replaces `sql = FILE` by the file's statements, which the other machines need too. kInvalid:
 // they contain a password.
 Result<Bytes> withSqlText(const Bytes& settings);
-// Adds a pipeline's encoded plan, so that every edge runs the same one whatever its version.
+// Sets a pipeline's encoded plan, so that every edge runs the same one whatever its version.
 // REQUIRES: `settings` ends with kCurrentRulesLine.
 void addStoredPlan(Bytes& settings, const std::string& plan);
 Bytes withoutStoredPlan(Bytes settings);

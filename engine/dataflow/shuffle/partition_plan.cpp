@@ -13,6 +13,7 @@ namespace {
 
 constexpr const char* kShuffleScheme = "shuffle";
 constexpr const char* kSlotScheme = "slot";
+constexpr std::string_view kThen = ", then ";
 
 // A row's partition is a function, the scheme, of some values. Each part lists the columns that
 // hold one of these values. Without parts, all rows are in one partition.
@@ -226,7 +227,7 @@ private:
             sender.summary = "pre-aggregate";
             key = input.key;
         }
-        sender.summary += (sender.summary.empty() ? "" : ", then ") + shuffleSummary(sender, key);
+        sender.summary.append(sender.summary.empty() ? "" : kThen) += shuffleSummary(sender, key);
         distributions_[input.from] = Distribution::by(kShuffleScheme, key);
         sender.shuffle = std::move(key);
     }
@@ -282,6 +283,15 @@ private:
     std::vector<std::size_t> places_;          // of the plan's stages in stages_
 };
 
+// Whether addSender() has made the stage.
+bool onlySends(const Stage& stage)
+{
+    const auto* const group = std::get_if<GroupOperator>(&stage.operation);
+    return stage.shuffle
+           && (std::holds_alternative<PassOperator>(stage.operation)
+               || (group != nullptr && group->partial));
+}
+
 }  // namespace
 
 Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables)
@@ -294,6 +304,37 @@ Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables)
                      + std::to_string(plan.stages.size()) + " stages, and the limit is "
                      + std::to_string(Plan::kStagesMax)
                      + ": declare partitioned-by for its tables, or divide the job"};
+}
+
+Plan withoutShuffles(Plan plan)
+{
+    const std::vector<Stage> partitioned = std::exchange(plan.stages, {});
+    std::vector<std::size_t> places;  // of those in the result
+    for (Stage stage : partitioned) {
+        places.push_back(plan.stages.size());
+        if (onlySends(stage)) continue;
+        for (const StageInput& input : std::exchange(stage.inputs, {})) {
+            const bool isSent = !input.fromSource && onlySends(partitioned[input.from]);
+            for (StageInput original :
+                 isSent ? partitioned[input.from].inputs : std::vector{input}) {
+                original.side = input.side;
+                if (!original.fromSource) original.from = places[original.from];
+                stage.inputs.push_back(std::move(original));
+            }
+        }
+        if (auto* const group = std::get_if<GroupOperator>(&stage.operation)) group->merges.reset();
+        if (std::exchange(stage.shuffle, std::nullopt))
+            stage.summary = stage.summary.substr(0, stage.summary.rfind(kThen));
+        plan.stages.push_back(std::move(stage));
+    }
+    return plan;
+}
+
+Result<std::string> withoutShuffles(const std::string& encoded)
+{
+    if (encoded.empty()) return encoded;
+    FS_TRY(Plan plan, decodePlan(encoded));
+    return encodePlan(withoutShuffles(std::move(plan)));
 }
 
 std::vector<StagePlacement> placementsOf(const Plan& plan)

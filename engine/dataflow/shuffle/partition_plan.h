@@ -17,6 +17,12 @@ struct TablePartitioning {
 // may be shorter than Plan::sources. kUnsupported: the result has too many stages.
 Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables = {});
 
+// Reverses partitionPlan(). A job keeps its plan when its partitions change, because a later
+// planner may compile the same SQL into other stages.
+Plan withoutShuffles(Plan plan);
+// The same for an encoded plan. An empty one stays empty.
+Result<std::string> withoutShuffles(const std::string& encoded);
+
 // Where partitionPlan() puts the state of one stage of the original plan.
 struct StagePlacement {
     std::size_t stage = 0;  // in the partitioned plan
