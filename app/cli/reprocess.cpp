@@ -22,6 +22,8 @@
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/directory/unused_directory.h"
 #include "engine/job/migration/migration.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/history/history_reset.h"
 #include "engine/storage/journal/clean_seal.h"
@@ -278,6 +280,17 @@ constexpr char kLimitsNote[] =
     "the new lateness or keep applies from now on; --reprocess also applies it to earlier rows, "
     "and replaces the sinks' rows";
 
+void sayOutdatedResults(const StreamSchema& stored, const StreamSchema& compiled)
+{
+    const auto before = sql::planOf(stored);
+    const auto now = sql::planOf(compiled);
+    if (!before.ok() || !now.ok() || !*before || !*now) return;
+    if (const std::string results = sql::outdatedResultsOf(**before, **now); !results.empty())
+        say("the job resumes with its stored plan, in which " + results
+                + ": --reprocess corrects that, and replaces the sinks' rows",
+            Tone::kNote);
+}
+
 Result<DryRunOutcome> describeImmediate(Disk& disk, const JobChange& change,
                                         const SinkSettings& settings)
 {
@@ -342,6 +355,7 @@ Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
     } else {
         if (change.needsReprocessing() || hasEntry(data, "roster")) return {};
         if (change.ofLimits) say(kLimitsNote, Tone::kNote);
+        sayOutdatedResults(change.stored, options.edge.schema);
         if (!change.sinks.any()) return {};
         FS_TRY_STATUS(checkSeal(disk, data));
         FS_TRY_STATUS(attachRepository(disk, words.data));

@@ -42,8 +42,9 @@ Document pipelineJson(const sql::Plan& plan, const StreamSchema& schema)
              {"columns", columnsJson(table.columns)}});
     }
     for (const sql::Stage& stage : plan.stages) {
-        Document inputs;
+        Document inputs = Document::array();
         for (const sql::StageInput& input : stage.inputs) {
+            if (input.isSeed) continue;
             const std::string& from =
                 input.fromSource ? plan.sources[input.from].name : plan.stages[input.from].name;
             inputs.push_back({{input.fromSource ? "source" : "stage", from},

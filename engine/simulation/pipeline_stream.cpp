@@ -41,6 +41,8 @@ constexpr std::array kOnTimeQueries = {
     ("SELECT k, n, place FROM (SELECT k, n, row_number() OVER (PARTITION BY n % 2 ORDER BY n "
      "DESC, k) AS place FROM counts) s WHERE place <= 3"),
     ("SELECT a.k, b.g FROM a FULL JOIN b ON a.v = b.v"),
+    ("SELECT count(*) AS n, max(v) AS high FROM a WHERE v = 3 AND g = 1"),
+    ("SELECT g, (SELECT count(*) FROM counts WHERE n > g) AS larger FROM b GROUP BY ROLLUP (g)"),
     ("SELECT b.g, sum(c.n) AS total FROM b LEFT JOIN counts c ON c.k = b.k AND b.v < 20 GROUP "
      "BY b.g"),
     ("SELECT a.g, count(*) AS n, sum(b.v) AS total FROM a LEFT JOIN b ON a.k = b.k AND b.t "

@@ -48,6 +48,21 @@ class Shuffles(PartitionedTest):
         shuffle = status["source"]["shuffle"]
         self.assertGreater(shuffle["rows_sent"], alone / 2)
 
+    def test_subqueries_and_totals_cross_partitions(self):
+        orders = NatsOrders(self, inputs=2, keyed=False)
+        orders.send(300)
+        self.start_cluster(roles=("edge",), partitions=2, query=f"""
+            CREATE TABLE t (customer TEXT, total BIGINT) WITH (uri = '{orders.uri}');
+            SELECT customer, sum(total) AS total,
+                   (SELECT count(*) FROM t WHERE customer = o.customer AND total > 5) AS large
+            FROM t o GROUP BY ROLLUP (customer)
+            UNION ALL SELECT 'none', count(*), max(total) FROM t WHERE total < -1000
+            ORDER BY total DESC""")
+        self.run_alone()
+        wanted = self.call("results", "--data", "alone").stdout
+        self.assertEqual(wanted.splitlines()[-1], "none,0,")
+        self.wait_for(lambda: wanted == self.machines[0].call("results", check=False).stdout)
+
     def check_nexmark(self, name):
         self.call("bench", "nexmark", "--generate", ".", "--events", 6000)
         sql = "".join((ROOT / f"resources/nexmark/{part}.sql").read_text()

@@ -78,7 +78,9 @@ Result<std::string> StageSearch::search(const Trails& ofSource, std::uint64_t ba
         std::vector<Trails> wanted;
         std::uint64_t lastBatch = batch;
         for (const sql::StageInput& input : stage.inputs) {
-            wanted.push_back(input.fromSource ? ofSource : trailsInto(input, stage));
+            wanted.push_back(input.isSeed       ? Trails{}
+                             : input.fromSource ? ofSource
+                                                : trailsInto(input, stage));
             if (!input.fromSource && !wanted.back().empty()) lastBatch = UINT64_MAX;
         }
         emitted_.emplace_back();

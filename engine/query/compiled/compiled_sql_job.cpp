@@ -171,7 +171,7 @@ public:
     {
         ResultContent content;
         const sql::Fields& columns = results_.at(index).view->columns;
-        const std::vector<sql::SortKey> order = sql::viewOrder(columns);
+        const std::vector<sql::SortKey> order = sql::viewOrder(*results_[index].view);
         std::vector<Cell> cells(columns.size());
         Bytes bytes;
         const auto add = [&](const sql::RowBatch& batch) {

@@ -98,12 +98,15 @@ struct PassOperator {};
 // Emits the key, the start and end of the window if there is one, and the calls. A window is
 // emitted once, when it closes; other groups retract their previous row.
 struct GroupOperator {
-    std::vector<Aggregation> calls;
+    std::vector<Aggregation> calls = {};
     std::optional<WindowSpec> window = {};
     // Around a shuffle (operators/partial_groups.h): the operator emits partial rows, or its input
     // is the partial rows of rows with these columns.
     bool partial = false;
     std::optional<Fields> merges = {};
+    // The only group has a row even while it is empty. The last column that the calls could refer
+    // to is NULL in the rows of a seed input, which create the group without belonging to it.
+    bool keepsEmpty = false;
 
     // The columns that the calls refer to.
     const Fields& argumentsIn(const Fields& input) const { return merges ? *merges : input; }
@@ -220,6 +223,8 @@ struct StageInput {
     Clock clock = Clock::kEvent;  // kArrival: the edge's clock replaces the watermark of `from`
     bool retracts = false;
     std::uint8_t side = 0;  // of a join. Inputs of one side are a union: same columns, key and time
+    // In place of a table's rows, the steps get one row without columns for each block of records.
+    bool isSeed = false;
 };
 
 // A stage feeds either later stages or one output.
@@ -244,8 +249,9 @@ struct Output {
     // old one is retracted before the new one is inserted.
     ColumnList primaryKey = {};
     bool retracts = false;
-    bool materialized = false;  // a view: its stage keeps the rows for `foreshard results`
-    Options options = {};       // of a sink table
+    bool materialized = false;        // a view: its stage keeps the rows for `foreshard results`
+    Options options = {};             // of a sink table
+    std::vector<SortKey> order = {};  // in which a view is shown
 };
 
 struct Plan {

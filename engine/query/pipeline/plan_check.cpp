@@ -166,7 +166,9 @@ CheckedRow groupedRow(const GroupOperator& group, const StageInput& input)
     }
     partial = extended(partial, {TypeKind::kBigint, TypeKind::kText});
     if (group.merges && (group.partial || row != partial)) return {};
-    return rowIf(fitsRow(group.calls, kindsOf(group.argumentsIn(input.columns))),
+    const Fields& arguments = group.argumentsIn(input.columns);
+    if (group.keepsEmpty && (group.window || !input.key.empty() || arguments.empty())) return {};
+    return rowIf(fitsRow(group.calls, kindsOf(arguments)),
                  group.partial ? partial : extended(whole, kindsOf(group.calls)));
 }
 
@@ -242,14 +244,15 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
     std::array<const StageInput*, 2> sides{};
     for (const StageInput& input : stage.inputs) {
         if (input.from >= (input.fromSource ? plan.sources.size() : index) || input.side > 1
+            || (input.isSeed && (!input.fromSource || input.timeColumn))
             || (!input.fromSource && plan.stages[input.from].output))
             return "an input does not exist";
         const Fields& from =
             input.fromSource ? plan.sources[input.from].columns : plan.stages[input.from].columns;
         const RowKinds row = kindsOf(input.columns);
         const StageInput* const other = std::exchange(sides[input.side], &input);
-        if (!stepsFit(from, input.steps, input.columns) || !fitsRow(input.key, row)
-            || !timeColumnFits(input.timeColumn, row)
+        if (!stepsFit(input.isSeed ? Fields{} : from, input.steps, input.columns)
+            || !fitsRow(input.key, row) || !timeColumnFits(input.timeColumn, row)
             || (other != nullptr && !canBeUnited(*other, input)))
             return "an input does not match its columns";
         if (!isBoundedMs(input.delayMs)) return "a watermark delay is out of range";
@@ -288,7 +291,8 @@ std::string problemOfPlan(const Plan& plan)
             return "in stage " + plan.stages[i].name + ", " + problem;
     for (std::size_t i = 0; i < plan.outputs.size(); ++i) {
         const Output& output = plan.outputs[i];
-        if (!fitsRow(output.primaryKey, kindsOf(output.columns)))
+        const RowKinds row = kindsOf(output.columns);
+        if (!fitsRow(output.primaryKey, row) || !fitsRow(output.order, row))
             return "output " + output.name + " lacks a column";
         if (std::ranges::count(plan.stages, std::optional(i), &Stage::output) != 1)
             return "output " + output.name + " must have exactly one stage";

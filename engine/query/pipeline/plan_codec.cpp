@@ -11,7 +11,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 4;
+constexpr std::int64_t kPlanVersion = 5;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -191,9 +191,10 @@ void transfer(PlanStream& stream, SortKey& value)
 
 void transfer(PlanStream& stream, GroupOperator& value)
 {
-    auto& [calls, window, partial, merges] = value;
+    auto& [calls, window, partial, merges, keepsEmpty] = value;
     transferAll(stream, calls, window);
     if (stream.version >= 2) transferAll(stream, partial, merges);
+    if (stream.version >= 5) transfer(stream, keepsEmpty);
 }
 
 void transfer(PlanStream& stream, JoinOperator& value)
@@ -241,8 +242,10 @@ void transfer(PlanStream& stream, SourceTable& value)
 
 void transfer(PlanStream& stream, StageInput& value)
 {
-    auto& [fromSource, from, steps, columns, key, time, delay, clock, retracts, side] = value;
+    auto& [fromSource, from, steps, columns, key, time, delay, clock, retracts, side, isSeed] =
+        value;
     transferAll(stream, fromSource, from, steps, columns, key, time, delay, clock, retracts, side);
+    if (stream.version >= 5) transfer(stream, isSeed);
 }
 
 void transfer(PlanStream& stream, Stage& value)
@@ -256,8 +259,9 @@ void transfer(PlanStream& stream, Stage& value)
 
 void transfer(PlanStream& stream, Output& value)
 {
-    auto& [name, columns, primaryKey, retracts, materialized, options] = value;
+    auto& [name, columns, primaryKey, retracts, materialized, options, order] = value;
     transferAll(stream, name, columns, primaryKey, retracts, materialized, options);
+    if (stream.version >= 5) transfer(stream, order);
 }
 
 void transfer(PlanStream& stream, Plan& value)
@@ -287,6 +291,7 @@ bool addsShortDecimals(const Stage& stage)
 // An older program refuses only the plans that it cannot run.
 std::int64_t lowestVersionOf(const Plan& plan)
 {
+    if (keepsEmptyGroups(plan) || ordersViews(plan)) return 5;
     for (const SourceTable& table : plan.sources)
         if (table.rules || table.readsConnectJson) return 4;
     for (const Stage& stage : plan.stages)
@@ -298,6 +303,18 @@ std::int64_t lowestVersionOf(const Plan& plan)
 }
 
 }  // namespace
+
+bool keepsEmptyGroups(const Plan& plan)
+{
+    return std::ranges::any_of(plan.stages, [](const Stage& stage) {
+        return std::ranges::any_of(stage.inputs, &StageInput::isSeed);
+    });
+}
+
+bool ordersViews(const Plan& plan)
+{
+    return std::ranges::any_of(plan.outputs, [](const Output& one) { return !one.order.empty(); });
+}
 
 std::string encodePlan(const Plan& plan)
 {

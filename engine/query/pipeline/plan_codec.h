@@ -14,4 +14,8 @@ Result<Plan> decodePlan(std::string_view text);
 // Null for a job that is not a pipeline.
 Result<std::shared_ptr<const Plan>> planOf(const StreamSchema& schema);
 
+// What plans before version 5 do not do.
+bool keepsEmptyGroups(const Plan& plan);
+bool ordersViews(const Plan& plan);
+
 }  // namespace foreshard::sql

@@ -64,6 +64,14 @@ struct RowBatch {
     SparseColumn<std::int64_t> watermarks{kNoTime};
 };
 
+// The input of a StageInput with isSeed.
+inline RowBatch seedRow(std::uint64_t origin)
+{
+    RowBatch batch;
+    batch.origins.push_back(origin);
+    return batch;
+}
+
 // 0, 1, ... count - 1.
 std::vector<std::uint32_t> allRows(std::size_t count);
 ColumnList allColumns(std::size_t count);

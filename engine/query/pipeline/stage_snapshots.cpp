@@ -13,6 +13,7 @@ std::vector<StageSnapshot> stageSnapshots(const Plan& plan)
         shown.name = stage.name;
         shown.summary = stage.summary;
         for (const StageInput& input : stage.inputs) {
+            if (input.isSeed) continue;
             const StageInputSnapshot from{
                 input.fromSource ? plan.sources.at(input.from).name
                                  : plan.stages.at(input.from).name,

@@ -2,10 +2,11 @@
 find_library(PG_QUERY_LIBRARY pg_query REQUIRED)
 fs_compile_quickly()
 fs_add_module(engine_sql
-    SOURCES bind_expression.cpp bind_from.cpp bind_query.cpp bind_statement.cpp bind_type.cpp
-        bind_where.cpp bind_windows.cpp branch.cpp build_stages.cpp catalog.cpp choose_join.cpp
-        change_rules.cpp choose_operators.cpp compile.cpp dialect.cpp explain.cpp fuse_stages.cpp graph.cpp
-        needed_columns.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp
+    SOURCES bind_expression.cpp bind_from.cpp bind_query.cpp bind_sets.cpp bind_statement.cpp
+        bind_type.cpp bind_where.cpp bind_windows.cpp branch.cpp build_stages.cpp catalog.cpp
+        change_rules.cpp choose_join.cpp choose_operators.cpp compile.cpp decorrelate.cpp
+        dialect.cpp explain.cpp fuse_stages.cpp graph.cpp grouping_sets.cpp needed_columns.cpp
+        order_joins.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp subquery.cpp
         supported_syntax.cpp syntax.cpp table_definition.cpp terms.cpp timeline.cpp tokens.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -4,7 +4,10 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
+
+#include <algorithm>
 
 namespace foreshard::sql::planner {
 namespace {
@@ -20,6 +23,13 @@ Result<Scalar> betweenOf(TextPosition at, const Scalars& operands)
     FS_TRY(const Scalar low, callAt(at, ">=", {operands[0], operands[1]}));
     FS_TRY(const Scalar high, callAt(at, "<=", {operands[0], operands[2]}));
     return callAt(at, "and", {low, high});
+}
+
+bool hasSameParts(const Syntax& one, const Syntax& other)
+{
+    return std::ranges::equal(one.items, other.items, [](const Syntax& a, const Syntax& b) {
+        return a.type == b.type && a.field == b.field && a.text == b.text && hasSameParts(a, b);
+    });
 }
 
 Error expressionTooLarge(TextPosition at)
@@ -45,8 +55,8 @@ Error unknownFunction(TextPosition at, const std::string& name)
     std::string advice =
         near.empty() ? "see docs/reference/sql/functions.md" : "did you mean '" + near + "'?";
     if (stem == "tumble" || stem == "hop" || stem == "session")
-        advice = "write FROM " + stem
-                 + "(table, column, INTERVAL ...) and use window_start and window_end";
+        advice = "write GROUP BY " + stem + "(column, INTERVAL ...), and select " + stem
+                 + "_start() or " + stem + "_end() with the same arguments";
     if (name == "unnest") advice = "write FROM table, UNNEST(column) AS name";
     if (name == "now") advice = "use proctime() for a row's time of arrival";
     if (name == "lead") advice = "use lag() with the opposite order";
@@ -58,6 +68,19 @@ Result<Scalar> callAt(TextPosition at, const std::string& name, Scalars argument
     Result<Scalar> call = makeCall(name, std::move(arguments));
     if (!call.ok() && call.error().code == Errc::kNotFound) return unknownFunction(at, name);
     return located(at, std::move(call));
+}
+
+Result<Scalar> chooseByNumber(TextPosition at, const Scalar& number, const Scalars& values)
+{
+    Scalars arguments;
+    for (std::int64_t i = 1; const Scalar& value : values) {
+        if (&value != &values.back()) {
+            FS_TRY(arguments.emplace_back(),
+                   callAt(at, "=", {number, literalOf(TypeKind::kBigint, i++)}));
+        }
+        arguments.push_back(value);
+    }
+    return arguments.size() == 1 ? arguments[0] : callAt(at, "case", std::move(arguments));
 }
 
 Result<Scalar> ExpressionBinder::bind(const Syntax& node)
@@ -145,10 +168,11 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
         FS_TRY(Scalar value, bind(node["arg"]));
         return bindCast(std::move(value), node["typeName"]);
     }
-    if (type == "SubLink")
-        return refusedAt(
-            node.at, "a subquery in this place",
-            "LEFT JOIN it ON true, or use IN or EXISTS in WHERE, combined only by AND");
+    if (type == "SubLink") return bindSubquery(node);
+    if (type == "GroupingFunc" && onCall_) return onCall_(node);
+    if (type == "GroupingFunc")
+        return invalidAt(node.at,
+                         "GROUPING() is not allowed here: use it in the select list or in HAVING");
     return refusedAt(node.at, "a row value", "list or compare the columns one by one");
 }
 
@@ -157,8 +181,9 @@ Result<Scalar> ExpressionBinder::bindColumn(const Syntax& node)
     if (node["fields"].items.back().type == "A_Star")
         return invalidAt(node.at, "* is not a value: name a column");
     const std::vector<std::string> parts = node["fields"].texts();
-    for (const Relation* const scope : {static_cast<const Relation*>(&rows_), outer_}) {
-        if (scope == nullptr) break;
+    std::vector<const Relation*> scopes{&rows_};
+    scopes.insert(scopes.end(), catalog_.outerRows.rbegin(), catalog_.outerRows.rend());
+    for (const Relation* const scope : scopes) {
         const bool qualified = parts.size() > 1 && scope->hasTable(parts[0]);
         std::size_t next = qualified ? 1 : 0;
         FS_TRY(const auto id, scope->find(qualified ? parts[0] : "", parts[next], node.at));
@@ -254,6 +279,7 @@ Result<Scalar> ExpressionBinder::bindElement(const Syntax& node)
 Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
 {
     const std::string name = calledName(node);
+    if (isWindowBoundCall(name) && onCall_) return onCall_(node);
     if (reductionOf(name)) {
         if (onCall_) return onCall_(node);
         return invalidAt(node.at, name + "() is not allowed here: compute it in a subquery"
@@ -266,6 +292,35 @@ Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
                          name + "() is not an aggregate: remove OVER, FILTER, DISTINCT or *");
     }
     return name == "proctime" ? bindArrival(node) : callOn(name, node["args"], node.at);
+}
+
+Result<Scalar> ExpressionBinder::bindSubquery(const Syntax& node)
+{
+    using enum Subquery::Kind;
+    const std::string& type = node["subLinkType"].text;
+    if (type == "ARRAY_SUBLINK") return refusedAt(node.at, "ARRAY(subquery)", "join the subquery");
+    if (subqueries_ == nullptr)
+        return refusedAt(node.at, "a subquery in this place", "select it in a subquery of FROM");
+    for (const Subquery& earlier : *subqueries_)
+        if (hasSameParts(*earlier.syntax, node)) return earlier.value;
+    Subquery subquery{.kind = type == "EXPR_SUBLINK"     ? kValue
+                              : type == "EXISTS_SUBLINK" ? kExists
+                              : type == "ANY_SUBLINK"    ? kAny
+                                                         : kAll,
+                      .symbol = node.has("operName") ? node["operName"].items.back().text : "=",
+                      .at = node.at,
+                      .syntax = &node};
+    if (node.has("testexpr")) {
+        FS_TRY(subquery.operands, bindRow(node["testexpr"]));
+    }
+    FS_TRY(subquery.rows, bindCorrelated(rows_, catalog_, [&] {
+               return bindQuery(node["subselect"], catalog_, subquery.kind != kValue);
+           }));
+    const std::size_t width = subquery.kind == kValue ? 1 : subquery.operands.size();
+    if (subquery.kind != kExists && subquery.rows.columns.size() != width)
+        return invalidAt(node.at, "the subquery has " + std::to_string(subquery.rows.columns.size())
+                                      + " columns: select " + std::to_string(width));
+    return addSubquery(std::move(subquery), *subqueries_, catalog_.graph);
 }
 
 Result<Scalar> ExpressionBinder::bindArrival(const Syntax& node)

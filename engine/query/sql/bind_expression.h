@@ -1,18 +1,19 @@
 #pragma once
 // Resolves the names of an expression and checks its types.
-#include "engine/query/sql/catalog.h"
+#include "engine/query/sql/subquery.h"
 
 namespace foreshard::sql::planner {
 
 class ExpressionBinder {
 public:
-    // Gets the calls of aggregate and window functions, and returns a column for each.
+    // Gets the calls that refer to a group or a window, and returns a column for each.
     using CallHandler = std::function<Result<Scalar>(const Syntax&)>;
 
-    // proctime() adds a node to `rows`.
-    ExpressionBinder(Catalog& catalog, Relation& rows, const Relation* outer = nullptr,
+    // proctime() adds a node to `rows`. Subqueries are allowed if there is a list for them, which
+    // the caller then joins.
+    ExpressionBinder(Catalog& catalog, Relation& rows, Subqueries* subqueries = nullptr,
                      CallHandler onCall = {})
-        : catalog_(catalog), rows_(rows), outer_(outer), onCall_(std::move(onCall))
+        : catalog_(catalog), rows_(rows), subqueries_(subqueries), onCall_(std::move(onCall))
     {
     }
 
@@ -35,16 +36,19 @@ private:
     Result<Scalar> bindCase(const Syntax& node);
     Result<Scalar> bindElement(const Syntax& node);
     Result<Scalar> bindFunction(const Syntax& node);
+    Result<Scalar> bindSubquery(const Syntax& node);
     Result<Scalar> bindArrival(const Syntax& node);
     Result<Scalar> callOn(const std::string& name, const Syntax& list, TextPosition at);
 
     Catalog& catalog_;
     Relation& rows_;
-    const Relation* outer_;
+    Subqueries* subqueries_;
     CallHandler onCall_;
 };
 
 Result<Scalar> callAt(TextPosition at, const std::string& name, Scalars arguments);
+// The value whose position, from 1, is `number`.
+Result<Scalar> chooseByNumber(TextPosition at, const Scalar& number, const Scalars& values);
 Error unknownFunction(TextPosition at, const std::string& name);
 std::vector<std::string> allFunctionNames();
 

@@ -2,6 +2,10 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
+#include "engine/query/sql/decorrelate.h"
+
+#include <algorithm>
+#include <utility>
 
 namespace foreshard::sql::planner {
 namespace {
@@ -66,6 +70,8 @@ public:
     Result<Relation> bindItem(const Syntax& item)
     {
         FS_TRY_STATUS(checkTableCall(item));
+        if (calledName(tableCallOf(item)) == "unnest")
+            return joinElements({graph_.unit(item.at)}, item, {});
         FS_TRY(Relation rows, rowsOf(item));
         FS_TRY_STATUS(applyAlias(rows, item));
         return rows;
@@ -89,14 +95,47 @@ public:
             FS_TRY(Relation first, bindJoin(std::move(left), item["larg"], join));
             return bindJoin(std::move(first), item["rarg"], item);
         }
-        FS_TRY(const Relation right, bindItem(item));
-        FS_TRY(Pairing pairing, pair(left, right, join, item.at));
-        JoinNode operation{{.kind = kind, .ttlMs = catalog_.joinTtlMs}, pairing.conjuncts};
-        return finish(std::move(pairing),
-                      graph_.add(std::move(operation), {left.node, right.node}, item.at));
+        const auto bindRight = [&] { return bindItem(item); };
+        FS_TRY(const Relation right,
+               isLateral(item) ? bindCorrelated(left, catalog_, bindRight) : bindRight());
+        Subqueries subqueries;
+        FS_TRY(Pairing pairing, pair(left, right, join, item.at, &subqueries));
+        std::array sides{left.node, right.node};
+        if (kind != JoinKind::kInner)
+            FS_TRY_STATUS(joinToSides(std::exchange(subqueries, {}), sides));
+        Scalars last = takeConjunctsOn(subqueries, pairing.conjuncts);
+        FS_TRY(Node * node, joinCorrelated(sides[0], sides[1], {{.kind = kind}, pairing.conjuncts},
+                                           catalog_, item.at));
+        FS_TRY(node, joinSubqueries(node, subqueries, catalog_));
+        return finish(std::move(pairing), graph_.filter(node, std::move(last)));
     }
 
 private:
+    static bool isLateral(const Syntax& item)
+    {
+        if (item.type != "JoinExpr") return item.has("lateral");
+        return isLateral(item["larg"]) || isLateral(item["rarg"]);
+    }
+
+    // The subqueries in the condition of an outer join must be computed before it.
+    Status joinToSides(const Subqueries& subqueries, std::array<Node*, 2>& sides)
+    {
+        for (const Subquery& subquery : subqueries) {
+            const auto uses = [&subquery](const Node* side) {
+                return !outerColumnsOf(subquery.rows.node, side->columns).empty()
+                       || std::ranges::any_of(subquery.operands, [side](const Scalar& operand) {
+                              return usesAny(operand, side->columns);
+                          });
+            };
+            if (uses(sides[0]) && uses(sides[1]))
+                return refusedAt(subquery.at, "a subquery on both sides of an outer join",
+                                 "move the condition into a LATERAL subquery");
+            Node*& side = sides[uses(sides[0]) ? 0 : 1];
+            FS_TRY(side, joinSubqueries(side, {subquery}, catalog_));
+        }
+        return {};
+    }
+
     static bool beginsWithUnnest(const Syntax& item)
     {
         if (item.type != "JoinExpr") return calledName(tableCallOf(item)) == "unnest";
@@ -116,10 +155,9 @@ private:
             return bindJoin(std::move(left), item["rarg"], item);
         }
         const std::string name = calledName(tableCallOf(item));
-        if (name == "tumble" || name == "hop" || name == "session")
-            return bindWindows(tableCallOf(item), catalog_);
-        if (name == "unnest" || name == "$lookup")
-            return refusedAt(item.at, "UNNEST or FOR SYSTEM_TIME at the start of FROM",
+        if (isWindowCall(name)) return bindWindows(tableCallOf(item), catalog_);
+        if (name == "$lookup")
+            return refusedAt(item.at, "FOR SYSTEM_TIME at the start of FROM",
                              "put it on the right of a JOIN");
         return refusedAt(item.at, "the table function '" + name + "'",
                          "Foreshard " + nameAdvice(name, {"tumble", "hop", "session", "unnest"}));
@@ -195,7 +233,8 @@ private:
         return finish(std::move(pairing), node);
     }
 
-    Result<Pairing> pair(Relation left, Relation right, const Syntax& join, TextPosition at)
+    Result<Pairing> pair(Relation left, Relation right, const Syntax& join, TextPosition at,
+                         Subqueries* subqueries = nullptr)
     {
         if (left.columns.size() + right.columns.size() > kRowColumnsMax)
             return tooLargeAt(at, "the join", kRowColumnsMax, "columns");
@@ -223,8 +262,9 @@ private:
             columns.insert(columns.end(), side->columns.begin(), side->columns.end());
         if (!join.has("quals")) return pairing;
         FS_TRY(const Scalar condition,
-               ExpressionBinder(catalog_, pairing.rows).bindCondition(join["quals"]));
+               ExpressionBinder(catalog_, pairing.rows, subqueries).bindCondition(join["quals"]));
         addConjuncts(condition, pairing.conjuncts);
+        addImpliedEqualities(pairing.conjuncts);
         return pairing;
     }
 

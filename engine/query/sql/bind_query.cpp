@@ -20,6 +20,12 @@ struct Target {
 std::string impliedName(const Syntax& node, const Relation& rows)
 {
     if (node.type == "TypeCast") return impliedName(node["arg"], rows);
+    if (node.type == "GroupingFunc") return "grouping";
+    if (node["subLinkType"].text == "EXISTS_SUBLINK") return "exists";
+    if (node["subLinkType"].text == "EXPR_SUBLINK" && node["subselect"].has("targetList")) {
+        const Syntax& target = node["subselect"]["targetList"].items[0];
+        return target.has("name") ? target["name"].text : impliedName(target["val"], rows);
+    }
     if (node.type != "ColumnRef") return calledName(node);
     const std::string& name = node["fields"].items.back().text;
     for (const NamedColumn& column : rows.columns)
@@ -27,52 +33,22 @@ std::string impliedName(const Syntax& node, const Relation& rows)
     return name;
 }
 
-Result<Relation> bindUnion(const Syntax& select, Catalog& catalog)
-{
-    FS_TRY(const Relation left, bindQuery(select["larg"], catalog));
-    FS_TRY(const Relation right, bindQuery(select["rarg"], catalog));
-    if (left.columns.size() != right.columns.size())
-        return invalidAt(select.at, "the queries of UNION have "
-                                        + std::to_string(left.columns.size()) + " and "
-                                        + std::to_string(right.columns.size())
-                                        + " columns: select the same number");
-    Graph& graph = catalog.graph;
-    Relation rows;
-    for (const NamedColumn& column : left.columns) {
-        const DataType first = graph.field(column.id).type;
-        const DataType second = graph.field(right.columns[rows.columns.size()].id).type;
-        const auto type = commonType(first, second);
-        if (!type)
-            return invalidAt(select.at, "column '" + column.name + "' of UNION is both "
-                                            + nameOf(first.kind) + " and " + nameOf(second.kind)
-                                            + ": add a CAST");
-        rows.columns.push_back({column.name, graph.addColumn({column.name, *type})});
-    }
-    FS_TRY(Node* const first, catalog.convert(left, rows.ids(), select.at));
-    FS_TRY(Node* const second, catalog.convert(right, rows.ids(), select.at));
-    rows.node = graph.add(UnionNode{}, {first, second}, select.at);
-    return rows;
-}
-
 class SelectBinder {
 public:
-    SelectBinder(const Syntax& select, Catalog& catalog, Correlation* correlation)
+    SelectBinder(const Syntax& select, Catalog& catalog)
         : select_(select),
           catalog_(catalog),
           graph_(catalog.graph),
-          correlation_(correlation),
-          calls_(catalog, rows_, correlation == nullptr ? nullptr : &correlation->outer,
-                 select["windowClause"])
+          calls_(catalog, rows_, select["windowClause"])
     {
     }
 
-    Result<Relation> bind()
+    Result<Relation> bind(bool isTest)
     {
         FS_TRY_STATUS(bindInput());
-        for (const Syntax& target : select_["targetList"].items)
-            FS_TRY_STATUS(addTarget(target));
-        for (const Syntax& key : select_["groupClause"].items)
-            FS_TRY_STATUS(addGroupKey(key));
+        FS_TRY_STATUS(bindTargetsAndGroups());
+        if (targets_.empty() && !isTest)
+            return invalidAt(select_.at, "SELECT has no columns: list them, or write * and FROM");
         for (const Syntax& key : select_["sortClause"].items) {
             FS_TRY(Scalar value, bindReference(key["node"], true));
             order_.push_back(orderOf(std::move(value), key));
@@ -87,40 +63,48 @@ public:
             FS_TRY_STATUS(calls_.regroup(key, select_.at));
         FS_TRY(node_, calls_.build(std::move(having), select_.at));
 
-        const bool correlated = correlation_ != nullptr && !correlation_->conjuncts.empty();
-        if (correlated
-            && (calls_.isGrouped() || calls_.hasOver() || hasLimit() || !firstOf.empty()))
-            return refusedAt(select_.at,
-                             "a correlated subquery with an aggregate, OVER, DISTINCT ON or LIMIT",
-                             "group in a subquery of FROM and join it");
-        // Duplicates make no difference to IN and EXISTS.
-        const bool distinct =
-            select_.has("distinctClause") || (select_.has("larg") && !select_.has("all"));
+        const bool distinct = select_.has("distinctClause")
+                              || (select_["op"].text == "SETOP_UNION" && !select_.has("all"));
         if (!firstOf.empty())
             FS_TRY_STATUS(keepRanks({firstOf, order_}, "row_number", 0, 1));
-        else if (distinct && (correlation_ == nullptr || hasLimit()))
+        else if (distinct && (!isTest || hasLimit()))
             FS_TRY_STATUS(removeDuplicates());
-        if (!order_.empty() && !hasLimit() && firstOf.empty())
-            return refusedAt(select_["sortClause"].at, "ORDER BY without LIMIT",
-                             "a stream has no last row; add LIMIT or remove ORDER BY");
         FS_TRY_STATUS(applyLimit());
-        return result();
+        FS_TRY(Relation rows, result());
+        if (!order_.empty() && !hasLimit() && firstOf.empty())
+            rows.order.withoutLimit = select_["sortClause"].at;
+        return rows;
     }
 
 private:
     Status bindInput()
     {
-        if (select_.has("larg")) {
-            FS_TRY(rows_, bindUnion(select_, catalog_));
+        if (select_.has("larg") || select_.has("valuesLists")) {
+            FS_TRY(rows_, select_.has("larg") ? bindSetOperation(select_, catalog_)
+                                              : bindValues(select_["valuesLists"], catalog_));
             return addStar("", select_.at);
         }
-        if (!select_.has("targetList"))
-            return invalidAt(select_.at, "SELECT has no columns: list them, or write *");
-        if (!select_.has("fromClause"))
-            return refusedAt(select_.at, "SELECT without FROM", "read from a table");
-        FS_TRY(rows_, bindFrom(select_["fromClause"], catalog_));
+        FS_TRY(rows_, select_.has("fromClause") ? bindFrom(select_["fromClause"], catalog_)
+                                                : Relation{graph_.unit(select_.at)});
         if (!select_.has("whereClause")) return {};
-        return bindWhere(select_["whereClause"], rows_, catalog_, correlation_);
+        return bindWhere(select_["whereClause"], rows_, catalog_);
+    }
+
+    Status bindTargetsAndGroups()
+    {
+        std::map<const Syntax*, ColumnSet> windows;
+        for (const Syntax& key : select_["groupClause"].items) {
+            if (!isWindowCall(calledName(key))) continue;
+            FS_TRY(windows[&key], calls_.addWindow(key));
+        }
+        for (const Syntax& target : select_["targetList"].items)
+            FS_TRY_STATUS(addTarget(target));
+        if (!select_.has("groupClause") && !select_.has("havingClause")) return {};
+        FS_TRY(KeySets sets, bindGroupingSets(select_, [&](const Syntax& key) {
+                   return windows.contains(&key) ? windows[&key] : bindGroupKey(key);
+               }));
+        calls_.groupBy(std::move(sets));
+        return {};
     }
 
     Status addStar(const std::string& table, TextPosition at)
@@ -182,17 +166,20 @@ private:
         return value;
     }
 
-    Status addGroupKey(const Syntax& key)
+    Result<ColumnSet> bindGroupKey(const Syntax& key)
     {
-        if (key.type == "RowExpr" && key.has("args")) {
-            for (const Syntax& part : key["args"].items)
-                FS_TRY_STATUS(addGroupKey(part));
-            return {};
-        }
         FS_TRY(const Scalar value, bindReference(key, false));
-        for (const Target& target : targets_)
-            if (target.value == value) return calls_.addKey(value, target.name, key.at);
-        return calls_.addKey(value, graph_.describe(value), key.at);
+        const auto target = std::ranges::find(targets_, value, &Target::value);
+        FS_TRY(
+            const ColumnId id,
+            calls_.addKey(value, target == targets_.end() ? graph_.describe(value) : target->name,
+                          key.at));
+        // A constant is NULL outside its grouping sets, but equal constants are not.
+        for (std::size_t i = 0; isLiteral(value) && i < targets_.size(); ++i)
+            if (key["ival"].text == std::to_string(i + 1)
+                || (key.has("fields") && sameName(key["fields"].items[0].text, targets_[i].name)))
+                targets_[i].value = graph_.column(id);
+        return ColumnSet{id};
     }
 
     Result<Scalars> bindDistinctOn()
@@ -211,8 +198,6 @@ private:
         if (!select_.has("havingClause")) return conjuncts;
         const Syntax& having = select_["havingClause"];
         FS_TRY(Scalar condition, calls_.binder(false).bindCondition(having));
-        if (!calls_.isGrouped())
-            return refusedAt(having.at, "HAVING without GROUP BY or an aggregate", "use WHERE");
         FS_TRY_STATUS(calls_.regroup(condition, having.at));
         addConjuncts(condition, conjuncts);
         return conjuncts;
@@ -221,9 +206,13 @@ private:
     Status removeDuplicates()
     {
         Relation rows{node_};
-        QueryCalls distinct(catalog_, rows, nullptr, select_["windowClause"]);
-        for (const Target& target : targets_)
-            FS_TRY_STATUS(distinct.addKey(target.value, target.name, target.at));
+        QueryCalls distinct(catalog_, rows, select_["windowClause"]);
+        ColumnSet keys;
+        for (const Target& target : targets_) {
+            FS_TRY(const ColumnId key, distinct.addKey(target.value, target.name, target.at));
+            keys.insert(key);
+        }
+        distinct.groupBy({keys});
         for (Target& target : targets_)
             FS_TRY_STATUS(distinct.regroup(target.value, target.at));
         for (BoundOrder& key : order_)
@@ -276,9 +265,21 @@ private:
     {
         Relation rows;
         Definitions values;
-        for (const Target& target : targets_)
-            rows.columns.push_back(
-                {target.name, graph_.columnFor(target.value, target.name, values)});
+        for (const Target& target : targets_) {
+            ColumnId id = graph_.columnFor(target.value, target.name, values);
+            if (isColumn(target.value) && !node_->columns.contains(id)) {  // of an outer query
+                id = graph_.addColumn({target.name, target.value.type});
+                values[id] = target.value;
+            }
+            rows.columns.push_back({target.name, id});
+        }
+        for (const BoundOrder& key : order_) {
+            const auto target = std::ranges::find(targets_, key.value, &Target::value);
+            rows.order.isComplete = target != targets_.end();
+            if (!rows.order.isComplete) break;
+            rows.order.keys.push_back({static_cast<std::size_t>(target - targets_.begin()),
+                                       key.descending, key.nullsFirst});
+        }
         rows.node = graph_.extend(node_, std::move(values));
         FS_TRY_STATUS(graph_.checkSize(select_.at));
         return rows;
@@ -287,7 +288,6 @@ private:
     const Syntax& select_;
     Catalog& catalog_;
     Graph& graph_;
-    Correlation* correlation_;
     Relation rows_;  // after FROM and WHERE
     QueryCalls calls_;
     std::vector<Target> targets_;
@@ -296,6 +296,15 @@ private:
 };
 
 }  // namespace
+
+Result<Relation> bindCorrelated(const Relation& outer, Catalog& catalog,
+                                const std::function<Result<Relation>()>& bind)
+{
+    catalog.outerRows.push_back(&outer);
+    Result<Relation> rows = bind();
+    catalog.outerRows.pop_back();
+    return rows;
+}
 
 Status bindWith(const Syntax& with, Catalog& catalog)
 {
@@ -313,11 +322,11 @@ Status bindWith(const Syntax& with, Catalog& catalog)
     return {};
 }
 
-Result<Relation> bindQuery(const Syntax& select, Catalog& catalog, Correlation* correlation)
+Result<Relation> bindQuery(const Syntax& select, Catalog& catalog, bool isTest)
 {
     const std::size_t declared = catalog.entries.size();
     FS_TRY_STATUS(bindWith(select["withClause"], catalog));
-    Result<Relation> rows = SelectBinder(select, catalog, correlation).bind();
+    Result<Relation> rows = SelectBinder(select, catalog).bind(isTest);
     catalog.entries.resize(declared);
     return rows;
 }

@@ -48,9 +48,14 @@ Status addRoot(Output output, const Relation& rows, TextPosition at, Catalog& ca
 Status addViewRoot(const std::string& name, const Relation& rows, TextPosition at, Catalog& catalog)
 {
     FS_TRY_STATUS(rows.checkUniqueNames(at));
-    return addRoot(
-        {.name = name, .columns = outputFields(rows, catalog.graph), .materialized = true}, rows,
-        at, catalog);
+    if (rows.order.withoutLimit && !rows.order.isComplete)
+        return refusedAt(*rows.order.withoutLimit, "ordering a view by a value that it lacks",
+                         "add the value to the select list");
+    return addRoot({.name = name,
+                    .columns = outputFields(rows, catalog.graph),
+                    .materialized = true,
+                    .order = rows.order.keys},
+                   rows, at, catalog);
 }
 
 Status bindCreate(const Syntax& statement, Catalog& catalog)
@@ -123,6 +128,9 @@ Status bindInsert(const Syntax& insert, Catalog& catalog)
     FS_TRY_STATUS(bindWith(insert["withClause"], catalog));
     FS_TRY(const Relation rows, bindQuery(insert["selectStmt"], catalog));
     catalog.entries.resize(declared);
+    if (rows.order.withoutLimit)
+        return refusedAt(*rows.order.withoutLimit, "ORDER BY without LIMIT in INSERT",
+                         "a sink gets rows as they change; add LIMIT or remove ORDER BY");
     const Root* const earlier = rootNamed(catalog.graph, name.text);
     FS_TRY(const SourceTable table,
            entry->table->open(

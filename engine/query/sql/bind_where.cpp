@@ -1,4 +1,4 @@
-// WHERE: a filter, followed by a semi or anti join for each IN and EXISTS.
+// WHERE: a filter, a semi or anti join for each IN and EXISTS, and a filter on other subqueries.
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
 
@@ -7,7 +7,7 @@ namespace {
 
 struct WhereParts {
     std::vector<const Syntax*> plain;
-    std::vector<std::pair<const Syntax*, JoinKind>> subqueries;
+    std::vector<std::pair<const Syntax*, bool>> tests;  // of subqueries; true if negated
 
     void add(const Syntax& condition)
     {
@@ -20,57 +20,44 @@ struct WhereParts {
         bool negated = false;
         for (; (*test)["boolop"].text == "NOT_EXPR"; test = (*test)["args"].items.data())
             negated = !negated;
-        if (test->type == "SubLink")
-            subqueries.emplace_back(test, negated ? JoinKind::kAnti : JoinKind::kSemi);
+        if (test->type == "SubLink" && (*test)["subLinkType"].text != "EXPR_SUBLINK")
+            tests.emplace_back(test, negated);
         else
             plain.push_back(&condition);
     }
 };
 
-Status joinSubquery(const Syntax& test, JoinKind kind, Relation& rows, Catalog& catalog)
+Status applyTest(const Syntax& link, bool negated, Relation& rows, Catalog& catalog)
 {
-    const bool exists = test["subLinkType"].text == "EXISTS_SUBLINK";
-    if (!exists && test["subLinkType"].text != "ANY_SUBLINK")
-        return refusedAt(test.at, "ALL or a subquery as a value", "use [NOT] EXISTS");
-    FS_TRY(const Scalars operands,
-           exists ? Scalars{} : ExpressionBinder(catalog, rows).bindRow(test["testexpr"]));
-    Correlation correlation{rows};
-    FS_TRY(const Relation inner, bindQuery(test["subselect"], catalog, &correlation));
-    if (!exists && inner.columns.size() != operands.size())
-        return invalidAt(test.at, "the subquery has " + std::to_string(inner.columns.size())
-                                      + " columns: select " + std::to_string(operands.size()));
-    const std::string symbol = test.has("operName") ? test["operName"].items.back().text : "=";
-    if (symbol != "=") return refusedAt(test.at, symbol + " ANY with a subquery", "use EXISTS");
-    JoinNode join{{.kind = kind, .ttlMs = catalog.joinTtlMs}, std::move(correlation.conjuncts)};
-    Scalars selected;
-    for (const Scalar& operand : operands) {
-        selected.push_back(catalog.graph.column(inner.columns[selected.size()].id));
-        FS_TRY(const Scalar equality, callAt(test.at, "=", {operand, selected.back()}));
-        addConjuncts(equality, join.conjuncts);
-    }
-    if (kind == JoinKind::kAnti) join.notIn = {operands, selected};
-    rows.node = catalog.graph.add(std::move(join), {rows.node, inner.node}, test.at);
+    Subqueries subqueries;
+    FS_TRY_STATUS(ExpressionBinder(catalog, rows, &subqueries).bind(link));
+    const Subquery test = std::move(subqueries.back());
+    subqueries.pop_back();
+    FS_TRY(rows.node, joinSubqueries(rows.node, subqueries, catalog));
+    FS_TRY(rows.node, filterBySubquery(rows.node, test, negated, catalog));
     return {};
 }
 
 }  // namespace
 
-Status bindWhere(const Syntax& condition, Relation& rows, Catalog& catalog,
-                 Correlation* correlation)
+Status bindWhere(const Syntax& condition, Relation& rows, Catalog& catalog)
 {
     WhereParts parts;
     parts.add(condition);
-    ExpressionBinder binder(catalog, rows, correlation == nullptr ? nullptr : &correlation->outer);
-    Scalars own;
+    Subqueries subqueries;
+    ExpressionBinder binder(catalog, rows, &subqueries);
+    Scalars conjuncts;
     for (const Syntax* const part : parts.plain) {
         FS_TRY(const Scalar test, binder.bindCondition(*part));
-        addConjuncts(test, correlation == nullptr || usesOnly(test, rows.node->columns)
-                               ? own
-                               : correlation->conjuncts);
+        addConjuncts(test, conjuncts);
     }
-    rows.node = catalog.graph.filter(rows.node, std::move(own));
-    for (const auto& [test, kind] : parts.subqueries)
-        FS_TRY_STATUS(joinSubquery(*test, kind, rows, catalog));
+    addImpliedEqualities(conjuncts);
+    Scalars last = takeConjunctsOn(subqueries, conjuncts);
+    rows.node = catalog.graph.filter(rows.node, std::move(conjuncts));
+    for (const auto& [test, negated] : parts.tests)
+        FS_TRY_STATUS(applyTest(*test, negated, rows, catalog));
+    FS_TRY(rows.node, joinSubqueries(rows.node, subqueries, catalog));
+    rows.node = catalog.graph.filter(rows.node, std::move(last));
     return {};
 }
 

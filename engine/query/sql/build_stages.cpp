@@ -118,6 +118,16 @@ public:
         return {};
     }
 
+    Status operator()(const UnitNode& /*unit*/)
+    {
+        if (plan_.sources.empty())
+            return invalidAt(node_.at,
+                             "the job reads no table: add a source, because constant rows appear "
+                             "with its first record");
+        addSeed({literalOf(TypeKind::kBoolean, 1)});
+        return addStage(GroupOperator{.keepsEmpty = true}, {});
+    }
+
     Status operator()(const FilterNode& filter)
     {
         for (Branch& branch : flow_)
@@ -238,8 +248,11 @@ public:
                 emitted.push_back(hasBounds ? graph_.column(group.window->bounds[i])
                                             : literalOf(TypeKind::kTimestamp, kNullCell));
         }
+        operation.keepsEmpty = group.keepsEmpty;
+        if (group.keepsEmpty) row.values.push_back(literalOf(TypeKind::kBoolean, 1));
         addSide(*node_.inputs[0], row,
                 group.window ? std::optional(group.window->time) : std::nullopt);
+        if (group.keepsEmpty) addSeed(row.values);
         for (const BoundCall& call : group.calls)
             emitted.push_back(graph_.column(call.result));
         FS_TRY_STATUS(addStage(std::move(operation), emitted));
@@ -348,6 +361,20 @@ private:
         }
     }
 
+    // `row`: of the stage's other inputs.
+    void addSeed(const Scalars& row)
+    {
+        ProjectStep nulls;
+        for (const Scalar& value : row)
+            nulls.columns.push_back({.type = value.type});
+        stage_.inputs.push_back({.fromSource = true,
+                                 .steps = {std::move(nulls)},
+                                 .columns = fieldsOf(row),
+                                 .isSeed = true});
+        for (StageInput& input : stage_.inputs)
+            input.columns.back().name = "present";
+    }
+
     Status addStage(Operator operation, const Scalars& emitted)
     {
         if (plan_.stages.size() == Plan::kStagesMax)
@@ -378,8 +405,9 @@ Result<Plan> buildStages(Graph& graph, std::int64_t reachMs)
     // Sources come in the order of their declarations, which a change of the query does not affect.
     std::map<std::pair<std::size_t, std::size_t>, const Node*> order;
     for (const Node* const node : graph.sorted())
-        order[node->inputs.empty() ? std::pair(node->at.line, node->at.column)
-                                   : std::pair(SIZE_MAX, order.size())] = node;
+        order[std::holds_alternative<ScanNode>(node->operation)
+                  ? std::pair(node->at.line, node->at.column)
+                  : std::pair(SIZE_MAX, order.size())] = node;
     for (const auto& [place, node] : order)
         FS_TRY_STATUS(Lowering(*node, graph, flows, plan).lower());
     for (const Root& root : graph.roots)

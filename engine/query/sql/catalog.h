@@ -18,6 +18,7 @@ struct Catalog {
     std::int64_t joinTtlMs = 0;
     std::map<ColumnId, DataType> elementTypes = {};  // of columns that are declared as arrays
     ColumnSet arrivals = {};                         // the columns that hold proctime()
+    std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
 
     Result<CatalogEntry*> find(const std::string& name, TextPosition at);
     // The entry's rows as new columns, so that two uses of it can be joined.

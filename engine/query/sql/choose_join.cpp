@@ -84,6 +84,35 @@ std::optional<Comparison> keyEqualityOf(const Scalar& conjunct, const ColumnSet&
     return Comparison{"=", *left, *right};
 }
 
+// A key with a NULL matches nothing, so a value whose NULL must match becomes two that are not
+// NULL.
+Status addNullableKey(const Scalar& value, Scalars& key)
+{
+    const Scalar filler{Scalar::Kind::kLiteral, value.type, 0, value.type.isText() ? "0" : ""};
+    FS_TRY(key.emplace_back(), makeCall("is_null", {value}));
+    if (value.type.kind == TypeKind::kNull) return {};
+    FS_TRY(key.emplace_back(), makeCall("coalesce", {value, filler}));
+    return {};
+}
+
+Status findKeys(const Node& node, JoinNode& join)
+{
+    for (const Scalar& conjunct : std::exchange(join.conjuncts, {})) {
+        const auto equality = keyEqualityOf(asEquality(conjunct), node.inputs[0]->columns);
+        if (!equality) {
+            join.conjuncts.push_back(conjunct);
+        } else if (isCall(conjunct, "=") || node.inputs[0]->traits.isNeverNull(equality->left)
+                   || node.inputs[1]->traits.isNeverNull(equality->right)) {
+            join.keys[0].push_back(equality->left);
+            join.keys[1].push_back(equality->right);
+        } else {
+            FS_TRY_STATUS(addNullableKey(equality->left, join.keys[0]));
+            FS_TRY_STATUS(addNullableKey(equality->right, join.keys[1]));
+        }
+    }
+    return {};
+}
+
 Status findTimesToLive(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
 {
     if (boundCount(join) == 2) join.join.ttlMs = 0;
@@ -150,22 +179,9 @@ void deriveJoinTimes(Node& node, const JoinNode& join, Timeline& timeline)
 
 Status chooseJoin(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
 {
-    for (const std::size_t side : {0U, 1U})
-        for (const Scalar& operand : join.notIn[side])
-            if (!isColumn(operand) || !node.inputs[side]->traits.notNull.contains(idOf(operand)))
-                return refusedAt(
-                    node.at, "NOT IN on '" + graph.describe(operand) + "', which may be NULL,",
-                    "use NOT EXISTS, or compare columns that are declared or filtered as NOT NULL");
     node.traits = {node.inputs[0]->traits.retracts || node.inputs[1]->traits.retracts};
     findTimeBounds(node, join);
-    for (const Scalar& conjunct : std::exchange(join.conjuncts, {})) {
-        if (const auto equality = keyEqualityOf(conjunct, node.inputs[0]->columns)) {
-            join.keys[0].push_back(equality->left);
-            join.keys[1].push_back(equality->right);
-        } else {
-            join.conjuncts.push_back(conjunct);
-        }
-    }
+    FS_TRY_STATUS(findKeys(node, join));
     FS_TRY_STATUS(findTimesToLive(node, join, graph, timeline));
     const JoinKind kind = join.join.kind;
     if (kind != JoinKind::kInner && kind != JoinKind::kSemi && boundCount(join) < 2)

@@ -61,6 +61,17 @@ Definitions windowKeysOf(const GroupNode& group, const WindowNode& window)
     return keys;
 }
 
+// See JoinNode::nullTested.
+bool findsNoNull(const Node& node)
+{
+    const auto* const join = std::get_if<JoinNode>(&node.operation);
+    if (join == nullptr || join->nullTested[0].empty()) return false;
+    for (const std::size_t side : {0U, 1U})
+        for (const Scalar& operand : join->nullTested[side])
+            if (!node.inputs[side]->traits.isNeverNull(operand)) return false;
+    return true;
+}
+
 // Visits one node, whose traits begin as those of its first input.
 class Choice {
 public:
@@ -74,9 +85,13 @@ public:
         if (!node_.inputs.empty()) traits_ = node_.inputs[0]->traits;
         const auto* const group = std::get_if<GroupNode>(&node_.operation);
         // The rows are distinct already.
-        if (group != nullptr && group->calls.empty()
+        if (group != nullptr && group->calls.empty() && !group->keepsEmpty
             && traits_.hasKeyWithin(plainColumns(valuesOf(group->keys))))
             node_.operation = ProjectNode{group->keys, true};
+        if (findsNoNull(node_)) {
+            node_.operation = ProjectNode{};
+            node_.inputs.pop_back();
+        }
         FS_TRY_STATUS(std::visit(*this, node_.operation));
         if (traits_.retracts) traits_.times.clear();
         traits_.notNull.merge(node_.filteredNotNull);
@@ -94,6 +109,12 @@ public:
         if (scan.table.timeColumn)
             traits_.times[scan.columns[*scan.table.timeColumn]] =
                 timeline_.start(Clock::kEvent, scan.delayMs);
+        return {};
+    }
+
+    Status operator()(const UnitNode& /*unit*/)
+    {
+        traits_.keys.emplace_back();
         return {};
     }
 
@@ -138,7 +159,8 @@ public:
             traits_.times.merge(timeline_.windowsOf(traits_.times.at(window.time), window));
         else if (window.spec.everyMs == 0)
             return refusedAt(node_.at, "session() on a column without a watermark",
-                             "declare WATERMARK FOR the column, and use rows that are not updated");
+                             "declare WATERMARK FOR the column, and use rows that are not updated, "
+                             "nor joined without time bounds");
         return {};
     }
 

@@ -2,6 +2,7 @@
 
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_statement.h"
+#include "engine/query/sql/dialect.h"
 
 namespace foreshard::sql {
 namespace planner {
@@ -11,6 +12,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
 {
     std::vector<Tokens> statements;
     FS_TRY_STATUS(splitStatements(text, statements));
+    FS_TRY_STATUS(unwrapStatementSets(statements));
     Catalog catalog{options};
     TextPosition end{1, 1};
     for (Tokens& tokens : statements) {
@@ -29,6 +31,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
                 return refusedAt(root.at, "reading and writing '" + entry.name + "' in one job",
                                  "share the query with CREATE VIEW");
     pushFilters(graph);
+    orderJoins(graph);
     FS_TRY(const ClockUse clocks, chooseOperators(graph));
     markNeededColumns(graph, clocks.eventTime || options.keepsEventTime);
     FS_TRY(Plan plan, buildStages(graph, clocks.reachMs));

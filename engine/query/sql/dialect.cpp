@@ -35,15 +35,15 @@ public:
         return rewriteTable(table + (has(table + 1, {"if", "not", "exists"}) ? 4 : 1));
     }
 
-private:
-    Token& token(std::size_t i) const { return tokens_[std::min(i, last_)]; }
-
     bool has(std::size_t i, Words words) const
     {
         for (const std::string_view word : words)
             if (!token(i++).is(word)) return false;
         return true;
     }
+
+private:
+    Token& token(std::size_t i) const { return tokens_[std::min(i, last_)]; }
 
     bool isAny(std::size_t i, Words words) const
     {
@@ -75,8 +75,6 @@ private:
         if (has(i, {"cumulate", "("})) return refusedAt(at, "CUMULATE", "use tumble() or hop()");
         if (has(i, {"ignore", "nulls"}) && isAny(i + 2, {"over", ")"}))
             return refusedAt(at, "IGNORE NULLS", "remove the rows with NULL in a subquery");
-        if (has(i, {"statement", "set"}))
-            return refusedAt(at, "STATEMENT SET", "remove it; all statements run as one job");
         if (has(i, {"insert", "overwrite"}))
             return refusedAt(at, "INSERT OVERWRITE", "use INSERT INTO");
         if (has(i, {"partitioned", "by"})) return refusedAt(at, "PARTITIONED BY", "remove it");
@@ -230,6 +228,25 @@ private:
 };
 
 }  // namespace
+
+Status unwrapStatementSets(std::vector<Tokens>& statements)
+{
+    std::optional<TextPosition> open;
+    for (Tokens& tokens : statements) {
+        const Dialect dialect(tokens);
+        const int opening = dialect.has(0, {"begin", "statement", "set"})              ? 3
+                            : dialect.has(0, {"execute", "statement", "set", "begin"}) ? 4
+                                                                                       : 0;
+        if (opening > 0 && open) break;
+        if (opening > 0) open = tokens[0].at;
+        const bool closes = open && tokens.size() == 2 && tokens[0].is("end");
+        if (closes) open.reset();
+        tokens.erase(tokens.begin(), tokens.begin() + (closes ? 1 : opening));
+    }
+    if (open) return invalidAt(*open, "the statement set does not end: close it with END;");
+    std::erase_if(statements, [](const Tokens& tokens) { return tokens.size() == 1; });
+    return {};
+}
 
 Status rewriteDialect(Tokens& statement) { return Dialect(statement).rewrite(); }
 

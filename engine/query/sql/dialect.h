@@ -13,5 +13,7 @@ namespace foreshard::sql::planner {
 
 // Changes the tokens in place, so that every position stays valid.
 Status rewriteDialect(Tokens& statement);
+// Removes the words around Flink's statement sets, because all statements run as one job.
+Status unwrapStatementSets(std::vector<Tokens>& statements);
 
 }  // namespace foreshard::sql::planner

@@ -33,6 +33,15 @@ std::string namesText(const Fields& fields, const ColumnList& columns)
     return listText(names);
 }
 
+std::string sortKeysText(const Fields& fields, const std::vector<SortKey>& order)
+{
+    std::vector<std::string> keys;
+    keys.reserve(order.size());
+    for (const SortKey& one : order)
+        keys.push_back(fields[one.column].name + (one.descending ? " DESC" : ""));
+    return listText(keys);
+}
+
 std::string typedText(const Fields& fields)
 {
     std::vector<std::string> names;
@@ -70,11 +79,8 @@ struct Describer {
 
     std::string orderText(const std::vector<SortKey>& order) const
     {
-        std::vector<std::string> keys;
-        keys.reserve(order.size());
-        for (const SortKey& one : order)
-            keys.push_back(input.columns[one.column].name + (one.descending ? " DESC" : ""));
-        return clause(" per ", key) + " by " + (keys.empty() ? "arrival" : listText(keys));
+        return clause(" per ", key) + " by "
+               + (order.empty() ? "arrival" : sortKeysText(input.columns, order));
     }
 
     std::string callsText(const std::vector<Aggregation>& calls) const
@@ -109,6 +115,8 @@ struct Describer {
         const std::string calls = group.merges ? "merged partial results" : callsText(group.calls);
         const std::string summary =
             (group.calls.empty() ? "distinct" : "aggregate") + clause(" by ", key);
+        if (group.keepsEmpty)
+            return {"group", group.calls.empty() ? "one row" : summary, "one row", calls};
         if (!group.window) return {"group", summary, "every group, without expiry", calls};
         return {"window",
                 group.window->sizeMs == 1 ? summary : summary + " in " + windowText(*group.window),
@@ -231,7 +239,7 @@ std::string stageText(const Plan& plan, const Stage& stage)
     const Description description = std::visit(Describer{stage}, stage.operation);
     std::string text = "\nStage " + stage.name + ": " + stage.summary + "\n";
     for (const StageInput& input : stage.inputs)
-        text += inputText(plan, stage, input);
+        if (!input.isSeed) text += inputText(plan, stage, input);
     if (!description.computes.empty())
         text += (description.kind == "join" ? "  condition: " : "  computes: ")
                 + description.computes + "\n";
@@ -242,7 +250,8 @@ std::string stageText(const Plan& plan, const Stage& stage)
     const Output& output = plan.outputs[*stage.output];
     return text + (output.materialized ? "  view: " : "  sink: ") + output.name + " "
            + typedText(output.columns)
-           + clause("; primary key ", namesText(output.columns, output.primaryKey)) + "\n";
+           + clause("; primary key ", namesText(output.columns, output.primaryKey))
+           + clause("; order ", sortKeysText(output.columns, output.order)) + "\n";
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include "engine/common/base/overloaded.h"
 #include "engine/query/pipeline/scalar/functions.h"
 
+#include <algorithm>
+
 namespace foreshard::sql::planner {
 namespace {
 
@@ -37,7 +39,7 @@ void listColumns(Node& node)
                    },
                    [&](const OverNode& over) { define({}, over.calls); },
                    [&](const TopNode& top) { columns.insert(top.rank); }, [](const FilterNode&) {},
-                   [](const UnionNode&) {}, [](const UpsertNode&) {}},
+                   [](const UnitNode&) {}, [](const UnionNode&) {}, [](const UpsertNode&) {}},
         node.operation);
 }
 
@@ -50,6 +52,38 @@ void addInOrder(Node* node, std::vector<Node*>& order)
 }
 
 }  // namespace
+
+void forEachExpression(Operation& operation, const std::function<void(Scalar&)>& visit)
+{
+    const auto all = [&visit](Scalars& values) { std::ranges::for_each(values, visit); };
+    const auto defined = [&visit](Definitions& values) {
+        for (auto& value : values)
+            visit(value.second);
+    };
+    const auto called = [&](std::vector<BoundCall>& calls) {
+        for (BoundCall& call : calls) {
+            all(call.arguments);
+            if (call.filter) visit(*call.filter);
+        }
+    };
+    std::visit(Overloaded{[&](FilterNode& filter) { all(filter.conjuncts); },
+                          [&](ProjectNode& project) { defined(project.values); },
+                          [&](UnnestNode& unnest) { visit(unnest.array); },
+                          [&](LookupNode& lookup) { all(lookup.conjuncts); },
+                          [&](JoinNode& join) { all(join.conjuncts); },
+                          [&](GroupNode& group) {
+                              defined(group.keys);
+                              called(group.calls);
+                          },
+                          [&](OverNode& over) {
+                              all(over.frame.partition);
+                              for (BoundOrder& key : over.frame.order)
+                                  visit(key.value);
+                              called(over.calls);
+                          },
+                          [](auto& /*other*/) {}},
+               operation);
+}
 
 bool Traits::hasKeyWithin(const ColumnSet& columns) const
 {
@@ -73,6 +107,30 @@ Node* Graph::filter(Node* input, Scalars conjuncts)
 Node* Graph::extend(Node* input, Definitions values)
 {
     return values.empty() ? input : add(ProjectNode{std::move(values)}, {input}, input->at);
+}
+
+Node* Graph::unit(TextPosition at)
+{
+    if (unit_ == nullptr) unit_ = add(UnitNode{}, {}, at);
+    return unit_;
+}
+
+Graph::Copies Graph::repeat(Node* input, Scalar array)
+{
+    const ColumnList added{addColumn({"element", {TypeKind::kJson}}),
+                           addColumn({"copy", {TypeKind::kBigint}})};
+    return {add(UnnestNode{std::move(array), false, added}, {input}, input->at), column(added[1])};
+}
+
+Graph::Copies Graph::repeat(Node* input, std::size_t times)
+{
+    FS_CHECK(times > 0);
+    if (times == 1) return {input, literalOf(TypeKind::kBigint, 1)};
+    Scalar array{Scalar::Kind::kLiteral, {TypeKind::kJson}, 0, "[1"};
+    for (std::size_t i = 2; i <= times; ++i)
+        array.text += ',' + std::to_string(i);
+    array.text += ']';
+    return repeat(input, std::move(array));
 }
 
 std::vector<Node*> Graph::sorted()

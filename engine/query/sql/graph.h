@@ -1,6 +1,6 @@
 #pragma once
-// The logical plan: a graph of relational operations. The binder builds it, pushFilters() and
-// chooseOperators() refine it, and buildStages() turns it into a Plan.
+// The logical plan: a graph of relational operations. The binder builds it, the passes at the end
+// of this file refine it, and buildStages() turns it into a Plan.
 #include "engine/query/sql/problem.h"
 #include "engine/query/sql/terms.h"
 
@@ -28,6 +28,11 @@ struct Traits {
     ColumnSet notNull = {};
 
     bool hasKeyWithin(const ColumnSet& columns) const;
+    bool isNeverNull(const Scalar& value) const
+    {
+        return isColumn(value) ? notNull.contains(idOf(value))
+                               : isConstantOf(value, value.type.kind);
+    }
 };
 
 struct BoundCall {
@@ -60,6 +65,8 @@ struct ScanNode {
     ColumnList columns;
     std::int64_t delayMs = 0;
 };
+// One row without columns.
+struct UnitNode {};
 struct FilterNode {
     Scalars conjuncts;
 };
@@ -89,16 +96,18 @@ struct LookupNode {
     Scalars conjuncts = {};
 };
 struct JoinNode {
-    JoinOperator join;
-    Scalars conjuncts;  // after chooseOperators(), those that are neither keys nor time bounds
+    JoinOperator join = {};
+    Scalars conjuncts = {};  // after chooseOperators(), those that are neither keys nor time bounds
     std::array<Scalars, 2> keys = {};
     std::array<std::optional<ColumnId>, 2> times = {};
-    std::array<Scalars, 2> notIn = {};  // the operands of NOT IN
+    // An anti join that only looks for NULL among these is omitted if none can be NULL.
+    std::array<Scalars, 2> nullTested = {};
 };
 struct GroupNode {
     Definitions keys;
     std::vector<BoundCall> calls = {};
     std::optional<WindowNode> window = {};
+    bool keepsEmpty = false;  // as in GroupOperator
 };
 struct OverNode {
     Frame frame;
@@ -118,8 +127,11 @@ struct UpsertNode {
     std::string table = {};
 };
 using Operation =
-    std::variant<ScanNode, FilterNode, ProjectNode, UnionNode, UnnestNode, WindowNode, ArrivalNode,
-                 LookupNode, JoinNode, GroupNode, OverNode, TopNode, UpsertNode>;
+    std::variant<ScanNode, UnitNode, FilterNode, ProjectNode, UnionNode, UnnestNode, WindowNode,
+                 ArrivalNode, LookupNode, JoinNode, GroupNode, OverNode, TopNode, UpsertNode>;
+
+// Visits the expressions that the binder gives an operation.
+void forEachExpression(Operation& operation, const std::function<void(Scalar&)>& visit);
 
 struct Node {
     Operation operation;
@@ -146,10 +158,19 @@ struct Root {
 
 class Graph {
 public:
+    struct Copies {
+        Node* node = nullptr;
+        Scalar number;  // of a row's copy, from 1
+    };
+
     Node* add(Operation operation, std::vector<Node*> inputs, TextPosition at);
     // These two return `input` if there is nothing to do.
     Node* filter(Node* input, Scalars conjuncts);
     Node* extend(Node* input, Definitions values);
+    Node* unit(TextPosition at);
+    // Repeats each row for the elements of an array, or a number of times.
+    Copies repeat(Node* input, Scalar array);
+    Copies repeat(Node* input, std::size_t times);
     // The nodes that the roots use, each after its inputs.
     std::vector<Node*> sorted();
     Status checkSize(TextPosition at) const;
@@ -167,11 +188,14 @@ public:
 
 private:
     std::deque<Node> nodes_;
+    Node* unit_ = nullptr;
     Fields fields_;
 };
 
 // Moves conditions towards the sources and into joins, and turns a limit on a rank into a top-N.
 void pushFilters(Graph& graph);
+// Avoids joins without a key. Comes after pushFilters().
+void orderJoins(Graph& graph);
 // Derives the traits of each node, and from them how the node runs.
 Result<ClockUse> chooseOperators(Graph& graph);
 // `timed`: sources keep their time columns.

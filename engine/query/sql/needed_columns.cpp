@@ -26,6 +26,7 @@ struct ColumnUse {
             addColumns(key.value, used);
     }
 
+    void operator()(const UnitNode& /*unit*/) {}
     void operator()(const UnionNode& /*all*/) {}
     void operator()(const ArrivalNode& /*arrival*/) {}
     void operator()(const FilterNode& filter) { use(filter.conjuncts); }

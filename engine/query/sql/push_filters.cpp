@@ -80,6 +80,7 @@ struct Division {
     const ColumnSet& input(std::size_t side = 0) const { return node.inputs[side]->columns; }
 
     void operator()(const ScanNode& /*scan*/) const {}
+    void operator()(const UnitNode& /*unit*/) const {}
     void operator()(const UnionNode& /*all*/) const
     {
         below.assign(below.size(), std::exchange(above, {}));
@@ -112,6 +113,7 @@ struct Division {
 
     void operator()(const GroupNode& group) const
     {
+        if (group.keepsEmpty) return;
         // A condition on a window's bounds would separate the group from its window.
         const Node* source = node.inputs[0];
         while (std::holds_alternative<FilterNode>(source->operation))

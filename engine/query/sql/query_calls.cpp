@@ -1,8 +1,10 @@
 #include "engine/query/sql/query_calls.h"
 
 #include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/sql/decorrelate.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace foreshard::sql::planner {
 namespace {
@@ -30,46 +32,103 @@ BoundOrder orderOf(Scalar value, const Syntax& sortBy)
 
 ExpressionBinder QueryCalls::binder(bool allowsOver)
 {
-    return {catalog_, rows_, outer_,
+    return {catalog_, rows_, &subqueries_,
             [this, allowsOver](const Syntax& node) { return addCall(node, allowsOver); }};
 }
 
-Status QueryCalls::checkOwn(const Scalar& value, TextPosition at) const
+Result<ColumnSet> QueryCalls::addWindow(const Syntax& call)
 {
-    if (outer_ == nullptr || !usesAny(value, outer_->node->columns)) return {};
-    return refusedAt(at, "a column of the outer query in this place",
-                     "use it only in the subquery's WHERE");
+    if (window_) return invalidAt(call.at, "GROUP BY has two windows: remove one");
+    FS_TRY(window_, GroupWindow::bind(call, rows_, catalog_));
+    ColumnSet keys;
+    for (const ColumnId id : window_->bounds) {
+        const Scalar bound = catalog_.graph.column(id);
+        FS_TRY(const ColumnId key, addKey(bound, catalog_.graph.describe(bound), call.at));
+        keys.insert(key);
+    }
+    return keys;
 }
 
-Status QueryCalls::addKey(const Scalar& value, const std::string& name, TextPosition at)
+Result<ColumnId> QueryCalls::addKey(const Scalar& value, const std::string& name, TextPosition at)
 {
-    FS_TRY_STATUS(checkOwn(value, at));
-    if (usesAny(value, results_))
+    if (isColumn(value) && group_.keys.contains(idOf(value))) return idOf(value);
+    // The subqueries that the key needs are computed before the grouping.
+    ColumnSet used = columnsOf({value});
+    Subqueries needed;
+    for (auto subquery = subqueries_.end(); subquery != subqueries_.begin();) {
+        if (!used.contains((--subquery)->result)) continue;
+        used.merge(columnsOf(subquery->operands));
+        needed.insert(needed.begin(), std::move(*subquery));
+        subquery = subqueries_.erase(subquery);
+    }
+    if (std::ranges::any_of(used, [this](ColumnId id) { return results_.contains(id); }))
         return invalidAt(
             at, "GROUP BY names an aggregate or window function: compute it in a subquery");
+    FS_TRY(rows_.node, joinSubqueries(rows_.node, needed, catalog_));
     for (const auto& key : group_.keys)
-        if (key.second == value) return {};
-    group_.keys[catalog_.graph.addColumn({name, value.type})] = value;
+        if (key.second == value) return key.first;
+    const ColumnId id = catalog_.graph.addColumn({name, value.type});
+    group_.keys[id] = value;
+    return id;
+}
+
+Result<Scalar> QueryCalls::addGrouping(const Syntax& node)
+{
+    constexpr std::size_t kArgumentsMax = 31;
+    FS_TRY(Scalars arguments, ExpressionBinder(catalog_, rows_).bindAll(node["args"]));
+    if (arguments.size() > kArgumentsMax)
+        return tooLargeAt(node.at, "GROUPING()", kArgumentsMax, "arguments");
+    const ColumnId id = catalog_.graph.addColumn({"grouping", {TypeKind::kBigint}});
+    groupings_[id] = {std::move(arguments), node.at};
+    results_.insert(id);
+    return catalog_.graph.column(id);
+}
+
+Result<Scalar> QueryCalls::windowBoundOf(const Syntax& node)
+{
+    const std::string name = calledName(node);
+    FS_TRY(const Scalars arguments, ExpressionBinder(catalog_, rows_).bindAll(node["args"]));
+    if (const auto bound = window_ ? window_->boundOf(name, arguments) : std::nullopt)
+        return catalog_.graph.column(*bound);
+    return invalidAt(node.at, name + "() has no window: add " + name.substr(0, name.find('_'))
+                                  + "() with the same arguments to GROUP BY");
+}
+
+Status QueryCalls::bindArguments(const Syntax& node, BoundCall& call)
+{
+    const bool over = node.has("over");
+    Subqueries subqueries;
+    ExpressionBinder inner = over ? binder(false) : ExpressionBinder(catalog_, rows_, &subqueries);
+    FS_TRY(call.arguments, inner.bindAll(node["args"]));
+    if (call.function == "lag" && call.arguments.size() == 2
+        && call.arguments[1] == literalOf(TypeKind::kBigint, 1))
+        call.arguments.pop_back();
+    ColumnSet used = columnsOf(call.arguments);
+    if (node.has("agg_filter")) {
+        if (ignoresFrame(call.function))
+            return refusedAt(node.at, "FILTER on " + call.function + "()", "use WHERE");
+        FS_TRY(call.filter, inner.bindCondition(node["agg_filter"]));
+        addColumns(*call.filter, used);
+    }
+    FS_TRY(rows_.node, joinSubqueries(rows_.node, subqueries, catalog_));
+    const auto isOwn = [this](ColumnId id) { return rows_.node->columns.contains(id); };
+    // In PostgreSQL, such an aggregate belongs to the outer query.
+    if (!over && !used.empty() && std::ranges::none_of(used, isOwn))
+        return refusedAt(node.at, "an aggregate of only the outer query's columns",
+                         "compute it in the outer query");
     return {};
 }
 
 Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
 {
+    if (node.type == "GroupingFunc") return addGrouping(node);
+    if (isWindowBoundCall(calledName(node))) return windowBoundOf(node);
     const bool over = node.has("over");
     BoundCall call{
         .function = calledName(node), .distinct = node.has("agg_distinct"), .at = node.at};
     if (over && !allowsOver)
         return invalidAt(node.at, "OVER is not allowed here: compute it in a subquery");
-    ExpressionBinder inner = over ? binder(false) : ExpressionBinder(catalog_, rows_);
-    FS_TRY(call.arguments, inner.bindAll(node["args"]));
-    if (call.function == "lag" && call.arguments.size() == 2
-        && call.arguments[1] == literalOf(TypeKind::kBigint, 1))
-        call.arguments.pop_back();
-    if (node.has("agg_filter")) {
-        if (ignoresFrame(call.function))
-            return refusedAt(node.at, "FILTER on " + call.function + "()", "use WHERE");
-        FS_TRY(call.filter, inner.bindCondition(node["agg_filter"]));
-    }
+    FS_TRY_STATUS(bindArguments(node, call));
     std::vector<DataType> types;
     for (const Scalar& argument : call.arguments)
         types.push_back(argument.type);
@@ -145,14 +204,13 @@ std::vector<BoundCall>& QueryCalls::callsOver(Frame frame, const std::string& fu
 
 Status QueryCalls::regroup(Scalar& value, TextPosition at) const
 {
-    FS_TRY_STATUS(checkOwn(value, at));
     if (!isGrouped() || isLiteral(value)) return {};
     for (const auto& [id, key] : group_.keys) {
         if (key != value) continue;
         value = catalog_.graph.column(id);
         return {};
     }
-    if (isColumn(value) && !results_.contains(idOf(value)))
+    if (isColumn(value) && rows_.node->columns.contains(idOf(value)))
         return invalidAt(
             at, "column '" + catalog_.graph.describe(value)
                     + "' is not grouped: add it to GROUP BY, or use an aggregate such as max()");
@@ -175,16 +233,62 @@ Status QueryCalls::regroupOver(OverNode& over) const
     return {};
 }
 
+Result<Node*> QueryCalls::buildGroups(TextPosition at)
+{
+    Graph& graph = catalog_.graph;
+    GroupingCalls groupings;
+    for (auto& [id, call] : groupings_) {
+        for (Scalar& argument : call.first) {
+            if (!regroup(argument, at).ok() || !isColumn(argument)
+                || !group_.keys.contains(idOf(argument)))
+                return invalidAt(call.second,
+                                 "GROUPING() has an argument that is not grouped: "
+                                 "use expressions of GROUP BY");
+            groupings[id].push_back(idOf(argument));
+        }
+    }
+    // A subquery finds a key under the column that it has before the grouping.
+    Definitions aliases;
+    for (Subquery& subquery : subqueries_) {
+        for (Scalar& operand : subquery.operands)
+            FS_TRY_STATUS(regroup(operand, subquery.at));
+        for (const ColumnId id : outerColumnsOf(subquery.rows.node, rows_.node->columns))
+            FS_TRY_STATUS(regroup(aliases[id] = graph.column(id), subquery.at));
+    }
+    FS_TRY(Node* const groups,
+           addGroups(graph, rows_.node, group_, sets_.value_or(KeySets(1)), groupings, at));
+    return graph.extend(groups, std::move(aliases));
+}
+
+Subqueries QueryCalls::takeSubqueriesOnWindows()
+{
+    ColumnSet later;
+    for (const OverNode& over : overs_)
+        for (const BoundCall& call : over.calls)
+            later.insert(call.result);
+    Subqueries taken;
+    for (Subquery& subquery : std::exchange(subqueries_, {})) {
+        const bool waits = std::ranges::any_of(
+            subquery.operands, [&later](const Scalar& one) { return usesAny(one, later); });
+        if (waits) later.insert(subquery.result);
+        (waits ? taken : subqueries_).push_back(std::move(subquery));
+    }
+    return taken;
+}
+
 Result<Node*> QueryCalls::build(Scalars having, TextPosition at)
 {
     Graph& graph = catalog_.graph;
-    Node* node = isGrouped() ? graph.add(group_, {rows_.node}, at) : rows_.node;
-    node = graph.filter(node, std::move(having));
+    FS_TRY(Node * node, isGrouped() ? buildGroups(at) : rows_.node);
+    const Subqueries afterWindows = takeSubqueriesOnWindows();
+    Scalars last = takeConjunctsOn(subqueries_, having);
+    FS_TRY(node, joinSubqueries(graph.filter(node, std::move(having)), subqueries_, catalog_));
+    node = graph.filter(node, std::move(last));
     for (OverNode& over : overs_) {
         FS_TRY_STATUS(regroupOver(over));
         node = graph.add(over, {node}, over.calls[0].at);
     }
-    return node;
+    return joinSubqueries(node, afterWindows, catalog_);
 }
 
 }  // namespace foreshard::sql::planner

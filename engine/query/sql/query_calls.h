@@ -1,42 +1,53 @@
 #pragma once
-// The grouping, aggregates and window functions of one SELECT.
+// The grouping, aggregates, window functions and subqueries of one SELECT.
 #include "engine/query/sql/bind_expression.h"
+#include "engine/query/sql/bind_query.h"
+#include "engine/query/sql/grouping_sets.h"
 
 namespace foreshard::sql::planner {
 
 class QueryCalls {
 public:
     // `windows` is the WINDOW clause.
-    QueryCalls(Catalog& catalog, Relation& rows, const Relation* outer, const Syntax& windows)
-        : catalog_(catalog), rows_(rows), outer_(outer), windows_(windows)
+    QueryCalls(Catalog& catalog, Relation& rows, const Syntax& windows)
+        : catalog_(catalog), rows_(rows), windows_(windows)
     {
     }
 
+    // For a call in GROUP BY. Comes before all other expressions, and returns the window's keys.
+    Result<ColumnSet> addWindow(const Syntax& call);
     // Binds an expression that may have aggregates.
     ExpressionBinder binder(bool allowsOver);
-    Status addKey(const Scalar& value, const std::string& name, TextPosition at);
-    bool isGrouped() const { return !group_.keys.empty() || !group_.calls.empty(); }
-    bool hasOver() const { return !overs_.empty(); }
+    Result<ColumnId> addKey(const Scalar& value, const std::string& name, TextPosition at);
+    void groupBy(KeySets sets) { sets_ = std::move(sets); }
 
     // These come after all expressions are bound. Makes `value` refer to the groups, if any.
     Status regroup(Scalar& value, TextPosition at) const;
-    // Puts the grouping, HAVING and the window functions on top of the rows.
+    // Puts the grouping, the subqueries, HAVING and the window functions on top of the rows.
     Result<Node*> build(Scalars having, TextPosition at);
 
 private:
+    bool isGrouped() const { return sets_ || !group_.calls.empty() || !groupings_.empty(); }
     Result<Scalar> addCall(const Syntax& node, bool allowsOver);
+    Result<Scalar> addGrouping(const Syntax& node);
+    Result<Scalar> windowBoundOf(const Syntax& node);
+    Status bindArguments(const Syntax& node, BoundCall& call);
     Result<Frame> bindFrame(const Syntax& over);
     std::vector<BoundCall>& callsOver(Frame frame, const std::string& function);
     Status regroupOver(OverNode& over) const;
-    Status checkOwn(const Scalar& value, TextPosition at) const;
+    Subqueries takeSubqueriesOnWindows();
+    Result<Node*> buildGroups(TextPosition at);
 
     Catalog& catalog_;
     Relation& rows_;
-    const Relation* outer_;
     const Syntax& windows_;
     GroupNode group_;
+    std::optional<KeySets> sets_;
+    std::optional<GroupWindow> window_;
+    std::map<ColumnId, std::pair<Scalars, TextPosition>> groupings_;  // the calls of GROUPING()
     std::vector<OverNode> overs_;
-    ColumnSet results_;  // of all calls
+    Subqueries subqueries_;  // outside of aggregates and keys
+    ColumnSet results_;      // of all calls
 };
 
 BoundOrder orderOf(Scalar value, const Syntax& sortBy);

@@ -13,10 +13,18 @@ struct NamedColumn {
     bool merged = false;  // by USING: only found with its table's name
 };
 
+// The ORDER BY of a query, as far as its keys are selected.
+struct ResultOrder {
+    std::vector<SortKey> keys = {};
+    bool isComplete = true;
+    std::optional<TextPosition> withoutLimit = {};  // of a clause that does nothing but sort
+};
+
 struct Relation {
     Node* node = nullptr;
     std::vector<NamedColumn> columns = {};
     std::optional<ColumnId> arrival = {};  // of proctime(), once it was called
+    ResultOrder order = {};
 
     // `table` may be empty. Nothing: there is no such column. Fails if there are several.
     Result<std::optional<ColumnId>> find(const std::string& table, const std::string& name,

@@ -18,8 +18,10 @@ constexpr auto kNodeForms = std::to_array<NodeForm>({
     {"VariableSetStmt", "name args kind=VAR_SET_VALUE"},
     {"SelectStmt",
      "distinctClause targetList fromClause whereClause groupClause havingClause windowClause "
-     "sortClause limitCount limitOffset limitOption withClause all larg rarg op=SETOP_NONE "
-     "op=SETOP_UNION"},
+     "sortClause limitCount limitOffset limitOption withClause all larg rarg op valuesLists "
+     "groupDistinct"},
+    {"GroupingSet", "kind content"},
+    {"GroupingFunc", "args"},
     {"Into", "rel colNames onCommit=ONCOMMIT_NOOP"},
     {"ColumnDef", "colname typeName is_local constraints"},
     {"Constraint",
@@ -30,7 +32,7 @@ constexpr auto kNodeForms = std::to_array<NodeForm>({
     {"WithClause", "ctes"},
     {"CommonTableExpr", "ctename aliascolnames ctequery ctematerialized"},
     {"RangeVar", "relname inh alias relpersistence=p relpersistence=t"},
-    {"RangeSubselect", "subquery alias"},
+    {"RangeSubselect", "subquery alias lateral"},
     {"RangeFunction", "functions alias lateral ordinality"},
     {"JoinExpr", "jointype larg rarg quals usingClause isNatural alias"},
     {"Alias", "aliasname colnames"},
@@ -67,15 +69,12 @@ struct Refusal {
 };
 
 constexpr auto kRefusals = std::to_array<Refusal>({
-    {"SETOP_INTERSECT", "INTERSECT", "use SELECT DISTINCT with EXISTS"},
-    {"SETOP_EXCEPT", "EXCEPT", "use SELECT DISTINCT with NOT EXISTS"},
     {"OBJECT_TABLE", "CREATE TABLE AS", "use CREATE MATERIALIZED VIEW, or INSERT INTO a table"},
     {"CONSTR_DEFAULT", "DEFAULT", "use coalesce() in a computed column"},
     {"CONSTR_UNIQUE", "UNIQUE", "use PRIMARY KEY"},
     {"CONSTR_FOREIGN", "a foreign key"},
     {"CONSTR_IDENTITY", "an identity column"},
-    {"GroupingSet", "GROUPING SETS, ROLLUP or CUBE", "combine several queries with UNION ALL"},
-    {"GroupingFunc", "GROUPING()"},
+    {"SetToDefault", "DEFAULT", "write the value"},
     {"RangeTableSample", "TABLESAMPLE", "filter with WHERE"},
     {"TableLikeClause", "CREATE TABLE LIKE", "list the columns"},
     {"CollateClause", "COLLATE", "texts are compared by their bytes; use lower() to ignore case"},
@@ -83,12 +82,9 @@ constexpr auto kRefusals = std::to_array<Refusal>({
     {"NamedArgExpr", "a named argument", "give the arguments in order"},
     {"SQLValueFunction", "CURRENT_TIMESTAMP or another session value",
      "use proctime() for a row's time of arrival"},
-    {"valuesLists", "VALUES", "put the rows in a file and declare a table"},
     {"intoClause", "SELECT INTO", "use INSERT INTO"},
     {"lockingClause", "FOR UPDATE or FOR SHARE"},
-    {"groupDistinct", "GROUP BY DISTINCT"},
     {"recursive", "WITH RECURSIVE", "write one join for each level"},
-    {"lateral", "a LATERAL subquery", "use a join"},
     {"schemaname", "a schema name", "use the table's name alone"},
     {"catalogname", "a catalog name", "use the table's name alone"},
     {"onConflictClause", "ON CONFLICT", "declare a PRIMARY KEY on the table"},

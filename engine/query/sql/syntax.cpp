@@ -305,7 +305,9 @@ std::vector<std::string> sqlKeywords()
         "ASC",       "DESC",     "AND",       "OR",        "NOT",          "IN",     "IS",
         "NULL",      "TRUE",     "FALSE",     "EXISTS",    "BETWEEN",      "LIKE",   "CASE",
         "WHEN",      "THEN",     "ELSE",      "END",       "CAST",         "UNNEST", "BOOLEAN",
-        "BIGINT",    "DECIMAL",  "DOUBLE",    "TIMESTAMP", "DATE",         "TEXT",   "JSON"};
+        "BIGINT",    "DECIMAL",  "DOUBLE",    "TIMESTAMP", "DATE",         "TEXT",   "JSON",
+        "INTERSECT", "EXCEPT",   "LATERAL",   "VALUES",    "ROLLUP",       "CUBE",   "GROUPING",
+        "SETS"};
     return {kKeywords.begin(), kKeywords.end()};
 }
 

@@ -18,9 +18,38 @@ void addStrictColumns(const Scalar& value, ColumnSet& columns)
 {
     if (isColumn(value)) columns.insert(idOf(value));
     if (isOrdering(value) || isCall(value, "<>") || isCall(value, "+") || isCall(value, "-")
-        || isCall(value, "cast"))
+        || isCall(value, "*") || isCall(value, "$single") || isCall(value, "cast"))
         for (const Scalar& argument : value.arguments)
             addStrictColumns(argument, columns);
+}
+
+// With the lower column first. Other operands could fail in rows that the condition guards against.
+Scalars equalitiesImpliedBy(const Scalar& condition)
+{
+    if (isCall(condition, "=")) {
+        const auto columnOf = [](const Scalar& value) -> const Scalar& {
+            return isCall(value, "cast") && !value.arguments[0].type.isText() ? value.arguments[0]
+                                                                              : value;
+        };
+        const Scalar& left = columnOf(condition.arguments[0]);
+        const Scalar& right = columnOf(condition.arguments[1]);
+        if (!isColumn(left) || !isColumn(right)) return {};
+        Scalar equality = condition;
+        if (idOf(left) > idOf(right)) std::swap(equality.arguments[0], equality.arguments[1]);
+        return {equality};
+    }
+    const bool isOr = isCall(condition, "or");
+    Scalars implied;
+    if (!isOr && !isCall(condition, "and")) return implied;
+    for (const Scalar& part : condition.arguments) {
+        const Scalars own = equalitiesImpliedBy(part);
+        if (isOr && &part != condition.arguments.data())
+            std::erase_if(implied,
+                          [&own](const Scalar& one) { return std::ranges::count(own, one) == 0; });
+        else
+            implied.insert(implied.end(), own.begin(), own.end());
+    }
+    return implied;
 }
 
 }  // namespace
@@ -110,6 +139,23 @@ void addConjuncts(const Scalar& condition, Scalars& conjuncts)
     } else if (condition != literalOf(TypeKind::kBoolean, 1)) {
         conjuncts.push_back(condition);
     }
+}
+
+void addImpliedEqualities(Scalars& conjuncts)
+{
+    for (std::size_t i = 0, count = conjuncts.size(); i < count; ++i)
+        if (isCall(conjuncts[i], "or"))
+            for (const Scalar& equality : equalitiesImpliedBy(conjuncts[i]))
+                placeIn(conjuncts, equality);
+}
+
+Scalar asEquality(const Scalar& condition)
+{
+    if (!isCall(condition, "not") || !isCall(condition.arguments[0], "is_distinct"))
+        return condition;
+    Scalar equality = condition.arguments[0];
+    equality.text = "=";
+    return equality;
 }
 
 std::optional<Scalar> conjunctionOf(const Scalars& conjuncts)

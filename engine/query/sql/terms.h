@@ -40,6 +40,10 @@ Scalar substituted(Scalar value, const Definitions& definitions);
 std::size_t placeIn(Scalars& values, const Scalar& value);
 
 void addConjuncts(const Scalar& condition, Scalars& conjuncts);
+// Adds each equality of two columns that all branches of an OR have, so that it can be a join key.
+void addImpliedEqualities(Scalars& conjuncts);
+// Turns IS NOT DISTINCT FROM into =, and returns any other condition unchanged.
+Scalar asEquality(const Scalar& condition);
 std::optional<Scalar> conjunctionOf(const Scalars& conjuncts);
 // Columns that cannot be NULL in a row that meets all the conjuncts.
 ColumnSet nonNullColumns(const Scalars& conjuncts);

@@ -144,7 +144,7 @@ Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
         for (std::size_t i = 0; i < inputs.size(); ++i) {
             const sql::StageInput& input = stage.inputs[i];
             FS_TRY(inputs[i].steps, sql::StepChain::compile(input.steps, open));
-            lastReaders[{input.fromSource, input.from}] = &inputs[i];
+            if (!input.isSeed) lastReaders[{input.fromSource, input.from}] = &inputs[i];
         }
     }
     for (const auto& [from, input] : lastReaders)
@@ -205,11 +205,15 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
         std::vector<sql::RowBatch> batches;
         for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
             const sql::StageInput& input = stage.inputs[i];
-            if (input.fromSource != fromSource || rows[input.from].origins.empty()) continue;
+            if (input.fromSource != fromSource) continue;
+            if (!input.isSeed && rows[input.from].origins.empty()) continue;
             const Input& compiled = inputs_[index][i];
             batches.resize(stage.inputs.size());
             sql::RowBatch& batch = batches[i];
-            batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
+            if (input.isSeed)
+                batch = sql::seedRow(records->firstOffset);
+            else
+                batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
             FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
             sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
             routeInput(batch, stage, input, slotsOfStage(index + 1, stages));

@@ -19,7 +19,8 @@ struct GroupSettings {
         : calls(group.calls),
           input(std::move(from)),
           empty(calls, group.argumentsIn(input.columns)),
-          merges(group.merges.has_value())
+          merges(group.merges.has_value()),
+          emptyWord(group.keepsEmpty ? 1 : 0)
     {
         constexpr std::size_t kCallsPerSetMax = 63;
         for (std::size_t call = 0; call < calls.size(); ++call) {
@@ -36,6 +37,8 @@ struct GroupSettings {
     StageInput input;
     Accumulators empty;
     bool merges;
+    // A group's word is this plus its number of rows, and 0 if the group does not exist.
+    std::int64_t emptyWord;
     // The DISTINCT calls that share one entry for each value.
     std::vector<std::vector<std::size_t>> distinctSets;
 };
@@ -64,6 +67,7 @@ public:
             const std::uint64_t errors = work_.values.errors.count;
             if (existed) calls_.appendResults(work_.out, work_.values);
             work_.values.errors.count = errors;
+            if (!existed) EntryStore::setWord(entry, settings_.emptyWord);
             settings_.merges ? mergePartials(entry) : update(countRows(entry));
             const bool exists = EntryStore::word(entry) > 0;
             if (exists) calls_.appendResults(work_.out, work_.values);
@@ -87,18 +91,20 @@ private:
         }
     }
 
-    // Returns the group's rows without the retractions that find it empty.
+    // Returns the group's rows without seeds, and without the retractions that find it empty.
     RowList countRows(KeyEntry& entry)
     {
-        std::int64_t count = EntryStore::word(entry);
+        RowList rows = groups_.rows(group_);
+        if (settings_.emptyWord > 0) rows = withoutSeeds(input_.columns.back(), rows, unseeded_);
         if (!settings_.input.retracts) {
-            EntryStore::setWord(entry, count + std::ssize(groups_.rows(group_)));
-            return groups_.rows(group_);
+            EntryStore::setWord(entry, EntryStore::word(entry) + std::ssize(rows));
+            return rows;
         }
+        std::int64_t count = EntryStore::word(entry) - settings_.emptyWord;
         known_.clear();
-        for (const std::uint32_t row : groups_.rows(group_))
+        for (const std::uint32_t row : rows)
             if (changeCount(count, row)) known_.push_back(row);
-        EntryStore::setWord(entry, count);
+        EntryStore::setWord(entry, count + settings_.emptyWord);
         return known_;
     }
 
@@ -214,6 +220,7 @@ private:
     const KeyGroups groups_;
     std::size_t group_ = 0;
     Accumulators calls_;
+    std::vector<std::uint32_t> unseeded_;
     std::vector<std::uint32_t> known_;
     Bytes key_;
     Bytes stored_;

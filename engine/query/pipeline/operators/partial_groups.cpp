@@ -29,18 +29,22 @@ public:
         const KeyGroups groups(input, key, 0);
         Accumulators calls = empty_;
         Bytes stored;
+        std::vector<std::uint32_t> kept;
         // Insertions come first, so that no count falls below zero.
         for (const bool retractions : {false, true}) {
             for (std::size_t group = 0; group < groups.size(); ++group) {
-                const RowList rows = groups.rows(group);
-                if ((input.retracts[rows.front()] != 0) != retractions) continue;
+                RowList rows = groups.rows(group);
+                const std::uint32_t last = rows.back();
+                if ((input.retracts[last] != 0) != retractions) continue;
+                if (group_.keepsEmpty)
+                    rows = withoutSeeds(input.columns[input_.columns.size() - 1], rows, kept);
                 stored.clear();
                 for (std::size_t call = 0; call < calls.size(); ++call) {
                     calls[call].reset();
                     calls[call].add(input, rows);
                     calls[call].store(stored);
                 }
-                emit(input, rows, work.values.keep(stored), work.out);
+                emit(input, last, std::ssize(rows), work.values.keep(stored), work.out);
             }
         }
     }
@@ -63,14 +67,14 @@ private:
         return column;
     }
 
-    void emit(const RowBatch& input, RowList rows, BytesView calls, RowBatch& out) const
+    void emit(const RowBatch& input, std::uint32_t last, std::int64_t rows, BytesView calls,
+              RowBatch& out) const
     {
-        const std::uint32_t last = rows.back();
         Column* to = out.columns.data();
         for (const std::size_t i : input_.key)
             (to++)->append(input.columns[i], last);
         if (group_.window) (to++)->append(input.columns[*input_.timeColumn], last);
-        (to++)->cells.push_back(input.retracts[last] != 0 ? -std::ssize(rows) : std::ssize(rows));
+        (to++)->cells.push_back(input.retracts[last] != 0 ? -rows : rows);
         to->texts.push_back(calls);
         out.endRow(false, input.origins[last], input.slots[last]);
     }
@@ -81,6 +85,15 @@ private:
 };
 
 }  // namespace
+
+RowList withoutSeeds(const Column& marks, RowList rows, std::vector<std::uint32_t>& kept)
+{
+    const auto isSeed = [&marks](std::uint32_t row) { return marks.isNullAt(row); };
+    if (std::ranges::none_of(rows, isSeed)) return rows;
+    kept.assign(rows.begin(), rows.end());
+    std::erase_if(kept, isSeed);
+    return kept;
+}
 
 bool canPreaggregate(const GroupOperator& group, const std::vector<StageInput>& inputs)
 {
@@ -105,7 +118,7 @@ void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group)
     received.timeColumn = group.window ? std::optional(received.key.size()) : std::nullopt;
     partial.push_back({"rows", {TypeKind::kBigint}});
     partial.push_back({"partials", {TypeKind::kText}});
-    sender.operation = GroupOperator{group.calls, group.window, true};
+    sender.operation = GroupOperator{group.calls, group.window, true, {}, group.keepsEmpty};
     sender.emitted = sender.columns = partial;
     sender.retracts = received.retracts = false;
     group.merges = std::exchange(received.columns, partial);

@@ -141,6 +141,14 @@ void addComparisons(FunctionTable& table)
         for (std::size_t row = 0; row < c.rows; ++row)
             c.out.cells[row] = sameAt(c.in[0], c.in[1], row) ? 0 : 1;
     });
+    // The value of a subquery, given its number of rows.
+    table.add("$single(ANY, BIGINT) ANY", [](KernelCall& c) {
+        for (std::size_t row = 0; row < c.rows; ++row) {
+            const bool isAmbiguous = c.in[1].cell(row) > 1;
+            if (isAmbiguous) c.context.errors.add("a subquery used as a value has several rows");
+            storeChosen(c, row, isAmbiguous ? nullptr : c.in.data());
+        }
+    });
     table.add("nullif(ANY, ANY) ANY", [](KernelCall& c) {
         for (std::size_t row = 0; row < c.rows; ++row)
             storeChosen(c, row, sameAt(c.in[0], c.in[1], row) ? nullptr : c.in.data());

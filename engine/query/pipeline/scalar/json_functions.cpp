@@ -190,6 +190,13 @@ Result<Kernel> prepareJsonObject(const Scalar& call)
 
 void addJsonFunctions(FunctionTable& table)
 {
+    // UNNEST repeats a row by such an array.
+    table.add("$array_of_size(BIGINT) JSON", [](KernelCall& c) {
+        for (std::int64_t i = 0; i < c.cell(0); ++i)
+            c.scratch += i == 0 ? "[0" : ",0";
+        c.scratch += c.scratch.empty() ? "[]" : "]";
+        return c.ofScratch();
+    });
     for (const std::string key : {"TEXT", "BIGINT"}) {
         table.add("->(JSON, " + key + ") JSON", jsonAtKey);
         table.add("->>(JSON, " + key + ") TEXT", jsonAtKey);

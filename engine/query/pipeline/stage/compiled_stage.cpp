@@ -88,10 +88,13 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     // A partition may get shuffled rows before the first record of its own.
     const Offset lastOrigin = header.lastOffset == UINT64_MAX ? 0 : header.lastOffset;
     StageWork work{entries, rows, outcome.values, frame.watermarkMs, lastOrigin};
+    bool hasRows = false;
+    for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
+        hasRows = hasRows || frame.inputs[i].size() > 0;
+        if (!stage_.inputs[i].isSeed) outcome.rowsIn += frame.inputs[i].size();
+    }
     std::vector<RowBatch> sides = sidesOf(frame);
-    for (const RowBatch& side : sides)
-        outcome.rowsIn += side.size();
-    if (outcome.rowsIn > 0) operator_->apply(sides, work);
+    if (hasRows) operator_->apply(sides, work);
     if (overflow.empty()) outcome.timersFired = fireTimers(header, work);
 
     if (rows.size() == 0) {

@@ -73,11 +73,11 @@ void readView(const KeyedState& state, const Fields& columns,
     take(batch);
 }
 
-std::vector<SortKey> viewOrder(const Fields& columns)
+std::vector<SortKey> viewOrder(const Output& view)
 {
-    std::vector<SortKey> order(columns.size());
-    for (std::size_t i = 0; i < order.size(); ++i)
-        order[i].column = i;
+    std::vector<SortKey> order = view.order;
+    for (const std::size_t column : allColumns(view.columns.size()))
+        order.push_back({column});
     return order;
 }
 

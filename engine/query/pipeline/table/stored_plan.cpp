@@ -215,4 +215,14 @@ bool isSameQuery(const Plan& one, const Plan& other)
            || encodedStages(one) == encodedStages(other);
 }
 
+std::string outdatedResultsOf(const Plan& stored, const Plan& compiled)
+{
+    std::string text;
+    if (keepsEmptyGroups(compiled) && !keepsEmptyGroups(stored))
+        text = "an aggregate without GROUP BY has no row while its input is empty";
+    if (ordersViews(compiled) && !ordersViews(stored))
+        text.append(text.empty() ? "" : ", and ") += "ORDER BY does not sort a view";
+    return text;
+}
+
 }  // namespace foreshard::sql

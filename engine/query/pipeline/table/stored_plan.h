@@ -17,5 +17,7 @@ std::string optionWithPassword(const std::string& text);
 // are read and written does not count. Neither does the `$` of standardAggregate(), so that flags
 // resume a plan that was stored without it.
 bool isSameQuery(const Plan& one, const Plan& other);
+// For plans of the same query: the wrong results that only `stored` has. Empty: none are known.
+std::string outdatedResultsOf(const Plan& stored, const Plan& compiled);
 
 }  // namespace foreshard::sql

@@ -73,11 +73,12 @@ struct Expander {
 
 std::string inDialect(const std::string& text, bool ours)
 {
-    static const QRegularExpression kEither(QStringLiteral("[{](.*?)#(.*?)[}]"));
+    static const QRegularExpression kEither(QStringLiteral("[{]([^{}#]*)#([^{}#]*)[}]"));
     static const QRegularExpression kSpan(QStringLiteral("@([0-9]+)"));
-    return QString::fromStdString(text)
-        .replace(kEither, QString::fromLatin1(ours ? "\\1" : "\\2"))
-        .replace(kSpan, QString::fromLatin1(ours ? "INTERVAL '\\1' MILLISECOND" : "\\1"))
+    QString query = QString::fromStdString(text);
+    while (query.contains(kEither))
+        query.replace(kEither, QString::fromLatin1(ours ? "\\1" : "\\2"));
+    return query.replace(kSpan, QString::fromLatin1(ours ? "INTERVAL '\\1' MILLISECOND" : "\\1"))
         .toStdString();
 }
 
@@ -165,6 +166,8 @@ public:
             partitionedByK_.insert(table.name[0]);
         }
         const Result<Plan> partitioned = partitionPlan(compiled, tables);
+        if (partitioned.ok() && encodePlan(withoutShuffles(*partitioned)) != encodePlan(compiled))
+            return Error{Errc::kInvalid, "removing the shuffles gives another plan"};
         if (partitioned.ok()) return check(*partitioned, operators);
         // Each stage gets two send stages at most.
         if (3 * compiled.stages.size() > Plan::kStagesMax) return rows;
@@ -255,7 +258,7 @@ private:
         return {kTableNames[random_.below(timed_ ? 2 : 4)]};
     }
 
-    // Skips a view with too many rows, and sessions on a column without a watermark.
+    // Skips a view with too many rows or stages, and sessions on a column without a watermark.
     Status tryView()
     {
         const std::string name = "v" + std::to_string(views_.size());
@@ -267,11 +270,14 @@ private:
             expander.expand(timed_ ? "[$timed|$timed|$timed|$plain]" : "$view");
         const std::string job =
             sql_ + "CREATE VIEW " + name + " AS " + inDialect(query, true) + ";\n";
-        if (query.find("session(") != std::string::npos) {
-            const Result<Plan> plan = compileSql(job + "SELECT * FROM " + name);
-            if (!plan.ok() && plan.error().message.find("without a watermark") != std::string::npos)
-                return {};
-        }
+        const Result<Plan> plan = compileSql(job + "SELECT * FROM " + name);
+        if (!plan.ok() && query.find("session(") != std::string::npos
+            && plan.error().message.find("without a watermark") != std::string::npos)
+            return {};
+        const std::size_t stages = plan.ok() ? plan->stages.size() : Plan::kStagesMax;
+        if ((plan.ok() || plan.error().message.find("32 stages") != std::string::npos)
+            && stages > Plan::kStagesMax / 2 - 2)
+            return {};
         FS_TRY_STATUS(database_
                           ->execute("CREATE TABLE " + name + " AS SELECT k, v, s, t FROM ("
                                     + inDialect(query, false) + ") LIMIT 1500")

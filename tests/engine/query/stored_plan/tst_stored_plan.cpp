@@ -81,9 +81,24 @@ private Q_SLOTS:
         QCOMPARE(encodePlan(decodePlan(versionOneText()).value()), versionOneText());
     }
 
+    void versionFive_isWrittenAndRead()
+    {
+        const std::string one = "1 1 c5 0 ";
+        const std::string text =
+            "foreshard-plan 5 0 1 1 t0 0 0 0 0 0 0 0 "
+            "1 1 s0 1 1 0 1 1 1 1 5 0 -9223372036854775808 0 0 "
+            + one + "0 0 0 0 0 0 1 1 1 3 max1 0 0 0 5 0 0 0 0 1 " + one + "0 " + one
+            + "1 1 0 0 1 1 o" + one + "0 1 1 0 1 0 1 0 0 ";
+        const Plan plan = decodePlan(text).value();
+        QVERIFY(plan.stages[0].inputs[0].isSeed);
+        QVERIFY(std::get<GroupOperator>(plan.stages[0].operation).keepsEmpty);
+        QVERIFY(plan.outputs[0].order.at(0).descending);
+        QCOMPARE(encodePlan(plan), text);
+    }
+
     void newerVersion_isUnsupported()
     {
-        QCOMPARE(decodePlan("foreshard-plan 5 x").error().code, Errc::kUnsupported);
+        QCOMPARE(decodePlan("foreshard-plan 6 x").error().code, Errc::kUnsupported);
     }
 
     void truncatedPlan_isCorrupt()
