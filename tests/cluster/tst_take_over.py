@@ -93,6 +93,23 @@ class TakeOver(ClusterTest):
         second.call("verify")
         self.assertEqual(second.call("results").stdout, self.read("results.csv"))
 
+    def test_an_earlier_plan_is_divided_among_partitions_twice(self):
+        subprocess.run(["tar", "-xJf", ROOT / "tests/compatibility/released/plan-4.tar.xz",
+                        "--no-same-owner", "--strip-components=1"], check=True)
+        self.call("run", "--sql", "job.sql", "--data", "d", "--predictor", "off", "--until-end",
+                  "--keep-open", "--adopt-source")
+        self.found(self.places[:1], (ALL,), "--replica", self.replica, "--partitions", 2,
+                   "--from", "d", source=None, key=None, value=None, sql="job.sql", follow=True)
+        machine, line = self.machines[0], self.read("in.csv").splitlines()[-1]
+        before = int(self.read("results.csv").split()[1].split(",")[0])
+
+        def count_one_more(rows):
+            self.append("in.csv", line)
+            self.wait_for(lambda: f"\n{rows}," in machine.call("results", check=False).stdout)
+        count_one_more(before + 1)
+        machine.call("cluster", "settings", "--partitions", 3)
+        count_one_more(before + 2)
+
     def test_a_trimmed_directory_of_format_1(self):
         self.continue_released("77feb7e", "trimmed")
 

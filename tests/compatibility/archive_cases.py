@@ -58,6 +58,11 @@ SPILLED = ORDERS + """SELECT customer, count(*) AS items, max(spent) AS most FRO
     SELECT customer, rpad(item, 4000, '.'), sum(total) AS spent FROM orders GROUP BY 1, 2)
     GROUP BY customer;
 """
+# Plans before version 5 keep no empty group and no order.
+OVERALL = "SELECT count(*) AS n, max(total) AS most FROM orders ORDER BY most LIMIT 1"
+ABOVE_MEAN = """SELECT region, count(*) AS n FROM orders o
+    WHERE total > (SELECT avg(total) FROM orders WHERE item = o.item) GROUP BY region
+    UNION ALL SELECT 'none', count(*) FROM orders WHERE total < 0 ORDER BY n DESC"""
 CHANGES = f"""CREATE TABLE orders (item TEXT PRIMARY KEY, customer TEXT, total DOUBLE)
     WITH (path = 'in.jsonl', format = 'debezium-json');
 {TOTALS};
@@ -127,6 +132,10 @@ CASES = {
     "sql-spilled-killed": Case(f"{SQL} --state-memory 1MB", killed=True, sql=SPILLED, expected={
         "results": """SELECT customer, count(*), max(spent) FROM (
             SELECT customer, sum(total) AS spent FROM orders GROUP BY 1, item) GROUP BY 1"""}),
+    "sql-overall-killed": Case(SQL, killed=True, sql=ORDERS + OVERALL,
+                               expected={"results": OVERALL}),
+    "sql-subqueries-killed": Case(SQL, killed=True, sql=ORDERS + ABOVE_MEAN,
+                                  expected={"results": ABOVE_MEAN}),
     "sql-changes-killed": Case(SQL, killed=True, sql=CHANGES, events=True,
                                expected={"results": LATEST_TOTALS}),
 }

@@ -22,7 +22,8 @@ class ReleasedDirectories(ReleasedTest):
                               "format-3-lz4/lz4-frames-killed", "format-3-merged/merged-killed",
                               "format-3-rows/row-files-killed",
                               "format-3-pipeline/pipeline-killed", "cc1581b7/sql-spilled-killed",
-                              "plan-3/decimal-sums-killed", "format-4/sql-changes-killed"},
+                              "plan-3/decimal-sums-killed", "format-4/sql-changes-killed",
+                              "plan-4/sql-overall-killed", "plan-5/sql-subqueries-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
@@ -41,6 +42,14 @@ class ReleasedDirectories(ReleasedTest):
         shutil.rmtree(self.data)
         self.resume()
         self.assertIn(b"foreshard-plan 4 ", (self.data / "stream.schema").read_bytes())
+
+    def test_a_stored_plan_names_the_results_that_reprocessing_corrects(self):
+        self.unpack("plan-4/sql-overall-killed")
+        run = ("run", *self.arguments, "--predictor", "off", "--until-end")
+        self.assertIn("has no row while its input is empty", self.call(*run).stderr)
+        self.call(*run, "--reprocess")
+        self.assertIn(b"foreshard-plan 5 ", (self.data / "stream.schema").read_bytes())
+        self.assertNotIn("stored plan", self.call(*run).stderr)
 
     def test_stored_savepoint_restores(self):
         self.unpack("format-3-savepoint/savepoint-killed")
