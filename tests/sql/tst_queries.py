@@ -56,6 +56,15 @@ class Queries(ProgramTest):
         self.assertNotIn("several rows", done.stderr)
         self.assertEqual(self.results()[1:], [["1"], ["2"]])
 
+    def test_declared_functions(self):
+        self.check({"SELECT twice(v), label(k, NULL), known(k, NULL) FROM t WHERE v > 2":
+                    "6,a6, 18,b6,",
+                    "SELECT twice(sum(twice(v))) FROM t": "60"}, setup="""
+            CREATE FUNCTION twice(n INT) RETURNS BIGINT IMMUTABLE RETURN 2 * n;
+            CREATE FUNCTION label(name TEXT, n INT) RETURNS TEXT LANGUAGE SQL
+                AS 'SELECT name || twice(coalesce(n, 3))';
+            CREATE FUNCTION known(name TEXT, n INT) RETURNS TEXT STRICT RETURN label(name, n);""")
+
     def test_group_windows_and_constant_rows(self):
         self.check({
             "SELECT extract(hour FROM tumble_end(ts, '1h')), sum(v) FROM t "

@@ -155,6 +155,8 @@ struct OverOperator {
     std::optional<std::uint64_t> preceding = {};  // rows; nothing: all
     bool withPeers = false;                       // later rows with equal sort keys count too
     std::vector<Aggregation> calls = {};
+    // The frame begins at the rows whose only sort key, a 64-bit cell, is this far from the row's.
+    std::optional<std::uint64_t> range = {};
 };
 // The rows of a Debezium table. The input is as change_rows.h says. The stage emits the table's
 // columns and a text, which is NULL unless the row reports a change that cannot be applied.

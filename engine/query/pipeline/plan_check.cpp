@@ -211,6 +211,14 @@ CheckedRow declaredRow(const SourceTable& table)
     return withoutChangeColumns(row);
 }
 
+// REQUIRES: the order fits the row.
+bool rangeFits(const OverOperator& over, const RowKinds& row)
+{
+    return !over.range
+           || (over.withPeers && !over.preceding && over.order.size() == 1
+               && row[over.order[0].column] < TypeKind::kText);
+}
+
 CheckedRow emittedRow(const Operator& operation, const StageInput& left, const StageInput* right)
 {
     const RowKinds row = kindsOf(left.columns);
@@ -225,7 +233,8 @@ CheckedRow emittedRow(const Operator& operation, const StageInput& left, const S
                                     one.emitsRank ? extended(row, {TypeKind::kBigint}) : row);
                    },
                    [&](const OverOperator& one) {
-                       return rowIf(fitsRow(one.order, row) && fitsRow(one.calls, row),
+                       return rowIf(fitsRow(one.order, row) && fitsRow(one.calls, row)
+                                        && rangeFits(one, row),
                                     extended(row, kindsOf(one.calls)));
                    }},
         operation);

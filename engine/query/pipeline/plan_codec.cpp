@@ -211,8 +211,9 @@ void transfer(PlanStream& stream, TopOperator& value)
 
 void transfer(PlanStream& stream, OverOperator& value)
 {
-    auto& [order, preceding, withPeers, calls] = value;
+    auto& [order, preceding, withPeers, calls, range] = value;
     transferAll(stream, order, preceding, withPeers, calls);
+    if (stream.version >= 5) transfer(stream, range);
 }
 
 void transfer(PlanStream& stream, ChangeTable& value)
@@ -292,6 +293,9 @@ bool addsShortDecimals(const Stage& stage)
 std::int64_t lowestVersionOf(const Plan& plan)
 {
     if (keepsEmptyGroups(plan) || ordersViews(plan)) return 5;
+    for (const Stage& stage : plan.stages)
+        if (const auto* const over = std::get_if<OverOperator>(&stage.operation))
+            if (over->range) return 5;
     for (const SourceTable& table : plan.sources)
         if (table.rules || table.readsConnectJson) return 4;
     for (const Stage& stage : plan.stages)

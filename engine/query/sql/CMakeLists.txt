@@ -6,7 +6,8 @@ fs_add_module(engine_sql
         bind_type.cpp bind_where.cpp bind_windows.cpp branch.cpp build_stages.cpp catalog.cpp
         change_rules.cpp choose_join.cpp choose_operators.cpp compile.cpp decorrelate.cpp
         dialect.cpp explain.cpp fuse_stages.cpp graph.cpp grouping_sets.cpp needed_columns.cpp
-        order_joins.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp subquery.cpp
-        supported_syntax.cpp syntax.cpp table_definition.cpp terms.cpp timeline.cpp tokens.cpp
+        order_joins.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp sql_function.cpp
+        subquery.cpp supported_syntax.cpp syntax.cpp table_definition.cpp terms.cpp timeline.cpp
+        tokens.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -44,7 +44,7 @@ std::vector<std::string> allFunctionNames()
     std::vector<std::string> names = functionNames();
     for (std::string& name : aggregateNames())
         names.push_back(std::move(name));
-    names.emplace_back("proctime");
+    names.insert(names.end(), {"lead", "proctime"});
     return names;
 }
 
@@ -59,7 +59,6 @@ Error unknownFunction(TextPosition at, const std::string& name)
                  + "_start() or " + stem + "_end() with the same arguments";
     if (name == "unnest") advice = "write FROM table, UNNEST(column) AS name";
     if (name == "now") advice = "use proctime() for a row's time of arrival";
-    if (name == "lead") advice = "use lag() with the opposite order";
     return refusedAt(at, "the function '" + name + "'", advice);
 }
 
@@ -279,17 +278,24 @@ Result<Scalar> ExpressionBinder::bindElement(const Syntax& node)
 Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
 {
     const std::string name = calledName(node);
-    if (isWindowBoundCall(name) && onCall_) return onCall_(node);
-    if (reductionOf(name)) {
+    const auto declared = catalog_.functions.find(name);
+    const bool isDeclared = declared != catalog_.functions.end();
+    if (!isDeclared && isWindowBoundCall(name) && onCall_) return onCall_(node);
+    if (!isDeclared && (reductionOf(name) || name == "lead")) {
         if (onCall_) return onCall_(node);
         return invalidAt(node.at, name + "() is not allowed here: compute it in a subquery"
                                       + (node.has("over") ? "" : ", or filter groups with HAVING"));
     }
     if (node.has("over") || node.has("agg_star") || node.has("agg_distinct")
         || node.has("agg_filter")) {
-        if (nearestName(name, functionNames()) != name) return unknownFunction(node.at, name);
+        if (!isDeclared && nearestName(name, functionNames()) != name)
+            return unknownFunction(node.at, name);
         return invalidAt(node.at,
                          name + "() is not an aggregate: remove OVER, FILTER, DISTINCT or *");
+    }
+    if (isDeclared) {
+        FS_TRY(Scalars arguments, bindAll(node["args"]));
+        return declared->second->call(std::move(arguments), node.at);
     }
     return name == "proctime" ? bindArrival(node) : callOn(name, node["args"], node.at);
 }

@@ -162,6 +162,7 @@ Status bindStatement(const Syntax& statement, Catalog& catalog)
 {
     if (statement.type == "InsertStmt") return bindInsert(statement, catalog);
     if (statement.type == "VariableSetStmt") return bindSetting(statement, catalog);
+    if (statement.type == "CreateFunctionStmt") return SqlFunction::declare(statement, catalog);
     if (statement.type != "SelectStmt") return bindCreate(statement, catalog);
     FS_TRY(const Relation rows, bindQuery(statement, catalog));
     return addViewRoot("result", rows, statement.at, catalog);

@@ -263,7 +263,7 @@ public:
     {
         InputRow row = neededOf(*node_.inputs[0], node_.needed);
         OverOperator operation{row.addFrame(over.frame), over.frame.preceding, over.frame.withPeers,
-                               row.addCalls(over.calls, graph_)};
+                               row.addCalls(over.calls, graph_), over.frame.range};
         addSide(*node_.inputs[0], row, over.time);
         for (const BoundCall& call : over.calls)
             row.values.push_back(graph_.column(call.result));

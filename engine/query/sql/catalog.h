@@ -1,6 +1,9 @@
 #pragma once
 // What the statements so far have declared, and the graph that their queries share.
+#include "engine/query/sql/sql_function.h"
 #include "engine/query/sql/table_definition.h"
+
+#include <memory>
 
 namespace foreshard::sql::planner {
 
@@ -19,6 +22,7 @@ struct Catalog {
     std::map<ColumnId, DataType> elementTypes = {};  // of columns that are declared as arrays
     ColumnSet arrivals = {};                         // the columns that hold proctime()
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
+    std::map<std::string, std::shared_ptr<const SqlFunction>> functions = {};
 
     Result<CatalogEntry*> find(const std::string& name, TextPosition at);
     // The entry's rows as new columns, so that two uses of it can be joined.

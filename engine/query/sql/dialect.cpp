@@ -86,6 +86,10 @@ private:
         if (isAny(i, {"asof", "semi", "anti"}) && isAny(i + 1, {"join", "left", "inner"}))
             return refusedAt(at, upperCase(token(i).text) + " JOIN",
                              "use [NOT] EXISTS or a top-N query");
+        if (token(0).is("create") && i < 4 && token(i).is("function") && token(i + 2).is("as"))
+            return refusedAt(
+                at, "a function of a Java or Python class",
+                "write CREATE FUNCTION name(parameters) RETURNS type RETURN expression");
         if (i == 0 && token(0).is("create") && isAny(1, {"source", "sink", "stream", "catalog"}))
             return refusedAt(at, "CREATE " + upperCase(token(1).text), "use CREATE TABLE ... WITH");
         return {};

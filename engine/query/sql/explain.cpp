@@ -83,6 +83,18 @@ struct Describer {
                + (order.empty() ? "arrival" : sortKeysText(input.columns, order));
     }
 
+    std::string frameText(const OverOperator& over) const
+    {
+        if (!over.range)
+            return (over.preceding ? std::to_string(*over.preceding) : "all") + " preceding rows";
+        const DataType type = input.columns[over.order[0].column].type;
+        const auto cell = static_cast<std::int64_t>(*over.range);
+        return "a range of "
+               + (type.kind >= TypeKind::kTimestamp
+                      ? spanText(cell)
+                      : scalarText({Scalar::Kind::kLiteral, type, cell}, {}));
+    }
+
     std::string callsText(const std::vector<Aggregation>& calls) const
     {
         std::vector<std::string> texts;
@@ -164,9 +176,7 @@ struct Describer {
 
     Description operator()(const OverOperator& over) const
     {
-        return {"over",
-                "over " + (over.preceding ? std::to_string(*over.preceding) : "all")
-                    + " preceding rows" + orderText(over.order),
+        return {"over", "over " + frameText(over) + orderText(over.order),
                 stage.retracts ? "all rows, without expiry"
                                : "the current frame of every key, without expiry",
                 callsText(over.calls)};

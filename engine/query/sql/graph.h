@@ -57,6 +57,7 @@ struct Frame {
     std::vector<BoundOrder> order = {};
     std::optional<std::uint64_t> preceding = {};
     bool withPeers = false;
+    std::optional<std::uint64_t> range = {};  // as in OverOperator
     friend bool operator==(const Frame&, const Frame&) = default;
 };
 

@@ -1,6 +1,7 @@
 #include "engine/query/sql/query_calls.h"
 
 #include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/decorrelate.h"
 
 #include <algorithm>
@@ -19,6 +20,31 @@ constexpr int kToCurrent = 0x400;
 constexpr int kFromPreceding = 0x800;
 
 bool ignoresFrame(const std::string& function) { return reductionOf(function) >= Reduction::kLag; }
+
+// In cells of the sort key.
+Result<std::uint64_t> bindRange(const Syntax& window, const Frame& frame, ExpressionBinder& binder)
+{
+    const Syntax& offset = window["startOffset"];
+    if (frame.order.size() != 1)
+        return invalidAt(window.at, "RANGE with an offset needs one sort key: correct ORDER BY");
+    const DataType type = frame.order[0].value.type;
+    std::int64_t cell = -1;
+    if (type.kind >= TypeKind::kTimestamp && type.kind <= TypeKind::kInterval) {
+        FS_TRY(cell, binder.bindSpan(offset));
+    } else if (type.kind == TypeKind::kBigint || type.kind == TypeKind::kDecimal) {
+        FS_TRY(const Scalar given, binder.bind(offset));
+        const bool fits = commonType(given.type, type) == type;
+        FS_TRY(const Scalar cast, fits ? makeCast(given, type) : Scalar{});
+        if (isLiteral(cast)) cell = cast.cell;
+    } else {
+        return refusedAt(offset.at, std::string("RANGE with an offset on ") + nameOf(type.kind),
+                         "order by a time, an integer or a DECIMAL");
+    }
+    if (cell >= 0) return static_cast<std::uint64_t>(cell);
+    return invalidAt(offset.at,
+                     "this is not an offset for RANGE: write a constant of the sort "
+                     "key's type that is not negative");
+}
 
 }  // namespace
 
@@ -100,12 +126,9 @@ Status QueryCalls::bindArguments(const Syntax& node, BoundCall& call)
     Subqueries subqueries;
     ExpressionBinder inner = over ? binder(false) : ExpressionBinder(catalog_, rows_, &subqueries);
     FS_TRY(call.arguments, inner.bindAll(node["args"]));
-    if (call.function == "lag" && call.arguments.size() == 2
-        && call.arguments[1] == literalOf(TypeKind::kBigint, 1))
-        call.arguments.pop_back();
     ColumnSet used = columnsOf(call.arguments);
     if (node.has("agg_filter")) {
-        if (ignoresFrame(call.function))
+        if (ignoresFrame(call.function) || call.function == "lead")
             return refusedAt(node.at, "FILTER on " + call.function + "()", "use WHERE");
         FS_TRY(call.filter, inner.bindCondition(node["agg_filter"]));
         addColumns(*call.filter, used);
@@ -129,14 +152,51 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
     if (over && !allowsOver)
         return invalidAt(node.at, "OVER is not allowed here: compute it in a subquery");
     FS_TRY_STATUS(bindArguments(node, call));
+    if (!over && call.function == "lead")
+        return invalidAt(node.at, "lead is a window function: add OVER (...)");
+    if (!over) return record(std::move(call), std::nullopt);
+    FS_TRY(Frame frame, bindFrame(node["over"]));
+    const bool shifts = (call.function == "lag" || call.function == "lead") && !call.distinct;
+    return shifts ? addShift(node, std::move(call), std::move(frame))
+                  : record(std::move(call), std::move(frame));
+}
+
+// lead() is lag() in the opposite order. A longer lag is the first value of a full frame.
+Result<Scalar> QueryCalls::addShift(const Syntax& node, BoundCall call, Frame frame)
+{
+    const Scalars arguments = call.arguments;
+    if (arguments.empty() || arguments.size() > 3)
+        return invalidAt(node.at, call.function + "() has the wrong arguments: write "
+                                      + call.function + "(value [, offset [, default]])");
+    if (call.function == "lead") {
+        if (frame.order.empty() || usesAny(frame.order[0].value, catalog_.arrivals))
+            return refusedAt(node.at, "lead() in order of arrival",
+                             "order by a column, or use lag()");
+        for (BoundOrder& key : frame.order)
+            key = {key.value, !key.descending, !key.nullsFirst};
+    }
+    FS_TRY(const std::int64_t offset,
+           arguments.size() > 1 ? binder(false).bindCount(node["args"].items[1]) : 1);
+    call.arguments.resize(1);
+    call.function = offset == 1 && arguments.size() < 3 ? "lag" : "first_value";
+    if (call.function == "lag") return record(std::move(call), std::move(frame));
+    frame = {frame.partition, frame.order, static_cast<std::uint64_t>(offset)};
+    FS_TRY(const Scalar first, record(std::move(call), frame));
+    FS_TRY(const Scalar count, record({.function = "count", .at = node.at}, frame));
+    FS_TRY(const Scalar isFull,
+           callAt(node.at, ">", {count, literalOf(TypeKind::kBigint, offset)}));
+    return callAt(node.at, "case", {isFull, first, arguments.size() > 2 ? arguments[2] : Scalar{}});
+}
+
+Result<Scalar> QueryCalls::record(BoundCall call, std::optional<Frame> frame)
+{
     std::vector<DataType> types;
     for (const Scalar& argument : call.arguments)
         types.push_back(argument.type);
-    FS_TRY(const DataType type,
-           located(node.at, aggregateType(call.function, types, call.distinct, {over})));
-    FS_TRY(Frame frame, over ? bindFrame(node["over"]) : Frame{});
+    FS_TRY(const DataType type, located(call.at, aggregateType(call.function, types, call.distinct,
+                                                               {frame.has_value()})));
     std::vector<BoundCall>& calls =
-        over ? callsOver(std::move(frame), call.function) : group_.calls;
+        frame ? callsOver(std::move(*frame), call.function) : group_.calls;
     for (const BoundCall& other : calls)
         if (other.function == call.function && other.arguments == call.arguments
             && other.filter == call.filter && other.distinct == call.distinct)
@@ -172,9 +232,12 @@ Result<Frame> QueryCalls::bindFrame(const Syntax& over)
         frame.preceding = 0;
     } else if (start == (kFrameRange | kFromUnbounded)) {
         frame.withPeers = true;
+    } else if (start == (kFrameRange | kFromPreceding)) {
+        frame.withPeers = true;
+        FS_TRY(frame.range, bindRange(*window, frame, inner));
     } else if (start != (kFrameRows | kFromUnbounded)) {
-        return refusedAt(window->at, "a frame with GROUPS, EXCLUDE or a bounded RANGE",
-                         "use ROWS BETWEEN n PRECEDING AND CURRENT ROW, or hop()");
+        return refusedAt(window->at, "a frame with GROUPS, EXCLUDE or only the current RANGE",
+                         "use ROWS or RANGE BETWEEN n PRECEDING AND CURRENT ROW");
     }
     return frame;
 }
@@ -184,6 +247,7 @@ std::vector<BoundCall>& QueryCalls::callsOver(Frame frame, const std::string& fu
 {
     const bool anyFrame = ignoresFrame(function);
     if (anyFrame) {
+        frame.range.reset();
         frame.withPeers = frame.order.empty() && function.ends_with("rank");
         frame.preceding = function == "lag" ? std::optional<std::uint64_t>(1) : std::nullopt;
     }

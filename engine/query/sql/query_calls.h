@@ -29,6 +29,9 @@ public:
 private:
     bool isGrouped() const { return sets_ || !group_.calls.empty() || !groupings_.empty(); }
     Result<Scalar> addCall(const Syntax& node, bool allowsOver);
+    Result<Scalar> addShift(const Syntax& node, BoundCall call, Frame frame);
+    // `frame`: of a window function.
+    Result<Scalar> record(BoundCall call, std::optional<Frame> frame);
     Result<Scalar> addGrouping(const Syntax& node);
     Result<Scalar> windowBoundOf(const Syntax& node);
     Status bindArguments(const Syntax& node, BoundCall& call);

@@ -15,6 +15,9 @@ constexpr auto kNodeForms = std::to_array<NodeForm>({
     {"ViewStmt", "view aliases query replace withCheckOption=NO_CHECK_OPTION"},
     {"CreateTableAsStmt", "query into if_not_exists objtype=OBJECT_MATVIEW"},
     {"InsertStmt", "relation cols selectStmt withClause override=OVERRIDING_NOT_SET"},
+    {"CreateFunctionStmt", "replace funcname parameters returnType options sql_body"},
+    {"FunctionParameter", "name argType mode=FUNC_PARAM_DEFAULT mode=FUNC_PARAM_IN"},
+    {"ReturnStmt", "returnval"},
     {"VariableSetStmt", "name args kind=VAR_SET_VALUE"},
     {"SelectStmt",
      "distinctClause targetList fromClause whereClause groupClause havingClause windowClause "
@@ -60,6 +63,7 @@ constexpr auto kNodeForms = std::to_array<NodeForm>({
     {"A_Star", ""},
     {"String", ""},
     {"Integer", ""},
+    {"Boolean", "boolval"},
 });
 
 struct Refusal {
@@ -82,6 +86,9 @@ constexpr auto kRefusals = std::to_array<Refusal>({
     {"NamedArgExpr", "a named argument", "give the arguments in order"},
     {"SQLValueFunction", "CURRENT_TIMESTAMP or another session value",
      "use proctime() for a row's time of arrival"},
+    {"mode", "an OUT, VARIADIC or TABLE parameter", "return one value"},
+    {"setof", "SETOF", "return one value"},
+    {"defexpr", "a parameter's default", "pass the value in each call"},
     {"intoClause", "SELECT INTO", "use INSERT INTO"},
     {"lockingClause", "FOR UPDATE or FOR SHARE"},
     {"recursive", "WITH RECURSIVE", "write one join for each level"},
@@ -145,7 +152,8 @@ Status checkSupported(const Syntax& statement, const std::string& name)
 {
     if (formOf(statement) != nullptr) return checkTree(statement);
     return refusedAt(statement.at, name,
-                     "use CREATE TABLE, CREATE [MATERIALIZED] VIEW, INSERT INTO, SELECT or SET");
+                     "use CREATE TABLE, CREATE [MATERIALIZED] VIEW, CREATE FUNCTION, INSERT INTO, "
+                     "SELECT or SET");
 }
 
 }  // namespace foreshard::sql::planner

@@ -19,6 +19,7 @@ std::string impliedType(const std::string& field)
 {
     if (field == "relation" || field == "view" || field == "rel") return "RangeVar";
     if (field == "larg" || field == "rarg") return "SelectStmt";
+    if (field == "argType" || field == "returnType") return "TypeName";
     if (field == "over") return "WindowDef";
     return upperCase(field.substr(0, 1)) + (field.empty() ? "" : field.substr(1));
 }
@@ -215,7 +216,7 @@ private:
             return {};
         }
         if (!json.is_object() || json.empty()
-            || (out.field.ends_with("val") && out.field != "val")) {
+            || (out.field.ends_with("val") && out.field != "val" && out.field != "returnval")) {
             out.text = valueText(json);
             return {};
         }

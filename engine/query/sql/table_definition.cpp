@@ -48,7 +48,7 @@ Result<TableDefinition> TableDefinition::declare(const Syntax& statement, Catalo
                                                   : table.addConstraint(element, {}));
     if (table.table_.columns.empty()) return table;
     // Mistakes are reported even if no query reads the table.
-    Catalog scratch{catalog.options};
+    Catalog scratch{.options = catalog.options, .functions = catalog.functions};
     FS_TRY_STATUS(table.scanOf(table.table_, scratch));
     return table;
 }

@@ -6,12 +6,12 @@
 namespace foreshard::sql {
 
 OverFrames::OverFrames(const OverOperator& over, const Fields& input)
-    : over_(over), calls_(over.calls, input), running_(over.withPeers)
+    : over_(over), calls_(over.calls, input), running_(over.withPeers && !over.range)
 {
     for (std::size_t call = 0; call < calls_.size(); ++call) {
         const Reduction reduction = calls_[call].reduction();
         running_ = running_ || reduction > Reduction::kLag
-                   || (reduction < Reduction::kLag && !over.preceding);
+                   || (reduction < Reduction::kLag && !over.preceding && !over.range);
     }
 }
 
@@ -31,22 +31,38 @@ bool OverFrames::arePeers(const RowBatch& rows, std::size_t a, std::size_t b) co
     });
 }
 
+std::uint32_t OverFrames::frameStart(const RowBatch& rows, std::uint32_t row) const
+{
+    if (!over_.range)
+        return static_cast<std::uint32_t>(
+            row - std::min<std::uint64_t>(row, over_.preceding.value_or(0)));
+    const std::vector<std::int64_t>& keys = rows.columns[over_.order[0].column].cells;
+    const auto isOutside = [own = keys[row], range = *over_.range](std::int64_t key) {
+        if (own == kNullCell || key == kNullCell) return own != key;
+        return static_cast<std::uint64_t>(std::max(own, key))
+                   - static_cast<std::uint64_t>(std::min(own, key))
+               > range;
+    };
+    return static_cast<std::uint32_t>(
+        std::partition_point(keys.begin(), keys.begin() + row, isOutside) - keys.begin());
+}
+
 void OverFrames::accumulate(const RowBatch& rows, std::uint32_t row, bool firstPeer)
 {
     if (over_.withPeers && !firstPeer && !added_.empty()) return;
-    const auto first =
-        static_cast<std::uint32_t>(row - std::min<std::uint64_t>(row, over_.preceding.value_or(0)));
+    const std::uint32_t first = frameStart(rows, row);
+    const bool slides = over_.preceding || over_.range;
     std::uint32_t end = row + 1;
     while (over_.withPeers && end < rows.size() && arePeers(rows, row, end))
         ++end;
     added_.resize(end - first);
     std::iota(added_.begin(), added_.end(), first);
-    if (over_.preceding) calls_.load({});
+    if (slides) calls_.load({});
     for (std::size_t call = 0; call < calls_.size(); ++call) {
         Accumulator& one = calls_[call];
         if (one.reduction() != Reduction::kFirst)
             one.add(rows, added_);
-        else if (over_.preceding || number_ == 1)
+        else if (slides || number_ == 1)
             one.add(rows, {&first, 1});  // even if it is NULL
     }
 }

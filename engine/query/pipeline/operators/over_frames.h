@@ -9,7 +9,7 @@ public:
     // `over` must outlive it.
     OverFrames(const OverOperator& over, const Fields& input);
 
-    // How many earlier rows a row's results need, besides the running state.
+    // How many earlier rows a row's results need, besides the running state and its range.
     std::uint64_t lookBack() const
     {
         return std::max<std::uint64_t>(1, over_.preceding.value_or(0));
@@ -20,12 +20,14 @@ public:
     // Continues after the row that has this running state; empty bytes: at the key's first row.
     void resume(BytesView state);
     // Appends the results of the next row to `results`, and its running state to `state`. `rows`
-    // has the lookBack() rows before it, and all its peers.
+    // has the lookBack() rows before it, its range and all its peers.
     void next(const RowBatch& rows, std::uint32_t row, RowBatch& results, Bytes& state,
               ValueContext& values);
 
 private:
     bool arePeers(const RowBatch& rows, std::size_t a, std::size_t b) const;
+    // Of the rows that the calls do not have in their running state.
+    std::uint32_t frameStart(const RowBatch& rows, std::uint32_t row) const;
     void accumulate(const RowBatch& rows, std::uint32_t row, bool firstPeer);
 
     const OverOperator& over_;

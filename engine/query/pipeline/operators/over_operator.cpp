@@ -23,6 +23,26 @@ struct OverSettings {
     bool waits() const { return appendsOnly() && !over.order.empty(); }
     // The row's hash follows its sort key, so that a retraction finds it among many equal ones.
     bool hashesRows() const { return input.retracts && !over.order.empty(); }
+
+    // Whether the first sort keys of two places in a map are at most `distance` apart.
+    // REQUIRES: the frame is a range, and `earlier` is not after `later`.
+    bool areWithin(BytesView earlier, BytesView later, std::uint64_t distance) const
+    {
+        if (!waits()) {
+            if (earlier[0] != later[0]) return false;
+            const bool areNull = (earlier[0] == 0) == over.order[0].nullsFirst;
+            if (areNull) return true;
+            earlier.remove_prefix(1);
+            later.remove_prefix(1);
+        }
+        return static_cast<std::uint64_t>(timeOfSortable(later))
+                   - static_cast<std::uint64_t>(timeOfSortable(earlier))
+               <= distance;
+    }
+    bool isInRange(BytesView earlier, BytesView later) const
+    {
+        return over.range && areWithin(earlier, later, *over.range);
+    }
 };
 
 // A value of the map: the sizes of the row and of the output row, which begins with the row; then
@@ -170,17 +190,25 @@ private:
         const Bytes from = changed_.back();
         map.scanBack(from, [&](BytesView key, BytesView value) {
             read(key, value);
-            return read_.size() < frames_.lookBack();
+            // Rows that have left the range are read once more, to be dropped.
+            return read_.size() < frames_.lookBack() || settings_.isInRange(key, from)
+                   || (settings_.over.range && settings_.appendsOnly());
         });
         std::reverse(read_.begin(), read_.end());
         const auto before = static_cast<std::uint32_t>(read_.size());
         std::uint64_t distance = 0;
         bool continues = true;
+        Bytes lastChange;
         map.scan(from, [&](BytesView key, BytesView value) {
-            for (; !changed_.empty() && changed_.back() <= key; changed_.pop_back())
+            for (; !changed_.empty() && changed_.back() <= key; changed_.pop_back()) {
                 distance = 0;
-            read(key, value);
-            continues = frames_.isRunning() || distance++ < frames_.lookBack();
+                lastChange = std::move(changed_.back());
+            }
+            const bool isNear = frames_.isRunning() || distance++ < frames_.lookBack();
+            // A row in a range cannot be computed without all its peers.
+            continues = isNear || settings_.isInRange(lastChange, key)
+                        || (settings_.over.range && settings_.areWithin(read_.back().key, key, 0));
+            if (continues || !settings_.over.range) read(key, value);
             return continues;
         });
         if (continues) changed_.clear();
@@ -211,8 +239,9 @@ private:
             }
             if ((value_ += packed_) != old.value) map.put(old.key, value_);
         }
-        for (std::size_t row = 0;
-             settings_.appendsOnly() && row + frames_.lookBack() < read_.size(); ++row)
+        for (std::size_t row = 0; settings_.appendsOnly() && row + frames_.lookBack() < read_.size()
+                                  && !settings_.isInRange(read_[row].key, read_.back().key);
+             ++row)
             map.erase(read_[row].key);
     }
 

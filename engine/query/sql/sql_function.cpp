@@ -1,0 +1,130 @@
+#include "engine/query/sql/sql_function.h"
+
+#include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/sql/bind_expression.h"
+#include "engine/query/sql/bind_type.h"
+
+#include <algorithm>
+
+namespace foreshard::sql::planner {
+namespace {
+
+// Also keeps nested calls within the depth that a stored plan may have.
+constexpr std::size_t kCallTermsMax = 1000;
+
+Result<DataType> typeOf(const Syntax& typeName)
+{
+    if (typeName.has("arrayBounds")) return DataType{TypeKind::kJson};
+    return bindElementType(typeName);
+}
+
+// The expression of AS 'SELECT ...'.
+Result<Syntax> parseBody(const Syntax& text)
+{
+    std::vector<Tokens> statements;
+    const Error unusable = refusedAt(text.at, "this function body",
+                                     "write RETURN expression, or AS 'SELECT expression'");
+    if (!splitStatements(text.text, statements).ok() || statements.size() != 1) return unusable;
+    for (Token& token : statements[0])
+        token.at = text.at;
+    FS_TRY(const Syntax select, parseStatement(std::move(statements[0])));
+    const auto isPlain = [](const Syntax& part) {
+        return part.field == "targetList" || part.field == "op" || part.field == "limitOption";
+    };
+    if (select["targetList"].items.size() != 1 || !std::ranges::all_of(select.items, isPlain))
+        return unusable;
+    return select["targetList"].items[0]["val"];
+}
+
+struct Definition {
+    Syntax body;
+    bool isStrict = false;
+};
+
+Result<Definition> definitionOf(const Syntax& statement, TextPosition at)
+{
+    Definition definition{statement["sql_body"]["returnval"]};
+    const Syntax* text = nullptr;
+    for (const Syntax& option : statement["options"].items) {
+        // The option's first word.
+        const std::string word = lowerCase(option["defname"].text);
+        if (word == "language" && !sameName(option["arg"].text, "sql"))
+            return refusedAt(option.at, "LANGUAGE " + upperCase(option["arg"].text),
+                             "write the function as a SQL expression");
+        if (word == "as") text = &option["arg"]["items"].items.front();
+        if (word == "strict" || word == "returns") definition.isStrict = true;
+        if (word == "set" || word == "window")
+            return refusedAt(option.at, upperCase(word) + " on a function", "remove it");
+    }
+    if ((text == nullptr) == definition.body.type.empty())
+        return invalidAt(at, "the function needs one body: write RETURN expression");
+    if (text != nullptr) {
+        FS_TRY(definition.body, parseBody(*text));
+    }
+    return definition;
+}
+
+}  // namespace
+
+Status SqlFunction::declare(const Syntax& statement, Catalog& catalog)
+{
+    SqlFunction function;
+    function.name_ = calledName(statement);
+    const TextPosition at = statement["funcname"].at;
+    if (reductionOf(function.name_)
+        || (catalog.functions.contains(function.name_) && !statement.has("replace")))
+        return invalidAt(at, "the function '" + function.name_ + "' exists: choose another name");
+    if (catalog.functions.size() == kOperationsMax)
+        return tooLargeAt(at, "the job", kOperationsMax, "functions");
+    FS_TRY(const Definition definition, definitionOf(statement, at));
+    if (!statement.has("returnType"))
+        return invalidAt(at, "the function has no result type: add RETURNS");
+    Catalog scratch{.options = catalog.options, .functions = catalog.functions};
+    Relation parameters;
+    Scalars nullTests;
+    for (const Syntax& parameter : statement["parameters"].items) {
+        FS_TRY(const DataType type, typeOf(parameter["argType"]));
+        const Field& field = function.parameters_.emplace_back(Field{parameter["name"].text, type});
+        const ColumnId id = scratch.graph.addColumn(field);
+        parameters.columns.push_back({field.name, id, function.name_});
+        FS_TRY(nullTests.emplace_back(), callAt(at, "is_null", {scratch.graph.column(id)}));
+    }
+    FS_TRY(const DataType type, typeOf(statement["returnType"]));
+    FS_TRY(const Scalar body, ExpressionBinder(scratch, parameters).bind(definition.body));
+    FS_TRY(function.body_, located(definition.body.at, makeCast(body, type)));
+    if (definition.isStrict && !nullTests.empty()) {
+        FS_TRY(const Scalar hasNull, callAt(at, "or", std::move(nullTests)));
+        FS_TRY(function.body_, callAt(at, "case", {hasNull, Scalar{.type = type}, function.body_}));
+    }
+    if (termCount(function.body_) > kCallTermsMax)
+        return tooLargeAt(at, "the function", kCallTermsMax, "terms");
+    catalog.functions[function.name_] = std::make_shared<SqlFunction>(function);
+    return {};
+}
+
+Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at) const
+{
+    if (arguments.size() != parameters_.size())
+        return invalidAt(at, name_ + "() has " + std::to_string(arguments.size())
+                                 + " arguments: give it " + std::to_string(parameters_.size()));
+    const Error tooLarge = tooLargeAt(at, "the call with its body", kCallTermsMax, "terms");
+    Definitions values;
+    for (Scalar& argument : arguments) {
+        const std::size_t i = values.size();
+        const DataType type = parameters_[i].type;
+        const bool isTextLiteral = isConstantOf(argument, TypeKind::kText);
+        const std::optional<DataType> common = commonType(argument.type, type);
+        if (!isTextLiteral && (!common || common->kind != type.kind))
+            return invalidAt(at, "argument " + std::to_string(i + 1) + " of " + name_ + "() is "
+                                     + typeText(argument.type) + ": cast it to " + typeText(type));
+        if (termCount(argument) > kCallTermsMax) return tooLarge;
+        FS_TRY(values[i], located(at, makeCast(std::move(argument), type)));
+    }
+    Scalar value = substituted(body_, values);
+    if (termCount(value) > kCallTermsMax) return tooLarge;
+    return value;
+}
+
+}  // namespace foreshard::sql::planner
