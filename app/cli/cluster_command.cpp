@@ -503,7 +503,8 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));
-    FS_TRY(const auto plan, flags.saved ? planToContinue(*flags.saved, engine.edge.schema) : Bytes());
+    FS_TRY(const auto plan,
+           flags.saved ? planToContinue(*flags.saved, engine.edge.schema) : Bytes());
     if (!plan.empty()) {
         addStoredPlan(blank.settings, plan);
         FS_TRY(engine, checkSettings(flags, blank));

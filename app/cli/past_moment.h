@@ -12,8 +12,8 @@ struct PastMoment {
     std::unique_ptr<HistoryReader> history;
     std::optional<WallMillis> at;
 };
-// `at` as people write it, see parseMoment(); empty: no moment is named. `isOfCluster`: `data` belongs
-// to a control machine, and need not contain a stream.
+// `at` as people write it, see parseMoment(); empty: no moment is named.
+// `isOfCluster`: `data` belongs to a control machine, and need not contain a stream.
 Result<PastMoment> openPast(const std::string& data, const std::string& at,
                             bool isOfCluster = false);
 

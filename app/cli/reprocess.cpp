@@ -23,6 +23,7 @@
 #include "engine/job/directory/unused_directory.h"
 #include "engine/job/migration/migration.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/history/history_reset.h"
@@ -280,12 +281,19 @@ constexpr char kLimitsNote[] =
     "the new lateness or keep applies from now on; --reprocess also applies it to earlier rows, "
     "and replaces the sinks' rows";
 
+Result<sql::Plan> storedPlanOf(const StreamSchema& schema)
+{
+    FS_TRY(const JobDescription job, describeJob(schema));
+    return sql::decodePlan(job.storedPlan);
+}
+
+// A job without a plan has none.
 void sayOutdatedResults(const StreamSchema& stored, const StreamSchema& compiled)
 {
-    const auto before = sql::planOf(stored);
-    const auto now = sql::planOf(compiled);
-    if (!before.ok() || !now.ok() || !*before || !*now) return;
-    if (const std::string results = sql::outdatedResultsOf(**before, **now); !results.empty())
+    const Result<sql::Plan> before = storedPlanOf(stored);
+    const Result<sql::Plan> now = storedPlanOf(compiled);
+    if (!before.ok() || !now.ok()) return;
+    if (const std::string results = sql::outdatedResultsOf(*before, *now); !results.empty())
         say("the job resumes with its stored plan, in which " + results
                 + ": --reprocess corrects that, and replaces the sinks' rows",
             Tone::kNote);

@@ -74,7 +74,7 @@ constexpr std::array kWindowQueries = {
     ("WITH visits AS (SELECT k, window_end AS ended, count(*) AS n FROM session(a, t, $) GROUP "
      "BY k, window_start, window_end) SELECT n, window_end, count(*) AS many FROM "
      "tumble(visits, ended, $) GROUP BY n, window_start, window_end"),
-    ("SELECT k, sum(n) OVER (PARTITION BY k % 3 ORDER BY ended RANGE $ PRECEDING) AS recent FROM "
+    ("SELECT k, sum(n) OVER (PARTITION BY n % 3 ORDER BY ended RANGE $ PRECEDING) AS recent FROM "
      "panes"),
     ("SELECT k, ended, sum(n) OVER (PARTITION BY k ORDER BY ended ROWS BETWEEN 2 PRECEDING AND "
      "CURRENT ROW) AS recent FROM panes")};

@@ -42,6 +42,12 @@ std::vector<Bytes> sqlSeeds()
         ("WITH c AS (SELECT k, count(*) m FROM a GROUP BY k) SELECT * FROM (SELECT k, rank() OVER "
          "(ORDER BY m DESC) r FROM c) WHERE r <= 2"),
         "SELECT sum(d) OVER (PARTITION BY k ORDER BY t ROWS 1 PRECEDING) FROM a",
+        ("SELECT (SELECT count(*) FROM a b WHERE b.n < a.n), n IN (SELECT n FROM a), x FROM a, "
+         "LATERAL (SELECT j x FROM a c WHERE c.k = a.k LIMIT 1) l WHERE f > ALL (SELECT d FROM a)"),
+        ("SELECT k, grouping(k), sum(n) FROM a GROUP BY CUBE (k, n), tumble(t, '1s') EXCEPT ALL "
+         "VALUES ('a', 1, 2) ORDER BY 3 DESC"),
+        ("CREATE FUNCTION g(x INT) RETURNS INT STRICT RETURN x + 1; SELECT lead(g(n), 2) OVER w, "
+         "max(f) OVER w FROM a WINDOW w AS (ORDER BY d RANGE 1 PRECEDING)"),
         "SELECT k, e FROM a, UNNEST(j) AS u(e) UNION SELECT k, j FROM tumble(a, t, '1s')",
         ("CREATE TABLE l (n INT, v TEXT) WITH (uri = 'csv:l'); SELECT v FROM a LEFT JOIN l FOR "
          "SYSTEM_TIME AS OF proctime() ON l.n = a.n"),

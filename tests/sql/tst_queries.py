@@ -44,8 +44,8 @@ class Queries(ProgramTest):
         self.check({
             "SELECT v, rank() OVER (ORDER BY v) IN (SELECT v FROM t) FROM t":
                 "1,true 2,true 3,true 9,false",
-            "SELECT v IN (SELECT v + 1 FROM t), count(*) FROM t GROUP BY v IN (SELECT v + 1 FROM t)":
-                "false,2 true,2",
+            "SELECT v IN (SELECT v + 1 FROM t), count(*) FROM t "
+            "GROUP BY v IN (SELECT v + 1 FROM t)": "false,2 true,2",
             "SELECT 1 a, 1 b, count(*) FROM t GROUP BY ROLLUP (a)": "1,1,4 ,1,4",
             "SELECT v FROM t o WHERE NOT EXISTS (SELECT FROM t WHERE v > o.v)": "9"})
 

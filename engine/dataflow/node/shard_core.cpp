@@ -78,7 +78,7 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now) const
 
 Instant ShardCore::nextDue() const
 {
-    if (unaligned_.checkpointsLeft > 0) return unaligned_.due;
+    if (last_.unalignedLeft > 0) return last_.unalignedDue;
     const std::int64_t period = std::max<std::int64_t>(1, interval_.count());
     return {(last_.start.nanos / period + 1) * period};
 }
@@ -88,8 +88,8 @@ void ShardCore::setInterval(Nanos interval, Instant now)
     if (interval == interval_) return;
     const double shareLeft = toSeconds(nextDue() - now) / toSeconds(std::max(interval_, Nanos{1}));
     const auto left = duration_cast<Nanos>(interval * std::max(shareLeft, 0.0));
-    unaligned_ = {std::clamp(now + left, last_.start + interval / 2, last_.start + interval),
-                  kUnalignedCheckpoints};
+    last_.unalignedDue = std::clamp(now + left, last_.start + interval / 2, last_.start + interval);
+    last_.unalignedLeft = kUnalignedCheckpoints;
     interval_ = interval;
     last_.packDeadline = std::min(last_.packDeadline, last_.start + interval / 2);
 }
@@ -108,8 +108,8 @@ void ShardCore::started(Instant now, CheckpointKind kind)
     repeated_ = applied_ == checkpointed_ && !rebase_;
     startedN_ = applied_;
     last_.start = now;
-    if (unaligned_.checkpointsLeft > 0)
-        unaligned_ = {now + interval_, unaligned_.checkpointsLeft - 1};
+    last_.unalignedDue = now + interval_;
+    if (last_.unalignedLeft > 0) --last_.unalignedLeft;
     last_.packDeadline = requested_ ? now : now + interval_ / 2;
     requested_.reset();
     deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;

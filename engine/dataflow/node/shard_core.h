@@ -104,13 +104,11 @@ private:
     struct {
         Instant start;
         Instant packDeadline;
+        // Checkpoints are due at multiples of the interval, so that shards share their writes and
+        // syncs. Aligning costs half a checkpoint, so it waits until the interval is stable.
+        std::uint32_t unalignedLeft = 0;
+        Instant unalignedDue = {};
     } last_;  // checkpoint
-    // Checkpoints are due at multiples of the interval, so that shards share their writes and
-    // syncs. Aligning costs half a checkpoint, and therefore waits until the interval is stable.
-    struct {
-        Instant due;
-        std::uint32_t checkpointsLeft = 0;
-    } unaligned_;
     std::optional<FrameNo> target_;
     ShardState state_ = ShardState::kReplaying;
     std::optional<CheckpointReason> requested_;

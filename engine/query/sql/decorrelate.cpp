@@ -48,7 +48,8 @@ public:
         for (Node* const input : node->inputs)
             lift(input, lifted);
         Scalars* const own = conditionsOf(node);
-        for (Scalar& conjunct : own == nullptr ? Scalars{} : std::exchange(*own, {}))
+        if (own == nullptr) return;
+        for (Scalar& conjunct : std::exchange(*own, {}))
             (usesAny(conjunct, outer_) ? lifted : *own).push_back(std::move(conjunct));
     }
 

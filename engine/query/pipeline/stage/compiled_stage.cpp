@@ -88,13 +88,13 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     // A partition may get shuffled rows before the first record of its own.
     const Offset lastOrigin = header.lastOffset == UINT64_MAX ? 0 : header.lastOffset;
     StageWork work{entries, rows, outcome.values, frame.watermarkMs, lastOrigin};
-    bool hasRows = false;
+    std::uint64_t seeds = 0;  // the edge counts them as rows of the shard, but users do not
     for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
-        hasRows = hasRows || frame.inputs[i].size() > 0;
-        if (!stage_.inputs[i].isSeed) outcome.rowsIn += frame.inputs[i].size();
+        outcome.rowsIn += frame.inputs[i].size();
+        if (stage_.inputs[i].isSeed) seeds += frame.inputs[i].size();
     }
     std::vector<RowBatch> sides = sidesOf(frame);
-    if (hasRows) operator_->apply(sides, work);
+    if (outcome.rowsIn > 0) operator_->apply(sides, work);
     if (overflow.empty()) outcome.timersFired = fireTimers(header, work);
 
     if (rows.size() == 0) {
@@ -112,8 +112,8 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
             appendToView(state.finalRows(), rows);
     }
     const ValueErrors& errors = outcome.values.errors;
-    state.finalRows().stageCounts().add(
-        {outcome.rowsIn, rows.size(), work.late, work.unmatched, errors.count, errors.first});
+    state.finalRows().stageCounts().add({outcome.rowsIn - seeds, rows.size(), work.late,
+                                         work.unmatched, errors.count, errors.first});
     overflow.limit(rows, outcome.values);
     rows.slots.clear();
     rows.watermarks.clear();

@@ -151,7 +151,7 @@ private:
                 if (time) ms = std::max(ms, tables[i].columns[*time].cells[row]);
             }
         }
-        firstOrigin_ = byOrigin.empty() ? std::nullopt : std::optional(byOrigin.begin()->first);
+        firstOrigin_ = byOrigin.empty() ? lastOrigin_ : byOrigin.begin()->first;
         for (auto& [origin, ms] : byOrigin) {
             ms = streamTimeMs_ = std::max(streamTimeMs_, ms);
             lastOrigin_ = origin;
@@ -176,8 +176,7 @@ private:
     RowBatch rowsFor(const StageInput& input, std::size_t partition,
                      const std::vector<RowBatch>& tables) const
     {
-        if (input.isSeed)
-            return partition == reader_ && firstOrigin_ ? seedRow(*firstOrigin_) : RowBatch();
+        if (input.isSeed) return partition == reader_ ? seedRow(firstOrigin_) : RowBatch();
         if (input.fromSource) return partition == reader_ ? tables[input.from] : RowBatch();
         const Stage& from = plan_.stages[input.from];
         if (!from.shuffle) return shardsOf(input.from)[partition].out.batch;
@@ -241,7 +240,7 @@ private:
     std::size_t reader_ = 0;
     std::int64_t streamTimeMs_ = kNoTime;
     std::int64_t arrivalMs_ = 0;
-    std::optional<std::uint64_t> firstOrigin_;  // of the current block
+    std::uint64_t firstOrigin_ = 0;  // of the current block
     std::uint64_t lastOrigin_ = 0;
     StageFigures ofInputs_;
     mutable ByteArena returnedTexts_;
