@@ -18,6 +18,8 @@ inline QStringList stageNamesOf(const ClusterSnapshot& snapshot)
 
 inline QString stageInputsText(const StageSnapshot& stage)
 {
+    // A stage of constant rows reads no table and no other stage.
+    if (stage.inputs.empty()) return QStringLiteral("VALUES");
     QStringList names;
     for (const StageInputSnapshot& input : stage.inputs)
         names << plainText(input.name, 40);

@@ -227,6 +227,16 @@ private Q_SLOTS:
         QVERIFY(stageText(nodes[1].card).contains(u"Errors: 3"));
     }
 
+    void graph_namesTheInputOfConstantRows()
+    {
+        ClusterSnapshot snapshot;
+        addStages(snapshot);
+        snapshot.stages.front().inputs.clear();
+        snapshot.stages.front().output.clear();
+        const std::vector<PipelineNode> nodes = pipelineNodesOf(snapshot, StageMoment::kNow);
+        QVERIFY(stageText(nodes.at(1).card).contains(u"from VALUES"));
+    }
+
     void operatorsPage_namesTheFirstValueError()
     {
         ConsoleBench bench;
