@@ -56,12 +56,12 @@ class IntervalGain(Backlog):
     """Two partitions with a shuffle. The keys follow Zipf's law, and the hot ones change every
     20 s. The rate varies from 2,000 to 10,000 rows/s within a minute."""
 
-    def start_with_state(self):
+    def start_with_state(self, predictor=None):
         self.keys, chance = asked("MEGABYTES", 200) * 1_000_000 // KEY_BYTES, random.Random(1)
         for first in range(0, self.keys, 2000):
             self.send({"k": k, "pad": chance.randbytes(PAD // 2).hex()}
                       for k in range(first, min(self.keys, first + 2000)))
-        self.start_cluster(roles=("edge", "node"), partitions=2, predictor=None, query=f"""
+        self.start_cluster(roles=("edge", "node"), partitions=2, predictor=predictor, query=f"""
             CREATE TABLE t (k BIGINT, pad TEXT) WITH (uri = '{self.orders.uri}');
             SELECT k, n, bytes FROM (
               SELECT k, count(*) AS n, length(max(pad)) AS bytes FROM t GROUP BY k)
@@ -144,6 +144,11 @@ class IntervalGain(Backlog):
             met.append(self.drill(policy))
         self.assertLessEqual(ratio, 0.6)
         self.assertGreaterEqual(min(met), 0.99)
+
+    def test_without_the_predictor(self):
+        self.start_with_state(predictor="off")
+        self.measure("--predictor off")
+        self.assertGreaterEqual(self.drill("--predictor off"), 0.99)
 
 
 class IntervalStorm(ProgramTest):

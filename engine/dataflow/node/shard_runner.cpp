@@ -26,6 +26,11 @@ CheckpointId newestOf(const Assign& assign)
     return assign.chain.empty() ? CheckpointId{} : assign.chain.back().id;
 }
 
+bool isAfterFailure(const Assign& assign)
+{
+    return assign.cause == RestoreCause::kNodeKilled || assign.cause == RestoreCause::kNodeSilent;
+}
+
 std::uint32_t intervalMsOf(const ShardCore& core)
 {
     return static_cast<std::uint32_t>(
@@ -129,8 +134,9 @@ Status ShardRunner::restore(RestoredShard restored)
         recordsApplied_ = assigned_.chain.back().recordsApplied;
         FS_TRY_STATUS(outputs_.restore(restored.outputs, assigned_.chain.back().n,
                                        context_.env.strand.now()));
-        // After a move, committed outputs would otherwise wait for a full checkpoint.
-        if (follows() && assigned_.chain.front().bytes > context_.piecesOfBytes)
+        // A full checkpoint would delay committed outputs, and the replay of the other shards.
+        if ((follows() || isAfterFailure(assigned_))
+            && assigned_.chain.front().bytes > context_.piecesOfBytes)
             core_.continueChain(assigned_.chain);
     }
     loaded_ = context_.env.strand.now();

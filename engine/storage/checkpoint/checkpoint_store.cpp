@@ -15,8 +15,6 @@ namespace {
 
 using Take = std::function<Status(const CheckpointData&)>;
 
-constexpr std::uint64_t kReadAtOnce = kPayloadMax + kEnvelopeHeadBytes;
-
 // Of one record its own checksum; of several, that of their checksums in a row.
 std::uint32_t checksumOf(const std::vector<std::uint32_t>& records)
 {
@@ -87,19 +85,41 @@ Status giveAll(BytesView sealed, const std::string& where, const CheckpointInfo&
                const Take& take)
 {
     while (!sealed.empty()) {
-        FS_TRY(const EnvelopeView envelope, openEnvelope(sealed));
-        FS_TRY_STATUS(give(sealed.substr(0, envelope.size), where, info, take));
-        sealed.remove_prefix(envelope.size);
+        FS_TRY(const EnvelopeHead head, peekEnvelope(sealed));
+        FS_TRY_STATUS(give(sealed, where, info, take));
+        sealed.remove_prefix(kEnvelopeHeadBytes + head.payloadLength);
     }
     return {};
 }
 
-// What lies at its place, which may be anything.
-Result<Bytes> cachedCopy(Disk& disk, const std::string& path, const CheckpointInfo& info)
+// Reads one record at a time, because fresh memory for a whole checkpoint costs more than the read.
+// Returns false if the records are not those of the checkpoint.
+Result<bool> readRecords(const File& file, const CheckpointInfo& info,
+                         const std::function<Status(BytesView)>& take)
 {
-    FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
-    if (info.bytes > file->size()) return Bytes{};
-    return file->read(info.position, static_cast<std::size_t>(info.bytes));
+    std::vector<std::uint32_t> checksums;
+    std::uint64_t done = 0;
+    while (done < info.bytes) {
+        FS_TRY(const Bytes start, file.read(info.position + done, kEnvelopeHeadBytes));
+        const Result<EnvelopeHead> head = peekEnvelope(start);
+        if (!head.ok()) return false;
+        FS_TRY(const Bytes record,
+               file.read(info.position + done, kEnvelopeHeadBytes + head->payloadLength));
+        done += record.size();
+        if (done > info.bytes || !openEnvelope(record).ok()) return false;
+        checksums.push_back(head->crc);
+        if (take) FS_TRY_STATUS(take(record));
+    }
+    return !checksums.empty() && checksumOf(checksums) == info.crc;
+}
+
+Status giveFromFile(const File& file, const std::string& path, const CheckpointInfo& info,
+                    const Take& take)
+{
+    const std::string where = path + " at offset " + std::to_string(info.position);
+    const auto giveRecord = [&](BytesView record) { return give(record, where, info, take); };
+    FS_TRY(const bool isWhole, readRecords(file, info, giveRecord));
+    return isWhole ? Status{} : damaged(info, where);
 }
 
 // The first record of the cached copy, which has the outputs.
@@ -269,8 +289,10 @@ Status CheckpointStore::readStored(Disk& disk, const DataDirectory& dataDirector
 {
     if (disk.repository() != nullptr) {
         const std::string path = dataDirectory.at(info.file);
-        const Result<Bytes> cached = cachedCopy(disk, path, info);
-        if (cached.ok() && holds(*cached, info)) return giveAll(*cached, path, info, take);
+        if (const auto file = disk.open(path, OpenMode::kRead); file.ok()) {
+            const Result<bool> isCached = readRecords(**file, info, {});
+            if (isCached.ok() && *isCached) return giveFromFile(**file, path, info, take);
+        }
     }
     return readKept(disk, dataDirectory, info, take);
 }
@@ -280,27 +302,8 @@ Status CheckpointStore::readKept(Disk& disk, const DataDirectory& dataDirectory,
 {
     if (Repository* const repository = disk.repository()) return fetch(*repository, info, take);
     const std::string path = dataDirectory.at(info.file);
-    const std::string where = path + " at offset " + std::to_string(info.position);
     FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
-    std::vector<std::uint32_t> records;
-    Bytes buffer;
-    BytesView sealed;  // what is left of it
-    for (std::uint64_t done = 0; done < info.bytes;) {
-        Result<EnvelopeView> envelope = openEnvelope(sealed);
-        if (!envelope.ok()) {
-            const std::uint64_t length = std::min(kReadAtOnce, info.bytes - done);
-            FS_TRY(buffer, file->read(info.position + done, static_cast<std::size_t>(length)));
-            sealed = buffer;
-            envelope = openEnvelope(sealed);
-        }
-        if (!envelope.ok()) return damaged(info, where);
-        records.push_back(envelope->crc);
-        done += envelope->size;
-        FS_TRY_STATUS(give(sealed.substr(0, envelope->size), where, info, take));
-        sealed.remove_prefix(envelope->size);
-    }
-    const bool whole = !records.empty() && checksumOf(records) == info.crc;
-    return whole ? Status{} : damaged(info, where);
+    return giveFromFile(*file, path, info, take);
 }
 
 Result<std::vector<CheckpointStore::Part>> CheckpointStore::load(

@@ -64,6 +64,7 @@ public:
         options.dataDirectory = "data";
         options.operatorSpec = operatorSpec;
         options.job = &plainJob();
+        options.piecesOfBytes = piecesOfBytes;
         node = std::make_unique<NodeDriver>(env(), options);
         FS_CHECK(node->start().ok());
         run(20ms);
@@ -130,6 +131,7 @@ public:
 
     std::vector<Message> heard;
     OperatorSpec operatorSpec;
+    std::size_t piecesOfBytes = NodeOptions{}.piecesOfBytes;
     std::unique_ptr<NodeDriver> node;
 
 private:
@@ -190,6 +192,27 @@ private Q_SLOTS:
         rig.say("edge", Subscribed{{kShard, Epoch{1}}, 0, 0});
         rig.run(450ms);
         QCOMPARE(rig.all<Subscribe>().size(), asked);
+    }
+
+    void largeState_continuesItsChain_afterAFailure()
+    {
+        NodeRig rig;
+        rig.own();
+        const CheckpointInfo full = listed(rig.saved(1).info, 11);
+        rig.piecesOfBytes = full.bytes - 1;
+        rig.boot(2);
+        Assign assign = assignOf(Epoch{2}, {full});
+        assign.cause = RestoreCause::kNodeKilled;
+        rig.say("control", assign);
+        rig.say("edge", Subscribed{{kShard, Epoch{2}}, 0, 0});
+        rig.run(20ms);
+        const CheckpointInfo next = rig.saved(2).info;
+        QCOMPARE(next.kind, CheckpointKind::kDelta);
+        QCOMPARE(next.base, full.id);
+        QCOMPARE(next.keys, std::uint64_t{2});
+        const auto rows = rig.restore({full, next});
+        QCOMPARE(rows.size(), std::size_t{3});
+        QCOMPARE(rows[0].value, expected(2));
     }
 
     void checkpoints_areFullThenDelta_andRestoreTheState()
