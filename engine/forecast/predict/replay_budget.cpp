@@ -13,6 +13,8 @@ constexpr double kBusiestLoad = 0.98;
 // The share of the target and of the overhead limit that is planned with. A checkpoint counts only
 // once it is listed, forecasts err, and an interval stays until it is a quarter off.
 constexpr double kPlannedShare = 0.8;
+// The target is for slow recoveries too, and loading competes for cores and storage.
+constexpr double kSlowRestoreFactor = 1.5;
 // The shards of a quiet node may recover on a busier one, or while their load rises.
 constexpr double kReplayShareOfNode = 0.5;
 constexpr double kCheckpointShareOfIdleTime = 0.7;
@@ -43,8 +45,9 @@ double replayBudgetOf(const IntervalPolicySetting& policy, const NodeAhead& node
     const double load = std::min(node.load + node.rise, kBusiestLoad);
     const double target = policy.backWithinMs / 1000.0;
     const double restore = toSeconds(node.restoreTime);
+    const double slow = kSlowRestoreFactor * restore;
     const double idle = std::min(1 - load, kReplayShareOfNode);
-    return std::max((kPlannedShare * target - restore) * idle - load * restore - node.queued,
+    return std::max((kPlannedShare * target - slow) * idle - load * slow - node.queued,
                     kLeastReplayShare * std::max(target, restore + node.queued));
 }
 
