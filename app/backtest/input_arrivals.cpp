@@ -32,7 +32,7 @@ Result<JobInput> inputOfJob(RunWords words)
     if (buildsPipeline(words)) {
         FS_TRY(SqlJob job, pipelineOf(words));
         for (const sql::SourceTable& table : job.plan.sources) {
-            if (table.timeColumn) continue;
+            if (table.timeColumn || table.time) continue;
             return Error{Errc::kInvalid,
                          "cannot backtest: the table " + table.name + " has no event time: "
                              + (words.hasSql() ? "declare one with WATERMARK FOR" : "add --time")};

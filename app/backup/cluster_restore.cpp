@@ -51,13 +51,15 @@ Result<StreamSchema> checkSameJob(const SavedJob& job, const StreamSchema& whole
     const bool hadOtherLimits = std::ranges::any_of(stored.dialect, [](const std::string& word) {
         return word.starts_with(kEarlierLimitsPrefix);
     });
+    const StreamSchema continued = underStoredRules(wanted.schema, stored);
+    const bool isSql = stageCountOf(stored) > 0;
     if (storedPlan != wantedPlan || hadOtherLimits
-        || !hasSameMeaning(underStoredRules(wanted.schema, stored), wanted.schema))
+        || (!isSql && !hasSameMeaning(continued, wanted.schema)))
         return Error{Errc::kUnsupported,
                      "the job has the plan or rules of another version, or its lateness or "
                      "detected format has changed"}
             .withAdvice("start a new job that reads the source again");
-    return wanted.schema;
+    return isSql ? continued : wanted.schema;
 }
 
 // The entries of the copy's only segment, and one that ends the savepoint.

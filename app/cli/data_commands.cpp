@@ -181,7 +181,8 @@ int remoteResults(const ResultFlags& flags)
                                  query.rows.where,
                                  query.rows.orderBy,
                                  query.rows.limit.value_or(ResultsCommand::kAll),
-                                 query.asOf.value_or(ResultsCommand::kAll)};
+                                 query.asOf.value_or(ResultsCommand::kAll),
+ INT64_MIN, ResultsCommand::kBytesMax, query.withOpenWindows};
     const auto reply = askOrigin(flags.origin, command, flags.partition.value_or(kNoPartition));
     if (!reply.ok()) return reportError(reply.error());
     RemoteResults remote;
@@ -300,12 +301,20 @@ Result<CommandReply> locateIn(const std::vector<PartitionCopy>& folders, const L
     for (const PartitionCopy& folder : folders) {
         PosixDisk disk;
         if (folder.partition != kNoPartition) FS_TRY_STATUS(attachRepository(disk, folder.path));
-        FS_TRY(reply, locate(disk, folder.path, what, kLocateHitsMax, watch));
-        if (reply.hits.empty() || folder.partition == kNoPartition) continue;
-        reply.message.insert(0, partitionName(folder.partition) + ": ");
-        for (LocateHit& hit : reply.hits)
-            hit.file = folder.shownPath(hit.file);
-        break;  // a key is in one partition
+        FS_TRY(CommandReply own, locate(disk, folder.path, what, kLocateHitsMax, watch));
+        if (!own.hits.empty() && folder.partition != kNoPartition) {
+            own.message.insert(0, partitionName(folder.partition) + ": ");
+            for (LocateHit& hit : own.hits)
+                hit.file = folder.shownPath(hit.file);
+        }
+        if (reply.hits.empty()) {
+            reply = std::move(own);
+        } else if (!own.hits.empty()) {
+            reply.message += "; " + own.message;
+            reply.hits.insert(reply.hits.end(), own.hits.begin(), own.hits.end());
+        }
+        // Only before a shuffle is a key in several partitions.
+        if (!reply.hits.empty() && reply.hits.front().stage == 0) break;
     }
     return reply;
 }
@@ -563,6 +572,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--order-by COLUMN", flags->results.rows.orderBy,
               "sort by this column (default: key); \"count desc\" sorts in descending order");
     addOption(*command, "--limit N", flags->results.rows.limit, "the first N rows only");
+    command->add_flag("--open-windows", flags->results.query.withOpenWindows, "in a view, also show the windows that are still open, with their rows so far");
     addPartitionOption(*command, flags->results.partition);
     command->add_flag("--escape-formulas", flags->results.escapeFormulas,
                       "in redirected CSV, put ' before text that a spreadsheet would run");

@@ -2,6 +2,7 @@
 
 #include "app/cli/commands.h"
 #include "app/report/operator_report.h"
+#include "app/sql/retried_tables.h"
 #include "engine/common/model/job_traits.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/rejects.h"
@@ -58,6 +59,8 @@ private:
 
 Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
 {
+    if (traitsOf(stored).declaresTables && !(words.key + words.value + words.time + words.type).empty())
+        return Error{Errc::kInvalid, "--key, --value, --time or --type: the tables of a SQL job define its fields: compute a column with --let"};
     StreamSchema schema = stored;
     for (const auto& [from, to] : {std::pair{&words.pattern, &schema.pattern},
                                    {&words.key, &schema.keyField},
@@ -81,6 +84,9 @@ Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
     std::erase_if(schema.dialect,
                   [](const std::string& word) { return word.starts_with("encoding="); });
     schema.dialect.insert(schema.dialect.end(), words.dialect.begin(), words.dialect.end());
+    // A source's own options have priority over those of the job.
+    for (NamedSource& source : schema.sources)
+        if (traitsOf(stored).declaresTables) std::ranges::copy(words.dialect, std::back_inserter(source.options));
     for (const std::string& word : words.dialect)
         if (word.starts_with("columns=")) schema.dialect.emplace_back("no-header=true");
     FS_TRY(const Job before, jobOf(stored));
@@ -96,8 +102,8 @@ Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
 class RowRereader {
 public:
     // `latestMs`: the latest event time of the stream.
-    RowRereader(StreamSchema schema, std::int64_t latestMs)
-        : schema_(std::move(schema)), latestMs_(latestMs)
+    RowRereader(StreamSchema schema, std::int64_t latestMs, std::optional<RetriedTables> tables)
+        : schema_(std::move(schema)), latestMs_(latestMs), tables_(std::move(tables))
     {
     }
 
@@ -114,6 +120,7 @@ private:
 
     StreamSchema schema_;
     std::int64_t latestMs_;
+    std::optional<RetriedTables> tables_;
     std::map<std::pair<std::size_t, Bytes>, Reader> readers_;  // by source and header
 };
 
@@ -163,9 +170,14 @@ Result<RejectReason> RowRereader::read(const RejectedRow& row, ParsedBatch& out)
         return RejectReason::kFutureTime;
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     times.check(parsed, 0, 1, {{}, true, now / 1ms});
+    if (tables_ && tables_->isChangelog(row.record.source)) return row.record.reason;
+    Bytes values = tables_ ? tables_->valuesOf(parsed, row.record.source) : Bytes();
     RecordView record = parsed.records[0];
     if (record.kind != RecordKind::kData) return record.reason;
-    Bytes values(record.moreValues);
+    if (tables_)
+        out.records.setFields(tables_->fields());
+    else
+        values = record.moreValues;
     packValue(values, RetriedRow{row.record.offset, std::exchange(record.raw, {})});
     record.moreValues = values;
     for (BytesView* bytes : {&record.key, &record.type, &record.moreValues})
@@ -191,7 +203,8 @@ Result<RetryOutcome> collect(const Archive& archive, const StreamSchema& stored,
     FS_TRY(StreamSchema schema, changed(stored, words.changes));
     if (!archive.lastFrame()) return RetryOutcome{};
     FS_TRY(const Frame last, archive.read(*archive.lastFrame()));
-    RowRereader rows(std::move(schema), last.header.sourceAfter.latestMs);
+    FS_TRY(auto tables, RetriedTables::of(stored, schema));
+    RowRereader rows(std::move(schema), last.header.sourceAfter.latestMs, std::move(tables));
     RetryOutcome outcome;
     std::size_t bytes = kBatchBytes;  // of the last batch
     FS_TRY_STATUS(forRejectedRows(archive, stored, [&](const RejectedRow& row) -> Status {
@@ -227,7 +240,9 @@ Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, con
             FS_TRY(words.sinks.emplace_back(), boundSinkWords(sink));
         }
     }
-    return engineOptions(words, stored);
+    FS_TRY(EngineHostOptions options, engineOptions(words, stored));
+    FS_TRY(options.edge.openLookup, storedLookupsOf(stored));
+    return options;
 }
 
 }  // namespace
@@ -237,7 +252,6 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     PosixDisk disk;
     const std::string& data = words.changes.data;
     FS_TRY(const StreamSchema stored, schemaOf(disk, data));
-    FS_TRY_STATUS(traitsOf(stored).check(JobCommand::kRetry));
     FS_TRY(const Archive archive, Archive::open(disk, data));
     Batches batches;
     FS_TRY(RetryOutcome outcome, collect(archive, stored, words, batches));

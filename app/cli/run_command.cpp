@@ -412,6 +412,9 @@ int run(RunFlags& flags)
     if (!report.ok()) return reportError(report.error());
     options->noRestart = noRestartReason(options->edge.schema);
     PosixDisk disk;
+    if (!flags.change.reprocess && !startsNewJob(disk, flags.words.data)) options->tableNotes.clear();
+    for (const std::string& note : options->tableNotes)
+        say(note, Tone::kNote);
     for (const std::string& note :
          detectSourceFormats(disk, flags.words.data, options->edge.schema))
         say(note, Tone::kNote);
@@ -490,7 +493,13 @@ Result<StreamSchema> schemaToExplain(RunWords words, const std::string& config,
 {
     takeFirstSource(words);
     FS_TRY_STATUS(useScenario(words));
-    if (words.hasSql() || !words.source.empty()) return streamSchema(words);
+    if (words.hasSql()) {
+        FS_TRY(SqlJob job, pipelineOf(words));
+        for (const std::string& note : job.notes)
+            say(note, Tone::kNote);
+        return std::move(job.schema);
+    }
+    if (!words.source.empty()) return streamSchema(words);
     if (words.data.empty() && !config.empty()) {
         FS_TRY(const Bytes settings, readRunSection(config));
         FS_TRY(const RunWords configured, runWordsOf(settings).during(config));

@@ -164,8 +164,7 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data, bool sql
                 + ": " + rejectReasonText(source.firstReject.reason)
                 + (one ? "" : ", the last one at " + source.lastReject)
                 + ": list rejects with `foreshard rejects --data " + data
-                + (sql ? "`, or correct the table and run with --reprocess "
-                         "(replaces the sinks' rows)"
+                + (sql ? "`, then apply them with `foreshard retry`, or correct the table and run with --reprocess (replaces the sinks' rows)"
                        : "`, or reprocess them with `foreshard retry --rejects --data " + data
                              + '`'),
             Tone::kWarning);
@@ -197,6 +196,7 @@ void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& d
         const auto found = std::ranges::find(source.rejectSamples, reason, &RejectSample::reason);
         return found == source.rejectSamples.end() ? std::string() : found->text;
     };
+    if (const std::string value = sampleOf(RejectReason::kColumnType); !value.empty()) say(value);
     if (const std::string row = sampleOf(RejectReason::kTimeNotATime); !row.empty())
         say("the time cannot be read in " + row + ": specify its " + settingName("time-format", sql)
             + ", and " + settingName("time-year", sql) + " if it has no year");

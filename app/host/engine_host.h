@@ -60,6 +60,7 @@ struct EngineHostOptions {
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
     PartitionHooks* partition = nullptr;        // set: the engine runs one partition
+    std::vector<std::string> tableNotes;  // SqlJob::notes, for a new data directory
     std::uint64_t stateMemory = 0;              // --state-memory; 0: no limit
 };
 

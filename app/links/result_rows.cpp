@@ -1,5 +1,6 @@
 #include "app/links/result_rows.h"
 
+#include "engine/connectors/format/field_values.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/verify.h"
 #include "engine/job/directory/repository_binding.h"
@@ -72,6 +73,7 @@ std::optional<double> figureIn(const Cell& cell)
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return static_cast<double>(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return number->value;
     if (const auto* exact = std::get_if<ExactNumber>(&cell)) return exact->toDouble();
+    if (const auto* number = std::get_if<LongNumber>(&cell)) return parseNumber(number->text);
     return std::nullopt;
 }
 

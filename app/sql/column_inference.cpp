@@ -1,22 +1,19 @@
 #include "app/sql/column_inference.h"
 
-#include "engine/connectors/format/csv_header.h"
-#include "engine/connectors/format/csv_syntax.h"
-#include "engine/connectors/format/field_values.h"
+#include "engine/common/model/plain_text.h"
 #include "engine/job/directory/format_detection.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/table_options.h"
+#include "engine/query/sql/compile.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
-#include <utility>
 
 namespace foreshard {
 namespace {
 
-using sql::TypeKind;
-
-constexpr std::size_t kInferenceBytes = 256U << 10U;
+constexpr std::size_t kInferenceBytes = 8U << 20U;
+constexpr std::size_t kDetectionBytes = 192U << 10U;
 
 Error notInferred(const std::string& cause)
 {
@@ -24,141 +21,90 @@ Error notInferred(const std::string& cause)
                                 + ": declare them, as in CREATE TABLE t (id BIGINT, name TEXT)"};
 }
 
-void widen(TypeKind& known, TypeKind seen)
-{
-    const TypeKind low = std::min(known, seen);
-    const TypeKind high = std::max(known, seen);
-    if (low == high || low == TypeKind::kNull || high == TypeKind::kJson
-        || (low == TypeKind::kBigint && high == TypeKind::kDouble))
-        known = high;
-    else
-        known = low == TypeKind::kTimestamp && high == TypeKind::kDate ? low : TypeKind::kText;
-}
-
-TypeKind typeOfString(BytesView text)
-{
-    constexpr std::size_t kDateLength = 10;
-    if (text.size() < kDateLength || parseNumber(text) || !parseEventTime(text))
-        return TypeKind::kText;
-    return text.size() == kDateLength ? TypeKind::kDate : TypeKind::kTimestamp;
-}
-
-TypeKind typeOfCsvField(BytesView text, const Dialect& dialect)
-{
-    if (text.empty() || std::ranges::count(dialect.nulls, text) > 0) return TypeKind::kNull;
-    if (text == "true" || text == "false") return TypeKind::kBoolean;
-    std::string number(text);
-    std::erase_if(number, [&](char c) { return dialect.thousands.find(c) != std::string::npos; });
-    std::ranges::replace(number, dialect.decimal, '.');
-    if (!parseNumber(number)) return typeOfString(text);
-    if (number.find_first_of(".eE") != std::string::npos) return TypeKind::kDouble;
-    // Postcodes, phone numbers and very long ids would lose digits.
-    const bool isCode = number.size() > 1 && (number[0] == '0' || number[0] == '+');
-    return isCode || !sql::parseCell(number, {TypeKind::kBigint}) ? TypeKind::kText
-                                                                  : TypeKind::kBigint;
-}
-
-sql::Fields csvColumns(BytesView text, Dialect dialect)
-{
-    std::vector<std::string> names = dialect.columns;
-    if (const auto header = findCsvHeader(text, true, dialect, {}); header && dialect.header) {
-        if (names.empty()) names = header->names;
-        dialect.delimiter = header->delimiter;
-        dialect.padded = header->padded;
-        text.remove_prefix(header->end);
-    }
-    const CsvSyntax syntax(dialect);
-    sql::Fields columns(names.size());
-    std::vector<CsvField> fields;
-    for (std::size_t end = 0; end < text.size();) {
-        end = std::min(text.find('\n', end), text.size() - 1) + 1;
-        fields.clear();
-        const RejectReason reason = syntax.split(withoutLineEnd(text.substr(0, end)), fields);
-        if (reason == RejectReason::kUnclosedQuote) continue;
-        const bool comment = !dialect.comment.empty() && text.starts_with(dialect.comment);
-        text.remove_prefix(std::exchange(end, 0));
-        if (comment || reason != RejectReason::kNone) continue;
-        if (columns.empty()) columns.resize(fields.size());
-        for (std::size_t i = 0; fields.size() == columns.size() && i < fields.size(); ++i)
-            widen(columns[i].type.kind, typeOfCsvField(trimmed(fields[i].text), dialect));
-    }
-    for (std::size_t i = 0; i < columns.size(); ++i)
-        columns[i].name = i < names.size() ? names[i] : "column" + std::to_string(i + 1);
-    return columns;
-}
-
-TypeKind typeOfJson(const nlohmann::ordered_json& value)
-{
-    if (value.is_string()) return typeOfString(value.get_ref<const std::string&>());
-    if (value.is_number()) return value.is_number_integer() ? TypeKind::kBigint : TypeKind::kDouble;
-    if (value.is_boolean()) return TypeKind::kBoolean;
-    return value.is_null() ? TypeKind::kNull : TypeKind::kJson;
-}
-
-// Takes the next object off `text`. Empty at the end; nesting that is too deep ends the sample.
-BytesView nextObject(BytesView& text)
-{
-    constexpr int kNestingMax = 256;
-    text.remove_prefix(std::min(text.find('{'), text.size()));
-    int depth = 0;
-    bool quoted = false;
-    for (std::size_t at = 0; at < text.size() && depth < kNestingMax; ++at) {
-        const char c = text[at];
-        if (c == '\\') ++at;
-        if (c == '"') quoted = !quoted;
-        if (!quoted) depth += c == '{' || c == '[' ? 1 : c == '}' || c == ']' ? -1 : 0;
-        if (depth == 0) return std::exchange(text, text.substr(at + 1)).substr(0, at + 1);
-    }
-    return {};
-}
-
-sql::Fields jsonColumns(BytesView text, bool debezium)
-{
-    sql::Fields columns;
-    for (BytesView object = nextObject(text); !object.empty(); object = nextObject(text)) {
-        const auto parsed = nlohmann::ordered_json::parse(object, nullptr, false);
-        const nlohmann::ordered_json* row = &parsed;
-        if (debezium && row->contains("payload")) row = &row->at("payload");
-        if (debezium && row->contains("after"))
-            row = &row->at("after");
-        else if (debezium && row->contains("op"))
-            continue;
-        if (!row->is_object()) continue;
-        for (const auto& member : row->items()) {
-            auto column = std::ranges::find(columns, member.key(), &sql::Field::name);
-            if (column == columns.end()) column = columns.insert(column, {member.key(), {}});
-            widen(column->type.kind, typeOfJson(member.value()));
-        }
-    }
-    return columns;
-}
-
-}  // namespace
-
-Result<sql::Fields> inferTableColumns(sql::Options options)
+// `declared` is empty if the columns are to be inferred.
+Result<InspectedTable> inspectFiles(sql::Options options, const sql::Fields& declared)
 {
     constexpr char kNoFile[] = "it is not a CSV or JSON file";
     if (options.contains("connector") && !options["connector"].starts_with("file"))
         return notInferred(kNoFile);
     std::erase_if(options, [](const auto& option) { return option.first.starts_with("cache_"); });
-    StreamSchema schema;
-    FS_TRY(schema.sources.emplace_back(), sql::sourceOfTable(options));
-    const Result<SourceUri> uri = parseSourceUri(schema.sources.front().uri);
-    if (!uri.ok() || uri->kind != SourceKind::kFile || uri->format == RecordFormatKind::kLines)
+    FS_TRY(const NamedSource source, sql::sourceOfTable(options));
+    const Result<SourceUri> uri = parseSourceUri(source.uri);
+    if (!uri.ok() || uri->kind != SourceKind::kFile || uri->format == RecordFormatKind::kLines
+        || uri->path == "-")
         return notInferred(kNoFile);
-    FS_TRY(const Dialect dialect, dialectOf(schema));
-    FS_TRY(const Bytes sample, sampleOfFiles(uri->path, dialect.encoding, kInferenceBytes));
-    const BytesView text = withoutByteOrderMark(sample);
+    FS_TRY(const Dialect dialect, sql::dialectOfWords(source.options));
+    FS_TRY(const auto pieces, piecesOfFiles(uri->path, dialect.encoding,
+                                            declared.empty() ? kInferenceBytes : kDetectionBytes,
+                                            uri->format == RecordFormatKind::kJson));
+    std::vector<std::string> names(declared.size());
+    std::ranges::transform(declared, names.begin(), &sql::Field::name);
     const bool debezium = options["envelope"] == "debezium" || options["format"] == "debezium-json";
-    const std::size_t wholeRows = sample.size() < kInferenceBytes ? text.size() : text.rfind('\n');
-    sql::Fields columns = uri->format == RecordFormatKind::kCsv
-                              ? csvColumns(text.substr(0, wholeRows), dialect)
-                              : jsonColumns(text, debezium);
-    std::erase_if(columns, [](const sql::Field& column) { return column.name.empty(); });
-    if (columns.empty()) return notInferred(uri->path + " is missing or has no rows");
-    for (sql::Field& column : columns)
-        if (column.type.kind == TypeKind::kNull) column.type.kind = TypeKind::kText;
-    return columns;
+    const sql::TableSample sample = uri->format == RecordFormatKind::kCsv
+                                        ? sql::sampleCsv(pieces, dialect, names)
+                                        : sql::sampleJson(pieces, debezium);
+    InspectedTable table;
+    // A time format would replace the units of Debezium's times.
+    if (!debezium) table.forms = sql::detectTableForms(sample, declared, dialect);
+    if (!declared.empty()) return table;
+    if (sample.columns.empty()) return notInferred(uri->path + " is missing or has no rows");
+    std::vector<std::string> words = source.options;
+    words.insert(words.end(), table.forms.words.begin(), table.forms.words.end());
+    FS_TRY(const Dialect detected, sql::dialectOfWords(words));
+    FS_TRY(table.inferred, sql::inferColumns(sample, detected));
+    return table;
+}
+
+}  // namespace
+
+Result<InspectedTable> inferTable(sql::Options options)
+{
+    return inspectFiles(std::move(options), {});
+}
+
+InspectedTable inspectTable(const sql::SourceTable& table)
+{
+    sql::Fields columns = table.columns;
+    // A query that reads no column still has to know whether there are empty rows.
+    if (columns.empty()) columns.push_back({"", {sql::TypeKind::kText}});
+    Result<InspectedTable> found = inspectFiles(table.options, columns);
+    return found.ok() ? std::move(found).value() : InspectedTable{};
+}
+
+// The compiler knows which words are reserved.
+std::string writtenName(const std::string& name)
+{
+    const auto isPlain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+    const bool plain =
+        std::ranges::all_of(name, isPlain)
+        && sql::compileSql("CREATE TABLE t (" + name + " TEXT) WITH (uri = 'csv:t'); SELECT " + name
+                           + " FROM t")
+               .ok();
+    return plain ? name : sql::quotedWord(name, '"');
+}
+
+std::vector<std::string> notesOnTable(const sql::SourceTable& table, const InspectedTable& found)
+{
+    std::vector<std::string> notes;
+    const std::string where = "table " + printable(table.name) + ": ";
+    std::string text;
+    for (const sql::Field& column : found.inferred.columns)
+        text.append(text.empty() ? "" : ", ").append(writtenName(column.name)).append(" ") +=
+            sql::typeText(column.type);
+    if (!text.empty())
+        notes.push_back(
+            printable("inferred CREATE TABLE " + writtenName(table.name) + " (" + text + ")"));
+    text.clear();
+    for (const std::string& finding : found.forms.findings)
+        text.append(text.empty() ? "detected " : "; ").append(finding);
+    if (!text.empty()) notes.push_back(where + printable(text));
+    for (const std::string& doubt : found.forms.doubts)
+        notes.push_back(where + doubt);
+    for (const sql::Field& column : table.columns)
+        if (const auto doubt = found.inferred.doubts.find(column.name);
+            doubt != found.inferred.doubts.end())
+            notes.push_back(where + "column " + printable(column.name) + " " + doubt->second);
+    return notes;
 }
 
 }  // namespace foreshard

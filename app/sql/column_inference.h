@@ -1,11 +1,25 @@
 #pragma once
-// Infers the columns of a CSV or JSON table from the first 256 KiB of its largest file.
+// Reads samples of a file table, to find how its values are written and, if it declares no columns,
+// which ones it has.
 #include "engine/common/base/result.h"
 #include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/table/table_inference.h"
 
 namespace foreshard {
 
-// kInvalid: the table is not such a file, or the file has no rows.
-Result<sql::Fields> inferTableColumns(sql::Options options);
+struct InspectedTable {
+    DetectedForms forms = {};
+    sql::InferredColumns inferred = {};
+};
+
+// For a table without columns. kInvalid: it is no CSV or JSON file, or has no rows.
+Result<InspectedTable> inferTable(sql::Options options);
+// Finds nothing if the table is no such file, or cannot be read.
+InspectedTable inspectTable(const sql::SourceTable& table);
+
+// With quotes if SQL needs them.
+std::string writtenName(const std::string& name);
+// Messages for the user, with the CREATE TABLE of inferred columns.
+std::vector<std::string> notesOnTable(const sql::SourceTable& table, const InspectedTable& found);
 
 }  // namespace foreshard

@@ -4,6 +4,7 @@
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/sql/compile.h"
 
@@ -38,7 +39,9 @@ Document pipelineJson(const sql::Plan& plan, const StreamSchema& schema)
         document["sources"].push_back(
             {{"name", table.name},
              {"uri", sourceText(schema, i)},
-             {"time", table.timeColumn ? table.columns[*table.timeColumn].name : ""},
+             {"time", table.timeColumn ? table.columns[*table.timeColumn].name
+                      : table.time     ? sql::scalarText(*table.time, table.columns)
+                                       : ""},
              {"columns", columnsJson(table.columns)}});
     }
     for (const sql::Stage& stage : plan.stages) {

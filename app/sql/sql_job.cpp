@@ -4,6 +4,7 @@
 #include "engine/common/env/real/environment.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
+#include "engine/common/model/job_rules.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
@@ -72,7 +73,10 @@ Status checkTableOptions(const sql::Options& options, sql::TableUse use)
     return checkDialect(dialect, uri.format);
 }
 
-Result<SqlJob> jobOfPlan(sql::Plan plan)
+// By the tables' resolved options.
+using InferredTables = std::map<sql::Options, InspectedTable>;
+
+Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
 {
     SqlJob job;
     std::vector<NamedSource> sources;
@@ -82,6 +86,11 @@ Result<SqlJob> jobOfPlan(sql::Plan plan)
         FS_TRY(const SourceUri uri, parseSourceUri(sources.back().uri));
         table.readsConnectJson =
             uri.format == RecordFormatKind::kJsonl || uri.format == RecordFormatKind::kJson;
+        const InspectedTable found =
+            table.isInferred ? inferred.at(table.options) : inspectTable(table);
+        for (const std::string& word : found.forms.words)
+            sources.back().options.push_back(std::string(kDetectedPrefix) + word);
+        std::ranges::move(notesOnTable(table, found), std::back_inserter(job.notes));
         job.sources.push_back(sources.back().uri);
         sources.back().uri = withoutSecrets(job.sources.back());
         FS_TRY(const std::int64_t ownIdleMs, sql::idleOfTable(table.options));
@@ -113,15 +122,17 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
         return checkTableOptions(options, use);
     };
-    compile.inferColumns = [&folder](const sql::Options& written) -> Result<sql::Fields> {
+    InferredTables inferred;
+    compile.inferColumns = [&](const sql::Options& written) -> Result<sql::Fields> {
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
-        return inferTableColumns(options);
+        FS_TRY(inferred[options], inferTable(options));
+        return inferred[options].inferred.columns;
     };
     FS_TRY(sql::Plan plan, sql::compileSql(text, compile));
     for (sql::Options* options : sql::tableOptionsOf(plan)) {
         FS_TRY(*options, resolvedOptions(*options, folder));
     }
-    Result<SqlJob> job = jobOfPlan(std::move(plan));
+    Result<SqlJob> job = jobOfPlan(std::move(plan), inferred);
     if (!job.ok()) return job.error().withPosition({}, origin + ": ");
     return job;
 }

@@ -12,9 +12,10 @@ struct SqlJob {
     sql::Plan plan;
     std::vector<std::string> sources;  // the URI of each of Plan::sources
     std::vector<std::string> sinks;    // of the INSERT statements, as for --sink
+    std::vector<std::string> notes;    // for the user, on what was inferred and detected
 };
 
-// Reads the start of a file whose table declares no columns. Relative paths start at `folder`, or
+// Reads samples of the file tables. Relative paths start at `folder`, or
 // at the working directory. `keepsEventTime` and errors: see sql::compileSql().
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
                              const std::string& folder = {}, bool keepsEventTime = false);

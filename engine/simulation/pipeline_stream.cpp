@@ -21,12 +21,17 @@ CREATE TABLE a (k TEXT, g BIGINT, v BIGINT, t TIMESTAMP, WATERMARK FOR t AS t - 
     WITH (uri = 'csv:in/a');
 CREATE TABLE b (k TEXT, g BIGINT, v BIGINT, t TIMESTAMP, WATERMARK FOR t AS t - INTERVAL '9' SECOND)
     WITH (uri = 'csv:in/b');
+CREATE TABLE versions (k TEXT, g BIGINT PRIMARY KEY, v BIGINT, t TIMESTAMP,
+    WATERMARK FOR t AS t - INTERVAL '9' SECOND) WITH (uri = 'csv:in/versions');
 )";
 constexpr const char* kSimHelpers = R"(CREATE TABLE weights (id BIGINT, weight BIGINT)
     WITH (uri = 'csv:in/weights');
 CREATE VIEW counts AS SELECT k, count(*) AS n FROM a GROUP BY k;
 CREATE VIEW panes AS SELECT k, window_start AS began, window_end AS ended, count(*) AS n
     FROM tumble(a, t, $) GROUP BY k, window_start, window_end;
+SET state_ttl = '1 day';
+CREATE VIEW expiring AS SELECT g, count(DISTINCT k) AS kinds FROM a GROUP BY g;
+SET state_ttl = '0';
 )";
 
 // No result depends on the order in which the rows of different shards meet.
@@ -40,6 +45,16 @@ constexpr std::array kOnTimeQueries = {
      "t DESC, g, v) AS place FROM a) s WHERE place = 1 GROUP BY g"),
     ("SELECT k, n, place FROM (SELECT k, n, row_number() OVER (PARTITION BY n % 2 ORDER BY n "
      "DESC, k) AS place FROM counts) s WHERE place <= 3"),
+    ("SELECT n % 3 AS m, median(n) AS middle, string_agg(k, '/' ORDER BY k) AS names, sum(n / 7.0) "
+     "AS share FROM counts GROUP BY n % 3"),
+    ("SELECT * FROM expiring"),
+    ("SELECT g, count(*) AS n FROM a WHERE t > now() - INTERVAL '900' DAY GROUP BY g"),
+    ("SELECT a.k, a.t, r.t AS since FROM a LEFT JOIN versions FOR SYSTEM_TIME AS OF a.t AS r ON "
+     "r.g "
+     "= a.g"),
+    ("SELECT d.weight, count(*) AS many FROM counts c JOIN weights FOR SYSTEM_TIME AS OF "
+     "proctime() "
+     "AS d ON d.id = c.n GROUP BY d.weight"),
     ("SELECT a.k, b.g FROM a FULL JOIN b ON a.v = b.v"),
     ("SELECT count(*) AS n, max(v) AS high FROM a WHERE v = 3 AND g = 1"),
     ("SELECT g, (SELECT count(*) FROM counts WHERE n > g) AS larger FROM b GROUP BY ROLLUP (g)"),
@@ -74,6 +89,9 @@ constexpr std::array kWindowQueries = {
     ("WITH visits AS (SELECT k, window_end AS ended, count(*) AS n FROM session(a, t, $) GROUP "
      "BY k, window_start, window_end) SELECT n, window_end, count(*) AS many FROM "
      "tumble(visits, ended, $) GROUP BY n, window_start, window_end"),
+    ("SELECT g, window_end, percentile_disc(0.9) WITHIN GROUP (ORDER BY v) AS high FROM "
+     "cumulate(a, "
+     "t, INTERVAL '4' SECOND, INTERVAL '12' SECOND) GROUP BY g, window_start, window_end"),
     ("SELECT k, sum(n) OVER (PARTITION BY n % 3 ORDER BY ended RANGE $ PRECEDING) AS recent FROM "
      "panes"),
     ("SELECT k, ended, sum(n) OVER (PARTITION BY k ORDER BY ended ROWS BETWEEN 2 PRECEDING AND "
@@ -126,7 +144,7 @@ void appendDrawn(const DrawnRow& row, const sql::Fields& fields, sql::RowBatch& 
         if (name == "k") column.texts.push_back(row.k.empty() ? kNullText : BytesView(row.k));
         if (name == "g") column.cells.push_back(row.g);
         if (name == "v") column.cells.push_back(row.v);
-        if (name == "t") column.cells.push_back(row.t);
+        if (name == "t") column.cells.push_back(column.type.scale == 0 ? row.t : row.t * 1000);
     }
 }
 

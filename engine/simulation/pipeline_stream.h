@@ -23,7 +23,8 @@ struct DrawnRow {
     std::int64_t t = 0;
 };
 
-// The view `one`. It reads the tables `a` and `b` of DrawnRow, and what drawHelpers() declares.
+// The view `one`. It reads the tables `a`, `b` and `versions` of DrawnRow, and what drawHelpers()
+// declares.
 std::string drawView(SplitMix64& random, bool windows);
 std::string drawHelpers(SplitMix64& random);
 // The final rows of the plan's first output.

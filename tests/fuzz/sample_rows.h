@@ -2,6 +2,7 @@
 // Valid rows of any column types, as seeds and as the input of fuzzed plans.
 #include "engine/query/pipeline/plan.h"
 #include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 
 namespace foreshard::fuzz {
 
@@ -21,10 +22,19 @@ inline void appendSample(sql::Column& column, std::int64_t number)
         case TypeKind::kDouble:
             return column.cells.push_back(sql::cellOfDouble(number == 0 ? -0.5 : 1e300));
         case TypeKind::kTimestamp:
-            return column.cells.push_back(kMidnightMs + 1500 * number);
+            return column.cells.push_back((kMidnightMs + 1500 * number)
+                                          * (column.type.scale == 0 ? 1 : 1000));
+        case TypeKind::kTime:
+            return column.cells.push_back(number * (kDayMs * 1000 - 1));
+        case TypeKind::kNumeric: {
+            static sql::ValueContext texts;
+            FS_CHECK(sql::appendParsedValue(column, number == 0 ? "-0.5" : "1e30", texts));
+            return;
+        }
         case TypeKind::kDate:
             return column.cells.push_back(kMidnightMs + kDayMs * number);
         case TypeKind::kText:
+        case TypeKind::kBytes:
             return column.texts.push_back(number == 0 ? kZeroLengthText : "12 caf\xC3\xA9s");
         case TypeKind::kJson:
             return column.texts.push_back(

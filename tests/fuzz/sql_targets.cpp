@@ -4,6 +4,7 @@
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/stage_frame.h"
 #include "engine/query/pipeline/steps/decoded_values.h"
@@ -48,6 +49,17 @@ std::vector<Bytes> sqlSeeds()
          "VALUES ('a', 1, 2) ORDER BY 3 DESC"),
         ("CREATE FUNCTION g(x INT) RETURNS INT STRICT RETURN x + 1; SELECT lead(g(n), 2) OVER w, "
          "max(f) OVER w FROM a WINDOW w AS (ORDER BY d RANGE 1 PRECEDING)"),
+        ("SELECT d / 3, k::NUMERIC * 1234567890123456789012.5, k::TIME, k::BYTEA, k::UUID, "
+         "j::JSONB "
+         "@> '{}', t AT TIME ZONE 'UTC', decode(k, 'base64'), str_to_map(k) FROM a WHERE t < "
+         "now()"),
+        ("SET time_zone = 'Europe/Berlin'; SELECT median(n), string_agg(k, ',' ORDER BY f) FROM "
+         "cumulate(a, t, INTERVAL '1' DAY, INTERVAL '2' DAY) GROUP BY window_start, window_end"),
+        ("SET state_ttl = '1h'; CREATE FUNCTION g(x TEXT) RETURNS INT LANGUAGE lua AS $$ return 1 "
+         "$$; SELECT g(k), array_agg(n), avg(d::NUMERIC) FROM a GROUP BY 1"),
+        ("CREATE TABLE r (k TEXT PRIMARY KEY, n INT, o INT METADATA FROM 'offset', t AS "
+         "to_timestamp(n), WATERMARK FOR t AS t) WITH (uri = 'jsonl:r', envelope = 'upsert'); "
+         "SELECT r.n FROM a JOIN r FOR SYSTEM_TIME AS OF a.t ON r.k = a.k"),
         "SELECT k, e FROM a, UNNEST(j) AS u(e) UNION SELECT k, j FROM tumble(a, t, '1s')",
         ("CREATE TABLE l (n INT, v TEXT) WITH (uri = 'csv:l'); SELECT v FROM a LEFT JOIN l FOR "
          "SYSTEM_TIME AS OF proctime() ON l.n = a.n"),
@@ -297,13 +309,43 @@ std::vector<Bytes> changeSeeds()
 void runDecodedValue(BytesView text)
 {
     using Kind = sql::TypeKind;
-    for (const Kind kind : {Kind::kBigint, Kind::kDecimal, Kind::kDouble, Kind::kInterval}) {
+    for (const Kind kind :
+         {Kind::kBigint, Kind::kDecimal, Kind::kDouble, Kind::kInterval, Kind::kNumeric}) {
         sql::Column column{{kind}};
         column.appendNull();
         std::vector<std::size_t> invalid = {0};
-        sql::readDecodedValues({&text, 1}, invalid, column);
+        ByteArena texts;
+        sql::readDecodedValues({&text, 1}, invalid, column, texts);
         FS_CHECK(invalid.empty() || column.isNullAt(0));
     }
+}
+
+// The printed form of a value must be read as the same value.
+void runStoredText(BytesView text)
+{
+    using enum sql::TypeKind;
+    using sql::TypeForm;
+    for (const sql::DataType type :
+         std::initializer_list<sql::DataType>{sql::preciseType(kNumeric),
+                                              {kNumeric, 10},
+                                              {kBytes},
+                                              {kText, 0, TypeForm::kUuid},
+                                              {kJson, 0, TypeForm::kJsonb},
+                                              {kJson, 0, TypeForm::kArray}}) {
+        const sql::Scalar written{sql::Scalar::Kind::kLiteral, {kText}, 0, Bytes(text)};
+        const Result<sql::Scalar> value = sql::makeCast(written, type);
+        if (!value.ok() || value->kind != sql::Scalar::Kind::kLiteral) continue;
+        const sql::Scalar printed = sql::makeCast(*value, {kText}).value();
+        // A cast removes the quotes of a JSON string.
+        if (!value->text.starts_with('"') && printed.cell != sql::kNullCell)
+            FS_CHECK(sql::makeCast(printed, type).value().text == value->text);
+    }
+}
+
+std::vector<Bytes> storedTextSeeds()
+{
+    return {"-123456789012345678901234.50e-3", "\\x00fF", "{A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11}",
+            R"({"b": [1.0, 2e3], "a": "\u00e4", "b": null})", "{1,NULL,\"a b\"}"};
 }
 
 std::vector<Bytes> decodedValueSeeds()
@@ -323,6 +365,7 @@ std::vector<FuzzTarget> sqlTargets()
     return {{"sql", runSqlText, sqlSeeds},
             {"changes", runChanges, changeSeeds},
             {"decoded-value", runDecodedValue, decodedValueSeeds},
+            {"stored-text", runStoredText, storedTextSeeds},
             {"stored-plan", runStoredPlan, planSeeds, planRegressions()},
             {"stage-rows", runStageRows, stageRowSeeds, {hugeConstantBatch()}}};
 }

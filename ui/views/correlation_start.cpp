@@ -168,7 +168,7 @@ void CorrelationStart::refresh()
 {
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!snapshot || !isVisible()) return;
-    const bool byKey = traitsOfStages(snapshot->stages.size()).supports(JobCommand::kLocateKey);
+    const bool byKey = traitsOfStages(snapshot->stages.size()).recordsHaveKey;
     findChild<QLabel*>()->setText(introduction(byKey));
     tables_->itemAt(0)->widget()->setVisible(byKey);
     const bool can = static_cast<bool>(bridge_.insight().verify);

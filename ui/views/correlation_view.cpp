@@ -93,7 +93,7 @@ CorrelationView::CorrelationView(EngineBridge& bridge, const Theme& theme, QWidg
 void CorrelationView::followJob()
 {
     const SnapshotPtr& now = bridge_.snapshot();
-    const bool keyed = !now || traitsOfStages(now->stages.size()).supports(JobCommand::kLocateKey);
+    const bool keyed = !now || traitsOfStages(now->stages.size()).recordsHaveKey;
     mode_->setEnabled(keyed);
     if (!keyed) mode_->setCurrentIndex(kKeyMode + 1);
 }

@@ -12,7 +12,6 @@
 #include "engine/query/pipeline/table/stored_plan.h"
 
 #include <QFileInfo>
-#include <QRegularExpression>
 
 namespace foreshard {
 namespace {
@@ -31,18 +30,6 @@ bool readsStandardInput(const std::string& source)
 {
     const Result<SourceUri> uri = parseSourceUri(source);
     return uri.ok() && uri->path == "-";
-}
-
-// The compiler knows which words are reserved.
-std::string writtenName(const std::string& name)
-{
-    static const QRegularExpression kPlainName(QStringLiteral("\\A[A-Za-z_][A-Za-z0-9_]*\\z"));
-    const bool plain =
-        QString::fromStdString(name).contains(kPlainName)
-        && sql::compileSql("CREATE TABLE t (" + name + " TEXT) WITH (uri = 'csv:t'); SELECT " + name
-                           + " FROM t")
-               .ok();
-    return plain ? name : sql::quotedWord(name, '"');
 }
 
 std::string columnDeclarations(const sql::Fields& columns)
@@ -90,7 +77,8 @@ Result<std::string> tableStatementsOf(const std::string& path, bool withQuery)
     std::ranges::transform(preview.dialect, std::inserter(options, options.end()), splitName);
     sql::Fields columns;
     if (preview.pattern.empty()) {
-        FS_TRY(columns, inferTableColumns(options));
+        FS_TRY(InspectedTable table, inferTable(options));
+        columns = std::move(table.inferred.columns);
     } else {
         options["pattern"] = preview.pattern;
         for (const std::string& field : preview.fields)

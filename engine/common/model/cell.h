@@ -18,6 +18,7 @@ struct Number {
 
 struct EventTime {
     std::int64_t ms = 0;  // since 1970, UTC
+    std::int64_t micros = 0;  // 0 to 999, after `ms`
 };
 
 // A BIGINT or DECIMAL: digits / 10^scale.
@@ -45,9 +46,14 @@ struct JsonText {
     BytesView text;
 };
 
-// Text lives as long as what it was read from. Only pipelines produce the last three.
+// A decimal that does not fit an ExactNumber, written without an exponent.
+struct LongNumber {
+    BytesView text;
+};
+
+// Text lives as long as what it was read from. Only pipelines produce the last four.
 using Cell = std::variant<std::monostate, std::uint64_t, Number, BytesView, EventTime, ExactNumber,
-                          Boolean, JsonText>;
+                          Boolean, JsonText, LongNumber>;
 
 enum class RowKind : std::uint8_t {
     kUpdate = 0,  // of a result that is never complete

@@ -154,6 +154,7 @@ struct ResultsCommand {
     Offset asOf = kAll;
     std::int64_t streamTimeMs = INT64_MIN;  // of the whole cluster
     std::uint64_t bytesMax = kBytesMax;
+    bool withOpenWindows = false;
 };
 // Asks for the newest input records and output rows; the answer is CommandReply::tail.
 struct TailCommand {};

@@ -15,19 +15,12 @@ constexpr JobTraits::Unsupported kUnsupportedWithFlags[] = {
 };
 
 constexpr JobTraits::Unsupported kUnsupportedWithSql[] = {
-    {JobCommand::kRetry, Errc::kUnsupported,
-     "the rejected rows of a SQL job cannot be retried: its tables define how rows are "
-     "read: correct the table's types or options, and use `foreshard run --reprocess` "
-     "(replaces the sinks' rows)"},
     {JobCommand::kSpreadKey, Errc::kUnsupported,
      "isolate --over is not available for a SQL job: each stage needs all rows of a key in one "
      "shard: omit --over"},
     {JobCommand::kRouteByClass, Errc::kInvalid,
      "a SQL job cannot route by class: each stage needs all "
      "rows of a key in one shard: omit --routing"},
-    {JobCommand::kLocateKey, Errc::kInvalid,
-     "locate key '{}': the records of a SQL job have no key: use --offset, or "
-     "`foreshard results --where`"},
     {JobCommand::kResultsOfKey, Errc::kInvalid,
      "--key {}: the views of a SQL job have no key: use --where \"COLUMN = VALUE\""},
     {JobCommand::kResultsAsOf, Errc::kInvalid,

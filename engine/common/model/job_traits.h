@@ -12,10 +12,8 @@ namespace foreshard {
 
 // The commands and options that not every job supports.
 enum class JobCommand : std::uint8_t {
-    kRetry,
     kSpreadKey,
     kRouteByClass,
-    kLocateKey,
     kResultsOfKey,
     kResultsAsOf,
     kResultsOfView,
@@ -24,7 +22,7 @@ enum class JobCommand : std::uint8_t {
 
 struct JobTraits {
     struct Unsupported {
-        JobCommand command = JobCommand::kRetry;
+        JobCommand command = JobCommand::kSpreadKey;
         Errc code = Errc::kInvalid;
         std::string_view message;  // "{}" stands for the command's argument
     };

@@ -17,7 +17,10 @@ enum class CellType : std::uint8_t {
     kDecimal,
     kBoolean,
     kDate,
-    kJson
+    kJson,
+    kLocalTime,  // the cells of these three are texts
+    kTimeOfDay,
+    kBytes
 };
 
 // What a row does to the earlier ones of its key.

@@ -157,13 +157,21 @@ static std::string exactText(ExactNumber number)
     return text.insert(text.size() - number.scale, 1, '.');
 }
 
+static std::string timeText(EventTime time)
+{
+    std::string text = isoMoment(time.ms);
+    if (time.micros != 0) text.insert(text.size() - 1, std::to_string(1000 + time.micros), 1);
+    return text;
+}
+
 std::string csvCell(const Cell& cell)
 {
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return std::to_string(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return plainDecimal(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return csvField(*text);
-    if (const auto* time = std::get_if<EventTime>(&cell)) return isoMoment(time->ms);
+    if (const auto* time = std::get_if<EventTime>(&cell)) return timeText(*time);
     if (const auto* exact = std::get_if<ExactNumber>(&cell)) return exactText(*exact);
+    if (const auto* number = std::get_if<LongNumber>(&cell)) return std::string(number->text);
     if (const auto* truth = std::get_if<Boolean>(&cell)) return truth->value ? "true" : "false";
     if (const auto* json = std::get_if<JsonText>(&cell)) return csvField(json->text);
     return {};
@@ -174,7 +182,7 @@ std::string jsonCell(const Cell& cell)
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return std::to_string(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return jsonNumber(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return jsonString(*text);
-    if (const auto* time = std::get_if<EventTime>(&cell)) return '"' + isoMoment(time->ms) + '"';
+    if (const auto* time = std::get_if<EventTime>(&cell)) return '"' + timeText(*time) + '"';
     if (const auto* json = std::get_if<JsonText>(&cell)) {
         std::string line(json->text);
         std::erase_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; });

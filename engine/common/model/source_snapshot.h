@@ -49,7 +49,7 @@ struct RejectSample {
     std::uint64_t line = 0;
     RejectReason reason = RejectReason::kNone;
     std::string part;  // whose line it is; empty: the only one's
-    std::string text;  // its beginning, escaped
+    std::string text;  // its beginning, or in SQL the value that does not fit its column; escaped
 };
 
 struct RejectNote {

@@ -71,6 +71,12 @@ SqliteStatement& SqliteStatement::bind(std::string_view value)
         sqlite3_bind_text64(statement_, next_++, value.data(), value.size(), copy, SQLITE_UTF8));
 }
 
+SqliteStatement& SqliteStatement::bindBlob(std::string_view value)
+{
+    const auto copy = reinterpret_cast<sqlite3_destructor_type>(std::intptr_t{-1});
+    return bound(sqlite3_bind_blob64(statement_, next_++, value.data(), value.size(), copy));
+}
+
 SqliteStatement& SqliteStatement::bindNull()
 {
     return bound(sqlite3_bind_null(statement_, next_++));

@@ -67,6 +67,7 @@ FS_DESCRIBE(ResultsCommand)
     FS_DETAIL(asOf, AsOf);
     FS_DETAIL(streamTimeMs, StreamTimeMs);
     FS_DETAIL(bytesMax, BytesMax);
+    FS_DETAIL(withOpenWindows, WithOpenWindows);
 }
 
 FS_DESCRIBE(DrillCommand)

@@ -254,6 +254,7 @@ struct ResultsCommand {
   asOf @7 :UInt64;
   streamTimeMs @8 :Int64;
   bytesMax @9 :UInt64;
+  withOpenWindows @10 :Bool;
 }
 
 struct RestoreCommand {

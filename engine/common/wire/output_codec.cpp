@@ -19,13 +19,17 @@ enum class Tag : std::uint8_t {
     kTime = 4,
     kExact = 5,
     kBoolean = 6,
-    kJson = 7
+    kJson = 7,
+    kPreciseTime = 8,
+    kLongNumber = 9
 };
 
 struct CellSize {
     std::size_t operator()(std::monostate) const { return 1; }
     std::size_t operator()(BytesView text) const { return 1 + sizeof(std::uint32_t) + text.size(); }
     std::size_t operator()(JsonText json) const { return (*this)(json.text); }
+    std::size_t operator()(LongNumber number) const { return (*this)(number.text); }
+    std::size_t operator()(EventTime time) const { return time.micros == 0 ? 9 : 11; }
     std::size_t operator()(ExactNumber) const { return 2 + sizeof(std::int64_t); }
     std::size_t operator()(Boolean) const { return 2; }
     template <class Word>
@@ -48,7 +52,14 @@ struct CellPacker {
         put(tag, static_cast<std::uint32_t>(text.size()));
         to = std::copy(text.begin(), text.end(), to);
     }
-    void operator()(EventTime time) { put(Tag::kTime, time.ms); }
+    void operator()(EventTime time)
+    {
+        put(time.micros == 0 ? Tag::kTime : Tag::kPreciseTime, time.ms);
+        if (time.micros == 0) return;
+        storeNumber(to, static_cast<std::uint16_t>(time.micros));
+        to += sizeof(std::uint16_t);
+    }
+    void operator()(LongNumber number) { (*this)(number.text, Tag::kLongNumber); }
     void operator()(ExactNumber number)
     {
         put(Tag::kExact, number.digits);
@@ -83,6 +94,16 @@ Cell takeCell(NumberReader& reader, bool& known)
             return Boolean{reader.take<std::uint8_t>() != 0};
         case Tag::kJson:
             return JsonText{reader.takeBytes(reader.take<std::uint32_t>())};
+        case Tag::kPreciseTime: {
+            const EventTime time{reader.take<std::int64_t>(), reader.take<std::uint16_t>()};
+            if (time.micros < 1000) return time;
+            break;
+        }
+        case Tag::kLongNumber: {
+            const BytesView text = reader.takeBytes(reader.take<std::uint32_t>());
+            if (text.find_first_not_of("-.0123456789") == BytesView::npos) return LongNumber{text};
+            break;
+        }
         case Tag::kExact: {
             const ExactNumber number{reader.take<std::int64_t>(), reader.take<std::uint8_t>()};
             if (number.scale <= ExactNumber::kScaleMax) return number;

@@ -152,8 +152,31 @@ void ColumnShaper::joinKeys(const Target& target)
     });
 }
 
+void ColumnShaper::computeTimes(const Target& target)
+{
+    const std::vector<std::size_t>& fields = plan_.computedTime->fields();
+    std::vector<TextColumn> texts(fields.size());
+    forFastRows(target.paths, [&](std::size_t row) {
+        for (std::size_t i = 0; i < fields.size(); ++i)
+            texts[i].push_back(columns_[plan_.texts[fields[i]]][row]);
+        return true;
+    });
+    const std::vector<std::int64_t> times = plan_.computedTime->timesOf(texts);
+    RecordColumns& records = target.out.records;
+    std::int64_t* const to = target.cellsOf(records.eventTimes);
+    std::int64_t* const streamTimes =
+        plan_.timeUse == TimeUse::kNone ? to : target.cellsOf(records.streamTimes);
+    const std::int64_t* next = times.data();
+    forFastRows(target.paths, [&](std::size_t row) {
+        const std::int64_t ms = *next++;
+        if (ms != kNoTime) to[row] = streamTimes[row] = ms;
+        return ms != kNoTime;
+    });
+}
+
 void ColumnShaper::readTimes(const Target& target)
 {
+    if (plan_.computedTime) return computeTimes(target);
     const bool timed = plan_.timeUse != TimeUse::kNone;
     if (plan_.time == ColumnPlan::kAbsent) {
         if (timed) forFastRows(target.paths, [](std::size_t) { return false; });

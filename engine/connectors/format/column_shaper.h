@@ -5,6 +5,7 @@
 // copy is for another one. Pure.
 #include "engine/common/model/record_columns.h"
 #include "engine/connectors/expression/column_expression.h"
+#include "engine/connectors/format/computed_time.h"
 #include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/connectors/format/row_block.h"
@@ -45,6 +46,7 @@ struct ColumnPlan {
     std::optional<Step> where;
     std::vector<std::size_t> key, numbers, texts;  // a SQL table has only texts
     std::size_t time = kAbsent;
+    std::shared_ptr<const ComputedTime> computedTime;  // in place of `time`
     std::size_t type = kAbsent;
     TimeUse timeUse = TimeUse::kNone;
     bool required = false;        // every record must have the first number
@@ -88,6 +90,7 @@ private:
     void readKeys(const Target& target);
     void joinKeys(const Target& target);
     void readTimes(const Target& target);
+    void computeTimes(const Target& target);
     void readNumbers(std::size_t field, const Target& target);
     void readTexts(std::size_t place, std::size_t bytesMax, SparseColumn<BytesView>& to,
                    const Target& target);

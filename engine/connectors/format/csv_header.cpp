@@ -22,6 +22,7 @@ public:
     }
 
     std::optional<CsvHeader> run();
+    std::optional<CsvHeader> guess();
 
 private:
     struct Candidate {
@@ -40,6 +41,7 @@ private:
     bool skips(BytesView line);
     Candidate readAs(std::size_t begin, char delimiter) const;
     Candidate bestAt(std::size_t begin) const;
+    bool fitsRowsAfter(const CsvHeader& header) const;
 
     BytesView text_;
     bool complete_;
@@ -127,7 +129,45 @@ std::optional<CsvHeader> HeaderSearch::run()
     return best ? std::optional(std::move(best->header)) : std::nullopt;
 }
 
+bool HeaderSearch::fitsRowsAfter(const CsvHeader& header) const
+{
+    const std::vector<std::string>& names = header.names;
+    // A spreadsheet pads a title with delimiters.
+    if (names.size() < 2 || std::count(names.begin() + 1, names.end(), "") + 1 == std::ssize(names))
+        return false;
+    std::size_t rows = 0;
+    std::size_t fitting = 0;
+    for (std::size_t at = header.end; rows < kLinesSearched && endOfLine(at) != BytesView::npos;) {
+        const CsvHeader row = readAs(at, header.delimiter).header;
+        if (!trimmed(withoutLineEnd(text_.substr(at, row.end - at))).empty()) ++rows;
+        if (row.names.size() == names.size()) ++fitting;
+        at = row.end;
+    }
+    return 2 * fitting > rows;
+}
+
+std::optional<CsvHeader> HeaderSearch::guess()
+{
+    std::optional<CsvHeader> first;
+    for (std::size_t begin = 0, lines = 0, end = 0;
+         lines < kLinesSearched && (end = endOfLine(begin)) != BytesView::npos; begin = end) {
+        if (skips(text_.substr(begin, end - begin))) continue;
+        CsvHeader line = bestAt(begin).header;
+        const bool hasNumber = std::ranges::any_of(
+            line.names, [](BytesView name) { return parseNumber(name).has_value(); });
+        if (++lines > 1 && hasNumber) break;
+        if (fitsRowsAfter(line)) return line;
+        if (!first) first = std::move(line);
+    }
+    return first;
+}
+
 }  // namespace
+
+std::optional<CsvHeader> guessCsvHeader(BytesView text, const Dialect& dialect)
+{
+    return HeaderSearch(text, true, dialect, {}).guess();
+}
 
 std::optional<CsvHeader> findCsvHeader(BytesView text, bool complete, const Dialect& dialect,
                                        std::span<const std::string> wanted)

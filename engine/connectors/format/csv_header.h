@@ -24,6 +24,9 @@ struct CsvHeader {
 std::optional<CsvHeader> findCsvHeader(BytesView text, bool complete, const Dialect& dialect,
                                        std::span<const std::string> wanted);
 
+// For a reader that knows no names: the first line that is as wide as the rows after it.
+std::optional<CsvHeader> guessCsvHeader(BytesView text, const Dialect& dialect);
+
 // The columns with exactly this name or, if there is none, with this name in another letter case.
 std::vector<std::size_t> columnsNamed(const std::string& wanted,
                                       const std::vector<std::string>& names);

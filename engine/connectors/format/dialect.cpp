@@ -20,6 +20,7 @@ constexpr DialectOption kOptions[] = {
     {"columns", "LIST", "csv: comma-separated names for all columns, replacing the header's"},
     {"union-by-name", nullptr,
      "csv: a column that a file lacks is NULL; the default for a folder or pattern"},
+    {"empty-rows", "skip|keep", "csv: whether a row of bare delimiters is ignored (default) or data"},
     {"record-start", "REGEX",
      "lines: a matching line starts a record, which extends to the next match"},
     {"comment", "PREFIX", "ignore lines that start with this prefix"},
@@ -95,6 +96,10 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
     dialect.delimiterGiven = dialect.delimiterGiven || name == "delimiter";
     if (name == "delimiter") return readCharacter(name, value, dialect.delimiter);
     if (name == "max-future") return readFutureMax(value, dialect);
+    if (name == "empty-rows") {
+        dialect.skipsEmptyRows = value == "skip";
+        return value == "skip" || value == "keep" ? Status{} : invalid(name, value, "invalid value: use skip or keep");
+    }
     if (name == "escape") return readCharacter(name, value, dialect.escape);
     if (name == "decimal") return readCharacter(name, value, dialect.decimal);
     if (name == "quote" && value != "none") return readCharacter(name, value, dialect.quote);

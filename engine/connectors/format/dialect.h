@@ -19,8 +19,9 @@ struct Dialect {
     bool header = true;
     std::vector<std::string> columns;  // in place of the header's names, or of column1, column2...
     bool delimiterGiven = false;
-    bool detectsLayout = false;  // see csv_header.h; rows of bare delimiters are blank
+    bool detectsLayout = false;  // see csv_header.h
     bool padded = false;         // blanks around an unquoted field are not part of it
+    std::optional<bool> skipsEmptyRows;  // of bare delimiters; by default only in jobs of flags
     bool unionByName = false;    // a column that the header lacks is NULL
     // Of lines: an expression that the first line of every record matches.
     std::string recordStart;

@@ -152,6 +152,14 @@ std::optional<std::int64_t> FieldForms::time(BytesView text) const
     return std::nullopt;
 }
 
+std::int64_t FieldForms::microsOfTime(BytesView text) const
+{
+    std::int64_t micros = 0;
+    for (const std::string& format : dialect_.timeFormats)
+        if (timeAs(format, trimmed(text), &micros)) return micros;
+    return readTime(text).value_or(WrittenTime{}).micros;
+}
+
 std::int32_t FieldForms::repeatsAfter(BytesView text, std::int64_t ms,
                                       std::int64_t& plainMinute) const
 {
@@ -197,13 +205,18 @@ bool FieldForms::convertTime(BytesView& text, TimeForm form, ByteArena& arena) c
     return true;
 }
 
-std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesView text) const
+std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesView text,
+                                               std::int64_t* micros) const
 {
     constexpr long double kMillisMax = 1e15L;
-    if (const std::int64_t unit = unitOf(format); unit > 0) return epochMillis(text, unit);
+    if (const std::int64_t unit = unitOf(format); unit > 0) {
+        if (micros != nullptr) *micros = (epochMicros(text, unit).value_or(0) % 1000 + 1000) % 1000;
+        return epochMillis(text, unit);
+    }
     if (format == "auto") {
         const std::optional<WrittenTime> written = readTime(text);
         if (!written) return std::nullopt;
+        if (micros != nullptr) *micros = written->micros;
         return written->local ? zone_->clock.instantOf(written->ms) : written->ms;
     }
     if (format == "excel" || format == "days") {
@@ -226,6 +239,9 @@ std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesV
     uselocale(before);
     const long double ms = at.time_since_epoch().count();
     if (!read || std::abs(ms) > kMillisMax) return std::nullopt;
+    // The margin exceeds the rounding error of `ms`.
+    if (micros != nullptr)
+        *micros = std::min<std::int64_t>(999, std::llround((ms - std::floor(ms)) * 1000 - 0.48L));
     return static_cast<std::int64_t>(std::floor(ms));
 }
 

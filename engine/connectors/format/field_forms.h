@@ -24,6 +24,8 @@ public:
     // Milliseconds since 1970. A local time that occurs twice is the earlier one; one that is
     // skipped is read as if the clocks had not been set yet.
     std::optional<std::int64_t> time(BytesView text) const;
+    // The 0 to 999 microseconds that time() and timeOfLiteral() cut off.
+    std::int64_t microsOfTime(BytesView text) const;
     // See RecordView::repeatsAfterMs. `ms` is time(text). `plainMinute` remembers the last minute
     // that is not repeated, which saves most lookups.
     std::int32_t repeatsAfter(BytesView text, std::int64_t ms, std::int64_t& plainMinute) const;
@@ -36,7 +38,8 @@ private:
     struct Zone;
     // The time is a reading of the dialect's clock, not an instant.
     bool isLocal(BytesView text) const;
-    std::optional<std::int64_t> timeAs(const std::string& format, BytesView text) const;
+    std::optional<std::int64_t> timeAs(const std::string& format, BytesView text,
+                                       std::int64_t* micros = nullptr) const;
 
     Dialect dialect_;
     std::shared_ptr<const Zone> zone_;  // null: usual times, in UTC

@@ -1,5 +1,7 @@
 #include "engine/connectors/format/field_values.h"
 
+#include "engine/common/model/event_time.h"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -83,6 +85,7 @@ std::int64_t zoneMillis(Cursor& in)
 struct Civil {
     std::int64_t year = 1970, month = 1, day = 1, hour = 0, minute = 0, second = 0, millis = 0;
 
+    std::int64_t micros = 0;
     std::int64_t daysMore = 0;  // of a date by week, or by day of the year
 
     std::optional<WrittenTime> toMillis(std::optional<std::int64_t> zone) const
@@ -91,7 +94,8 @@ struct Civil {
         if (hour == 24 && minute + second + millis > 0) return std::nullopt;
         const std::int64_t minutes =
             ((daysFromCivil(year, month, day) + daysMore) * 24 + hour) * 60 + minute;
-        return WrittenTime{(minutes * 60 + second) * 1000 + millis - zone.value_or(0), !zone};
+        return WrittenTime{(minutes * 60 + second) * 1000 + millis - zone.value_or(0), !zone,
+                           micros};
     }
 };
 
@@ -104,12 +108,14 @@ void readClock(Cursor& in, Civil& civil, bool colon)
     if (colon ? !in.accept(':') : in.rest.empty() || !isDigit(in.rest.front())) return;
     civil.second = in.number(2, 0, 60);  // 60: a leap second reads as the next minute's first
     if (!in.accept('.') && !in.accept(',')) return;
-    std::int64_t weight = 100;
+    std::int64_t weight = 100'000;
     in.ok = in.ok && !in.rest.empty() && isDigit(in.rest.front());
     while (!in.rest.empty() && isDigit(in.rest.front())) {
-        civil.millis += weight * in.number(1, 0, 9);
+        civil.micros += weight * in.number(1, 0, 9);
         weight /= 10;
     }
+    civil.millis = civil.micros / 1000;
+    civil.micros %= 1000;
 }
 
 // Nothing, "Z", "UTC", "GMT" or a number, with or without a blank in front.
@@ -394,12 +400,19 @@ std::optional<WrittenTime> readTime(BytesView text)
                                    : size >= kMicrosFrom ? 1000
                                    : size >= kMillisFrom ? 1'000'000
                                                          : 1'000'000'000;
-    return WrittenTime{*epochMillis(text, nanosEach)};
+    const std::int64_t micros = *epochMicros(text, nanosEach);
+    return WrittenTime{floorTo(micros, 1000) / 1000, false, micros - floorTo(micros, 1000)};
 }
 
 std::optional<std::int64_t> epochMillis(BytesView text, std::int64_t nanosEach)
 {
-    constexpr long double kMillisMax = 1e15L;
+    const std::optional<std::int64_t> micros = epochMicros(text, nanosEach);
+    return micros ? std::optional(floorTo(*micros, 1000) / 1000) : std::nullopt;
+}
+
+std::optional<std::int64_t> epochMicros(BytesView text, std::int64_t nanosEach)
+{
+    constexpr long double kMicrosMax = 1e18L;
     text = withoutPlus(text);
     // A double has no room for nanoseconds, and holds .123 s as a little less than that.
     std::int64_t whole = 0;
@@ -410,9 +423,9 @@ std::optional<std::int64_t> epochMillis(BytesView text, std::int64_t nanosEach)
         if (!number) return std::nullopt;
         nanos = std::round(static_cast<long double>(*number) * nanosEach / 1000) * 1000;
     }
-    const long double ms = std::floor(nanos / 1'000'000);
-    if (std::abs(ms) > kMillisMax) return std::nullopt;
-    return static_cast<std::int64_t>(ms);
+    const long double micros = std::floor(nanos / 1000);
+    if (std::abs(micros) > kMicrosMax) return std::nullopt;
+    return static_cast<std::int64_t>(micros);
 }
 
 }  // namespace foreshard

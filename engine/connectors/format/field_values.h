@@ -39,11 +39,13 @@ std::optional<std::int64_t> parseEventTime(BytesView text);
 // A number of units since 1970, of which `nanosEach` are in one. What is less than a millisecond is
 // cut off, as it is of a written time. Nothing: it is no number, or beyond 30,000 years.
 std::optional<std::int64_t> epochMillis(BytesView text, std::int64_t nanosEach);
+std::optional<std::int64_t> epochMicros(BytesView text, std::int64_t nanosEach);
 
 // The same as parseEventTime(), for who knows the zone of times that name none.
 struct WrittenTime {
     std::int64_t ms = 0;
     bool local = false;  // it names no zone, and was read as UTC
+    std::int64_t micros = 0;  // 0 to 999, after `ms`
 };
 std::optional<WrittenTime> readTime(BytesView text);
 

@@ -1,6 +1,5 @@
 #include "engine/connectors/format/form_detection.h"
 
-#include "engine/connectors/format/csv_header.h"
 #include "engine/connectors/format/csv_syntax.h"
 #include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/readable.h"
@@ -48,6 +47,75 @@ std::size_t decimalCommasNeeded(BytesView rows, const CsvHeader& header, const D
     return delimiterDetected ? 1 : (lineFeeds(rows) + 99) / 100;
 }
 
+// The time formats of a date, with and without a time of day.
+std::vector<std::string> formatsOf(const std::string& date)
+{
+    std::vector<std::string> formats;
+    for (const char* clock : {" %H:%M:%S", " %H:%M", "", " %I:%M:%S %p", " %I:%M %p"})
+        formats.push_back(date + clock);
+    return formats;
+}
+
+std::size_t countReadable(const SampleValues& values, const std::string& date)
+{
+    Dialect dialect;
+    dialect.timeFormats = formatsOf(date);
+    const FieldForms forms = FieldForms::of(dialect).value();
+    return static_cast<std::size_t>(std::ranges::count_if(
+        values, [&forms](BytesView value) { return forms.time(value).has_value(); }));
+}
+
+Result<DetectedForms> detectCsv(const StreamSchema& schema, std::size_t source, BytesView text,
+                                bool complete)
+{
+    FS_TRY(const Job job, jobOf(schema));
+    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
+    FS_TRY(const ValueFields fields, ValueFields::of(schema, source, EmptyFields::kEmptyText));
+    std::vector<std::string> columns = fields.sourceFields(schema);
+    DetectedForms found;
+    const auto header = findCsvHeader(text, complete, dialect, columns);
+    if (!header || !dialect.detectsLayout) return found;
+    describeLayout(text, *header, dialect, found);
+    const BytesView rows =
+        text.substr(0, complete ? text.size() : text.rfind('\n') + 1).substr(header->end);
+    if (dialect.timeFormats.empty() && std::ranges::count(columns, own.timeField) > 0)
+        detectDates(sampleOf(rows, *header, dialect, {own.timeField}), found);
+    std::erase_if(columns, [&](const std::string& name) {
+        const auto isIn = [&name](const auto& list) { return std::ranges::count(list, name) > 0; };
+        return !isIn(job.fields.numbers)
+               && (isIn(job.fields.texts) || isIn(keyFieldsOf(own)) || name == own.timeField
+                   || name == own.typeField);
+    });
+    const auto setsNumbers = [](const std::string& word) {
+        return word.starts_with("decimal=") || word.starts_with("thousands=");
+    };
+    if (std::ranges::none_of(own.dialect, setsNumbers))
+        detectNumbers(sampleOf(rows, *header, dialect, columns),
+                      complete ? 1 : decimalCommasNeeded(rows, *header, dialect), found);
+    return found;
+}
+
+Result<DetectedForms> detectJson(const StreamSchema& own, RecordFormatKind format, BytesView text,
+                                 bool complete)
+{
+    // A job that is keyed by the time field yields its values as they are written.
+    StreamSchema byTime;
+    byTime.keyField = own.timeField;
+    byTime.aggregates = "count";
+    FS_TRY(const auto parser, makeParser(byTime, format));
+    ParsedBatch rows;
+    FS_TRY_STATUS(parser->feed(text, complete, rows));
+    SampleValues values;
+    for (const RecordView& record : rows.records)
+        if (record.kind == RecordKind::kData) values.emplace_back(trimmed(record.key));
+    DetectedForms found;
+    detectDates(values, found);
+    return found;
+}
+
+}  // namespace
+
 void detectNumbers(const SampleValues& values, std::size_t commasNeeded, DetectedForms& found)
 {
     const auto hasComma = [](BytesView value) { return value.find(',') != BytesView::npos; };
@@ -87,24 +155,6 @@ void detectNumbers(const SampleValues& values, std::size_t commasNeeded, Detecte
                                + " is ambiguous, so such rows are rejected: specify --decimal , "
                                  "or --thousands ,");
     }
-}
-
-// The time formats of a date, with and without a time of day.
-std::vector<std::string> formatsOf(const std::string& date)
-{
-    std::vector<std::string> formats;
-    for (const char* clock : {" %H:%M:%S", " %H:%M", "", " %I:%M:%S %p", " %I:%M %p"})
-        formats.push_back(date + clock);
-    return formats;
-}
-
-std::size_t countReadable(const SampleValues& values, const std::string& date)
-{
-    Dialect dialect;
-    dialect.timeFormats = formatsOf(date);
-    const FieldForms forms = FieldForms::of(dialect).value();
-    return static_cast<std::size_t>(std::ranges::count_if(
-        values, [&forms](BytesView value) { return forms.time(value).has_value(); }));
 }
 
 void detectDates(const SampleValues& values, DetectedForms& found)
@@ -153,58 +203,6 @@ void describeLayout(BytesView text, const CsvHeader& header, const Dialect& dial
                                  + std::to_string(lineFeeds(text.substr(0, header.begin)) + 1));
     if (header.padded) found.findings.emplace_back("blanks around fields");
 }
-
-Result<DetectedForms> detectCsv(const StreamSchema& schema, std::size_t source, BytesView text,
-                                bool complete)
-{
-    FS_TRY(const Job job, jobOf(schema));
-    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
-    FS_TRY(const Dialect dialect, dialectOf(schema, source));
-    FS_TRY(const ValueFields fields, ValueFields::of(schema, source, EmptyFields::kEmptyText));
-    std::vector<std::string> columns = fields.sourceFields(schema);
-    DetectedForms found;
-    const auto header = findCsvHeader(text, complete, dialect, columns);
-    if (!header || !dialect.detectsLayout) return found;
-    describeLayout(text, *header, dialect, found);
-    const BytesView rows =
-        text.substr(0, complete ? text.size() : text.rfind('\n') + 1).substr(header->end);
-    if (dialect.timeFormats.empty() && std::ranges::count(columns, own.timeField) > 0)
-        detectDates(sampleOf(rows, *header, dialect, {own.timeField}), found);
-    std::erase_if(columns, [&](const std::string& name) {
-        if (fields.isTable()) return !fields.isTableField(name, TableFields::Kind::kNumber);
-        const auto isIn = [&name](const auto& list) { return std::ranges::count(list, name) > 0; };
-        return !isIn(job.fields.numbers)
-               && (isIn(job.fields.texts) || isIn(keyFieldsOf(own)) || name == own.timeField
-                   || name == own.typeField);
-    });
-    const auto setsNumbers = [](const std::string& word) {
-        return word.starts_with("decimal=") || word.starts_with("thousands=");
-    };
-    if (std::ranges::none_of(own.dialect, setsNumbers))
-        detectNumbers(sampleOf(rows, *header, dialect, columns),
-                      complete ? 1 : decimalCommasNeeded(rows, *header, dialect), found);
-    return found;
-}
-
-Result<DetectedForms> detectJson(const StreamSchema& own, RecordFormatKind format, BytesView text,
-                                 bool complete)
-{
-    // A job that is keyed by the time field yields its values as they are written.
-    StreamSchema byTime;
-    byTime.keyField = own.timeField;
-    byTime.aggregates = "count";
-    FS_TRY(const auto parser, makeParser(byTime, format));
-    ParsedBatch rows;
-    FS_TRY_STATUS(parser->feed(text, complete, rows));
-    SampleValues values;
-    for (const RecordView& record : rows.records)
-        if (record.kind == RecordKind::kData) values.emplace_back(trimmed(record.key));
-    DetectedForms found;
-    detectDates(values, found);
-    return found;
-}
-
-}  // namespace
 
 Result<DetectedForms> detectForms(const StreamSchema& schema, std::size_t source, BytesView text,
                                   bool complete)

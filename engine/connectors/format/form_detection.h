@@ -3,6 +3,7 @@
 // those of a JSON file how its dates are. Pure.
 #include "engine/common/base/result.h"
 #include "engine/common/model/record.h"
+#include "engine/connectors/format/csv_header.h"
 
 #include <string>
 #include <vector>
@@ -14,6 +15,16 @@ struct DetectedForms {
     std::vector<std::string> findings;  // for the user: "the delimiter ';'"
     std::vector<std::string> doubts;    // whole messages, each with a value and a flag
 };
+
+// From the values of number columns. `commasNeeded`: how many must have a comma for it to be the
+// decimal mark.
+void detectNumbers(const std::vector<std::string>& values, std::size_t commasNeeded,
+                   DetectedForms& found);
+// From the values of time columns, if the first one looks like a date with its year last.
+void detectDates(const std::vector<std::string>& values, DetectedForms& found);
+// Of a header that was found in `text`.
+void describeLayout(BytesView text, const CsvHeader& header, const Dialect& dialect,
+                    DetectedForms& found);
 
 // `text`: the start of the file; `complete`: all of it. Options that the job has are not detected.
 Result<DetectedForms> detectForms(const StreamSchema& schema, std::size_t source, BytesView text,

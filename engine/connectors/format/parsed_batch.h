@@ -60,6 +60,8 @@ struct ParsedBatch {
     RepeatedHour repeated = {};
     // Where files are mixed: the origin of the rejected rows from each of these rows on.
     std::map<std::size_t, std::string> rejectOrigins = {};
+    // For some rejected rows of a SQL table: the column, its value and what would help.
+    std::map<std::size_t, std::string> rejectDetails = {};
     std::uint64_t letBytes = 0;  // that lets add to the records, if that can be much: let_budget.h
     // See source/shares/input_trace.h. Whoever adds, removes or changes rows must reset it.
     std::shared_ptr<InputTrace> trace = {};

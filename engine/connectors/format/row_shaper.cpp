@@ -38,8 +38,8 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     shaper.nullKeyIsEmpty_ =
         empty == EmptyFields::kEmptyText || std::ranges::any_of(job.operators, keepsNullKeys);
     FS_TRY_STATUS(shaper.addSteps(own, job.fields.derived));
-    if (const std::optional<TableFields> table = TableFields::of(schema, source))
-        shaper.placeTable(table->names, mayHaveEventTime(schema, source) ? own.timeField : "");
+    if (TableFields::of(schema, source))
+        FS_TRY_STATUS(shaper.placeTable(schema, source, own.timeField));
     else
         shaper.placeFields(job, own, source);
     std::vector<Step>& lets = shaper.lets_;
@@ -75,14 +75,19 @@ void RowShaper::placeFields(const Job& job, const StreamSchema& own, std::size_t
     required_ = job.fields.required && numbers_.front() != kAbsent;
 }
 
-void RowShaper::placeTable(const std::vector<std::string>& names, const std::string& timeField)
+Status RowShaper::placeTable(const StreamSchema& schema, std::size_t source, const std::string& timeField)
 {
-    for (const std::string& name : names)
+    const TableFields table = TableFields::of(schema, source).value();
+    for (const std::string& name : table.names)
         texts_.push_back(placeOf(name, lets_.size()));
-    if (timeField.empty())
-        timeUse_ = TimeUse::kNone;
-    else
+    if (table.computesTime) {
+        FS_TRY(computedTime_, ComputedTime::of(schema, source));
+    } else if (mayHaveEventTime(schema, source)) {
         time_ = placeOf(timeField, lets_.size());
+    } else {
+        timeUse_ = TimeUse::kNone;
+    }
+    return {};
 }
 
 double RowShaper::keptBytesEstimate(double rowBytes) const
@@ -126,6 +131,7 @@ ColumnPlan RowShaper::columnPlan() const
     plan.numbers = numbers_;
     plan.texts = texts_;
     plan.time = time_;
+    plan.computedTime = computedTime_;
     plan.type = type_;
     plan.timeUse = timeUse_;
     plan.required = required_;
@@ -240,8 +246,21 @@ RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
     return reason;
 }
 
+RejectReason RowShaper::computeEventTime(RecordView& record) const
+{
+    std::vector<TextColumn> texts;
+    for (const std::size_t field : computedTime_->fields())
+        texts.push_back({at(texts_[field]).value_or(kNullText)});
+    const std::int64_t ms = computedTime_->timesOf(texts).front();
+    if (ms == kNoTime) return computedTime_->isRequired() ? RejectReason::kTimeNotATime : RejectReason::kNone;
+    record.eventTimeMs = ms;
+    if (timeUse_ != TimeUse::kNone) record.streamTimeMs = ms;
+    return RejectReason::kNone;
+}
+
 RejectReason RowShaper::readEventTime(RecordView& record)
 {
+    if (computedTime_) return computeEventTime(record);
     const bool timed = timeUse_ != TimeUse::kNone;
     const std::optional<std::int64_t> time = at(time_) ? forms_.time(*at(time_)) : std::nullopt;
     timeUnreadable_ = time_ != kAbsent && !time;

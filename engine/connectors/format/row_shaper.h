@@ -59,7 +59,7 @@ private:
     static constexpr std::size_t kAbsent = ColumnPlan::kAbsent;
 
     void placeFields(const Job& job, const StreamSchema& own, std::size_t source);
-    void placeTable(const std::vector<std::string>& names, const std::string& timeField);
+    Status placeTable(const StreamSchema& schema, std::size_t source, const std::string& timeField);
     Status addSteps(const StreamSchema& schema, const std::vector<std::string>& derived);
     Result<Expression> compile(const std::string& text) const;
     // In row_, for who comes behind so many lets.
@@ -72,6 +72,7 @@ private:
     RejectReason evaluateLet(std::size_t index, ByteArena& arena);
     RejectReason evaluateLets(bool forWhere, ByteArena& arena);
     RejectReason readEventTime(RecordView& record);
+    RejectReason computeEventTime(RecordView& record) const;
     void readTimeOfFiltered(RecordView& record, ByteArena& arena);
     RejectReason readKey(RecordView& record, ByteArena& arena);
     RejectReason readValues(RecordView& record, ByteArena& arena);
@@ -90,6 +91,7 @@ private:
     bool nullKeyIsEmpty_ = false;  // else the row is rejected
     std::vector<std::size_t> key_, numbers_, texts_;  // a SQL table has only texts
     std::size_t time_ = kAbsent;
+    std::shared_ptr<const ComputedTime> computedTime_;  // in place of time_
     std::size_t type_ = kAbsent;
     std::int64_t plainMinute_ = kNoTime;  // see FieldForms::repeatsAfter()
     TimeUse timeUse_ = TimeUse::kNone;

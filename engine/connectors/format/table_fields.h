@@ -25,16 +25,26 @@ struct TableFields {
     static std::string stored(std::size_t source, Kind kind, const std::string& name);
     // Stored among the fields to set readsConnectJson.
     static std::string connectMark(std::size_t source);
+    // Likewise for computesTime.
+    static std::string timeMark(std::size_t source);
 
     bool has(const std::string& name, Kind kind) const;
 
     std::vector<std::string> names;
     std::vector<Kind> kinds;
     bool readsConnectJson = false;
+    bool computesTime = false;  // see computed_time.h
 };
 
-// False for a table without a time column and for a changelog. Such a source neither advances nor
-// holds back the stream time.
+// Digits after a zero or a plus sign, as in a postcode or a phone number.
+inline bool looksLikeCode(BytesView text)
+{
+    return text.size() > 1 && (text[0] == '0' || text[0] == '+')
+           && text.find_first_not_of("0123456789", 1) == BytesView::npos;
+}
+
+// False for a table without a time column, and for a changelog that no temporal join reads. Such a
+// source neither advances nor holds back the stream time.
 bool mayHaveEventTime(const StreamSchema& schema, std::size_t source);
 
 }  // namespace foreshard

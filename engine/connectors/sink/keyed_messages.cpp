@@ -10,10 +10,11 @@
 namespace foreshard {
 namespace {
 
-std::string jsonValueOf(const Cell& cell, TimestampFormat timestamps)
+std::string jsonValueOf(const Cell& cell, CellType type, TimestampFormat timestamps)
 {
     std::string text = jsonCell(cell);
-    if (timestamps == TimestampFormat::kSql && std::holds_alternative<EventTime>(cell)) {
+    const bool isTime = std::holds_alternative<EventTime>(cell) || type == CellType::kLocalTime;
+    if (timestamps == TimestampFormat::kSql && isTime) {
         std::ranges::replace(text, 'T', ' ');
         std::erase(text, 'Z');
     }
@@ -28,7 +29,7 @@ Bytes jsonObjectOf(const std::vector<OutputColumn>& columns, const OutputRow& ro
         object.append(object.empty() ? "{" : ",")
             .append(jsonString(column.name))
             .append(":")
-            .append(jsonValueOf(row.cells[column.place], timestamps));
+            .append(jsonValueOf(row.cells[column.place], column.type, timestamps));
     return object + '}';
 }
 

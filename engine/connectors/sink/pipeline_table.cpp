@@ -10,6 +10,7 @@
 #include "engine/connectors/sink/sql_values.h"
 
 #include <algorithm>
+#include <cfloat>
 #include <map>
 
 namespace foreshard {
@@ -61,6 +62,10 @@ SqlValue valueAt(const SqlTable::Column& column, const RowChange& change, std::s
     if (text && column.primary) return distinctText(*text, keyBytesMax);
     if (text && column.from == SqlTable::From::kWholeKey && !isShortened(*text, keyBytesMax))
         return {};
+    // SQLite would round a text to 15 digits, which merges keys. It keeps this form as a BLOB.
+    const auto* const number = std::get_if<LongNumber>(&cell);
+    if (number != nullptr && (column.primary || number->text.find('.') > DBL_DIG + 1))
+        return SqlTypedText{nativeTypeOf(CellType::kDecimal), std::string(number->text)};
     return valueOf(cell, column.type);
 }
 

@@ -37,7 +37,7 @@ struct SqlStatement {
 };
 
 struct SqlDialect {
-    std::array<std::string_view, 8> types;        // by CellType
+    std::array<std::string_view, 11> types;       // by CellType
     bool isPostgres = false;
     std::size_t keyBytesMax = SIZE_MAX;           // that an index takes
     std::size_t nameBytesMax = SIZE_MAX;          // of a column

@@ -25,11 +25,14 @@ bool isStorable(BytesView text)
 
 // From pg_type.dat; the OIDs of built-in types never change.
 constexpr std::uint32_t kBooleanOid = 16;
+constexpr std::uint32_t kBytesOid = 17;
 constexpr std::uint32_t kBigintOid = 20;
 constexpr std::uint32_t kTextOid = 25;
 constexpr std::uint32_t kDoubleOid = 701;
 constexpr std::uint32_t kMoneyOid = 790;
 constexpr std::uint32_t kDateOid = 1082;
+constexpr std::uint32_t kTimeOid = 1083;
+constexpr std::uint32_t kTimestampOid = 1114;
 constexpr std::uint32_t kTimestampTzOid = 1184;
 constexpr std::uint32_t kNumericOid = 1700;
 
@@ -51,6 +54,9 @@ SqlTypedText typedTextOf(const SqlValue& value, const SqlTable::Column& column)
     // The type `time` accepts a date only before a blank.
     if (column.type == CellType::kTime && type.category == 'D')
         std::ranges::replace(text, 'T', ' ');
+    // The server would read a local time in the zone of its session.
+    if (column.type == CellType::kLocalTime && type.category == 'D')
+        std::ranges::replace(text += 'Z', 'T', ' ');
     return {type.oid, std::move(text)};
 }
 
@@ -120,7 +126,11 @@ SqlValue valueOf(const Cell& cell, CellType type)
                        return exact.scale == 0 ? SqlValue(exact.digits) : SqlValue(csvCell(cell));
                    },
                    [&](Number number) { return orText(number.value); },
-                   [&](EventTime time) { return orText(std::chrono::milliseconds(time.ms)); }},
+                   [](LongNumber number) { return SqlValue(std::string(number.text)); },
+                   [&](EventTime time) {
+                       return time.micros != 0 ? SqlValue(csvCell(cell))
+                                               : orText(std::chrono::milliseconds(time.ms));
+                   }},
         cell);
 }
 
@@ -138,8 +148,9 @@ std::string plainTextOf(const SqlValue& value)
 
 std::uint32_t nativeTypeOf(CellType type)
 {
-    static constexpr std::array kOids = {kBigintOid,  kDoubleOid,  kTextOid, kTimestampTzOid,
-                                         kNumericOid, kBooleanOid, kDateOid, kTextOid};
+    static constexpr std::array kOids = {kBigintOid,    kDoubleOid,  kTextOid, kTimestampTzOid,
+                                         kNumericOid,   kBooleanOid, kDateOid, kTextOid,
+                                         kTimestampOid, kTimeOid,    kBytesOid};
     return kOids.at(static_cast<std::size_t>(type));
 }
 

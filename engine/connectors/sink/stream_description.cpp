@@ -117,7 +117,7 @@ std::optional<StreamDescription> unpackDescription(BytesView message)
         OperatorLayout one{in.text(), in.upTo(RowEffect::kChanges), in.number()};
         in.list([&] {
             one.columns.push_back(
-                {in.text(), in.upTo(CellType::kJson), in.upTo(layout.cells.size() - 1)});
+                {in.text(), in.upTo(CellType::kBytes), in.upTo(layout.cells.size() - 1)});
         });
         layout.operators.push_back(std::move(one));
     });

@@ -31,7 +31,7 @@ bool altersValues(const CatalogColumn& column, CellType values, const SqlDialect
     if (isFor(CellType::kWhole)) return dialect.isPostgres || !areNumbers;
     // SQLite would sort and compare the numbers as text.
     if (isFor(CellType::kText)) return !dialect.isPostgres;
-    if (isFor(CellType::kTime)) return values != CellType::kDate;
+    if (isFor(CellType::kTime)) return values != CellType::kDate && values != CellType::kLocalTime;
     if (isFor(CellType::kNumber)) return values != CellType::kDecimal;
     return isFor(CellType::kDate) || isFor(CellType::kBoolean);
 }

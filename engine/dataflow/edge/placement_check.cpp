@@ -44,7 +44,7 @@ Result<PlacementCheck> PlacementCheck::of(const StreamSchema& schema, PartitionS
         const auto column = std::ranges::find(columns, declared.field, &sql::Field::name);
         if (column == columns.end()) continue;
         rule.index = static_cast<std::size_t>(column - columns.begin());
-        if (column->type.kind == sql::TypeKind::kText) rule.kind = Kind::kTextColumn;
+        if (column->type == sql::DataType{sql::TypeKind::kText}) rule.kind = Kind::kTextColumn;
         if (column->type.kind == sql::TypeKind::kBigint) rule.kind = Kind::kIntegerColumn;
         FS_TRY(const Dialect dialect, dialectOf(schema, i));
         FS_TRY(rule.cells, sql::CellReader::of(dialect));

@@ -24,8 +24,9 @@ void addSample(std::vector<RejectSample>& samples, const ParsedBatch& parsed, st
     const auto first = std::find_if(samples.begin(), samples.end(), same);
     if (first != samples.end())
         samples.erase(std::remove_if(first + 1, samples.end(), same), samples.end());
+    const auto detail = parsed.rejectDetails.find(i);
     samples.push_back({record.offset, parsed.lines[i], record.reason, parsed.originOf(i),
-                       readable(lineOf(record), kSampleBytes)});
+                       readable(detail == parsed.rejectDetails.end() ? lineOf(record) : detail->second, kSampleBytes)});
 }
 
 }  // namespace

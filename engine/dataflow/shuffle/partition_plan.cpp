@@ -157,7 +157,11 @@ private:
 
     bool needsWholeKeys(const Stage& stage) const
     {
-        if (!std::holds_alternative<PassOperator>(stage.operation)) return true;
+        if (!std::holds_alternative<PassOperator>(stage.operation)
+            && !std::holds_alternative<ClockOperator>(stage.operation)
+            && !std::holds_alternative<WatermarkOperator>(stage.operation)
+            && !std::holds_alternative<RecallOperator>(stage.operation))
+            return true;
         if (stage.output && !plan_.outputs[*stage.output].primaryKey.empty()) return true;
         // A stage retracts a row in the partition that has inserted it. A source may not.
         return std::ranges::any_of(stage.inputs,

@@ -17,7 +17,9 @@ sql::TablePartitioning checkedPartitioning(const sql::SourceTable& table,
     if (declared.field.empty() || table.envelope != sql::Envelope::kNone) return {};
     for (std::size_t i = 0; i < table.columns.size(); ++i) {
         const sql::TypeKind kind = table.columns[i].type.kind;
+        // Two spellings of one value may be in different partitions.
         if (table.columns[i].name == declared.field
+            && table.columns[i].type.form == sql::TypeForm::kPlain
             && (kind == sql::TypeKind::kText || kind == sql::TypeKind::kBigint))
             return {{i},
                     std::to_string(declared.modulus(partitions)) + nameOf(declared.partitioner)

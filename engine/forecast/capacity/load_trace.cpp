@@ -2,7 +2,10 @@
 
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/format/csv_syntax.h"
+#include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/field_values.h"
+#include "engine/connectors/format/form_detection.h"
+#include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/text_decoder.h"
 
 #include <algorithm>
@@ -49,21 +52,52 @@ Result<Bytes> decodeTrace(std::string_view csv)
     }
 }
 
+// Rewrites dates and numbers that a source would detect, to their usual forms.
+Status normalizeTrace(TraceTable& table)
+{
+    constexpr std::size_t kSampledRows = 2000;
+    for (std::size_t column = 0; column < table.names.size(); ++column) {
+        std::vector<std::string> values;
+        for (std::size_t i = 0; i < table.rows.size(); i += table.rows.size() / kSampledRows + 1)
+            values.push_back(table.rows[i].fields[column]);
+        DetectedForms found;
+        detectDates(values, found);
+        if (!found.doubts.empty())
+            return Error{Errc::kInvalid, "the order of day and month in " + values[0]
+                                             + " is ambiguous: write the dates as 2026-03-01"};
+        if (found.words.empty()) detectNumbers(values, 1, found);
+        if (found.words.empty()) continue;
+        StreamSchema schema;
+        schema.dialect = found.words;
+        FS_TRY(const Dialect dialect, dialectOf(schema));
+        FS_TRY(const FieldForms forms, FieldForms::of(dialect));
+        for (TraceRow& row : table.rows) {
+            ByteArena arena;
+            BytesView text = row.fields[column];
+            if (forms.hasPlainNumbers())
+                forms.convertTime(text, TimeForm::kIso, arena);
+            else
+                text = forms.plainNumber(text, arena).value_or(text);
+            row.fields[column] = std::string(text);
+        }
+    }
+    return {};
+}
+
 Result<TraceTable> splitTrace(BytesView text)
 {
     TraceTable table;
     Dialect dialect;
+    dialect.comment = "#";
+    const CsvHeader header = guessCsvHeader(text, dialect).value_or(CsvHeader{});
+    table.delimiter = dialect.delimiter = header.delimiter;
+    std::size_t number = lineFeeds(text.substr(0, header.begin)) + 1;
     std::vector<CsvField> fields;
-    for (std::size_t number = 1; !text.empty(); ++number) {
+    for (text.remove_prefix(header.begin); !text.empty(); ++number) {
         const std::size_t length = std::min(text.find('\n'), text.size() - 1) + 1;
         const BytesView line = withoutLineEnd(text.substr(0, length));
         text.remove_prefix(length);
-        if (line.find_first_not_of(" \t,;") == BytesView::npos || line.starts_with('#')
-            || line.starts_with("sep="))
-            continue;
-        if (const auto at = line.find_first_of(",;\t|");
-            table.names.empty() && at != BytesView::npos)
-            table.delimiter = dialect.delimiter = line[at];
+        if (line.find_first_not_of(" \t,;") == BytesView::npos || line.starts_with('#')) continue;
         if (CsvSyntax(dialect).split(line, fields) != RejectReason::kNone)
             return badTraceLine(number, "is not valid CSV");
         TraceRow row{number, {}};
@@ -83,6 +117,7 @@ Result<TraceTable> splitTrace(BytesView text)
         return Error{Errc::kInvalid,
                      "the file has fewer than two rows: give a CSV file with a header and one row "
                      "for each step"};
+    FS_TRY_STATUS(normalizeTrace(table));
     return table;
 }
 

@@ -157,14 +157,11 @@ std::string takerOf(const AssignmentState& map, const std::string& key)
 }
 
 // Null for a job made of flags. Records can also be located without the schema.
-Result<std::shared_ptr<const sql::Plan>> planToFollow(Disk& disk, const DataDirectory& data,
-                                                      const LocateCommand& what)
+Result<std::shared_ptr<const sql::Plan>> planToFollow(Disk& disk, const DataDirectory& data)
 {
     const Result<StreamSchema> schema = schemaOf(disk, data);
     if (!schema.ok()) return std::shared_ptr<const sql::Plan>();
-    FS_TRY(auto plan, sql::planOf(*schema));
-    if (what.byKey) FS_TRY_STATUS(traitsOf(*schema).check(JobCommand::kLocateKey, what.key));
-    return plan;
+    return sql::planOf(*schema);
 }
 
 }  // namespace
@@ -174,11 +171,15 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
 {
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
-    FS_TRY(const auto plan, planToFollow(disk, dataDirectory, what));
+    FS_TRY(const auto plan, planToFollow(disk, dataDirectory));
     CommandReply reply;
     WorkCount work(watch);
     if (plan && !what.trails.empty()) {
         FS_TRY_STATUS(StageSearch(*plan, archive, known, work).resume(what, reply));
+        return reply;
+    }
+    if (plan && what.byKey) {
+        FS_TRY_STATUS(StageSearch(*plan, archive, known, work).findKey(what.key, hitsMax, reply));
         return reply;
     }
     BoxCatalog catalog = archive.catalog();

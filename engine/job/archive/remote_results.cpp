@@ -58,6 +58,7 @@ ResultQuery queryOf(const ResultsCommand& command, const JobResult& result)
 {
     ResultQuery query;
     query.name = command.name;
+    query.withOpenWindows = command.withOpenWindows;
     query.streamTimeMs = std::max(query.streamTimeMs, command.streamTimeMs);
     if (command.asOf != ResultsCommand::kAll) query.asOf = command.asOf;
     if (query.asOf) query.streamTimeMs = kNoTime;

@@ -263,10 +263,10 @@ Result<std::size_t> resultIndexOf(const CompiledJob& job, const ResultQuery& que
 class QueryRun {
 public:
     QueryRun(const TableBuilder::Request& request, const Archive& archive,
-             const ControlState& known, const WorkWatch& watch)
-        : request_(request), archive_(archive), known_(known), work_(watch)
+             const ControlState& known, const WorkWatch& watch, std::uint32_t stage)
+        : request_(request), archive_(archive), known_(known), work_(watch), stage_(stage)
     {
-        if (stage() > 0) ofStage_ = shardsOfStage(known.assignment, stage());
+        if (stage > 0) ofStage_ = shardsOfStage(known.assignment, stage);
     }
 
     Result<ResultTable> run()
@@ -277,9 +277,7 @@ public:
         if (const ShardGroups groups = groupsToRead(); !groups.empty()) {
             if (Result<ResultTable> table = byGroups(groups); isFinal(table)) return table;
         }
-        Result<ShardStates> states =
-            statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to(), ofStage_));
-        if (!states.ok()) states = statesOfAll(archive_.allFrames());
+        Result<ShardStates> states = latestStates();
         const bool mayReplay = states.ok() || request_.query.asOf;
         Result<ResultTable> table = build(std::move(states));
         if (isFinal(table)) return table;
@@ -297,7 +295,33 @@ public:
     }
 
 private:
-    std::uint32_t stage() const { return request_.result().stage; }
+    std::uint32_t stage() const { return stage_; }
+    bool closesWindows() const { return stage_ > 0 && request_.query.withOpenWindows; }
+
+    Result<ShardStates> latestStates()
+    {
+        Result<ShardStates> states = statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to(), ofStage_));
+        if (states.ok()) return states;
+        return statesOfAll(archive_.allFrames());
+    }
+
+    void unite(ShardStates& states) const
+    {
+        if (states.empty()) states.push_back(std::make_unique<KeyedState>(request_.job.keyed()));
+        for (; states.size() > 1; states.pop_back())
+            states.front()->unite(*states.back());
+    }
+
+    Status closeOpenWindows(ShardStates& states) const
+    {
+        unite(states);
+        const auto stateOfStage = [this](std::uint32_t earlier) -> Result<std::unique_ptr<KeyedState>> {
+            FS_TRY(ShardStates own, QueryRun(request_, archive_, known_, {}, earlier).latestStates());
+            unite(own);
+            return std::move(own.front());
+        };
+        return request_.job.closeOpenWindows(*states.front(), stage_, stateOfStage);
+    }
 
     Status apply(KeyedState& state, std::span<const ShardReplay::Pending> frames)
     {
@@ -324,7 +348,7 @@ private:
 
     ShardGroups groupsToRead() const
     {
-        if (request_.query.asOf || (!request_.wantedKeys() && !request_.isLimited())) return {};
+        if (closesWindows() || request_.query.asOf || (!request_.wantedKeys() && !request_.isLimited())) return {};
         return independentShards(known_, request_.query.key);
     }
 
@@ -386,6 +410,7 @@ private:
     Result<ResultTable> build(Result<ShardStates> states) const
     {
         if (!states.ok()) return states.error();
+        if (closesWindows()) FS_TRY_STATUS(closeOpenWindows(*states));
         TableBuilder builder(request_);
         FS_TRY_STATUS(builder.add(std::move(*states)));
         return builder.finish();
@@ -395,6 +420,7 @@ private:
     const Archive& archive_;
     const ControlState& known_;
     WorkCount work_;
+    std::uint32_t stage_;
     std::set<ShardId> ofStage_;
     std::vector<FrameEntry> frames_;
     std::map<ShardId, ShardReplay> shards_;  // point into frames_
@@ -412,7 +438,7 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
         FS_TRY(request.streamTimeMs, streamTimeAt(archive, request.to()));
         request.streamTimeMs = std::max(request.streamTimeMs, query.streamTimeMs);
     }
-    return QueryRun(request, archive, known, watch).run();
+    return QueryRun(request, archive, known, watch, request.result().stage).run();
 }
 
 }  // namespace

@@ -90,6 +90,7 @@ struct ResultQuery {
     std::string name = {};     // of the operator or view; empty: the first one
     RowSelection rows = {};
     std::int64_t streamTimeMs = kNoTime;  // used if later than that of the directory
+    bool withOpenWindows = false;  // of a view; an operator always shows them
 };
 
 // With `asOf`: the state after exactly the records with an offset

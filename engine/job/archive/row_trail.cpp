@@ -3,9 +3,9 @@
 #include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
-#include <numeric>
 
 namespace foreshard {
 namespace {
@@ -25,10 +25,8 @@ std::int64_t subgroupOfRow(const sql::Stage& stage, const sql::StageFrame& frame
     if (group == nullptr || !group->partial) return 0;
     const sql::RowBatch& rows = frame.inputs[input];
     if (!group->window) return rows.retracts[row];
-    const sql::WindowSpec& window = *group->window;
-    const std::int64_t ms = rows.columns[stage.inputs[input].timeColumn.value()].cells[row];
-    return isEventTime(ms) ? floorTo(ms - window.offsetMs, std::gcd(window.sizeMs, window.everyMs))
-                           : sql::kNullCell;
+    const std::int64_t ms = rows.columns[stage.inputs[input].timeColumn.value()].millisAt(row);
+    return isEventTime(ms) ? sql::WindowBounds(*group->window).paneOf(ms).startMs : sql::kNullCell;
 }
 
 // Operators merge the changes of a key within a frame, under the origin of the key's last row.
@@ -53,6 +51,7 @@ std::uint64_t lastOriginOfKey(const sql::Stage& stage, const sql::StageFrame& fr
 bool emitsInputOnTimers(const sql::Stage& stage)
 {
     if (const auto* top = std::get_if<sql::TopOperator>(&stage.operation)) return top->perWindow;
+    if (std::holds_alternative<sql::ClockOperator>(stage.operation)) return true;
     return std::holds_alternative<sql::OverOperator>(stage.operation)
            && stage.inputs.front().timeColumn;
 }
@@ -75,12 +74,14 @@ RowTrail::RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::s
         if (from.fromSource && from.clock == sql::Clock::kEvent)
             watermarkMs = std::max({watermarkMs, frame.streamTimeMs - from.delayMs,
                                     rows.watermarks[row] - from.delayMs});
-        expectWindow(*group->window, rows.columns[from.timeColumn.value()].cells[row], watermarkMs);
+        expectWindow(*group->window, rows.columns[from.timeColumn.value()].millisAt(row),
+                     watermarkMs);
         return;
     }
     origins_ = {rows.origins[row]};
-    if (std::holds_alternative<sql::JoinOperator>(stage.operation)) {
+    if (const auto* join = std::get_if<sql::JoinOperator>(&stage.operation)) {
         expectJoined(stage, from, rows, row);
+        if (join->isTemporal) origins_.clear();
         return;
     }
     const bool upserts = std::holds_alternative<sql::UpsertOperator>(stage.operation);
@@ -158,7 +159,7 @@ void RowTrail::expectWindow(const sql::WindowSpec& window, std::int64_t timeMs,
 {
     ColumnTest start{.column = tests_.size(), .most = timeMs};
     ColumnTest end{.column = start.column + 1, .least = std::max(timeMs, watermarkMs) + 1};
-    if (window.everyMs > 0) {
+    if (window.hasFixedSize()) {
         // Either bound identifies a window of fixed size.
         start.least = end.least - window.sizeMs;
         end.most = timeMs + window.sizeMs;

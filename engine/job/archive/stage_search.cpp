@@ -1,8 +1,13 @@
 #include "engine/job/archive/stage_search.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/stage_slots.h"
 #include "engine/common/wire/varint.h"
+#include "engine/connectors/format/csv_syntax.h"
 #include "engine/job/archive/stage_replay.h"
+#include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/table/output_rows.h"
 
 namespace foreshard {
@@ -22,6 +27,27 @@ void addRowToHit(LocateHit& hit, const sql::Fields& fields, const sql::RowBatch&
         hit.line += (i == 0 ? " " : ", ") + fields[i].name + '='
                     + jsonCell(sql::cellOf(rows.columns[i], row, texts));
     hit.line.resize(std::min(hit.line.size(), LocateHit::kLineBytes));
+}
+
+// One row with the key's columns. Nothing: the text is no key of this input.
+std::optional<sql::RowBatch> keyOfText(const sql::StageInput& input, BytesView text,
+                                       sql::ValueContext& values)
+{
+    const CsvSyntax syntax({});
+    std::vector<CsvField> parts{{text}};
+    if (input.key.size() > 1 && syntax.split(text, parts) != RejectReason::kNone) return {};
+    if (parts.size() != input.key.size()) return {};
+    sql::RowBatch key;
+    for (const std::size_t i : input.key) {
+        const CsvField& part = parts[key.columns.size()];
+        sql::Column& column = key.columns.emplace_back(sql::Column{input.columns[i].type});
+        if (part.text.empty() && !part.quoted)
+            column.appendNull();
+        else if (!sql::appendParsedValue(column, syntax.text(part, values.texts), values))
+            return {};
+    }
+    key.origins.push_back(0);
+    return key;
 }
 
 }  // namespace
@@ -143,6 +169,91 @@ void StageSearch::searchFrame(const FrameEntry& entry, const std::vector<Trails>
         }
     }
     if (hit.verified) hits.push_back(std::move(hit));
+}
+
+Status StageSearch::findKey(const std::string& key, std::size_t hitsMax, CommandReply& reply)
+{
+    BoxCatalog catalog = archive_.catalog();
+    catalog.skipDeletedSegments();
+    std::string found;
+    std::set<std::string> keys;
+    for (std::uint32_t number = 1; number <= plan_.stages.size(); ++number) {
+        const sql::Stage& stage = plan_.stages[number - 1];
+        sql::StageInput input = stage.inputs.front();
+        if (const sql::ChangeTable* const table = sql::changeTableOf(stage)) input.key = table->key;
+        std::string names;
+        for (const std::size_t i : input.key)
+            names.append(names.empty() ? "" : ",") += input.columns[i].name;
+        if (!names.empty()) keys.insert(names);
+        sql::ValueContext values;
+        const std::optional<sql::RowBatch> wanted = keyOfText(input, key, values);
+        if (!wanted) continue;
+        Bytes packed;
+        sql::packRow(*wanted, 0, sql::allColumns(input.key.size()), packed);
+        const std::set<ShardId> shards = shardsOfStage(known_.assignment, number);
+        std::uint64_t rows = 0;
+        FS_TRY_STATUS(catalog.forEachBatch({}, [&](std::span<const FrameEntry> frames) {
+            for (const FrameEntry& frame : frames) {
+                const auto hit =
+                    shards.contains(frame.shard) ? hitOfKey(frame, number, packed) : std::nullopt;
+                if (hit) rows += hit->records;
+                if (hit && reply.hits.size() < hitsMax) reply.hits.push_back(*hit);
+            }
+            return true;
+        }));
+        if (rows == 0) continue;
+        found += (found.empty() ? "" : "; ") + stage.name + " has " + std::to_string(rows)
+                 + (rows == 1 ? " row" : " rows") + " with this " + names
+                 + (input.key == stage.inputs.front().key ? takerOf(number, *wanted) : "");
+    }
+    if (reply.hits.size() == hitsMax) note("only the first frames are shown");
+    if (found.empty()) {
+        found =
+            keys.empty() ? "no stage has a key" : "no stage has a row with this key; the keys are";
+        for (const std::string& names : keys)
+            found += " (" + names + ")";
+    }
+    reply.message = printable("key '" + key + "': " + found + notes_);
+    return {};
+}
+
+std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uint32_t stage,
+                                               BytesView packedKey)
+{
+    const sql::Stage& own = plan_.stages[stage - 1];
+    const Result<Frame> read = archive_.read(entry);
+    work_.did(entry.place.size);
+    sql::StageFrame frame;
+    if (!read.ok() || !sql::decodeStageFrame(read->records, own, frame).ok()) {
+        note("some frames of stage " + own.name + " are unreadable");
+        return std::nullopt;
+    }
+    LocateHit hit = hitOfFrame(entry, archive_, known_.checkpoints);
+    hit.stage = stage;
+    hit.stageName = own.name;
+    const sql::ChangeTable* const table = sql::changeTableOf(own);
+    Bytes packed;
+    for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
+        const sql::StageInput& input = own.inputs[i];
+        for (std::size_t row = 0; row < frame.inputs[i].size(); ++row) {
+            packed.clear();
+            sql::packRow(frame.inputs[i], row, table != nullptr ? table->key : input.key, packed);
+            if (packed == packedKey) addRowToHit(hit, input.columns, frame.inputs[i], row);
+        }
+    }
+    return hit.verified ? std::optional(std::move(hit)) : std::nullopt;
+}
+
+std::string StageSearch::takerOf(std::uint32_t stage, sql::RowBatch key) const
+{
+    const SlotRange slots = slotsOfStage(stage, static_cast<std::uint32_t>(plan_.stages.size()));
+    sql::assignSlots(key, sql::allColumns(key.columns.size()), slots.first, slots.last);
+    Bytes stateKey;
+    sql::beginKey(stateKey, key.slots[0], 0);
+    for (const auto& [id, shard] : known_.assignment.shards)
+        if (inSlots(shard.slots)(stateKey))
+            return ", which " + nameOf(id) + " on " + nameOf(shard.node) + " receives";
+    return {};
 }
 
 void StageSearch::note(const std::string& text)

@@ -26,6 +26,8 @@ public:
     Status follow(const LocateCommand& what, std::uint64_t batch, CommandReply& reply);
     // The same for the rows that other partitions have sent, which `what.trails` describes.
     Status resume(const LocateCommand& what, CommandReply& reply);
+    // Finds the rows of a key, written as values between commas, in every stage with such a key.
+    Status findKey(const std::string& key, std::size_t hitsMax, CommandReply& reply);
 
 private:
     using Trails = std::vector<RowTrail>;
@@ -35,6 +37,10 @@ private:
     Trails trailsInto(const sql::StageInput& input, const sql::Stage& stage);
     void searchFrame(const FrameEntry& entry, const std::vector<Trails>& wanted,
                      std::vector<LocateHit>& hits);
+    // Nothing: the frame has no row of this key.
+    std::optional<LocateHit> hitOfKey(const FrameEntry& entry, std::uint32_t stage,
+                                      BytesView packedKey);
+    std::string takerOf(std::uint32_t stage, sql::RowBatch key) const;
     void note(const std::string& text);
 
     const sql::Plan& plan_;

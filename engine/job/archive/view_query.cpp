@@ -1,6 +1,8 @@
 #include "engine/job/archive/view_query.h"
 
+#include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/step_chain.h"
 #include "engine/query/sql/compile.h"
@@ -11,33 +13,34 @@
 namespace foreshard {
 namespace {
 
-// The inverse of sql::cellOf().
-void appendTypedCell(sql::Column& column, const Cell& cell)
+// The inverse of sql::cellOf(). The column's scale may be larger than the cell's.
+void appendTypedCell(sql::Column& column, const Cell& cell, sql::ValueContext& values)
 {
-    if (const auto* exact = std::get_if<ExactNumber>(&cell))
-        return column.cells.push_back(exact->digits);
+    const auto* const exact = std::get_if<ExactNumber>(&cell);
+    if (exact != nullptr && !column.type.isText()) return column.cells.push_back(exact->digits);
     if (const auto* number = std::get_if<Number>(&cell))
         return column.cells.push_back(sql::cellOfDouble(number->value));
-    if (const auto* truth = std::get_if<Boolean>(&cell))
-        return column.cells.push_back(truth->value ? 1 : 0);
-    if (const auto* time = std::get_if<EventTime>(&cell)) return column.cells.push_back(time->ms);
+    if (const auto* time = std::get_if<EventTime>(&cell))
+        return column.cells.push_back(column.type.scale == 0 ? time->ms
+                                                             : time->ms * 1000 + time->micros);
     if (const auto* json = std::get_if<JsonText>(&cell)) return column.texts.push_back(json->text);
     const auto* const text = std::get_if<BytesView>(&cell);
-    if (text == nullptr) return column.appendNull();
-    if (column.type.isText()) return column.texts.push_back(*text);
-    column.cells.push_back(sql::parseCell(*text, column.type).value_or(sql::kNullCell));
+    if (text != nullptr && column.type.isString()) return column.texts.push_back(*text);
+    if (std::holds_alternative<std::monostate>(cell)
+        || !sql::appendParsedValue(column, text != nullptr ? Bytes(*text) : csvCell(cell), values))
+        column.appendNull();
 }
 
 // The origins are the row numbers.
 sql::RowBatch typedColumnsOf(const ResultTable& table, const sql::Fields& fields,
-                             const sql::ColumnList& places)
+                             const sql::ColumnList& places, sql::ValueContext& values)
 {
     sql::RowBatch batch(fields);
     std::vector<Cell> cells;
     for (std::size_t row = 0; row < table.size(); ++row) {
         table.cells(row, cells);
         for (std::size_t i = 0; i < places.size(); ++i)
-            appendTypedCell(batch.columns[i], cells.at(places[i]));
+            appendTypedCell(batch.columns[i], cells.at(places[i]), values);
         batch.endRow(false, row, 0);
     }
     return batch;
@@ -90,8 +93,8 @@ Status filterView(ResultTable& table, const std::string& condition)
     for (const sql::Field& field : fields)
         places.push_back(
             static_cast<std::size_t>(std::ranges::find(header, field.name) - header.begin()));
-    sql::RowBatch rows = typedColumnsOf(table, fields, places);
     sql::ValueContext values;
+    sql::RowBatch rows = typedColumnsOf(table, fields, places, values);
     for (const auto* steps : {&stage.inputs.front().steps, &stage.steps}) {
         FS_TRY(const sql::StepChain chain, sql::StepChain::compile(*steps));
         FS_TRY_STATUS(chain.run(rows, values));
@@ -105,7 +108,9 @@ Status filterView(ResultTable& table, const std::string& condition)
 
 std::vector<Bytes> viewSortKeys(const ResultTable& table, std::size_t column)
 {
-    const sql::RowBatch values = typedColumnsOf(table, {table.view().columns.at(column)}, {column});
+    sql::ValueContext texts;
+    const sql::RowBatch values =
+        typedColumnsOf(table, {table.view().columns.at(column)}, {column}, texts);
     const sql::SortKey by;
     std::vector<Bytes> keys(values.size());
     for (std::size_t row = 0; row < keys.size(); ++row)

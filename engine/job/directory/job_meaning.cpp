@@ -105,6 +105,12 @@ StreamSchema underStoredRules(StreamSchema wanted, const StreamSchema& stored)
 {
     std::erase(wanted.dialect, kCurrentRulesWord);
     if (hasCurrentRules(stored)) wanted.dialect.emplace_back(kCurrentRulesWord);
+    // Every compilation detects the format of a table again, from files that may have grown.
+    if (stageCountOf(wanted) > 0) {
+        std::erase_if(wanted.dialect, isDetectedWord);
+        for (NamedSource& source : wanted.sources)
+            std::erase_if(source.options, isDetectedWord);
+    }
     inheritDetected(wanted.dialect, stored.dialect);
     for (std::size_t i = 0; i < std::min(wanted.sources.size(), stored.sources.size()); ++i)
         inheritDetected(wanted.sources[i].options, stored.sources[i].options);

@@ -68,6 +68,14 @@ public:
     // Fires all timers up to `timeMs`. Their rows belong to the record at `offset`.
     virtual void advanceTime(KeyedState& state, std::uint32_t stage, std::int64_t timeMs,
                              Offset offset) const = 0;
+    // Puts the rows of the open windows into a view, as if the input ended now. `stateOf` gives the
+    // united state of an earlier stage. REQUIRES: `state` is that of all shards of the stage.
+    using StateOfStage = std::function<Result<std::unique_ptr<KeyedState>>(std::uint32_t)>;
+    virtual Status closeOpenWindows(KeyedState& /*state*/, std::uint32_t /*stage*/,
+                                    const StateOfStage& /*stateOf*/) const
+    {
+        return {};
+    }
     // Whether the job has this stage, and the stage can decode the payload.
     virtual bool acceptsFrame(std::uint32_t stage, BytesView payload) const = 0;
 

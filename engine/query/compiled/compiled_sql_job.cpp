@@ -7,6 +7,7 @@
 #include "engine/query/compiled/stage_applier.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/stage/open_windows.h"
 #include "engine/query/pipeline/stage/view_rows.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -104,6 +105,12 @@ public:
         header.timers = UINT32_MAX;
         while (EntryStore(state).nextDue(timeMs) != nullptr)
             plan_->compiled(stage).run(state, {{}, kNoTime, timeMs}, header);
+    }
+
+    Status closeOpenWindows(KeyedState& state, std::uint32_t stage,
+                            const StateOfStage& stateOf) const override
+    {
+        return sql::closeOpenWindows(*plan_, state, stage, stateOf);
     }
 
     bool acceptsFrame(std::uint32_t stage, BytesView payload) const override

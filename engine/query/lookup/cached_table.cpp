@@ -28,7 +28,7 @@ std::string keyAsJson(const RowBatch& keys, std::size_t row)
     for (const Column& column : keys.columns) {
         if (column.isNullAt(row)) return {};
         Operand value = Operand::of(column);
-        if (column.type.isText()) {
+        if (column.type.isString()) {
             const BytesView bytes = column.texts[row];
             if (!isUtf8(bytes) || bytes.find('\0') != BytesView::npos) return {};
             value.type = {TypeKind::kText};

@@ -5,6 +5,8 @@
 #include "engine/connectors/format/text_decoder.h"
 #include "engine/query/lookup/keyed_rows.h"
 #include "engine/query/lookup/table_kinds.h"
+#include "engine/query/pipeline/table/table_inference.h"
+#include "engine/query/pipeline/table/table_options.h"
 
 #include <fcntl.h>
 #include <mutex>
@@ -35,13 +37,14 @@ Result<FileVersion> versionOfFile(const std::string& path)
 
 Result<Bytes> readLookupText(const LookupAddress& address, std::size_t size)
 {
+    FS_TRY(const Dialect dialect, dialectOfWords(address.dialect));
     const Error tooLarge{
         Errc::kInvalid,
         address.path + " holds more than 512 MiB: import it into SQLite or PostgreSQL"};
     if (size > kLookupFileBytesMax) return tooLarge;
     FS_TRY(const UniqueFd file, openRegular(address.path, O_RDONLY, "read"));
     FS_TRY(const Bytes raw, readAt(file.get(), 0, size, address.path));
-    TextDecoder decoder({address.dialect.encoding});
+    TextDecoder decoder({dialect.encoding});
     decoder.give(raw);
     for (Bytes text; text.size() <= kLookupFileBytesMax;) {
         FS_TRY(const Bytes more, decoder.take(true).during(address.path));
@@ -66,11 +69,27 @@ BytesView firstCsvRow(BytesView text, const CsvSyntax& syntax)
     return text;
 }
 
-Result<RowBatch> parseLookupCsv(BytesView text, Dialect dialect, const LookupStep& step,
-                                ValueContext& context)
+// With the forms of numbers and dates that a source would detect.
+Result<Dialect> dialectOfLookup(BytesView text, std::vector<std::string> words,
+                                const LookupStep& step, const std::vector<std::string>& names)
+{
+    constexpr std::size_t kSampledBytes = 1U << 20U;
+    FS_TRY(const Dialect given, dialectOfWords(words));
+    const TextPiece start{Bytes(text.substr(
+        0, text.size() <= kSampledBytes ? kSampledBytes : text.rfind('\n', kSampledBytes)))};
+    const DetectedForms found =
+        detectTableForms(sampleCsv({&start, 1}, given, names), step.columns, given);
+    words.insert(words.end(), found.words.begin(), found.words.end());
+    return dialectOfWords(std::move(words));
+}
+
+Result<RowBatch> parseLookupCsv(BytesView text, const std::vector<std::string>& words,
+                                const LookupStep& step, ValueContext& context)
 {
     std::vector<std::string> names(step.columns.size());
     std::ranges::transform(step.columns, names.begin(), &Field::name);
+    FS_TRY(Dialect dialect, dialectOfLookup(text, words, step, names));
+    FS_TRY(const CellReader cells, CellReader::of(dialect));
     const auto header = findCsvHeader(text, true, dialect, names);
     if (!header)
         return Error{Errc::kInvalid, "the file is empty: write a header with the column names"};
@@ -85,7 +104,9 @@ Result<RowBatch> parseLookupCsv(BytesView text, Dialect dialect, const LookupSte
     for (BytesView rest = text.substr(header->end); !rest.empty();) {
         const BytesView row = firstCsvRow(rest, syntax);
         rest.remove_prefix(row.size());
-        if (trimmed(withoutLineEnd(row)).empty()) continue;
+        if (trimmed(withoutLineEnd(row)).empty()
+            || (!dialect.comment.empty() && row.starts_with(dialect.comment)))
+            continue;
         if (syntax.split(withoutLineEnd(row), fields) != RejectReason::kNone
             || fields.size() != header->names.size()) {
             return Error{
@@ -100,7 +121,7 @@ Result<RowBatch> parseLookupCsv(BytesView text, Dialect dialect, const LookupSte
                 && (field.text.empty() || std::ranges::count(dialect.nulls, field.text) > 0);
             texts[i] = null ? kNullText : syntax.text(field, context.texts);
         }
-        appendLookupRow(rows, step, texts, context);
+        appendLookupRow(rows, step, texts, context, dialect.hasPlainFields() ? nullptr : &cells);
     }
     return rows;
 }

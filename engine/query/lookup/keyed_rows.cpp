@@ -1,28 +1,14 @@
 #include "engine/query/lookup/keyed_rows.h"
 
 #include "engine/connectors/format/readable.h"
-#include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/packed_row.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
 
 namespace foreshard::sql {
 namespace {
-
-bool appendParsed(Column& column, BytesView text, ValueContext& context)
-{
-    if (!column.type.isText()) {
-        const auto cell = parseCell(text, column.type);
-        if (cell) column.cells.push_back(*cell);
-        return cell.has_value();
-    }
-    if (column.type.kind == TypeKind::kJson) text = json::Validator().valueOf(text);
-    if (isNull(text) || !isUtf8(text) || text.find('\0') != BytesView::npos) return false;
-    column.texts.push_back(context.keep(text));
-    return true;
-}
 
 // Returns the bytes copied.
 std::size_t keepTexts(Column& column, ValueContext& context)
@@ -38,12 +24,16 @@ std::size_t keepTexts(Column& column, ValueContext& context)
 }  // namespace
 
 void appendLookupRow(RowBatch& rows, const LookupStep& step, std::span<const BytesView> texts,
-                     ValueContext& context)
+                     ValueContext& context, const CellReader* cells)
 {
     for (std::size_t i = 0; i < texts.size(); ++i) {
         Column& column = rows.columns[i];
-        if (!isNull(texts[i]) && appendParsed(column, texts[i], context)) continue;
-        column.appendNull();
+        if (cells != nullptr && (column.type.isNumber() || column.type.isTemporal())) {
+            if (cells->append(texts[i], context.texts, column)) continue;
+        } else {
+            if (!isNull(texts[i]) && appendParsedValue(column, texts[i], context)) continue;
+            column.appendNull();
+        }
         if (texts[i].empty()) continue;
         context.errors.add(step.table + "." + step.columns[i].name + ": '" + readable(texts[i], 60)
                            + "' is not a valid " + typeText(column.type));

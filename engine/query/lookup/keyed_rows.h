@@ -1,12 +1,14 @@
 #pragma once
 // KeyedRows holds rows of a lookup table in memory, with a hash index on their key.
+#include "engine/query/pipeline/steps/cell_reader.h"
 #include "engine/query/pipeline/steps/step_chain.h"
 
 namespace foreshard::sql {
 
 // Appends a row of the table from the texts of its columns. An unusable value is NULL, and counted.
+// `cells` reads numbers and times in a file's dialect.
 void appendLookupRow(RowBatch& rows, const LookupStep& step, std::span<const BytesView> texts,
-                     ValueContext& context);
+                     ValueContext& context, const CellReader* cells = nullptr);
 // The key columns of rows of the table.
 RowBatch lookupKeysOf(const RowBatch& rows, const ColumnList& key);
 

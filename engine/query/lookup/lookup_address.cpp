@@ -2,9 +2,11 @@
 
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/format/csv_header.h"
+#include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/table/table_options.h"
 
 #include <algorithm>
 
@@ -70,16 +72,20 @@ Status expandLookupUri(Options& options)
     return {};
 }
 
-Status readCsvOptions(LookupOptionReader& options, Dialect& dialect)
+Status readCsvOptions(LookupOptionReader& options, std::vector<std::string>& words)
 {
     if (options.take("format", "csv") != "csv") return wrongLookupOption("format", "'csv'");
-    std::string delimiter = options.take("delimiter");
-    if (delimiter == "tab" || delimiter == "\\t") delimiter = "\t";
-    if (delimiter.size() > 1) return wrongLookupOption("delimiter", "';' or 'tab'");
-    dialect.delimiterGiven = !delimiter.empty();
-    if (dialect.delimiterGiven) dialect.delimiter = delimiter[0];
-    dialect.encoding = options.take("encoding");
-    dialect.nulls = {options.take("null")};
+    for (const std::string name : {"delimiter", "quote", "escape", "comment", "encoding", "null",
+                                   "decimal", "thousands", "time_format", "time_zone"}) {
+        const std::string value = options.take(name);
+        if (value.empty()) continue;
+        std::ranges::replace(words.emplace_back(name), '_', '-');
+        words.back().append("=").append(value);
+        const Result<Dialect> dialect = dialectOfWords(words);
+        if (!dialect.ok() && name == "delimiter") return wrongLookupOption(name, "';' or 'tab'");
+        FS_TRY_STATUS(dialect);
+    }
+    FS_TRY_STATUS(FieldForms::of(dialectOfWords(words).value()));
     return {};
 }
 

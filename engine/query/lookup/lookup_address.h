@@ -1,7 +1,6 @@
 #pragma once
 // The options of a lookup table, parsed. Nothing is opened here.
 #include "engine/common/base/time.h"
-#include "engine/connectors/format/dialect.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {
@@ -20,7 +19,7 @@ struct LookupAddress {
     };
     Kind kind = Kind::kCsv;
     std::string path;
-    Dialect dialect;
+    std::vector<std::string> dialect;               // as words, such as "decimal=,"
     std::string table;                              // in the database
     std::map<std::string, std::string> connection;  // by libpq's keywords; may hold a password
     LookupCacheLimits cache;

@@ -56,7 +56,7 @@ KeyComparison compareLookupKey(const ServerColumn& column, TypeKind declared,
                                const std::string& key)
 {
     const std::string plain = column.sql() + " = ";
-    const bool isNumber = declared >= TypeKind::kBigint && declared <= TypeKind::kDouble;
+    const bool isNumber = DataType{declared}.isNumber();
     if (column.isInteger() && declared == TypeKind::kBigint) return {plain, key + "::bigint"};
     if (column.isInteger() && declared == TypeKind::kBoolean)
         return {plain, key + "::boolean::int"};
@@ -66,6 +66,7 @@ KeyComparison compareLookupKey(const ServerColumn& column, TypeKind declared,
                 true};
     if (column.type == "money" && isNumber)
         return {column.sql() + "::numeric = ", key + "::numeric"};
+    if (declared == TypeKind::kNumeric) declared = TypeKind::kDecimal;
     if (declared < TypeKind::kText && column.category != "S"
         && !(isNumber && column.category == "N")) {
         // The server compares dates with timestamps, and refuses types that cannot be compared.

@@ -2,7 +2,7 @@
 #include "engine/common/sqlite/sqlite.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/lookup/table_kinds.h"
-#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 
 #include <sqlite3.h>
 
@@ -91,7 +91,7 @@ private:
     {
         const TypeKind kind = field.type.kind;
         if (kind == TypeKind::kDate || kind == TypeKind::kTimestamp) return SqliteKeyForm::kPlain;
-        if (kind == TypeKind::kDecimal || kind == TypeKind::kDouble) {
+        if (field.type.isNumber() && kind != TypeKind::kBigint) {
             FS_TRY(SqliteStatement keepsTexts, database.prepare(kSqliteKeepsTexts));
             FS_TRY_STATUS(keepsTexts.bind(address_.table).bind(field.name).step());
             return keepsTexts.number(0) > 0 ? SqliteKeyForm::kNumberAsText : SqliteKeyForm::kPlain;
@@ -104,17 +104,20 @@ private:
         return distinct == 1 ? SqliteKeyForm::kTrimmed : SqliteKeyForm::kPlain;
     }
 
-    // SQLite has compared doubles, which cannot tell long decimals apart. The last columns of a
-    // result row have the key for each decimal that is stored as text, and otherwise NULL.
+    // SQLite compares doubles and milliseconds, which cannot tell all values apart. The last
+    // columns of a result row have the key for each such value that is stored as text, and
+    // otherwise NULL.
     bool hasEqualDigits(const SqliteStatement& row, std::span<const BytesView> texts) const
     {
         const std::size_t parts = step_.keyColumns.size();
         for (std::size_t i = 0; i < parts; ++i) {
             const auto key = static_cast<int>(1 + texts.size() + parts + i);
             if (row.isNull(key)) continue;
-            const DataType type = step_.columns[step_.keyColumns[i]].type;
-            const auto stored = parseCell(texts[step_.keyColumns[i]], type);
-            if (stored && stored != parseCell(row.text(key), type)) return false;
+            Column both{step_.columns[step_.keyColumns[i]].type};
+            ValueContext values;
+            if (appendParsedValue(both, texts[step_.keyColumns[i]], values)
+                && (!appendParsedValue(both, row.text(key), values) || !both.isEqualAt(0, 1)))
+                return false;
         }
         return true;
     }
@@ -128,8 +131,14 @@ private:
         if (form == SqliteKeyForm::kNumberAsText)
             return "iif(" + name + " = " + number + ", " + number + ", NULL)";
         if (field.type.kind == TypeKind::kDate) return "date(" + name + ", 'auto')";
-        if (field.type.kind != TypeKind::kTimestamp) return name;
-        return "strftime('%Y-%m-%dT%H:%M:%fZ', " + name + ", 'auto')";
+        if (field.type.form == TypeForm::kUuid) return "lower(" + name + ")";
+        if (field.type.form == TypeForm::kChar) return "rtrim(" + name + ", ' ')";
+        return field.type.kind == TypeKind::kTimestamp ? inMillis(name) : name;
+    }
+
+    static std::string inMillis(const std::string& time)
+    {
+        return "strftime('%Y-%m-%dT%H:%M:%fZ', " + time + ", 'auto')";
     }
 
     // IN scans a table without an index only once. The join then pairs the few rows with their
@@ -146,7 +155,9 @@ private:
         for (std::size_t i = 0; i < step_.keyColumns.size(); ++i) {
             const Field& field = step_.columns[step_.keyColumns[i]];
             const std::string column = comparable(field, forms[i]);
-            const std::string key = "k.value ->> " + std::to_string(i);
+            const bool isTime = field.type.kind == TypeKind::kTimestamp;
+            const std::string written = "k.value ->> " + std::to_string(i);
+            const std::string key = isTime ? inMillis(written) : written;
             const std::string name = "foreshard_key_" + std::to_string(i);
             // In SQLite 3.40, the join's Bloom filter takes texts of different lengths as unequal.
             const auto joined = [&](const std::string& value) {
@@ -157,9 +168,10 @@ private:
             appendListed(selected, joined(column));
             selected.append(" AS ").append(name);
             equal.append(" AND m.").append(name).append(" = ").append(joined(key));
-            digits += field.type.kind == TypeKind::kDecimal
-                          ? ", iif(typeof(m." + quotedIdentifier(field.name)
-                                + ") = 'text', k.value -> " + std::to_string(i) + ", NULL)"
+            const bool isDecimal = field.type.isExact() && field.type.kind != TypeKind::kBigint;
+            digits += isDecimal || (isTime && field.type.scale > 0)
+                          ? ", iif(typeof(m." + quotedIdentifier(field.name) + ") = 'text', "
+                                + (isTime ? written : "k.value -> " + std::to_string(i)) + ", NULL)"
                           : ", NULL";
         }
         const std::string limit = " LIMIT " + std::to_string(kRowsMax + 1);

@@ -1,8 +1,10 @@
 // A script as UserCode. What it may see and do is decided in lua_sandbox.lua; here are its limits,
 // and the way of values in and out.
 #include "engine/common/model/plain_text.h"
+#include "engine/query/operator/script_function.h"
 #include "engine/query/operator/user_code.h"
 
+#include <algorithm>
 #include <atomic>
 #include <cmath>
 #include <limits>
@@ -286,6 +288,9 @@ public:
 
     const UserShape& shape() const override { return shape_; }
     void apply(UserCall& call) const override;
+    // `commit` runs while the new texts of the state are alive.
+    template <class Commit>
+    Status run(const ForeshardCall& call, Commit commit) const;
 
 private:
     static constexpr std::size_t kSeats = 509;  // a prime above the threads of a process
@@ -311,23 +316,104 @@ private:
     UserShape shape_;
 };
 
-void LuaCode::apply(UserCall& call) const
+template <class Commit>
+Status LuaCode::run(const ForeshardCall& call, Commit commit) const
 {
-    const auto must = [](const Status& status) {
-        if (!status.ok()) throw std::runtime_error(status.error().message);
-    };
     const auto seat = takeSeat();
     std::unique_ptr<Interpreter> interpreter = std::move(seat->interpreter);
     if (interpreter == nullptr) {
         interpreter = std::make_unique<Interpreter>(plan_);
-        must(interpreter->load());
+        FS_TRY_STATUS(interpreter->load());
     }
-    must(interpreter->apply(call.view()));
-    call.commit();
+    FS_TRY_STATUS(interpreter->apply(call));
+    commit();
     seat->interpreter = std::move(interpreter);
+    return {};
 }
 
+void LuaCode::apply(UserCall& call) const
+{
+    const Status status = run(call.view(), [&call] { call.commit(); });
+    if (!status.ok()) throw std::runtime_error(status.error().message);
+}
+
+// A script whose fields are the arguments, and whose two columns say whether there is a result,
+// and what it is.
+std::string scriptOfFunction(const std::string& code, const std::vector<ScriptFunction::Kind>& parameters, bool givesText)
+{
+    using enum ScriptFunction::Kind;
+    std::string numbers;
+    std::string texts;
+    std::string arguments;
+    for (std::size_t i = 0; i < parameters.size(); ++i) {
+        const std::string name = 'a' + std::to_string(i);
+        (parameters[i] == kText ? texts : numbers) += '"' + name + "\",";
+        arguments.append(i == 0 ? "r." : ", r.").append(name);
+        if (parameters[i] == kBoolean) arguments.append(" and r.").append(name).append(" ~= 0");
+    }
+    return "local f = " + code + " numbers = {" + numbers + "} texts = {" + texts + "} "
+           + "columns = {{known = 0}, {result = " + (givesText ? "''" : "0") + "}} "
+           + "function apply(s, r) local v = f(" + arguments + ") if v == nil then return end "
+           + (givesText ? "if type(v) ~= 'table' then v = tostring(v) end "
+                        : "if type(v) == 'boolean' then v = v and 1 or 0 end ")
+           + "s.known, s.result = 1, v end";
+}
+
+class LuaFunction final : public ScriptFunction {
+public:
+    LuaFunction(OperatorPlan plan, UserShape shape, std::vector<Kind> parameters)
+        : code_(std::move(plan), std::move(shape)), parameters_(std::move(parameters))
+    {
+    }
+
+    Result<Value> call(std::span<const Value> arguments) const override
+    {
+        std::array<double, FORESHARD_FIELDS_MAX> numbers;
+        std::array<ForeshardText, FORESHARD_FIELDS_MAX> texts;
+        for (std::size_t i = 0, number = 0, text = 0; i < parameters_.size(); ++i) {
+            const auto* const bytes = std::get_if<Bytes>(&arguments[i]);
+            const auto* const value = std::get_if<double>(&arguments[i]);
+            if (parameters_[i] == Kind::kText)
+                texts.at(text++) = bytes == nullptr ? ForeshardText{} : ForeshardText{bytes->data(), bytes->size()};
+            else
+                numbers.at(number++) = value == nullptr ? std::nan("") : *value;
+        }
+        std::array<ForeshardValue, 2> columns{{{0, {}}, {0, {"", 0}}}};
+        ForeshardCall view{};
+        view.state = columns.data();
+        view.numbers = numbers.data();
+        view.texts = texts.data();
+        Value result;
+        FS_TRY_STATUS(code_.run(view, [&] {
+            if (columns[0].number == 0) return;
+            const auto& [number, text] = columns[1];
+            result = code_.shape().columns[1].isText ? Value(Bytes(text.data, text.size)) : number;
+        }));
+        return result;
+    }
+
+private:
+    LuaCode code_;
+    std::vector<Kind> parameters_;
+};
+
 }  // namespace
+
+Result<std::shared_ptr<const ScriptFunction>> ScriptFunction::load(const std::string& name, const std::string& code, const std::vector<Kind>& parameters, Kind result)
+{
+    OperatorPlan plan;
+    plan.file = name;
+    plan.code = scriptOfFunction(code, parameters, result == Kind::kText);
+    Interpreter first(plan);
+    FS_TRY_STATUS(first.load());
+    FS_TRY_STATUS(first.tryOut());
+    // Code with an unbalanced `end` can replace the script around it.
+    const UserShape& shape = first.shape();
+    const auto texts = static_cast<std::size_t>(std::ranges::count(parameters, Kind::kText));
+    if (shape.columns.size() != 2 || shape.columns[0].isText || shape.columns[1].isText != (result == Kind::kText) || shape.texts.size() != texts || shape.numbers.size() != parameters.size() - texts)
+        return Error{Errc::kInvalid, "the code is not the body of one function: check each `end`"};
+    return {std::make_shared<LuaFunction>(plan, shape, parameters)};
+}
 
 Result<std::unique_ptr<UserCode>> loadScript(const OperatorPlan& plan)
 {

@@ -8,12 +8,12 @@ namespace foreshard {
 // months; a bound takes effect when the clock first reaches it.
 class WindowGrid::Calendar {
 public:
-    explicit Calendar(const OperatorPlan& plan)
-        : zone_(TimeZone::named(plan.alignment.zone).value()),
-          inMonths_(plan.alignment.sizeMonths > 0),
-          size_(inMonths_ ? plan.alignment.sizeMonths : plan.spanMs),
-          every_(inMonths_ ? plan.alignment.everyMonths : plan.everyMs),
-          offsetMs_(plan.alignment.offsetMs)
+    Calendar(std::int64_t sizeMs, std::int64_t everyMs, const WindowAlignment& alignment)
+        : zone_(TimeZone::named(alignment.zone).value()),
+          inMonths_(alignment.sizeMonths > 0),
+          size_(inMonths_ ? alignment.sizeMonths : sizeMs),
+          every_(inMonths_ ? alignment.everyMonths : everyMs),
+          offsetMs_(alignment.offsetMs)
     {
     }
 
@@ -56,10 +56,11 @@ private:
     std::int64_t offsetMs_;
 };
 
-WindowGrid::WindowGrid(const OperatorPlan& plan)
-    : sizeMs_(plan.spanMs), everyMs_(plan.everyMs), offsetMs_(plan.alignment.offsetMs)
+WindowGrid::WindowGrid(std::int64_t sizeMs, std::int64_t everyMs, const WindowAlignment& alignment)
+    : sizeMs_(sizeMs), everyMs_(everyMs), offsetMs_(alignment.offsetMs)
 {
-    if (plan.alignment.followsCalendar()) calendar_ = std::make_shared<const Calendar>(plan);
+    if (alignment.followsCalendar())
+        calendar_ = std::make_shared<const Calendar>(sizeMs, everyMs, alignment);
 }
 
 WindowPlace WindowGrid::calendarPlaceOf(std::int64_t ms) const

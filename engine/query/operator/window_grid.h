@@ -19,7 +19,12 @@ struct WindowPlace {
 class WindowGrid {
 public:
     // REQUIRES: the plan is from jobOf().
-    explicit WindowGrid(const OperatorPlan& plan);
+    explicit WindowGrid(const OperatorPlan& plan)
+        : WindowGrid(plan.spanMs, plan.everyMs, plan.alignment)
+    {
+    }
+    // REQUIRES: the alignment's zone exists.
+    WindowGrid(std::int64_t sizeMs, std::int64_t everyMs, const WindowAlignment& alignment);
 
     WindowPlace placeOf(std::int64_t ms) const
     {

@@ -6,6 +6,9 @@
 
 namespace foreshard::sql {
 
+// Whether an update may have a placeholder instead of an unchanged value of this type.
+constexpr bool mayBeToasted(DataType type) { return type.isText() && !type.isNumber(); }
+
 // When a change happened. 0 stands for an unknown value.
 struct ChangePosition {
     std::int64_t lsn = 0;

@@ -34,6 +34,15 @@ struct WindowSpec {
     std::int64_t sizeMs = 0;   // of a session: the gap
     std::int64_t everyMs = 0;  // 0: sessions
     std::int64_t offsetMs = 0;
+    // Windows begin every sizeMs, and one ends after each everyMs within that span.
+    bool cumulates = false;
+    // A length in months replaces the one in milliseconds, which is then its upper bound.
+    std::int64_t sizeMonths = 0;
+    std::int64_t everyMonths = 0;
+    std::string zone = {};  // on whose clock the bounds are evenly spaced; empty: UTC
+
+    bool followsCalendar() const { return sizeMonths > 0 || !zone.empty(); }
+    bool hasFixedSize() const { return everyMs > 0 && !cumulates && !followsCalendar(); }
 };
 
 // The options of CREATE TABLE ... WITH, with names in lower case.
@@ -58,8 +67,8 @@ struct WindowStep {
 };
 // Appends the time of arrival at the edge. Only in a StageInput without retractions.
 struct ArrivalStep {};
-// Appends the columns of each matching row of an external table. Only in a StageInput without
-// retractions, so that the buffer box logs the values.
+// Appends the columns of each matching row of an external table. Only in a StageInput, so that the
+// buffer box logs the values.
 struct LookupStep {
     std::string table;
     Options options;
@@ -68,8 +77,17 @@ struct LookupStep {
     std::vector<Scalar> keys;  // with the types of keyColumns
     bool outer = false;
     std::optional<Scalar> condition = {};  // on the combined row
+    // For a RecallOperator: appends the number of the match, from 1. A row without a match and a
+    // retraction are kept, with 0.
+    bool numbersMatches = false;
 };
 using Step = std::variant<FilterStep, ProjectStep, UnnestStep, WindowStep, ArrivalStep, LookupStep>;
+
+struct SortKey {
+    std::size_t column = 0;
+    bool descending = false;
+    bool nullsFirst = false;
+};
 
 // Made by operators/aggregate_calls.h. Arguments are columns: an input's steps compute them.
 struct Aggregation {
@@ -78,6 +96,10 @@ struct Aggregation {
     std::optional<std::size_t> filter = {};  // a boolean column
     bool distinct = false;
     DataType type = {};
+    // Of a call that keeps all its values (operators/collected_values.h): a literal with the
+    // fraction of a percentile, the separator of texts, or TRUE.
+    std::optional<Scalar> collects = {};
+    std::vector<SortKey> order = {};  // of those values; empty: by arrival
 };
 
 // Flags that run as SQL call `$sum` and `$avg`, which add a DOUBLE with a short decimal form as
@@ -86,12 +108,6 @@ inline std::string standardAggregate(const std::string& function)
 {
     return function.starts_with('$') ? function.substr(1) : function;
 }
-
-struct SortKey {
-    std::size_t column = 0;
-    bool descending = false;
-    bool nullsFirst = false;
-};
 
 // Emits its inputs, which all have the same columns.
 struct PassOperator {};
@@ -129,6 +145,11 @@ struct JoinOperator {
     std::optional<std::int64_t> lowerMs = {};
     std::optional<std::int64_t> upperMs = {};
     std::int64_t ttlMs = 0;  // rows are forgotten this long after their time; 0: never
+    // A row of side 0 is emitted once, when the watermark has passed it, with the row of side 1
+    // that has the latest time up to its own. Only inner and left joins.
+    bool isTemporal = false;
+    // Of side 1 of a temporal join: the column that UpsertOperator::emitsVersions appends.
+    std::optional<std::size_t> deletedAt = {};
 };
 enum class RankKind : std::uint8_t {
     kRowNumber,
@@ -172,9 +193,23 @@ struct ChangeTable {
 struct UpsertOperator {
     std::vector<std::string> placeholders = {};  // texts that stand for the stored value
     std::optional<ChangeTable> changes = {};
+    // Emits every change instead of a frame's net changes. A TIMESTAMP follows the table's columns:
+    // when the key was deleted, or NULL if the row is not a deletion.
+    bool emitsVersions = false;
 };
+// Emits a row once the wall clock meets `begins`, and retracts it once the clock fails `lasts`.
+// Both see the clock as a TIMESTAMP after the row's columns, and change their value at most once.
+struct ClockOperator {
+    std::optional<Scalar> begins = {};
+    std::optional<Scalar> lasts = {};
+};
+// Appends the latest time that is late at the row's arrival.
+struct WatermarkOperator {};
+// Follows a lookup for rows that are retracted. The key is the row before the lookup, and a
+// retraction gets the values that its insertion had.
+struct RecallOperator {};
 using Operator = std::variant<PassOperator, GroupOperator, JoinOperator, TopOperator, OverOperator,
-                              UpsertOperator>;
+                              UpsertOperator, ClockOperator, WatermarkOperator, RecallOperator>;
 
 enum class Envelope : std::uint8_t {
     kNone,
@@ -203,11 +238,16 @@ struct SourceTable {
     // Plans before version 4 have neither, and keep their rules, so that a replay is exact.
     std::optional<ChangeRules> rules = {};
     bool readsConnectJson = false;  // a record may be a `payload` with its `schema`
+    // In place of timeColumn, for a computed time and for a changelog.
+    std::optional<Scalar> time = {};
+    ColumnList metadata = {};  // fields of the message or of the event, and not of the row
+    bool isInferred = false;   // a value that its column's type would change is rejected
 };
 
 enum class Clock : std::uint8_t {
     kEvent,
-    kArrival
+    kArrival,
+    kWall  // as kArrival, but the end of the input does not advance it
 };
 
 // Rows on their way into a stage. The edge runs the steps and routes their result by the key.
@@ -222,7 +262,7 @@ struct StageInput {
     // The input's watermark is this much below that of `from`: the stream time of a source, or the
     // watermark up to which a stage has emitted everything. No row that is on time is earlier.
     std::int64_t delayMs = 0;
-    Clock clock = Clock::kEvent;  // kArrival: the edge's clock replaces the watermark of `from`
+    Clock clock = Clock::kEvent;  // otherwise the edge's clock replaces the watermark of `from`
     bool retracts = false;
     std::uint8_t side = 0;  // of a join. Inputs of one side are a union: same columns, key and time
     // In place of a table's rows, the steps get one row without columns for each block of records.
@@ -242,6 +282,8 @@ struct Stage {
     std::optional<std::size_t> output = {};  // index into Plan::outputs
     // Each row goes to the partition that owns the hash of these columns.
     std::optional<ColumnList> shuffle = {};
+    // The operator forgets a key that had no row for this long, by the wall clock. 0: never.
+    std::int64_t ttlMs = 0;
 };
 
 struct Output {

@@ -2,9 +2,11 @@
 
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/event_time.h"
+#include "engine/common/model/time_zone.h"
 #include "engine/query/pipeline/change_rows.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace foreshard::sql {
@@ -52,6 +54,13 @@ bool isBoundedMs(std::int64_t ms)
 
 bool isValidWindow(const WindowSpec& window)
 {
+    constexpr std::int64_t kMonthsMax = 1200;
+    if (window.everyMonths < 0 || window.everyMonths > window.sizeMonths
+        || window.sizeMonths > kMonthsMax
+        || (!window.cumulates && (window.everyMonths == 0) != (window.sizeMonths == 0))
+        || (window.everyMs == 0 && (window.cumulates || window.followsCalendar()))
+        || (!window.zone.empty() && !TimeZone::named(window.zone).ok()))
+        return false;
     return window.sizeMs > 0 && window.sizeMs <= kSpanMaxMs && window.everyMs >= 0
            && window.everyMs <= kSpanMaxMs && isBoundedMs(window.offsetMs);
 }
@@ -94,15 +103,16 @@ bool fitsRow(const Scalar& scalar, const RowKinds& row)
     if (!scalar.arguments.empty()) return false;
     if (scalar.kind == Scalar::Kind::kLiteral)
         return !isTimeKind(scalar.type.kind) || scalar.cell == kNullCell
-               || isBoundedMs(scalar.cell);
+               || isBoundedMs(millisOfCell(scalar.cell, scalar.type));
     const auto column = static_cast<std::size_t>(scalar.cell);
     return column < row.size() && row[column] == scalar.type.kind;
 }
 
 bool fitsRow(const Aggregation& call, const RowKinds& row)
 {
-    return fitsRow(call.arguments, row)
-           && (!call.filter || (*call.filter < row.size() && row[*call.filter] < TypeKind::kText));
+    return fitsRow(call.arguments, row) && fitsRow(call.order, row)
+           && (!call.filter
+               || (*call.filter < row.size() && !DataType{row[*call.filter]}.isText()));
 }
 
 bool conditionFits(const Scalar& condition, const RowKinds& row)
@@ -141,7 +151,7 @@ CheckedRow rowAfter(const Step& step, const RowKinds& row)
                 return rowIf(fitsRow(one.keys, row) && fitsRow(one.keyColumns, table)
                                  && kindsOf(one.keys) == kindsAt(one.keyColumns, table)
                                  && (!one.condition || conditionFits(*one.condition, both)),
-                             both);
+                             one.numbersMatches ? extended(both, {TypeKind::kBigint}) : both);
             }},
         step);
 }
@@ -176,6 +186,10 @@ CheckedRow joinedRow(const JoinOperator& join, const StageInput& left, const Sta
 {
     const RowKinds row = kindsOf(left.columns);
     const RowKinds both = extended(row, kindsOf(right.columns));
+    if (join.isTemporal
+        && (!left.timeColumn || !right.timeColumn || join.kind > JoinKind::kLeft
+            || !timeColumnFits(join.deletedAt, kindsOf(right.columns))))
+        return {};
     return rowIf((!join.condition || conditionFits(*join.condition, both))
                      && left.key.size() == right.key.size() && isBoundedMs(join.lowerMs.value_or(0))
                      && isBoundedMs(join.upperMs.value_or(0)) && isBoundedMs(join.ttlMs),
@@ -192,13 +206,15 @@ CheckedRow withoutChangeColumns(const RowKinds& row)
 CheckedRow upsertedRow(const UpsertOperator& upsert, const StageInput& input)
 {
     const RowKinds row = kindsOf(input.columns);
-    if (!upsert.changes) return rowIf(upsert.placeholders.empty(), row);
+    RowKinds added(upsert.emitsVersions ? 1 : 0, TypeKind::kTimestamp);
+    if (!upsert.changes) return rowIf(upsert.placeholders.empty(), extended(row, added));
+    added.push_back(TypeKind::kText);
     if (!upsert.placeholders.empty())
-        return rowIf(upsert.changes->key == input.key, extended(row, {TypeKind::kText}));
+        return rowIf(upsert.changes->key == input.key, extended(row, added));
     const CheckedRow declared = withoutChangeColumns(row);
     if (!declared) return {};
     return rowIf(fitsRow(upsert.changes->key, *declared) && input.key == ColumnList{row.size() - 1},
-                 extended(*declared, {TypeKind::kText}));
+                 extended(*declared, added));
 }
 
 // Without the columns of a change.
@@ -216,7 +232,7 @@ bool rangeFits(const OverOperator& over, const RowKinds& row)
 {
     return !over.range
            || (over.withPeers && !over.preceding && over.order.size() == 1
-               && row[over.order[0].column] < TypeKind::kText);
+               && !DataType{row[over.order[0].column]}.isText());
 }
 
 CheckedRow emittedRow(const Operator& operation, const StageInput& left, const StageInput* right)
@@ -226,6 +242,21 @@ CheckedRow emittedRow(const Operator& operation, const StageInput& left, const S
     return std::visit(
         Overloaded{[&](const PassOperator&) { return CheckedRow(row); },
                    [&](const UpsertOperator& one) { return upsertedRow(one, left); },
+                   [&](const ClockOperator& one) {
+                       const RowKinds timed = extended(row, {TypeKind::kTimestamp});
+                       return rowIf((!one.begins || conditionFits(*one.begins, timed))
+                                        && (!one.lasts || conditionFits(*one.lasts, timed))
+                                        && left.key.size() == row.size()
+                                        && std::ranges::equal(
+                                            left.key, std::views::iota(std::size_t{0}, row.size())),
+                                    row);
+                   },
+                   [&](const WatermarkOperator&) {
+                       return CheckedRow(extended(row, {TypeKind::kTimestamp}));
+                   },
+                   [&](const RecallOperator&) {
+                       return rowIf(!row.empty() && row.back() == TypeKind::kBigint, row);
+                   },
                    [&](const GroupOperator& one) { return groupedRow(one, left); },
                    [&](const JoinOperator& one) { return joinedRow(one, left, *right); },
                    [&](const TopOperator& one) {
@@ -266,6 +297,7 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
             return "an input does not match its columns";
         if (!isBoundedMs(input.delayMs)) return "a watermark delay is out of range";
     }
+    if (stage.ttlMs < 0 || stage.ttlMs > kSpanMaxMs) return "the time to live is out of range";
     if (sides[0] == nullptr
         || emittedRow(stage.operation, *sides[0], sides[1]) != kindsOf(stage.emitted))
         return "the operator does not match its columns";
@@ -292,7 +324,8 @@ std::string problemOfPlan(const Plan& plan)
     for (const SourceTable& table : plan.sources) {
         const CheckedRow row = declaredRow(table);
         if (!row || !fitsRow(table.required, *row) || !fitsRow(table.primaryKey, *row)
-            || !timeColumnFits(table.timeColumn, *row))
+            || !timeColumnFits(table.timeColumn, *row) || !fitsRow(table.metadata, *row)
+            || (table.time && (!isTimeKind(table.time->type.kind) || !fitsRow(*table.time, *row))))
             return "table " + table.name + " lacks a column";
     }
     for (std::size_t i = 0; i < plan.stages.size(); ++i)

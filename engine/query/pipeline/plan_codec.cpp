@@ -11,7 +11,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 5;
+constexpr std::int64_t kPlanVersion = 6;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -22,6 +22,7 @@ struct PlanStream {
     bool ok = true;
     std::size_t depth = 0;
     std::int64_t version = 0;
+    bool needsVersion6 = false;  // of what was written
 
     std::int64_t number(std::int64_t value)
     {
@@ -46,7 +47,9 @@ struct PlanStream {
 template <class T>
 constexpr T kLastValue = std::numeric_limits<T>::max();
 template <>
-constexpr auto kLastValue<TypeKind> = TypeKind::kJson;
+constexpr auto kLastValue<TypeKind> = TypeKind::kTime;
+template <>
+constexpr auto kLastValue<TypeForm> = TypeForm::kArray;
 template <>
 constexpr auto kLastValue<Scalar::Kind> = Scalar::Kind::kCall;
 template <>
@@ -56,7 +59,7 @@ constexpr auto kLastValue<RankKind> = RankKind::kDenseRank;
 template <>
 constexpr auto kLastValue<Envelope> = Envelope::kUpsert;
 template <>
-constexpr auto kLastValue<Clock> = Clock::kArrival;
+constexpr auto kLastValue<Clock> = Clock::kWall;
 
 template <class T>
 void transfer(PlanStream& stream, T& value)
@@ -109,6 +112,14 @@ void transferAll(PlanStream& stream, T&... values)
     (transfer(stream, values), ...);
 }
 
+// Members that version 6 has added. `isUsed`: one of them differs from its default.
+template <class... T>
+void transferSince6(PlanStream& stream, bool isUsed, T&... values)
+{
+    stream.needsVersion6 = stream.needsVersion6 || isUsed;
+    if (stream.version >= 6) transferAll(stream, values...);
+}
+
 void transfer(PlanStream& stream, Options& options)
 {
     std::vector<std::string> flat;
@@ -119,12 +130,24 @@ void transfer(PlanStream& stream, Options& options)
         options[flat[i]] = flat[i + 1];
 }
 
+bool hasValidScale(DataType type)
+{
+    if (type.kind == TypeKind::kNumeric)
+        return type.scale <= kNumericScaleMax || type.scale == kAnyScale;
+    if (!type.isTemporal()) return type.scale <= ExactNumber::kScaleMax;
+    return type.scale == preciseType(type.kind).scale
+           || (type.scale == 0 && type.kind != TypeKind::kTime);
+}
+
 // The structured bindings stop compiling when a struct gains a member that is not stored.
 void transfer(PlanStream& stream, DataType& value)
 {
-    auto& [kind, scale] = value;
+    [[maybe_unused]] auto& [kind, scale, form, unstoredDigits] = value;
     transferAll(stream, kind, scale);
-    stream.ok = stream.ok && (!stream.reads || scale <= ExactNumber::kScaleMax);
+    if (stream.version >= 6) transfer(stream, form);
+    stream.ok = stream.ok && (!stream.reads || hasValidScale(value));
+    stream.needsVersion6 = stream.needsVersion6 || kind > TypeKind::kJson
+                           || form != TypeForm::kPlain || (value.isTemporal() && scale > 0);
 }
 
 void transfer(PlanStream& stream, Field& value)
@@ -143,8 +166,10 @@ void transfer(PlanStream& stream, Scalar& value)
 
 void transfer(PlanStream& stream, WindowSpec& value)
 {
-    auto& [size, every, offset] = value;
+    auto& [size, every, offset, cumulates, sizeMonths, everyMonths, zone] = value;
     transferAll(stream, size, every, offset);
+    transferSince6(stream, cumulates || value.followsCalendar(), cumulates, sizeMonths, everyMonths,
+                   zone);
 }
 
 void transfer(PlanStream& stream, FilterStep& value)
@@ -173,20 +198,22 @@ void transfer(PlanStream& stream, WindowStep& value)
 
 void transfer(PlanStream& stream, LookupStep& value)
 {
-    auto& [table, options, columns, keyColumns, keys, outer, condition] = value;
+    auto& [table, options, columns, keyColumns, keys, outer, condition, numbers] = value;
     transferAll(stream, table, options, columns, keyColumns, keys, outer, condition);
-}
-
-void transfer(PlanStream& stream, Aggregation& value)
-{
-    auto& [function, arguments, filter, distinct, type] = value;
-    transferAll(stream, function, arguments, filter, distinct, type);
+    transferSince6(stream, numbers, numbers);
 }
 
 void transfer(PlanStream& stream, SortKey& value)
 {
     auto& [column, descending, nullsFirst] = value;
     transferAll(stream, column, descending, nullsFirst);
+}
+
+void transfer(PlanStream& stream, Aggregation& value)
+{
+    auto& [function, arguments, filter, distinct, type, collects, order] = value;
+    transferAll(stream, function, arguments, filter, distinct, type);
+    transferSince6(stream, collects.has_value(), collects, order);
 }
 
 void transfer(PlanStream& stream, GroupOperator& value)
@@ -199,8 +226,9 @@ void transfer(PlanStream& stream, GroupOperator& value)
 
 void transfer(PlanStream& stream, JoinOperator& value)
 {
-    auto& [kind, condition, lower, upper, ttl] = value;
+    auto& [kind, condition, lower, upper, ttl, isTemporal, deletedAt] = value;
     transferAll(stream, kind, condition, lower, upper, ttl);
+    transferSince6(stream, isTemporal, isTemporal, deletedAt);
 }
 
 void transfer(PlanStream& stream, TopOperator& value)
@@ -224,9 +252,18 @@ void transfer(PlanStream& stream, ChangeTable& value)
 
 void transfer(PlanStream& stream, UpsertOperator& value)
 {
-    auto& [placeholders, changes] = value;
+    auto& [placeholders, changes, emitsVersions] = value;
     if (stream.version >= 4) transferAll(stream, placeholders, changes);
+    transferSince6(stream, emitsVersions, emitsVersions);
 }
+
+void transfer(PlanStream& stream, ClockOperator& value)
+{
+    auto& [begins, lasts] = value;
+    transferSince6(stream, true, begins, lasts);
+}
+
+void transfer(PlanStream& stream, WatermarkOperator& /*value*/) { stream.needsVersion6 = true; }
 
 void transfer(PlanStream& stream, ChangeRules& value)
 {
@@ -236,9 +273,12 @@ void transfer(PlanStream& stream, ChangeRules& value)
 
 void transfer(PlanStream& stream, SourceTable& value)
 {
-    auto& [name, options, columns, required, primaryKey, time, envelope, rules, connect] = value;
+    auto& [name, options, columns, required, primaryKey, time, envelope, rules, connect,
+           computedTime, metadata, isInferred] = value;
     transferAll(stream, name, options, columns, required, primaryKey, time, envelope);
     if (stream.version >= 4) transferAll(stream, rules, connect);
+    transferSince6(stream, computedTime || !metadata.empty() || isInferred, computedTime, metadata,
+                   isInferred);
 }
 
 void transfer(PlanStream& stream, StageInput& value)
@@ -251,11 +291,12 @@ void transfer(PlanStream& stream, StageInput& value)
 
 void transfer(PlanStream& stream, Stage& value)
 {
-    auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output, shuffle] =
-        value;
+    auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output, shuffle,
+           ttl] = value;
     transferAll(stream, name, summary, inputs, operation, emitted, steps, columns, retracts,
                 output);
     if (stream.version >= 2) transfer(stream, shuffle);
+    transferSince6(stream, ttl != 0, ttl);
 }
 
 void transfer(PlanStream& stream, Output& value)
@@ -322,13 +363,15 @@ bool ordersViews(const Plan& plan)
 
 std::string encodePlan(const Plan& plan)
 {
-    PlanStream stream{.written = std::string(kPlanMagic)};
-    const std::int64_t version = lowestVersionOf(plan);
-    stream.version = version;
-    stream.number(version);
     Plan copy = plan;
-    transfer(stream, copy);
-    return std::move(stream.written);
+    const auto encode = [&copy](std::int64_t version) {
+        PlanStream stream{.written = std::string(kPlanMagic), .version = version};
+        stream.number(version);
+        transfer(stream, copy);
+        return stream;
+    };
+    PlanStream newest = encode(kPlanVersion);
+    return newest.needsVersion6 ? std::move(newest.written) : encode(lowestVersionOf(plan)).written;
 }
 
 Result<Plan> decodePlan(std::string_view text)

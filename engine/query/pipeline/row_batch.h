@@ -23,6 +23,7 @@ struct Column {
     {
         return type.isText() ? isNull(texts[row]) : cells[row] == kNullCell;
     }
+    std::int64_t millisAt(std::size_t row) const { return millisOfCell(cells[row], type); }
     // NULL equals NULL.
     bool isEqualAt(std::size_t a, std::size_t b) const
     {

@@ -6,6 +6,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
+#include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
 
@@ -44,7 +45,7 @@ std::vector<std::string> allFunctionNames()
     std::vector<std::string> names = functionNames();
     for (std::string& name : aggregateNames())
         names.push_back(std::move(name));
-    names.insert(names.end(), {"lead", "proctime"});
+    names.insert(names.end(), {"lead", "proctime", "now", "current_watermark"});
     return names;
 }
 
@@ -58,7 +59,6 @@ Error unknownFunction(TextPosition at, const std::string& name)
         advice = "write GROUP BY " + stem + "(column, INTERVAL ...), and select " + stem
                  + "_start() or " + stem + "_end() with the same arguments";
     if (name == "unnest") advice = "write FROM table, UNNEST(column) AS name";
-    if (name == "now") advice = "use proctime() for a row's time of arrival";
     return refusedAt(at, "the function '" + name + "'", advice);
 }
 
@@ -131,8 +131,8 @@ Result<std::int64_t> ExpressionBinder::bindSpan(const Syntax& node)
         if (const auto ms = parseSpanMs(value.text)) return *ms;
         FS_TRY(value, located(node.at, makeCast(value, {TypeKind::kInterval})));
     }
-    if (isConstantOf(value, TypeKind::kInterval) && std::abs(value.cell) <= kSpanMaxMs)
-        return value.cell;
+    const std::int64_t ms = millisOfCell(value.cell, value.type);
+    if (isConstantOf(value, TypeKind::kInterval) && std::abs(ms) <= kSpanMaxMs) return ms;
     return invalidAt(node.at,
                      "this is not a constant interval of at most 100 years: write INTERVAL '10' "
                      "SECOND, for example");
@@ -142,6 +142,9 @@ Result<Scalar> ExpressionBinder::callOn(const std::string& name, const Syntax& l
                                         TextPosition at)
 {
     FS_TRY(Scalars arguments, bindAll(list));
+    if (auto call = callInZone(name, arguments, catalog_.timeZone))
+        return located(at, std::move(*call));
+    FS_TRY(arguments, located(at, argumentsInZone(name, std::move(arguments), catalog_.timeZone)));
     return callAt(at, name, std::move(arguments));
 }
 
@@ -165,8 +168,11 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
     }
     if (type == "TypeCast") {
         FS_TRY(Scalar value, bind(node["arg"]));
+        FS_TRY(const DataType target, bindType(node["typeName"]));
+        FS_TRY(value, located(node.at, operandInZone(std::move(value), target, catalog_.timeZone)));
         return bindCast(std::move(value), node["typeName"]);
     }
+    if (type == "SQLValueFunction") return bindNow(node);
     if (type == "SubLink") return bindSubquery(node);
     if (type == "GroupingFunc" && onCall_) return onCall_(node);
     if (type == "GroupingFunc")
@@ -191,7 +197,7 @@ Result<Scalar> ExpressionBinder::bindColumn(const Syntax& node)
         Scalar value = catalog_.graph.column(*id);
         if (!qualified && parts.size() > 1 && value.type.kind != TypeKind::kJson) continue;
         while (++next < parts.size()) {
-            FS_TRY(value, callAt(node.at, "element_at", {value, textLiteral(parts[next])}));
+            FS_TRY(value, callAt(node.at, "field_of", {value, textLiteral(parts[next])}));
         }
         return value;
     }
@@ -221,6 +227,10 @@ Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
         FS_TRY(Scalar operand, bindOperand(node[side], symbol));
         operands.insert(operands.begin(), std::move(operand));
     }
+    if (auto call = callInZone(symbol, operands, catalog_.timeZone))
+        return located(at, std::move(*call));
+    FS_TRY(operands, located(at, argumentsInZone(kind.ends_with("BETWEEN") ? "between" : symbol,
+                                                 std::move(operands), catalog_.timeZone)));
     if (operands.size() == 1 && symbol == "+") return operands[0];
     if (operands.size() == 1 && symbol == "-") return callAt(at, "negate", operands);
     if (kind == "AEXPR_OP" || kind == "AEXPR_SIMILAR" || kind.ends_with("LIKE"))
@@ -268,8 +278,18 @@ Result<Scalar> ExpressionBinder::bindElement(const Syntax& node)
     FS_TRY(Scalar value, bind(node["arg"]));
     for (const Syntax& part : node["indirection"].items) {
         if (part.type == "A_Star") return refusedAt(node.at, ".* of a value", "name its fields");
+        if (part.has("is_slice")) {
+            Scalars arguments{value, literalOf(TypeKind::kBigint, 1)};
+            FS_TRY(arguments[1], part.has("lidx") ? bind(part["lidx"]) : arguments[1]);
+            if (part.has("uidx")) {
+                FS_TRY(arguments.emplace_back(), bind(part["uidx"]));
+            }
+            FS_TRY(value, callAt(node.at, "array_slice", std::move(arguments)));
+            continue;
+        }
         FS_TRY(const Scalar index, part.has("uidx") ? bind(part["uidx"]) : textLiteral(part.text));
-        FS_TRY(Scalar element, callAt(node.at, "element_at", {value, index}));
+        FS_TRY(Scalar element,
+               callAt(node.at, part.has("uidx") ? "element_at" : "field_of", {value, index}));
         FS_TRY(value, catalog_.typedElement(value, std::move(element), node.at));
     }
     return value;
@@ -287,16 +307,18 @@ Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
                                       + (node.has("over") ? "" : ", or filter groups with HAVING"));
     }
     if (node.has("over") || node.has("agg_star") || node.has("agg_distinct")
-        || node.has("agg_filter")) {
+        || node.has("agg_filter") || node.has("agg_order")) {
         if (!isDeclared && nearestName(name, functionNames()) != name)
             return unknownFunction(node.at, name);
-        return invalidAt(node.at,
-                         name + "() is not an aggregate: remove OVER, FILTER, DISTINCT or *");
+        return invalidAt(
+            node.at, name + "() is not an aggregate: remove OVER, FILTER, ORDER BY, DISTINCT or *");
     }
     if (isDeclared) {
         FS_TRY(Scalars arguments, bindAll(node["args"]));
         return declared->second->call(std::move(arguments), node.at);
     }
+    if (name == "now" && !node.has("args")) return bindNow(node);
+    if (name == "current_watermark") return bindWatermark(node);
     return name == "proctime" ? bindArrival(node) : callOn(name, node["args"], node.at);
 }
 
@@ -333,7 +355,10 @@ Result<Scalar> ExpressionBinder::bindArrival(const Syntax& node)
 {
     if (node.has("args")) return invalidAt(node.at, "proctime() takes no argument: remove it");
     if (rows_.node == nullptr)
-        return refusedAt(node.at, "proctime() in this place", "select it in a subquery");
+        return refusedAt(
+            node.at,
+            (calledName(node) == "proctime" ? "proctime" : "now") + std::string("() in this place"),
+            "select it in a subquery");
     Graph& graph = catalog_.graph;
     if (!rows_.arrival) {
         rows_.arrival = graph.addColumn({"proctime", {TypeKind::kTimestamp}});
@@ -341,6 +366,39 @@ Result<Scalar> ExpressionBinder::bindArrival(const Syntax& node)
         catalog_.arrivals.insert(*rows_.arrival);
     }
     return graph.column(*rows_.arrival);
+}
+
+Result<Scalar> ExpressionBinder::bindNow(const Syntax& node)
+{
+    const std::string& name = node["op"].text;
+    if (!name.empty() && name.find("TIME") == std::string::npos && !name.ends_with("DATE"))
+        return refusedAt(node.at, name.substr(name.find('_') + 1), "write the value");
+    FS_TRY(Scalar now, clock_ ? catalog_.graph.column(*clock_) : bindArrival(node));
+    DataType type = preciseType(name.ends_with("DATE") ? TypeKind::kDate : TypeKind::kTime);
+    if (name.empty() || name.find("TIMESTAMP") != std::string::npos) {
+        if (name.find("LOCAL") == std::string::npos) return now;
+        type = {TypeKind::kTimestamp, 0, TypeForm::kLocal};
+    }
+    FS_TRY(now, located(node.at, operandInZone(std::move(now), type, catalog_.timeZone)));
+    return located(node.at, makeCast(std::move(now), type));
+}
+
+Result<Scalar> ExpressionBinder::bindWatermark(const Syntax& node)
+{
+    FS_TRY(const Scalars arguments, bindAll(node["args"]));
+    if (arguments.size() != 1 || !isColumn(arguments[0]) || rows_.node == nullptr
+        || !rows_.node->columns.contains(idOf(arguments[0])))
+        return invalidAt(node.at,
+                         "current_watermark() has the wrong arguments: pass the column of "
+                         "WATERMARK FOR, in WHERE or in the select list");
+    Graph& graph = catalog_.graph;
+    const auto [known, isNew] = rows_.watermarks.try_emplace(idOf(arguments[0]));
+    if (isNew) {
+        known->second = graph.addColumn(
+            {"current_watermark", {TypeKind::kTimestamp, 0, arguments[0].type.form}});
+        rows_.node = graph.add(WatermarkNode{known->first, known->second}, {rows_.node}, node.at);
+    }
+    return graph.column(known->second);
 }
 
 }  // namespace foreshard::sql::planner

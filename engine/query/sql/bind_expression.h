@@ -17,6 +17,9 @@ public:
     {
     }
 
+    // now() is this column from here on, and no longer a row's time of arrival.
+    void useClock(ColumnId clock) { clock_ = clock; }
+
     Result<Scalar> bind(const Syntax& node);
     Result<Scalars> bindAll(const Syntax& list);
     // The values of (a, b), or a single one.
@@ -38,12 +41,15 @@ private:
     Result<Scalar> bindFunction(const Syntax& node);
     Result<Scalar> bindSubquery(const Syntax& node);
     Result<Scalar> bindArrival(const Syntax& node);
+    Result<Scalar> bindNow(const Syntax& node);
+    Result<Scalar> bindWatermark(const Syntax& node);
     Result<Scalar> callOn(const std::string& name, const Syntax& list, TextPosition at);
 
     Catalog& catalog_;
     Relation& rows_;
     Subqueries* subqueries_;
     CallHandler onCall_;
+    std::optional<ColumnId> clock_;
 };
 
 Result<Scalar> callAt(TextPosition at, const std::string& name, Scalars arguments);

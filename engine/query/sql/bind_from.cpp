@@ -63,6 +63,12 @@ struct Pairing {
     Definitions merged;  // the columns of USING that must be computed
 };
 
+// The right side of a lookup or of a temporal join.
+struct JoinedTable {
+    CatalogEntry* entry = nullptr;           // null: the side is an ordinary stream
+    std::optional<ColumnId> eventTime = {};  // of the left side
+};
+
 class FromBinder {
 public:
     explicit FromBinder(Catalog& catalog) : catalog_(catalog), graph_(catalog.graph) {}
@@ -84,12 +90,13 @@ public:
         FS_TRY_STATUS(checkTableCall(item));
         const JoinKind kind = joinKindOf(join);
         const bool unnests = calledName(tableCallOf(item)) == "unnest";
-        FS_TRY(const CatalogEntry* const table, lookupTableOf(item, left));
-        if ((unnests || table != nullptr) && kind > JoinKind::kLeft)
+        FS_TRY(const JoinedTable table, joinedTableOf(item, left));
+        if ((unnests || table.entry != nullptr) && kind > JoinKind::kLeft)
             return refusedAt(item.at, "a RIGHT or FULL join with UNNEST or a lookup table",
                              "use JOIN or LEFT JOIN");
         if (unnests) return joinElements(std::move(left), item, join);
-        if (table != nullptr) return joinLookup(left, *table, item, join);
+        if (table.eventTime) return joinVersions(left, table, item, join);
+        if (table.entry != nullptr) return joinLookup(left, *table.entry, item, join);
         // In `a, UNNEST(a.x) JOIN b`, the join binds more tightly than the comma.
         if (join.type.empty() && beginsWithUnnest(item)) {
             FS_TRY(Relation first, bindJoin(std::move(left), item["larg"], join));
@@ -159,30 +166,79 @@ private:
         if (name == "$lookup")
             return refusedAt(item.at, "FOR SYSTEM_TIME at the start of FROM",
                              "put it on the right of a JOIN");
-        return refusedAt(item.at, "the table function '" + name + "'",
-                         "Foreshard " + nameAdvice(name, {"tumble", "hop", "session", "unnest"}));
+        return refusedAt(
+            item.at, "the table function '" + name + "'",
+            "Foreshard " + nameAdvice(name, {"tumble", "hop", "cumulate", "session", "unnest"}));
     }
 
-    // Null if the item is a stream.
-    Result<const CatalogEntry*> lookupTableOf(const Syntax& item, Relation left)
+    Result<JoinedTable> joinedTableOf(const Syntax& item, Relation left)
     {
         if (item.type == "RangeVar") {
-            FS_TRY(const CatalogEntry* const entry, catalog_.find(item["relname"].text, item.at));
-            return entry->table && entry->table->isDatabase() ? entry : nullptr;
+            FS_TRY(CatalogEntry* const entry, catalog_.find(item["relname"].text, item.at));
+            return JoinedTable{entry->table && entry->table->isDatabase() ? entry : nullptr};
         }
         const std::vector<Syntax>& arguments = tableCallOf(item)["args"].items;
         if (calledName(tableCallOf(item)) != "$lookup" || arguments.size() != 2
             || !arguments[0].has("fields"))
-            return nullptr;
+            return JoinedTable{};
         FS_TRY(const Scalar time, ExpressionBinder(catalog_, left).bind(arguments[1]));
-        if (!isColumn(time) || !catalog_.arrivals.contains(idOf(time)))
-            return refusedAt(arguments[1].at, "a temporal join by event time",
-                             "write FOR SYSTEM_TIME AS OF proctime() to look up the current row");
-        FS_TRY(const CatalogEntry* const entry,
+        FS_TRY(CatalogEntry* const entry,
                catalog_.find(arguments[0]["fields"].items[0].text, item.at));
+        if (!isColumn(time))
+            return refusedAt(arguments[1].at, "an expression after AS OF",
+                             "name a time column, or write proctime()");
+        if (!catalog_.arrivals.contains(idOf(time))) {
+            if (!entry->table || !entry->table->isDatabase()) return JoinedTable{entry, idOf(time)};
+            return refusedAt(arguments[1].at, "a temporal join of a database table by event time",
+                             "write FOR SYSTEM_TIME AS OF proctime() to look up the current row");
+        }
         if (!entry->table)
             return refusedAt(item.at, "a lookup in a view", "join it without FOR SYSTEM_TIME");
-        return entry;
+        return JoinedTable{entry};
+    }
+
+    Result<Relation> joinVersions(const Relation& left, const JoinedTable& table,
+                                  const Syntax& item, const Syntax& join)
+    {
+        FS_TRY(Relation right, catalog_.read(*table.entry, item.at));
+        JoinNode node{
+            .join = {.kind = joinKindOf(join)}, .times = {table.eventTime}, .versions = Versions{}};
+        if (table.entry->table) FS_TRY_STATUS(describeVersions(*table.entry, right, node));
+        FS_TRY_STATUS(applyAlias(right, item));
+        FS_TRY(Pairing pairing, pair(left, right, join, item.at));
+        node.conjuncts = pairing.conjuncts;
+        return finish(std::move(pairing),
+                      graph_.add(std::move(node), {left.node, right.node}, item.at));
+    }
+
+    // `rows` are from Catalog::read().
+    Status describeVersions(const CatalogEntry& entry, Relation& rows, JoinNode& join)
+    {
+        ScanNode& scan = *scanBelow(rows.node);
+        const auto renamed = [&](ColumnId id) {
+            const auto& own = entry.rows.columns;
+            const auto place = std::ranges::find(own, id, &NamedColumn::id) - own.begin();
+            return rows.columns.at(static_cast<std::size_t>(place)).id;
+        };
+        for (const std::size_t i : scan.table.primaryKey)
+            join.versions->key.insert(renamed(scan.columns[i]));
+        if (!scan.time || scan.table.envelope == Envelope::kNone) {
+            if (scan.time) join.times[1] = renamed(*scan.time);
+            return {};
+        }
+        if (join.versions->key.empty())
+            return invalidAt(rows.node->at,
+                             "the changelog " + entry.name
+                                 + " has no versions without a key: add PRIMARY KEY (...)");
+        scan.isVersioned = true;
+        join.times[1] = renamed(*scan.time);
+        join.versions->delayMs = scan.delayMs;
+        const ColumnId deletedAt =
+            join.versions->deletedAt.emplace(graph_.addColumn(graph_.field(*scan.deletedAt)));
+        std::get<ProjectNode>(rows.node->operation).values[deletedAt] =
+            graph_.column(*scan.deletedAt);
+        rows.node->columns.insert(deletedAt);
+        return {};
     }
 
     Result<Relation> joinLookup(const Relation& left, const CatalogEntry& entry, const Syntax& item,

@@ -17,7 +17,7 @@ Result<Relation> bindSetOperation(const Syntax& select, Catalog& catalog);
 Result<Relation> bindValues(const Syntax& lists, Catalog& catalog);
 Status bindWhere(const Syntax& condition, Relation& rows, Catalog& catalog);
 
-// tumble(), hop() or session().
+// tumble(), hop(), cumulate() or session().
 bool isWindowCall(const std::string& name);
 // tumble_start() and the like.
 bool isWindowBoundCall(const std::string& name);
@@ -31,6 +31,8 @@ struct GroupWindow {
     ColumnList bounds;  // as in WindowNode
 
     static Result<GroupWindow> bind(const Syntax& call, Relation& rows, Catalog& catalog);
+    // Of a window or of one of its bounds, for comparison.
+    static Result<Scalars> argumentsOf(const Syntax& call, Relation& rows, Catalog& catalog);
     // The column for a call such as tumble_start(), if it repeats this window's arguments.
     std::optional<ColumnId> boundOf(const std::string& name, const Scalars& given) const;
 };

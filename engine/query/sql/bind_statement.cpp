@@ -1,5 +1,6 @@
 #include "engine/query/sql/bind_statement.h"
 
+#include "engine/common/model/time_zone.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
@@ -31,8 +32,7 @@ Status addRoot(Output output, const Relation& rows, TextPosition at, Catalog& ca
     Graph& graph = catalog.graph;
     if (Root* const root = rootNamed(graph, output.name)) {
         if (output.materialized || root->output.materialized)
-            return invalidAt(at, "two outputs are named '" + output.name
-                                     + "': name each SELECT with CREATE MATERIALIZED VIEW");
+            return invalidAt(at, "two outputs are named '" + output.name + "': rename one");
         FS_TRY(Node* const more, catalog.convert(rows, root->columns, at));
         root->node = graph.add(UnionNode{}, {root->node, more}, at);
         return {};
@@ -41,7 +41,7 @@ Status addRoot(Output output, const Relation& rows, TextPosition at, Catalog& ca
     for (const Field& field : output.columns)
         ids.push_back(graph.addColumn(field));
     FS_TRY(Node* const node, catalog.convert(rows, ids, at));
-    graph.roots.push_back({std::move(output), node, std::move(ids), at});
+    graph.roots.push_back({std::move(output), node, std::move(ids), at, graph.ttlMs});
     return {};
 }
 
@@ -112,7 +112,7 @@ Result<Relation> arrangeColumns(const Syntax& insert, const Relation& rows,
             return invalidAt(at, "INSERT lists '" + field.name + "' twice: remove one");
         arranged.columns[place].id = rows.columns[i].id;
     }
-    FS_TRY_STATUS(arranged.checkUniqueNames(at));
+    FS_TRY_STATUS(arranged.checkUniqueNames(at, true));
     arranged.node = graph.extend(rows.node, std::move(nulls));
     return arranged;
 }
@@ -147,13 +147,23 @@ Status bindInsert(const Syntax& insert, Catalog& catalog)
 Status bindSetting(const Syntax& setting, Catalog& catalog)
 {
     const std::vector<Syntax>& values = setting["args"].items;
-    if (!sameName(setting["name"].text, "join_ttl") || values.size() != 1)
+    const std::string name = lowerCase(setting["name"].text);
+    const bool setsZone =
+        name == "time_zone" || name == "timezone" || name == "table.local-time-zone";
+    const bool setsTtl = name == "state_ttl" || name == "table.exec.state.ttl";
+    if ((!setsZone && !setsTtl && name != "join_ttl") || values.size() != 1)
         return refusedAt(setting.at, "the setting '" + setting["name"].text + "'",
-                         "the only setting is SET join_ttl = 'INTERVAL'");
+                         "set time_zone, state_ttl or join_ttl to one value");
+    if (setsZone) {
+        catalog.timeZone = values[0]["sval"].text;
+        FS_TRY_STATUS(located(values[0].at, TimeZone::named(catalog.timeZone).during(name)));
+        return {};
+    }
     Relation none;
-    FS_TRY(catalog.joinTtlMs, ExpressionBinder(catalog, none).bindSpan(values[0]));
-    if (catalog.joinTtlMs >= 0) return {};
-    return invalidAt(values[0].at, "join_ttl is negative: use '0' to keep all rows");
+    std::int64_t& ms = setsTtl ? catalog.graph.ttlMs : catalog.joinTtlMs;
+    FS_TRY(ms, ExpressionBinder(catalog, none).bindSpan(values[0]));
+    if (ms >= 0) return {};
+    return invalidAt(values[0].at, name + " is negative: use '0' to keep all rows");
 }
 
 }  // namespace
@@ -165,7 +175,10 @@ Status bindStatement(const Syntax& statement, Catalog& catalog)
     if (statement.type == "CreateFunctionStmt") return SqlFunction::declare(statement, catalog);
     if (statement.type != "SelectStmt") return bindCreate(statement, catalog);
     FS_TRY(const Relation rows, bindQuery(statement, catalog));
-    return addViewRoot("result", rows, statement.at, catalog);
+    std::string name = "result";
+    for (int number = 2; rootNamed(catalog.graph, name) != nullptr; ++number)
+        name = "result_" + std::to_string(number);
+    return addViewRoot(name, rows, statement.at, catalog);
 }
 
 }  // namespace foreshard::sql::planner

@@ -5,34 +5,62 @@
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/sql/terms.h"
 
+#include <algorithm>
+
 namespace foreshard::sql::planner {
 namespace {
 
-constexpr std::int64_t kLiteralScaleMax = 18;
+constexpr std::int64_t kDeclaredDigitsMax = 1000;
 
-constexpr auto kTypeSpellings = std::to_array<std::pair<TypeKind, std::string_view>>({
-    {TypeKind::kBoolean, " bool boolean "},
-    {TypeKind::kBigint, " int2 int4 int8 tinyint bigint "},
-    {TypeKind::kDecimal, " numeric "},
-    {TypeKind::kDouble, " float4 float8 double "},
-    {TypeKind::kTimestamp, " timestamp timestamptz timestamp_ltz datetime "},
-    {TypeKind::kDate, " date "},
-    {TypeKind::kInterval, " interval "},
-    {TypeKind::kText, " text string varchar bpchar uuid "},
-    {TypeKind::kJson, " json jsonb "},
+constexpr DataType integerOf(std::uint8_t digits)
+{
+    return {.kind = TypeKind::kBigint, .digits = digits};
+}
+
+constexpr auto kTypeSpellings = std::to_array<std::pair<DataType, std::string_view>>({
+    {{TypeKind::kBoolean}, " bool boolean "},
+    {{TypeKind::kBigint}, " int8 bigint "},
+    {integerOf(9), " int4 "},
+    {integerOf(5), " int2 tinyint "},
+    {preciseType(TypeKind::kNumeric), " numeric "},
+    {{TypeKind::kDouble}, " float4 float8 double "},
+    {preciseType(TypeKind::kTimestamp), " timestamp timestamptz timestamp_ltz datetime "},
+    {{TypeKind::kTimestamp, kMicrosScale, TypeForm::kLocal}, " timestamp_ntz "},
+    {{TypeKind::kDate}, " date "},
+    {preciseType(TypeKind::kTime), " time "},
+    {preciseType(TypeKind::kInterval), " interval "},
+    {{TypeKind::kText}, " text string varchar "},
+    {{TypeKind::kText, 0, TypeForm::kChar}, " bpchar "},
+    {{TypeKind::kText, 0, TypeForm::kUuid}, " uuid "},
+    {{TypeKind::kJson}, " json "},
+    {{TypeKind::kJson, 0, TypeForm::kJsonb}, " jsonb "},
+    {{TypeKind::kBytes}, " bytea bytes binary varbinary "},
 });
+
+// Negative if it is no number.
+std::int64_t sizeAt(const Syntax& typeName, std::size_t i)
+{
+    return parseCell(typeName["typmods"].items[i]["ival"].text, {TypeKind::kBigint}).value_or(-1);
+}
 
 Result<DataType> decimalOf(const Syntax& typeName)
 {
-    const std::vector<Syntax>& sizes = typeName["typmods"].items;
-    if (sizes.empty())
-        return refusedAt(typeName.at, "DECIMAL without a scale", "write DECIMAL(18, 2) or DOUBLE");
-    const auto scale =
-        sizes.size() == 1 ? 0 : parseCell(sizes[1]["ival"].text, {TypeKind::kBigint});
-    if (sizes.size() > 2 || !scale || *scale < 0 || *scale > kLiteralScaleMax)
+    const std::size_t sizes = typeName["typmods"].items.size();
+    const std::int64_t scale = sizes == 1 ? 0 : sizeAt(typeName, 1);
+    if (sizes > 2 || scale < 0 || scale > kNumericScaleMax)
         return invalidAt(typeName.at,
-                         "the scale of a DECIMAL must be from 0 to 18: change it, or use DOUBLE");
-    return DataType{TypeKind::kDecimal, static_cast<std::uint8_t>(*scale)};
+                         "the scale of a DECIMAL must be from 0 to 76: change it, or use NUMERIC");
+    const std::int64_t digits = std::clamp(sizeAt(typeName, 0), scale, kDeclaredDigitsMax);
+    return decimalType(static_cast<int>(digits - scale), static_cast<int>(scale));
+}
+
+Result<DataType> withSizes(DataType type, const Syntax& typeName)
+{
+    if (type.kind == TypeKind::kNumeric) return decimalOf(typeName);
+    if (type.kind == TypeKind::kInterval)
+        return refusedAt(typeName.at, "an INTERVAL with fields", "write INTERVAL '1 day 02:30:00'");
+    if (type.kind == TypeKind::kTimestamp && sizeAt(typeName, 0) <= 3) type.scale = 0;
+    return type;
 }
 
 }  // namespace
@@ -40,29 +68,32 @@ Result<DataType> decimalOf(const Syntax& typeName)
 Result<DataType> bindElementType(const Syntax& typeName)
 {
     const std::string name = lowerCase(typeName["names"].items.back().text);
-    std::vector<std::string> known;
-    for (const auto& [kind, spellings] : kTypeSpellings) {
-        known.emplace_back(nameOf(kind));
+    std::vector<std::string> known{"DECIMAL"};
+    for (const auto& [type, spellings] : kTypeSpellings) {
+        if (type.form != TypeForm::kLocal && type.digits == 0) known.push_back(typeText(type));
         if (spellings.find(" " + name + " ") == std::string_view::npos) continue;
-        if (kind == TypeKind::kInterval && typeName.has("typmods"))
-            return refusedAt(typeName.at, "an INTERVAL with fields",
-                             "write INTERVAL '1 day 02:30:00'");
-        return kind == TypeKind::kDecimal ? decimalOf(typeName) : DataType{kind};
+        return typeName.has("typmods") ? withSizes(type, typeName) : type;
     }
     return refusedAt(typeName.at, "the type " + upperCase(name),
                      "Foreshard " + nameAdvice(name, known));
 }
 
+Result<DataType> bindType(const Syntax& typeName)
+{
+    FS_TRY(const DataType type, bindElementType(typeName));
+    return typeName.has("arrayBounds") ? DataType{TypeKind::kJson, 0, TypeForm::kArray} : type;
+}
+
 Result<Scalar> bindCast(Scalar value, const Syntax& typeName)
 {
-    if (typeName.has("arrayBounds"))
-        return refusedAt(typeName.at, "a cast to an array", "cast to JSON");
-    FS_TRY(const DataType type, bindElementType(typeName));
+    FS_TRY(const DataType type, bindType(typeName));
     FS_TRY(Scalar cast, located(typeName.at, makeCast(std::move(value), type)));
-    if (type.kind != TypeKind::kText || !typeName.has("typmods")) return cast;
+    if (type.kind != TypeKind::kText || !typeName.has("typmods"))
+        return inWholeMillis(std::move(cast));
     FS_TRY(const Scalar length, bindLiteral(typeName["typmods"].items[0]));
-    return located(typeName.at,
-                   makeCall("substring", {cast, literalOf(TypeKind::kBigint, 1), length}));
+    FS_TRY(cast, located(typeName.at,
+                         makeCall("substring", {cast, literalOf(TypeKind::kBigint, 1), length})));
+    return makeCast(std::move(cast), type);
 }
 
 Result<Scalar> bindLiteral(const Syntax& constant)
@@ -72,16 +103,9 @@ Result<Scalar> bindLiteral(const Syntax& constant)
     if (constant.has("boolval"))
         return literalOf(TypeKind::kBoolean, constant["boolval"].text.empty() ? 0 : 1);
     const std::string text = constant["ival"].text + constant["fval"].text;
-    const std::size_t point = text.find('.');
-    DataType exact{TypeKind::kBigint};
-    if (point != std::string::npos)
-        exact = {TypeKind::kDecimal, static_cast<std::uint8_t>(text.size() - point - 1)};
-    if (text.find_first_of("eE") != std::string::npos
-        || (point != std::string::npos && text.size() - point - 1 > kLiteralScaleMax))
-        exact = {TypeKind::kDouble};
-    for (const DataType type : {exact, DataType{TypeKind::kDouble}})
-        if (const auto cell = parseCell(text, type))
-            return Scalar{Scalar::Kind::kLiteral, type, *cell};
+    Result<Scalar> number =
+        makeCast(textLiteral(text), typeOfNumeral(text).value_or(DataType{TypeKind::kDouble}));
+    if (number.ok()) return number;
     return invalidAt(constant.at,
                      "'" + text + "' is not a number in the range of DOUBLE: correct it");
 }

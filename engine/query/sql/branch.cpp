@@ -93,6 +93,7 @@ Fields fieldsAfter(const Step& step, Fields fields)
                           [&](const LookupStep& lookup) {
                               fields.insert(fields.end(), lookup.columns.begin(),
                                             lookup.columns.end());
+                              if (lookup.numbersMatches) append("match", TypeKind::kBigint);
                           }},
                step);
     return fields;

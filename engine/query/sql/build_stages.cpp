@@ -26,8 +26,13 @@ struct InputRow {
     std::vector<SortKey> addFrame(const Frame& frame)
     {
         addKey(frame.partition);
+        return addOrder(frame.order);
+    }
+
+    std::vector<SortKey> addOrder(const std::vector<BoundOrder>& keys)
+    {
         std::vector<SortKey> order;
-        for (const BoundOrder& one : frame.order)
+        for (const BoundOrder& one : keys)
             order.push_back({placeIn(values, one.value), one.descending, one.nullsFirst});
         return order;
     }
@@ -38,10 +43,12 @@ struct InputRow {
         for (const BoundCall& call : calls) {
             Aggregation one{.function = call.function,
                             .distinct = call.distinct,
-                            .type = graph.field(call.result).type};
+                            .type = graph.field(call.result).type,
+                            .collects = call.collects};
             for (const Scalar& argument : call.arguments)
                 one.arguments.push_back(placeIn(values, argument));
             if (call.filter) one.filter = placeIn(values, *call.filter);
+            one.order = addOrder(call.order);
             all.push_back(std::move(one));
         }
         return all;
@@ -102,18 +109,28 @@ public:
     Status operator()(const ScanNode& scan)
     {
         SourceTable table = scan.table;
-        Scalars row = neededOf(node_, node_.needed).values;
+        ColumnSet stored(scan.columns.begin(), scan.columns.end());
+        std::erase_if(stored, [this](ColumnId id) { return !node_.needed.contains(id); });
+        Scalars row = neededOf(node_, stored).values;
+        std::erase_if(table.metadata,
+                      [&](std::size_t i) { return !stored.contains(scan.columns[i]); });
         const auto place = [&](std::size_t& i) {
             i = placeIn(row, graph_.column(scan.columns[i]));
         };
-        for (ColumnList* const list : {&table.required, &table.primaryKey})
+        for (ColumnList* const list : {&table.required, &table.primaryKey, &table.metadata})
             for (std::size_t& i : *list)
                 place(i);
-        if (table.timeColumn) place(*table.timeColumn);
+        if (scan.isTimed && (scan.computedTime || scan.isVersioned))
+            table.time = substituted(scan.computedTime.value_or(graph_.column(*scan.time)),
+                                     positionsIn(row));
+        else if (scan.isTimed)
+            table.timeColumn = placeIn(row, graph_.column(*scan.time));
         table.columns = fieldsOf(row);
         flow_ = {Branch(true, plan_.sources.size(), row.size(), positionsIn(row))};
         if (table.rules) table.rules->timeDigits = timeDigitsAt(scan, row);
-        if (keepsChangedRows(table)) FS_TRY_STATUS(addChangeStage(table, row));
+        if (keepsChangedRows(table)) FS_TRY_STATUS(addChangeStage(scan, table, row));
+        if (scan.computedTime && node_.needed.contains(*scan.time))
+            flow_[0].define({{*scan.time, *scan.computedTime}});
         plan_.sources.push_back(std::move(table));
         return {};
     }
@@ -209,9 +226,32 @@ public:
                 key = branch.positioned(key);
             if (const auto condition = conjunctionOf(lookup.conjuncts))
                 step.condition = branch.positioned(*condition);
+            if (lookup.matchNumber) branch.append({*lookup.matchNumber}, graph_);
             branch.addStep(std::move(step));
         }
-        return {};
+        return lookup.matchNumber ? addRecallStage(lookup, row) : Status{};
+    }
+
+    Status operator()(const ClockNode& clock)
+    {
+        InputRow row = wholeRowOf(*node_.inputs[0]);
+        addSide(*node_.inputs[0], row, std::nullopt);
+        for (StageInput& input : stage_.inputs)
+            input.clock = Clock::kWall;
+        Definitions positions = positionsIn(row.values);
+        positions[clock.clock] = Scalar::column(row.values.size(), graph_.field(clock.clock).type);
+        ClockOperator operation{conjunctionOf(clock.begins), conjunctionOf(clock.lasts)};
+        for (std::optional<Scalar>* const condition : {&operation.begins, &operation.lasts})
+            if (*condition) *condition = substituted(**condition, positions);
+        return addStage(std::move(operation), row.values);
+    }
+
+    Status operator()(const WatermarkNode& watermark)
+    {
+        InputRow row = wholeRowOf(*node_.inputs[0]);
+        addSide(*node_.inputs[0], row, watermark.time);
+        row.values.push_back(graph_.column(watermark.added));
+        return addStage(WatermarkOperator{}, row.values);
     }
 
     Status operator()(const JoinNode& join)
@@ -219,13 +259,15 @@ public:
         ColumnSet needed = node_.needed;
         needed.merge(columnsOf(join.conjuncts));
         Scalars combined;
+        JoinOperator operation = join.join;
         for (const std::size_t side : {0U, 1U}) {
             InputRow row = neededOf(*node_.inputs[side], needed);
             row.addKey(join.keys[side]);
+            if (side == 1 && join.versions && join.versions->deletedAt)
+                operation.deletedAt = placeIn(row.values, graph_.column(*join.versions->deletedAt));
             addSide(*node_.inputs[side], row, join.times[side]);
             combined.insert(combined.end(), row.values.begin(), row.values.end());
         }
-        JoinOperator operation = join.join;
         if (const auto condition = conjunctionOf(join.conjuncts))
             operation.condition = substituted(*condition, positionsIn(combined));
         if (operation.kind >= JoinKind::kSemi) combined.resize(stage_.inputs[0].columns.size());
@@ -286,17 +328,37 @@ public:
     Status operator()(const UpsertNode& upsert)
     {
         if (upsert.isApplied) return {};
-        InputRow row = neededOf(*node_.inputs[0], node_.needed);
+        const ScanNode* const scan = upsert.ofView ? nullptr : scanBelow(node_.inputs[0]);
+        const bool isVersioned = scan != nullptr && scan->isVersioned;
+        ColumnSet needed = node_.needed;
+        if (isVersioned) needed.erase(*scan->deletedAt);
+        InputRow row = neededOf(*node_.inputs[0], needed);
         row.addKey(upsert.key);
+        const std::size_t time = isVersioned ? placeIn(row.values, graph_.column(*scan->time)) : 0;
         addSide(*node_.inputs[0], row, std::nullopt);
-        const bool mayLackValues = hasTextBesidesKey(fieldsOf(row.values), row.key);
-        if (!mayLackValues) return addStage(UpsertOperator{}, row.values);
-        const ChangeTable table{.name = upsert.table, .key = row.key, .isSharded = true};
-        FS_TRY_STATUS(addStage(UpsertOperator{upsert.placeholders, table}, row.values));
+        UpsertOperator operation{.emitsVersions = isVersioned};
+        const bool mayLackValues =
+            !upsert.ofView && hasTextBesidesKey(fieldsOf(row.values), row.key);
+        if (isVersioned) {
+            stage_.inputs[0].timeColumn = time;
+            row.values.push_back(graph_.column(*scan->deletedAt));
+        }
+        if (!mayLackValues) return addStage(std::move(operation), row.values);
+        operation.placeholders = upsert.placeholders;
+        operation.changes = {.name = upsert.table, .key = row.key, .isSharded = true};
+        FS_TRY_STATUS(addStage(std::move(operation), row.values));
         return addFaultColumn(row.values);
     }
 
 private:
+    // With all its columns as the key.
+    InputRow wholeRowOf(const Node& input) const
+    {
+        InputRow row = neededOf(input, input.needed);
+        row.key = allColumns(row.values.size());
+        return row;
+    }
+
     InputRow neededOf(const Node& input, const ColumnSet& needed) const
     {
         InputRow row;
@@ -314,11 +376,31 @@ private:
         return fields;
     }
 
-    Status addChangeStage(SourceTable& table, const Scalars& row)
+    Status addRecallStage(const LookupNode& lookup, const Scalars& found)
+    {
+        InputRow row = wholeRowOf(*node_.inputs[0]);
+        const Scalar number = graph_.column(*lookup.matchNumber);
+        row.values.insert(row.values.end(), found.begin(), found.end());
+        row.values.push_back(number);
+        addSide(node_, row, std::nullopt);
+        FS_TRY_STATUS(addStage(RecallOperator{}, row.values));
+        FS_TRY(const Scalar matches, makeCall(">", {number, literalOf(TypeKind::kBigint, 0)}));
+        if (!lookup.step.outer) flow_[0].filter(matches);
+        return {};
+    }
+
+    Status addChangeStage(const ScanNode& scan, SourceTable& table, Scalars row)
     {
         if (plan_.stages.size() == Plan::kStagesMax)
             return tooLargeAt(node_.at, "the job", Plan::kStagesMax, "stages");
-        plan_.stages.push_back(planChangeStage(table, plan_.sources.size()));
+        Stage& stage = plan_.stages.emplace_back(planChangeStage(table, plan_.sources.size()));
+        if (scan.isVersioned) {
+            std::get<UpsertOperator>(stage.operation).emitsVersions = true;
+            if (!scan.computedTime)
+                stage.inputs[0].timeColumn = placeIn(row, graph_.column(*scan.time));
+            row.push_back(graph_.column(*scan.deletedAt));
+            stage.emitted.push_back(graph_.field(*scan.deletedAt));
+        }
         return addFaultColumn(row);
     }
 
@@ -382,6 +464,7 @@ private:
         stage_.operation = std::move(operation);
         stage_.emitted = stage_.columns = fieldsOf(emitted);
         stage_.retracts = node_.traits.retracts;
+        stage_.ttlMs = node_.ttlMs;
         flow_ = {Branch(false, plan_.stages.size(), emitted.size(), positionsIn(emitted))};
         plan_.stages.push_back(std::move(stage_));
         return {};

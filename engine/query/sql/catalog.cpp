@@ -19,6 +19,14 @@ Result<CatalogEntry*> Catalog::find(const std::string& name, TextPosition at)
                                               : "the job " + nameAdvice(name, names)));
 }
 
+std::string Catalog::zoneOfTables() const
+{
+    std::set<std::string> zones;
+    for (const CatalogEntry& entry : entries)
+        if (entry.table && !entry.table->timeZone().empty()) zones.insert(entry.table->timeZone());
+    return zones.size() == 1 ? *zones.begin() : "";
+}
+
 Result<Relation> Catalog::read(CatalogEntry& entry, TextPosition at)
 {
     if (entry.rows.node == nullptr) {

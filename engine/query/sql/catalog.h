@@ -19,12 +19,15 @@ struct Catalog {
     Graph graph = {};
     std::deque<CatalogEntry> entries = {};  // a later one hides an earlier one
     std::int64_t joinTtlMs = 0;
+    std::string timeZone = {};                       // of SET time_zone; empty: it is not set
     std::map<ColumnId, DataType> elementTypes = {};  // of columns that are declared as arrays
     ColumnSet arrivals = {};                         // the columns that hold proctime()
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
     std::map<std::string, std::shared_ptr<const SqlFunction>> functions = {};
 
     Result<CatalogEntry*> find(const std::string& name, TextPosition at);
+    // The zone that all declared tables with the option time_zone have; otherwise empty.
+    std::string zoneOfTables() const;
     // The entry's rows as new columns, so that two uses of it can be joined.
     Result<Relation> read(CatalogEntry& entry, TextPosition at);
     // A node with only the columns `ids`: those of `rows`, cast to their types.

@@ -34,7 +34,7 @@ bool mayMoveUnchangedValues(const SourceTable& table)
 bool hasTextBesidesKey(const Fields& columns, const ColumnList& key)
 {
     for (std::size_t i = 0; i < columns.size(); ++i)
-        if (columns[i].type.isText() && std::ranges::count(key, i) == 0) return true;
+        if (mayBeToasted(columns[i].type) && std::ranges::count(key, i) == 0) return true;
     return false;
 }
 

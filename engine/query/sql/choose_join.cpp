@@ -40,13 +40,16 @@ JoinNode withTimeBounds(const Node& node, JoinNode join, const TimeBound& pair)
         const auto bound = timeBoundOf(node, conjunct);
         const bool fits = bound && left.at(bound->left).family == left.at(pair.left).family
                           && right.at(bound->right).family == right.at(pair.right).family;
-        // An equality also becomes a key.
-        if (!fits || bound->name == "=") join.conjuncts.push_back(conjunct);
+        // Bounds are in milliseconds, so microseconds need the condition itself too. An equality
+        // also becomes a key.
+        const bool hasMicros =
+            fits && (conjunct.arguments[0].type.scale > 0 || conjunct.arguments[1].type.scale > 0);
+        if (!fits || hasMicros || bound->name == "=") join.conjuncts.push_back(conjunct);
         if (!fits) continue;
         const std::int64_t limitMs = bound->limitMs + left.at(bound->left).offsetMs
                                      - left.at(pair.left).offsetMs - right.at(bound->right).offsetMs
                                      + right.at(pair.right).offsetMs;
-        const std::int64_t strict = bound->name.back() == '=' ? 0 : 1;
+        const std::int64_t strict = bound->name.back() == '=' || hasMicros ? 0 : 1;
         if (bound->name[0] != '>')
             join.join.upperMs = std::min(join.join.upperMs.value_or(INT64_MAX), limitMs - strict);
         if (bound->name[0] != '<')
@@ -135,6 +138,24 @@ Status findTimesToLive(Node& node, JoinNode& join, Graph& graph, Timeline& timel
     return {};
 }
 
+// The table's column is compared in a wider type. A value in the column's own type finds the
+// candidates, which the condition then checks.
+Status addNarrowedKey(const Scalar& conjunct, const ColumnSet& all, ColumnSet& free,
+                      LookupStep& step)
+{
+    const auto equality = keyEqualityOf(conjunct, all);
+    if (!equality || !isCall(equality->left, "cast")) return {};
+    const Scalar& column = equality->left.arguments[0];
+    const DataType wide = equality->left.type;
+    const bool isWidened =
+        wide.scale >= column.type.scale
+        && (wide.kind == column.type.kind || (wide.isExact() && column.type.isExact()));
+    if (!isColumn(column) || !isWidened || free.erase(idOf(column)) == 0) return {};
+    step.keyColumns.push_back(idOf(column));
+    FS_TRY(step.keys.emplace_back(), makeCast(equality->right, column.type));
+    return {};
+}
+
 // Whether every emitted row has a row of this side.
 bool alwaysHas(JoinKind kind, std::size_t side)
 {
@@ -175,10 +196,60 @@ void deriveJoinTimes(Node& node, const JoinNode& join, Timeline& timeline)
     }
 }
 
+// Other equalities only test the version that the key has chosen.
+Status findVersionKeys(const Node& node, JoinNode& join)
+{
+    const ColumnSet& key = join.versions->key;
+    ColumnSet compared;
+    for (const Scalar& conjunct : std::exchange(join.conjuncts, {})) {
+        const auto equality = keyEqualityOf(conjunct, node.inputs[1]->columns);
+        const Scalar* own = equality ? &equality->left : nullptr;
+        if (own != nullptr && isCall(*own, "cast")) own = own->arguments.data();
+        if (own == nullptr || (!key.empty() && (!isColumn(*own) || !key.contains(idOf(*own))))) {
+            join.conjuncts.push_back(conjunct);
+            continue;
+        }
+        addColumns(*own, compared);
+        join.keys[0].push_back(equality->right);
+        join.keys[1].push_back(equality->left);
+    }
+    if (!compared.empty() && isSubset(key, compared)) return {};
+    return invalidAt(
+        node.at,
+        "the temporal join has no key: compare each column of the table's PRIMARY KEY with =");
+}
+
+Status chooseTemporalJoin(Node& node, JoinNode& join, Timeline& timeline)
+{
+    const Traits& left = node.inputs[0]->traits;
+    Traits& right = node.inputs[1]->traits;
+    if (!left.times.contains(*join.times[0]) || !left.times.at(*join.times[0]).isEventTime)
+        return invalidAt(
+            node.at,
+            "the time after AS OF has no watermark: declare WATERMARK FOR it in a table without an "
+            "envelope, or write AS OF proctime() to look up the current row");
+    if (join.versions->deletedAt)
+        right.times[*join.times[1]] = timeline.start(Clock::kEvent, join.versions->delayMs);
+    for (const auto& [id, time] : right.times)
+        if (!join.times[1] && time.isEventTime) join.times[1] = id;
+    if (!join.times[1])
+        return invalidAt(node.at,
+                         "the rows before FOR SYSTEM_TIME have no event time: join a table with "
+                         "WATERMARK FOR; the join itself finds the latest row of each key");
+    FS_TRY_STATUS(findVersionKeys(node, join));
+    join.join.isTemporal = true;
+    const std::int64_t lagMs = std::max(inputLagMs(left.times.at(*join.times[0])),
+                                        inputLagMs(right.times.at(*join.times[1])));
+    node.traits = {.times = timeline.hold(left.times, *join.times[0], 0, lagMs),
+                   .notNull = left.notNull};
+    return {};
+}
+
 }  // namespace
 
 Status chooseJoin(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
 {
+    if (join.versions) return chooseTemporalJoin(node, join, timeline);
     node.traits = {node.inputs[0]->traits.retracts || node.inputs[1]->traits.retracts};
     findTimeBounds(node, join);
     FS_TRY_STATUS(findKeys(node, join));
@@ -197,12 +268,11 @@ Status chooseJoin(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
     return {};
 }
 
-Status chooseLookup(Node& node, LookupNode& lookup)
+Status chooseLookup(Node& node, LookupNode& lookup, Graph& graph)
 {
     LookupStep& step = lookup.step;
-    if (node.traits.retracts)
-        return refusedAt(node.at, "a lookup for rows that are updated",
-                         "join '" + step.table + "' before the aggregate, top-N or outer join");
+    step.numbersMatches = node.traits.retracts;
+    if (step.numbersMatches) lookup.matchNumber = graph.addColumn({"match", {TypeKind::kBigint}});
     node.traits.keys.clear();
     ColumnSet free(lookup.columns.begin(), lookup.columns.end());
     const ColumnSet all = free;
@@ -215,6 +285,8 @@ Status chooseLookup(Node& node, LookupNode& lookup)
             lookup.conjuncts.push_back(conjunct);
         }
     }
+    for (const Scalar& conjunct : lookup.conjuncts)
+        FS_TRY_STATUS(addNarrowedKey(conjunct, all, free, step));
     if (!step.keys.empty()) return {};
     return refusedAt(
         node.at, "a lookup without a key",

@@ -6,6 +6,6 @@ namespace foreshard::sql::planner {
 
 // Also sets the node's traits.
 Status chooseJoin(Node& node, JoinNode& join, Graph& graph, Timeline& timeline);
-Status chooseLookup(Node& node, LookupNode& lookup);
+Status chooseLookup(Node& node, LookupNode& lookup, Graph& graph);
 
 }  // namespace foreshard::sql::planner

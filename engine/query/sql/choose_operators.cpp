@@ -1,4 +1,3 @@
-#include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/sql/choose_join.h"
 
 #include <algorithm>
@@ -47,17 +46,18 @@ std::optional<ColumnId> windowBoundAmong(const Scalars& values, const Times& tim
 Definitions windowKeysOf(const GroupNode& group, const WindowNode& window)
 {
     const ColumnSet bounds(window.bounds.begin(), window.bounds.end());
-    for (const BoundCall& call : group.calls) {
-        if (call.filter && usesAny(*call.filter, bounds)) return {};
-        for (const Scalar& argument : call.arguments)
-            if (usesAny(argument, bounds)) return {};
-    }
+    for (const BoundCall& call : group.calls)
+        for (const Scalar& value : call.expressions())
+            if (usesAny(value, bounds)) return {};
     Definitions keys;
     for (const auto& [id, value] : group.keys) {
         if (!usesAny(value, bounds)) continue;
         if (!isColumn(value)) return {};
         keys[id] = value;
     }
+    // Cumulative windows share their start.
+    if (window.spec.cumulates && isSubset(plainColumns(valuesOf(keys)), {window.bounds[0]}))
+        return {};
     return keys;
 }
 
@@ -70,6 +70,18 @@ bool findsNoNull(const Node& node)
         for (const Scalar& operand : join->nullTested[side])
             if (!node.inputs[side]->traits.isNeverNull(operand)) return false;
     return true;
+}
+
+// State that only a time to live would free.
+bool keepsStateOfKeys(const Node& node)
+{
+    if (const auto* const group = std::get_if<GroupNode>(&node.operation))
+        return !group->window && !group->keys.empty();
+    if (const auto* const top = std::get_if<TopNode>(&node.operation)) return !top->top.perWindow;
+    if (const auto* const join = std::get_if<JoinNode>(&node.operation))
+        return !join->versions && !join->keys[0].empty()
+               && !(join->join.lowerMs && join->join.upperMs);
+    return std::holds_alternative<OverNode>(node.operation);
 }
 
 // Visits one node, whose traits begin as those of its first input.
@@ -94,21 +106,24 @@ public:
         }
         FS_TRY_STATUS(std::visit(*this, node_.operation));
         if (traits_.retracts) traits_.times.clear();
+        if (!keepsStateOfKeys(node_)) node_.ttlMs = 0;
+        traits_.forgets =
+            node_.ttlMs > 0 || std::ranges::any_of(node_.inputs, [](const Node* input) {
+                return input->traits.forgets;
+            });
         traits_.notNull.merge(node_.filteredNotNull);
         return {};
     }
 
     Status operator()(JoinNode& join) { return chooseJoin(node_, join, graph_, timeline_); }
-    Status operator()(LookupNode& lookup) { return chooseLookup(node_, lookup); }
+    Status operator()(LookupNode& lookup) { return chooseLookup(node_, lookup, graph_); }
 
     Status operator()(const ScanNode& scan)
     {
         traits_.retracts = scan.table.envelope != Envelope::kNone;
         for (const std::size_t i : scan.table.required)
             traits_.notNull.insert(scan.columns[i]);
-        if (scan.table.timeColumn)
-            traits_.times[scan.columns[*scan.table.timeColumn]] =
-                timeline_.start(Clock::kEvent, scan.delayMs);
+        if (scan.time) traits_.times[*scan.time] = timeline_.start(Clock::kEvent, scan.delayMs);
         return {};
     }
 
@@ -170,6 +185,25 @@ public:
         return {};
     }
 
+    // Rows of one key are in different shards, so a key would not keep the order of its changes.
+    Status operator()(const ClockNode& clock)
+    {
+        traits_.retracts = traits_.retracts || !clock.lasts.empty();
+        traits_.times.clear();
+        traits_.keys.clear();
+        return {};
+    }
+
+    Status operator()(const WatermarkNode& watermark)
+    {
+        const auto time = traits_.times.find(watermark.time);
+        if (time == traits_.times.end() || !time->second.isEventTime)
+            return invalidAt(
+                node_.at, "current_watermark() has no watermark: pass the column of WATERMARK FOR");
+        closeBy(traits_.times, watermark.time);
+        return {};
+    }
+
     Status operator()(const UpsertNode& upsert)
     {
         traits_.keys = {plainColumns(upsert.key)};
@@ -178,7 +212,10 @@ public:
 
     Status operator()(GroupNode& group)
     {
-        FS_TRY_STATUS(checkCalls(group.calls, false));
+        for (BoundCall& call : group.calls)
+            if (traits_.retracts
+                && (call.function == "first_value" || call.function == "last_value"))
+                call.collects = literalOf(TypeKind::kBoolean, 1);
         FS_TRY_STATUS(absorbWindow(group));
         const Traits& input = node_.inputs[0]->traits;
         traits_ = projectedTraits(input, group.keys);
@@ -195,6 +232,7 @@ public:
             traits_.keys.assign(bounds.size(), key);
             for (std::size_t i = 0; i < bounds.size(); ++i)
                 traits_.keys[i].insert(bounds[i]);
+            if (group.window->spec.cumulates) traits_.keys.erase(traits_.keys.begin());
         } else if (const auto bound = windowBoundAmong(valuesOf(group.keys), input.times)) {
             // All rows of a key have one time, so a window of one millisecond holds them.
             group.window = WindowNode{*bound, {1, 1}};
@@ -209,7 +247,6 @@ public:
 
     Status operator()(OverNode& over)
     {
-        FS_TRY_STATUS(checkCalls(over.calls, true));
         Frame& frame = over.frame;
         keepKeysWithin(frame);
         // Without ORDER BY, all rows of a partition are peers.
@@ -258,18 +295,6 @@ public:
     }
 
 private:
-    Status checkCalls(const std::vector<BoundCall>& calls, bool over) const
-    {
-        for (const BoundCall& call : calls) {
-            std::vector<DataType> types;
-            for (const Scalar& argument : call.arguments)
-                types.push_back(argument.type);
-            FS_TRY_STATUS(located(call.at, aggregateType(call.function, types, call.distinct,
-                                                         {over, traits_.retracts})));
-        }
-        return {};
-    }
-
     // A group directly above a window assigns the windows itself, instead of getting a copy of
     // each row for each window.
     Status absorbWindow(GroupNode& group)
@@ -336,6 +361,7 @@ Status enforceKey(Root& root, Graph& graph, Timeline& timeline)
     newest.top.newestFirst = true;
     newest.rank = graph.addColumn({"row_number", {TypeKind::kBigint}});
     root.node = graph.add(std::move(newest), {root.node}, root.at);
+    root.node->ttlMs = root.ttlMs;
     return Choice(*root.node, graph, timeline).choose();
 }
 
@@ -351,11 +377,26 @@ void inferKey(Root& root)
     }
 }
 
+// A view replaces the row that a stage has forgotten.
+void replaceByKey(Root& root, Graph& graph)
+{
+    const Traits traits = root.node->traits;
+    if (!root.output.materialized || !traits.forgets || !traits.retracts
+        || root.output.primaryKey.empty())
+        return;
+    UpsertNode upsert{.key = {}, .ofView = true};
+    for (const std::size_t i : root.output.primaryKey)
+        upsert.key.push_back(graph.column(root.columns[i]));
+    root.node = graph.add(std::move(upsert), {root.node}, root.at);
+    root.node->traits = traits;
+}
+
 }  // namespace
 
 Result<ClockUse> chooseOperators(Graph& graph)
 {
     Timeline timeline;
+    graph.ttlMs = 0;
     for (Node* const node : graph.sorted())
         FS_TRY_STATUS(Choice(*node, graph, timeline).choose());
     for (Root& root : graph.roots) {
@@ -363,6 +404,7 @@ Result<ClockUse> chooseOperators(Graph& graph)
             inferKey(root);
         else
             FS_TRY_STATUS(enforceKey(root, graph, timeline));
+        replaceByKey(root, graph);
         root.output.retracts = root.node->traits.retracts;
     }
     return timeline.clocks();

@@ -70,8 +70,8 @@ std::vector<std::string> completionWords(const std::string& text)
     std::vector<std::string> words = planner::sqlKeywords();
     for (std::string& name : planner::allFunctionNames())
         words.push_back(std::move(name));
-    words.insert(words.end(),
-                 {"tumble", "hop", "session", "window_start", "window_end", "window_time"});
+    words.insert(words.end(), {"tumble", "hop", "cumulate", "session", "window_start", "window_end",
+                               "window_time"});
     std::vector<planner::Tokens> statements;
     // Unfinished text still has the names before its error.
     static_cast<void>(planner::splitStatements(text, statements));

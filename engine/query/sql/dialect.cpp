@@ -16,20 +16,29 @@ public:
         for (std::size_t i = 0; i < last_; ++i) {
             FS_TRY_STATUS(refuseKnownClause(i));
             if (token(i).is("user")) token(i).sql = inQuotes(token(i).text, '"');
+            if (has(i, {"current_timestamp", "(", ")"})) erase(i + 1, i + 3);
             if (has(i, {"try_cast", "("})) token(i).sql = "cast";
+            if (token(i + 1).is("(")) rewriteCall(i, closingToken(tokens_, i + 1));
             if (token(i).is("interval")) rewriteInterval(i);
+            if (token(i).is("timestamp")) rewriteLocalTimestamp(i);
             if (has(i + 1, {"for", "system_time", "as", "of"})) rewriteLookup(i);
             if (has(i, {"table", "("}) && token(i + 3).is("(")) {
                 erase(i, i + 2);
                 token(closingToken(tokens_, i + 1)).sql = " ";
             }
-            if (isAny(i, {"tumble", "hop", "session"}) && token(i + 1).is("("))
+            if (isAny(i, {"tumble", "hop", "cumulate", "session"}) && token(i + 1).is("("))
                 rewriteWindow(i + 1);
             if (isAny(i, {"timestampadd", "timestampdiff"}) && token(i + 1).is("(")
                 && token(i + 2).isName())
                 token(i + 2).sql = inQuotes(lowerCase(token(i + 2).text), '\'');
         }
-        if (token(0).is("set")) rewriteOption(1, last_);
+        if (has(0, {"set", "time", "zone"})) {
+            token(1).text = "time_zone";
+            token(1).sql = " o ";
+            token(2).sql = "=";
+        } else if (token(0).is("set")) {
+            rewriteOption(1, last_);
+        }
         const std::size_t table = isAny(1, {"temporary", "temp"}) ? 2 : 1;
         if (!token(0).is("create") || !token(table).is("table")) return {};
         return rewriteTable(table + (has(table + 1, {"if", "not", "exists"}) ? 4 : 1));
@@ -67,12 +76,35 @@ private:
         return i;
     }
 
+    // FLOOR(t TO unit), JSON_VALUE(... RETURNING type) and JSON_OBJECT(KEY k VALUE v, ...)
+    void rewriteCall(std::size_t name, std::size_t close)
+    {
+        if (token(name).is("floor") && close > name + 4 && token(close - 2).is("to")) {
+            token(name).sql = "date_trunc";
+            token(name + 1).sql += inQuotes(lowerCase(token(close - 1).text), '\'') + ',';
+            erase(close - 2, close);
+        }
+        const bool isObject = token(name).is("json_object");
+        if (isObject) token(name).sql = "json_build_object";
+        for (std::size_t i = name + 2; i < close && (isObject || token(name).is("json_value"));
+             ++i) {
+            if (token(i).depth != token(name).depth + 1) continue;
+            const bool isFirst = i == name + 2 || token(i - 1).sql == ",";
+            if (isObject && isFirst && token(i).is("key") && !isAny(i + 1, {"value", ",", "."}))
+                erase(i, i + 1);
+            if (isObject && !isFirst && token(i).is("value") && !token(i - 1).is("."))
+                token(i).sql = ",";
+            if (isObject || !token(i).is("returning")) continue;
+            token(name).sql = "cast(json_value";
+            token(i).sql = ") as";
+        }
+    }
+
     Status refuseKnownClause(std::size_t i) const
     {
         const TextPosition at = token(i).at;
         if (has(i, {"match_recognize", "("}))
             return refusedAt(at, "MATCH_RECOGNIZE", "use lag() or an interval join");
-        if (has(i, {"cumulate", "("})) return refusedAt(at, "CUMULATE", "use tumble() or hop()");
         if (has(i, {"ignore", "nulls"}) && isAny(i + 2, {"over", ")"}))
             return refusedAt(at, "IGNORE NULLS", "remove the rows with NULL in a subquery");
         if (has(i, {"insert", "overwrite"}))
@@ -100,14 +132,23 @@ private:
     {
         Token& amount = token(i + 1);
         if (amount.kind != Token::Kind::kString && amount.kind != Token::Kind::kNumber) return;
-        for (const std::string unit : {"millisecond", "second", "minute", "hour", "day", "week",
-                                       "quarter", "month", "year"}) {
+        for (const std::string unit : {"microsecond", "millisecond", "second", "minute", "hour",
+                                       "day", "week", "quarter", "month", "year"}) {
             if (!isAny(i + 2, {unit, unit + "s"})) continue;
             const std::size_t end = token(i + 3).is("(") && token(i + 5).is(")") ? i + 6 : i + 3;
             if (token(end).is("to")) return;
             amount.sql = inQuotes(amount.text + " " + unit, '\'');
             erase(i + 2, end);
         }
+    }
+
+    // PostgreSQL's tree does not tell it from a plain TIMESTAMP.
+    void rewriteLocalTimestamp(std::size_t i)
+    {
+        const std::size_t zone = token(i + 1).is("(") ? i + 4 : i + 1;
+        if (!has(zone, {"without", "time", "zone"})) return;
+        token(i).sql = "timestamp_ntz";
+        erase(zone, zone + 3);
     }
 
     void rewriteLookup(std::size_t table)
@@ -174,7 +215,7 @@ private:
             if (has(i, {"not", "enforced"})) erase(i, i + 2);
             if (has(i, {"with", "local", "time"})) erase(i + 1, i + 2);
             if (!computed && token(i).depth == 1 && sameName(token(i).sql, "metadata"))
-                return refusedAt(token(i).at, "a METADATA column", "read a field of the record");
+                rewriteMetadata(first, i);
         }
         if (has(first, {"watermark", "for"}) && token(first + 3).is("as")) {
             token(first).sql = "CHECK (\"$watermark\"";
@@ -186,6 +227,17 @@ private:
             token(end - 1).sql += ") STORED";
         }
         return {};
+    }
+
+    void rewriteMetadata(std::size_t column, std::size_t i)
+    {
+        const bool isNamed = token(i + 1).is("from") && token(i + 2).kind == Token::Kind::kString;
+        const std::size_t end = isNamed ? i + 3 : i + 1;
+        const bool isVirtual = token(end).is("virtual");
+        token(i).sql = "CHECK (\"$metadata\"("
+                       + inQuotes(token(isNamed ? i + 2 : column).text, '\'')
+                       + (isVirtual ? ", true))" : "))");
+        erase(i + 1, isVirtual ? end + 1 : end);
     }
 
     void rewriteNestedType(std::size_t type)

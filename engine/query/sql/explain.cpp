@@ -53,9 +53,15 @@ std::string typedText(const Fields& fields)
 std::string windowText(const WindowSpec& window)
 {
     if (window.everyMs == 0) return "sessions with a gap of " + spanText(window.sizeMs);
-    return "windows of " + spanText(window.sizeMs)
-           + (window.everyMs == window.sizeMs ? "" : " every " + spanText(window.everyMs))
-           + (window.offsetMs == 0 ? "" : " offset by " + spanText(window.offsetMs));
+    const auto length = [](std::int64_t ms, std::int64_t months) {
+        return months > 0 ? std::to_string(months) + "mo" : spanText(ms);
+    };
+    const std::string every = (window.cumulates ? " in steps of " : " every ")
+                              + length(window.everyMs, window.everyMonths);
+    return "windows of " + length(window.sizeMs, window.sizeMonths)
+           + (window.everyMs == window.sizeMs ? "" : every)
+           + (window.offsetMs == 0 ? "" : " offset by " + spanText(window.offsetMs))
+           + clause(" in ", window.zone);
 }
 
 struct Description {
@@ -69,6 +75,8 @@ struct Describer {
     const Stage& stage;
     const StageInput& input = stage.inputs.front();
     std::string key = namesText(input.columns, input.key);
+    std::string expiry =
+        stage.ttlMs == 0 ? "without expiry" : "until the key is idle for " + spanText(stage.ttlMs);
 
     bool getsRetractions() const
     {
@@ -90,9 +98,8 @@ struct Describer {
         const DataType type = input.columns[over.order[0].column].type;
         const auto cell = static_cast<std::int64_t>(*over.range);
         return "a range of "
-               + (type.kind >= TypeKind::kTimestamp
-                      ? spanText(cell)
-                      : scalarText({Scalar::Kind::kLiteral, type, cell}, {}));
+               + (type.isTemporal() ? spanText(millisOfCell(cell, type))
+                                    : scalarText({Scalar::Kind::kLiteral, type, cell}, {}));
     }
 
     std::string callsText(const std::vector<Aggregation>& calls) const
@@ -100,8 +107,11 @@ struct Describer {
         std::vector<std::string> texts;
         for (const Aggregation& call : calls) {
             const bool star = call.function == "count" && call.arguments.empty();
+            const bool hasSetting = call.collects && call.collects->type.kind != TypeKind::kBoolean;
             texts.push_back(call.function + (call.distinct ? "(DISTINCT " : "(")
-                            + (star ? "*" : namesText(input.columns, call.arguments)) + ")");
+                            + (star ? "*" : namesText(input.columns, call.arguments))
+                            + (hasSetting ? ", " + scalarText(*call.collects, {}) : "")
+                            + clause(" ORDER BY ", sortKeysText(input.columns, call.order)) + ")");
             if (call.filter) texts.back() += " FILTER (" + input.columns[*call.filter].name + ")";
         }
         return listText(texts);
@@ -110,6 +120,24 @@ struct Describer {
     Description operator()(const PassOperator& /*pass*/) const
     {
         return {"select", "pass rows through"};
+    }
+    Description operator()(const WatermarkOperator& /*stamp*/) const
+    {
+        return {"watermark", "add the current watermark"};
+    }
+    Description operator()(const RecallOperator& /*recall*/) const
+    {
+        return {"lookup", "keep looked-up values", "each row, until it is retracted"};
+    }
+    Description operator()(const ClockOperator& clock) const
+    {
+        Fields fields = input.columns;
+        fields.push_back({"now()", {TypeKind::kTimestamp}});
+        std::vector<std::string> tests;
+        for (const std::optional<Scalar>& condition : {clock.begins, clock.lasts})
+            if (condition) tests.push_back(scalarText(*condition, fields));
+        return {"clock", "filter by the clock", "each row, until the clock passes it",
+                listText(tests)};
     }
     Description operator()(const UpsertOperator& upsert) const
     {
@@ -129,7 +157,7 @@ struct Describer {
             (group.calls.empty() ? "distinct" : "aggregate") + clause(" by ", key);
         if (group.keepsEmpty)
             return {"group", group.calls.empty() ? "one row" : summary, "one row", calls};
-        if (!group.window) return {"group", summary, "every group, without expiry", calls};
+        if (!group.window) return {"group", summary, "every group, " + expiry, calls};
         return {"window",
                 group.window->sizeMs == 1 ? summary : summary + " in " + windowText(*group.window),
                 "until the watermark closes the window", calls};
@@ -142,7 +170,7 @@ struct Describer {
         const auto life = [&](bool bounded) {
             return bounded          ? "until the watermark passes the bound"
                    : join.ttlMs > 0 ? "for " + spanText(join.ttlMs)
-                                    : "without expiry";
+                                    : expiry;
         };
         const std::string leftLife = life(join.upperMs.has_value());
         const std::string rightLife = life(join.lowerMs.has_value());
@@ -150,7 +178,9 @@ struct Describer {
         if (join.lowerMs) tests.push_back("right time - left time >= " + spanText(*join.lowerMs));
         if (join.upperMs) tests.push_back("right time - left time <= " + spanText(*join.upperMs));
         const std::string name = std::string(kJoinNames.at(static_cast<std::size_t>(join.kind)))
-                                 + (tests.empty() ? " join" : " interval join");
+                                 + (join.isTemporal ? " temporal join"
+                                    : tests.empty() ? " join"
+                                                    : " interval join");
         Fields combined;
         for (const StageInput* const side : {&input, &right})
             for (const Field& field : side->columns)
@@ -158,8 +188,10 @@ struct Describer {
                     {(side == &input ? "left." : "right.") + field.name, field.type});
         if (join.condition) tests.push_back(scalarText(*join.condition, combined));
         return {"join", name + (key.empty() ? " without a key" : " on " + key),
-                leftLife == rightLife ? "all rows, " + leftLife
-                                      : "left rows " + leftLife + "; right rows " + rightLife,
+                join.isTemporal
+                    ? "each key's latest version, and rows until the watermark passes them"
+                : leftLife == rightLife ? "all rows, " + leftLife
+                                        : "left rows " + leftLife + "; right rows " + rightLife,
                 listText(tests)};
     }
 
@@ -170,16 +202,16 @@ struct Describer {
                     + (top.kind == RankKind::kRowNumber ? "" : " with ties") + orderText(top.order)
                     + (top.newestFirst ? ", newest first" : ""),
                 top.perWindow       ? "until the watermark closes the window"
-                : getsRetractions() ? "all rows, without expiry"
-                                    : "the top rows of every key, without expiry"};
+                : getsRetractions() ? "all rows, " + expiry
+                                    : "the top rows of every key, " + expiry};
     }
 
     Description operator()(const OverOperator& over) const
     {
-        return {"over", "over " + frameText(over) + orderText(over.order),
-                stage.retracts ? "all rows, without expiry"
-                               : "the current frame of every key, without expiry",
-                callsText(over.calls)};
+        return {
+            "over", "over " + frameText(over) + orderText(over.order),
+            stage.retracts ? "all rows, " + expiry : "the current frame of every key, " + expiry,
+            callsText(over.calls)};
     }
 };
 
@@ -251,7 +283,8 @@ std::string stageText(const Plan& plan, const Stage& stage)
     for (const StageInput& input : stage.inputs)
         if (!input.isSeed) text += inputText(plan, stage, input);
     if (!description.computes.empty())
-        text += (description.kind == "join" ? "  condition: " : "  computes: ")
+        text += (description.kind == "join" || description.kind == "clock" ? "  condition: "
+                                                                           : "  computes: ")
                 + description.computes + "\n";
     if (!description.state.empty()) text += "  state: " + description.state + "\n";
     text += stepsText(stage.steps, stage.emitted, stage.columns, "  then: ");
@@ -286,6 +319,7 @@ std::string explainPlan(const Plan& plan)
     for (const SourceTable& source : plan.sources) {
         text += "Source " + source.name + " " + planner::typedText(declaredColumns(source));
         if (source.timeColumn) text += "; event time " + source.columns[*source.timeColumn].name;
+        if (source.time) text += "; event time " + scalarText(*source.time, source.columns);
         text += source.envelope == Envelope::kNone ? "\n" : "; changelog\n";
     }
     for (const Stage& stage : plan.stages)

@@ -21,6 +21,8 @@ void listColumns(Node& node)
     };
     std::visit(
         Overloaded{[&](const ScanNode& scan) { append(scan.columns); },
+                   [&](const WatermarkNode& watermark) { columns.insert(watermark.added); },
+                   [](const ClockNode&) {},
                    [&](const ProjectNode& project) {
                        if (project.hidesInput) columns.clear();
                        define(project.values, {});
@@ -64,6 +66,8 @@ void forEachExpression(Operation& operation, const std::function<void(Scalar&)>&
         for (BoundCall& call : calls) {
             all(call.arguments);
             if (call.filter) visit(*call.filter);
+            for (BoundOrder& key : call.order)
+                visit(key.value);
         }
     };
     std::visit(Overloaded{[&](FilterNode& filter) { all(filter.conjuncts); },
@@ -71,6 +75,10 @@ void forEachExpression(Operation& operation, const std::function<void(Scalar&)>&
                           [&](UnnestNode& unnest) { visit(unnest.array); },
                           [&](LookupNode& lookup) { all(lookup.conjuncts); },
                           [&](JoinNode& join) { all(join.conjuncts); },
+                          [&](ClockNode& clock) {
+                              all(clock.begins);
+                              all(clock.lasts);
+                          },
                           [&](GroupNode& group) {
                               defined(group.keys);
                               called(group.calls);
@@ -85,6 +93,22 @@ void forEachExpression(Operation& operation, const std::function<void(Scalar&)>&
                operation);
 }
 
+Scalars BoundCall::expressions() const
+{
+    Scalars all = arguments;
+    if (filter) all.push_back(*filter);
+    for (const BoundOrder& key : order)
+        all.push_back(key.value);
+    return all;
+}
+
+ScanNode* scanBelow(Node* node)
+{
+    while (!node->inputs.empty())
+        node = node->inputs[0];
+    return std::get_if<ScanNode>(&node->operation);
+}
+
 bool Traits::hasKeyWithin(const ColumnSet& columns) const
 {
     for (const ColumnSet& key : keys)
@@ -94,7 +118,7 @@ bool Traits::hasKeyWithin(const ColumnSet& columns) const
 
 Node* Graph::add(Operation operation, std::vector<Node*> inputs, TextPosition at)
 {
-    nodes_.push_back({std::move(operation), std::move(inputs), at});
+    nodes_.push_back({std::move(operation), std::move(inputs), at, ttlMs});
     listColumns(nodes_.back());
     return &nodes_.back();
 }

@@ -26,6 +26,7 @@ struct Traits {
     std::map<ColumnId, TimeTrait> times = {};  // empty if it retracts
     std::vector<ColumnSet> keys = {};          // each meets the rules of Output::primaryKey
     ColumnSet notNull = {};
+    bool forgets = false;  // a row may replace another of its key without retracting it
 
     bool hasKeyWithin(const ColumnSet& columns) const;
     bool isNeverNull(const Scalar& value) const
@@ -35,6 +36,13 @@ struct Traits {
     }
 };
 
+struct BoundOrder {
+    Scalar value;
+    bool descending = false;
+    bool nullsFirst = false;
+    friend bool operator==(const BoundOrder&, const BoundOrder&) = default;
+};
+
 struct BoundCall {
     std::string function;
     Scalars arguments = {};
@@ -42,13 +50,11 @@ struct BoundCall {
     bool distinct = false;
     ColumnId result = 0;
     TextPosition at = {};
-};
+    std::optional<Scalar> collects = {};  // these two as in Aggregation
+    std::vector<BoundOrder> order = {};
 
-struct BoundOrder {
-    Scalar value;
-    bool descending = false;
-    bool nullsFirst = false;
-    friend bool operator==(const BoundOrder&, const BoundOrder&) = default;
+    // The arguments, the filter and the sort keys.
+    Scalars expressions() const;
 };
 
 // The window of OVER.
@@ -65,6 +71,12 @@ struct ScanNode {
     SourceTable table;  // with all its stored columns
     ColumnList columns;
     std::int64_t delayMs = 0;
+    std::optional<ColumnId> time = {};        // of WATERMARK
+    std::optional<Scalar> computedTime = {};  // its value, unless it is stored
+    // Of a changelog with a time: see UpsertOperator::emitsVersions.
+    std::optional<ColumnId> deletedAt = {};
+    bool isVersioned = false;  // a temporal join reads it
+    bool isTimed = false;      // the job uses its time; set by markNeededColumns()
 };
 // One row without columns.
 struct UnitNode {};
@@ -91,10 +103,28 @@ struct WindowNode {
 struct ArrivalNode {
     ColumnId column = 0;
 };
+// A filter on now().
+struct ClockNode {
+    ColumnId clock = 0;  // stands for now() in the conditions, and is not a column of any rows
+    Scalars begins = {};
+    Scalars lasts = {};
+};
+struct WatermarkNode {
+    ColumnId time = 0;
+    ColumnId added = 0;
+};
 struct LookupNode {
     LookupStep step;  // without columns and condition; its key columns are ColumnIds
     ColumnList columns;
     Scalars conjuncts = {};
+    std::optional<ColumnId> matchNumber = {};  // if the rows are retracted
+};
+// The right side of a temporal join.
+struct Versions {
+    ColumnSet key = {};  // empty: the columns that the join compares for equality
+    // Of a changelog, which has no time column for any other use.
+    std::optional<ColumnId> deletedAt = {};
+    std::int64_t delayMs = 0;
 };
 struct JoinNode {
     JoinOperator join = {};
@@ -103,6 +133,7 @@ struct JoinNode {
     std::array<std::optional<ColumnId>, 2> times = {};
     // An anti join that only looks for NULL among these is omitted if none can be NULL.
     std::array<Scalars, 2> nullTested = {};
+    std::optional<Versions> versions = {};
 };
 struct GroupNode {
     Definitions keys;
@@ -126,10 +157,11 @@ struct UpsertNode {
     bool isApplied = false;  // by the stage that follows the scan of a Debezium table
     std::vector<std::string> placeholders = {};
     std::string table = {};
+    bool ofView = false;  // its input is a query, and not a table
 };
-using Operation =
-    std::variant<ScanNode, UnitNode, FilterNode, ProjectNode, UnionNode, UnnestNode, WindowNode,
-                 ArrivalNode, LookupNode, JoinNode, GroupNode, OverNode, TopNode, UpsertNode>;
+using Operation = std::variant<ScanNode, UnitNode, FilterNode, ProjectNode, UnionNode, UnnestNode,
+                               WindowNode, ArrivalNode, LookupNode, JoinNode, GroupNode, OverNode,
+                               TopNode, UpsertNode, ClockNode, WatermarkNode>;
 
 // Visits the expressions that the binder gives an operation.
 void forEachExpression(Operation& operation, const std::function<void(Scalar&)>& visit);
@@ -138,12 +170,16 @@ struct Node {
     Operation operation;
     std::vector<Node*> inputs;
     TextPosition at;
+    std::int64_t ttlMs = 0;  // SET state_ttl
     ColumnSet columns = {};
     std::size_t consumers = 0;       // set by Graph::sorted()
     ColumnSet filteredNotNull = {};  // by conditions that pushFilters() moved below this node
     Traits traits = {};              // set by chooseOperators()
     ColumnSet needed = {};           // set by markNeededColumns()
 };
+
+// Of the table whose rows reach `node` through first inputs alone; null if there is none.
+ScanNode* scanBelow(Node* node);
 
 struct ClockUse {
     std::int64_t reachMs = 0;  // as in Plan
@@ -155,6 +191,7 @@ struct Root {
     Node* node = nullptr;
     ColumnList columns;
     TextPosition at;
+    std::int64_t ttlMs = 0;
 };
 
 class Graph {
@@ -186,6 +223,7 @@ public:
     std::string describe(const Scalar& value) const;
 
     std::vector<Root> roots;
+    std::int64_t ttlMs = 0;  // of the nodes that are added
 
 private:
     std::deque<Node> nodes_;

@@ -13,10 +13,8 @@ struct ColumnUse {
 
     void use(const std::vector<BoundCall>& calls)
     {
-        for (const BoundCall& call : calls) {
-            use(call.arguments);
-            if (call.filter) addColumns(*call.filter, used);
-        }
+        for (const BoundCall& call : calls)
+            use(call.expressions());
     }
 
     void use(const Frame& frame)
@@ -33,12 +31,28 @@ struct ColumnUse {
     void operator()(const UnnestNode& unnest) { addColumns(unnest.array, used); }
     void operator()(const WindowNode& window) { used.insert(window.time); }
     void operator()(const TopNode& top) { use(top.frame); }
-    void operator()(const UpsertNode& upsert) { use(upsert.key); }
+    void operator()(const WatermarkNode& watermark) { used.insert(watermark.time); }
+
+    void operator()(const ClockNode& clock)
+    {
+        use(clock.begins);
+        use(clock.lasts);
+    }
+
+    void operator()(const UpsertNode& upsert)
+    {
+        use(upsert.key);
+        if (!upsert.ofView && scanBelow(&node)->isVersioned) used.insert(*scanBelow(&node)->time);
+    }
 
     void operator()(ScanNode& scan)
     {
-        if (!timed) scan.table.timeColumn.reset();
-        if (scan.table.timeColumn) node.needed.insert(scan.columns[*scan.table.timeColumn]);
+        const bool isChangelog = scan.table.envelope != Envelope::kNone;
+        scan.isTimed =
+            timed && scan.time && (!isChangelog || scan.isVersioned || !scan.computedTime);
+        if (scan.isTimed) node.needed.insert(*scan.time);
+        if (scan.computedTime && node.needed.contains(*scan.time))
+            addColumns(*scan.computedTime, node.needed);
         // The job would otherwise store every NOT NULL column of a Debezium table.
         if (scan.table.envelope == Envelope::kDebezium)
             std::erase_if(scan.table.required,
@@ -68,6 +82,7 @@ struct ColumnUse {
             use(join.keys[side]);
             if (join.times[side]) used.insert(*join.times[side]);
         }
+        if (join.versions && join.versions->deletedAt) used.insert(*join.versions->deletedAt);
     }
 
     void operator()(GroupNode& group)

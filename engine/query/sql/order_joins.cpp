@@ -33,7 +33,8 @@ Link linkOf(const Node& left, const Node& right, const Scalars& conjuncts)
 const JoinNode* innerJoinOf(const Node& node)
 {
     const auto* const join = std::get_if<JoinNode>(&node.operation);
-    return join != nullptr && join->join.kind == JoinKind::kInner ? join : nullptr;
+    return join != nullptr && join->join.kind == JoinKind::kInner && !join->versions ? join
+                                                                                     : nullptr;
 }
 
 bool comparesTimes(const Scalar& conjunct)

@@ -29,6 +29,11 @@ Result<T> located(TextPosition at, Result<T> result)
     return result;
 }
 
+inline Status located(TextPosition at, const Status& status)
+{
+    return status.ok() ? status : Status(located(at, status.error()));
+}
+
 std::string lowerCase(std::string text);
 std::string upperCase(std::string text);
 bool sameName(std::string_view a, std::string_view b);

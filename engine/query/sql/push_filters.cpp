@@ -88,6 +88,11 @@ struct Division {
     void operator()(const UnnestNode& /*unnest*/) const { moveWithin(above, below[0], input()); }
     void operator()(const WindowNode& /*window*/) const { moveWithin(above, below[0], input()); }
     void operator()(const ArrivalNode& /*arrival*/) const { moveWithin(above, below[0], input()); }
+    void operator()(const ClockNode& /*clock*/) const { moveWithin(above, below[0], input()); }
+    void operator()(const WatermarkNode& /*watermark*/) const
+    {
+        moveWithin(above, below[0], input());
+    }
     void operator()(const UpsertNode& upsert) const
     {
         moveWithin(above, below[0], plainColumns(upsert.key));
@@ -132,6 +137,8 @@ struct Division {
 
     void operator()(JoinNode& join) const
     {
+        // Without a version that fails a condition, the one before it would match.
+        if (join.versions) return moveWithin(above, below[0], input(0));
         JoinKind& kind = join.join.kind;
         // Rows that are padded with NULL would fail the conjuncts anyway.
         for (const ColumnId id : nonNullColumns(above)) {

@@ -1,7 +1,9 @@
 #include "engine/query/sql/query_calls.h"
 
+#include "engine/common/model/cell.h"
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/collecting_calls.h"
 #include "engine/query/sql/decorrelate.h"
 
 #include <algorithm>
@@ -22,18 +24,24 @@ constexpr int kFromPreceding = 0x800;
 bool ignoresFrame(const std::string& function) { return reductionOf(function) >= Reduction::kLag; }
 
 // In cells of the sort key.
-Result<std::uint64_t> bindRange(const Syntax& window, const Frame& frame, ExpressionBinder& binder)
+Result<std::uint64_t> bindRange(const Syntax& window, Frame& frame, ExpressionBinder& binder)
 {
     const Syntax& offset = window["startOffset"];
     if (frame.order.size() != 1)
         return invalidAt(window.at, "RANGE with an offset needs one sort key: correct ORDER BY");
-    const DataType type = frame.order[0].value.type;
+    Scalar& key = frame.order[0].value;
+    if (key.type.kind == TypeKind::kNumeric && key.type.scale <= ExactNumber::kScaleMax) {
+        FS_TRY(key, makeCast(key, {TypeKind::kDecimal, key.type.scale}));
+    }
+    const DataType type = key.type;
     std::int64_t cell = -1;
-    if (type.kind >= TypeKind::kTimestamp && type.kind <= TypeKind::kInterval) {
+    if (type.isTemporal()) {
         FS_TRY(cell, binder.bindSpan(offset));
+        if (type.scale > 0) cell *= 1000;
     } else if (type.kind == TypeKind::kBigint || type.kind == TypeKind::kDecimal) {
         FS_TRY(const Scalar given, binder.bind(offset));
-        const bool fits = commonType(given.type, type) == type;
+        const bool fits = given.type.isExact() && given.type.scale <= type.scale
+                          && (type.kind == TypeKind::kDecimal || given.type.kind == type.kind);
         FS_TRY(const Scalar cast, fits ? makeCast(given, type) : Scalar{});
         if (isLiteral(cast)) cell = cast.cell;
     } else {
@@ -113,7 +121,7 @@ Result<Scalar> QueryCalls::addGrouping(const Syntax& node)
 Result<Scalar> QueryCalls::windowBoundOf(const Syntax& node)
 {
     const std::string name = calledName(node);
-    FS_TRY(const Scalars arguments, ExpressionBinder(catalog_, rows_).bindAll(node["args"]));
+    FS_TRY(const Scalars arguments, GroupWindow::argumentsOf(node, rows_, catalog_));
     if (const auto bound = window_ ? window_->boundOf(name, arguments) : std::nullopt)
         return catalog_.graph.column(*bound);
     return invalidAt(node.at, name + "() has no window: add " + name.substr(0, name.find('_'))
@@ -126,13 +134,17 @@ Status QueryCalls::bindArguments(const Syntax& node, BoundCall& call)
     Subqueries subqueries;
     ExpressionBinder inner = over ? binder(false) : ExpressionBinder(catalog_, rows_, &subqueries);
     FS_TRY(call.arguments, inner.bindAll(node["args"]));
-    ColumnSet used = columnsOf(call.arguments);
+    for (const Syntax& key : node["agg_order"].items) {
+        if (over) return refusedAt(key.at, "ORDER BY in a call with OVER", "order the window");
+        FS_TRY(Scalar value, inner.bind(key["node"]));
+        call.order.push_back(orderOf(std::move(value), key));
+    }
     if (node.has("agg_filter")) {
         if (ignoresFrame(call.function) || call.function == "lead")
             return refusedAt(node.at, "FILTER on " + call.function + "()", "use WHERE");
         FS_TRY(call.filter, inner.bindCondition(node["agg_filter"]));
-        addColumns(*call.filter, used);
     }
+    const ColumnSet used = columnsOf(call.expressions());
     FS_TRY(rows_.node, joinSubqueries(rows_.node, subqueries, catalog_));
     const auto isOwn = [this](ColumnId id) { return rows_.node->columns.contains(id); };
     // In PostgreSQL, such an aggregate belongs to the outer query.
@@ -154,7 +166,14 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
     FS_TRY_STATUS(bindArguments(node, call));
     if (!over && call.function == "lead")
         return invalidAt(node.at, "lead is a window function: add OVER (...)");
-    if (!over) return record(std::move(call), std::nullopt);
+    const DataType element = call.arguments.empty() ? DataType{} : call.arguments[0].type;
+    FS_TRY_STATUS(adaptCollectingCall(call, node.has("agg_within_group")));
+    if (!over) {
+        const bool isArray = call.function == "array_agg" && element.kind != TypeKind::kNull;
+        FS_TRY(const Scalar result, record(std::move(call), std::nullopt));
+        if (isArray) catalog_.elementTypes[idOf(result)] = element;
+        return result;
+    }
     FS_TRY(Frame frame, bindFrame(node["over"]));
     const bool shifts = (call.function == "lag" || call.function == "lead") && !call.distinct;
     return shifts ? addShift(node, std::move(call), std::move(frame))
@@ -193,13 +212,14 @@ Result<Scalar> QueryCalls::record(BoundCall call, std::optional<Frame> frame)
     std::vector<DataType> types;
     for (const Scalar& argument : call.arguments)
         types.push_back(argument.type);
-    FS_TRY(const DataType type, located(call.at, aggregateType(call.function, types, call.distinct,
-                                                               {frame.has_value()})));
+    FS_TRY(const DataType type,
+           located(call.at, aggregateType(call.function, types, call.distinct, frame.has_value())));
     std::vector<BoundCall>& calls =
         frame ? callsOver(std::move(*frame), call.function) : group_.calls;
     for (const BoundCall& other : calls)
         if (other.function == call.function && other.arguments == call.arguments
-            && other.filter == call.filter && other.distinct == call.distinct)
+            && other.filter == call.filter && other.distinct == call.distinct
+            && other.collects == call.collects && other.order == call.order)
             return catalog_.graph.column(other.result);
     call.result = catalog_.graph.addColumn({standardAggregate(call.function), type});
     results_.insert(call.result);
@@ -274,6 +294,9 @@ Status QueryCalls::regroup(Scalar& value, TextPosition at) const
         value = catalog_.graph.column(id);
         return {};
     }
+    if (isColumn(value) && rows_.arrival == idOf(value))
+        return refusedAt(at, "now() or proctime() beside groups",
+                         "use it in an outer query on the groups");
     if (isColumn(value) && rows_.node->columns.contains(idOf(value)))
         return invalidAt(
             at, "column '" + catalog_.graph.describe(value)

@@ -2,23 +2,29 @@
 
 #include "engine/connectors/format/nearest_name.h"
 
+#include <algorithm>
+
 namespace foreshard::sql::planner {
 
 Result<std::optional<ColumnId>> Relation::find(const std::string& table, const std::string& name,
                                                TextPosition at) const
 {
-    std::optional<ColumnId> found;
-    for (const NamedColumn& column : columns) {
-        if (!sameName(column.name, name)
-            || (table.empty() ? column.merged : !sameName(column.table, table)))
-            continue;
-        if (found && found != column.id)
+    std::vector<const NamedColumn*> found;
+    for (const NamedColumn& column : columns)
+        if (sameName(column.name, name)
+            && (table.empty() ? !column.merged : sameName(column.table, table)))
+            found.push_back(&column);
+    if (found.empty()) return std::optional<ColumnId>();
+    // Within one table, the exact spelling decides.
+    const auto exact = std::ranges::find(found, name, &NamedColumn::name);
+    const NamedColumn& best = exact == found.end() ? *found.front() : **exact;
+    for (const NamedColumn* const other : found)
+        if (other->id != best.id
+            && (best.name != name || other->name == name || other->table != best.table))
             return invalidAt(
                 at, "column '" + name
                         + "' is ambiguous: put its table's name before it, or rename one with AS");
-        found = column.id;
-    }
-    return found;
+    return std::optional(best.id);
 }
 
 Result<std::size_t> Relation::placeOf(const Syntax& name, const std::string& owner) const
@@ -64,11 +70,11 @@ Status Relation::rename(const Syntax& names)
     return {};
 }
 
-Status Relation::checkUniqueNames(TextPosition at) const
+Status Relation::checkUniqueNames(TextPosition at, bool ignoresCase) const
 {
     std::set<std::string> seen;
     for (const NamedColumn& column : columns)
-        if (!seen.insert(lowerCase(column.name)).second)
+        if (!seen.insert(ignoresCase ? lowerCase(column.name) : column.name).second)
             return invalidAt(at, "two columns are named '" + column.name + "': rename one");
     return {};
 }

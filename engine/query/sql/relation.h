@@ -25,6 +25,7 @@ struct Relation {
     std::vector<NamedColumn> columns = {};
     std::optional<ColumnId> arrival = {};  // of proctime(), once it was called
     ResultOrder order = {};
+    std::map<ColumnId, ColumnId> watermarks = {};  // of current_watermark(), by its argument
 
     // `table` may be empty. Nothing: there is no such column. Fails if there are several.
     Result<std::optional<ColumnId>> find(const std::string& table, const std::string& name,
@@ -36,7 +37,8 @@ struct Relation {
     Error missing(const std::string& table, const std::string& name, TextPosition at) const;
     // Gives the names of a list to the first columns.
     Status rename(const Syntax& names);
-    Status checkUniqueNames(TextPosition at) const;
+    // Names that differ in case are distinct, unless `ignoresCase`.
+    Status checkUniqueNames(TextPosition at, bool ignoresCase = false) const;
     std::vector<std::string> names() const;
     ColumnList ids() const;
 };

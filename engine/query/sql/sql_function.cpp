@@ -1,6 +1,7 @@
 #include "engine/query/sql/sql_function.h"
 
 #include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/sql/bind_expression.h"
@@ -14,19 +15,15 @@ namespace {
 // Also keeps nested calls within the depth that a stored plan may have.
 constexpr std::size_t kCallTermsMax = 1000;
 
-Result<DataType> typeOf(const Syntax& typeName)
-{
-    if (typeName.has("arrayBounds")) return DataType{TypeKind::kJson};
-    return bindElementType(typeName);
-}
-
 // The expression of AS 'SELECT ...'.
 Result<Syntax> parseBody(const Syntax& text)
 {
     std::vector<Tokens> statements;
     const Error unusable = refusedAt(text.at, "this function body",
                                      "write RETURN expression, or AS 'SELECT expression'");
-    if (!splitStatements(text.text, statements).ok() || statements.size() != 1) return unusable;
+    if (const Status split = splitStatements(text.text, statements); !split.ok())
+        return located(text.at, split.error().during("the function body"));
+    if (statements.size() != 1) return unusable;
     for (Token& token : statements[0])
         token.at = text.at;
     FS_TRY(const Syntax select, parseStatement(std::move(statements[0])));
@@ -41,6 +38,7 @@ Result<Syntax> parseBody(const Syntax& text)
 struct Definition {
     Syntax body;
     bool isStrict = false;
+    bool isLua = false;  // the body is then a text
 };
 
 Result<Definition> definitionOf(const Syntax& statement, TextPosition at)
@@ -50,9 +48,10 @@ Result<Definition> definitionOf(const Syntax& statement, TextPosition at)
     for (const Syntax& option : statement["options"].items) {
         // The option's first word.
         const std::string word = lowerCase(option["defname"].text);
-        if (word == "language" && !sameName(option["arg"].text, "sql"))
+        if (word == "language") definition.isLua = sameName(option["arg"].text, "lua");
+        if (word == "language" && !definition.isLua && !sameName(option["arg"].text, "sql"))
             return refusedAt(option.at, "LANGUAGE " + upperCase(option["arg"].text),
-                             "write the function as a SQL expression");
+                             "write the function as a SQL expression, or in Lua");
         if (word == "as") text = &option["arg"]["items"].items.front();
         if (word == "strict" || word == "returns") definition.isStrict = true;
         if (word == "set" || word == "window")
@@ -60,10 +59,46 @@ Result<Definition> definitionOf(const Syntax& statement, TextPosition at)
     }
     if ((text == nullptr) == definition.body.type.empty())
         return invalidAt(at, "the function needs one body: write RETURN expression");
+    if (definition.isLua && text == nullptr)
+        return invalidAt(at, "the function has no Lua code: write AS $$ return ... $$");
     if (text != nullptr) {
-        FS_TRY(definition.body, parseBody(*text));
+        FS_TRY(definition.body, definition.isLua ? *text : parseBody(*text));
     }
     return definition;
+}
+
+// Lua has booleans, doubles and strings. Its result is cast to `result` afterwards.
+Result<Scalar> luaCallOf(const std::string& name, const Fields& parameters, DataType result,
+                         const std::string& code)
+{
+    const bool givesNumber = result.isNumber() || result.kind == TypeKind::kBoolean;
+    Scalar call{Scalar::Kind::kCall,
+                {givesNumber ? TypeKind::kDouble : TypeKind::kText},
+                0,
+                givesNumber ? "$lua_number" : "$lua_text",
+                {textLiteral(name), {}}};
+    std::vector<std::string> names;
+    for (const Field& parameter : parameters) {
+        const TypeKind kind = parameter.type.kind;
+        const bool isKept = kind == TypeKind::kBoolean || kind == TypeKind::kBigint;
+        const DataType passed{isKept                      ? kind
+                              : parameter.type.isNumber() ? TypeKind::kDouble
+                                                          : TypeKind::kText};
+        FS_TRY(call.arguments.emplace_back(),
+               makeCast(Scalar::column(names.size(), parameter.type), passed));
+        names.push_back(parameter.name);
+    }
+    call.arguments[1] = textLiteral("function(" + listText(names) + ") " + code + "\nend");
+    if (const auto compiled = Evaluator::compile(call); !compiled.ok()) {
+        // The sandbox's advice is for operators, which have state.
+        std::string problem = compiled.error().message.substr(call.text.size() + 2);
+        if (const std::size_t advice = problem.find(", which would be lost");
+            advice != std::string::npos)
+            problem.replace(advice, std::string::npos, ", but a function has none: make it local");
+        return Error{compiled.error().code, problem};
+    }
+    if (result.kind != TypeKind::kBoolean) return call;
+    return makeCall("<>", {std::move(call), literalOf(TypeKind::kDouble, 0)});
 }
 
 }  // namespace
@@ -81,18 +116,22 @@ Status SqlFunction::declare(const Syntax& statement, Catalog& catalog)
     FS_TRY(const Definition definition, definitionOf(statement, at));
     if (!statement.has("returnType"))
         return invalidAt(at, "the function has no result type: add RETURNS");
-    Catalog scratch{.options = catalog.options, .functions = catalog.functions};
+    Catalog scratch{
+        .options = catalog.options, .timeZone = catalog.timeZone, .functions = catalog.functions};
     Relation parameters;
     Scalars nullTests;
     for (const Syntax& parameter : statement["parameters"].items) {
-        FS_TRY(const DataType type, typeOf(parameter["argType"]));
+        FS_TRY(const DataType type, bindType(parameter["argType"]));
         const Field& field = function.parameters_.emplace_back(Field{parameter["name"].text, type});
         const ColumnId id = scratch.graph.addColumn(field);
         parameters.columns.push_back({field.name, id, function.name_});
         FS_TRY(nullTests.emplace_back(), callAt(at, "is_null", {scratch.graph.column(id)}));
     }
-    FS_TRY(const DataType type, typeOf(statement["returnType"]));
-    FS_TRY(const Scalar body, ExpressionBinder(scratch, parameters).bind(definition.body));
+    FS_TRY(const DataType type, bindType(statement["returnType"]));
+    FS_TRY(const Scalar body,
+           definition.isLua ? located(
+               at, luaCallOf(function.name_, function.parameters_, type, definition.body.text))
+                            : ExpressionBinder(scratch, parameters).bind(definition.body));
     FS_TRY(function.body_, located(definition.body.at, makeCast(body, type)));
     if (definition.isStrict && !nullTests.empty()) {
         FS_TRY(const Scalar hasNull, callAt(at, "or", std::move(nullTests)));
@@ -116,7 +155,8 @@ Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at) const
         const DataType type = parameters_[i].type;
         const bool isTextLiteral = isConstantOf(argument, TypeKind::kText);
         const std::optional<DataType> common = commonType(argument.type, type);
-        if (!isTextLiteral && (!common || common->kind != type.kind))
+        const bool isDecimal = common && common->isExact() && type.kind == TypeKind::kDecimal;
+        if (!isTextLiteral && !isDecimal && (!common || common->kind != type.kind))
             return invalidAt(at, "argument " + std::to_string(i + 1) + " of " + name_ + "() is "
                                      + typeText(argument.type) + ": cast it to " + typeText(type));
         if (termCount(argument) > kCallTermsMax) return tooLarge;

@@ -1,6 +1,6 @@
 #pragma once
-// A function of CREATE FUNCTION with a SQL body. Calls are replaced by that body, so a stored plan
-// does not depend on the declaration.
+// A function of CREATE FUNCTION. Calls are replaced by its body, which is an expression or a call
+// with its Lua code, so a stored plan does not depend on the declaration.
 #include "engine/query/sql/syntax.h"
 #include "engine/query/sql/terms.h"
 

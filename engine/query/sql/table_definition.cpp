@@ -6,6 +6,7 @@
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
 #include "engine/query/sql/change_rules.h"
+#include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
 
@@ -22,15 +23,31 @@ Result<Scalar> bindComputed(const Syntax& column, Relation& stored, Catalog& cat
     FS_TRY(Scalar value,
            ExpressionBinder(catalog, stored).bind(column["constraints"].items[0]["raw_expr"]));
     if (column["typeName"]["names"].items[0].text == "$computed") return value;
+    FS_TRY(const DataType type, bindType(column["typeName"]));
+    FS_TRY(value, located(column.at, operandInZone(std::move(value), type, catalog.timeZone)));
     return bindCast(std::move(value), column["typeName"]);
 }
 
 std::uint8_t timeDigitsOf(const Syntax& typeName, DataType type)
 {
-    if (type.kind != TypeKind::kTimestamp || typeName["typmods"].items.empty()) return 0;
+    if (!type.isTemporal() || typeName["typmods"].items.empty()) return 0;
     const std::string& digits = typeName["typmods"].items[0]["ival"].text;
     if (digits.size() > 1 || digits > "6") return 9;
     return digits > "3" ? 6 : 3;
+}
+
+// Flink's names for the fields of a message and of a Debezium event.
+std::optional<std::string> fieldOfMetadata(std::string key, Envelope envelope)
+{
+    if (key.starts_with("value.")) key.erase(0, key.find('.') + 1);
+    if (key == "timestamp" || key == "topic" || key == "partition" || key == "offset"
+        || key == "key" || key.starts_with("header."))
+        return '_' + key;
+    if (envelope != Envelope::kDebezium) return std::nullopt;
+    if (key == "ingestion-timestamp") return "ts_ms";
+    if (key == "source.timestamp") return "source.ts_ms";
+    if (key == "source.database") return "source.db";
+    return key.starts_with("source.") ? std::optional(key) : std::nullopt;
 }
 
 }  // namespace
@@ -43,12 +60,21 @@ Result<TableDefinition> TableDefinition::declare(const Syntax& statement, Catalo
     for (const Syntax& option : statement["options"].items)
         FS_TRY_STATUS(table.addOption(option));
     FS_TRY_STATUS(table.chooseEnvelope());
+    table.jobZone_ = catalog.timeZone;
     for (const Syntax& element : statement["tableElts"].items)
         FS_TRY_STATUS(element.type == "ColumnDef" ? table.addColumn(element)
                                                   : table.addConstraint(element, {}));
+    // The watermark follows instants, so the zone applies even to a local time.
+    for (Field& field : table.table_.columns)
+        if (field.type.form == TypeForm::kLocal
+            && (!table.timeZone().empty() || !table.jobZone_.empty()) && !table.watermark_.empty()
+            && table.watermark_[0].has("fields")
+            && sameName(table.watermark_[0]["fields"].items.back().text, field.name))
+            field.type.form = TypeForm::kPlain;
     if (table.table_.columns.empty()) return table;
     // Mistakes are reported even if no query reads the table.
-    Catalog scratch{.options = catalog.options, .functions = catalog.functions};
+    Catalog scratch{
+        .options = catalog.options, .timeZone = catalog.timeZone, .functions = catalog.functions};
     FS_TRY_STATUS(table.scanOf(table.table_, scratch));
     return table;
 }
@@ -56,6 +82,13 @@ Result<TableDefinition> TableDefinition::declare(const Syntax& statement, Catalo
 std::string TableDefinition::option(const std::string& name) const
 {
     return table_.options.contains(name) ? lowerCase(table_.options.at(name)) : "";
+}
+
+std::string TableDefinition::timeZone() const
+{
+    for (const char* name : {"time_zone", "time-zone"})
+        if (table_.options.contains(name)) return table_.options.at(name);
+    return {};
 }
 
 bool TableDefinition::isDatabase() const
@@ -101,10 +134,10 @@ Status TableDefinition::addColumn(const Syntax& column)
         computed_.emplace(table_.columns.size() + computed_.size(), column);
         return {};
     }
-    FS_TRY(DataType type, bindElementType(column["typeName"]));
-    const std::size_t dimensions = column["typeName"]["arrayBounds"].items.size();
-    if (dimensions == 1) elementTypes_[table_.columns.size()] = type;
-    if (dimensions > 0) type = {TypeKind::kJson};
+    FS_TRY(const DataType type, bindType(column["typeName"]));
+    if (column["typeName"]["arrayBounds"].items.size() == 1) {
+        FS_TRY(elementTypes_[table_.columns.size()], bindElementType(column["typeName"]));
+    }
     table_.columns.push_back({column["colname"].text, type});
     timeDigits_.push_back(timeDigitsOf(column["typeName"], type));
     for (const Syntax& constraint : constraints)
@@ -126,11 +159,26 @@ Status TableDefinition::addConstraint(const Syntax& constraint, const Syntax& co
     }
     if (kind != "CONSTR_CHECK") return {};
     const Syntax& test = constraint["raw_expr"];
+    if (calledName(test) == "$metadata" && !column.text.empty()) return addMetadata(test);
     if (calledName(test) != "$watermark" || test["args"].items.size() != 2)
         return refusedAt(constraint.at, "CHECK", "filter with WHERE");
     if (!watermark_.empty())
         return invalidAt(constraint.at, "the table has two watermarks: remove one");
     watermark_ = test["args"].items;
+    return {};
+}
+
+Status TableDefinition::addMetadata(const Syntax& call)
+{
+    const std::vector<Syntax>& arguments = call["args"].items;
+    const std::string key = arguments.empty() ? "" : arguments[0]["sval"].text;
+    const std::optional<std::string> field = fieldOfMetadata(key, table_.envelope);
+    if (!field)
+        return refusedAt(call.at, "the metadata '" + key + "'",
+                         "use timestamp, topic, partition, offset, key or header.NAME, or "
+                         "source.NAME of a Debezium event");
+    metadata_[table_.columns.size() - 1] = *field;
+    if (arguments.size() == 1) writesMetadata_ = call.at;
     return {};
 }
 
@@ -147,9 +195,18 @@ Result<SourceTable> TableDefinition::open(TableUse use, const CompileOptions& op
                          "a computed column in a sink or lookup table", "compute it in the query");
     if (use == TableUse::kLookup && table_.envelope != Envelope::kNone)
         return refusedAt(at_, "a changelog as a lookup table", "join it without FOR SYSTEM_TIME");
+    if (use != TableUse::kSource && writesMetadata_)
+        return refusedAt(*writesMetadata_, "a METADATA column in a sink or lookup table",
+                         "declare it VIRTUAL");
     SourceTable table = table_;
+    for (auto place = metadata_.rbegin(); use != TableUse::kSource && place != metadata_.rend();
+         ++place)
+        table.columns.erase(table.columns.begin() + static_cast<std::ptrdiff_t>(place->first));
+    if (use != TableUse::kSink && !isDatabase() && timeZone().empty() && !jobZone_.empty())
+        table.options["time_zone"] = jobZone_;
     if (table.columns.empty()) table.columns = queried;
     if (table.columns.empty() && options.inferColumns) {
+        table.isInferred = true;
         FS_TRY(table.columns, located(at_, options.inferColumns(table.options).during(owner)));
     }
     if (table.columns.empty())
@@ -190,6 +247,15 @@ Result<Relation> TableDefinition::scanOf(SourceTable table, Catalog& catalog) co
     Relation stored;
     for (const Field& field : table.columns)
         stored.columns.push_back({field.name, graph.addColumn(field), table.name});
+    for (const auto& [place, field] : metadata_) {
+        if (table.envelope == Envelope::kDebezium && key_.empty())
+            return invalidAt(
+                at_,
+                "a deletion cannot repeat the metadata of its row: add PRIMARY KEY (...) to table "
+                    + table.name);
+        table.metadata.push_back(place);
+        graph.rename(stored.columns[place].id, field);
+    }
     for (const auto& [place, type] : elementTypes_)
         catalog.elementTypes[stored.columns[place].id] = type;
     UpsertNode upsert;
@@ -212,31 +278,42 @@ Result<Relation> TableDefinition::scanOf(SourceTable table, Catalog& catalog) co
                                 : rows.columns.begin() + static_cast<std::ptrdiff_t>(place);
         rows.columns.insert(before, {name, graph.columnFor(value, name, values)});
     }
-    rows.node = graph.extend(stored.node, std::move(values));
     FS_TRY_STATUS(rows.checkUniqueNames(at_));
-    if (!watermark_.empty())
-        FS_TRY_STATUS(bindWatermark(std::get<ScanNode>(source->operation), rows, catalog));
+    if (!watermark_.empty()) FS_TRY_STATUS(bindWatermark(*source, rows, values, catalog));
+    for (Node* node = stored.node; node != source; node = node->inputs[0])
+        node->columns.insert(source->columns.begin(), source->columns.end());
+    rows.node = graph.extend(stored.node, std::move(values));
     return rows;
 }
 
-Status TableDefinition::bindWatermark(ScanNode& scan, Relation& rows, Catalog& catalog) const
+Status TableDefinition::bindWatermark(Node& source, Relation& rows, Definitions& values,
+                                      Catalog& catalog) const
 {
     ExpressionBinder binder(catalog, rows);
     FS_TRY(const Scalar time, binder.bind(watermark_[0]));
     if (!isColumn(time) || time.type.kind != TypeKind::kTimestamp)
         return invalidAt(watermark_[0].at,
                          "the watermark's column is not a TIMESTAMP: change its type");
-    for (std::size_t i = 0; i < scan.columns.size(); ++i)
-        if (scan.columns[i] == idOf(time)) scan.table.timeColumn = i;
-    if (!scan.table.timeColumn)
-        return refusedAt(watermark_[0].at, "a watermark on a computed column",
-                         "declare the record's own field as TIMESTAMP");
     FS_TRY(const Scalar watermark, binder.bind(watermark_[1]));
     const auto shift = shiftOf(watermark);
     if (!shift || shift->column != idOf(time) || shift->byMs > 0)
         return refusedAt(watermark_[1].at, "this watermark expression",
                          "write the column minus a constant INTERVAL");
+    // The time of arrival is a time column anyway.
+    if (catalog.arrivals.contains(idOf(time))) return {};
+    auto& scan = std::get<ScanNode>(source.operation);
+    if (const auto computed = values.extract(idOf(time))) {
+        if (!usesOnly(computed.mapped(), source.columns) || columnsOf({computed.mapped()}).empty())
+            return refusedAt(watermark_[0].at, "a watermark on this computed column",
+                             "compute it from the record's fields");
+        scan.computedTime = computed.mapped();
+    }
+    scan.time = idOf(time);
     scan.delayMs = -shift->byMs;
+    source.columns.insert(idOf(time));
+    if (scan.table.envelope == Envelope::kNone) return {};
+    scan.deletedAt = catalog.graph.addColumn({"deleted_at", {TypeKind::kTimestamp}});
+    source.columns.insert(*scan.deletedAt);
     return {};
 }
 

@@ -11,6 +11,8 @@ public:
     static Result<TableDefinition> declare(const Syntax& statement, Catalog& catalog);
 
     bool isDatabase() const;
+    // The option time_zone; empty if there is none.
+    std::string timeZone() const;
     // With the stored columns. If none are declared, a sink gets `queried`, and others are
     // inferred.
     Result<SourceTable> open(TableUse use, const CompileOptions& options,
@@ -24,16 +26,21 @@ private:
     Status addColumn(const Syntax& column);
     Status addConstraint(const Syntax& constraint, const Syntax& column);
     Result<Relation> scanOf(SourceTable table, Catalog& catalog) const;
-    Status bindWatermark(ScanNode& scan, Relation& rows, Catalog& catalog) const;
+    Status addMetadata(const Syntax& call);
+    // `values`: the computed columns, from which a computed time is taken.
+    Status bindWatermark(Node& source, Relation& rows, Definitions& values, Catalog& catalog) const;
     std::string option(const std::string& name) const;
 
     SourceTable table_;
     TextPosition at_;
+    std::string jobZone_;
     std::vector<std::uint8_t> timeDigits_;  // see ChangeRules
     std::vector<Syntax> key_;
     std::vector<Syntax> watermark_;                 // the column and the expression
     std::map<std::size_t, Syntax> computed_;        // by position among all columns
     std::map<std::size_t, DataType> elementTypes_;  // by position among the stored ones
+    std::map<std::size_t, std::string> metadata_;   // likewise: the field that the column reads
+    std::optional<TextPosition> writesMetadata_;    // of such a column without VIRTUAL
 };
 
 }  // namespace foreshard::sql::planner

@@ -28,8 +28,8 @@ Scalars equalitiesImpliedBy(const Scalar& condition)
 {
     if (isCall(condition, "=")) {
         const auto columnOf = [](const Scalar& value) -> const Scalar& {
-            return isCall(value, "cast") && !value.arguments[0].type.isText() ? value.arguments[0]
-                                                                              : value;
+            return isCall(value, "cast") && !value.arguments[0].type.isString() ? value.arguments[0]
+                                                                                : value;
         };
         const Scalar& left = columnOf(condition.arguments[0]);
         const Scalar& right = columnOf(condition.arguments[1]);
@@ -195,11 +195,16 @@ std::optional<Comparison> comparisonOf(const Scalar& condition, const ColumnSet&
 std::optional<ShiftedColumn> shiftOf(const Scalar& value)
 {
     if (isColumn(value)) return ShiftedColumn{idOf(value)};
+    // A cast between timestamps keeps their milliseconds.
+    if (isCall(value, "cast") && value.type.kind == TypeKind::kTimestamp
+        && value.arguments[0].type.kind == TypeKind::kTimestamp)
+        return shiftOf(value.arguments[0]);
     const bool adds = isCall(value, "+");
     if (!adds && !isCall(value, "-")) return std::nullopt;
     const std::size_t constant = adds && isLiteral(value.arguments[0]) ? 0 : 1;
     const Scalar& span = value.arguments[constant];
-    if (!isConstantOf(span, TypeKind::kInterval) || std::abs(span.cell) > kSpanMaxMs)
+    if (!isConstantOf(span, TypeKind::kInterval) || span.type.scale != 0
+        || std::abs(span.cell) > kSpanMaxMs)
         return std::nullopt;
     std::optional<ShiftedColumn> shift = shiftOf(value.arguments[1 - constant]);
     if (shift) shift->byMs += adds ? span.cell : -span.cell;

@@ -1,5 +1,7 @@
 #include "engine/query/sql/timeline.h"
 
+#include "engine/common/model/event_time.h"
+
 namespace foreshard::sql::planner {
 
 TimeTrait shifted(TimeTrait time, std::int64_t byMs)
@@ -28,10 +30,12 @@ Times Timeline::windowsOf(TimeTrait time, const WindowNode& window)
 {
     // window_time, the last millisecond of a window, is never before a row of that window.
     time.family = ++families_;
-    time.aheadMs += window.spec.sizeMs - 1;
+    // A day on which the clock is set back is longer.
+    time.aheadMs += window.spec.sizeMs - 1 + (window.spec.zone.empty() ? 0 : kDayMs);
     time.isWindowBound = true;
     Times bounds{{window.bounds[1], shifted(time, 1)}, {window.bounds[2], time}};
-    if (window.spec.everyMs > 0) bounds[window.bounds[0]] = shifted(time, 1 - window.spec.sizeMs);
+    if (window.spec.hasFixedSize())
+        bounds[window.bounds[0]] = shifted(time, 1 - window.spec.sizeMs);
     return bounds;
 }
 

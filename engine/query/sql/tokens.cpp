@@ -83,10 +83,10 @@ private:
         Token token{.at = at_, .afterSpace = rest_.size() != before};
         const char first = peek();
         const bool escapes = (first == 'e' || first == 'E') && peek(1) == '\'';
-        if (first == '$')
-            return refusedAt(at_, "a parameter or dollar quote", "write a literal in 'quotes'");
         if (done() || first == ';')
             take(1);
+        else if (first == '$')
+            FS_TRY_STATUS(readDollarQuoted(token));
         else if (escapes || first == '\'' || first == '"' || first == '`')
             FS_TRY_STATUS(readQuoted(token, escapes));
         else
@@ -112,6 +112,24 @@ private:
         token.kind = quote == '\'' ? Token::Kind::kString : Token::Kind::kQuotedName;
         token.sql = take(end + 1);
         if (quote == '`') token.sql = inQuotes(token.text, '"');
+        return {};
+    }
+
+    // $$text$$ or $tag$text$tag$
+    Status readDollarQuoted(Token& token)
+    {
+        std::size_t size = 1;
+        while (isLetter(peek(size)) || (size > 1 && isDigit(peek(size))))
+            ++size;
+        if (peek(size++) != '$')
+            return refusedAt(at_, "a numbered parameter", "write its name or its value");
+        const std::string tag(rest_.substr(0, size));
+        const std::size_t end = rest_.find(tag, size);
+        if (end == std::string_view::npos)
+            return invalidAt(at_, "the quote does not end: close it with " + tag);
+        token.kind = Token::Kind::kString;
+        token.text = take(end + size).substr(size, end - size);
+        token.sql = inQuotes(token.text, '\'');
         return {};
     }
 

@@ -134,7 +134,7 @@ private:
                 ++received_[{index, i}][text];
                 lanes_[laneOf({index, i}, rows, row)].push_back(text);
                 if (input.timeColumn
-                    && rows.columns[*input.timeColumn].cells[row] < decoded.watermarkMs)
+                    && rows.columns[*input.timeColumn].millisAt(row) < decoded.watermarkMs)
                     report(header.shard, header.n,
                            "has the row " + text + " after the watermark "
                                + std::to_string(decoded.watermarkMs));

@@ -71,7 +71,7 @@ public:
     SqlDialect dialect() const override
     {
         return {{"bigint", "double precision", "text", "timestamptz", "numeric", "boolean", "date",
-                 "text"},
+                 "text", "timestamp", "time", "bytea"},
                 true,
                 2000,
                 63,

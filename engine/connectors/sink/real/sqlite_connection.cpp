@@ -20,7 +20,7 @@ void bindValue(SqliteStatement& statement, const SqlValue& value)
         Overloaded{[&](std::monostate) { statement.bindNull(); },
                    [&](std::chrono::milliseconds time) { statement.bind(isoMoment(time.count())); },
                    [&](const SqlTypedText& typed) {
-                       typed.text ? statement.bind(*typed.text) : statement.bindNull();
+                       typed.text ? statement.bindBlob(*typed.text) : statement.bindNull();
                    },
                    [&](const auto& plain) { statement.bind(plain); }},
         value);
@@ -35,7 +35,8 @@ public:
 
     SqlDialect dialect() const override
     {
-        return {{"INTEGER", "REAL", "TEXT", "TEXT", "NUMERIC", "INTEGER", "TEXT", "TEXT"}};
+        return {{"INTEGER", "REAL", "TEXT", "TEXT", "NUMERIC", "INTEGER", "TEXT", "TEXT", "TEXT",
+                 "TEXT", "TEXT"}};
     }
 
     Status connect() override

@@ -9,7 +9,7 @@
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
-#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 
 #include <algorithm>
 #include <utility>
@@ -58,10 +58,10 @@ void nameSomeKeys(const sql::RowBatch& batch, const sql::ColumnList& key, const 
             if (&place != key.data()) text += ',';
             if (column.isNullAt(row))
                 text += "NULL";
-            else if (column.type.isText())
+            else if (column.type.isString())
                 text += BytesView(column.texts[row]).substr(0, kHottestKeyBytesMax);
             else
-                sql::appendCellText(text, column.cells[row], column.type);
+                sql::appendValueText(text, sql::Operand::of(column), row);
         }
         text.resize(std::min(text.size(), kHottestKeyBytesMax));
         const std::uint32_t slot = batch.slots[row];

@@ -241,6 +241,7 @@ void StageDriver::advanceWatermarks(const Input& input)
     if (shuffles_) clocks.arrivalMs = shuffles_->arrivalClock(clocks.arrivalMs);
     clocks.awaitsSenders = (input.over || input.closesWindows) && !input.stopped;
     clocks.tableMs = input.tableMs;
+    clocks.wallMs = context_.env.strand.wallNow();
     watermarks_.advance(clocks);
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
         progress_.stages[stage].watermarkMs = watermarks_.watermarkMs(stage);

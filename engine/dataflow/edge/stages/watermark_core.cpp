@@ -107,6 +107,7 @@ std::int64_t WatermarkCore::inputWatermark(const sql::StageInput& input, const C
     std::int64_t ms = input.fromSource ? clocks.streamMs : stages_[input.from].completeMs;
     if (input.fromSource && !clocks.tableMs.empty()) ms = clocks.tableMs[input.from];
     if (!input.fromSource && plan_.stages[input.from].shuffle) ms = stages_[input.from].receivedMs;
+    if (input.clock == sql::Clock::kWall) return clocks.wallMs;
     if (input.clock == sql::Clock::kArrival) {
         // Rows keep arriving from a stage until it has finished.
         const bool last = input.fromSource || settled_;
@@ -135,6 +136,8 @@ void WatermarkCore::advance(const Clocks& clocks)
             if (!shard->frames.empty() || shard->settledWakeMs <= stage.watermarkMs)
                 settled_ = false;
         }
+        // Later stages have no use for the wall clock, and a shuffle would never be idle.
+        if (plan_.stages[i].inputs.front().clock == sql::Clock::kWall) stage.completeMs = kNoTime;
         stage.settled = settled_;
         if (clocks.awaitsSenders && plan_.stages[i].shuffle && !stage.sendersEnded)
             settled_ = false;

@@ -22,6 +22,7 @@ public:
         std::int64_t finalArrivalMs = kNoTime;
         bool awaitsSenders = false;  // nothing after a shuffle is settled before they have ended
         std::span<const std::int64_t> tableMs = {};  // empty: streamMs applies to every table
+        std::int64_t wallMs = kNoTime;
     };
     struct SentFrame {
         FrameNo n = 0;

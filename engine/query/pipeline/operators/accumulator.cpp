@@ -45,7 +45,7 @@ Accumulator::Accumulator(const Aggregation& call, const Fields& input)
     if (reduction_ >= Reduction::kMin && reduction_ <= Reduction::kLast)
         storage_ = type_.isText() ? Storage::kText : Storage::kCell;
     else if (reduction_ <= Reduction::kAvg && type_.kind != TypeKind::kDouble)
-        storage_ = Storage::kIntegerSum;
+        storage_ = type_.isText() ? Storage::kNumericSum : Storage::kIntegerSum;
     else if (call.function != standardAggregate(call.function))
         storage_ = Storage::kDecimalsAndDoubles;
     else
@@ -56,6 +56,7 @@ void Accumulator::reset()
 {
     count_ = 0;
     integers_ = 0;
+    if (storage_ == Storage::kNumericSum) numerics_ = {};
     if (sumsDoubles()) doubles_ = squares_ = {};
 }
 
@@ -96,10 +97,17 @@ void Accumulator::addCell(std::int64_t cell, std::int64_t weight)
     count_ += weight;
 }
 
-void Accumulator::addText(BytesView text)
+void Accumulator::addText(BytesView text, std::int64_t weight)
 {
-    if (prefers(text <=> BytesView(text_))) text_ = text;
-    ++count_;
+    if (storage_ == Storage::kText) {
+        if (prefers(text <=> BytesView(text_))) text_ = text;
+    } else if (storage_ == Storage::kNumericSum) {
+        const Numeric value = Numeric::load(text, type_);
+        numerics_ = numerics_ + (weight < 0 ? -value : value);
+    } else if (storage_ == Storage::kDoubleSums) {
+        addDouble(Numeric::load(text, type_).toDouble(), static_cast<double>(weight));
+    }
+    count_ += weight;
 }
 
 void Accumulator::add(const RowBatch& batch, RowList rows)
@@ -115,15 +123,15 @@ void Accumulator::add(const RowBatch& batch, RowList rows)
     const Column& column = batch.columns[call_->arguments[0]];
     for (const std::uint32_t row : rows) {
         if (!accepts(batch, row)) continue;
-        storage_ == Storage::kText ? addText(column.texts[row])
-                                   : addCell(column.cells[row], weightOf(row));
+        type_.isText() ? addText(column.texts[row], weightOf(row))
+                       : addCell(column.cells[row], weightOf(row));
     }
 }
 
 void Accumulator::addPacked(BytesView value)
 {
     NumberReader reader(value);
-    type_.isText() ? addText(takeSized(reader)) : addCell(reader.take<std::int64_t>(), 1);
+    type_.isText() ? addText(takeSized(reader), 1) : addCell(reader.take<std::int64_t>(), 1);
 }
 
 void Accumulator::merge(NumberReader& stored)
@@ -131,8 +139,14 @@ void Accumulator::merge(NumberReader& stored)
     const auto count = stored.take<std::int64_t>();
     if (count == 0) return;
     if (storage_ == Storage::kCell) return addCell(stored.take<std::int64_t>(), 1);
-    if (storage_ == Storage::kText) return addText(takeSized(stored));
+    if (storage_ == Storage::kText) return addText(takeSized(stored), 1);
     count_ += count;
+    if (storage_ == Storage::kNumericSum) {
+        const auto scale = stored.take<std::uint16_t>();
+        const bool isNegative = stored.take<std::uint8_t>() != 0;
+        const BigInteger digits = BigInteger::ofBytes(takeSized(stored));
+        numerics_ = numerics_ + Numeric{isNegative ? -digits : digits, scale};
+    }
     if (sumsIntegers()) {
         integers_ += stored.take<std::uint64_t>();
         integers_ += stored.take<std::int64_t>() * (WideSum{1} << 64U);
@@ -152,6 +166,13 @@ void Accumulator::store(Bytes& out) const
     if (count_ == 0) return;
     if (storage_ == Storage::kCell) appendNumber(out, cell_);
     if (storage_ == Storage::kText) appendSized(out, text_);
+    if (storage_ == Storage::kNumericSum) {
+        appendNumber(out, static_cast<std::uint16_t>(numerics_.scale));
+        appendNumber(out, static_cast<std::uint8_t>(numerics_.digits.sign() < 0));
+        Bytes digits;
+        numerics_.digits.appendBytes(digits);
+        appendSized(out, digits);
+    }
     if (sumsIntegers()) {
         appendNumber(out, static_cast<std::uint64_t>(integers_));
         appendNumber(out, static_cast<std::int64_t>(integers_ >> 64U));
@@ -173,13 +194,25 @@ double Accumulator::statistic() const
 {
     using enum Reduction;
     const auto count = static_cast<double>(count_);
-    const double unit = type_.scale == 0 ? 1 : std::pow(10.0, type_.scale);
+    const double unit = type_.scale == 0 || type_.isText() ? 1 : std::pow(10.0, type_.scale);
     const double sum = total();
     if (reduction_ <= kAvg) return reduction_ == kSum ? sum : sum / (count * unit);
     const double freedom = reduction_ == kVarPop || reduction_ == kStddevPop ? count : count - 1;
     const double variance =
         scaledVariance(count, doubles_, squares_) / (count * freedom * unit * unit);
     return reduction_ >= kStddevPop ? std::sqrt(variance) : variance;
+}
+
+bool Accumulator::appendNumericResult(Column& out, ValueContext& values) const
+{
+    Numeric value = sumsIntegers() ? Numeric{BigInteger(integers_), type_.scale} : numerics_;
+    // The scale of a quotient must not depend on rows that were retracted.
+    if (reduction_ == Reduction::kAvg)
+        value = (type_.scale == kAnyScale ? value.trimmed() : value) / Numeric{BigInteger(count_)};
+    Bytes stored;
+    if (!value.store(call_->type, stored)) return false;
+    out.texts.push_back(values.keep(stored));
+    return true;
 }
 
 void Accumulator::appendResult(Column& out, ValueContext& values) const
@@ -192,6 +225,8 @@ void Accumulator::appendResult(Column& out, ValueContext& values) const
     if (call_->type.kind == TypeKind::kDouble) {
         if (const double value = statistic(); std::isfinite(value))
             return out.cells.push_back(cellOfDouble(value));
+    } else if (call_->type.kind == TypeKind::kNumeric) {
+        if (appendNumericResult(out, values)) return;
     } else {
         const WideSum value = reduction_ == Reduction::kAvg ? integers_ / count_ : integers_;
         if (value > kNullCell && value <= INT64_MAX)
@@ -207,16 +242,26 @@ Accumulators::Accumulators(const std::vector<Aggregation>& calls, const Fields& 
         all_.emplace_back(call, input);
 }
 
-Status Accumulators::check(const std::vector<Aggregation>& calls, const Fields& input,
-                           AggregateUse use)
+Status Accumulators::check(const std::vector<Aggregation>& calls, const Fields& input, bool over)
 {
     for (const Aggregation& call : calls) {
         std::vector<DataType> arguments;
         for (const std::size_t column : call.arguments)
-            arguments.push_back(input.at(column).type);
-        const Result<DataType> type = aggregateType(call.function, arguments, call.distinct, use);
+            arguments.push_back({input.at(column).type.kind, input.at(column).type.scale});
+        const Result<DataType> type = aggregateType(call.function, arguments, call.distinct, over);
         if (!type.ok()) return type.error();
-        if (type->kind != call.type.kind)
+        // The result of a sum depends on digits that no plan stores, and before version 6 an
+        // average was a DOUBLE.
+        const bool mayDiffer =
+            type->kind == TypeKind::kNumeric && arguments[0].kind == TypeKind::kDecimal
+            && call.type.kind
+                   == (reductionOf(call.function) == Reduction::kSum ? TypeKind::kDecimal
+                                                                     : TypeKind::kDouble);
+        const Reduction reduction = *reductionOf(call.function);
+        const bool collectsWrongly = call.collects ? over || reduction < Reduction::kPercentile
+                                                         || reduction > Reduction::kLast
+                                                   : alwaysCollects(reduction);
+        if ((type->kind != call.type.kind && !mayDiffer) || collectsWrongly)
             return Error{Errc::kCorrupt,
                          call.function
                              + " has the wrong result type: the job's plan is damaged: run the "

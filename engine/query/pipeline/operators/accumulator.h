@@ -4,6 +4,7 @@
 #include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/value_context.h"
 #include "engine/query/state/exact_sum.h"
 
@@ -44,6 +45,7 @@ private:
         kCell,
         kText,
         kIntegerSum,
+        kNumericSum,
         kDoubleSums,
         kDecimalsAndDoubles  // short decimals as billionths in `integers_`, the rest as doubles
     };
@@ -54,13 +56,14 @@ private:
     }
     bool sumsDoubles() const { return storage_ >= Storage::kDoubleSums; }
     void addCell(std::int64_t cell, std::int64_t weight);
-    void addText(BytesView text);
+    void addText(BytesView text, std::int64_t weight);
     void addDouble(double value, double weight);
     void addDecimalOrDouble(double value, std::int64_t weight);
     // `order`: how the new value compares with the kept one.
     bool prefers(std::partial_ordering order) const;
     double total() const;
     double statistic() const;
+    bool appendNumericResult(Column& out, ValueContext& values) const;
 
     const Aggregation* call_;
     Reduction reduction_;
@@ -69,6 +72,7 @@ private:
     std::int64_t count_ = 0;
     std::int64_t cell_ = 0;
     WideSum integers_ = 0;
+    Numeric numerics_;
     ExactSum doubles_;
     ExactSum squares_;
     Bytes text_;
@@ -79,8 +83,7 @@ class Accumulators {
 public:
     // `calls` must outlive it.
     Accumulators(const std::vector<Aggregation>& calls, const Fields& input);
-    static Status check(const std::vector<Aggregation>& calls, const Fields& input,
-                        AggregateUse use);
+    static Status check(const std::vector<Aggregation>& calls, const Fields& input, bool over);
 
     std::size_t size() const { return all_.size(); }
     Accumulator& operator[](std::size_t call) { return all_[call]; }

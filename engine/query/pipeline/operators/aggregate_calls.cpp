@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 
+#include "engine/query/pipeline/scalar/result_types.h"
+
 namespace foreshard::sql {
 namespace {
 
@@ -16,6 +18,15 @@ const std::map<std::string, Reduction>& reductions()
                                                           {"bool_and", kMin},
                                                           {"every", kMin},
                                                           {"bool_or", kMax},
+                                                          {"percentile_cont", kPercentile},
+                                                          {"percentile", kPercentile},
+                                                          {"median", kPercentile},
+                                                          {"percentile_disc", kDiscretePercentile},
+                                                          {"string_agg", kStringAgg},
+                                                          {"listagg", kStringAgg},
+                                                          {"array_agg", kArrayAgg},
+                                                          {"json_agg", kArrayAgg},
+                                                          {"jsonb_agg", kArrayAgg},
                                                           {"first_value", kFirst},
                                                           {"last_value", kLast},
                                                           {"var_pop", kVarPop},
@@ -32,15 +43,13 @@ const std::map<std::string, Reduction>& reductions()
 }
 
 // Null: the use is supported.
-const char* problemOfUse(Reduction reduction, std::size_t arguments, bool distinct,
-                         AggregateUse use)
+const char* problemOfUse(Reduction reduction, std::size_t arguments, bool distinct, bool over)
 {
     const bool ordered = reduction == Reduction::kFirst || reduction == Reduction::kLast;
-    if (reduction >= Reduction::kLag && !use.over) return " is a window function: add OVER (...)";
-    if (distinct && use.over) return "(DISTINCT ...) with OVER is not supported: use GROUP BY";
+    if (reduction >= Reduction::kLag && !over) return " is a window function: add OVER (...)";
+    if (distinct && over) return "(DISTINCT ...) with OVER is not supported: use GROUP BY";
     if (distinct && ordered) return " does not support DISTINCT: remove it";
-    if (ordered && use.retracts && !use.over)
-        return " is not supported on rows that can change: use row_number() with an ORDER BY";
+    if (over && alwaysCollects(reduction)) return " with OVER is not supported: use GROUP BY";
     if (reduction > Reduction::kLag)
         return arguments == 0 ? nullptr : " takes no argument: remove it";
     if (arguments == 1 || (arguments == 0 && reduction == Reduction::kCount)) return nullptr;
@@ -56,12 +65,12 @@ std::optional<Reduction> reductionOf(const std::string& function)
 }
 
 Result<DataType> aggregateType(const std::string& function, const std::vector<DataType>& arguments,
-                               bool distinct, AggregateUse use)
+                               bool distinct, bool over)
 {
     using enum Reduction;
     const std::optional<Reduction> reduction = reductionOf(function);
     if (!reduction) return Error{Errc::kNotFound, "there is no aggregate function " + function};
-    if (const char* problem = problemOfUse(*reduction, arguments.size(), distinct, use))
+    if (const char* problem = problemOfUse(*reduction, arguments.size(), distinct, over))
         return Error{Errc::kInvalid, function + problem};
     if (reduction == kCount || reduction > kLag) return DataType{TypeKind::kBigint};
     const DataType type = arguments.front();
@@ -73,10 +82,15 @@ Result<DataType> aggregateType(const std::string& function, const std::vector<Da
         return takes("a BOOLEAN");
     if ((reduction == kMin || reduction == kMax) && type.kind == TypeKind::kJson)
         return takes("a value that can be ordered");
+    if (reduction == kPercentile && type.kind != TypeKind::kDouble) return takes("a number");
+    if (reduction == kStringAgg && type.kind != TypeKind::kText) return takes("a text");
+    if (reduction == kArrayAgg && type.kind != TypeKind::kJson) return takes("JSON");
     if (reduction == kLag || (reduction >= kMin && reduction <= kLast)) return type;
     if (type.kind == TypeKind::kInterval && reduction <= kAvg) return type;
-    if (type.kind < TypeKind::kBigint || type.kind > TypeKind::kDouble) return takes("a number");
-    return reduction == kSum ? type : DataType{TypeKind::kDouble};
+    if (!type.isNumber()) return takes("a number");
+    if (reduction == kSum) return sumType(type);
+    const bool isExact = reduction == kAvg && type.isExact() && type.kind != TypeKind::kBigint;
+    return preciseType(isExact ? TypeKind::kNumeric : TypeKind::kDouble);
 }
 
 std::vector<std::string> aggregateNames()

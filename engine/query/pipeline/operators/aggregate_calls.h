@@ -11,6 +11,11 @@ enum class Reduction : std::uint8_t {
     kAvg,
     kMin,
     kMax,
+    // These four always collect their values.
+    kPercentile,
+    kDiscretePercentile,
+    kStringAgg,
+    kArrayAgg,  // of arrays with one element each
     kFirst,
     kLast,
     kVarPop,
@@ -26,14 +31,15 @@ enum class Reduction : std::uint8_t {
 
 std::optional<Reduction> reductionOf(const std::string& function);
 
-struct AggregateUse {
-    bool over = false;      // also allows lag, row_number, rank and dense_rank
-    bool retracts = false;  // the input has retractions
-};
+constexpr bool alwaysCollects(Reduction reduction)
+{
+    return reduction >= Reduction::kPercentile && reduction <= Reduction::kArrayAgg;
+}
 
-// kNotFound: there is no such function. kInvalid names the types or uses that it supports.
+// `over` also allows lag, row_number, rank and dense_rank. kNotFound: there is no such function.
+// kInvalid names the types or uses that it supports.
 Result<DataType> aggregateType(const std::string& function, const std::vector<DataType>& arguments,
-                               bool distinct, AggregateUse use);
+                               bool distinct, bool over);
 std::vector<std::string> aggregateNames();
 
 }  // namespace foreshard::sql

@@ -1,5 +1,5 @@
 // GROUP BY without a window. A group emits at most one retraction and one new row per frame.
-#include "engine/query/pipeline/operators/accumulator.h"
+#include "engine/query/pipeline/operators/collected_values.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
@@ -13,18 +13,21 @@ namespace {
 
 constexpr char kDistinctTag = 1;
 constexpr char kExtremeTag = 2;
+constexpr char kCollectedTag = 4;
+constexpr char kDistinctIndexTag = kCollectedTag + CollectedValues::kTags;
 
 struct GroupSettings {
-    GroupSettings(const GroupOperator& group, StageInput from)
+    GroupSettings(const GroupOperator& group, StageInput from, bool hasTtl)
         : calls(group.calls),
           input(std::move(from)),
           empty(calls, group.argumentsIn(input.columns)),
           merges(group.merges.has_value()),
+          expires(hasTtl),
           emptyWord(group.keepsEmpty ? 1 : 0)
     {
         constexpr std::size_t kCallsPerSetMax = 63;
         for (std::size_t call = 0; call < calls.size(); ++call) {
-            if (!calls[call].distinct || empty[call].isExtreme()) continue;
+            if (!calls[call].distinct || calls[call].collects || empty[call].isExtreme()) continue;
             const auto shared = std::ranges::find_if(distinctSets, [&](const auto& set) {
                 return !input.retracts && set.size() < kCallsPerSetMax
                        && calls[set.front()].arguments == calls[call].arguments;
@@ -37,6 +40,7 @@ struct GroupSettings {
     StageInput input;
     Accumulators empty;
     bool merges;
+    bool expires;  // DISTINCT values are then listed, so that they can be forgotten
     // A group's word is this plus its number of rows, and 0 if the group does not exist.
     std::int64_t emptyWord;
     // The DISTINCT calls that share one entry for each value.
@@ -122,7 +126,10 @@ private:
     {
         for (std::size_t call = 0; call < calls_.size(); ++call) {
             Accumulator& one = calls_[call];
-            if (one.isExtreme() && settings_.input.retracts)
+            if (one.call().collects)
+                CollectedValues(work_, groups_.key(group_), kCollectedTag, call, one)
+                    .update(input_, rows, settings_.input.retracts);
+            else if (one.isExtreme() && settings_.input.retracts)
                 updateExtreme(call, rows);
             else if (one.isExtreme() || !one.call().distinct)
                 one.add(input_, rows);
@@ -160,10 +167,20 @@ private:
             if (after == before) continue;
             KeyEntry& entry = work_.state.open(key_, hash);
             after == 0 ? work_.state.erase(entry) : EntryStore::setWord(entry, after);
+            if (settings_.expires && (before == 0 || after == 0)) indexDistinct(after != 0);
             if (settings_.input.retracts && before > 0 && after > 0) continue;
             for (std::size_t i = 0; i < set.size(); ++i)
                 if (((before ^ after) >> i & 1) != 0) calls_[set[i]].add(input_, {&row, 1});
         }
+    }
+
+    // Lists the entry of key_, or removes it from the list.
+    void indexDistinct(bool exists)
+    {
+        Bytes root(groups_.key(group_));
+        root[kSlotPrefixBytes] = kDistinctIndexTag;
+        SortedMap index(work_.state, root, keyHash(root));
+        exists ? index.put(key_, {}) : index.erase(key_);
     }
 
     // All values are kept in order, each with its count, because the best one may be retracted.
@@ -228,12 +245,38 @@ private:
 
 class Groups final : public StageOperator {
 public:
-    Groups(const GroupOperator& group, const StageInput& input) : settings_(group, input) {}
+    Groups(const GroupOperator& group, const StageInput& input, bool hasTtl)
+        : settings_(group, input, hasTtl)
+    {
+    }
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
         FS_CHECK(sides.size() == 1);
         GroupRun(settings_, sides.front(), work).apply();
+    }
+
+    void forget(BytesView key, StageWork& work) const override
+    {
+        const auto erase = [&work](BytesView entry, BytesView /*value*/) {
+            work.state.erase(work.state.open(entry, keyHash(entry)));
+            return true;
+        };
+        erase(key, {});
+        Bytes root(key);
+        root[kSlotPrefixBytes] = kDistinctIndexTag;
+        SortedMap index(work.state, root, keyHash(root));
+        index.scan({}, erase);
+        index.clear();
+        Accumulators calls = settings_.empty;
+        for (std::size_t call = 0; call < calls.size(); ++call) {
+            if (calls[call].call().collects)
+                CollectedValues(work, key, kCollectedTag, call, calls[call]).clear();
+            if (!calls[call].isExtreme()) continue;
+            root.assign(key)[kSlotPrefixBytes] = kExtremeTag;
+            appendNumber(root, static_cast<std::uint16_t>(call));
+            SortedMap(work.state, root, keyHash(root)).clear();
+        }
     }
 
 private:
@@ -245,11 +288,12 @@ private:
 MadeOperator makeGroupOperator(const Stage& stage, const GroupOperator& operation)
 {
     const StageInput input = unitedInput(stage);
-    FS_TRY_STATUS(Accumulators::check(operation.calls, operation.argumentsIn(input.columns),
-                                      {.retracts = input.retracts}));
+    FS_TRY_STATUS(
+        Accumulators::check(operation.calls, operation.argumentsIn(input.columns), false));
     if (operation.partial) return makePartialGroups(stage, operation);
     if (operation.window) return makeWindowGroups(stage, operation);
-    return std::unique_ptr<StageOperator>(std::make_unique<Groups>(operation, input));
+    return std::unique_ptr<StageOperator>(
+        std::make_unique<Groups>(operation, input, stage.ttlMs > 0));
 }
 
 }  // namespace foreshard::sql

@@ -111,7 +111,7 @@ private:
 
     std::int64_t timeOf(std::size_t row) const
     {
-        return join_.timed ? input_.columns[*own_.input.timeColumn].cells[row] : 0;
+        return join_.timed ? input_.columns[*own_.input.timeColumn].millisAt(row) : 0;
     }
     RowCause causeOf(std::size_t row) const { return {input_.origins[row], input_.slots[row]}; }
 
@@ -327,6 +327,20 @@ public:
         JoinRows(work.state, headKey, keyHash(headKey), side.hashed).dropIfEmpty(entry);
     }
 
+    void forget(BytesView key, StageWork& work) const override
+    {
+        Bytes headKey(key);
+        std::vector<KeyEntry*> entries;
+        for (const JoinSide& side : join_.sides) {
+            JoinRows(work.state, headKey, keyHash(headKey), side.hashed).listEntries(entries);
+            for (KeyEntry* const entry : entries) {
+                work.state.open(*entry);
+                work.state.erase(*entry);
+            }
+            ++headKey[kSlotPrefixBytes];
+        }
+    }
+
 private:
     JoinSettings join_;
 };
@@ -355,6 +369,7 @@ void setTimeBounds(const JoinOperator& operation, JoinSettings& join)
 
 MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation)
 {
+    if (operation.isTemporal) return makeTemporalJoin(stage, operation);
     JoinSettings join;
     join.kind = operation.kind;
     setTimeBounds(operation, join);

@@ -25,5 +25,13 @@ MadeOperator makeTopOperator(const Stage& stage, const TopOperator& operation);
 MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation);
 MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation);
 MadeOperator makeChangeOperator(const Stage& stage, const ChangeTable& table);
+MadeOperator makeTemporalJoin(const Stage& stage, const JoinOperator& operation);
+// REQUIRES: the operation emits versions.
+MadeOperator makeVersionsOperator(const Stage& stage, const UpsertOperator& operation);
+MadeOperator makeClockOperator(const Stage& stage, const ClockOperator& operation);
+MadeOperator makeRecallOperator(const Stage& stage);
+// Applies Stage::ttlMs to the stage's operator.
+std::unique_ptr<StageOperator> expiringIdleKeys(const Stage& stage,
+                                                std::unique_ptr<StageOperator> inner);
 
 }  // namespace foreshard::sql

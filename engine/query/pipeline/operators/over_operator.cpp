@@ -20,6 +20,7 @@ struct OverSettings {
 
     // Rows only ever join the end, so old ones can be dropped.
     bool appendsOnly() const { return !input.retracts && (input.timeColumn || over.order.empty()); }
+    DataType timeType() const { return input.columns[*input.timeColumn].type; }
     bool waits() const { return appendsOnly() && !over.order.empty(); }
     // The row's hash follows its sort key, so that a retraction finds it among many equal ones.
     bool hashesRows() const { return input.retracts && !over.order.empty(); }
@@ -114,7 +115,7 @@ public:
         origin_ = work_.lastOrigin;
         std::int64_t nextMs = kNoTime;
         waiting.scan({}, [&](BytesView key, BytesView value) {
-            nextMs = timeOfSortable(key);
+            nextMs = millisOfCell(timeOfSortable(key), settings_.timeType());
             if (nextMs >= watermarkMs) return false;
             map.put(changed_.emplace_back(key), value);
             return true;
@@ -135,12 +136,13 @@ private:
 
     void hold(SortedMap& waiting, const RowBatch& input, std::uint32_t row)
     {
-        const std::int64_t ms = input.columns[*settings_.input.timeColumn].cells[row];
+        const Column& times = input.columns[*settings_.input.timeColumn];
+        const std::int64_t ms = times.millisAt(row);
         if (ms < work_.watermarkAt(input, row)) {
             ++work_.late;
             return;
         }
-        Bytes key = sortableTime(ms);
+        Bytes key = sortableTime(times.cells[row]);
         appendSortKey(input, row, std::span(settings_.over.order).subspan(1), key);
         insert(waiting, key);
         KeyEntry& root = *waiting.root();
@@ -287,6 +289,11 @@ public:
         work.state.open(entry);
         OverRun(settings_, work).release(Bytes(entry.key()), std::max(timerMs, work.watermarkMs));
     }
+    // Rows that wait for the watermark stay.
+    void forget(BytesView key, StageWork& work) const override
+    {
+        SortedMap(work.state, key, keyHash(key)).clear();
+    }
 
 private:
     OverSettings settings_;
@@ -297,7 +304,7 @@ private:
 MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation)
 {
     OverSettings settings{operation, unitedInput(stage), {}};
-    FS_TRY_STATUS(Accumulators::check(operation.calls, settings.input.columns, {.over = true}));
+    FS_TRY_STATUS(Accumulators::check(operation.calls, settings.input.columns, true));
     for (const Aggregation& call : operation.calls)
         settings.results.push_back({call.function, call.type});
     return std::unique_ptr<StageOperator>(std::make_unique<OverRows>(std::move(settings)));

@@ -2,9 +2,9 @@
 
 #include "engine/query/pipeline/operators/accumulator.h"
 #include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
-#include <numeric>
 
 namespace foreshard::sql {
 namespace {
@@ -15,6 +15,7 @@ public:
     PartialGroups(GroupOperator group, StageInput input)
         : group_(std::move(group)), input_(std::move(input)), empty_(group_.calls, input_.columns)
     {
+        if (group_.window) bounds_.emplace(*group_.window);
     }
 
     void apply(std::span<RowBatch> sides, StageWork& work) const override
@@ -54,16 +55,17 @@ private:
     Column subgroupsOf(const RowBatch& input) const
     {
         Column column{{TypeKind::kBigint}};
-        if (!group_.window) {
+        if (!bounds_) {
             for (std::size_t row = 0; row < input.size(); ++row)
                 column.cells.push_back(input.retracts[row]);
             return column;
         }
-        const WindowSpec window = *group_.window;
-        const std::int64_t paneMs = std::gcd(window.sizeMs, window.everyMs);
-        column.cells = input.columns[*input_.timeColumn].cells;
-        for (std::int64_t& ms : column.cells)
-            ms = isEventTime(ms) ? floorTo(ms - window.offsetMs, paneMs) : kNullCell;
+        const Column& times = input.columns[*input_.timeColumn];
+        column.cells = times.cells;
+        for (std::int64_t& cell : column.cells) {
+            const std::int64_t ms = millisOfCell(cell, times.type);
+            cell = isEventTime(ms) ? bounds_->paneOf(ms).startMs : kNullCell;
+        }
         return column;
     }
 
@@ -82,6 +84,7 @@ private:
     GroupOperator group_;
     StageInput input_;
     Accumulators empty_;
+    std::optional<WindowBounds> bounds_;
 };
 
 }  // namespace
@@ -103,7 +106,8 @@ bool canPreaggregate(const GroupOperator& group, const std::vector<StageInput>& 
         if (input.retracts && input.fromSource) return false;
     const bool retracts = std::ranges::any_of(inputs, &StageInput::retracts);
     return std::ranges::none_of(group.calls, [&](const Aggregation& call) {
-        return call.distinct || (retracts && Accumulator(call, inputs[0].columns).isExtreme());
+        return call.distinct || call.collects
+               || (retracts && Accumulator(call, inputs[0].columns).isExtreme());
     });
 }
 

@@ -21,9 +21,11 @@ struct StageWork {
     ValueContext& values;
     // Timers up to this time may have fired before the frame.
     std::int64_t watermarkMs = kNoTime;
-    std::uint64_t lastOrigin = 0;  // for rows that a timer emits
-    std::uint64_t late = 0;        // rows that were dropped as late
-    std::uint64_t unmatched = 0;   // retractions of unknown rows, which were ignored
+    std::uint64_t lastOrigin = 0;            // for rows that a timer emits
+    std::int64_t nextWatermarkMs = kNoTime;  // after the frame
+    std::int64_t wallMs = 0;                 // when the edge cut the frame
+    std::uint64_t late = 0;                  // rows that were dropped as late
+    std::uint64_t unmatched = 0;             // retractions of unknown rows, which were ignored
 
     // The watermark that decides whether this row is late.
     std::int64_t watermarkAt(const RowBatch& batch, std::size_t row) const
@@ -43,6 +45,8 @@ public:
     virtual void onTimer(KeyEntry& /*entry*/, std::int64_t /*timerMs*/, StageWork& /*work*/) const
     {
     }
+    // For Stage::ttlMs: erases the state of a key, whose tag is 0, and emits nothing.
+    virtual void forget(BytesView /*key*/, StageWork& /*work*/) const {}
 };
 
 Result<std::unique_ptr<StageOperator>> makeStageOperator(const Stage& stage);

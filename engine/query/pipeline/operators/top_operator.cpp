@@ -80,7 +80,7 @@ private:
     }
     std::int64_t timeOf(std::size_t row) const
     {
-        return input_.columns[*settings_.input.timeColumn].cells[row];
+        return input_.columns[*settings_.input.timeColumn].millisAt(row);
     }
 
     bool dropsAsLate(std::size_t row)
@@ -273,6 +273,10 @@ public:
     void onTimer(KeyEntry& entry, std::int64_t /*timerMs*/, StageWork& work) const override
     {
         TopRun(settings_, work, RowBatch()).close(Bytes(entry.key()));
+    }
+    void forget(BytesView key, StageWork& work) const override
+    {
+        SortedMap(work.state, key, keyHash(key)).clear();
     }
 
 private:

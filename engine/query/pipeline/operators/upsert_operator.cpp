@@ -106,6 +106,7 @@ private:
 
 MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation)
 {
+    if (operation.emitsVersions) return makeVersionsOperator(stage, operation);
     if (operation.changes && operation.placeholders.empty())
         return makeChangeOperator(stage, *operation.changes);
     return std::unique_ptr<StageOperator>(

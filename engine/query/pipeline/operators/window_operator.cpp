@@ -1,20 +1,21 @@
 // GROUP BY with a window. A key's rows are aggregated in panes, which no window boundary divides; a
 // session is one pane that grows. The key's timer is the end of its next window.
-#include "engine/query/pipeline/operators/accumulator.h"
+#include "engine/query/pipeline/operators/collected_values.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"
+#include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
-#include <numeric>
 #include <set>
 
 namespace foreshard::sql {
 namespace {
 
 constexpr char kWindowValuesTag = 2;
+constexpr char kWindowCollectedTag = 4;
 
 struct WindowSettings {
     WindowSettings(const Stage& stage, const GroupOperator& group)
@@ -22,7 +23,7 @@ struct WindowSettings {
           input(unitedInput(stage)),
           window(group.window.value_or(WindowSpec{})),
           empty(calls, group.argumentsIn(input.columns)),
-          paneMs(std::gcd(window.sizeMs, window.everyMs)),
+          bounds(window),
           hasDistinct(std::ranges::any_of(calls, &Aggregation::distinct)),
           isUnion(stage.inputs.size() > 1),
           merges(group.merges.has_value())
@@ -30,18 +31,14 @@ struct WindowSettings {
     }
 
     bool isSession() const { return window.everyMs == 0; }
-    // The end of the first window that ends after this time.
-    std::int64_t endAfter(std::int64_t ms) const
-    {
-        const std::int64_t phase = window.offsetMs + window.sizeMs;
-        return floorTo(ms - phase, window.everyMs) + window.everyMs + phase;
-    }
+    // The start of the first window that ends after this time.
+    std::int64_t startAfter(std::int64_t ms) const { return bounds.startOf(bounds.endAfter(ms)); }
 
     std::vector<Aggregation> calls;
     StageInput input;
     WindowSpec window;
     Accumulators empty;
-    std::int64_t paneMs;
+    WindowBounds bounds;
     bool hasDistinct;
     bool isUnion;  // one input's watermark may not close the windows of the others
     bool merges;
@@ -69,14 +66,14 @@ public:
 
     void apply(const RowBatch& input, RowList rows)
     {
-        const std::vector<std::int64_t>& times = input.columns[*settings_.input.timeColumn].cells;
+        const Column& times = input.columns[*settings_.input.timeColumn];
         std::size_t first = 0;  // rows from here on belong to the loaded pane
         const auto addUpTo = [&](std::size_t end) {
             if (first < end) add(input, rows.subspan(first, end - first));
             first = end;
         };
         for (std::size_t i = 0; i < rows.size(); ++i) {
-            const std::int64_t ms = times[rows[i]];
+            const std::int64_t ms = times.millisAt(rows[i]);
             const std::int64_t watermarkMs = work_.watermarkAt(input, rows[i]);
             if (ms >= watermarkMs && watermarkMs < dueMs_ && extendsLoaded(ms)) continue;
             addUpTo(i);
@@ -129,7 +126,7 @@ private:
     bool admits(std::int64_t ms, std::int64_t watermarkMs, std::int64_t rows)
     {
         const auto isInWindowAfter = [&](std::int64_t afterMs) {
-            return settings_.endAfter(afterMs) - settings_.window.sizeMs <= ms;
+            return settings_.startAfter(afterMs) <= ms;
         };
         // Windows that are shorter than their step leave gaps.
         if (!isEventTime(ms) || (!settings_.isSession() && !isInWindowAfter(ms))) return false;
@@ -150,13 +147,12 @@ private:
 
     void loadPane(std::int64_t ms, std::int64_t closedMs)
     {
-        const std::int64_t offsetMs = settings_.window.offsetMs;
-        const std::int64_t startMs = floorTo(ms - offsetMs, settings_.paneMs) + offsetMs;
+        const auto [startMs, endMs] = settings_.bounds.paneOf(ms);
         const Bytes key = sortableTime(startMs);
         const std::optional<BytesView> found = panes_.find(key);
         calls_.load(found ? Pane::of(key, *found).calls : BytesView());
-        loaded_ = {startMs, startMs + settings_.paneMs};
-        dueMs_ = std::min(dueMs_, settings_.endAfter(std::max(ms, closedMs)));
+        loaded_ = {startMs, endMs};
+        dueMs_ = std::min(dueMs_, settings_.bounds.endAfter(std::max(ms, closedMs)));
     }
 
     // Merges the sessions that the row touches.
@@ -196,6 +192,11 @@ private:
         return {work_.state, valuesKey_, keyHash(valuesKey_)};
     }
 
+    CollectedValues collected(std::size_t call)
+    {
+        return {work_, key_, kWindowCollectedTag, call, calls_[call]};
+    }
+
     void add(const RowBatch& input, RowList rows)
     {
         if (settings_.merges) {
@@ -205,6 +206,10 @@ private:
         }
         for (std::size_t call = 0; call < calls_.size(); ++call) {
             Accumulator& one = calls_[call];
+            if (one.call().collects) {
+                collected(call).addToPane(input, rows, loaded_->startMs);
+                continue;
+            }
             if (!one.call().distinct) {
                 one.add(input, rows);
                 continue;
@@ -232,17 +237,17 @@ private:
 
     void closeNext()
     {
-        const WindowSpec& window = settings_.window;
         if (!settings_.isSession()) {
-            emit({dueMs_ - window.sizeMs, dueMs_}, dueMs_ - window.sizeMs + window.everyMs);
+            emit({settings_.bounds.startOf(dueMs_), dueMs_}, settings_.startAfter(dueMs_));
         } else if (const std::optional<Pane> session = firstPane();
                    session && session->endMs < dueMs_) {
             emit(*session, session->endMs);
         }
         const std::optional<Pane> next = firstPane();
-        dueMs_ = !next                   ? kNeverMs
-                 : settings_.isSession() ? next->endMs + 1
-                                         : settings_.endAfter(std::max(dueMs_, next->startMs));
+        dueMs_ = !next ? kNeverMs
+                 : settings_.isSession()
+                     ? next->endMs + 1
+                     : settings_.bounds.endAfter(std::max(dueMs_, next->startMs));
     }
 
     // Panes before `keptFromMs` are in no later window.
@@ -255,6 +260,8 @@ private:
             return pane.startMs < window.endMs;
         });
         if (settings_.hasDistinct) addDistinct(window.endMs, keptFromMs);
+        for (std::size_t call = 0; call < calls_.size(); ++call)
+            if (calls_[call].call().collects) collected(call).closeWindow(window.endMs, keptFromMs);
         RowBatch& out = work_.out;
         const std::size_t keyColumns = settings_.input.key.size();
         BytesView key = work_.values.keep(key_.substr(kKeyHeadBytes));

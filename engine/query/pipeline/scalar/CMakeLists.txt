@@ -1,8 +1,10 @@
 # SQL expressions: their types, and their evaluation on columns.
 fs_add_module(engine_pipeline_scalar
-    SOURCES casts.cpp comparisons.cpp evaluator.cpp function_table.cpp functions.cpp json_functions.cpp
-        json_view.cpp kernel.cpp number_functions.cpp pattern_functions.cpp scalar_text.cpp
-        text_functions.cpp text_memo.cpp time_fields.cpp time_format.cpp time_functions.cpp unicode_text.cpp
+    SOURCES big_integer.cpp byte_functions.cpp casts.cpp comparisons.cpp container_functions.cpp
+        evaluator.cpp function_table.cpp functions.cpp json_forms.cpp json_functions.cpp json_view.cpp
+        kernel.cpp lua_functions.cpp number_functions.cpp numeric.cpp numeric_functions.cpp pattern_functions.cpp
+        result_types.cpp scalar_text.cpp stored_text.cpp text_functions.cpp text_memo.cpp
+        time_arithmetic.cpp time_fields.cpp time_format.cpp time_functions.cpp unicode_text.cpp
         value_text.cpp
     DEPENDS fs_engine_pipeline fs_engine_format
-    PRIVATE_DEPENDS ${RE2_LIBRARY} PkgConfig::CRYPTO)
+    PRIVATE_DEPENDS fs_engine_encoding fs_engine_operator_user ${RE2_LIBRARY} PkgConfig::CRYPTO PkgConfig::GMP)

@@ -1,7 +1,10 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/function_table.h"
+#include "engine/query/pipeline/scalar/json_forms.h"
 #include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/numeric_functions.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <charconv>
@@ -52,24 +55,74 @@ void castToBoolean(KernelCall& c)
 
 void castToDate(KernelCall& c)
 {
-    c.forEachRow([&] { return floorTo(c.cell(0), kDayMs); });
+    c.forEachRow([&] { return floorTo(c.millis(0), kDayMs); });
 }
 
-void castToText(KernelCall& c)
+void castBetweenUnits(KernelCall& c)
+{
+    if (c.out.type.scale >= c.in[0].type.scale) return castBetweenScales(c);
+    c.forEachRow([&] { return c.millis(0); });
+}
+
+void castToTimeOfDay(KernelCall& c)
+{
+    c.forEachRow([&] { return (c.millis(0) - floorTo(c.millis(0), kDayMs)) * 1000 + c.micros(0); });
+}
+
+void castToNumeric(KernelCall& c)
 {
     c.forEachRow([&] {
-        if (c.in[0].type.isText()) return json::textOf(c.text(0), c.context);
-        appendCellText(c.scratch, c.cell(0), c.in[0].type);
-        return c.ofScratch();
+        if (c.in[0].type.kind != TypeKind::kDouble)
+            return numericResult(c, numericAt(c.in[0], c.row));
+        // As in PostgreSQL, a plain NUMERIC gets only the digits that every double holds.
+        constexpr int kReliablePlaces = 14;
+        std::array<char, 32> digits{};
+        const auto written = c.out.type.scale == kAnyScale
+                                 ? std::to_chars(digits.begin(), digits.end(), c.number(0),
+                                                 std::chars_format::scientific, kReliablePlaces)
+                                 : std::to_chars(digits.begin(), digits.end(), c.number(0));
+        return numericResult(c, Numeric::parse({digits.begin(), written.ptr}).value_or(Numeric{}));
     });
+}
+
+void castFromNumeric(KernelCall& c)
+{
+    c.forEachRow([&]() -> std::int64_t {
+        const Numeric value = numericAt(c.in[0], c.row);
+        if (c.out.type.kind == TypeKind::kDouble) return c.ofDouble(value.toDouble());
+        if (c.out.type.kind == TypeKind::kBoolean) return value.digits.sign() == 0 ? 0 : 1;
+        const std::optional<std::int64_t> cell = value.rescaled(c.out.type.scale).digits.cell();
+        return cell ? *cell : c.overflow();
+    });
+}
+
+// NULL for JSON's null.
+BytesView writtenText(KernelCall& c)
+{
+    const DataType type = c.in[0].type;
+    if (type.isString())
+        return type.kind == TypeKind::kJson ? json::textOf(c.text(0), c.context) : c.text(0);
+    appendValueText(c.scratch, c.in[0], c.row);
+    return c.ofScratch();
+}
+
+BytesView storedResult(KernelCall& c, BytesView written)
+{
+    if (isNull(written) || isStoredAsWritten(c.out.type)) return written;
+    if (appendStoredText(c.scratch, written, c.out.type)) return c.ofScratch();
+    return c.failText("is not a valid " + typeText(c.out.type), written);
+}
+
+void castThroughText(KernelCall& c)
+{
+    c.forEachRow([&] { return storedResult(c, writtenText(c)); });
 }
 
 void castFromText(KernelCall& c)
 {
     const std::string problem = "is not a valid " + typeText(c.out.type);
-    const bool isJson = c.in[0].type.kind == TypeKind::kJson;
     c.forEachRow([&] {
-        const BytesView text = isJson ? json::textOf(c.text(0), c.context) : c.text(0);
+        const BytesView text = writtenText(c);
         if (isNull(text)) return kNullCell;
         const auto cell = parseCell(text, c.out.type);
         return cell ? *cell : c.fail(problem, text);
@@ -80,13 +133,24 @@ void castToJson(KernelCall& c)
 {
     json::Validator validator;
     c.forEachRow([&] {
-        if (!c.in[0].type.isText()) {
+        if (c.in[0].type.kind != TypeKind::kText) {
             json::appendValue(c.scratch, c.in[0], c.row);
-            return c.ofScratch();
+            return storedResult(c, c.ofScratch());
         }
+        if (c.out.type.form == TypeForm::kArray)
+            if (const auto array = json::arrayOfLiteral(c.text(0))) return c.context.keep(*array);
         const BytesView value = validator.valueOf(c.text(0));
-        return isNull(value) ? c.failText("is not valid JSON", c.text(0)) : value;
+        return isNull(value) ? c.failText("is not valid JSON", c.text(0)) : storedResult(c, value);
     });
+}
+
+Overload::AllRows temporalCastKernel(TypeKind from, TypeKind to)
+{
+    using enum TypeKind;
+    if (from == kTimestamp && to == kDate) return castToDate;
+    if (to == kTime && from != kDate) return castToTimeOfDay;
+    if (to == kTimestamp) return from == kDate || from == kTimestamp ? castBetweenUnits : nullptr;
+    return to == kInterval && (from == kInterval || from == kTime) ? castBetweenUnits : nullptr;
 }
 
 }  // namespace
@@ -95,12 +159,13 @@ Overload::AllRows castKernel(TypeKind from, TypeKind to)
 {
     using enum TypeKind;
     if (from == kNull || to == kNull) return nullptr;
-    if (to == kText) return castToText;
+    if (to == kText) return castThroughText;
     if (to == kJson) return castToJson;
-    if (from >= kText) return castFromText;
-    if (from == kDate && to == kTimestamp) return castUnchanged;
-    if (from == kTimestamp && to == kDate) return castToDate;
-    if (from > kDouble || to > kDouble) return nullptr;
+    if (DataType{from}.isString()) return DataType{to}.isText() ? castThroughText : castFromText;
+    if (DataType{from}.isTemporal()) return temporalCastKernel(from, to);
+    if (from == kBytes || (to != kBoolean && !DataType{to}.isNumber())) return nullptr;
+    if (to == kNumeric) return castToNumeric;
+    if (from == kNumeric) return castFromNumeric;
     if (to == kBoolean) return castToBoolean;
     if (from == kDouble) return castDoubleToExact;
     return to == kDouble ? castExactToDouble : castBetweenScales;

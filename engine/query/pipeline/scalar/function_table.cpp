@@ -120,10 +120,15 @@ const FunctionTable& FunctionTable::builtIn()
         FunctionTable table;
         addComparisons(table);
         addNumberFunctions(table);
+        addNumericFunctions(table);
         addTextFunctions(table);
         addPatternFunctions(table);
+        addTimeArithmetic(table);
         addTimeFunctions(table);
         addJsonFunctions(table);
+        addContainerFunctions(table);
+        addByteFunctions(table);
+        addLuaFunctions(table);
         return table;
     }();
     return kBuiltIn;
@@ -189,6 +194,7 @@ Result<Kernel> FunctionTable::kernelOf(const Scalar& call) const
         if (const auto cast = castKernel(call.arguments[0].type.kind, call.type.kind))
             return Kernel(cast);
     }
+    if (Kernel kernel = numericOperatorKernel(call)) return kernel;
     for (const Overload& overload : overloads(call.text)) {
         if (!hasExactTypes(overload, call)) continue;
         return std::visit(

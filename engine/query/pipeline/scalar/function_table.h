@@ -58,7 +58,14 @@ void addTextFunctions(FunctionTable& table);
 void addPatternFunctions(FunctionTable& table);
 void addTimeFunctions(FunctionTable& table);
 void addJsonFunctions(FunctionTable& table);
+void addContainerFunctions(FunctionTable& table);
+void addNumericFunctions(FunctionTable& table);
+void addTimeArithmetic(FunctionTable& table);
+void addByteFunctions(FunctionTable& table);
+void addLuaFunctions(FunctionTable& table);
 // Null: there is no such cast.
 Overload::AllRows castKernel(TypeKind from, TypeKind to);
+// Of an arithmetic operator on exact numbers whose result is a NUMERIC. Empty for other calls.
+Kernel numericOperatorKernel(const Scalar& call);
 
 }  // namespace foreshard::sql

@@ -3,6 +3,7 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/scalar/function_table.h"
+#include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
@@ -13,8 +14,6 @@ namespace {
 using Scalars = std::vector<Scalar>;
 
 constexpr int kNoConversion = 1000;
-// A product with more fractional digits would leave too few of its 18 digits before the point.
-constexpr int kProductScaleMax = 9;
 
 bool isAmong(std::string_view name, std::initializer_list<std::string_view> names)
 {
@@ -28,12 +27,7 @@ bool isTextLiteral(const Scalar& value)
     return isLiteral(value) && value.type.kind == TypeKind::kText;
 }
 
-bool isExact(DataType type)
-{
-    return type.kind == TypeKind::kBigint || type.kind == TypeKind::kDecimal;
-}
-
-bool isNumeric(DataType type) { return isExact(type) || type.kind == TypeKind::kDouble; }
+bool isExactCell(DataType type) { return type.isExact() && !type.isText(); }
 
 // Checks the call's settings, and computes it if it is constant. A constant that fails stays a
 // call, since a CASE may never reach it.
@@ -61,35 +55,52 @@ Status convert(Scalar& value, DataType type)
     return {};
 }
 
+// An object, an array or a string. Other texts are compared with the text of a JSON value.
+bool isJsonLiteral(const Scalar& value, BytesView openings)
+{
+    return isTextLiteral(value) && value.text.find_first_of(openings) == 0
+           && !isNull(json::Validator().valueOf(value.text));
+}
+
 // The type that a text literal takes next to a value of type `other`, without losing digits.
 DataType adaptedType(const Scalar& literal, DataType other)
 {
+    if (other.form == TypeForm::kJsonb && isJsonLiteral(literal, "{[\"")) return other;
+    if (other.form == TypeForm::kArray && literal.text.find_first_of("{[") == 0
+        && makeCast(literal, other).ok())
+        return other;
     if (other.kind == TypeKind::kNull || other.kind == TypeKind::kJson) return literal.type;
-    const std::size_t point = literal.text.find('.');
-    if (!isExact(other) || point == std::string::npos) return other;
-    const std::size_t scale = literal.text.size() - point - 1;
-    if (scale > kProductScaleMax) return {TypeKind::kDouble};
-    return {TypeKind::kDecimal, static_cast<std::uint8_t>(scale)};
+    if (other.isExact()) return typeOfNumeral(literal.text).value_or(other);
+    if (!other.isTemporal()) return other;
+    const auto cell = parseCell(literal.text, preciseType(other.kind));
+    if (cell && microsOfCell(*cell, preciseType(other.kind)) != 0) other.scale = kMicrosScale;
+    return other;
 }
 
-Status unify(const std::string& name, std::vector<Scalar*> values)
+Result<DataType> unify(const std::string& name, std::vector<Scalar*> values)
 {
     std::stable_partition(values.begin(), values.end(),
                           [](const Scalar* one) { return !isTextLiteral(*one); });
+    const bool compares = isAmong(name, {"=", "<>", "<", "<=", ">", ">=", "in", "is_distinct"});
     DataType type;
     for (const Scalar* value : values) {
-        const auto common =
-            commonType(type, isTextLiteral(*value) ? adaptedType(*value, type) : value->type);
+        const DataType own = isTextLiteral(*value) ? adaptedType(*value, type) : value->type;
+        auto common = commonType(type, own);
         if (!common) {
             return Error{Errc::kInvalid, name + " cannot combine " + typeText(type) + " and "
                                              + typeText(value->type)
                                              + ": convert one of them with CAST"};
         }
+        // Two spellings of a value are equal if either side says so.
+        for (const DataType side : {type, own})
+            if (compares && side.isString() && side.kind == common->kind
+                && common->form == TypeForm::kPlain)
+                common->form = side.form;
         type = *common;
     }
     for (Scalar* value : values)
         FS_TRY_STATUS(convert(*value, type));
-    return {};
+    return type;
 }
 
 Status unifyAll(const std::string& name, Scalars& arguments)
@@ -97,7 +108,10 @@ Status unifyAll(const std::string& name, Scalars& arguments)
     std::vector<Scalar*> values;
     for (Scalar& argument : arguments)
         values.push_back(&argument);
-    return unify(name, std::move(values));
+    FS_TRY(const DataType type, unify(name, std::move(values)));
+    // greatest() has the type of its first argument, but may return another one.
+    if (!arguments.empty() && isAmong(name, {"greatest", "least"})) arguments[0].type = type;
+    return {};
 }
 
 int conversionCost(const Scalar& value, TypeKind to)
@@ -106,11 +120,12 @@ int conversionCost(const Scalar& value, TypeKind to)
     const TypeKind from = value.type.kind;
     if (from == to || from == kNull || to == kNull) return 0;
     if ((from == kBigint && to == kDecimal) || (from == kDate && to == kTimestamp)) return 1;
-    if (isExact(value.type) && to == kDouble) return 2;
-    if (to == kDecimal) return kNoConversion;
+    if (value.type.isExact() && to == kDouble) return 2;
+    if (to == kDecimal || to == kNumeric) return kNoConversion;
     if (from == kJson) return to == kText || to == kDouble ? 3 : 6;
     if (from == kText && to == kJson) return 3;
-    return isTextLiteral(value) && parseCell(value.text, {to}) ? 4 : kNoConversion;
+    if (!isTextLiteral(value)) return kNoConversion;
+    return to == kBytes || parseCell(value.text, preciseType(to)) ? 4 : kNoConversion;
 }
 
 std::string parameterList(const Overload& overload)
@@ -142,14 +157,19 @@ Error noOverload(const std::string& name, const Scalars& arguments)
     return {Errc::kInvalid, name + " does not take (" + given + "): it takes " + accepted};
 }
 
-std::uint8_t resultScale(const std::string& name, const Scalars& arguments)
+DataType parameterType(const std::string& name, const Scalars& arguments, std::size_t i,
+                       TypeKind wanted)
 {
-    const std::uint8_t scale = arguments[0].type.scale;
-    if (name == "*") return static_cast<std::uint8_t>(scale + arguments[1].type.scale);
-    if (!isAmong(name, {"round", "trunc", "truncate", "floor", "ceil", "ceiling"})) return scale;
-    if (arguments.size() == 1) return 0;
-    if (!isLiteral(arguments[1])) return scale;
-    return static_cast<std::uint8_t>(std::clamp<std::int64_t>(arguments[1].cell, 0, scale));
+    const Scalar& value = arguments[i];
+    const bool takesArray =
+        name.starts_with("array") || (i == 1 && isAmong(name, {"?|", "?&", "jsonb_set"}))
+        || std::ranges::any_of(arguments,
+                               [](const Scalar& one) { return one.type.form == TypeForm::kArray; });
+    // '{a,b}' is PostgreSQL's form of an array.
+    if (wanted == TypeKind::kJson && isTextLiteral(value) && takesArray)
+        return {wanted, 0, TypeForm::kArray};
+    return value.type.isString() || wanted == TypeKind::kTime ? preciseType(wanted)
+                                                              : DataType{wanted};
 }
 
 // Calls the overload that needs the cheapest conversions.
@@ -169,12 +189,15 @@ Result<Scalar> resolveCall(const std::string& name, Scalars arguments)
     if (best == nullptr) return noOverload(name, arguments);
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         const TypeKind wanted = best->parameter(i);
-        if (wanted != TypeKind::kNull && wanted != arguments[i].type.kind)
-            FS_TRY_STATUS(convert(arguments[i], {wanted}));
+        if (wanted == TypeKind::kNull || wanted == arguments[i].type.kind) continue;
+        FS_TRY_STATUS(convert(arguments[i], parameterType(name, arguments, i, wanted)));
+        arguments[i] = inWholeMillis(std::move(arguments[i]));
     }
-    DataType type = best->result == TypeKind::kNull ? arguments[0].type : DataType{best->result};
-    if (best->result == TypeKind::kDecimal) type.scale = resultScale(name, arguments);
-    return foldedCall(name, type, std::move(arguments));
+    const DataType type = resultType(name, best->result, arguments);
+    FS_TRY(Scalar call, foldedCall(name, type, std::move(arguments)));
+    if (type.kind != TypeKind::kJson || name.find("jsonb") == std::string::npos)
+        return inWholeMillis(std::move(call));
+    return makeCast(std::move(call), {TypeKind::kJson, 0, TypeForm::kJsonb});
 }
 
 Result<Scalar> conditionalCall(const std::string& name, Scalars arguments)
@@ -195,8 +218,8 @@ Result<Scalar> conditionalCall(const std::string& name, Scalars arguments)
         }
         FS_TRY_STATUS(convert(arguments[i], {TypeKind::kBoolean}));
     }
-    FS_TRY_STATUS(unify(name, std::move(results)));
-    const DataType type = arguments.back().type;
+    if (results.empty()) return foldedCall(name, {TypeKind::kBoolean}, std::move(arguments));
+    FS_TRY(const DataType type, unify(name, std::move(results)));
     return foldedCall(name, type, std::move(arguments));
 }
 
@@ -206,12 +229,16 @@ Result<Scalar> comparisonCall(const std::string& name, Scalars pair)
     const bool mayBeKey = name == "=" && !isLiteral(pair[0]) && !isLiteral(pair[1]);
     for (std::size_t i = 0; i < 2 && name != "=" && name != "<>"; ++i) {
         const DataType other = pair[1 - i].type;
-        if (pair[i].type.kind == TypeKind::kJson && (isNumeric(other) || other == pair[i].type))
+        if (pair[i].type.kind == TypeKind::kJson
+            && (other.isNumber() || other.kind == TypeKind::kJson))
             FS_TRY_STATUS(convert(pair[i], {TypeKind::kDouble}));
     }
-    // Exact numbers are compared in their own scales, because rescaling could overflow.
-    if (mayBeKey || !isExact(pair[0].type) || !isExact(pair[1].type))
-        FS_TRY_STATUS(unifyAll(name, pair));
+    // Cells are compared in their own scales, which is faster than a cast.
+    const DataType a = pair[0].type;
+    const DataType b = pair[1].type;
+    const bool haveScales =
+        (isExactCell(a) && isExactCell(b)) || (a.isTemporal() && a.kind == b.kind);
+    if (mayBeKey || !haveScales) FS_TRY_STATUS(unifyAll(name, pair));
     return resolveCall(name, std::move(pair));
 }
 
@@ -219,24 +246,64 @@ Result<Scalar> shiftedByMonths(Scalar time, CalendarSpan span, std::int64_t sign
 {
     const Scalar months{Scalar::Kind::kLiteral, {TypeKind::kBigint}, sign * span.months};
     FS_TRY(time, resolveCall("add_months", {std::move(time), months}));
-    if (span.ms == 0) return time;
-    const Scalar rest{Scalar::Kind::kLiteral, {TypeKind::kInterval}, sign * span.ms};
-    return resolveCall("+", {std::move(time), rest});
+    if (span.micros == 0) return time;
+    const Scalar rest{Scalar::Kind::kLiteral, preciseType(TypeKind::kInterval), sign * span.micros};
+    return resolveCall("+", {std::move(time), inWholeMillis(rest)});
 }
 
 Result<Scalar> arithmeticCall(const std::string& name, Scalars pair)
 {
     if (name == "+" && isTextLiteral(pair[0])) std::swap(pair[0], pair[1]);
+    if (name == "-" && pair[0].type.form == TypeForm::kJsonb
+        && pair[1].type.kind == TypeKind::kText)
+        return resolveCall("jsonb_delete", std::move(pair));
     if (isAmong(name, {"+", "-"}) && isTextLiteral(pair[1])) {
         if (const auto span = parseCalendarSpan(pair[1].text); span && span->months != 0)
             return shiftedByMonths(std::move(pair[0]), *span, name == "+" ? 1 : -1);
     }
+    for (std::size_t i = 0; i < 2; ++i) {
+        const DataType other = pair[1 - i].type;
+        if (other.isExact() && isTextLiteral(pair[i]) && typeOfNumeral(pair[i].text))
+            FS_TRY_STATUS(convert(pair[i], adaptedType(pair[i], other)));
+        if (other.kind == TypeKind::kNumeric && pair[i].type.kind == TypeKind::kNull)
+            FS_TRY_STATUS(convert(pair[i], other));
+    }
     const DataType a = pair[0].type;
     const DataType b = pair[1].type;
-    if (name != "*" && isExact(a) && isExact(b)) FS_TRY_STATUS(unifyAll(name, pair));
-    if (name == "*" && a.scale > 0 && b.scale > 0 && a.scale + b.scale > kProductScaleMax)
-        FS_TRY_STATUS(convert(pair[0], {TypeKind::kDouble}));
+    if (a.isExact() && b.isExact() && (a.kind != b.kind || a.kind != TypeKind::kBigint)) {
+        const DataType type = exactResultType(name, a, b);
+        if (type.kind == TypeKind::kNumeric) return foldedCall(name, type, std::move(pair));
+        if (name != "*") FS_TRY_STATUS(unifyAll(name, pair));
+    }
     return resolveCall(name, std::move(pair));
+}
+
+// || joins arrays, JSONB values and bytes as such, and anything else as text.
+Result<Scalar> concatenation(Scalars pair)
+{
+    for (std::size_t i = 0; i < 2; ++i) {
+        const DataType other = pair[1 - i].type;
+        if (isTextLiteral(pair[i]) && pair[i].text.find_first_of("{[") == 0
+            && other.kind == TypeKind::kJson)
+            FS_TRY_STATUS(convert(pair[i], adaptedType(pair[i], other)));
+        if (other.kind == TypeKind::kBytes && isLiteral(pair[i]))
+            FS_TRY_STATUS(convert(pair[i], other));
+    }
+    const DataType a = pair[0].type;
+    const DataType b = pair[1].type;
+    const bool areJson = a.kind == TypeKind::kJson && b.kind == a.kind;
+    if (a.form == TypeForm::kArray || b.form == TypeForm::kArray) {
+        const bool joins = areJson || a.kind == TypeKind::kNull || b.kind == TypeKind::kNull;
+        return resolveCall(joins                        ? "array_cat"
+                           : a.form == TypeForm::kArray ? "array_append"
+                                                        : "array_prepend",
+                           std::move(pair));
+    }
+    if (areJson) return resolveCall("jsonb_concat", std::move(pair));
+    for (Scalar& part : pair)
+        if (a.kind != TypeKind::kBytes || b.kind != a.kind)
+            FS_TRY_STATUS(convert(part, {TypeKind::kText}));
+    return resolveCall("||", std::move(pair));
 }
 
 // Rewrites a call that has no overloads of its own, and otherwise resolves it.
@@ -244,22 +311,21 @@ Result<Scalar> binaryCall(const std::string& name, Scalars pair)
 {
     if (isAmong(name, {"=", "<>", "<", "<=", ">", ">="}))
         return comparisonCall(name, std::move(pair));
-    if (isAmong(name, {"+", "-", "*", "%", "mod"})) return arithmeticCall(name, std::move(pair));
+    if (isAmong(name, {"+", "-", "*", "/", "%", "mod", "div"}))
+        return arithmeticCall(name, std::move(pair));
     if (name == "!=") return comparisonCall("<>", std::move(pair));
     if (name.starts_with("!~")) {
         FS_TRY(Scalar positive, resolveCall(name.substr(1), std::move(pair)));
         return resolveCall("not", {std::move(positive)});
     }
-    if (name == "||") {
-        if (pair[0].type.kind == TypeKind::kJson && pair[1].type == pair[0].type)
-            return Error{Errc::kInvalid,
-                         "|| does not merge JSON values: cast them to TEXT to join their texts"};
-        for (Scalar& part : pair)
-            FS_TRY_STATUS(convert(part, {TypeKind::kText}));
-    }
+    if (name == "||") return concatenation(std::move(pair));
     // These two fields have a fraction.
     if (isAmong(name, {"extract", "date_part"}) && isTextLiteral(pair[0])) {
         FS_TRY(const Scalar field, resolveCall("lower", {pair[0]}));
+        if (pair[1].type.kind == TypeKind::kTime)
+            FS_TRY_STATUS(convert(pair[1], preciseType(TypeKind::kInterval)));
+        if (isAmong(field.text, {"microsecond", "microseconds"}))
+            return resolveCall("$microseconds", {std::move(pair[1])});
         if (field.text == "epoch") return resolveCall("epoch", {std::move(pair[1])});
         if (isAmong(field.text, {"second", "seconds"}))
             return resolveCall("fractional_second", {std::move(pair[1])});
@@ -271,6 +337,7 @@ const char* literalAdvice(TypeKind kind)
 {
     if (kind == TypeKind::kInterval)
         return "write it like '90 seconds'; months and years can only be added to a time";
+    if (kind == TypeKind::kTime) return "write it like '10:05:00'";
     if (kind == TypeKind::kTimestamp) return "write it like '2024-05-17 10:05:00'";
     return kind == TypeKind::kDate ? "write it like '2024-05-17'" : "correct the value or the type";
 }
@@ -291,6 +358,15 @@ Result<Scalar> makeCall(const std::string& name, std::vector<Scalar> arguments)
     if (isAmong(name, {"concat", "concat_ws"})) {
         for (Scalar& part : arguments)
             FS_TRY_STATUS(convert(part, {TypeKind::kText}));
+    }
+    // Flink's form takes and returns a text.
+    if (name == "convert_tz" && !arguments.empty() && arguments[0].type.kind == TypeKind::kText
+        && !isTextLiteral(arguments[0])) {
+        FS_TRY_STATUS(convert(arguments[0], {TypeKind::kTimestamp}));
+        FS_TRY(Scalar time, resolveCall(name, std::move(arguments)));
+        return resolveCall("date_format",
+                           {std::move(time),
+                            {Scalar::Kind::kLiteral, {TypeKind::kText}, 0, "yyyy-MM-dd HH:mm:ss"}});
     }
     if (arguments.size() == 2) return binaryCall(name, std::move(arguments));
     return resolveCall(name, std::move(arguments));
@@ -314,15 +390,15 @@ Result<Scalar> makeCast(Scalar value, DataType type)
                                      + typeText(type) + ": " + literalAdvice(type.kind)};
 }
 
-std::optional<DataType> commonType(DataType a, DataType b)
+Scalar inWholeMillis(Scalar value)
 {
-    if (a.kind > b.kind) std::swap(a, b);
-    if (a == b || a.kind == TypeKind::kNull) return b;
-    if (isExact(a) && isExact(b)) return DataType{TypeKind::kDecimal, std::max(a.scale, b.scale)};
-    if (isExact(a) && b.kind == TypeKind::kDouble) return b;
-    if (a.kind == TypeKind::kTimestamp && b.kind == TypeKind::kDate) return a;
-    if (b.kind != TypeKind::kJson) return std::nullopt;
-    return a.kind == TypeKind::kDecimal ? DataType{TypeKind::kDouble} : a;
+    const TypeKind kind = value.type.kind;
+    if (!isLiteral(value) || (kind != TypeKind::kTimestamp && kind != TypeKind::kInterval)
+        || (value.cell != kNullCell && microsOfCell(value.cell, value.type) != 0))
+        return value;
+    value.cell = millisOfCell(value.cell, value.type);
+    value.type.scale = 0;
+    return value;
 }
 
 std::vector<std::string> functionNames()

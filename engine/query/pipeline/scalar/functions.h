@@ -1,7 +1,7 @@
 #pragma once
 // Type checking of SQL operators and scalar functions.
 #include "engine/common/base/result.h"
-#include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/scalar/result_types.h"
 
 namespace foreshard::sql {
 
@@ -11,8 +11,8 @@ namespace foreshard::sql {
 // kNotFound: there is no such function. kInvalid names the argument types that it takes.
 Result<Scalar> makeCall(const std::string& name, std::vector<Scalar> arguments);
 Result<Scalar> makeCast(Scalar value, DataType type);
-// The type to which both convert implicitly.
-std::optional<DataType> commonType(DataType a, DataType b);
+// A constant time without microseconds gets the unit of watermarks. Other values stay as they are.
+Scalar inWholeMillis(Scalar value);
 std::vector<std::string> functionNames();
 // As SQL, for `explain`.
 std::string scalarText(const Scalar& scalar, const Fields& columns);

@@ -101,37 +101,23 @@ BytesView jsonTypeName(KernelCall& c)
     return parseNumber(value) ? "number" : "string";
 }
 
+// As for a column, the exact name has priority over one in another letter case.
+BytesView jsonField(KernelCall& c)
+{
+    BytesView part = json::member(c.text(0), c.text(1), c.context);
+    for (json::Items items(c.text(0)); isNull(part) && items.isObject() && items.next();)
+        if (std::ranges::equal(json::textOf(items.name(), c.context), c.text(1), {},
+                               JsonRules::folded, JsonRules::folded))
+            part = items.value();
+    return part == "null" ? kNullText : part;
+}
+
 BytesView jsonSubscript(KernelCall& c)
 {
     const BytesView part = c.in[1].type.isText() ? json::member(c.text(0), c.text(1), c.context)
                            : c.cell(1) > 0       ? json::element(c.text(0), c.cell(1) - 1)
                                                  : kNullText;
     return part == "null" ? kNullText : part;
-}
-
-bool equalsSecondArgument(KernelCall& c, BytesView text)
-{
-    const DataType type = c.in[1].type;
-    if (type.kind == TypeKind::kJson) return text == json::textOf(c.text(1), c.context);
-    if (type.isText()) return text == c.text(1);
-    if (type.kind != TypeKind::kDecimal) return parseCell(text, type) == c.cell(1);
-    // Reading the element as a decimal would round it.
-    c.scratch.clear();
-    appendCellText(c.scratch, c.cell(1), type);
-    return parseNumber(text) == parseNumber(c.scratch);
-}
-
-std::int64_t arrayContains(KernelCall& c)
-{
-    std::int64_t otherwise = 0;
-    for (json::Items items(c.text(0)); items.isArray() && items.next();) {
-        const BytesView text = json::textOf(items.value(), c.context);
-        if (isNull(text))
-            otherwise = kNullCell;
-        else if (equalsSecondArgument(c, text))
-            return 1;
-    }
-    return otherwise;
 }
 
 BytesView joinElements(KernelCall& c)
@@ -202,6 +188,7 @@ void addJsonFunctions(FunctionTable& table)
         table.add("->>(JSON, " + key + ") TEXT", jsonAtKey);
         table.add("element_at(JSON, " + key + ") JSON", jsonSubscript);
     }
+    table.add("field_of(JSON, TEXT) JSON", jsonField);
     table.add("json_extract_path jsonb_extract_path(JSON, TEXT*) JSON", jsonAtSteps);
     table.add("json_extract_path_text jsonb_extract_path_text(JSON, TEXT*) TEXT", jsonAtSteps);
     table.add("#> json_query json_extract(JSON, TEXT!) JSON", prepareJsonPath);
@@ -218,7 +205,6 @@ void addJsonFunctions(FunctionTable& table)
             return json::itemCount(c.text(0));
         return c.fail("is not an array", c.text(0));
     });
-    table.add("array_contains(JSON, ANY) BOOLEAN", arrayContains);
     table.add("array_to_string array_join(JSON, TEXT) TEXT", joinElements);
     table.add("string_to_array split(TEXT, TEXT) JSON", splitToArray);
     table.add("json_array json_build_array jsonb_build_array(ANY*) JSON",

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/format/utf8.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql::json {
@@ -114,11 +115,13 @@ void appendValue(Bytes& out, const Operand& values, std::size_t row)
     } else if (kind == TypeKind::kText) {
         out += jsonString(values.text(row));
     } else if (kind == TypeKind::kTimestamp) {
-        out += jsonString(isoMoment(values.cell(row)));
+        out += jsonString(isoTimestamp(values.cell(row), values.type));
+    } else if (values.type.isNumber() || kind == TypeKind::kBoolean) {
+        appendValueText(out, values, row);
     } else {
-        const char* const quote = kind > TypeKind::kDouble ? "\"" : "";
-        appendCellText(out += quote, values.cell(row), values.type);
-        out += quote;
+        Bytes text;
+        appendValueText(text, values, row);
+        out += jsonString(text);
     }
 }
 

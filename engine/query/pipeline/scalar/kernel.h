@@ -46,6 +46,8 @@ struct KernelCall {
     std::int64_t cell(std::size_t i) const { return in[i].cell(row); }
     double number(std::size_t i) const { return doubleOfCell(cell(i)); }
     BytesView text(std::size_t i) const { return in[i].text(row); }
+    std::int64_t millis(std::size_t i) const { return millisOfCell(cell(i), in[i].type); }
+    std::int64_t micros(std::size_t i) const { return microsOfCell(cell(i), in[i].type); }
 
     // These count an error and return NULL.
     std::int64_t fail(std::string_view problem, BytesView value = kNullText);
@@ -59,7 +61,10 @@ struct KernelCall {
         return std::isfinite(value) ? cellOfDouble(value)
                                     : fail("the result is not a finite number");
     }
-    std::int64_t ofTime(std::int64_t ms) { return isEventTime(ms) ? ms : overflow(); }
+    std::int64_t ofTime(std::int64_t ms, std::int64_t microsMore = 0)
+    {
+        return !isEventTime(ms) ? overflow() : out.type.scale == 0 ? ms : ms * 1000 + microsMore;
+    }
     // Also empties `scratch`.
     BytesView ofScratch()
     {

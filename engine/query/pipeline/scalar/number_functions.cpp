@@ -94,19 +94,13 @@ std::int64_t widthBucket(KernelCall& c)
     return exact::nearest(c, std::clamp(std::floor(bucket), -1.0, count) + 1);
 }
 
-void addSignedDigits(FunctionTable& table, const std::string& type)
+void addExactFunctions(FunctionTable& table, const std::string& type)
 {
     const std::string pair = "(" + type + ", " + type + ") " + type;
     table.add("+" + pair, addDigits);
     table.add("-" + pair, subtractDigits);
     table.add("negate(" + type + ") ANY", [](KernelCall& c) { return -c.cell(0); });
     table.add("abs(" + type + ") ANY", [](KernelCall& c) { return std::abs(c.cell(0)); });
-}
-
-void addExactFunctions(FunctionTable& table, const std::string& type)
-{
-    addSignedDigits(table, type);
-    const std::string pair = "(" + type + ", " + type + ") " + type;
     table.add("*" + pair, multiplyDigits);
     table.add("% mod" + pair, remainderOfDigits);
     table.add("round(" + type + ", BIGINT?) " + type,
@@ -196,22 +190,6 @@ void addElementaryFunctions(FunctionTable& table)
     table.add("pi() DOUBLE", [](KernelCall&) { return cellOfDouble(std::numbers::pi); });
 }
 
-void addIntervalArithmetic(FunctionTable& table)
-{
-    addSignedDigits(table, "INTERVAL");
-    table.add("-(TIMESTAMP, TIMESTAMP) INTERVAL", subtractDigits);
-    table.add("*(INTERVAL, DOUBLE) INTERVAL", [](KernelCall& c) {
-        return exact::nearest(c, static_cast<double>(c.cell(0)) * c.number(1));
-    });
-    table.add("*(DOUBLE, INTERVAL) INTERVAL", [](KernelCall& c) {
-        return exact::nearest(c, c.number(0) * static_cast<double>(c.cell(1)));
-    });
-    table.add("/(INTERVAL, DOUBLE) INTERVAL", [](KernelCall& c) {
-        if (c.cell(1) == 0) return divisionByZero(c);
-        return exact::nearest(c, static_cast<double>(c.cell(0)) / c.number(1));
-    });
-}
-
 }  // namespace
 
 void addNumberFunctions(FunctionTable& table)
@@ -221,7 +199,6 @@ void addNumberFunctions(FunctionTable& table)
     addIntegerFunctions(table);
     addDoubleArithmetic(table);
     addElementaryFunctions(table);
-    addIntervalArithmetic(table);
 }
 
 }  // namespace foreshard::sql

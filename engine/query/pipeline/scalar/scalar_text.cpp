@@ -1,5 +1,6 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {
@@ -50,13 +51,14 @@ std::string literalSql(const Scalar& literal)
 {
     if (literal.cell == kNullCell) return "NULL";
     std::string text;
-    if (literal.type.isText()) {
+    if (literal.type.isString()) {
         for (const char c : printable(literal.text))
             text.append(c == '\'' ? 2 : 1, c);
         return "'" + text + "'";
     }
-    appendCellText(text, literal.cell, literal.type);
-    if (literal.type.kind < TypeKind::kTimestamp) return text;
+    const BytesView stored = literal.text;
+    appendValueText(text, {literal.type, &literal.cell, &stored}, 0);
+    if (literal.type.isNumber() || literal.type.kind == TypeKind::kBoolean) return text;
     return typeText(literal.type) + " '" + text + "'";
 }
 

@@ -340,6 +340,7 @@ void addTextFunctions(FunctionTable& table)
             {digits.begin(), std::to_chars(digits.begin(), digits.end(), bits, 16).ptr});
     });
     table.add("md5 sha1 sha256 sha512(TEXT) TEXT", prepareDigest);
+    table.add("md5 sha1 sha256 sha512(BYTEA) TEXT", prepareDigest);
 }
 
 }  // namespace foreshard::sql

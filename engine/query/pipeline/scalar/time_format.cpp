@@ -102,6 +102,16 @@ Error unknownFormatPart(BytesView rest, const char* example)
                                 + example};
 }
 
+std::string offsetText(std::int64_t offsetMs, BytesView zero)
+{
+    const std::int64_t minutes = std::abs(offsetMs) / 60'000;
+    const auto twoDigits = [](std::int64_t n) { return std::to_string(100 + n).substr(1); };
+    std::string text = (offsetMs < 0 ? '-' : '+') + twoDigits(minutes / 60);
+    if (minutes % 60 != 0 || zero.size() > 3)
+        text += (zero == "+0000" ? "" : ":") + twoDigits(minutes % 60);
+    return text;
+}
+
 // By the field's value.
 std::span<const BytesView> valueNames(TimeField field)
 {
@@ -161,7 +171,7 @@ public:
             return std::nullopt;
         const std::int64_t day = *midnight + (at(kDayOfYear).value_or(1) - 1) * kDayMs;
         if (!isEventTime(day) || civilDateOf(day).year != year) return std::nullopt;
-        return day + ((hour * 60 + minute - offsetMinutes_) * 60 + second) * 1000
+        return day * 1000 + ((hour * 60 + minute - offsetMinutes_) * 60 + second) * 1'000'000
                + at(kFraction).value_or(0);
     }
 
@@ -201,7 +211,8 @@ private:
     {
         std::int64_t value = 0;
         const std::int64_t digits = readDigits(most, value);
-        at(field) = field == TimeField::kFraction ? value * 1000 / exact::tenTo(digits) : value;
+        at(field) =
+            field == TimeField::kFraction ? value * 1'000'000 / exact::tenTo(digits) : value;
         return digits > 0;
     }
 
@@ -267,6 +278,8 @@ Result<TimeFormat> TimeFormat::ofPostgres(BytesView pattern)
 Result<TimeFormat> TimeFormat::ofJava(BytesView pattern)
 {
     TimeFormat format;
+    // Without a week, YYYY is a common mistake for yyyy, which shows only around New Year.
+    const bool hasWeek = pattern.find('w') != BytesView::npos;
     while (!pattern.empty()) {
         if (pattern[0] == '\'') {
             const BytesView text = takeQuoted(pattern);
@@ -278,7 +291,9 @@ Result<TimeFormat> TimeFormat::ofJava(BytesView pattern)
             continue;
         }
         const std::size_t count = std::min(pattern.find_first_not_of(pattern[0]), pattern.size());
-        const auto part = javaPart(pattern[0], count);
+        const auto part = hasWeek && pattern[0] == 'Y' && count == 4
+                              ? FormatPart{PartStyle::kNumber, TimeField::kIsoYear, count}
+                              : javaPart(pattern[0], count);
         if (!part)
             return unknownFormatPart(pattern,
                                      "yyyy-MM-dd HH:mm:ss, with other letters in single quotes");
@@ -304,9 +319,20 @@ std::int64_t TimeFormat::resolution() const
     return finest;
 }
 
-void TimeFormat::append(Bytes& out, std::int64_t ms) const
+bool TimeFormat::hasOffset() const
 {
+    return std::ranges::count(parts_, PartStyle::kOffset, &Part::style) > 0;
+}
+
+void TimeFormat::append(Bytes& out, std::int64_t ms, std::int64_t micros,
+                        std::int64_t offsetMs) const
+{
+    ms += offsetMs;
     for (const Part& part : parts_) {
+        if (part.style == PartStyle::kOffset && offsetMs != 0) {
+            out += offsetText(offsetMs, part.text);
+            continue;
+        }
         if (part.style == PartStyle::kLiteral || part.style == PartStyle::kOffset) {
             out += part.text;
             continue;
@@ -314,7 +340,7 @@ void TimeFormat::append(Bytes& out, std::int64_t ms) const
         const std::int64_t value = timeFieldOf(ms, part.field);
         const std::size_t end = out.size() + part.width;
         if (part.field == TimeField::kFraction) {
-            appendPadded(out, value, 3);
+            appendPadded(out, value * 1000 + micros, 6);
             out.resize(end, '0');
         } else if (part.style == PartStyle::kNumber) {
             appendPadded(out, value, part.width);

@@ -1,6 +1,6 @@
 #pragma once
 // TimeFormat writes and reads times by a pattern of PostgreSQL (YYYY-MM-DD HH24:MI) or of Java
-// (yyyy-MM-dd HH:mm), in UTC and English.
+// (yyyy-MM-dd HH:mm), in English.
 #include "engine/common/base/result.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
 #include "engine/query/pipeline/scalar/unicode_text.h"
@@ -15,7 +15,7 @@ public:
             kNumber,
             kName,
             kShortName,
-            kOffset  // from UTC; written as `text`
+            kOffset  // from UTC; `text` is the form of a zero offset
         };
         Style style = Style::kLiteral;
         TimeField field = TimeField::kYear;
@@ -31,9 +31,11 @@ public:
 
     // The text changes only at multiples of this many milliseconds.
     std::int64_t resolution() const;
-    void append(Bytes& out, std::int64_t ms) const;
+    void append(Bytes& out, std::int64_t ms, std::int64_t micros, std::int64_t offsetMs = 0) const;
+    bool hasOffset() const;
     // False if the pattern has weeks or quarters.
     bool canParse() const;
+    // In microseconds.
     std::optional<std::int64_t> parse(BytesView text) const;
 
 private:

@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/scalar/time_fields.h"
 #include "engine/query/pipeline/scalar/unicode_text.h"
 
+#include <algorithm>
 #include <charconv>
 
 namespace foreshard::sql {
@@ -77,11 +78,25 @@ MaybeCell parseTruth(BytesView text)
     return std::nullopt;
 }
 
-MaybeCell parseMoment(BytesView text)
+MaybeCell parseMoment(BytesView text, DataType type)
 {
-    if (std::int64_t ms = 0; readShortEpoch(text, ms)) return ms;
-    const MaybeCell ms = parseEventTime(text);
-    return ms && isEventTime(*ms) ? ms : std::nullopt;
+    WrittenTime time;
+    if (!readShortEpoch(text, time.ms)) {
+        const std::optional<WrittenTime> written = readTime(text);
+        if (!written || !isEventTime(written->ms)) return std::nullopt;
+        time = *written;
+    }
+    return type.scale == 0 ? time.ms : time.ms * 1000 + time.micros;
+}
+
+MaybeCell parseTimeOfDay(BytesView text)
+{
+    text = trimmed(text);
+    if (text.ends_with('Z')) text.remove_suffix(1);
+    if (text.find(':') > 2 || text.find_first_not_of("0123456789:.") != BytesView::npos)
+        return std::nullopt;
+    const char* const day = text.find(':') == 1 ? "1970-01-01 0" : "1970-01-01 ";
+    return parseMoment(day + Bytes(text), preciseType(TypeKind::kTimestamp));
 }
 
 BytesView takeToken(BytesView& text, std::size_t length)
@@ -106,12 +121,13 @@ std::optional<double> parseClockSpan(BytesView text)
     return std::nullopt;
 }
 
-void appendClock(Bytes& out, std::int64_t ms)
+void appendClock(Bytes& out, std::int64_t ms, std::int64_t micros)
 {
     appendPadded(out, ms / 3'600'000, 2);
     appendPadded(out += ':', ms / 60'000 % 60, 2);
     appendPadded(out += ':', ms / 1000 % 60, 2);
-    if (ms % 1000 != 0) appendPadded(out += '.', ms % 1000, 3);
+    if (ms % 1000 != 0 || micros != 0) appendPadded(out += '.', ms % 1000, 3);
+    if (micros != 0) appendPadded(out, micros, 3);
 }
 
 void appendDate(Bytes& out, std::int64_t ms)
@@ -122,15 +138,24 @@ void appendDate(Bytes& out, std::int64_t ms)
     appendPadded(out += '-', date.day, 2);
 }
 
-void appendInterval(Bytes& out, std::int64_t ms)
+void appendInterval(Bytes& out, std::int64_t cell, DataType type)
 {
-    if (const std::int64_t days = ms / kDayMs; days != 0) {
+    const std::int64_t day = type.scale == 0 ? kDayMs : kDayMs * 1000;
+    if (const std::int64_t days = cell / day; days != 0) {
         appendPadded(out, days, 1);
         out += days == 1 ? " day" : " days";
-        if (ms % kDayMs == 0) return;
+        if (cell % day == 0) return;
         out += ' ';
     }
-    appendClock(out += ms < 0 ? "-" : "", std::abs(ms % kDayMs));
+    const std::int64_t rest = std::abs(cell % day);
+    appendClock(out += cell < 0 ? "-" : "", millisOfCell(rest, type), microsOfCell(rest, type));
+}
+
+bool namesMicroseconds(BytesView word)
+{
+    return std::ranges::any_of(
+        std::array{"us", "usec", "usecs", "microsecond", "microseconds"},
+        [word](BytesView known) { return unicode::equalIgnoringAsciiCase(word, known); });
 }
 
 }  // namespace
@@ -139,6 +164,7 @@ std::optional<CalendarSpan> parseCalendarSpan(BytesView text)
 {
     double months = 0;
     double ms = 0;
+    long double micros = 0;
     text = trimmed(text);
     do {
         const BytesView number = takeToken(text, text.find_first_not_of("+-0123456789.:"));
@@ -146,14 +172,19 @@ std::optional<CalendarSpan> parseCalendarSpan(BytesView text)
         const auto count = isClock ? parseClockSpan(number) : parseNumber(number);
         const BytesView word =
             isClock ? "ms" : takeToken(text, text.find_first_of(" +-0123456789"));
-        const auto unit = timeUnitNamed(!word.empty() ? word : text.empty() ? "second" : "day");
+        const bool isMicros = namesMicroseconds(word);
+        const auto unit = timeUnitNamed(isMicros        ? "ms"
+                                        : !word.empty() ? word
+                                        : text.empty()  ? "second"
+                                                        : "day");
         if (!count || !unit) return std::nullopt;
         months += *count * static_cast<double>(unit->months);
-        ms += *count * static_cast<double>(unit->ms);
+        ms += *count * static_cast<double>(unit->ms) / (isMicros ? 1000 : 1);
+        micros += static_cast<long double>(*count) * unit->ms * (isMicros ? 1 : 1000);
     } while (!text.empty());
     if (!(std::abs(ms) < 1e15 && std::abs(months) < 1e6) || months != std::round(months))
         return std::nullopt;
-    return CalendarSpan{std::llround(months), std::llround(ms)};
+    return CalendarSpan{std::llround(months), std::llround(ms), std::llround(micros)};
 }
 
 std::optional<std::int64_t> parseCell(BytesView text, DataType type)
@@ -168,17 +199,21 @@ std::optional<std::int64_t> parseCell(BytesView text, DataType type)
             if (const auto number = parseNumber(text)) return cellOfDouble(*number);
             break;
         case TypeKind::kTimestamp:
-            return parseMoment(text);
+            return parseMoment(text, type);
         case TypeKind::kDate:
-            if (const MaybeCell ms = parseMoment(text)) return floorTo(*ms, kDayMs);
+            if (const MaybeCell ms = parseMoment(text, type)) return floorTo(*ms, kDayMs);
             break;
         case TypeKind::kInterval:
             if (const auto span = parseCalendarSpan(text); span && span->months == 0)
-                return span->ms;
+                return type.scale == 0 ? span->ms : span->micros;
             break;
+        case TypeKind::kTime:
+            return parseTimeOfDay(text);
         case TypeKind::kNull:
         case TypeKind::kText:
         case TypeKind::kJson:
+        case TypeKind::kNumeric:
+        case TypeKind::kBytes:
             break;
     }
     return std::nullopt;
@@ -199,24 +234,42 @@ void appendCellText(Bytes& out, std::int64_t cell, DataType type)
         case TypeKind::kDouble:
             out += plainDecimal(doubleOfCell(cell));
             break;
-        case TypeKind::kTimestamp:
-            appendDate(out, cell);
-            return appendClock(out += ' ', cell - floorTo(cell, kDayMs));
+        case TypeKind::kTimestamp: {
+            const std::int64_t ms = millisOfCell(cell, type);
+            appendDate(out, ms);
+            return appendClock(out += ' ', ms - floorTo(ms, kDayMs), microsOfCell(cell, type));
+        }
         case TypeKind::kDate:
             return appendDate(out, cell);
         case TypeKind::kInterval:
-            return appendInterval(out, cell);
+            return appendInterval(out, cell, type);
+        case TypeKind::kTime:
+            return appendClock(out, millisOfCell(cell, type), microsOfCell(cell, type));
         case TypeKind::kNull:
         case TypeKind::kText:
         case TypeKind::kJson:
+        case TypeKind::kNumeric:
+        case TypeKind::kBytes:
             break;
     }
 }
 
+Bytes isoTimestamp(std::int64_t cell, DataType type)
+{
+    Bytes text = csvCell(EventTime{millisOfCell(cell, type), microsOfCell(cell, type)});
+    if (type.form == TypeForm::kLocal) text.pop_back();
+    return text;
+}
+
 std::string typeText(DataType type)
 {
-    if (type.kind != TypeKind::kDecimal) return nameOf(type.kind);
-    return "DECIMAL(18, " + std::to_string(type.scale) + ")";
+    static constexpr std::array kFormNames = {
+        "", "TIMESTAMP WITHOUT TIME ZONE", "UUID", "CHAR", "JSONB", "JSON[]"};
+    if (type.form != TypeForm::kPlain) return kFormNames.at(static_cast<std::size_t>(type.form));
+    if (!type.isExact() || type.kind == TypeKind::kBigint || type.scale == kAnyScale)
+        return nameOf(type.kind);
+    const int digits = !type.isText() ? exact::kDigitsMax : std::max<int>(38, type.scale);
+    return "DECIMAL(" + std::to_string(digits) + ", " + std::to_string(type.scale) + ")";
 }
 
 }  // namespace foreshard::sql

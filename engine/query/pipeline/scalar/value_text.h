@@ -14,9 +14,13 @@ void appendCellText(Bytes& out, std::int64_t cell, DataType type);
 struct CalendarSpan {
     std::int64_t months = 0;
     std::int64_t ms = 0;
+    std::int64_t micros = 0;  // the same span as `ms`, more precisely; only of a parsed one
 };
 // "1 year 2 months", "90s", "1 day 02:30:00". An INTERVAL is a span without months.
 std::optional<CalendarSpan> parseCalendarSpan(BytesView text);
+
+// "2015-05-17T10:05:03.000Z", with six places if needed. A local time has no Z.
+Bytes isoTimestamp(std::int64_t cell, DataType type);
 
 // "DECIMAL(18, 2)"
 std::string typeText(DataType type);

@@ -87,7 +87,9 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     OverflowQueue overflow(entries, frameOutputBytes_);
     // A partition may get shuffled rows before the first record of its own.
     const Offset lastOrigin = header.lastOffset == UINT64_MAX ? 0 : header.lastOffset;
-    StageWork work{entries, rows, outcome.values, frame.watermarkMs, lastOrigin};
+    StageWork work{entries,           rows,       outcome.values,
+                   frame.watermarkMs, lastOrigin, header.eventTimeMs,
+                   header.wallMs};
     std::uint64_t seeds = 0;  // the edge counts them as rows of the shard, but users do not
     for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
         outcome.rowsIn += frame.inputs[i].size();

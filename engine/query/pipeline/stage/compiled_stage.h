@@ -28,8 +28,8 @@ public:
 
     const Stage& stage() const { return stage_; }
     const Output* output() const { return output_; }
-    // Uses the header's eventTimeMs, timers and lastOffset. A frame of time needs no inputs.
-    // REQUIRES: compile() has succeeded.
+    // Uses the header's eventTimeMs, wallMs, timers and lastOffset. A frame of time needs no
+    // inputs. REQUIRES: compile() has succeeded.
     Outcome run(KeyedState& state, StageFrame frame, const FrameHeader& header) const;
 
 private:

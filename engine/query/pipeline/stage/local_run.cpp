@@ -3,6 +3,7 @@
 #include "engine/common/model/stage_slots.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/stage/compiled_plan.h"
 #include "engine/query/pipeline/stage/compiled_stage.h"
 #include "engine/query/pipeline/stage/view_rows.h"
@@ -73,8 +74,9 @@ public:
     Status feed(std::vector<RowBatch> tables, std::int64_t arrivalMs) override
     {
         arrivalMs_ = std::max(arrivalMs_, arrivalMs);
+        wallMs_ = std::max(wallMs_, arrivalMs);
         tables.resize(plan_.sources.size());
-        setStreamTimes(tables);
+        FS_TRY_STATUS(setStreamTimes(tables));
         for (std::uint32_t stage = 1; stage <= plan_.stages.size(); ++stage)
             for (std::size_t partition = 0; partition < options_.partitions; ++partition)
                 FS_TRY_STATUS(runStage(stage, partition, tables));
@@ -86,7 +88,8 @@ public:
     Status finish() override
     {
         if (streamTimeMs_ != kNoTime) streamTimeMs_ += plan_.reachMs;
-        return feed({}, arrivalMs_ + plan_.reachMs);
+        arrivalMs_ += plan_.reachMs;
+        return feed({}, wallMs_);
     }
 
     const RowBatch& changes(std::size_t output) const override
@@ -141,14 +144,24 @@ private:
         return all;
     }
 
-    void setStreamTimes(std::vector<RowBatch>& tables)
+    // Without cells if the table has no event time.
+    static Result<Column> timesOf(const SourceTable& table, const RowBatch& rows)
+    {
+        if (rows.size() == 0 || (!table.time && !table.timeColumn)) return Column{};
+        if (table.timeColumn) return rows.columns[*table.timeColumn];
+        FS_TRY(const Evaluator time, Evaluator::compile(*table.time));
+        ValueContext values;
+        return time.evaluate(rows, values);
+    }
+
+    Status setStreamTimes(std::vector<RowBatch>& tables)
     {
         std::map<std::uint64_t, std::int64_t> byOrigin;
         for (std::size_t i = 0; i < tables.size(); ++i) {
-            const std::optional<std::size_t> time = plan_.sources[i].timeColumn;
+            FS_TRY(const Column times, timesOf(plan_.sources[i], tables[i]));
             for (std::size_t row = 0; row < tables[i].size(); ++row) {
                 auto& ms = byOrigin.try_emplace(tables[i].origins[row], kNoTime).first->second;
-                if (time) ms = std::max(ms, tables[i].columns[*time].cells[row]);
+                if (!times.cells.empty()) ms = std::max(ms, times.millisAt(row));
             }
         }
         firstOrigin_ = byOrigin.empty() ? lastOrigin_ : byOrigin.begin()->first;
@@ -159,6 +172,7 @@ private:
         for (RowBatch& table : tables)
             for (std::size_t row = 0; row < table.size(); ++row)
                 table.watermarks.set(row, byOrigin.at(table.origins[row]));
+        return {};
     }
 
     std::int64_t watermarkOf(const Stage& stage) const
@@ -168,6 +182,7 @@ private:
             std::int64_t ms =
                 input.fromSource ? streamTimeMs_ : shardsOf(input.from)[0].watermarkMs;
             if (input.clock == Clock::kArrival) ms = arrivalMs_;
+            if (input.clock == Clock::kWall) ms = wallMs_;
             least = std::min(least, ms == kNoTime ? ms : ms - input.delayMs);
         }
         return least;
@@ -227,6 +242,7 @@ private:
         FrameHeader header;
         header.lastOffset = lastOrigin_;
         header.eventTimeMs = shard.watermarkMs;
+        header.wallMs = wallMs_;
         header.timers = options_.timersPerFrame;
         FS_TRY_STATUS(out.append(compiled.run(*shard.state, std::move(frame), header).rows)
                           .during("compute the output of stage " + compiled.stage().name));
@@ -240,6 +256,7 @@ private:
     std::size_t reader_ = 0;
     std::int64_t streamTimeMs_ = kNoTime;
     std::int64_t arrivalMs_ = 0;
+    std::int64_t wallMs_ = 0;
     std::uint64_t firstOrigin_ = 0;  // of the current block
     std::uint64_t lastOrigin_ = 0;
     StageFigures ofInputs_;

@@ -1,6 +1,9 @@
 #include "engine/query/pipeline/steps/cell_reader.h"
 
+#include "engine/connectors/encoding/logical_values.h"
 #include "engine/connectors/format/short_numbers.h"
+#include "engine/query/pipeline/scalar/numeric.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {
@@ -69,9 +72,24 @@ std::vector<std::size_t> readUsualCells(const TextColumn& texts, std::int64_t* c
     return others;
 }
 
-bool isNumberColumn(DataType type)
+// Nothing: the time is not in one of the usual forms.
+inline std::optional<std::int64_t> readShortMicros(BytesView text, bool isPlain)
 {
-    return type.kind >= TypeKind::kBigint && type.kind <= TypeKind::kDouble;
+    constexpr std::size_t kSecondsEnd = 19;
+    constexpr std::size_t kMillisDigitsMax = 13;
+    if (text.size() < kSecondsEnd || text[13] != ':' || text[16] != ':' || text[4] != '-') {
+        const bool isWhole = text.size() <= kMillisDigitsMax && text.find('.') == BytesView::npos;
+        return isPlain && isWhole ? std::optional(0) : std::nullopt;
+    }
+    if (text.size() <= kSecondsEnd + 4 || (text[kSecondsEnd] != '.' && text[kSecondsEnd] != ','))
+        return 0;
+    std::int64_t micros = 0;
+    std::int64_t weight = 100'000;
+    for (const char digit : text.substr(kSecondsEnd + 1, 6)) {
+        if (digit < '0' || digit > '9') break;
+        micros += (digit - '0') * std::exchange(weight, weight / 10);
+    }
+    return micros % 1000;
 }
 
 }  // namespace
@@ -92,11 +110,11 @@ std::vector<std::size_t> CellReader::read(const TextColumn& texts, const RecordC
     std::int64_t* const cells = out.cells.data();
     const BytesView* const raw = records.raw.data();
     const DataType type = out.type;
-    const bool plainNumber = isNumberColumn(type) && forms_.hasPlainNumbers();
+    const bool plainNumber = type.isNumber() && forms_.hasPlainNumbers();
     std::vector<std::size_t> others;
     if (type.kind == TypeKind::kTimestamp) {
         ShortTimes times;
-        const bool plain = forms_.hasPlainTimes();
+        const bool plain = formsOf(type).hasPlainTimes();
         others = readUsualCells(texts, cells, [&](std::size_t row, std::int64_t& cell) {
             cell = isTimeColumn ? records.eventTimes[rows[row]] : 0;
             return cell != 0 ? isEventTime(cell) : plain && times.read(texts[row], cell);
@@ -116,7 +134,76 @@ std::vector<std::size_t> CellReader::read(const TextColumn& texts, const RecordC
         cells[row] = cell.value_or(kNullCell);
         return cell.has_value();
     });
+    if (type.kind == TypeKind::kTimestamp && type.scale > 0) addMicros(texts, out);
     return others;
+}
+
+bool CellReader::append(BytesView text, ByteArena& arena, Column& out) const
+{
+    Column one{out.type};
+    bool isValid = true;
+    if (isStoredAsWritten(out.type)) {
+        one.texts = {text};
+    } else if (out.type.isText()) {
+        isValid = readTexts({text}, false, arena, one).empty();
+    } else {
+        const std::optional<std::int64_t> cell = readUnusual(trimmed(text), out.type, arena);
+        isValid = cell.has_value();
+        one.cells = {cell.value_or(kNullCell)};
+        if (out.type.kind == TypeKind::kTimestamp && out.type.scale > 0) addMicros({text}, one);
+    }
+    out.append(one, 0);
+    return isValid;
+}
+
+const FieldForms& CellReader::formsOf(DataType type) const
+{
+    return type.kind == TypeKind::kDate || type.form == TypeForm::kLocal ? dateForms_ : forms_;
+}
+
+void CellReader::addMicros(const TextColumn& texts, Column& out) const
+{
+    const FieldForms& forms = formsOf(out.type);
+    for (std::size_t row = 0; row < texts.size(); ++row) {
+        std::int64_t& cell = out.cells[row];
+        if (cell == kNullCell) continue;
+        const auto micros = readShortMicros(texts[row], forms.hasPlainTimes());
+        cell = cell * 1000 + (micros ? *micros : forms.microsOfTime(texts[row]));
+    }
+}
+
+std::vector<std::size_t> CellReader::readTexts(const TextColumn& texts, bool isJson,
+                                               ByteArena& arena, Column& out) const
+{
+    const DataType type = out.type;
+    Bytes stored;
+    const auto convert = [&](BytesView text) {
+        if (type.kind == TypeKind::kBytes && isJson && !text.starts_with("\\x")) {
+            const std::optional<Bytes> bytes = fromBase64(text);
+            stored = bytes.value_or("");
+            return bytes.has_value();
+        }
+        if (type.kind != TypeKind::kNumeric) return appendStoredText(stored, text, type);
+        if (!forms_.hasPlainNumbers())
+            return appendStoredText(stored, forms_.plainNumber(text, arena).value_or(""), type);
+        if (Decimal decimal; readShortDecimal(text, false, decimal))
+            return Numeric{BigInteger(decimal.digits), decimal.scale}.store(type, stored);
+        return appendStoredText(stored, text, type);
+    };
+    std::vector<std::size_t> invalid;
+    out.texts.assign(texts.size(), kNullText);
+    for (std::size_t row = 0; row < texts.size(); ++row) {
+        const BytesView text = texts[row];
+        if (isNull(text) || (type.kind == TypeKind::kNumeric && trimmed(text).empty())) continue;
+        stored.clear();
+        if (!convert(text))
+            invalid.push_back(row);
+        else if (text == stored)
+            out.texts[row] = text;
+        else
+            out.texts[row] = stored.empty() ? kZeroLengthText : arena.store(stored);
+    }
+    return invalid;
 }
 
 std::optional<std::int64_t> CellReader::readUnusual(BytesView text, DataType type,
@@ -125,7 +212,7 @@ std::optional<std::int64_t> CellReader::readUnusual(BytesView text, DataType typ
     if (text.empty()) return kNullCell;
     if (type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kDate) {
         const bool isDate = type.kind == TypeKind::kDate;
-        const FieldForms& forms = isDate ? dateForms_ : forms_;
+        const FieldForms& forms = formsOf(type);
         std::optional<std::int64_t> ms = forms.time(text);
         if (!ms) ms = forms.timeOfLiteral(text);
         if (!ms || !isEventTime(*ms)) return std::nullopt;
@@ -133,7 +220,7 @@ std::optional<std::int64_t> CellReader::readUnusual(BytesView text, DataType typ
         if (isDate && *ms > 0 && *ms < kDayMs && parseNumber(text)) return std::nullopt;
         return isDate ? floorTo(*ms, kDayMs) : *ms;
     }
-    if (!isNumberColumn(type) || forms_.hasPlainNumbers()) return parseCell(text, type);
+    if (!type.isNumber() || forms_.hasPlainNumbers()) return parseCell(text, type);
     const std::optional<BytesView> plain = forms_.plainNumber(text, arena);
     return plain ? parseCell(*plain, type) : std::nullopt;
 }

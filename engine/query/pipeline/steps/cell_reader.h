@@ -1,5 +1,5 @@
 #pragma once
-// CellReader converts the fields of a source to 64-bit cells, in the source's dialect. Threads may
+// CellReader converts the fields of a source to stored values, in the source's dialect. Threads may
 // share it.
 #include "engine/connectors/format/field_forms.h"
 #include "engine/query/pipeline/row_batch.h"
@@ -15,8 +15,16 @@ public:
     // NULL. Returns the positions of the texts that are not of the column's type.
     std::vector<std::size_t> read(const TextColumn& texts, const RecordColumns& records,
                                   RowList rows, bool isTimeColumn, Column& out) const;
+    // The same for a type whose texts are not stored as written. `out` points into `arena`.
+    // `isJson`: bytes are in base64, unless they are in PostgreSQL's hexadecimal form.
+    std::vector<std::size_t> readTexts(const TextColumn& texts, bool isJson, ByteArena& arena,
+                                       Column& out) const;
+    // One value. A text that is not of the column's type appends NULL, and returns false.
+    bool append(BytesView text, ByteArena& arena, Column& out) const;
 
 private:
+    const FieldForms& formsOf(DataType type) const;
+    void addMicros(const TextColumn& texts, Column& out) const;
     std::optional<std::int64_t> readUnusual(BytesView text, DataType type, ByteArena& arena) const;
 
     FieldForms forms_;

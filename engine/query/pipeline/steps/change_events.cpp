@@ -213,8 +213,7 @@ void readUpserts(const SourceTable& table, ParsedBatch& block, TableTexts& texts
     if (!table.rules) return;
     // As in Debezium's own events, a number that SQL cannot hold does not stop the job.
     for (std::size_t i = 0; i < table.columns.size(); ++i) {
-        const TypeKind kind = table.columns[i].type.kind;
-        if (kind >= TypeKind::kBigint && kind <= TypeKind::kDouble)
+        if (table.columns[i].type.isNumber())
             std::ranges::replace_if(texts.columns[i], isNonFiniteNumber, kNullText);
     }
 }

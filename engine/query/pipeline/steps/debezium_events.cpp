@@ -2,9 +2,12 @@
 
 #include "engine/common/base/split_mix.h"
 #include "engine/connectors/encoding/json_document.h"
+#include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/table_fields.h"
+#include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/debezium_source.h"
 #include "engine/query/pipeline/steps/debezium_values.h"
 
@@ -30,7 +33,8 @@ enum EventField : std::size_t {
     kRunIdHeader,
     kEventTopic,
     kEventPartition,
-    kEventOffset
+    kEventOffset,
+    kEventMetadata
 };
 
 using EventImage = std::vector<MessageKey::Part>;
@@ -76,7 +80,7 @@ bool needsAllMessages(const SourceTable& table)
 {
     if (table.primaryKey.empty() || ignoresOffsetGaps(table)) return false;
     for (std::size_t i = 0; i < table.columns.size(); ++i)
-        if (table.columns[i].type.isText() && std::ranges::count(table.primaryKey, i) == 0)
+        if (mayBeToasted(table.columns[i].type) && std::ranges::count(table.primaryKey, i) == 0)
             return true;
     return false;
 }
@@ -120,6 +124,7 @@ private:
     void addSnapshotRow();
     void addSnapshotEnd();
     bool readImage(EventField which, EventImage& image);
+    void readMetadata();
     BytesView markUnchanged();
     void readTombstone();
     void addMessageKey(ChangeKind kind);
@@ -315,6 +320,7 @@ void DebeziumEvents::readRows(BytesView op)
         return addRow(ChangeKind::kDelete, before_);
     }
     if (!readImage(kEventAfter, after_)) return;
+    readMetadata();
     if (op == "r") return addSnapshotRow();
     const BytesView unchanged = markUnchanged();
     const bool replaces =
@@ -355,6 +361,7 @@ bool DebeziumEvents::readImage(EventField which, EventImage& image)
     if (which == kEventAfter) out_.present.resize(image.size());
     for (std::size_t i = 0; i < image.size(); ++i) {
         const JsonScan::Captured& value = scan_.at(i);
+        if (std::ranges::count(table_.metadata, i) > 0) continue;
         if (value.found == JsonScan::Found::kNothing) {
             // Debezium writes every column. Other producers may omit NULLs.
             if (which == kEventAfter && !change_.table.empty()) absent_[i] = '?';
@@ -372,6 +379,26 @@ bool DebeziumEvents::readImage(EventField which, EventImage& image)
                     value.found == JsonScan::Found::kNumber, schema_.type(i)};
     }
     return true;
+}
+
+void DebeziumEvents::readMetadata()
+{
+    std::size_t next = kEventMetadata;
+    for (const std::size_t i : table_.metadata) {
+        const std::string& name = table_.columns[i].name;
+        BytesView text = name.starts_with('_') ? field(next++) : member(kEventMillis);
+        if (name.starts_with("source.")) {
+            JsonScan scan({name.substr(name.find('.') + 1)});
+            const bool isFound = scan.read(member(kEventSource)) && scan.at(0).isPlain();
+            text = isFound ? block_.arena.store(scan.at(0).text) : kNullText;
+        }
+        if (isNull(text)) continue;
+        // The unit of these times is fixed, whatever the column declares.
+        const auto ms = table_.columns[i].type.kind == TypeKind::kTimestamp ? parseEventTime(text)
+                                                                            : std::nullopt;
+        after_[i] = {ms ? block_.arena.store(isoTimestamp(*ms, {TypeKind::kTimestamp})) : text};
+        out_.present[i] = true;
+    }
 }
 
 // Replaces each placeholder with the value from `before`, or NULL. Returns RowChange::unchanged.
@@ -480,6 +507,14 @@ std::vector<std::string> debeziumEventFields()
     names.insert(names.end(),
                  {"schema", kMessageKeyField, kTombstoneField, "_header.__debezium.oldkey",
                   "_header.__debezium.newkey", "_header.__debezium.context.runId"});
+    return names;
+}
+
+std::vector<std::string> messageFieldsOf(const SourceTable& table)
+{
+    std::vector<std::string> names;
+    for (const std::size_t i : table.metadata)
+        if (table.columns[i].name.starts_with('_')) names.push_back(table.columns[i].name);
     return names;
 }
 

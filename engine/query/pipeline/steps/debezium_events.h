@@ -12,6 +12,8 @@ inline constexpr std::array kMessagePlaceFields = {"_topic", "_partition", "_off
 
 // The texts of a record, without kMessagePlaceFields.
 std::vector<std::string> debeziumEventFields();
+// The fields of the message that metadata columns read. They follow the message's place.
+std::vector<std::string> messageFieldsOf(const SourceTable& table);
 
 // Replaces `texts.records` with any number of rows for each of them, and fills `texts.changes`.
 // `table` has only its declared columns. New texts go to the block's arena.

@@ -10,10 +10,10 @@
 namespace foreshard::sql {
 namespace {
 
-bool holdsNumbers(TypeKind kind) { return kind >= TypeKind::kBigint && kind <= TypeKind::kDouble; }
+bool holdsNumbers(TypeKind kind) { return DataType{kind}.isNumber(); }
 
 // "P1Y2M3DT4H5M6.78S". A month has 365.25 / 12 days, as in Debezium's MicroDuration.
-std::optional<std::int64_t> isoIntervalMs(BytesView text)
+std::optional<std::int64_t> isoIntervalMicros(BytesView text)
 {
     constexpr BytesView kUnitLetters = "YMWDHMS";
     constexpr std::array kUnitSeconds = {31'557'600.0, 2'629'800.0, 604'800.0, 86'400.0,
@@ -35,7 +35,7 @@ std::optional<std::int64_t> isoIntervalMs(BytesView text)
         text.remove_prefix(end + 1);
     }
     if (!(std::abs(seconds) < 1e12)) return std::nullopt;
-    return std::llround(seconds * 1e6) / 1000;
+    return std::llround(seconds * 1e6);
 }
 
 // As milliseconds, such a count is after the year 2286. As microseconds, it is from 1968 to 1978.
@@ -75,15 +75,24 @@ BytesView DebeziumValues::decode(std::size_t column, const MessageKey::Part& val
     const TypeKind kind = columns_[column].type.kind;
     const BytesView text = value.text;
     if (value.isNumber && (holdsNumbers(kind) || value.type.scale)) return text;
+    if (kind == TypeKind::kInterval && columns_[column].type.scale > 0) {
+        const std::int64_t perMicro = std::max<std::int64_t>(1, value.type.durationPerMs / 1000);
+        const auto count = wholeInteger(text);
+        if (const auto micros = count ? *count / perMicro : isoIntervalMicros(text))
+            return arena_.store(std::to_string(*micros) + " us");
+    }
     // Texts keep a duration as the count that Debezium has sent.
     const bool asNumber =
         holdsNumbers(kind) || (kind == TypeKind::kText && value.type.durationPerMs != 0);
     if (const auto plain = value.type.decode(text, asNumber)) return arena_.store(*plain);
     if (holdsNumbers(kind)) return decodeNumber(column, text);
     if (kind == TypeKind::kInterval) {
-        if (const auto ms = isoIntervalMs(text)) return arena_.store(std::to_string(*ms) + " ms");
+        if (const auto micros = isoIntervalMicros(text))
+            return arena_.store(std::to_string(*micros / 1000) + " ms");
         return decodeAs({.durationPerMs = 1000}, text);
     }
+    if (kind == TypeKind::kTime && wholeInteger(text))
+        counts_[column].push_back({out_.columns[column].size(), *wholeInteger(text)});
     if (kind != TypeKind::kDate && kind != TypeKind::kTimestamp) return text;
     if (const auto end = infiniteTime(text, kind == TypeKind::kDate)) return *end;
     constexpr BytesView kIsoDate = "2024-01-05Z";
@@ -121,6 +130,12 @@ char DebeziumValues::convertTimes(std::size_t column, std::uint8_t digits)
     constexpr std::int64_t kNanosPerMs = 1'000'000;
     constexpr std::int64_t kMillisFrom = 100'000'000'000;  // as microseconds: 2 January 1970
     LogicalTime time{LogicalTime::Kind::kLocal, digits > 6 ? kNanosPerMs : digits > 3 ? 1000 : 1};
+    if (columns_[column].type.kind == TypeKind::kTime) {
+        time = {LogicalTime::Kind::kTimeOfDay, digits == 0 ? 1000 : time.perMs};
+        for (const TimeCount& one : counts_[column])
+            out_.columns[column][one.row] = decodeAs({time}, out_.columns[column][one.row]);
+        return '-';
+    }
     bool isKnown = digits != 0;
     for (const TimeCount& one : counts_[column]) {
         // A count that is too large for the declared unit proves that the column has a finer one.

@@ -5,6 +5,7 @@
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {
@@ -32,7 +33,7 @@ std::optional<std::int64_t> countOfLogicalTime(BytesView text)
     return static_cast<std::int64_t>(count);
 }
 
-std::optional<std::int64_t> millisOfProtobufDuration(const JsonDocument& object)
+std::optional<std::int64_t> cellOfProtobufDuration(const JsonDocument& object, DataType type)
 {
     constexpr std::int64_t kSecondsMax = 315'576'000'000;  // of duration.proto
     const auto seconds = object["seconds"].integer();
@@ -40,12 +41,13 @@ std::optional<std::int64_t> millisOfProtobufDuration(const JsonDocument& object)
     if (object.items.size() != 2 || !seconds || !nanos || *seconds > kSecondsMax
         || *seconds < -kSecondsMax)
         return std::nullopt;
-    return *seconds * 1000 + *nanos / 1'000'000;
+    return type.scale == 0 ? *seconds * 1000 + *nanos / 1'000'000
+                           : *seconds * 1'000'000 + *nanos / 1000;
 }
 
 // Months, days and milliseconds, as little-endian numbers of four bytes. A month has no fixed
 // length.
-std::optional<std::int64_t> millisOfAvroDuration(BytesView base64)
+std::optional<std::int64_t> cellOfAvroDuration(BytesView base64, DataType type)
 {
     const Bytes bytes = fromBase64(base64).value_or("");
     if (bytes.size() != 12) return std::nullopt;
@@ -53,20 +55,41 @@ std::optional<std::int64_t> millisOfAvroDuration(BytesView base64)
     for (std::size_t i = bytes.size(); i-- > 0;)
         parts[i / 4] = parts[i / 4] * 256 + static_cast<unsigned char>(bytes[i]);
     if (parts[0] != 0) return std::nullopt;
-    return parseCell(std::to_string(parts[1] * kDayMs + parts[2]) + "ms", {TypeKind::kInterval});
+    return parseCell(std::to_string(parts[1] * kDayMs + parts[2]) + "ms", type);
+}
+
+// Empty for NULL.
+std::optional<Bytes> numeralOfDecodedValue(BytesView text)
+{
+    if (text == "NaN" || text == "Infinity" || text == "-Infinity") return "";
+    const auto object = text.starts_with('{') ? JsonDocument::parse(text) : std::nullopt;
+    if (object && object->items.size() == 1) {  // google.type.Decimal
+        if (text == R"({"value":""})") return "0";
+        const Bytes& numeral = (*object)["value"].text;
+        return numeral.empty() ? std::nullopt : std::optional(numeral);
+    }
+    const std::optional<std::int64_t> count = countOfLogicalTime(text);
+    return count ? std::optional(std::to_string(*count)) : std::nullopt;
 }
 
 std::optional<std::int64_t> cellOfDecodedValue(BytesView text, DataType type)
 {
-    const auto object = text.starts_with('{') ? JsonDocument::parse(text) : std::nullopt;
-    if (type.kind == TypeKind::kInterval)
-        return object ? millisOfProtobufDuration(*object) : millisOfAvroDuration(text);
-    if (type.kind < TypeKind::kBigint || type.kind > TypeKind::kDouble) return std::nullopt;
-    if (text == "NaN" || text == "Infinity" || text == "-Infinity") return kNullCell;
-    if (object && object->items.size() == 1)  // google.type.Decimal
-        return parseCell(text == R"({"value":""})" ? "0" : (*object)["value"].text, type);
-    const std::optional<std::int64_t> count = countOfLogicalTime(text);
-    return count ? parseCell(std::to_string(*count), type) : std::nullopt;
+    if (type.kind == TypeKind::kInterval) {
+        const auto object = text.starts_with('{') ? JsonDocument::parse(text) : std::nullopt;
+        return object ? cellOfProtobufDuration(*object, type) : cellOfAvroDuration(text, type);
+    }
+    const auto numeral = type.isNumber() ? numeralOfDecodedValue(text) : std::nullopt;
+    if (!numeral) return std::nullopt;
+    return numeral->empty() ? kNullCell : parseCell(*numeral, type);
+}
+
+bool readDecodedNumeric(BytesView text, DataType type, ByteArena& arena, BytesView& out)
+{
+    const auto numeral = type.isNumber() ? numeralOfDecodedValue(text) : std::nullopt;
+    Bytes stored;
+    if (!numeral || (!numeral->empty() && !appendStoredText(stored, *numeral, type))) return false;
+    out = arena.store(stored);
+    return true;
 }
 
 }  // namespace
@@ -78,9 +101,11 @@ bool usesSchemaRegistry(BytesView sourceUri)
 }
 
 void readDecodedValues(std::span<const BytesView> texts, std::vector<std::size_t>& invalid,
-                       Column& column)
+                       Column& column, ByteArena& arena)
 {
     std::erase_if(invalid, [&](std::size_t row) {
+        if (column.type.isText())
+            return readDecodedNumeric(texts[row], column.type, arena, column.texts[row]);
         const std::optional<std::int64_t> cell = cellOfDecodedValue(texts[row], column.type);
         if (cell) column.cells[row] = *cell;
         return cell.has_value();

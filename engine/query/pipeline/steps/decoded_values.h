@@ -9,6 +9,6 @@ bool usesSchemaRegistry(BytesView sourceUri);
 
 // Tries the `invalid` rows of `texts` again, and removes those that it could store in `column`.
 void readDecodedValues(std::span<const BytesView> texts, std::vector<std::size_t>& invalid,
-                       Column& column);
+                       Column& column, ByteArena& arena);
 
 }  // namespace foreshard::sql

@@ -7,6 +7,9 @@
 #include "engine/connectors/format/record_parser.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/table_fields.h"
+#include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/json_forms.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/cell_reader.h"
 #include "engine/query/pipeline/steps/change_events.h"
@@ -27,9 +30,9 @@ TableFields::Kind fieldKindOf(const SourceTable& table, std::size_t column)
 {
     using Kind = TableFields::Kind;
     if (table.envelope == Envelope::kUpsert && isKeyColumn(table, column)) return Kind::kEnvelope;
-    const TypeKind type = table.columns[column].type.kind;
-    if (type == TypeKind::kJson) return Kind::kJson;
-    return type >= TypeKind::kBigint && type <= TypeKind::kDouble ? Kind::kNumber : Kind::kText;
+    const DataType type = table.columns[column].type;
+    if (type.kind == TypeKind::kJson) return Kind::kJson;
+    return type.isNumber() ? Kind::kNumber : Kind::kText;
 }
 
 void gatherField(const SparseColumn<BytesView>& from, RowList rows, TextColumn& to)
@@ -56,6 +59,15 @@ std::vector<std::size_t> checkJsonTexts(TextColumn& texts)
             invalid.push_back(row);
     }
     return invalid;
+}
+
+// A number would lose its leading zeros or its plus sign, and a date its time of day.
+void addChangedValues(const TextColumn& texts, DataType type, std::vector<std::size_t>& invalid)
+{
+    for (std::size_t row = 0; row < texts.size(); ++row) {
+        if (type.isNumber() ? looksLikeCode(texts[row]) : texts[row].find(':') != BytesView::npos)
+            invalid.push_back(row);
+    }
 }
 
 // The record keeps its time, which has already ordered the merge and advanced the stream time.
@@ -107,6 +119,11 @@ struct SourceRows::Tables {
         }
         // Of `texts.records`. Rows with a fault are still in the result.
         RowBatch read(ParsedBatch& block, TableTexts& texts) const;
+        // Returns the rows whose text is not a value. `from` may be the column's own texts.
+        std::vector<std::size_t> readColumn(std::size_t i, TextColumn& from, ParsedBatch& block,
+                                            RowList rows, Column& column) const;
+        // The option that would make the text a value, after a colon; may be empty.
+        std::string adviceOn(BytesView text, DataType type) const;
         void checkNotNull(const RowBatch& rows, std::size_t column, TableTexts& texts) const;
         void noteAbsent(const TableTexts& texts, ParsedBatch& block) const;
 
@@ -146,25 +163,53 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
     TextColumn scratch;
     for (std::size_t i = 0; i < columns.size(); ++i) {
         Column& column = rows.columns[i];
-        TextColumn& from = column.type.isText() ? column.texts : scratch;
+        TextColumn& from = isStoredAsWritten(column.type) ? column.texts : scratch;
         if (envelope == Envelope::kNone)
             gatherField(records.texts[i], texts.records, from);
         else
             from.swap(texts.columns[i]);
-        std::vector<std::size_t> invalid;
-        if (!column.type.isText())
-            invalid = cells.read(from, records, texts.records, timeColumn == i, column);
-        // Only release 0.3.0 made traces of such a source, and it rejected these values.
-        if (hasRegistry && !block.trace) readDecodedValues(from, invalid, column);
-        if (column.type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
-            invalid = checkJsonTexts(from);
-        for (const std::size_t row : invalid)
+        for (const std::size_t row : readColumn(i, from, block, texts.records, column))
             texts.rejectValue(row, RejectReason::kColumnType,
                               "column " + columns[i].name + ": '" + readable(from[row])
-                                  + "' is not a valid " + typeText(column.type));
+                                  + "' is not a valid " + typeText(column.type)
+                                  + adviceOn(from[row], column.type));
         checkNotNull(rows, i, texts);
     }
     return rows;
+}
+
+std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, TextColumn& from,
+                                                               ParsedBatch& block, RowList rows,
+                                                               Column& column) const
+{
+    const DataType type = column.type;
+    std::vector<std::size_t> invalid;
+    if (type.form == TypeForm::kArray && !isJson())
+        for (BytesView& text : from)
+            if (const auto array = json::arrayOfLiteral(text)) text = block.arena.store(*array);
+    if (type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
+        invalid = checkJsonTexts(from);
+    if (!type.isText())
+        invalid = cells.read(from, block.records, rows, timeColumn == i, column);
+    else if (!isStoredAsWritten(type))
+        std::ranges::copy(cells.readTexts(from, isJson(), block.arena, column),
+                          std::back_inserter(invalid));
+    if (isInferred && (type.kind == TypeKind::kDate || (type.isNumber() && !isJson())))
+        addChangedValues(from, type, invalid);
+    // Only release 0.3.0 made traces of such a source, and it rejected these values.
+    if (hasRegistry && !block.trace) readDecodedValues(from, invalid, column, block.arena);
+    return invalid;
+}
+
+std::string SourceRows::Tables::Table::adviceOn(BytesView text, DataType type) const
+{
+    const auto has = [text](const char* any) { return text.find_first_of(any) != BytesView::npos; };
+    if (envelope != Envelope::kNone || type.isString()) return {};
+    if (isInferred) return ", which was inferred: declare the table's columns";
+    if (!has("0123456789")) return ": if it means no value, set the option 'null' to it";
+    if (type.isNumber() && !isJson() && has(", '")) return ": set the option decimal or thousands";
+    const bool isTime = type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kDate;
+    return isTime ? ": set the option time_format" : ": change the column's type";
 }
 
 void SourceRows::Tables::Table::checkNotNull(const RowBatch& rows, std::size_t column,
@@ -225,9 +270,11 @@ std::vector<std::string> sourceFields(const Plan& plan)
             for (const auto& name : names)
                 fields.push_back(TableFields::stored(source, TableFields::Kind::kEnvelope, name));
         };
+        if (table.time) fields.push_back(TableFields::timeMark(source));
         if (table.envelope == Envelope::kDebezium) {
             table.rules ? addEnvelope(debeziumEventFields()) : addEnvelope(kDebeziumFields);
             if (table.rules) addEnvelope(kMessagePlaceFields);
+            addEnvelope(messageFieldsOf(table));
             continue;
         }
         for (std::size_t i = 0; i < table.columns.size(); ++i)
@@ -293,14 +340,34 @@ std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange) co
             addChangeColumns(table, *table.rules, texts[i], rows);
         table.noteAbsent(texts[i], block);
         if (texts[i].faults.empty()) continue;
-        for (const auto& [record, fault] : texts[i].faults)
+        for (const auto& [record, fault] : texts[i].faults) {
             rejectInBlock(record, fault.reason, block);
+            if (fault.reason == RejectReason::kColumnType)
+                block.rejectDetails[record] = fault.detail;
+        }
         std::vector<std::uint32_t> kept = allRows(rows.size());
         std::erase_if(kept, [&](auto row) { return !records.isData(texts[i].records[row]); });
         rows = rows.select(kept);
     }
     if (badChange != nullptr) *badChange = tables_->checkChanges(block, texts);
     return batches;
+}
+
+std::vector<std::optional<Bytes>> SourceRows::fieldsOf(const RowBatch& rows,
+                                                       std::size_t source) const
+{
+    const Tables::Table& table = tables_->all.at(source);
+    FS_CHECK(rows.size() == 1 && table.envelope == Envelope::kNone);
+    std::vector<std::optional<Bytes>> fields;
+    for (const Column& column : rows.columns) {
+        std::optional<Bytes>& field = fields.emplace_back();
+        if (column.isNullAt(0)) continue;
+        appendValueText(field.emplace(), Operand::of(column), 0);
+        if (column.type.kind == TypeKind::kTimestamp)
+            field = isoTimestamp(column.cells[0], column.type);
+        if (column.type.isNumber()) std::ranges::replace(*field, '.', table.dialect.decimal);
+    }
+    return fields;
 }
 
 std::string SourceRows::explain(const RecordView& rejected, BytesView header) const
@@ -310,6 +377,8 @@ std::string SourceRows::explain(const RecordView& rejected, BytesView header) co
     if (reason == RejectReason::kTimeNotATime && table.timeColumn)
         return "column " + table.columns[*table.timeColumn].name
                + " is the event time, but is missing or not a valid TIMESTAMP";
+    if (reason == RejectReason::kTimeNotATime && table.time)
+        return "the event time is NULL: " + scalarText(*table.time, table.columns);
     if (reason < RejectReason::kColumnType || reason > RejectReason::kInvalidChange) return {};
     StreamSchema schema = tables_->schema;
     schema.dialect.emplace_back("union-by-name=true");

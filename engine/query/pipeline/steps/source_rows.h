@@ -20,6 +20,8 @@ public:
     // with an unusable value is rejected in `block`. REQUIRES: block.readFields() has run.
     // `badChange`, if given, gets an error that locates the first rejected record of a changelog.
     std::vector<RowBatch> read(ParsedBatch& block, Status* badChange = nullptr) const;
+    // The texts from which read() makes the only row of `rows`. REQUIRES: no envelope.
+    std::vector<std::optional<Bytes>> fieldsOf(const RowBatch& rows, std::size_t source) const;
     // Names the column and value for which a stored record was rejected. `header` is the header
     // line of its CSV file. Empty: the reject reason says all that is known.
     std::string explain(const RecordView& rejected, BytesView header) const;

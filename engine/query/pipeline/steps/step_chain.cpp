@@ -3,6 +3,7 @@
 #include "engine/common/base/overloaded.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/steps/selection.h"
+#include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
 
@@ -62,31 +63,35 @@ struct UnnestRunner {
 
 // A row without a time is in no window.
 struct WindowRunner {
-    WindowStep step;
+    std::size_t timeColumn = 0;
+    WindowBounds bounds;
 
     Status operator()(RowBatch& batch, ValueContext& /*context*/, std::int64_t /*arrivalMs*/) const
     {
-        const auto [size, every, offset] = step.window;
-        FS_CHECK(step.timeColumn < batch.columns.size());
-        const std::vector<std::int64_t>& times = batch.columns[step.timeColumn].cells;
+        FS_CHECK(timeColumn < batch.columns.size());
+        const Column& times = batch.columns[timeColumn];
+        const DataType bound{TypeKind::kTimestamp, 0, times.type.form};
         std::vector<std::uint32_t> rows;
-        std::array added{Column{{TypeKind::kTimestamp}}, Column{{TypeKind::kTimestamp}}};
-        rows.reserve(times.size());
-        added[0].cells.reserve(times.size());
-        std::int64_t first = kNoTime;  // the start of the previous row's earliest window
-        for (std::uint32_t row = 0; row < times.size(); ++row) {
-            const std::int64_t time = times[row];
-            if (time == kNullCell) continue;
-            if (time - size >= first || time - size < first - every)
-                first = floorTo(time - size - offset, every) + offset + every;
-            for (std::int64_t start = first; start <= time; start += every) {
+        std::array added{Column{bound}, Column{bound}};
+        rows.reserve(batch.size());
+        WindowBounds::Pane pane;
+        std::vector<WindowBounds::Pane> windows;  // that contain it
+        for (std::uint32_t row = 0; row < batch.size(); ++row) {
+            const std::int64_t ms = times.millisAt(row);
+            if (ms == kNullCell) continue;
+            if (ms < pane.startMs || ms >= pane.endMs) {
+                pane = bounds.paneOf(ms);
+                windows.clear();
+                for (auto end = bounds.endAfter(ms); bounds.startOf(end) <= ms;
+                     end = bounds.endAfter(end))
+                    windows.push_back({bounds.startOf(end), end});
+            }
+            for (const auto& [start, end] : windows) {
                 rows.push_back(row);
                 added[0].cells.push_back(start);
+                added[1].cells.push_back(end);
             }
         }
-        added[1].cells = added[0].cells;
-        for (std::int64_t& end : added[1].cells)
-            end += size;
         expandRows(batch, rows, added);
         return {};
     }
@@ -107,7 +112,8 @@ public:
             return Error{Errc::kUnsupported, "cannot read the lookup table " + step.table
                                                  + " here: run the job with `foreshard run`"};
         LookupRunner runner;
-        runner.outer_ = step.outer;
+        runner.outer_ = step.outer || step.numbersMatches;
+        runner.numbers_ = step.numbersMatches;
         FS_TRY(runner.table_, open(step));
         for (const Scalar& key : step.keys) {
             FS_TRY(Evaluator evaluator, Evaluator::compile(key));
@@ -125,15 +131,38 @@ public:
         keys.origins = batch.origins;
         for (const Evaluator& key : keys_)
             keys.columns.push_back(key.evaluate(batch, context));
+        if (numbers_) hideRetractions(batch, keys.columns.front());
         FS_TRY(Matches matches, table_->find(keys, context));
         if (condition_) applyCondition(batch, matches, context);
+        if (numbers_) numberMatches(matches);
         if (outer_) addUnmatched(batch.size(), matches);
+        if (numbers_) std::ranges::replace(matches.columns.back().cells, kNullCell, 0);
         expandRows(batch, matches.rows, matches.columns);
         return {};
     }
 
 private:
     using Matches = LookupTable::Matches;
+
+    // A key with a NULL matches nothing.
+    static void hideRetractions(const RowBatch& batch, Column& key)
+    {
+        for (std::size_t row = 0; row < batch.size(); ++row) {
+            if (batch.retracts[row] == 0) continue;
+            if (key.type.isText())
+                key.texts[row] = kNullText;
+            else
+                key.cells[row] = kNullCell;
+        }
+    }
+
+    static void numberMatches(Matches& matches)
+    {
+        auto& numbers = matches.columns.emplace_back(Column{{TypeKind::kBigint}}).cells;
+        for (std::size_t i = 0; i < matches.rows.size(); ++i)
+            numbers.push_back(i > 0 && matches.rows[i] == matches.rows[i - 1] ? numbers.back() + 1
+                                                                              : 1);
+    }
 
     static void pickValues(Matches& matches, RowList picked)
     {
@@ -174,6 +203,7 @@ private:
     std::vector<Evaluator> keys_;
     std::optional<Evaluator> condition_;
     bool outer_ = false;
+    bool numbers_ = false;
 };
 
 }  // namespace
@@ -195,7 +225,8 @@ Result<StepChain> StepChain::compile(const std::vector<Step>& steps, const OpenL
             return StepRunner(UnnestRunner{std::move(array), step.outer, step.ordinal});
         },
         [](const WindowStep& step) -> Compiled {
-            if (step.window.everyMs > 0) return StepRunner(WindowRunner{step});
+            if (step.window.everyMs > 0)
+                return StepRunner(WindowRunner{step.timeColumn, WindowBounds(step.window)});
             return Error{Errc::kCorrupt, "a window of the plan has no period: plan the job again"};
         },
         [](const ArrivalStep&) -> Compiled { return StepRunner(appendArrival); },

@@ -1,6 +1,8 @@
 #include "engine/query/pipeline/table/output_rows.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/scalar/numeric.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
@@ -16,11 +18,16 @@ CellType cellTypeOf(DataType type)
         case TypeKind::kBigint:
             return CellType::kWhole;
         case TypeKind::kDecimal:
+        case TypeKind::kNumeric:
             return CellType::kDecimal;
         case TypeKind::kDouble:
             return CellType::kNumber;
         case TypeKind::kTimestamp:
-            return CellType::kTime;
+            return type.form == TypeForm::kLocal ? CellType::kLocalTime : CellType::kTime;
+        case TypeKind::kTime:
+            return CellType::kTimeOfDay;
+        case TypeKind::kBytes:
+            return CellType::kBytes;
         case TypeKind::kDate:
             return CellType::kDate;
         case TypeKind::kJson:
@@ -31,6 +38,16 @@ CellType cellTypeOf(DataType type)
             break;
     }
     return CellType::kText;
+}
+
+Cell cellOfNumeric(const Numeric& number, ByteArena& texts)
+{
+    const std::optional<std::int64_t> digits = number.digits.cell();
+    constexpr std::int64_t kDoubleEnd = 1'000'000'000'000'000;
+    if (!digits || number.scale > ExactNumber::kScaleMax
+        || (number.scale > 0 && std::abs(*digits) >= kDoubleEnd))
+        return LongNumber{texts.store(number.text())};
+    return ExactNumber{*digits, static_cast<std::uint8_t>(number.scale)};
 }
 
 }  // namespace
@@ -50,17 +67,23 @@ Cell cellOf(const Column& column, std::size_t row, ByteArena& texts)
         case TypeKind::kDouble:
             return Number{doubleOfCell(column.cells[row])};
         case TypeKind::kTimestamp:
-            return EventTime{column.cells[row]};
+            if (column.type.form == TypeForm::kLocal)
+                return texts.store(isoTimestamp(column.cells[row], column.type));
+            return EventTime{column.millisAt(row), microsOfCell(column.cells[row], column.type)};
+        case TypeKind::kNumeric:
+            return cellOfNumeric(Numeric::load(column.texts[row], column.type), texts);
         case TypeKind::kText:
             return column.texts[row];
         case TypeKind::kJson:
             return JsonText{column.texts[row]};
         case TypeKind::kDate:
         case TypeKind::kInterval:
+        case TypeKind::kTime:
+        case TypeKind::kBytes:
             break;
     }
     Bytes text;
-    appendCellText(text, column.cells[row], column.type);
+    appendValueText(text, Operand::of(column), row);
     return texts.store(text);
 }
 

@@ -15,6 +15,9 @@ StreamSchema schemaOfPlan(const Plan& plan, std::vector<NamedSource> sources, st
         sources[i].name = table.name;
         if (table.timeColumn)
             sources[i].options.push_back("time=" + table.columns[*table.timeColumn].name);
+        // The times of a snapshot are in no order, and a rejected change would stop the job.
+        if (table.time && table.envelope != Envelope::kNone)
+            sources[i].options.emplace_back("max-future=off");
     }
     StreamSchema schema;
     schema.source = sources.front().uri;

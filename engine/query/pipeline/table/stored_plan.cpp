@@ -8,11 +8,10 @@
 #include "engine/query/pipeline/table/sql_words.h"
 
 #include <algorithm>
+#include <set>
 
 namespace foreshard::sql {
 namespace {
-
-constexpr char kHiddenValue[] = "***";
 
 struct WrittenOption {
     std::string name;
@@ -116,7 +115,7 @@ std::string encodedStages(Plan plan)
 {
     // The same statements get these from a newer compiler. isSameQuery() compares what options set.
     for (SourceTable& table : plan.sources) {
-        table.readsConnectJson = false;
+        table.readsConnectJson = table.isInferred = false;
         if (table.envelope == Envelope::kUpsert) table.rules.reset();
     }
     plan.text.clear();
@@ -148,6 +147,45 @@ std::vector<std::string_view> comparableWords(std::string_view text)
         if (words[i] == R"("$avg")") words[i] = "avg";
     }
     return words;
+}
+
+// Only sources and outputs can be matched between two plans.
+bool hasNarrowerTypes(const Plan& stored, const Plan& compiled)
+{
+    const auto differ = [](const auto& one, const auto& other) {
+        for (const Field& field : one.columns) {
+            const auto same = std::ranges::find(other.columns, field.name, &Field::name);
+            if (same != other.columns.end() && same->type != field.type) return true;
+        }
+        return false;
+    };
+    for (std::size_t i = 0; i < std::min(stored.sources.size(), compiled.sources.size()); ++i) {
+        // An inferred type also changes when the files grow.
+        if (stored.sources[i].isInferred) return false;
+        if (differ(stored.sources[i], compiled.sources[i])) return true;
+    }
+    for (std::size_t i = 0; i < std::min(stored.outputs.size(), compiled.outputs.size()); ++i)
+        if (differ(stored.outputs[i], compiled.outputs[i])) return true;
+    return false;
+}
+
+std::set<std::pair<std::int64_t, std::string>> windowsOfPlan(const Plan& plan)
+{
+    std::set<std::pair<std::int64_t, std::string>> alignments{{0, ""}};
+    const auto addSteps = [&](const std::vector<Step>& steps) {
+        for (const Step& step : steps)
+            if (const auto* const one = std::get_if<WindowStep>(&step))
+                alignments.emplace(one->window.offsetMs, one->window.zone);
+    };
+    for (const Stage& stage : plan.stages) {
+        addSteps(stage.steps);
+        for (const StageInput& input : stage.inputs)
+            addSteps(input.steps);
+        if (const auto* const group = std::get_if<GroupOperator>(&stage.operation);
+            group != nullptr && group->window)
+            alignments.emplace(group->window->offsetMs, group->window->zone);
+    }
+    return alignments;
 }
 
 }  // namespace
@@ -222,6 +260,14 @@ std::string outdatedResultsOf(const Plan& stored, const Plan& compiled)
         text = "an aggregate without GROUP BY has no row while its input is empty";
     if (ordersViews(compiled) && !ordersViews(stored))
         text.append(text.empty() ? "" : ", and ") += "ORDER BY does not sort a view";
+    const auto add = [&text](const char* result) {
+        text.append(text.empty() ? "" : ", and ") += result;
+    };
+    if (hasNarrowerTypes(stored, compiled))
+        add("a column has an older type (times in milliseconds, decimals of 18 digits, division in "
+            "doubles, or UUID, CHAR and JSONB as plain text)");
+    if (windowsOfPlan(stored) != windowsOfPlan(compiled))
+        add("windows begin at midnight UTC, and weeks on Thursday");
     return text;
 }
 

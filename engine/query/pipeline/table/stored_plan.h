@@ -4,6 +4,9 @@
 
 namespace foreshard::sql {
 
+// Replaces an option's value in a stored plan.
+inline constexpr char kHiddenValue[] = "***";
+
 std::vector<LookupStep*> lookupsOf(Plan& plan);
 // Of sources, lookups and outputs.
 std::vector<Options*> tableOptionsOf(Plan& plan);

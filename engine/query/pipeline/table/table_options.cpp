@@ -1,7 +1,7 @@
 #include "engine/query/pipeline/table/table_options.h"
 
 #include "engine/common/model/connectors/table_option_reader.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/common/model/job_rules.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/table/sql_words.h"
 
@@ -27,6 +27,14 @@ Result<NamedSource> sourceOfTable(const Options& options)
     FS_TRY_STATUS(reader.finish());
     FS_TRY_STATUS(idleOfTable(options));
     return source;
+}
+
+Result<Dialect> dialectOfWords(std::vector<std::string> words)
+{
+    StreamSchema schema;
+    schema.dialect = {kCurrentRulesWord};
+    schema.sources = {{{}, {}, std::move(words)}};
+    return dialectOf(schema);
 }
 
 Result<std::int64_t> idleOfTable(const Options& options)

@@ -3,12 +3,15 @@
 // docs/reference/sql/tables.md. Results may contain passwords, errors never do. Pure.
 #include "engine/common/base/result.h"
 #include "engine/common/model/record.h"
+#include "engine/connectors/format/dialect.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {
 
 // The URI and the dialect options, without a name. kInvalid suggests a correction.
 Result<NamedSource> sourceOfTable(const Options& options);
+// Of NamedSource::options.
+Result<Dialect> dialectOfWords(std::vector<std::string> words);
 // The option `idle`; 0 if there is none.
 Result<std::int64_t> idleOfTable(const Options& options);
 // null: for a blackhole. `name` is the default for the table in a database.

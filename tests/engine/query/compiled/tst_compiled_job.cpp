@@ -162,7 +162,7 @@ private Q_SLOTS:
             QCOMPARE(job.viewNames().empty(), !withSql);
             QCOMPARE(job.operators.empty(), withSql);
             QCOMPARE(job.traits.supports(JobCommand::kResultsOfView), withSql);
-            QCOMPARE(job.traits.check(JobCommand::kRetry).ok(), !withSql);
+            QCOMPARE(job.traits.check(JobCommand::kSpreadKey).ok(), !withSql);
         }
     }
 
