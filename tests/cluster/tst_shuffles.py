@@ -28,6 +28,30 @@ class Shuffles(PartitionedTest):
             stages = json.loads(self.call(*flags, partitions).stdout)["stages"]
             self.assertEqual([stage.get("shuffle") for stage in stages], shuffles)
 
+    def test_collecting_temporal_and_clock_operators_through_a_move(self):
+        orders = NatsOrders(self, keyed=False)
+        orders.send(900)
+        views = {
+            "collected": """SELECT shop, median(total), string_agg(customer, '' ORDER BY n),
+                avg(total / 7.0) FROM o GROUP BY shop""",
+            "cumulated": """SELECT shop, window_end, percentile(total, 0.9)
+                FROM cumulate(o, ts, '1m', '5m') GROUP BY shop, window_start, window_end""",
+            "versioned": """SELECT a.n, b.n AS since FROM o a JOIN o FOR SYSTEM_TIME AS OF a.ts b
+                ON b.customer = 'c' || a.total""",
+            "recent": """SELECT shop, count(*) FROM o WHERE ts > now() - INTERVAL '30000' DAY
+                GROUP BY shop""",
+            "expiring": "SELECT customer, count(DISTINCT shop) FROM o GROUP BY customer"}
+        self.start_cluster(partitions=2, query=f"""SET state_ttl = '1 day';
+            CREATE TABLE o (n BIGINT, customer TEXT PRIMARY KEY, shop TEXT, total BIGINT,
+                ts TIMESTAMP, WATERMARK FOR ts AS ts - INTERVAL '1' MINUTE)
+                WITH (uri = '{orders.uri}');""" + "".join(
+            f"CREATE MATERIALIZED VIEW {name} AS {query};" for name, query in views.items()))
+        self.move(0)
+        orders.send(900)
+        self.run_alone()
+        for name in views:
+            self.assert_as_alone("--view", name)
+
     def test_windows_close_despite_an_empty_partition(self):
         orders = NatsOrders(self, inputs=2, keyed=False)
         large = {"customer": "big", "total": 5, "ts": 1_700_000_000, "note": "x" * 600_000}

@@ -32,6 +32,8 @@ VIEWS = {
 }
 ISO = """to_char(least(greatest({}, '0001-01-01'), '9999-12-31 23:59:59.999'),
     'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')"""
+MICROS = "'2024-05-17 13:05:09.123456'"
+PRECISE = """to_char({}, 'YYYY-MM-DD"T"HH24:MI:SS.US')"""
 TEXT, JSON, FINITE = "{}::text", "to_json({})", "nullif(nullif({}, 'NaN'), 'Infinity')"
 TIMES = ("'1969-07-20 20:17:40.5'", "'9999-12-31'", "'infinity'", "'-infinity'")
 MANY = "(SELECT array_agg({}) FROM generate_series(1, 3000) n)"
@@ -47,11 +49,15 @@ TYPES = [
     ("numeric(12, 3)", "DECIMAL(12, 3)", TEXT, "-1234.567", "0"),
     ("numeric", "DECIMAL(18, 4)", "round({}, 4)", "1.5", "-1e9"),
     ("numeric", "BIGINT", TEXT, "12345678901234"),
+    ("numeric(38, 10)", "DECIMAL(38, 10)", TEXT, "-1234567890123456789012345678.0123456789", "0"),
+    ("numeric", "NUMERIC", TEXT, "1e40", "-0.000000000000000000001"),
     ("money", "DECIMAL(18, 2)", "{}::numeric", "12.34"),
     ("text", "TEXT", TEXT, "large(1)", "''", """e'a "b"\\n\\\\'"""),
     ("varchar(9)", "TEXT", TEXT, "'NaN'"),
     ("char(3)", "TEXT", "{}", "'a'"),
     ("bytea", "TEXT", "replace(encode({}, 'base64'), e'\\n', '')", "large(2)::bytea"),
+    ("char(3)", "CHAR(3)", TEXT, "'a'"),
+    ("bytea", "BYTEA", TEXT, "large(6)::bytea", "''", "'\\x00ff'"),
     ("uuid", "UUID", TEXT, "md5('a')::uuid"),
     ("mood", "TEXT", TEXT, "'good'"),
     ("inet", "TEXT", TEXT, "'192.0.2.0/24'"),
@@ -61,11 +67,16 @@ TYPES = [
     ("bit(1)", "BOOLEAN", "{}::int::boolean::text", "'1'"),
     ("json", "JSON", TEXT, "'[1, null]'"),
     ("jsonb", "JSON", TEXT, "jsonb_build_object('a', large(3))", "'\"a\"'"),
+    ("jsonb", "JSONB", "replace({}::text, ' ', '')", "jsonb_build_object('b', 1, 'a', large(7))"),
     ("hstore", "JSON", "replace(to_json({})::text, ' ', '')", "hstore('a', large(4))"),
     ("date", "DATE", "least(greatest({}, '0001-01-01'), '9999-12-31')", *TIMES),
     ("timestamp(3)", "TIMESTAMP", ISO, *TIMES),
     ("timestamp", "TIMESTAMP", ISO, *TIMES),
     ("timestamptz", "TIMESTAMPTZ", ISO, *TIMES),
+    ("timestamp", "TIMESTAMP WITHOUT TIME ZONE", PRECISE, MICROS),
+    ("timestamptz", "TIMESTAMPTZ", PRECISE + " || 'Z'", MICROS),
+    ("time", "TIME", TEXT, "'01:02:03.456789'", "'00:00'"),
+    ("time(3)", "TIME(3)", TEXT, "'01:02:03.456'"),
     ("time", "TEXT", TEXT, "'01:02:03.456789'", "'24:00'"),
     ("timetz", "TEXT", "({} AT TIME ZONE 'UTC')::time || 'Z'", "'03:02:01+01'"),
     ("interval", "INTERVAL", TEXT, "'90 s'", "'2 days 03:00'", "'-1 hour'"),

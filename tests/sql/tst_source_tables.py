@@ -92,7 +92,7 @@ class SourceTables(ProgramTest):
                 {"n": "BNI="})))
         self.assertEqual(self.select("n DECIMAL(9, 2), ts TIMESTAMP, day DATE", DEBEZIUM), [
             "-123.40|1970-01-01T00:00:00.005Z|1969-12-31",
-            "1.50|2026-03-01T10:00:00.123Z|2026-03-01", "2.00|1970-01-01T00:00:00.005Z|",
+            "1.50|2026-03-01T10:00:00.123456Z|2026-03-01", "2.00|1970-01-01T00:00:00.005Z|",
             "3.33|2026-03-01T10:00:00.000Z|"])
         self.assert_rejects("decimal.handling.mode=string")
 

@@ -74,8 +74,8 @@ class SqlJobs(JobTest):
     def test_rejected_rows_are_corrected_by_reprocessing(self):
         self.append("t.csv", "b,0.5")
         self.assertIn("correct the table", self.sql(TABLE + SUMS).stderr)
-        refusal = self.call("retry", "--rejects", "--data", "data", code=2)
-        self.assertIn("--reprocess", refusal.stderr)
+        retried = self.call("retry", "--rejects", "--data", "data")
+        self.assertIn("1 still rejected as column-type", retried.stderr)
         self.sql(TABLE.replace("BIGINT", "DECIMAL(9, 1)") + SUMS, "--reprocess")
         self.assertEqual(self.lines()[1:], ["a,4.0", "b,2.5"])
 
@@ -113,8 +113,8 @@ class SqlJobs(JobTest):
         self.append("a.csv", "n;x;zip;day;at;ok;note", '1;2;01;2026-03-01;2026-03-01;true;"a\nb"',
                     ";2.5;12;;2026-03-01 10:00:00;false;")
         self.append("a.json", '[{"n": 1, "x": 2, "s": "}"},', '{"x": 0.5, "o": {"a": []}}]')
-        for path, types in [("a.csv", "BIGINT DOUBLE TEXT DATE TIMESTAMP BOOLEAN TEXT"),
-                            ("a.json", "BIGINT DOUBLE TEXT JSON")]:
+        for path, types in [("a.csv", "BIGINT NUMERIC TEXT DATE TIMESTAMP BOOLEAN TEXT"),
+                            ("a.json", "BIGINT NUMERIC TEXT JSON")]:
             self.sql(f"CREATE TABLE a WITH (path = '{path}'); SELECT * FROM a")
             columns = self.explain("--data", "data")["outputs"][0]["columns"]
             self.assertEqual([column["type"] for column in columns], types.split())

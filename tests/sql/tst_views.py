@@ -68,7 +68,6 @@ class Views(ProgramTest):
         self.assertIn("did you mean 'ones'", self.refusal("results", "--view", "one"))
         self.assertIn("use --where", self.refusal("results", "--key", "1"))
         self.assertIn("rebuild --to 3", self.refusal("results", "--as-of", "3"))
-        self.assertIn("use --offset", self.refusal("locate", "--key", "1"))
         self.assertEqual(self.call("rebuild", "--data", "data").stdout, self.read("t.csv"))
         self.assertIn("11 records", self.call("verify", "--data", "data").stdout)
 

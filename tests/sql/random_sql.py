@@ -1,0 +1,123 @@
+"""Draws rows and queries over all types, in the SQL that Foreshard and PostgreSQL share."""
+import re
+
+UUID = "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a1"
+MOMENTS = ["1969-12-31 23:59:59.999999", "2024-02-29 12:00:00", "2024-02-29 12:00:00.000001",
+           "2024-02-29 12:00:00.001", "2021-01-03 00:07:09.125", "2023-10-28 22:30:00"]
+# By column: its type and values. Some values are equal in different spellings.
+COLUMNS = {
+    "flag": ("BOOLEAN", [True, False]),
+    "whole": ("BIGINT", [0, 1, -1, 2, 7, -7, 15, 1234]),
+    "cents": ("DECIMAL(9, 2)", [0, 0.5, -0.5, 1.1, 2.2, 7, 1234.56]),
+    "wide": ("DECIMAL(38, 10)", ["0", "7", "-0.0000000001", "1.1", "123456789012345678901234.5",
+                                 "123456789012345678901234.5000000001", "-98765432109876543210"]),
+    "exact": ("NUMERIC", ["0", "1.10", "1.1", "-1.1", "7", "100", "0.000000000000000000003",
+                          "-1" + "0" * 41]),
+    "approx": ("DOUBLE PRECISION", [0, 0.25, -1.75, 2.5, 100]),
+    "word": ("TEXT", ["", "a", "a ", "Ab", "a,b", "Grüße", "12"]),
+    "code": ("CHAR(4)", ["a", "a ", "a   ", "ab", "B"]),
+    "token": ("UUID", [UUID + "1", UUID.upper() + "1", UUID.replace("-", "") + "1", UUID + "2"]),
+    "blob": ("BYTEA", ["\\x", "\\x00", "\\x00ff", "\\x00FF", "\\x61", "\\xff"]),
+    "dated": ("DATE", ["1969-12-31", "2024-02-29", "2024-01-31", "2021-01-03"]),
+    "clock": ("TIME", ["00:00:00", "01:02:03.456789", "01:02:03.456788", "23:59:59.5"]),
+    "instant": ("TIMESTAMPTZ", [*MOMENTS, "2024-02-29T13:00:00+01:00"]),
+    "wall": ("TIMESTAMP WITHOUT TIME ZONE", MOMENTS),
+    "span": ("INTERVAL", ["00:00:00.000001", "1 day", "24:00:00", "-01:30:00", "2 days 03:00:00"]),
+    "doc": ("JSONB", [{"a": 1, "b": [2]}, {"b": [2.0], "a": 1}, {"a": "x"}, [1, "a"], {}]),
+    "list": ("BIGINT[]", [[], [1], [1, 2], [2, 1, 2], [7, None]]),
+}
+# A column's name in braces stands for an expression of its type. None of these can fail.
+FORMS = {
+    "flag": "{flag} AND {flag}; {flag} OR {flag}; NOT {flag}; {whole} < {exact}; {cents} = {wide};"
+            "{wide} >= {exact}; {approx} > {whole}; {dated} < {instant}; {word} LIKE 'a%';"
+            "{doc} @> {doc}; {doc} ? 'a'; {list} && {list}; {cents} IN (0.5, 7)",
+    "whole": "{whole} + {whole}; {whole} % 5; {whole} / 3; abs({whole}); length({word})::bigint;"
+             "length({code})::bigint; octet_length({blob})::bigint; ({dated} - {dated})::bigint;"
+             "extract(hour FROM {clock})::bigint; extract(microseconds FROM {instant})::bigint;"
+             "extract(dow FROM {wall})::bigint; cardinality({list})::bigint; 3::bigint;"
+             "({list})[1]",
+    "cents": "{cents} + {cents}; {cents} - {whole}; -{cents}; round({cents}, 1); 2.50",
+    "wide": "{wide} + {cents}; {wide} - {wide}; {wide} * {whole}; {cents} * {cents}; abs({wide});"
+            "round({wide}, 3); floor({wide}); {wide} % 0.7",
+    "exact": "{exact} + {wide}; {exact} * {exact}; round({exact} / nullif({cents}, 0), 6);"
+             "round({cents} / nullif({whole}, 0), 12); trunc({exact}, 1); ceil({exact});"
+             "{whole}::numeric; extract(epoch FROM {instant})",
+    "approx": "{approx} + {approx}; {approx} * 2; {approx} / 4; {whole}::double precision",
+    "word": "{word} || {word}; lower({word}); left({word}, 1); {code}::text; {token}::text;"
+            "encode({blob}, 'hex'); {doc} ->> 'a'; to_char({wall}, 'YYYY-MM-DD HH24:MI:SS.US');"
+            "array_to_string({list}, '/')",
+    "code": "{word}::char(4)",
+    "token": f"md5({{word}})::uuid; '{UUID.upper()}2'::uuid",
+    "blob": "convert_to({word}, 'UTF8'); {blob} || {blob}",
+    "dated": "{instant}::date; {wall}::date; {dated} + 30",
+    "clock": "{wall}::time; {clock} + {span}",
+    "instant": "{instant} + {span}; {instant} - INTERVAL '1' MONTH; date_trunc('week', {instant});"
+               "{wall} AT TIME ZONE 'Asia/Kolkata'; date_trunc('milliseconds', {instant})",
+    "wall": "{wall} - {span}; {instant} AT TIME ZONE 'Europe/Berlin'; date_trunc('hour', {wall})",
+    "span": "{instant} - {instant}; {wall} - {wall}; {clock} - {clock}; {span} + {span}; -{span}",
+    "doc": "jsonb_build_object('z', {whole}, 'a', {word}); to_jsonb({list})",
+    "list": "ARRAY[{whole}, {whole}]; array_remove({list}, 2::bigint)",
+}
+ORDERED = [name for name in COLUMNS if name not in ("doc", "list")]
+EXTREMES = [name for name in ORDERED if name not in ("flag", "token", "blob")]
+AGGREGATES = """count(*); count({any}); count(DISTINCT {any}); min({extreme}); max({extreme});
+    sum({whole}); sum({cents}); sum({wide}); sum({exact}); sum({approx}); sum({span});
+    round(avg({cents}), 6); bool_or({flag}); sum({exact}) FILTER (WHERE {flag});
+    percentile_disc(0.3) WITHIN GROUP (ORDER BY {ordered});
+    percentile_cont(0.25) WITHIN GROUP (ORDER BY {approx});
+    string_agg({word}, '/' ORDER BY id DESC); array_agg({whole} ORDER BY {ordered}, id)"""
+QUERIES = [
+    "SELECT id, {any}, {any}, {any}, {any} FROM t",
+    "SELECT id, {any} FROM t WHERE {flag}",
+    "SELECT {any}, {aggregate}, {aggregate}, {aggregate} FROM t GROUP BY 1",
+    "SELECT {aggregate}, {aggregate} FROM t WHERE {flag}",
+    "SELECT DISTINCT {any}, {any} FROM t",
+    "SELECT a.id, b.n FROM (SELECT id, {same} AS k FROM t) a LEFT JOIN "
+    "(SELECT {same} AS k, count(*) AS n FROM t GROUP BY 1) b ON a.k = b.k",
+    "SELECT id FROM (SELECT id, row_number() OVER (PARTITION BY {any} ORDER BY {ordered} DESC, id) "
+    "AS place FROM t) s WHERE place <= 2",
+    "SELECT id, sum({wide}) OVER (PARTITION BY {any} ORDER BY {ordered}) FROM t",
+    "SELECT {same} FROM t WHERE id % 3 = 0 EXCEPT ALL SELECT {same} FROM t WHERE id % 7 = 1",
+    "SELECT id FROM t WHERE {same} IN (SELECT {same} FROM t WHERE id < 4)",
+]
+GROUPS = {"any": list(COLUMNS), "ordered": ORDERED, "extreme": EXTREMES}
+
+
+def draw_row(chance, key):
+    return {"id": key} | {name: chance.choice([None, *values])
+                          for name, (_, values) in COLUMNS.items()}
+
+
+def draw_expression(chance, column, depth):
+    if depth == 0 or chance.random() < 0.3:
+        return column
+    own = "{" + column + "}"
+    forms = [f"coalesce({own}, {own})", f"CASE WHEN {{flag}} THEN {own} ELSE {own} END"]
+    if column in ORDERED:
+        forms.append(f"greatest({own}, {own})")
+    if column == "flag":
+        forms = [f"{{same}} {test} {{same}}" for test in ("=", "IS DISTINCT FROM")]
+        forms.append("{0} < {0}".format("{" + chance.choice(ORDERED) + "}"))
+    form = chance.choice(forms if chance.random() < 0.3 else FORMS[column].split(";"))
+    return f"({filled(chance, form.strip(), depth - 1)})"
+
+
+def filled(chance, form, depth=2):
+    same = chance.choice(list(COLUMNS))
+
+    def draw(match):
+        name = same if match[1] == "same" else match[1]
+        if name == "aggregate":
+            return filled(chance, chance.choice(AGGREGATES.split(";")).strip(), 1)
+        return draw_expression(chance, chance.choice(GROUPS.get(name, [name])), depth)
+    return re.sub(r"{(\w+)}", draw, form)
+
+
+def draw_query(chance, form):
+    """Names the columns c0, c1 and so on."""
+    count, level = 1, 0
+    for character in form[:form.index(" FROM")]:
+        level += (character == "(") - (character == ")")
+        count += character == "," and level == 0
+    names = ", ".join(f"c{n}" for n in range(count))
+    return f"SELECT * FROM ({filled(chance, form)}) q ({names})"

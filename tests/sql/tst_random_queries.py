@@ -1,0 +1,100 @@
+"""Random queries over all types give PostgreSQL's rows, through kills and splits.
+
+FORESHARD_SEEDS, such as 1-200, chooses other queries.
+"""
+import json
+import os
+import random
+import shutil
+import signal
+import unittest
+from unittest import mock
+
+from postgres import Postgres
+from program import THOROUGH, ProgramTest
+from random_sql import COLUMNS, QUERIES, draw_query, draw_row
+
+FIRST, LAST = map(int, os.environ.get("FORESHARD_SEEDS", "1-40" if THOROUGH else "1-3").split("-"))
+DECLARED = "id BIGINT PRIMARY KEY" + "".join(f", {name} {one[0]}" for name, one in COLUMNS.items())
+# PostgreSQL reads our rows into the types of its own answer, so spellings do not matter.
+DIFFERENCE = """CREATE TEMP TABLE expected{n} AS {query};
+    WITH found AS (SELECT * FROM json_populate_recordset(NULL::expected{n}, $j$[{rows}]$j$))
+    SELECT 'v{n} ' || side || ' ' || to_jsonb(d) FROM (
+        (SELECT 'extra' AS side, * FROM (TABLE found EXCEPT ALL TABLE expected{n}) a LIMIT 2)
+        UNION ALL
+        (SELECT 'missing', * FROM (TABLE expected{n} EXCEPT ALL TABLE found) b LIMIT 2)) d;"""
+
+
+class RandomQueries(ProgramTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.postgres = Postgres(cls)
+
+    def write_rows(self, count):
+        for _ in range(count):
+            key = self.chance.randrange(60) if self.changes else len(self.table)
+            line = self.table[key] = draw_row(self.chance, key)
+            if self.changes and self.chance.random() < 0.2:
+                del self.table[key]
+                line = {"_key": json.dumps({"id": key}), "_tombstone": True}
+            self.append("t.jsonl", json.dumps(line))
+
+    def split_and_kill(self, job):
+        engine = self.start(*job)
+        shards = self.wait_for(lambda: (self.status() or {}).get("shards"))
+        own = [shard["id"] for shard in shards if shard["slots"]]
+        for _ in range(4):
+            self.write_rows(10)
+            self.wait_for(lambda: self.ctl("split", random.choice(own)).returncode == 0)
+        self.assertIsNone(engine.poll())
+        engine.kill()
+        engine.wait()
+
+    def check(self, seed):
+        self.chance, self.table = random.Random(f"{seed} {self.changes}"), {}
+        shutil.rmtree(self.folder / "data", ignore_errors=True)
+        (self.folder / "t.jsonl").unlink(missing_ok=True)
+        queries = [draw_query(self.chance, form) for form in QUERIES]
+        envelope = ", envelope = 'upsert'" if self.changes else ""
+        job = ("--query", f"CREATE TABLE t ({DECLARED}) WITH (path = 't.jsonl'{envelope});\n"
+               + "".join(f"CREATE MATERIALIZED VIEW v{n} AS {query};\n"
+                         for n, query in enumerate(queries)),
+               "--shards", "1", "--nodes", "2", "--policy", "fixed:20")
+        self.write_rows(60)
+        with mock.patch.dict(os.environ, FORESHARD_CRASH_AT="frame.apply.after:5"):
+            self.finish(*job, code=-signal.SIGKILL)
+        self.split_and_kill(job)
+        self.write_rows(40)
+        report = json.loads(self.finish(*job).stdout)
+        self.assertEqual({(stage["first_value_error"], stage["unmatched"])
+                          for stage in report["stages"]}, {("", 0)}, job[1])
+        self.compare(queries)
+
+    def compare(self, queries):
+        script = f"""SET timezone = 'UTC'; SET intervalstyle = 'postgres';
+            CREATE TEMP TABLE t ({DECLARED.replace('TEXT', 'TEXT COLLATE "C"')});
+            INSERT INTO t SELECT * FROM json_populate_recordset(
+                NULL::t, $j${json.dumps(list(self.table.values()))}$j$);"""
+        for n, query in enumerate(queries):
+            printed = self.call("results", "--data", "data", "--view", f"v{n}", "--format", "jsonl")
+            rows = printed.stdout.encode("latin-1").decode().splitlines()
+            script += DIFFERENCE.format(n=n, query=query, rows=",".join(rows))
+        differences = self.postgres.sql(script).splitlines()
+        wrong = [f"{line}\n  {queries[int(line.split()[0][1:])]}" for line in differences]
+        self.assertFalse(bool(wrong), "\n".join(wrong))
+
+    def check_seeds(self, changes):
+        self.changes = changes
+        for seed in range(FIRST, LAST + 1):
+            with self.subTest(seed=seed):
+                self.check(seed)
+
+    def test_inserts(self):
+        self.check_seeds(changes=False)
+
+    def test_changes(self):
+        self.check_seeds(changes=True)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,59 @@
+"""Files as people save them give the same rows when declared, inferred or looked up."""
+import shutil
+import unittest
+
+from program import ProgramTest
+
+SPELLINGS = {
+    "plain": "id,day,total\n1,2026-03-01,1234.50\n2,2026-03-13,0.25\n",
+    "semicolons": "id;day;total\r\n1;01.03.2026;1.234,50\r\n2;13.03.2026;0,25\r\n",
+    "tabs": "id\tday\ttotal\n1\t03/01/2026\t1,234.50\n2\t03/13/2026\t0.25\n",
+    "title": "Sales report\n\nid,day,total\n1,01/03/2026,1234.50\n2,13/03/2026,0.25\n",
+    "empty rows": "\ufeffid,day,total\n1,2026-03-01,1234.50\n,,\n2,2026-03-13,0.25\n,,\n",
+    "sep line": "sep=|\nid|day|total\n1|2026-03-01|1234.50\n2|2026-03-13|0.25\n",
+}
+DECLARED = "CREATE TABLE t (id BIGINT, day DATE, total DECIMAL(9, 2)) WITH (path = 't.csv');"
+INFERRED = "CREATE TABLE t WITH (path = 't.csv');"
+SELECTED = "SELECT t.id, day + 1, round(total * 2, 2) FROM "
+USES = {"declared": DECLARED + SELECTED + "t", "inferred": INFERRED + SELECTED + "t",
+        "lookup": DECLARED + "CREATE TABLE ids (id BIGINT) WITH (path = 'ids.csv');" + SELECTED
+                  + "ids JOIN t FOR SYSTEM_TIME AS OF proctime() ON t.id = ids.id"}
+
+
+class SavedFiles(ProgramTest):
+    def run_on(self, text, query, code=0):
+        shutil.rmtree(self.folder / "data", ignore_errors=True)
+        (self.folder / "t.csv").write_bytes(text.encode())
+        return self.finish("--query", query, code=code)
+
+    def test_every_spelling_gives_the_same_rows(self):
+        self.append("ids.csv", "id", "1", "2")
+        for spelling, text in SPELLINGS.items():
+            for use, query in USES.items():
+                with self.subTest(spelling=spelling, use=use):
+                    self.run_on(text, query)
+                    self.assertEqual(self.results()[1:], [["1", "2026-03-02", "2469.00"],
+                                                          ["2", "2026-03-14", "0.50"]])
+
+    def test_an_ambiguous_date_names_the_option(self):
+        for table in DECLARED, INFERRED:
+            done = self.run_on("id,day,total\n1,01/03/2026,1\n", table + "SELECT day FROM t", None)
+            self.assertIn("time_format", done.stderr)
+
+    def test_inference_reads_the_whole_file_and_prints_its_choice(self):
+        rows = "".join(f"{n},{n},1.10\n" for n in range(40_000))
+        done = self.run_on(f"n,code,total\n{rows}0.5,007,2.20\n",
+                           INFERRED + "SELECT sum(n), min(code), sum(total) FROM t")
+        self.assertRegex(done.stderr, r"CREATE TABLE t \(n NUMERIC, code TEXT, total NUMERIC\)")
+        self.assertEqual(self.results()[1:], [["799980000.5", "0", "44002.2"]])
+
+    def test_a_later_value_is_not_changed_to_fit(self):
+        query = INFERRED + "SELECT code FROM t"
+        self.run_on("code\n7\n", query)
+        self.append("t.csv", "007", "8")
+        self.assertIn("007", self.finish("--query", query, code=None).stderr)
+        self.assertEqual(self.results()[1:], [["7"], ["8"]])
+
+
+if __name__ == "__main__":
+    unittest.main()
