@@ -14,6 +14,16 @@ SQL = "--sql job.sql --nodes 2 --shards 2 --policy fixed:200"
 ORDERS = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, region TEXT, item TEXT,
     total DECIMAL(10, 2), WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (uri = 'csv:in.csv');
 """
+# The types and operators of plan version 6.
+PRECISE = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, item CHAR(4) PRIMARY KEY,
+    total NUMERIC, WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (uri = 'csv:in.csv');
+SET state_ttl = '30000 days';
+SELECT item, sum(total), count(DISTINCT customer) FROM orders GROUP BY item;
+CREATE MATERIALIZED VIEW middle AS SELECT customer, median(total), max(total::DECIMAL(38, 2))
+    FROM orders WHERE at > now() - INTERVAL '30000' DAY GROUP BY customer;
+CREATE MATERIALIZED VIEW growing AS SELECT window_end, percentile(b.total, 0.9) FROM cumulate((
+    SELECT a.at, b.total FROM orders a JOIN orders FOR SYSTEM_TIME AS OF a.at b ON b.item = 'i1'
+    AND a.item = b.item), at, '1m', '5m') b GROUP BY window_start, window_end"""
 # Windows, top-N, a join, OVER, an append-only view and a changing one.
 PIPELINE = ORDERS + """CREATE VIEW minutes AS
     SELECT customer, window_end, count(DISTINCT item) AS items, sum(total) AS total
@@ -136,6 +146,8 @@ CASES = {
                                expected={"results": OVERALL}),
     "sql-subqueries-killed": Case(SQL, killed=True, sql=ORDERS + ABOVE_MEAN,
                                   expected={"results": ABOVE_MEAN}),
+    "sql-types-killed": Case(SQL, killed=True, sql=PRECISE, expected={"results": """
+        SELECT item, sum(total), count(DISTINCT customer) FROM orders GROUP BY item"""}),
     "sql-changes-killed": Case(SQL, killed=True, sql=CHANGES, events=True,
                                expected={"results": LATEST_TOTALS}),
 }
