@@ -9,6 +9,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/worker_pool.h"
 #include "engine/common/model/job_rules.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
@@ -52,7 +53,7 @@ Result<StreamSchema> checkSameJob(const SavedJob& job, const StreamSchema& whole
         return word.starts_with(kEarlierLimitsPrefix);
     });
     const StreamSchema continued = underStoredRules(wanted.schema, stored);
-    const bool isSql = stageCountOf(stored) > 0;
+    const bool isSql = traitsOf(stored).declaresTables;
     if (storedPlan != wantedPlan || hadOtherLimits
         || (!isSql && !hasSameMeaning(continued, wanted.schema)))
         return Error{Errc::kUnsupported,

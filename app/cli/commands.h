@@ -21,6 +21,7 @@ struct WireSecurity;
 void addRunCommand(CLI::App& app, int& exitCode);
 void addExplainCommand(CLI::App& app, int& exitCode);
 void addDataCommands(CLI::App& app, int& exitCode);  // results, rebuild, locate, verify
+void addLocate(CLI::App& app, int& exitCode);
 void addDeadletterCommand(CLI::App& app, int& exitCode);
 void addPredictCommands(CLI::App& app, int& exitCode);  // predict train, predict eval, predictor
 void addKeysCommand(CLI::App& app, int& exitCode);

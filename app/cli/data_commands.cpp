@@ -1,12 +1,12 @@
-// The commands that read a data directory: results, rebuild, locate, verify.
+// The commands that read a data directory: results, rebuild, verify.
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
+#include "app/cli/origin.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/run_settings.h"
 #include "app/report/operator_report.h"
 #include "app/settings/add_option.h"
 #include "engine/job/archive/archive.h"
-#include "engine/job/archive/locate.h"
 #include "engine/job/archive/proof.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/remote_results.h"
@@ -81,38 +81,6 @@ void sayBeyond(const ResultTable& table, const std::string& format)
     }
 }
 
-// What `results` and `locate` read: a data directory or a running engine.
-struct Origin {
-    std::string data;
-    std::string endpoint;
-    WireSecurity security;
-};
-
-void addOrigin(CLI::App& command, Origin& origin)
-{
-    addOption(command, "--data DIR", origin.data, "data directory");
-    addOption(command, "--connect ENDPOINT", origin.endpoint,
-              "ask a running engine or cluster instead")
-        ->excludes("--data");
-    addDialOptions(command, origin.security);
-}
-
-Status checkOrigin(const Origin& origin, const std::string& command)
-{
-    if (!origin.data.empty() || !origin.endpoint.empty()) return {};
-    return Error{Errc::kInvalid, command + ": --connect or --data is required: see `foreshard "
-                                     + command + " --help`"};
-}
-
-Result<CommandReply> askOrigin(const Origin& origin, CommandBody body, std::uint32_t partition)
-{
-    const Command command{.id = 1, .actor = "ctl", .body = std::move(body), .partition = partition};
-    FS_TRY(Message answer, askEngine(origin.endpoint, origin.security, command));
-    CommandReply& reply = std::get<CommandReply>(answer);
-    if (!reply.ok) return Error{reply.code, reply.message};
-    return std::move(reply);
-}
-
 struct ResultFlags {
     Origin origin;
     std::string format = "csv";
@@ -182,7 +150,9 @@ int remoteResults(const ResultFlags& flags)
                                  query.rows.orderBy,
                                  query.rows.limit.value_or(ResultsCommand::kAll),
                                  query.asOf.value_or(ResultsCommand::kAll),
- INT64_MIN, ResultsCommand::kBytesMax, query.withOpenWindows};
+                                 INT64_MIN,
+                                 ResultsCommand::kBytesMax,
+                                 query.withOpenWindows};
     const auto reply = askOrigin(flags.origin, command, flags.partition.value_or(kNoPartition));
     if (!reply.ok()) return reportError(reply.error());
     RemoteResults remote;
@@ -294,55 +264,6 @@ int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
     return end.ok() ? 0 : reportError(end.error());
 }
 
-Result<CommandReply> locateIn(const std::vector<PartitionCopy>& folders, const LocateCommand& what,
-                              const WorkWatch& watch)
-{
-    CommandReply reply;
-    for (const PartitionCopy& folder : folders) {
-        PosixDisk disk;
-        if (folder.partition != kNoPartition) FS_TRY_STATUS(attachRepository(disk, folder.path));
-        FS_TRY(CommandReply own, locate(disk, folder.path, what, kLocateHitsMax, watch));
-        if (!own.hits.empty() && folder.partition != kNoPartition) {
-            own.message.insert(0, partitionName(folder.partition) + ": ");
-            for (LocateHit& hit : own.hits)
-                hit.file = folder.shownPath(hit.file);
-        }
-        if (reply.hits.empty()) {
-            reply = std::move(own);
-        } else if (!own.hits.empty()) {
-            reply.message += "; " + own.message;
-            reply.hits.insert(reply.hits.end(), own.hits.begin(), own.hits.end());
-        }
-        // Only before a shuffle is a key in several partitions.
-        if (!reply.hits.empty() && reply.hits.front().stage == 0) break;
-    }
-    return reply;
-}
-
-Result<CommandReply> locateAt(const Origin& origin, PartitionChoice partition, LocateCommand what)
-{
-    FS_TRY_STATUS(checkOrigin(origin, "locate"));
-    if (!origin.endpoint.empty()) {
-        what.partition = partition.value_or(kNoPartition);
-        return askOrigin(origin, std::move(what), kNoPartition);
-    }
-    FS_TRY(const auto folders,
-           foldersToRead(origin.data, partition, Reading::kRecords, what.byKey));
-    ProgressLine progress("locate", "bytes", errorScreen());
-    Result<CommandReply> reply = locateIn(folders, what, progress.watch());
-    progress.clear();
-    return reply;
-}
-
-int locateRecords(const Origin& origin, PartitionChoice partition, const LocateCommand& what,
-                  bool json)
-{
-    const Result<CommandReply> reply = locateAt(origin, partition, what);
-    if (!reply.ok()) return reportError(reply.error());
-    if (json) return printOut(replyJson(*reply));
-    return printOut(shown(reply->message) + "\n" + hitLines(*reply));
-}
-
 Json verifyJson(const VerifyReport& report)
 {
     Json json = {{"ok", report.problems.empty()},
@@ -424,35 +345,6 @@ int verify(const std::string& data, PartitionChoice partition, bool json)
     if (report->problems.empty()) return printed;
     return report->gap && report->problems.size() == 1 ? exitCodeOf(Errc::kGap)
                                                        : exitCodeOf(Errc::kCorrupt);
-}
-
-void addLocate(CLI::App& app, int& exitCode)
-{
-    struct Flags {
-        Origin origin;
-        LocateCommand what;
-        PartitionChoice partition;
-        bool json = false;
-    };
-    const auto flags = std::make_shared<Flags>();
-    CLI::App* command = app.add_subcommand(
-        "locate", "find the shard, buffer box, segment and checkpoint of a record or key");
-    addOrigin(*command, flags->origin);
-    CLI::Option* offset =
-        addOption(*command, "--offset OFFSET", flags->what.offset, "record at this offset");
-    CLI::Option* key = addOption(*command, "--key K", flags->what.key, "records of this key");
-    offset->excludes(key);
-    addPartitionOption(*command, flags->partition);
-    command->add_flag("--json", flags->json, "print one JSON document");
-    command->callback([flags, offset, key, &exitCode] {
-        if (offset->count() + key->count() == 0) {
-            exitCode = reportError(Error{
-                Errc::kInvalid, "locate: nothing to search for: specify --offset N or --key K"});
-            return;
-        }
-        flags->what.byKey = key->count() > 0;
-        exitCode = locateRecords(flags->origin, flags->partition, flags->what, flags->json);
-    });
 }
 
 // A rebuilt file against the proof alone.
@@ -572,7 +464,8 @@ void addDataCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--order-by COLUMN", flags->results.rows.orderBy,
               "sort by this column (default: key); \"count desc\" sorts in descending order");
     addOption(*command, "--limit N", flags->results.rows.limit, "the first N rows only");
-    command->add_flag("--open-windows", flags->results.query.withOpenWindows, "in a view, also show the windows that are still open, with their rows so far");
+    command->add_flag("--open-windows", flags->results.query.withOpenWindows,
+                      "in a view, also show the windows that are still open");
     addPartitionOption(*command, flags->results.partition);
     command->add_flag("--escape-formulas", flags->results.escapeFormulas,
                       "in redirected CSV, put ' before text that a spreadsheet would run");

@@ -59,8 +59,10 @@ private:
 
 Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
 {
-    if (traitsOf(stored).declaresTables && !(words.key + words.value + words.time + words.type).empty())
-        return Error{Errc::kInvalid, "--key, --value, --time or --type: the tables of a SQL job define its fields: compute a column with --let"};
+    if (traitsOf(stored).declaresTables
+        && !(words.key + words.value + words.time + words.type).empty())
+        return Error{Errc::kInvalid, "--key, --value, --time or --type: the tables of a SQL job "
+                                     "define its fields: compute a column with --let"};
     StreamSchema schema = stored;
     for (const auto& [from, to] : {std::pair{&words.pattern, &schema.pattern},
                                    {&words.key, &schema.keyField},
@@ -86,7 +88,8 @@ Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
     schema.dialect.insert(schema.dialect.end(), words.dialect.begin(), words.dialect.end());
     // A source's own options have priority over those of the job.
     for (NamedSource& source : schema.sources)
-        if (traitsOf(stored).declaresTables) std::ranges::copy(words.dialect, std::back_inserter(source.options));
+        if (traitsOf(stored).declaresTables)
+            std::ranges::copy(words.dialect, std::back_inserter(source.options));
     for (const std::string& word : words.dialect)
         if (word.starts_with("columns=")) schema.dialect.emplace_back("no-header=true");
     FS_TRY(const Job before, jobOf(stored));

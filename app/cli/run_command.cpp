@@ -412,7 +412,8 @@ int run(RunFlags& flags)
     if (!report.ok()) return reportError(report.error());
     options->noRestart = noRestartReason(options->edge.schema);
     PosixDisk disk;
-    if (!flags.change.reprocess && !startsNewJob(disk, flags.words.data)) options->tableNotes.clear();
+    if (!flags.change.reprocess && !startsNewJob(disk, flags.words.data))
+        options->tableNotes.clear();
     for (const std::string& note : options->tableNotes)
         say(note, Tone::kNote);
     for (const std::string& note :

@@ -164,7 +164,8 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data, bool sql
                 + ": " + rejectReasonText(source.firstReject.reason)
                 + (one ? "" : ", the last one at " + source.lastReject)
                 + ": list rejects with `foreshard rejects --data " + data
-                + (sql ? "`, then apply them with `foreshard retry`, or correct the table and run with --reprocess (replaces the sinks' rows)"
+                + (sql ? "`, then apply them with `foreshard retry`, or correct the table and "
+                         "run with --reprocess (replaces the sinks' rows)"
                        : "`, or reprocess them with `foreshard retry --rejects --data " + data
                              + '`'),
             Tone::kWarning);

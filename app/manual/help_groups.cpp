@@ -25,8 +25,8 @@ std::vector<HelpGroup> jobOptionGroups()
          "--set --sink"},
         {"Input files and formats",
          "--follow --file-order --pattern --record-start --delimiter --quote --escape --comment "
-         "--no-header --columns --union-by-name --null --decimal --thousands --encoding "
-         "--time-format --time-zone --time-year"},
+         "--no-header --columns --union-by-name --empty-rows --null --decimal --thousands "
+         "--encoding --time-format --time-zone --time-year"},
         {"Input limits and bad records",
          "--rate --record-max --max-rejects --max-late --max-future --on-poison --on-bad-change "
          "--operator-timeout"},

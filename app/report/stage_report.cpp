@@ -197,7 +197,7 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
                                + amountOf(figures.unmatched, "unmatched retraction")
                                + ": a deleted row was never inserted or has expired, so "
                                + "results may be wrong: declare a PRIMARY KEY on the "
-                               + "changelog table, and run with --reprocess "
+                               + "changelog table, or increase state_ttl, and run with --reprocess "
                                  "(replaces the sinks' rows)");
         }
     }

@@ -42,8 +42,11 @@ Result<sql::OpenLookup> storedLookupsOf(const StreamSchema& stored)
     for (const sql::LookupStep* const lookup : sql::lookupsOf(copy)) {
         if (std::ranges::any_of(lookup->options,
                                 [](const auto& one) { return one.second == sql::kHiddenValue; }))
-            return Error{Errc::kInvalid, "the rows cannot be retried: the address of the lookup table " + lookup->table + " is not stored: correct the table, and use `foreshard run "
-"--reprocess` (replaces the sinks' rows)"};
+            return Error{Errc::kInvalid,
+                         "the rows cannot be retried: the address of the lookup table "
+                             + lookup->table
+                             + " is not stored: correct the table, and use `foreshard run "
+                               "--reprocess` (replaces the sinks' rows)"};
     }
     return sql::OpenLookup(sql::openLookup);
 }

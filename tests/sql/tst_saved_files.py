@@ -47,6 +47,13 @@ class SavedFiles(ProgramTest):
         self.assertRegex(done.stderr, r"CREATE TABLE t \(n NUMERIC, code TEXT, total NUMERIC\)")
         self.assertEqual(self.results()[1:], [["799980000.5", "0", "44002.2"]])
 
+    def test_a_header_without_the_final_delimiter_is_no_title(self):
+        done = self.run_on("name,code\nann,12E3,\nbob,4E1,\ncy,7,\n",
+                           INFERRED + "SELECT * FROM t", None)
+        self.assertNotIn("(ann", done.stderr)
+        self.run_on("name,code\nann,12E3\n", INFERRED + "SELECT code FROM t")
+        self.assertEqual(self.results()[1:], [["12E3"]])
+
     def test_a_later_value_is_not_changed_to_fit(self):
         query = INFERRED + "SELECT code FROM t"
         self.run_on("code\n7\n", query)

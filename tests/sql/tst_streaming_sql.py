@@ -54,7 +54,8 @@ class StreamingSql(ProgramTest):
             "timestampadd(MONTH, -1, FLOOR(ts TO MONTH))": "2026-01-31T23:00:00.000Z",
             "d + INTERVAL '1 day'": "2026-03-29T22:00:00.000Z", "d + 1": "2026-03-30",
             "ts::text": "2026-03-29 00:30:00+01", "to_char(ts, 'HH24:MI TZH:TZM')": "00:30 +01:00",
-            "from_unixtime(unix_timestamp(s))": "2026-03-29 00:30:00", "ts::text::timestamptz": same,
+            "from_unixtime(unix_timestamp(s))": "2026-03-29 00:30:00",
+            "ts::text::timestamptz": same,
             "to_timestamp(s)": same, "to_timestamp(s, 'yyyy-MM-dd HH:mm:ss')": same,
             "to_timestamp(s || '+01', 'yyyy-MM-dd HH:mm:ssX')": same,
             "make_timestamp(2026, 3, 29, 0, 30, 0)": same, "d + TIME '00:30'": same}
@@ -142,6 +143,14 @@ class StreamingSql(ProgramTest):
         self.append("t.csv", "a,1,2026-03-01 10:00:01")
         self.assertEqual(self.answer(query.format("1s")), "a,1,1,[1] b,2,1,[2]")
         self.assertEqual(self.answer(query.format("1h"), "--reprocess"), "a,2,1,[1,1] b,2,1,[2]")
+
+    def test_groups_of_a_changelog_stay_exact_with_a_time_to_live(self):
+        query = """SET state_ttl = '1ms'; CREATE TABLE u (id BIGINT PRIMARY KEY, k TEXT)
+            WITH (path = 'u.jsonl', envelope = 'upsert'); SELECT k, sum(id) FROM u GROUP BY k"""
+        self.append("u.jsonl", '{"id": 1, "k": "a"}', '{"id": 2, "k": "a"}')
+        self.answer(query)
+        self.append("u.jsonl", '{"id": 10, "k": "a"}', '{"id": 1, "k": "b"}')
+        self.assertEqual(self.answer(query), "a,12 b,1")
 
     def test_the_watermark_of_a_row(self):
         self.append("t.csv", "k,v,ts", "a,1,2026-03-01 10:00:05", "a,2,2026-03-01 10:00:01",

@@ -393,7 +393,8 @@ RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& ou
     if (const RejectReason reason = syntax_.split(line, fields_); reason != RejectReason::kNone)
         return reason;
     const auto isBare = [](const CsvField& field) { return !field.quoted && field.text.empty(); };
-    if (dialect_.skipsEmptyRows.value_or(dialect_.detectsLayout && !values_.isTable()) && std::ranges::all_of(fields_, isBare))
+    if (dialect_.skipsEmptyRows.value_or(dialect_.detectsLayout && !values_.isTable())
+        && std::ranges::all_of(fields_, isBare))
         return RejectReason::kBlankLine;
     if (fields_.size() < columns_) return RejectReason::kTooFewFields;
     const bool emptyOne = fields_.size() == columns_ + 1 && !fields_.back().quoted

@@ -140,7 +140,9 @@ bool HeaderSearch::fitsRowsAfter(const CsvHeader& header) const
     for (std::size_t at = header.end; rows < kLinesSearched && endOfLine(at) != BytesView::npos;) {
         const CsvHeader row = readAs(at, header.delimiter).header;
         if (!trimmed(withoutLineEnd(text_.substr(at, row.end - at))).empty()) ++rows;
-        if (row.names.size() == names.size()) ++fitting;
+        // Some programs end every row but the header with a delimiter.
+        const bool isPadded = row.names.size() == names.size() + 1 && row.names.back().empty();
+        if (row.names.size() == names.size() || isPadded) ++fitting;
         at = row.end;
     }
     return 2 * fitting > rows;

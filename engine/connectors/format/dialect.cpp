@@ -20,7 +20,7 @@ constexpr DialectOption kOptions[] = {
     {"columns", "LIST", "csv: comma-separated names for all columns, replacing the header's"},
     {"union-by-name", nullptr,
      "csv: a column that a file lacks is NULL; the default for a folder or pattern"},
-    {"empty-rows", "skip|keep", "csv: whether a row of bare delimiters is ignored (default) or data"},
+    {"empty-rows", "skip|keep", "csv: ignore rows of bare delimiters (default), or keep them"},
     {"record-start", "REGEX",
      "lines: a matching line starts a record, which extends to the next match"},
     {"comment", "PREFIX", "ignore lines that start with this prefix"},
@@ -98,7 +98,8 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
     if (name == "max-future") return readFutureMax(value, dialect);
     if (name == "empty-rows") {
         dialect.skipsEmptyRows = value == "skip";
-        return value == "skip" || value == "keep" ? Status{} : invalid(name, value, "invalid value: use skip or keep");
+        if (value == "skip" || value == "keep") return {};
+        return invalid(name, value, "invalid value: use skip or keep");
     }
     if (name == "escape") return readCharacter(name, value, dialect.escape);
     if (name == "decimal") return readCharacter(name, value, dialect.decimal);

@@ -36,6 +36,13 @@ struct RepeatedHour {
     bool seen = false;
 };
 
+struct RejectNotes {
+    // Where files are mixed: the origin of the rejected rows from each of these rows on.
+    std::map<std::size_t, std::string> origins = {};
+    // For some rejected rows of a SQL table: the column, its value and what would help.
+    std::map<std::size_t, std::string> details = {};
+};
+
 // Move-only; the views in `records` stay valid as long as the batch or what it was moved into.
 struct ParsedBatch {
     RecordColumns records;              // by offset; their `raw` joined is the input
@@ -58,18 +65,15 @@ struct ParsedBatch {
     // bytes, lines and the reasons that cutting found are there.
     std::vector<std::function<void(ParsedBatch&)>> deferred = {};
     RepeatedHour repeated = {};
-    // Where files are mixed: the origin of the rejected rows from each of these rows on.
-    std::map<std::size_t, std::string> rejectOrigins = {};
-    // For some rejected rows of a SQL table: the column, its value and what would help.
-    std::map<std::size_t, std::string> rejectDetails = {};
+    RejectNotes rejects = {};
     std::uint64_t letBytes = 0;  // that lets add to the records, if that can be much: let_budget.h
     // See source/shares/input_trace.h. Whoever adds, removes or changes rows must reset it.
     std::shared_ptr<InputTrace> trace = {};
 
     const std::string& originOf(std::size_t rejectedRow) const
     {
-        const auto found = rejectOrigins.upper_bound(rejectedRow);
-        return found == rejectOrigins.begin() ? origin : std::prev(found)->second;
+        const auto found = rejects.origins.upper_bound(rejectedRow);
+        return found == rejects.origins.begin() ? origin : std::prev(found)->second;
     }
 
     // Any thread, also while the source reads on.

@@ -35,7 +35,7 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
         return plan.followsSql()
                && (plan.kind == OperatorKind::kJoin || plan.kind == OperatorKind::kDedup);
     };
-    shaper.nullKeyIsEmpty_ =
+    shaper.empties_.acceptsKey =
         empty == EmptyFields::kEmptyText || std::ranges::any_of(job.operators, keepsNullKeys);
     FS_TRY_STATUS(shaper.addSteps(own, job.fields.derived));
     if (TableFields::of(schema, source))
@@ -72,10 +72,11 @@ void RowShaper::placeFields(const Job& job, const StreamSchema& own, std::size_t
         numbers_.push_back(place(name));
     for (const std::string& name : job.fields.texts)
         texts_.push_back(place(name));
-    required_ = job.fields.required && numbers_.front() != kAbsent;
+    empties_.rejectsNumber = job.fields.required && numbers_.front() != kAbsent;
 }
 
-Status RowShaper::placeTable(const StreamSchema& schema, std::size_t source, const std::string& timeField)
+Status RowShaper::placeTable(const StreamSchema& schema, std::size_t source,
+                             const std::string& timeField)
 {
     const TableFields table = TableFields::of(schema, source).value();
     for (const std::string& name : table.names)
@@ -134,8 +135,8 @@ ColumnPlan RowShaper::columnPlan() const
     plan.computedTime = computedTime_;
     plan.type = type_;
     plan.timeUse = timeUse_;
-    plan.required = required_;
-    plan.nullKeyIsEmpty = nullKeyIsEmpty_;
+    plan.required = empties_.rejectsNumber;
+    plan.nullKeyIsEmpty = empties_.acceptsKey;
     plan.forms = forms_;
     return plan;
 }
@@ -252,7 +253,8 @@ RejectReason RowShaper::computeEventTime(RecordView& record) const
     for (const std::size_t field : computedTime_->fields())
         texts.push_back({at(texts_[field]).value_or(kNullText)});
     const std::int64_t ms = computedTime_->timesOf(texts).front();
-    if (ms == kNoTime) return computedTime_->isRequired() ? RejectReason::kTimeNotATime : RejectReason::kNone;
+    if (ms == kNoTime)
+        return computedTime_->isRequired() ? RejectReason::kTimeNotATime : RejectReason::kNone;
     record.eventTimeMs = ms;
     if (timeUse_ != TimeUse::kNone) record.streamTimeMs = ms;
     return RejectReason::kNone;
@@ -314,7 +316,7 @@ RejectReason RowShaper::readKey(RecordView& record, ByteArena& arena)
 {
     packed_.clear();
     for (const std::size_t place : key_) {
-        if (!row_[place] && !nullKeyIsEmpty_) return RejectReason::kKeyMissing;
+        if (!row_[place] && !empties_.acceptsKey) return RejectReason::kKeyMissing;
         record.key = row_[place].value_or(BytesView{});
         if (key_.size() == 1) return RejectReason::kNone;
         packed_.append(csvField(record.key)) += ',';
@@ -333,7 +335,7 @@ RejectReason RowShaper::readValues(RecordView& record, ByteArena& arena)
         record.moreValues = arena.store(packed_);
         return RejectReason::kNone;
     }
-    if (required_ && trimmed(at(numbers_.front()).value_or("")).empty())
+    if (empties_.rejectsNumber && trimmed(at(numbers_.front()).value_or("")).empty())
         return RejectReason::kValueMissing;
     return readFields(record, arena, packed_, {numbers_.size(), texts_.size()}, [&](std::size_t i) {
         if (i >= numbers_.size()) return at(texts_[i - numbers_.size()]);

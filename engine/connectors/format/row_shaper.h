@@ -88,14 +88,16 @@ private:
     std::string timestampField_;  // the input that expressions see as a timestamp; may be empty
     std::vector<ColumnPlan::TimeCopy> timeCopies_;
     bool timeUnreadable_ = false;
-    bool nullKeyIsEmpty_ = false;  // else the row is rejected
+    struct {
+        bool acceptsKey = false;     // as the empty one
+        bool rejectsNumber = false;  // the first one
+    } empties_;
     std::vector<std::size_t> key_, numbers_, texts_;  // a SQL table has only texts
     std::size_t time_ = kAbsent;
     std::shared_ptr<const ComputedTime> computedTime_;  // in place of time_
     std::size_t type_ = kAbsent;
     std::int64_t plainMinute_ = kNoTime;  // see FieldForms::repeatsAfter()
     TimeUse timeUse_ = TimeUse::kNone;
-    bool required_ = false;  // the first number
     Bytes packed_;
 };
 

@@ -46,7 +46,7 @@ ParsedBatch JoinedFiles::join()
         part.readFields();
         addCounts(part, out);
         out.absentField = part.absentField;
-        out.rejectOrigins[picks.size()] = part.origin;
+        out.rejects.origins[picks.size()] = part.origin;
         for (const auto& [row, ms] : part.repeated.times)
             out.repeated.times[picks.size() + row] = ms;
         const auto index = static_cast<std::uint32_t>(columns.size());

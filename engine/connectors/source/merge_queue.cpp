@@ -85,7 +85,7 @@ void MergeQueue::countUnapplied(std::size_t row, ParsedBatch& out)
     record.raw = from.records.raw[row];
     countRejected(record, !std::exchange(insideLongLine_, endsInsideLongLine(record)), out);
     if (isFault(record.reason) && !from.origin.empty())
-        out.rejectOrigins[out.records.size()] = from.origin;
+        out.rejects.origins[out.records.size()] = from.origin;
 }
 
 }  // namespace foreshard

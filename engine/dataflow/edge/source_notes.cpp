@@ -24,9 +24,10 @@ void addSample(std::vector<RejectSample>& samples, const ParsedBatch& parsed, st
     const auto first = std::find_if(samples.begin(), samples.end(), same);
     if (first != samples.end())
         samples.erase(std::remove_if(first + 1, samples.end(), same), samples.end());
-    const auto detail = parsed.rejectDetails.find(i);
+    const auto detail = parsed.rejects.details.find(i);
+    const bool hasDetail = detail != parsed.rejects.details.end();
     samples.push_back({record.offset, parsed.lines[i], record.reason, parsed.originOf(i),
-                       readable(detail == parsed.rejectDetails.end() ? lineOf(record) : detail->second, kSampleBytes)});
+                       readable(hasDetail ? detail->second : lineOf(record), kSampleBytes)});
 }
 
 }  // namespace

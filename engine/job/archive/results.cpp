@@ -300,7 +300,8 @@ private:
 
     Result<ShardStates> latestStates()
     {
-        Result<ShardStates> states = statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to(), ofStage_));
+        Result<ShardStates> states =
+            statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to(), ofStage_));
         if (states.ok()) return states;
         return statesOfAll(archive_.allFrames());
     }
@@ -315,8 +316,10 @@ private:
     Status closeOpenWindows(ShardStates& states) const
     {
         unite(states);
-        const auto stateOfStage = [this](std::uint32_t earlier) -> Result<std::unique_ptr<KeyedState>> {
-            FS_TRY(ShardStates own, QueryRun(request_, archive_, known_, {}, earlier).latestStates());
+        const auto stateOfStage =
+            [this](std::uint32_t earlier) -> Result<std::unique_ptr<KeyedState>> {
+            FS_TRY(ShardStates own,
+                   QueryRun(request_, archive_, known_, {}, earlier).latestStates());
             unite(own);
             return std::move(own.front());
         };
@@ -348,7 +351,9 @@ private:
 
     ShardGroups groupsToRead() const
     {
-        if (closesWindows() || request_.query.asOf || (!request_.wantedKeys() && !request_.isLimited())) return {};
+        if (closesWindows() || request_.query.asOf
+            || (!request_.wantedKeys() && !request_.isLimited()))
+            return {};
         return independentShards(known_, request_.query.key);
     }
 

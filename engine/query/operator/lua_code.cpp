@@ -339,7 +339,8 @@ void LuaCode::apply(UserCall& call) const
 
 // A script whose fields are the arguments, and whose two columns say whether there is a result,
 // and what it is.
-std::string scriptOfFunction(const std::string& code, const std::vector<ScriptFunction::Kind>& parameters, bool givesText)
+std::string scriptOfFunction(const std::string& code,
+                             const std::vector<ScriptFunction::Kind>& parameters, bool givesText)
 {
     using enum ScriptFunction::Kind;
     std::string numbers;
@@ -374,7 +375,8 @@ public:
             const auto* const bytes = std::get_if<Bytes>(&arguments[i]);
             const auto* const value = std::get_if<double>(&arguments[i]);
             if (parameters_[i] == Kind::kText)
-                texts.at(text++) = bytes == nullptr ? ForeshardText{} : ForeshardText{bytes->data(), bytes->size()};
+                texts.at(text++) = bytes == nullptr ? ForeshardText{}
+                                                    : ForeshardText{bytes->data(), bytes->size()};
             else
                 numbers.at(number++) = value == nullptr ? std::nan("") : *value;
         }
@@ -399,7 +401,9 @@ private:
 
 }  // namespace
 
-Result<std::shared_ptr<const ScriptFunction>> ScriptFunction::load(const std::string& name, const std::string& code, const std::vector<Kind>& parameters, Kind result)
+Result<std::shared_ptr<const ScriptFunction>> ScriptFunction::load(
+    const std::string& name, const std::string& code, const std::vector<Kind>& parameters,
+    Kind result)
 {
     OperatorPlan plan;
     plan.file = name;
@@ -410,7 +414,9 @@ Result<std::shared_ptr<const ScriptFunction>> ScriptFunction::load(const std::st
     // Code with an unbalanced `end` can replace the script around it.
     const UserShape& shape = first.shape();
     const auto texts = static_cast<std::size_t>(std::ranges::count(parameters, Kind::kText));
-    if (shape.columns.size() != 2 || shape.columns[0].isText || shape.columns[1].isText != (result == Kind::kText) || shape.texts.size() != texts || shape.numbers.size() != parameters.size() - texts)
+    if (shape.columns.size() != 2 || shape.columns[0].isText
+        || shape.columns[1].isText != (result == Kind::kText) || shape.texts.size() != texts
+        || shape.numbers.size() != parameters.size() - texts)
         return Error{Errc::kInvalid, "the code is not the body of one function: check each `end`"};
     return {std::make_shared<LuaFunction>(plan, shape, parameters)};
 }

@@ -73,6 +73,45 @@ std::vector<std::uint8_t> timeDigitsAt(const ScanNode& scan, const Scalars& row)
     return digits;
 }
 
+InputRow neededOf(const Node& input, const ColumnSet& needed, const Graph& graph)
+{
+    InputRow row;
+    for (const ColumnId id : needed)
+        if (input.columns.contains(id)) row.values.push_back(graph.column(id));
+    return row;
+}
+
+Fields fieldsOf(const Scalars& row, const Graph& graph)
+{
+    Fields fields;
+    for (const Scalar& value : row)
+        fields.push_back(isColumn(value) ? graph.field(idOf(value))
+                                         : Field{graph.describe(value), value.type});
+    return fields;
+}
+
+// With all its columns as the key.
+InputRow wholeRowOf(const Node& input, const Graph& graph)
+{
+    InputRow row = neededOf(input, input.needed, graph);
+    row.key = allColumns(row.values.size());
+    return row;
+}
+
+// `row`: of the stage's other inputs.
+void addSeed(const Scalars& row, const Graph& graph, Stage& stage)
+{
+    ProjectStep nulls;
+    for (const Scalar& value : row)
+        nulls.columns.push_back({.type = value.type});
+    stage.inputs.push_back({.fromSource = true,
+                            .steps = {std::move(nulls)},
+                            .columns = fieldsOf(row, graph),
+                            .isSeed = true});
+    for (StageInput& input : stage.inputs)
+        input.columns.back().name = "present";
+}
+
 // Visits one node, and makes its flow from those of its inputs.
 class Lowering {
 public:
@@ -111,7 +150,7 @@ public:
         SourceTable table = scan.table;
         ColumnSet stored(scan.columns.begin(), scan.columns.end());
         std::erase_if(stored, [this](ColumnId id) { return !node_.needed.contains(id); });
-        Scalars row = neededOf(node_, stored).values;
+        Scalars row = neededOf(node_, stored, graph_).values;
         std::erase_if(table.metadata,
                       [&](std::size_t i) { return !stored.contains(scan.columns[i]); });
         const auto place = [&](std::size_t& i) {
@@ -125,7 +164,7 @@ public:
                                      positionsIn(row));
         else if (scan.isTimed)
             table.timeColumn = placeIn(row, graph_.column(*scan.time));
-        table.columns = fieldsOf(row);
+        table.columns = fieldsOf(row, graph_);
         flow_ = {Branch(true, plan_.sources.size(), row.size(), positionsIn(row))};
         if (table.rules) table.rules->timeDigits = timeDigitsAt(scan, row);
         if (keepsChangedRows(table)) FS_TRY_STATUS(addChangeStage(scan, table, row));
@@ -141,7 +180,7 @@ public:
             return invalidAt(node_.at,
                              "the job reads no table: add a source, because constant rows appear "
                              "with its first record");
-        addSeed({literalOf(TypeKind::kBoolean, 1)});
+        addSeed({literalOf(TypeKind::kBoolean, 1)}, graph_, stage_);
         return addStage(GroupOperator{.keepsEmpty = true}, {});
     }
 
@@ -216,7 +255,7 @@ public:
         const ColumnSet tested = columnsOf(lookup.conjuncts);
         for (const ColumnId id : lookup.columns)
             if (node_.needed.contains(id) || tested.contains(id)) placeIn(row, graph_.column(id));
-        pruned.columns = fieldsOf(row);
+        pruned.columns = fieldsOf(row, graph_);
         for (Branch& branch : flow_) {
             branch.materialize();
             for (const Scalar& column : row)
@@ -234,7 +273,7 @@ public:
 
     Status operator()(const ClockNode& clock)
     {
-        InputRow row = wholeRowOf(*node_.inputs[0]);
+        InputRow row = wholeRowOf(*node_.inputs[0], graph_);
         addSide(*node_.inputs[0], row, std::nullopt);
         for (StageInput& input : stage_.inputs)
             input.clock = Clock::kWall;
@@ -248,7 +287,7 @@ public:
 
     Status operator()(const WatermarkNode& watermark)
     {
-        InputRow row = wholeRowOf(*node_.inputs[0]);
+        InputRow row = wholeRowOf(*node_.inputs[0], graph_);
         addSide(*node_.inputs[0], row, watermark.time);
         row.values.push_back(graph_.column(watermark.added));
         return addStage(WatermarkOperator{}, row.values);
@@ -261,7 +300,7 @@ public:
         Scalars combined;
         JoinOperator operation = join.join;
         for (const std::size_t side : {0U, 1U}) {
-            InputRow row = neededOf(*node_.inputs[side], needed);
+            InputRow row = neededOf(*node_.inputs[side], needed, graph_);
             row.addKey(join.keys[side]);
             if (side == 1 && join.versions && join.versions->deletedAt)
                 operation.deletedAt = placeIn(row.values, graph_.column(*join.versions->deletedAt));
@@ -294,7 +333,7 @@ public:
         if (group.keepsEmpty) row.values.push_back(literalOf(TypeKind::kBoolean, 1));
         addSide(*node_.inputs[0], row,
                 group.window ? std::optional(group.window->time) : std::nullopt);
-        if (group.keepsEmpty) addSeed(row.values);
+        if (group.keepsEmpty) addSeed(row.values, graph_, stage_);
         for (const BoundCall& call : group.calls)
             emitted.push_back(graph_.column(call.result));
         FS_TRY_STATUS(addStage(std::move(operation), emitted));
@@ -303,7 +342,7 @@ public:
 
     Status operator()(const OverNode& over)
     {
-        InputRow row = neededOf(*node_.inputs[0], node_.needed);
+        InputRow row = neededOf(*node_.inputs[0], node_.needed, graph_);
         OverOperator operation{row.addFrame(over.frame), over.frame.preceding, over.frame.withPeers,
                                row.addCalls(over.calls, graph_), over.frame.range};
         addSide(*node_.inputs[0], row, over.time);
@@ -314,7 +353,7 @@ public:
 
     Status operator()(const TopNode& top)
     {
-        InputRow row = neededOf(*node_.inputs[0], node_.needed);
+        InputRow row = neededOf(*node_.inputs[0], node_.needed, graph_);
         TopOperator operation = top.top;
         operation.order = row.addFrame(top.frame);
         operation.emitsRank = operation.limit > 1 && node_.needed.contains(top.rank);
@@ -332,13 +371,13 @@ public:
         const bool isVersioned = scan != nullptr && scan->isVersioned;
         ColumnSet needed = node_.needed;
         if (isVersioned) needed.erase(*scan->deletedAt);
-        InputRow row = neededOf(*node_.inputs[0], needed);
+        InputRow row = neededOf(*node_.inputs[0], needed, graph_);
         row.addKey(upsert.key);
         const std::size_t time = isVersioned ? placeIn(row.values, graph_.column(*scan->time)) : 0;
         addSide(*node_.inputs[0], row, std::nullopt);
         UpsertOperator operation{.emitsVersions = isVersioned};
         const bool mayLackValues =
-            !upsert.ofView && hasTextBesidesKey(fieldsOf(row.values), row.key);
+            !upsert.ofView && hasTextBesidesKey(fieldsOf(row.values, graph_), row.key);
         if (isVersioned) {
             stage_.inputs[0].timeColumn = time;
             row.values.push_back(graph_.column(*scan->deletedAt));
@@ -351,34 +390,9 @@ public:
     }
 
 private:
-    // With all its columns as the key.
-    InputRow wholeRowOf(const Node& input) const
-    {
-        InputRow row = neededOf(input, input.needed);
-        row.key = allColumns(row.values.size());
-        return row;
-    }
-
-    InputRow neededOf(const Node& input, const ColumnSet& needed) const
-    {
-        InputRow row;
-        for (const ColumnId id : needed)
-            if (input.columns.contains(id)) row.values.push_back(graph_.column(id));
-        return row;
-    }
-
-    Fields fieldsOf(const Scalars& row) const
-    {
-        Fields fields;
-        for (const Scalar& value : row)
-            fields.push_back(isColumn(value) ? graph_.field(idOf(value))
-                                             : Field{graph_.describe(value), value.type});
-        return fields;
-    }
-
     Status addRecallStage(const LookupNode& lookup, const Scalars& found)
     {
-        InputRow row = wholeRowOf(*node_.inputs[0]);
+        InputRow row = wholeRowOf(*node_.inputs[0], graph_);
         const Scalar number = graph_.column(*lookup.matchNumber);
         row.values.insert(row.values.end(), found.begin(), found.end());
         row.values.push_back(number);
@@ -430,7 +444,7 @@ private:
         const std::size_t timeColumn = time ? placeIn(row.values, graph_.column(*time)) : 0;
         for (Branch branch : flows_.at(&from)) {
             StageInput& input = stage_.inputs.emplace_back(branch.finish(row.values));
-            input.columns = fieldsOf(row.values);
+            input.columns = fieldsOf(row.values, graph_);
             input.key = row.key;
             input.retracts = input.fromSource
                                  ? plan_.sources[input.from].envelope != Envelope::kNone
@@ -443,26 +457,12 @@ private:
         }
     }
 
-    // `row`: of the stage's other inputs.
-    void addSeed(const Scalars& row)
-    {
-        ProjectStep nulls;
-        for (const Scalar& value : row)
-            nulls.columns.push_back({.type = value.type});
-        stage_.inputs.push_back({.fromSource = true,
-                                 .steps = {std::move(nulls)},
-                                 .columns = fieldsOf(row),
-                                 .isSeed = true});
-        for (StageInput& input : stage_.inputs)
-            input.columns.back().name = "present";
-    }
-
     Status addStage(Operator operation, const Scalars& emitted)
     {
         if (plan_.stages.size() == Plan::kStagesMax)
             return tooLargeAt(node_.at, "the job", Plan::kStagesMax, "stages");
         stage_.operation = std::move(operation);
-        stage_.emitted = stage_.columns = fieldsOf(emitted);
+        stage_.emitted = stage_.columns = fieldsOf(emitted, graph_);
         stage_.retracts = node_.traits.retracts;
         stage_.ttlMs = node_.ttlMs;
         flow_ = {Branch(false, plan_.stages.size(), emitted.size(), positionsIn(emitted))};

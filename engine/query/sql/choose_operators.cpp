@@ -106,7 +106,13 @@ public:
         }
         FS_TRY_STATUS(std::visit(*this, node_.operation));
         if (traits_.retracts) traits_.times.clear();
-        if (!keepsStateOfKeys(node_)) node_.ttlMs = 0;
+        // Rows that may still be retracted are kept upstream anyway, so expiry would only lose
+        // them.
+        const auto keepsRows = [](const Node* input) {
+            return input->traits.retracts && !input->traits.forgets;
+        };
+        if (!keepsStateOfKeys(node_) || std::ranges::any_of(node_.inputs, keepsRows))
+            node_.ttlMs = 0;
         traits_.forgets =
             node_.ttlMs > 0 || std::ranges::any_of(node_.inputs, [](const Node* input) {
                 return input->traits.forgets;

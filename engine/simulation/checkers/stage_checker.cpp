@@ -209,7 +209,8 @@ private:
     void follow(ShardId id, Input to, BytesView packed)
     {
         const sql::StageInput& input = plan_.stages[to.first].inputs[to.second];
-        if (!steps_.contains(to)) steps_.emplace(to, sql::StepChain::compile(input.steps).value());
+        if (!steps_.contains(to))
+            steps_.emplace(to, sql::StepChain::compile(input.steps, simulatedLookup(0, 0)).value());
         sql::RowBatch rows(plan_.stages[input.from].columns);
         sql::ValueContext values;
         const bool computed =

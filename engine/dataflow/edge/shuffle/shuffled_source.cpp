@@ -35,7 +35,7 @@ public:
             parsed_.lines.push_back(lines[row]);
             pick(row);
         }
-        parsed_.rejectOrigins = std::move(rejectOrigins);
+        parsed_.rejects.origins = std::move(rejectOrigins);
     }
 
     Status addReceived(Bytes frames)

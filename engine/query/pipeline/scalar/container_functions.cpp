@@ -257,6 +257,7 @@ Bytes withValueAt(KernelCall& c, BytesView parent, std::span<const BytesView> pa
     if (!items.isArray() && !items.isObject()) return Bytes(parent);
     const BytesView step = json::textOf(path[0], c.context);
     std::int64_t index = parseCell(step, {TypeKind::kBigint}).value_or(INT64_MAX);
+    if (items.isArray() && index == INT64_MAX) return Bytes(parent);
     if (index < 0) index += json::itemCount(parent);
     const bool mayAdd = path.size() == 1;
     Bytes out = items.isObject() ? "{" : "[";

@@ -229,6 +229,9 @@ Result<Scalar> comparisonCall(const std::string& name, Scalars pair)
     const bool mayBeKey = name == "=" && !isLiteral(pair[0]) && !isLiteral(pair[1]);
     for (std::size_t i = 0; i < 2 && name != "=" && name != "<>"; ++i) {
         const DataType other = pair[1 - i].type;
+        if (pair[i].type.form == TypeForm::kArray)
+            return Error{Errc::kUnsupported,
+                         name + " does not order arrays: compare their elements"};
         if (pair[i].type.kind == TypeKind::kJson
             && (other.isNumber() || other.kind == TypeKind::kJson))
             FS_TRY_STATUS(convert(pair[i], {TypeKind::kDouble}));

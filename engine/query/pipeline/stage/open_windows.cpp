@@ -80,8 +80,10 @@ private:
             if (input.fromSource || !mayEmit(stages[input.from])) continue;
             const Result<StepChain> steps = StepChain::compile(input.steps);
             if (stages[input.from].shuffle || !steps.ok())
-                return Error{Errc::kInvalid, "--open-windows: the rows of stage " + stages[input.from].name + " pass a shuffle or a lookup before they reach this view: "
-"create a view of the window itself"};
+                return Error{Errc::kInvalid,
+                             "--open-windows: the rows of stage " + stages[input.from].name
+                                 + " pass a shuffle or a lookup before they reach this view: "
+                                   "create a view of the window itself"};
             FS_TRY(RowBatch received, rowsOf(static_cast<std::uint32_t>(input.from + 1)));
             if (received.size() > 0) FS_TRY_STATUS(steps->run(received, texts_));
             if (received.size() > 0) rows = std::move(received);

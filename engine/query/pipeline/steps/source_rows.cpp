@@ -343,7 +343,7 @@ std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange) co
         for (const auto& [record, fault] : texts[i].faults) {
             rejectInBlock(record, fault.reason, block);
             if (fault.reason == RejectReason::kColumnType)
-                block.rejectDetails[record] = fault.detail;
+                block.rejects.details[record] = fault.detail;
         }
         std::vector<std::uint32_t> kept = allRows(rows.size());
         std::erase_if(kept, [&](auto row) { return !records.isData(texts[i].records[row]); });

@@ -131,7 +131,8 @@ public:
         if (!isNumeric && 2 * count({kDate, kTimestamp}) < total()) return {};
         return "is TEXT because of '" + readable(examples_.at(kText), 40)
                + "', so its other values are not compared as " + (isNumeric ? "numbers" : "times")
-               + ": declare it, or set the option 'null'";
+               + (parseNumber(examples_.at(kText)) ? ": declare it if that is wrong"
+                                                   : ": declare it, or set the option 'null'");
     }
 
 private:
@@ -159,6 +160,10 @@ private:
                                      ? value
                                      : forms_.plainNumber(value, scratch_.texts).value_or("");
         if (!parseNumber(number)) return kindOfText(value);
+        // 12E3 is more often an article number than 12,000.
+        if (!isJson_ && number.find_first_not_of("0123456789eE") == BytesView::npos
+            && number.find_first_of("eE") != BytesView::npos)
+            return TypeKind::kText;
         if (const std::size_t point = number.find_first_of(".eE"); point != BytesView::npos) {
             // Such digits are those of a binary fraction.
             constexpr std::size_t kDoubleDigits = 16;

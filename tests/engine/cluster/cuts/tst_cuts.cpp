@@ -121,7 +121,7 @@ StreamSchema flagJob(const std::string& key, const std::string& operation, const
 StreamSchema sqlJob(const char* query)
 {
     const auto table = [](const std::string& name) {
-        return "CREATE TABLE " + name + " (id BIGINT, at TIMESTAMP, v DOUBLE, "
+        return "CREATE TABLE " + name + " (id BIGINT, at TIMESTAMP(3), v DOUBLE, "
 "WATERMARK FOR at AS at - INTERVAL '5' MINUTE) "
 "WITH (connector='kafka', brokers='h', partitioned_by='id', topic='" + name + "');";
     };

@@ -94,7 +94,7 @@ void collect(const RowBatch& rows, RowsBySlot& all)
 std::unique_ptr<LocalRun> runLocally(const std::string& query, const LocalOptions& options)
 {
     const Plan plan = compileSql(
-                          "CREATE TABLE t (k BIGINT, ts TIMESTAMP, WATERMARK FOR ts AS ts - "
+                          "CREATE TABLE t (k BIGINT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - "
                           "INTERVAL '1' SECOND) WITH (uri = 'csv:t.csv');"
                           + query)
                           .value();

@@ -143,9 +143,9 @@ IntervalDecision decidePromise(const IntervalPolicySetting& policy, const NodeIn
 
 void LoadPolicyTest::promise_whenLoadGrows_shortensTheInterval()
 {
-    // (0.8 - 0.05) * 0.5 - 0.5 * 0.05 = 0.35 s of work at half load: every 700 ms.
+    // (0.8 - 0.075) * 0.5 - 0.5 * 0.075 = 0.325 s of work at half load: every 650 ms.
     const auto half = decidePromise({}, inputsOf(0.5));
-    QVERIFY(half.ms == 699U || half.ms == 700U);
+    QVERIFY(half.ms == 649U || half.ms == 650U);
     QVERIFY(half.reachable);
     QVERIFY(decidePromise({}, inputsOf(0.3)).ms > half.ms);
     QVERIFY(decidePromise({}, inputsOf(0.6)).ms < half.ms);
@@ -158,7 +158,7 @@ void LoadPolicyTest::promise_forSeveralShards_isOfTheirNode()
     QVERIFY(busy.ms < calm.ms);
     // Together they have as much behind their checkpoints as one that does all of it.
     const double behind = 0.4 * busy.ms + 0.1 * calm.ms;
-    QVERIFY(std::abs(behind - 350) < 2);
+    QVERIFY(std::abs(behind - 325) < 2);
 }
 
 void LoadPolicyTest::promise_whenIdle_isTheLongestInterval()
