@@ -89,7 +89,8 @@ constexpr std::array<std::string_view, 5> kWords = {"", "a", "ab", "b",
                                                     "a text longer than sixteen bytes"};
 constexpr const char* kTables =
     "CREATE TABLE a (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP, WATERMARK FOR t AS t);\n"
-    "CREATE TABLE b (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP, WATERMARK FOR t AS t - @6);\n"
+    "CREATE TABLE l (id BIGINT, w BIGINT) WITH (connector = 'sqlite', path = 'l.db');\n"
+    "CREATE TABLE b (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP(3), WATERMARK FOR t AS t - @6);\n"
     "CREATE TABLE c (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP) WITH (envelope = 'debezium', "
     "state = 'none');\n"
     "CREATE TABLE u (k BIGINT PRIMARY KEY, v BIGINT, s TEXT, t TIMESTAMP) WITH (envelope = "
@@ -103,14 +104,45 @@ struct Change {
     bool retracts = false;
 };
 
+bool isInMicros(const Column& column) { return column.type == preciseType(TypeKind::kTimestamp); }
+
+// The table l: the id n has n rows, whose w are 0 to n - 1, for n up to 2.
+class SmallLookup final : public LookupTable {
+public:
+    explicit SmallLookup(Fields columns) : columns_(std::move(columns)) {}
+
+    Result<Matches> find(const RowBatch& keys, ValueContext& /*context*/) override
+    {
+        Matches matches{{}, RowBatch(columns_).columns};
+        for (std::uint32_t row = 0; row < keys.size(); ++row) {
+            const std::int64_t id = keys.columns.front().cells[row];
+            for (std::int64_t w = 0; w < id && id <= 2; ++w) {
+                matches.rows.push_back(row);
+                for (std::size_t i = 0; i < columns_.size(); ++i)
+                    matches.columns[i].cells.push_back(columns_[i].name == "id" ? id : w);
+            }
+        }
+        return matches;
+    }
+
+private:
+    Fields columns_;
+};
+
+std::shared_ptr<LookupTable> openSmallLookup(const LookupStep& step)
+{
+    return std::make_shared<SmallLookup>(step.columns);
+}
+
 std::string rowText(const RowBatch& rows, std::size_t row, const ColumnList& columns)
 {
     std::string text;
     for (const std::size_t i : columns) {
         const Column& column = rows.columns[i];
-        text += column.isNullAt(row)   ? "NULL"
-                : column.type.isText() ? std::string(column.texts[row])
-                                       : std::to_string(column.cells[row]);
+        text += column.isNullAt(row) ? "NULL"
+                : column.type.isText()
+                    ? std::string(column.texts[row])
+                    : std::to_string(isInMicros(column) ? column.millisAt(row) : column.cells[row]);
         text += '|';
     }
     return text;
@@ -182,7 +214,7 @@ private:
         for (const Stage& stage : plan.stages)
             operators.insert(stage.operation.index());
         FS_TRY(const auto job,
-               LocalRun::start(plan, {},
+               LocalRun::start(plan, openSmallLookup,
                                {random_.chance(150), random_.chance(200) ? 3 : UINT32_MAX,
                                 random_.chance(150) ? 4000 : SIZE_MAX, partitions_}));
         FS_TRY_STATUS(feed(plan, *job));
@@ -249,7 +281,8 @@ private:
                 FS_TRY_STATUS(insert.run());
             }
         }
-        return {};
+        return database_->execute(
+            "CREATE TABLE l (id, w); INSERT INTO l VALUES (1, 0), (2, 0), (2, 1)");
     }
 
     std::string anyRelation()
@@ -314,7 +347,7 @@ private:
                 rows.columns[i].texts.push_back(cell == 0 ? kZeroLengthText
                                                           : kWords[static_cast<std::size_t>(cell)]);
             else
-                rows.columns[i].cells.push_back(cell);
+                rows.columns[i].cells.push_back(isInMicros(rows.columns[i]) ? cell * 1000 : cell);
         }
         rows.endRow(change.retracts, origin, 0);
     }
