@@ -67,7 +67,7 @@ TYPES = [
     ("bit(1)", "BOOLEAN", "{}::int::boolean::text", "'1'"),
     ("json", "JSON", TEXT, "'[1, null]'"),
     ("jsonb", "JSON", TEXT, "jsonb_build_object('a', large(3))", "'\"a\"'"),
-    ("jsonb", "JSONB", "replace({}::text, ' ', '')", "jsonb_build_object('b', 1, 'a', large(7))"),
+    ("jsonb", "JSONB", TEXT, "jsonb_build_object('b', 1, 'a', large(7))"),
     ("hstore", "JSON", "replace(to_json({})::text, ' ', '')", "hstore('a', large(4))"),
     ("date", "DATE", "least(greatest({}, '0001-01-01'), '9999-12-31')", *TIMES),
     ("timestamp(3)", "TIMESTAMP", ISO, *TIMES),
