@@ -41,7 +41,7 @@ FORMS = {
             "round({wide}, 3); floor({wide}); {wide} % 0.7",
     "exact": "{exact} + {wide}; {exact} * {exact}; round({exact} / nullif({cents}, 0), 6);"
              "round({cents} / nullif({whole}, 0), 12); trunc({exact}, 1); ceil({exact});"
-             "{whole}::numeric; extract(epoch FROM {instant})",
+             "{whole}::numeric; extract(epoch FROM {instant})::numeric(20, 6)",
     "approx": "{approx} + {approx}; {approx} * 2; {approx} / 4; {whole}::double precision",
     "word": "{word} || {word}; lower({word}); left({word}, 1); {code}::text; {token}::text;"
             "encode({blob}, 'hex'); {doc} ->> 'a'; to_char({wall}, 'YYYY-MM-DD HH24:MI:SS.US');"

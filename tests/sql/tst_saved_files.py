@@ -17,7 +17,7 @@ INFERRED = "CREATE TABLE t WITH (path = 't.csv');"
 SELECTED = "SELECT t.id, day + 1, round(total * 2, 2) FROM "
 USES = {"declared": DECLARED + SELECTED + "t", "inferred": INFERRED + SELECTED + "t",
         "lookup": DECLARED + "CREATE TABLE ids (id BIGINT) WITH (path = 'ids.csv');" + SELECTED
-                  + "ids JOIN t FOR SYSTEM_TIME AS OF proctime() ON t.id = ids.id"}
+        + "ids JOIN t FOR SYSTEM_TIME AS OF proctime() ON t.id = ids.id"}
 
 
 class SavedFiles(ProgramTest):

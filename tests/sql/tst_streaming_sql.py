@@ -75,6 +75,10 @@ class StreamingSql(ProgramTest):
             self.assertEqual(rows.fetchall(), [
                 (b"100000000000000000001", b"1.000000000000000001", 2, 0.67),
                 (b"100000000000000000002", b"1.000000000000000002", 1, 0.67)])
+        self.finish("--reprocess", "--query", EVENTS + """
+            CREATE TABLE o (whole NUMERIC, n BIGINT) WITH (connector = 'sqlite', path = 'o.db');
+            SELECT v, n FROM t JOIN o ON whole = 100000000000000000000 + v""")
+        self.assertEqual(joined(self.results()), "1,2 1,2 2,1")
 
     def test_a_watermark_on_a_computed_column(self):
         self.append("t.csv", "day,second", "2026-03-01,5", "2026-03-01,70", "2026-03-01,6")

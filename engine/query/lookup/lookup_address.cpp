@@ -83,7 +83,7 @@ Status readCsvOptions(LookupOptionReader& options, std::vector<std::string>& wor
         words.back().append("=").append(value);
         const Result<Dialect> dialect = dialectOfWords(words);
         if (!dialect.ok() && name == "delimiter") return wrongLookupOption(name, "';' or 'tab'");
-        FS_TRY_STATUS(dialect);
+        if (!dialect.ok()) return dialect.error();
     }
     FS_TRY_STATUS(FieldForms::of(dialectOfWords(words).value()));
     return {};

@@ -12,8 +12,9 @@ namespace {
 // How a key column is compared.
 enum class SqliteKeyForm : std::uint8_t {
     kPlain,
-    kTrimmed,      // COLLATE RTRIM
-    kNumberAsText  // a fraction in a column that does not convert texts to numbers
+    kTrimmed,       // COLLATE RTRIM
+    kNumberAsText,  // a fraction in a column that does not convert texts to numbers
+    kNumberAsBlob   // as the SQLite sink stores a wide decimal
 };
 
 // The column's affinity is TEXT or BLOB, by section 3.1 of sqlite.org/datatype3.html.
@@ -91,6 +92,14 @@ private:
     {
         const TypeKind kind = field.type.kind;
         if (kind == TypeKind::kDate || kind == TypeKind::kTimestamp) return SqliteKeyForm::kPlain;
+        if (kind == TypeKind::kNumeric) {
+            // BLOBs sort after all other values, so an index finds them.
+            FS_TRY(
+                const std::int64_t hasBlobs,
+                database.number("SELECT EXISTS (SELECT 1 FROM " + quotedIdentifier(address_.table)
+                                + " t WHERE t." + quotedIdentifier(field.name) + " >= x'')"));
+            if (hasBlobs != 0) return SqliteKeyForm::kNumberAsBlob;
+        }
         if (field.type.isNumber() && kind != TypeKind::kBigint) {
             FS_TRY(SqliteStatement keepsTexts, database.prepare(kSqliteKeepsTexts));
             FS_TRY_STATUS(keepsTexts.bind(address_.table).bind(field.name).step());
@@ -128,6 +137,9 @@ private:
         std::string name = "t." + quotedIdentifier(field.name);
         // A cast turns any text into a number, but only a numeral equals its cast.
         const std::string number = "CAST(" + name + " AS NUMERIC)";
+        if (form == SqliteKeyForm::kNumberAsBlob)
+            return "iif(typeof(" + name + ") <> 'text' OR " + name + " = " + number + ", " + number
+                   + ", NULL)";
         if (form == SqliteKeyForm::kNumberAsText)
             return "iif(" + name + " = " + number + ", " + number + ", NULL)";
         if (field.type.kind == TypeKind::kDate) return "date(" + name + ", 'auto')";
@@ -170,7 +182,8 @@ private:
             equal.append(" AND m.").append(name).append(" = ").append(joined(key));
             const bool isDecimal = field.type.isExact() && field.type.kind != TypeKind::kBigint;
             digits += isDecimal || (isTime && field.type.scale > 0)
-                          ? ", iif(typeof(m." + quotedIdentifier(field.name) + ") = 'text', "
+                          ? ", iif(typeof(m." + quotedIdentifier(field.name)
+                                + ") IN ('text', 'blob'), "
                                 + (isTime ? written : "k.value -> " + std::to_string(i)) + ", NULL)"
                           : ", NULL";
         }

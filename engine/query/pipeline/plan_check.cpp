@@ -4,9 +4,9 @@
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/time_zone.h"
 #include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/row_batch.h"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 namespace foreshard::sql {
@@ -246,9 +246,7 @@ CheckedRow emittedRow(const Operator& operation, const StageInput& left, const S
                        const RowKinds timed = extended(row, {TypeKind::kTimestamp});
                        return rowIf((!one.begins || conditionFits(*one.begins, timed))
                                         && (!one.lasts || conditionFits(*one.lasts, timed))
-                                        && left.key.size() == row.size()
-                                        && std::ranges::equal(
-                                            left.key, std::views::iota(std::size_t{0}, row.size())),
+                                        && left.key == allColumns(row.size()),
                                     row);
                    },
                    [&](const WatermarkOperator&) {

@@ -41,7 +41,7 @@ const std::string& spanTextOf(const Syntax& span)
 // 0 unless the span is a whole number of months.
 std::int64_t monthsOf(const Syntax& span)
 {
-    constexpr std::int64_t kMonthsMax = 12 * 90;
+    constexpr std::int64_t kMonthsMax = std::int64_t{12} * 90;
     const CalendarSpan parsed = parseCalendarSpan(spanTextOf(span)).value_or(CalendarSpan{});
     return parsed.ms == 0 && parsed.months > 0 && parsed.months <= kMonthsMax ? parsed.months : 0;
 }

@@ -32,6 +32,7 @@ struct InputRow {
     std::vector<SortKey> addOrder(const std::vector<BoundOrder>& keys)
     {
         std::vector<SortKey> order;
+        order.reserve(keys.size());
         for (const BoundOrder& one : keys)
             order.push_back({placeIn(values, one.value), one.descending, one.nullsFirst});
         return order;

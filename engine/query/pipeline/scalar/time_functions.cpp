@@ -135,11 +135,12 @@ Result<Kernel> prepareTruncate(const Scalar& call)
 
 std::int64_t binTime(KernelCall& c)
 {
-    if (c.cell(0) <= 0 || c.millis(0) > kSpanMaxMs)
-        return c.fail("the stride is not between 1 ms and 100 years");
     const auto micros = [&c](std::size_t i) { return static_cast<std::int64_t>(allMicros(c, i)); };
+    const std::int64_t stride = micros(0);
+    if (c.cell(0) <= 0 || stride <= 0 || c.millis(0) > kSpanMaxMs)
+        return c.fail("the stride is not between 1 ms and 100 years");
     const std::int64_t origin = c.has(2) ? micros(2) : 0;
-    const std::int64_t start = origin + floorTo(micros(1) - origin, micros(0));
+    const std::int64_t start = origin + floorTo(micros(1) - origin, stride);
     return c.ofTime(floorTo(start, 1000) / 1000, start - floorTo(start, 1000));
 }
 
