@@ -36,6 +36,8 @@ class Shuffles(PartitionedTest):
                 avg(total / 7.0) FROM o GROUP BY shop""",
             "cumulated": """SELECT shop, window_end, percentile(total, 0.9)
                 FROM cumulate(o, ts, '1m', '5m') GROUP BY shop, window_start, window_end""",
+            "counted": """SELECT shop, window_end, count(*), sum(total / 7.0)
+                FROM tumble(o, ts, '5m') GROUP BY shop, window_start, window_end""",
             "versioned": """SELECT a.n, b.n AS since FROM o a JOIN o FOR SYSTEM_TIME AS OF a.ts b
                 ON b.customer = 'c' || a.total""",
             "recent": """SELECT shop, count(*) FROM o WHERE ts > now() - INTERVAL '30000' DAY
@@ -51,6 +53,9 @@ class Shuffles(PartitionedTest):
         self.run_alone()
         for name in views:
             self.assert_as_alone("--view", name)
+        self.assert_as_alone("--view", "cumulated", "--open-windows")
+        self.assert_as_alone("--view", "counted", "--open-windows")
+        self.assertIn('shop="s3"', self.machines[0].call("locate", "--key", "s3").stdout)
 
     def test_windows_close_despite_an_empty_partition(self):
         orders = NatsOrders(self, inputs=2, keyed=False)

@@ -96,6 +96,20 @@ class SourceTables(ProgramTest):
             "3.33|2026-03-01T10:00:00.000Z|"])
         self.assert_rejects("decimal.handling.mode=string")
 
+    def test_metadata_of_messages(self):
+        kafka = Kafka(self)
+        topic = kafka.topic()
+        for key in "ab":
+            kafka.send(topic, '{"n": 7}', 0, key=key)
+        kafka.flush()
+        self.finish("--query", f"""CREATE TABLE t (n BIGINT, k TEXT METADATA FROM 'key',
+            `offset` BIGINT METADATA VIRTUAL, sent TIMESTAMP_LTZ(3) METADATA FROM 'timestamp',
+            WATERMARK FOR sent AS sent - INTERVAL '1' MINUTE)
+            WITH (connector = 'kafka', brokers = '{kafka.brokers}', topic = '{topic}');
+            SELECT k, max(`offset`), sum(n), year(window_end) > 2000 FROM tumble(t, sent, '1h')
+            GROUP BY k, window_start, window_end""")
+        self.assertEqual(self.results()[1:], [["a", "0", "7", "true"], ["b", "1", "7", "true"]])
+
     def upsert_topic(self, *messages):
         kafka = Kafka(self)
         topic = kafka.topic()
