@@ -76,6 +76,15 @@ Status checkTableOptions(const sql::Options& options, sql::TableUse use)
 // By the tables' resolved options.
 using InferredTables = std::map<sql::Options, InspectedTable>;
 
+// A query often fails because one value has made a column TEXT.
+Error withInferenceDoubts(Error error, const InferredTables& inferred)
+{
+    for (const auto& [options, table] : inferred)
+        for (const auto& [column, doubt] : table.inferred.doubts)
+            error = error.withSuffix("; the inferred column " + printable(column) + " " + doubt);
+    return error;
+}
+
 Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
 {
     SqlJob job;
@@ -128,7 +137,9 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
         FS_TRY(inferred[options], inferTable(options));
         return inferred[options].inferred.columns;
     };
-    FS_TRY(sql::Plan plan, sql::compileSql(text, compile));
+    Result<sql::Plan> compiled = sql::compileSql(text, compile);
+    if (!compiled.ok()) return withInferenceDoubts(compiled.error(), inferred);
+    sql::Plan plan = std::move(compiled).value();
     for (sql::Options* options : sql::tableOptionsOf(plan)) {
         FS_TRY(*options, resolvedOptions(*options, folder));
     }

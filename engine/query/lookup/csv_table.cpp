@@ -77,8 +77,9 @@ Result<Dialect> dialectOfLookup(BytesView text, std::vector<std::string> words,
     FS_TRY(const Dialect given, dialectOfWords(words));
     const TextPiece start{Bytes(text.substr(
         0, text.size() <= kSampledBytes ? kSampledBytes : text.rfind('\n', kSampledBytes)))};
-    const DetectedForms found =
-        detectTableForms(sampleCsv({&start, 1}, given, names), step.columns, given);
+    const TableSample sample = sampleCsv({&start, 1}, given, names);
+    FS_TRY_STATUS(checkDayNumbers(sample, step.columns, given));
+    const DetectedForms found = detectTableForms(sample, step.columns, given);
     words.insert(words.end(), found.words.begin(), found.words.end());
     return dialectOfWords(std::move(words));
 }

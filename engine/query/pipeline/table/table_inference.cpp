@@ -205,6 +205,25 @@ private:
 
 }  // namespace
 
+Status checkDayNumbers(const TableSample& sample, const Fields& declared, const Dialect& dialect)
+{
+    // The years 1954 to 2119.
+    const auto isDayNumber = [](BytesView text) {
+        const double number = parseNumber(text).value_or(0);
+        return number >= 20'000 && number <= 80'000;
+    };
+    for (const SampledColumn& column : sample.columns) {
+        const auto field = std::ranges::find(declared, column.name, &Field::name);
+        if (field == declared.end() || sample.isJson || !dialect.timeFormats.empty()
+            || (field->type.kind != TypeKind::kDate && field->type.kind != TypeKind::kTimestamp)
+            || column.values.empty() || !std::ranges::all_of(column.values, isDayNumber))
+            continue;
+        return Error{Errc::kInvalid, "column " + readable(column.name, 60) + " has numbers like " + readable(column.values[0], 20) + ", which as seconds are in 1970: set time_format = 'excel' for a "
+            "spreadsheet's dates, or 'days' or 's'"};
+    }
+    return {};
+}
+
 DetectedForms detectTableForms(const TableSample& sample, const Fields& declared,
                                const Dialect& dialect)
 {
@@ -233,6 +252,8 @@ DetectedForms detectTableForms(const TableSample& sample, const Fields& declared
             "rows of bare delimiters, which are skipped unless empty_rows = 'keep'");
     }
     nameOptions(found);
+    if (const Status days = checkDayNumbers(sample, declared, dialect); !days.ok())
+        found.doubts.push_back(days.error().message);
     return found;
 }
 

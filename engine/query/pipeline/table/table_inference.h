@@ -11,6 +11,9 @@ namespace foreshard::sql {
 DetectedForms detectTableForms(const TableSample& sample, const Fields& declared,
                                const Dialect& dialect);
 
+// Fails if a declared time has a spreadsheet's day numbers, which would be read as seconds.
+Status checkDayNumbers(const TableSample& sample, const Fields& declared, const Dialect& dialect);
+
 struct InferredColumns {
     Fields columns;
     std::map<std::string, std::string> doubts = {};  // by column

@@ -40,6 +40,18 @@ class SavedFiles(ProgramTest):
             done = self.run_on("id,day,total\n1,01/03/2026,1\n", table + "SELECT day FROM t", None)
             self.assertIn("time_format", done.stderr)
 
+    def test_day_numbers_of_a_spreadsheet_name_the_option(self):
+        self.append("ids.csv", "id", "1")
+        text = "id,day,total\n1,46082,1\n"
+        for query in USES["lookup"], DECLARED.replace("DATE", "TIMESTAMP") + "SELECT day FROM t":
+            self.assertIn("time_format = 'excel'", self.run_on(text, query, None).stderr)
+        self.run_on(text, USES["lookup"].replace("'t.csv'", "'t.csv', time_format = 'excel'"))
+        self.assertEqual(self.results()[1:], [["1", "2026-03-02", "2.00"]])
+
+    def test_a_type_error_names_the_value_that_made_a_column_text(self):
+        done = self.run_on("total\n1.5\n#DIV/0!\n2\n", INFERRED + "SELECT total * 2 FROM t", 2)
+        self.assertIn("column total is TEXT because of '#DIV/0!'", done.stderr)
+
     def test_inference_reads_the_whole_file_and_prints_its_choice(self):
         rows = "".join(f"{n},{n},1.10\n" for n in range(40_000))
         done = self.run_on(f"n,code,total\n{rows}0.5,007,2.20\n",
