@@ -169,6 +169,7 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kIgnoreParcelGap, kLostTails},
         {Mutant::kCopyWithoutSync, kLostTails},
         {Mutant::kCommitBeforeSinkCheck, kLostCopies},
+        {Mutant::kJoinBeforeWatermark, "all,pipelines"},
         {Mutant::kLoseTombstone, "all,pipelines,spill"}};
     for (const auto& [bug, faults] : kFaults)
         if (bug == planted && command.faults == "all") command.faults = faults;

@@ -49,6 +49,7 @@ enum class Mutant : std::uint8_t {
     kAckBeforeShuffle,          // a producer's chunk is acknowledged by the bytes of the shuffle
     kRecordUnfilledSink,        // a job record lists an added sink before that has been filled
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
+    kJoinBeforeWatermark,       // a temporal join does not wait for further versions
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
     kRaftReadsUnasked,          // a leader answers a read without asking whether it still leads
@@ -69,7 +70,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 31> kMutantNames{{
+inline constexpr std::array<MutantName, 32> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -101,6 +102,7 @@ inline constexpr std::array<MutantName, 31> kMutantNames{{
     {Mutant::kAckBeforeShuffle, "ack-before-shuffle"},
     {Mutant::kRecordUnfilledSink, "record-unfilled-sink"},
     {Mutant::kLoseTombstone, "lose-tombstone"},
+    {Mutant::kJoinBeforeWatermark, "join-before-watermark"},
 }};
 
 // In the control log's replication: found by the scripts and seeds of

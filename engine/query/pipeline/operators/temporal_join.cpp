@@ -1,5 +1,6 @@
 // FOR SYSTEM_TIME AS OF an event time. A key has its versions, and the rows that wait until the
 // watermark rules out a further version for them. See FORMAT.md.
+#include "engine/common/base/mutant.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/sort_key.h"
@@ -212,6 +213,7 @@ private:
                 else
                     key.hold(rows, row, columns);
             }
+            if (mutant(Mutant::kJoinBeforeWatermark)) key.release(kNeverMs);
         }
     }
 
