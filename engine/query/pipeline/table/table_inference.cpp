@@ -218,8 +218,10 @@ Status checkDayNumbers(const TableSample& sample, const Fields& declared, const 
             || (field->type.kind != TypeKind::kDate && field->type.kind != TypeKind::kTimestamp)
             || column.values.empty() || !std::ranges::all_of(column.values, isDayNumber))
             continue;
-        return Error{Errc::kInvalid, "column " + readable(column.name, 60) + " has numbers like " + readable(column.values[0], 20) + ", which as seconds are in 1970: set time_format = 'excel' for a "
-            "spreadsheet's dates, or 'days' or 's'"};
+        const std::string found = "column " + readable(column.name, 60) + " has numbers like "
+                                  + readable(column.values[0], 20);
+        return Error{Errc::kInvalid, found + ", which as seconds are in 1970"}.withAdvice(
+            "set time_format = 'excel' for a spreadsheet's dates, or 'days' or 's'");
     }
     return {};
 }
