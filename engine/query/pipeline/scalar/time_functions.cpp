@@ -63,7 +63,6 @@ Result<CalendarSpan> unitSetting(const Scalar& call)
             + "': use millisecond, second, minute, hour, day, week, month, quarter or year"};
 }
 
-// With one argument, the function has the name of its field.
 // A time without an offset is in the given zone.
 Result<Kernel> prepareInstant(const Scalar& call)
 {
@@ -79,6 +78,7 @@ Result<Kernel> prepareInstant(const Scalar& call)
     });
 }
 
+// With one argument, the function has the name of its field.
 Result<Kernel> prepareExtract(const Scalar& call)
 {
     const std::string& name = call.arguments.size() == 1 ? call.text : call.arguments[0].text;
