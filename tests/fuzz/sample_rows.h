@@ -1,5 +1,6 @@
 #pragma once
 // Valid rows of any column types, as seeds and as the input of fuzzed plans.
+#include "engine/common/base/check.h"
 #include "engine/query/pipeline/plan.h"
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
