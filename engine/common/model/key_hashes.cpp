@@ -22,4 +22,21 @@ namespace foreshard {
     });
 }
 
+[[gnu::flatten]] std::vector<std::uint64_t> textHashes(std::span<const BytesView> texts)
+{
+    std::vector<std::uint64_t> hashes(texts.size());
+    std::uint64_t* to = hashes.data();
+    for (const BytesView text : texts)
+        *to++ = XXH3_64bits(text.data(), text.size());
+    return hashes;
+}
+
+std::vector<std::uint64_t> keyHashes(std::span<const BytesView> keys)
+{
+    std::vector<std::uint64_t> hashes = textHashes(keys);
+    for (std::size_t i = 0; i < keys.size(); ++i)
+        hashes[i] = keyHashOf(keys[i], hashes[i]);
+    return hashes;
+}
+
 }  // namespace foreshard

@@ -9,6 +9,7 @@
 #include "engine/common/wire/little_endian.h"
 #include "engine/common/wire/stage_mark.h"
 
+#include <array>
 #include <lz4.h>
 #include <utility>
 
@@ -48,6 +49,26 @@ bool splitPayload(BytesView payload, FrameHeader& header, BytesView& body)
     if (hasProgress && progress == 0) return false;
     header.sourceAfter.stageProgress = reader.takeBytes(progress);
     return reader.ok() && reader.rest().size() < kWord && body.size() % kWord == 0;
+}
+
+// 0: the result needs more room.
+std::size_t compressWithLz4(BytesView input, std::span<char> room)
+{
+    return static_cast<std::size_t>(LZ4_compress_default(
+        input.data(), room.data(), static_cast<int>(input.size()), static_cast<int>(room.size())));
+}
+
+// LZ4 finds repeats in any text, but takes five times as long as compressFields(). A sample must
+// therefore show that it saves a further quarter.
+bool isLz4Better(BytesView input, std::size_t otherwise)
+{
+    constexpr std::size_t kSampleBytes = 8U << 10U;
+    if (otherwise <= input.size() / 4 * 3) return false;
+    const BytesView sample = input.substr(std::max(input.size(), kSampleBytes) / 2 - kSampleBytes / 2,
+                                          kSampleBytes);
+    std::array<char, kSampleBytes> room{};
+    const std::size_t wanted = sample.size() * otherwise / input.size() / 4 * 3;
+    return compressWithLz4(sample, std::span(room).first(wanted)) > 0;
 }
 
 Error damagedFrame(const std::string& what)
@@ -121,12 +142,11 @@ bool UnsealedFrame::compress()
     const std::size_t tail = isStageFrame(records()) ? kStageTailBytes : kWord;
     const BytesView input = records().substr(0, plain_.bodyBytes - tail);
     if (input.size() > kPayloadMax) return false;
-    const std::size_t room = input.size() / 4 * 3;
+    const std::size_t room = input.size() / 8 * 7;
     const Bytes block = makeBytes(room, [&](char* to) {
-        if (const std::size_t size = compressFields(input, {to, room}); size > 0) return size;
-        // Slower, but finds repeats in any text.
-        return static_cast<std::size_t>(LZ4_compress_default(
-            input.data(), to, static_cast<int>(input.size()), static_cast<int>(room)));
+        const std::size_t size = compressFields(input, {to, room});
+        if (!isLz4Better(input, size > 0 ? size : input.size())) return size;
+        return compressWithLz4(input, {to, room});
     });
     if (block.empty()) return false;
     const std::size_t padded = (block.size() + kWord - 1) / kWord * kWord;

@@ -192,9 +192,8 @@ void Ingest::goOn()
     // A shuffled source keeps receiving, and pauses its own share.
     if (paused && !reading_.shuffled && !reading_.holds && !pipeline_.needsLookahead())
         return readScheduled_ ? void() : readSoon(kPausedAgain);
-    // Stages add batches of their own and keep the processors busier, so only a full queue counts.
-    if (boxes_.batchesInFlight() >= options_.compressFromBatches * (stages_ ? 2 : 1))
-        compressUntil_ = boxes_.span().last + (stages_ ? kBatchesInFlightMax : kCompressedBatches);
+    if (boxes_.batchesInFlight() >= options_.compressFromBatches)
+        compressUntil_ = boxes_.span().last + kCompressedBatches;
     if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
     Routing tables = routing();
     if (stages_ && tables.asRows) return readSoon(kTimeEvery);  // stages need format 3

@@ -291,7 +291,7 @@ private:
 bool onlySends(const Stage& stage)
 {
     const auto* const group = std::get_if<GroupOperator>(&stage.operation);
-    return stage.shuffle
+    return stage.shuffle && stage.steps.empty()
            && (std::holds_alternative<PassOperator>(stage.operation)
                || (group != nullptr && group->partial));
 }

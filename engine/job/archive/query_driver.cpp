@@ -87,7 +87,7 @@ void QueryDriver::onScrub(const std::string& from, const ScrubRequest& request)
         Status status = CheckpointStore::readKept(
             env_.disk, dataDirectory_, info, [this](const CheckpointData& data) {
                 return StateManifest::isOne(data.state) ? Status{}
-                                                        : KeyedState(operator_).load(data.state);
+                                                        : checkPack(operator_, data.state);
             });
         const bool again = info.state == CheckpointState::kVerified;
         if (status.ok()) status = stateFiles_->check(env_.disk, dataDirectory_, info, again);

@@ -152,8 +152,8 @@ public:
             return Error{Errc::kBusy, task + "the engine stopped during a large output, whose rest "
                                          "would be written twice: omit --from-checkpoints"};
         OutputPacker packer;
-        sql::readView(state, output.columns,
-                      [&](const sql::RowBatch& rows) { sql::packSinkRows(output, rows, packer); });
+        plan_->compiled(stage).readView(
+            state, [&](const sql::RowBatch& rows) { sql::packSinkRows(output, rows, packer); });
         return PackedOutput{packer.count(), packer.take()};
     }
 
@@ -196,7 +196,7 @@ public:
             }
         };
         for (; !states.empty(); states.pop_back())
-            sql::readView(*states.back(), columns, add);
+            plan_->compiled(results_[index].stage).readView(*states.back(), add);
         return content;
     }
 

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/batch_codec.h"
 
+#include "engine/common/base/short_copy.h"
 #include "engine/common/wire/little_endian.h"
 
 #include <algorithm>
@@ -126,7 +127,7 @@ template <class T>
 void BatchEncoder::addSparse(const SparseColumn<T>& column)
 {
     if (column.empty()) return appendNumber(head_, kAbsentColumn);
-    addCells([&column](std::uint32_t row) { return column[row]; });
+    column.withReader(batch_->size(), [this](auto valueAt) { addCells(valueAt); });
 }
 
 std::size_t BatchEncoder::prepare(const RowBatch& batch, RowList rows)
@@ -167,7 +168,7 @@ void BatchEncoder::write(char* to) const
     for (const Column& column : batch_->columns) {
         if (!column.type.isText()) continue;
         for (const std::uint32_t row : rows_)
-            to += column.texts[row].copy(to, BytesView::npos);
+            to = copyShort(to, column.texts[row]);
     }
 }
 

@@ -1,13 +1,23 @@
 #include "engine/query/pipeline/packed_row.h"
 
 #include "engine/common/base/check.h"
+#include "engine/common/base/short_copy.h"
 #include "engine/common/base/split_mix.h"
+#include "engine/common/model/key_hashes.h"
 #include "engine/common/wire/little_endian.h"
+
+#include <utility>
 
 namespace foreshard::sql {
 namespace {
 
 constexpr std::uint32_t kNullLength = UINT32_MAX;
+
+inline char* packText(char* to, BytesView text)
+{
+    storeNumber(to, isNull(text) ? kNullLength : static_cast<std::uint32_t>(text.size()));
+    return copyShort(to + sizeof(kNullLength), text);
+}
 
 }  // namespace
 
@@ -29,10 +39,40 @@ void packRow(const RowBatch& batch, std::size_t row, std::span<const std::size_t
             to += sizeof(kNullCell);
             continue;
         }
-        const BytesView text = column.texts[row];
-        storeNumber(to, isNull(text) ? kNullLength : static_cast<std::uint32_t>(text.size()));
-        to += sizeof(kNullLength);
-        to += text.copy(to, text.size());
+        to = packText(to, column.texts[row]);
+    }
+}
+
+PackedRows::PackedRows(const RowBatch& batch, std::span<const std::size_t> columns,
+                       std::size_t headBytes)
+    : rows_(batch.size())
+{
+    if (rows_.empty()) return;
+    struct Source {
+        const std::int64_t* cells = nullptr;
+        const BytesView* texts = nullptr;
+    };
+    std::vector<Source> sources;
+    std::size_t bytes = headBytes * rows_.size();
+    for (const std::size_t i : columns) {
+        const Column& column = batch.columns[i];
+        const bool isText = column.type.isText();
+        sources.push_back({column.cells.data(), isText ? column.texts.data() : nullptr});
+        bytes += rows_.size() * (isText ? sizeof(kNullLength) : sizeof(kNullCell));
+        for (const BytesView text : std::span(column.texts).first(isText ? rows_.size() : 0))
+            bytes += text.size();
+    }
+    bytes_ = std::make_unique_for_overwrite<char[]>(bytes);
+    char* to = bytes_.get();
+    for (std::size_t row = 0; row < rows_.size(); ++row) {
+        const char* const begin = std::exchange(to, to + headBytes);
+        for (const Source source : sources) {
+            if (source.texts != nullptr)
+                to = packText(to, source.texts[row]);
+            else
+                storeNumber(std::exchange(to, to + sizeof(kNullCell)), source.cells[row]);
+        }
+        rows_[row] = {begin, to};
     }
 }
 
@@ -41,7 +81,8 @@ void unpackRow(BytesView& packed, std::span<Column> columns)
     NumberReader reader(packed);
     for (Column& column : columns) {
         if (!column.type.isText()) {
-            column.cells.push_back(reader.take<std::int64_t>());
+            const BytesView cell = reader.takeBytes(sizeof(kNullCell));
+            column.cells.push_back(cell.empty() ? 0 : loadNumber<std::int64_t>(cell.data()));
             continue;
         }
         const auto length = reader.take<std::uint32_t>();
@@ -55,12 +96,12 @@ std::vector<std::uint64_t> hashRows(const RowBatch& batch, const ColumnList& key
     std::vector<std::uint64_t> hashes(batch.size());
     for (const std::size_t i : key) {
         const Column& column = batch.columns[i];
-        for (std::size_t row = 0; row < hashes.size(); ++row) {
-            const std::uint64_t value = column.type.isText()
-                                            ? textHash(column.texts[row])
-                                            : static_cast<std::uint64_t>(column.cells[row]);
-            hashes[row] = SplitMix64(hashes[row] ^ value).next();
-        }
+        const auto mix = [&hashes](const auto& values) {
+            for (std::size_t row = 0; row < hashes.size(); ++row)
+                hashes[row] =
+                    SplitMix64(hashes[row] ^ static_cast<std::uint64_t>(values[row])).next();
+        };
+        column.type.isText() ? mix(textHashes(column.texts)) : mix(column.cells);
     }
     return hashes;
 }

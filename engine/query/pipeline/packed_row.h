@@ -3,6 +3,8 @@
 #include "engine/common/model/key_hash.h"
 #include "engine/query/pipeline/row_batch.h"
 
+#include <memory>
+
 namespace foreshard {
 
 // The partition that owns a key. It uses the bits of the hash that do not select the slot.
@@ -22,6 +24,20 @@ void packRow(const RowBatch& batch, std::size_t row, std::span<const std::size_t
 // REQUIRES: packRow() wrote cells of these types.
 void unpackRow(BytesView& packed, std::span<Column> columns);
 
+// All rows of a batch as packRow() writes them, each after `headBytes` undefined bytes.
+class PackedRows {
+public:
+    PackedRows(const RowBatch& batch, std::span<const std::size_t> columns, std::size_t headBytes);
+
+    std::span<const BytesView> all() const { return rows_; }
+    BytesView operator[](std::size_t row) const { return rows_[row]; }
+    char* headOf(std::size_t row) { return bytes_.get() + (rows_[row].data() - bytes_.get()); }
+
+private:
+    std::unique_ptr<char[]> bytes_;
+    std::vector<BytesView> rows_;
+};
+
 std::vector<std::uint64_t> hashRows(const RowBatch& batch, const ColumnList& key);
 // Sets each row's slot to one of [first, last), by the hash of its key. Keys of equal types and
 // values get the same slot in every batch and release.
@@ -37,6 +53,12 @@ inline void beginKey(Bytes& key, std::uint32_t slot, std::uint8_t tag)
     key.resize(kKeyHeadBytes);
     writeSlotPrefix(key.data(), slot);
     key[kSlotPrefixBytes] = static_cast<char>(tag);
+}
+inline Bytes withTag(BytesView key, std::uint8_t tag)
+{
+    Bytes other(key);
+    other[kSlotPrefixBytes] = static_cast<char>(tag);
+    return other;
 }
 inline std::uint8_t tagOfKey(BytesView key)
 {

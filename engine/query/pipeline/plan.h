@@ -206,6 +206,8 @@ struct Stage {
     std::optional<ColumnList> shuffle = {};
     // The operator forgets a key that had no row for this long, by the wall clock. 0: never.
     std::int64_t ttlMs = 0;
+    // The stage has the state and the outputs per frame of plan version 7; see FORMAT.md.
+    bool isRevised = false;
 };
 
 struct Output {

@@ -11,7 +11,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 6;
+constexpr std::int64_t kPlanVersion = 7;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -292,11 +292,12 @@ void transfer(PlanStream& stream, StageInput& value)
 void transfer(PlanStream& stream, Stage& value)
 {
     auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output, shuffle,
-           ttl] = value;
+           ttl, isRevised] = value;
     transferAll(stream, name, summary, inputs, operation, emitted, steps, columns, retracts,
                 output);
     if (stream.version >= 2) transfer(stream, shuffle);
     transferSince6(stream, ttl != 0, ttl);
+    if (stream.version >= 7) transfer(stream, isRevised);
 }
 
 void transfer(PlanStream& stream, Output& value)
@@ -370,7 +371,8 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
-    PlanStream newest = encode(kPlanVersion);
+    if (std::ranges::any_of(plan.stages, &Stage::isRevised)) return encode(kPlanVersion).written;
+    PlanStream newest = encode(6);
     return newest.needsVersion6 ? std::move(newest.written) : encode(lowestVersionOf(plan)).written;
 }
 

@@ -41,6 +41,8 @@ struct WindowSpec {
     std::string zone = {};  // on whose clock the bounds are evenly spaced; empty: UTC
 
     bool followsCalendar() const { return sizeMonths > 0 || !zone.empty(); }
+    // About how many windows a row is in.
+    std::int64_t overlap() const { return everyMs > 0 ? (sizeMs + everyMs - 1) / everyMs : 1; }
     bool hasFixedSize() const { return everyMs > 0 && !cumulates && !followsCalendar(); }
 };
 

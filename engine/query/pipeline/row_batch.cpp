@@ -53,9 +53,14 @@ void RowBatch::append(const RowBatch& from, RowList rows)
 {
     for (std::size_t i = 0; i < columns.size(); ++i)
         columns[i].append(from.columns[i], rows);
+    gatherSparse(watermarks, size(), from.watermarks, rows);
+    endRows(from, rows);
+}
+
+void RowBatch::endRows(const RowBatch& from, RowList rows)
+{
     gatherSparse(retracts, size(), from.retracts, rows);
     gatherSparse(slots, size(), from.slots, rows);
-    gatherSparse(watermarks, size(), from.watermarks, rows);
     gatherCells(origins, from.origins, rows);
 }
 

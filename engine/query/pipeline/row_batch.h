@@ -55,6 +55,8 @@ struct RowBatch {
     // These two copy views, not bytes. append() requires the same column types.
     void append(const RowBatch& from, RowList rows);
     RowBatch select(RowList rows) const;
+    // As endRow() for each of these rows of `from`.
+    void endRows(const RowBatch& from, RowList rows);
 
     std::vector<Column> columns;
     std::vector<std::uint64_t> origins;   // offset of the source record that caused the row

@@ -224,6 +224,10 @@ public:
             return refusedAt(node_.at, "session() without its own GROUP BY",
                              "group by window_start and window_end in the same SELECT, and use "
                              "them only in the select list and HAVING");
+        // A stage between would change which rows are late.
+        constexpr std::int64_t kOverlapAtEdgeMax = 16;
+        if (window.spec.overlap() > kOverlapAtEdgeMax && node_.traits.times.empty())
+            return addWindowStage(window);
         for (Branch& branch : flow_) {
             branch.materialize();
             branch.append({window.bounds[0], window.bounds[1]}, graph_);
@@ -391,6 +395,24 @@ public:
     }
 
 private:
+    // The edge would repeat all rows of a block at once. A stage does so in portions.
+    Status addWindowStage(const WindowNode& window)
+    {
+        InputRow row = wholeRowOf(*node_.inputs[0], graph_);
+        const std::size_t time = placeIn(row.values, graph_.column(window.time));
+        if (!node_.traits.retracts) row.key.clear();
+        addSide(*node_.inputs[0], row, std::nullopt);
+        FS_TRY_STATUS(addStage(PassOperator{}, row.values));
+        for (const std::size_t i : {0U, 1U})
+            row.values.push_back(graph_.column(window.bounds[i]));
+        Stage& stage = plan_.stages.back();
+        stage.steps = {WindowStep{time, window.spec}};
+        stage.columns = fieldsOf(row.values, graph_);
+        stage.isRevised = true;
+        flow_ = {Branch(false, plan_.stages.size() - 1, row.values.size(), positionsIn(row.values))};
+        return defineWindowTime(window);
+    }
+
     Status addRecallStage(const LookupNode& lookup, const Scalars& found)
     {
         InputRow row = wholeRowOf(*node_.inputs[0], graph_);
@@ -466,6 +488,9 @@ private:
         stage_.emitted = stage_.columns = fieldsOf(emitted, graph_);
         stage_.retracts = node_.traits.retracts;
         stage_.ttlMs = node_.ttlMs;
+        stage_.isRevised = std::holds_alternative<GroupOperator>(stage_.operation)
+                           || std::holds_alternative<JoinOperator>(stage_.operation)
+                           || std::holds_alternative<OverOperator>(stage_.operation);
         flow_ = {Branch(false, plan_.stages.size(), emitted.size(), positionsIn(emitted))};
         plan_.stages.push_back(std::move(stage_));
         return {};

@@ -42,7 +42,7 @@ bool handOverOutput(Plan& plan, const Stage& pass)
             return false;
     Stage& producer = plan.stages[input.from];
     if (changeTableOf(producer) != nullptr) return false;  // its faults must reach the edge
-    producer.steps = input.steps;
+    producer.steps.insert(producer.steps.end(), input.steps.begin(), input.steps.end());
     producer.columns = pass.columns;
     producer.output = pass.output;
     return true;

@@ -35,6 +35,14 @@ KeyEntry& EntryStore::open(BytesView key, std::uint64_t hash)
     return entry;
 }
 
+KeyEntry& EntryStore::add(BytesView key, std::uint64_t hash, std::size_t size)
+{
+    KeyEntry& entry = state_.add(key, hash, size);
+    beginChange(entry);
+    entry.resetRest(size);
+    return entry;
+}
+
 void EntryStore::beginChange(KeyEntry& entry)
 {
     if (entry.changedIn != state_.packNumber_) KeyedState::Changes(state_).markChanged(entry);
@@ -56,7 +64,10 @@ void EntryStore::erase(KeyEntry& entry)
     open(entry);
     storeNumber(entry.fixed(), kNeverMs);
     setWord(entry, 0);
-    if (entry.rest) entry.rest->clear();
+    if (entry.rest)
+        entry.rest->clear();
+    else if (entry.inlineBytes > 0)
+        entry.rest = std::make_unique<Bytes>();
     close(entry);
 }
 

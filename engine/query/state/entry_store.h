@@ -26,6 +26,9 @@ public:
     // Finds or adds the entry, ready to be changed. A new one has the word 0 and no bytes or timer;
     // an entry that is left like that may be forgotten.
     KeyEntry& open(BytesView key, std::uint64_t hash);
+    // Adds an opened entry with `size` undefined bytes. While few bytes keep their size, they need
+    // no memory of their own. REQUIRES: find() has not found the key.
+    KeyEntry& add(BytesView key, std::uint64_t hash, std::size_t size);
     // Must precede the first change of an entry from find().
     void open(KeyEntry& entry)
     {
@@ -59,7 +62,8 @@ public:
     }
     static Bytes& bytesToWrite(KeyEntry& entry)
     {
-        return KeyState(entry.fixed(), entry.rest).restToWrite();
+        if (!entry.rest) entry.rest = std::make_unique<Bytes>(bytes(entry));
+        return *entry.rest;
     }
 
 private:

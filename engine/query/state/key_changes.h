@@ -3,13 +3,24 @@
 // Private to KeyedState.
 #include "engine/query/state/keyed_state.h"
 
+#include <array>
+
 namespace foreshard {
 
 inline void appendPackedKey(Bytes& out, BytesView key, BytesView fixed, BytesView rest)
 {
-    appendNumber(out, static_cast<std::uint32_t>(key.size()));
-    appendNumber(out, static_cast<std::uint32_t>(rest.size()));
-    out.append(key).append(fixed).append(rest);
+    // Most entries are short, and one append is much faster than four.
+    constexpr std::size_t kLengthBytes = 2 * sizeof(std::uint32_t);
+    std::array<char, 256> whole;  // NOLINT(cppcoreguidelines-pro-type-member-init)
+    storeNumber(whole.data(), static_cast<std::uint32_t>(key.size()));
+    storeNumber(whole.data() + sizeof(std::uint32_t), static_cast<std::uint32_t>(rest.size()));
+    const std::size_t bytes = kLengthBytes + key.size() + fixed.size() + rest.size();
+    if (bytes > whole.size()) {
+        out.append(whole.data(), kLengthBytes).append(key).append(fixed).append(rest);
+        return;
+    }
+    copyShort(copyShort(copyShort(whole.data() + kLengthBytes, key), fixed), rest);
+    out.append(whole.data(), bytes);
 }
 
 class KeyedState::Changes {

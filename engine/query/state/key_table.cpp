@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
-#include <limits>
 #include <new>
 
 namespace foreshard {
@@ -39,11 +38,6 @@ KeyTable::~KeyTable()
         for (std::size_t i = 0; i < std::min(numbers.size(), kSpareRestsMax); ++i)
             entryOf(numbers[i])->rest.reset();
     forEach([](KeyEntry& entry) { entry.~KeyEntry(); });
-}
-
-std::size_t KeyTable::bytesOf(std::size_t keyLength) const
-{
-    return sizeof(KeyEntry) + (keyLength + 7) / 8 * 8 + initial_.size();
 }
 
 void KeyTable::reserve(std::size_t keys)
@@ -117,15 +111,18 @@ std::uint32_t KeyTable::allocate(std::size_t bytes)
     return static_cast<std::uint32_t>(number);
 }
 
-KeyEntry& KeyTable::add(BytesView key, std::uint64_t hash)
+KeyEntry& KeyTable::add(BytesView key, std::uint64_t hash, std::size_t inlineBytes)
 {
-    FS_CHECK(key.size() <= std::numeric_limits<std::uint32_t>::max());
-    const std::uint32_t number = allocate(bytesOf(key.size()));
+    FS_CHECK(key.size() <= KeyEntry::kKeyBytesMax);
+    if (inlineBytes > KeyEntry::kInlineBytesMax) inlineBytes = 0;
+    const std::uint32_t number = allocate(bytesOf(key.size(), inlineBytes));
     KeyEntry* const entry = entryOf(number);
     entry->gone = 0;
-    entry->keyLength = static_cast<std::uint32_t>(key.size());
-    if (!key.empty()) std::memcpy(static_cast<void*>(entry + 1), key.data(), key.size());
-    std::memcpy(entry->fixed(), initial_.data(), initial_.size());
+    entry->keyLength = key.size() & KeyEntry::kKeyBytesMax;
+    entry->inlineBytes = inlineBytes & KeyEntry::kInlineBytesMax;
+    if (inlineBytes > 0) entry->rest.reset();
+    copyShort(reinterpret_cast<char*>(entry + 1), key);
+    copyShort(entry->fixed(), initial_);
     if (tooMany(size_ + 1, slots_.size())) resize(std::max(kFirstSlots, 2 * slots_.size()));
     put({tagOf(hash), number});
     ++size_;
@@ -152,7 +149,7 @@ std::uint32_t KeyTable::forget(const KeyEntry& entry)
 
 void KeyTable::erase(KeyEntry& entry)
 {
-    std::vector<std::uint32_t>& erased = erased_[bytesOf(entry.keyLength)];
+    std::vector<std::uint32_t>& erased = erased_[bytesOf(entry)];
     erased.push_back(forget(entry));
     if (entry.rest && entry.rest->capacity() <= kSpareRestBytesMax
         && erased.size() <= kSpareRestsMax)
@@ -178,13 +175,14 @@ void KeyTable::compact()
     for (Block& block : std::exchange(blocks_, {})) {
         for (std::size_t at = 0; at < block.used;) {
             auto* const entry = reinterpret_cast<KeyEntry*>(block.bytes.get() + at);
-            at += bytesOf(entry->keyLength);
+            at += bytesOf(*entry);
             if (entry->gone) {
                 entry->rest.reset();
                 continue;
             }
-            KeyEntry& moved = add(entry->key(), keyHash(entry->key()));
-            std::memcpy(moved.fixed(), entry->fixed(), initial_.size());
+            KeyEntry& moved = add(entry->key(), keyHash(entry->key()), entry->inlineBytes);
+            std::memcpy(moved.inlined(), entry->inlined(),
+                        KeyEntry::padded(entry->inlineBytes) + initial_.size());
             moved = std::move(*entry);
         }
         block.bytes.reset();
@@ -201,11 +199,13 @@ std::size_t KeyTable::overheadBytes() const
          ++at) {
         if (slots_[at].entry == kFree) continue;
         ++samples;
-        if (const Bytes* const rest = entryOf(slots_[at].entry)->rest.get())
-            bytes += sizeof(Bytes) + std::min(rest->capacity() - rest->size(), kSpareBytesMax);
+        const KeyEntry& entry = *entryOf(slots_[at].entry);
+        if (const Bytes* const rest = entry.rest.get())
+            bytes += entry.inlineBytes + sizeof(Bytes)
+                     + std::min(rest->capacity() - rest->size(), kSpareBytesMax);
     }
     return slots_.size() * sizeof(Slot)
-           + size_ * (bytesOf(0) + bytes / std::max<std::size_t>(1, samples));
+           + size_ * (bytesOf(0, 0) + bytes / std::max<std::size_t>(1, samples));
 }
 
 KeyTable::Place KeyTable::end() const
@@ -222,7 +222,7 @@ KeyEntry* KeyTable::next(Place& from, const Place& end) const
             continue;
         }
         auto* const entry = reinterpret_cast<KeyEntry*>(block.bytes.get() + from.at);
-        from.at += bytesOf(entry->keyLength);
+        from.at += bytesOf(*entry);
         if (!entry->gone) return entry;
     }
     return nullptr;

@@ -4,7 +4,7 @@
 // with linear probing. A place of that index has 8 bytes and tells most strangers apart without a
 // look at their entries: a key is found with two waits for memory, and both can begin ahead of
 // need. Used on one thread.
-#include "engine/common/base/bytes.h"
+#include "engine/common/base/short_copy.h"
 #include "engine/query/state/keyed_operator.h"
 
 #include <cstdint>
@@ -15,36 +15,37 @@
 
 namespace foreshard {
 
-// Behind it in memory there follow the key, and on the next multiple of 8 the fixed part.
+// In memory it is followed by the key, the inline bytes and the fixed part, each at a multiple of 8.
 struct KeyEntry {
-    std::unique_ptr<Bytes> rest;
-    std::uint32_t keyLength = 0;
+    static constexpr std::size_t kKeyBytesMax = (1U << 27U) - 1;
+    static constexpr std::size_t kInlineBytesMax = UINT8_MAX;
+
+    std::unique_ptr<Bytes> rest;  // null: the inline bytes are the variable part
+    std::uint32_t keyLength : 27 = 0;
     // KeyedState's notes.
     std::uint32_t touched : 1 = 0;  // by this frame
     std::uint32_t gone : 1 = 0;     // erased: only its memory is left
     std::uint32_t side : 1 = 0;     // another than KeyedState's: the full pack under way lacks it
     std::uint32_t inPack : 1 = 0;   // some pack holds it, so a delta must say when it is forgotten
     std::uint32_t reused : 1 = 0;   // since it was loaded, or since eviction last passed it
-    std::uint32_t changedIn : 27 = 0;  // number of the pack that is to hold its newest change
+    std::uint32_t changedIn : 24 = 0;  // number of the pack that is to hold its newest change
+    std::uint32_t inlineBytes : 8 = 0;
 
+    static constexpr std::size_t padded(std::size_t bytes) { return (bytes + 7) / 8 * 8; }
     BytesView key() const { return {reinterpret_cast<const char*>(this + 1), keyLength}; }
-    // As key() == other, without a call for short keys.
-    [[gnu::always_inline]] bool hasKey(BytesView other) const
+    [[gnu::always_inline]] bool hasKey(BytesView other) const { return equalShort(key(), other); }
+    const char* inlined() const { return key().data() + padded(keyLength); }
+    char* inlined() { return const_cast<char*>(std::as_const(*this).inlined()); }
+    const char* fixed() const { return inlined() + padded(inlineBytes); }
+    char* fixed() { return inlined() + padded(inlineBytes); }
+    // Gives the variable part this size, with undefined content.
+    char* resetRest(std::size_t size)
     {
-        const std::size_t length = other.size();
-        if (length != keyLength) return false;
-        const auto differ = [this, other]<class Word>(Word, std::size_t at) {
-            return loadNumber<Word>(key().data() + at) ^ loadNumber<Word>(other.data() + at);
-        };
-        if (length > 16 || length == 0) return key() == other;
-        if (length >= 8)
-            return (differ(std::uint64_t{}, 0) | differ(std::uint64_t{}, length - 8)) == 0;
-        if (length >= 4)
-            return (differ(std::uint32_t{}, 0) | differ(std::uint32_t{}, length - 4)) == 0;
-        return (differ(char{}, 0) | differ(char{}, length / 2) | differ(char{}, length - 1)) == 0;
+        if (!rest && size == inlineBytes) return inlined();
+        if (!rest) rest = std::make_unique<Bytes>();
+        rest->resize(size);
+        return rest->data();
     }
-    const char* fixed() const { return key().data() + (keyLength + 7U) / 8 * 8; }
-    char* fixed() { return const_cast<char*>(std::as_const(*this).fixed()); }
     // Begins to fetch the first bytes of the rest; best when `rest` itself has arrived.
     // Always inlined: GCC drops calls to a function that only prefetches.
     [[gnu::always_inline]] void prefetchRest() const
@@ -54,7 +55,10 @@ struct KeyEntry {
         for (std::size_t at = 0; at < bytes; at += kCacheLine)
             __builtin_prefetch(rest->data() + at, 1);
     }
-    KeyStateView state() const { return {fixed(), rest ? BytesView(*rest) : BytesView{}}; }
+    KeyStateView state() const
+    {
+        return {fixed(), rest ? BytesView(*rest) : BytesView(inlined(), inlineBytes)};
+    }
 };
 
 class KeyTable {
@@ -78,8 +82,9 @@ public:
 
     // `hash` is keyHash() of the key. Null: it is not there.
     KeyEntry* find(BytesView key, std::uint64_t hash) const;
+    // The entry has `inlineBytes` undefined bytes, unless that is above KeyEntry::kInlineBytesMax.
     // REQUIRES: the key is not there.
-    KeyEntry& add(BytesView key, std::uint64_t hash);
+    KeyEntry& add(BytesView key, std::uint64_t hash, std::size_t inlineBytes = 0);
     // Its memory stays until the table ends, and add() gives it to another key of the same size,
     // with `changedIn` as it was.
     void erase(KeyEntry& entry);
@@ -143,7 +148,15 @@ private:
 
     // The low bits of a hash are the key's slot, which the keys of a shard have nearly in common.
     static std::uint32_t tagOf(std::uint64_t hash) { return static_cast<std::uint32_t>(hash); }
-    std::size_t bytesOf(std::size_t keyLength) const;
+    std::size_t bytesOf(std::size_t keyLength, std::size_t inlineBytes) const
+    {
+        return sizeof(KeyEntry) + KeyEntry::padded(keyLength) + KeyEntry::padded(inlineBytes)
+               + initial_.size();
+    }
+    std::size_t bytesOf(const KeyEntry& entry) const
+    {
+        return bytesOf(entry.keyLength, entry.inlineBytes);
+    }
     KeyEntry* entryOf(std::uint32_t number) const
     {
         const std::size_t at = std::size_t{number & ((1U << kPlaceBits) - 1)} * 8;

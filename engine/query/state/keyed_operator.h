@@ -131,6 +131,9 @@ public:
     // The only member, where that goes by event time: its state, timer and count are the set's.
     virtual const KeyedOperator* soleTimedMember() const { return nullptr; }
 
+    // The operator never uses a KeyState, so a short variable part may lie in its entry.
+    virtual bool allowsInlineBytes() const { return false; }
+
     // kCorrupt when no records lead to such a state: asked for everything that is restored.
     virtual Status check(const KeyStateView& state) const = 0;
 };

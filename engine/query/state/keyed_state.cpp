@@ -20,7 +20,9 @@ namespace {
 // Of a packed entry: two lengths.
 constexpr std::size_t kHeadBytes = 2 * sizeof(std::uint32_t);
 // What an entry has room for. A full pack forgets all numbers, long before one comes again.
-constexpr std::uint32_t kPackNumberMax = (1U << 27U) - 1;
+constexpr std::uint32_t kPackNumberMax = (1U << 24U) - 1;
+// A piece ends after the step that fills it.
+constexpr std::size_t kPartCapacity = KeyedState::kPartBytes / 2 * 3 - 1;
 constexpr std::size_t kUndoBytesKept = 1U << 20U;  // between two frames
 
 void pack(Bytes& out, KeyEntry& entry, std::size_t fixedBytes, std::uint32_t side)
@@ -31,11 +33,39 @@ void pack(Bytes& out, KeyEntry& entry, std::size_t fixedBytes, std::uint32_t sid
     entry.side = side & 1U;
 }
 
+// Each step needs the memory that the previous one has fetched.
+[[gnu::always_inline]] inline void prefetchAhead(std::span<KeyEntry* const> entries)
+{
+    constexpr std::size_t kStep = 6;
+    if (entries.size() <= 3 * kStep) return;
+    __builtin_prefetch(entries[3 * kStep], 1);
+    __builtin_prefetch(entries[2 * kStep]->fixed());
+    __builtin_prefetch(entries[2 * kStep]->rest.get());
+    entries[kStep]->prefetchRest();
+}
+
 // Ends a piece of a pack that has become long.
 void cutOff(Bytes& out, Pieces& pieces)
 {
-    if (out.size() >= KeyedState::kPartBytes) pieces.emplace_back(std::exchange(out, {}));
+    if (out.size() < KeyedState::kPartBytes) return;
+    pieces.emplace_back(std::exchange(out, {}));
+    out.reserve(kPartCapacity);
 }
+
+// `fixed` is empty for an entry of FinalRows. False: the pack ends within the entry.
+inline bool takeEntry(NumberReader& reader, std::size_t fixedBytes, BytesView& key,
+                      BytesView& fixed, BytesView& rest)
+{
+    const BytesView head = reader.takeBytes(kHeadBytes);
+    if (!reader.ok()) return false;
+    const auto keyLength = loadNumber<std::uint32_t>(head.data());
+    key = reader.takeBytes(keyLength & ~FinalRows::kMark);
+    fixed = reader.takeBytes((keyLength & FinalRows::kMark) != 0 ? 0 : fixedBytes);
+    rest = reader.takeBytes(loadNumber<std::uint32_t>(head.data() + sizeof keyLength));
+    return reader.ok();
+}
+
+Error truncatedState() { return {Errc::kCorrupt, "serialized state is truncated"}; }
 
 Bytes packAtOnce(KeyedState& state, KeyedState::Pack what)
 {
@@ -73,16 +103,16 @@ KeyedState::KeyedState(const KeyedOperator& keyed)
 {
 }
 
-KeyedState::Entry& KeyedState::add(BytesView key, std::uint64_t hash)
+KeyedState::Entry& KeyedState::add(BytesView key, std::uint64_t hash, std::size_t inlineBytes)
 {
-    Entry& entry = table_.add(key, hash);
+    Entry& entry = table_.add(key, hash, inlineBytes);
     entry.side = side_ & 1U;
     entry.inPack = 0;
     entry.reused = 0;
     entry.touched = 0;
     // In the memory of a forgotten key it may be among the changed ones already.
     if (entry.changedIn != packNumber_) entry.changedIn = 0;
-    keyBytes_ += key.size();
+    keyBytes_ += key.size() + entry.inlineBytes;
     Changes(*this).measure(entry.state(), true);
     return entry;
 }
@@ -179,7 +209,9 @@ void KeyedState::Changes::assign(Entry& entry, const KeyStateView& value, std::u
 {
     const auto copy = [&](const KeyState&) {
         std::memcpy(entry.fixed(), value.fixed, all_.fixedBytes_);
-        entry.rest = value.rest.empty() ? nullptr : std::make_unique<Bytes>(value.rest);
+        const bool fits = value.rest.size() == entry.inlineBytes;
+        entry.rest = fits ? nullptr : std::make_unique<Bytes>(value.rest);
+        if (fits) copyShort(entry.inlined(), value.rest);
     };
     changeState(entry, copy, hash);
 }
@@ -290,7 +322,8 @@ void KeyedState::beginPack(Pack what)
     spent_.emplace();
     packing.end = table_.end();
     const std::size_t entries = full ? keys() : packing.changed.size();
-    packing.out.reserve(std::min(kPartBytes, entries * (kHeadBytes + fixedBytes_ + 16)));
+    const std::size_t entryBytes = kHeadBytes + fixedBytes_ + keyBytes_ / (table_.size() + 1);
+    packing.out.reserve(std::min(kPartCapacity, entries * entryBytes));
 }
 
 bool KeyedState::packMore(std::size_t bytes)
@@ -314,6 +347,7 @@ bool KeyedState::Changes::packSome(std::size_t bytes)
     }
     if (packing.what == Pack::kFull) return packing.from == packing.end;
     for (; packing.next < packing.changed.size() && packing.out.size() < until; ++packing.next) {
+        prefetchAhead(std::span(packing.changed).subspan(packing.next));
         Entry& entry = *packing.changed[packing.next];
         if (!entry.gone && packing.lacks(entry))
             pack(packing.out, entry, all_.fixedBytes_, all_.side_);
@@ -346,13 +380,9 @@ Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
         std::size_t count = 0;
         while (count < some.size() && !reader.rest().empty()) {
             Packed& one = some[count];
-            const auto keyLength = reader.take<std::uint32_t>();
-            const auto restLength = reader.take<std::uint32_t>();
-            const bool row = (keyLength & FinalRows::kMark) != 0;
-            one.key = reader.takeBytes(keyLength & ~FinalRows::kMark);
-            one.fixed = reader.takeBytes(row ? 0 : fixedBytes_);
-            one.rest = reader.takeBytes(restLength);
-            if (!reader.ok()) return Error{Errc::kCorrupt, "serialized state is truncated"};
+            if (!takeEntry(reader, fixedBytes_, one.key, one.fixed, one.rest))
+                return truncatedState();
+            const bool row = one.fixed.empty();
             if (wanted && !(row && FinalRows::isSpillEntry(one.rest)) && !wanted(one.key)) continue;
             if (row) {
                 FS_TRY_STATUS(final_.load(one.key, one.rest));
@@ -376,7 +406,8 @@ Status KeyedState::loadOne(const Packed& packed, char* fixed)
     std::memcpy(fixed, packed.fixed.data(), fixedBytes_);
     FS_TRY_STATUS(operator_.check({fixed, packed.rest}));
     Entry* const found = Changes(*this).find(packed.key, packed.hash);
-    Entry& entry = found == nullptr ? add(packed.key, packed.hash) : *found;
+    const std::size_t inlineBytes = operator_.allowsInlineBytes() ? packed.rest.size() : 0;
+    Entry& entry = found == nullptr ? add(packed.key, packed.hash, inlineBytes) : *found;
     Changes(*this).markLoaded(entry);
     Changes(*this).assign(entry, {fixed, packed.rest}, packed.hash);
     if (!operator_.isSpent(entry.state())) return {};
@@ -477,6 +508,21 @@ std::vector<KeyedState::Part> KeyedState::takeCut()
             state.emplace_back(std::move(cutting->out[i]));
     }
     return std::move(cutting->parts);
+}
+
+Status checkPack(const KeyedOperator& keyed, BytesView packed)
+{
+    const std::size_t fixedBytes = keyed.initial().size();
+    std::vector<double> aligned(fixedBytes / sizeof(double));
+    char* const copy = reinterpret_cast<char*>(aligned.data());
+    FinalRows rows(keyed.members());
+    BytesView key, fixed, rest;
+    for (NumberReader reader(packed); !reader.rest().empty();) {
+        if (!takeEntry(reader, fixedBytes, key, fixed, rest)) return truncatedState();
+        copyShort(copy, fixed);
+        FS_TRY_STATUS(fixed.empty() ? rows.load(key, rest) : keyed.check({copy, rest}));
+    }
+    return {};
 }
 
 Pieces cutOut(KeyedState& state, const SlotFilter& keys)

@@ -112,7 +112,7 @@ public:
     // packMore() adds about so many bytes, and is true when nothing is left. Then takePacked()
     // gives packs of about kPartBytes at most. REQUIRES, of all but apply() and passTime(): no such
     // pack is under way.
-    static constexpr std::size_t kPartBytes = 8U << 20U;
+    static constexpr std::size_t kPartBytes = 1U << 20U;
     void beginPack(Pack what);
     bool packMore(std::size_t bytes);
     Pieces takePacked();
@@ -187,7 +187,7 @@ private:
     class Changes;
     class WholeFrame;
 
-    Entry& add(BytesView key, std::uint64_t hash);
+    Entry& add(BytesView key, std::uint64_t hash, std::size_t inlineBytes = 0);
     void erase(Entry& entry);
     // `fixed`: room for an aligned copy.
     Status loadOne(const Packed& packed, char* fixed);
@@ -214,6 +214,9 @@ private:
     bool spilled_ = false;  // see StateSpill::isActive()
     KeyTotals evicted_;     // open_ and keyBytes_ count the resident keys
 };
+
+// Whether KeyedState::load() would accept the pack, without building the state. kCorrupt.
+Status checkPack(const KeyedOperator& keyed, BytesView packed);
 
 // Takes these keys out at once; gives them like takeCut().
 Pieces cutOut(KeyedState& state, const SlotFilter& keys);

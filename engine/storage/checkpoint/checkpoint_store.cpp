@@ -33,13 +33,15 @@ Error damaged(const CheckpointInfo& info, const std::string& where)
                 + ": the disk or another program changed it: restore the file from a backup"};
 }
 
-// Its records, one after the other, each with a part of the state.
-Pieces seal(const CheckpointInfo& info, const Pieces& state, const Bytes& outputs)
+// Its records, one after the other, each with a part of the state. A part is released as soon as it
+// is copied, so that the next record can reuse its memory.
+Pieces seal(const CheckpointInfo& info, Pieces state, Bytes outputs)
 {
     Pieces sealed;
-    for (const SharedBytes& part : state) {
-        sealed.emplace_back(encodeCheckpointData(
-            {info.shard, info.epoch, info.n, info.kind, part, sealed.empty() ? outputs : Bytes{}}));
+    for (SharedBytes& part : state) {
+        sealed.emplace_back(
+            encodeCheckpointData({info.shard, info.epoch, info.n, info.kind,
+                                  std::exchange(part, {}), std::exchange(outputs, {})}));
     }
     return sealed;
 }
@@ -181,16 +183,16 @@ void CheckpointStore::store(CheckpointInfo info, Pieces state,
 {
     auto published = [this, done = std::move(done), outputs = std::move(outputs)](
                          const Status& files, const CheckpointInfo& whole,
-                         const Pieces& parts) mutable {
+                         Pieces parts) mutable {
         if (!files.ok()) return done(files.error());
         rowFiles_.whenDurable(
-            lifetime_.guard([this, whole, parts, done = std::move(done),
+            lifetime_.guard([this, whole, parts = std::move(parts), done = std::move(done),
                              outputs = std::move(outputs)](const Status& rows) mutable {
                 if (!rows.ok()) return done(rows.error());
-                sealAndAppend(whole, parts, std::move(done), std::move(outputs));
+                sealAndAppend(whole, std::move(parts), std::move(done), std::move(outputs));
             }));
     };
-    if (!stateFiles_) return published({}, info, state);
+    if (!stateFiles_) return published({}, info, std::move(state));
     stateFiles_->publish(info, std::move(state), std::move(published));
 }
 
@@ -217,7 +219,7 @@ void CheckpointStore::sealAndAppend(CheckpointInfo info, Pieces state,
 {
     info.node = node_;
     if (sizeOf(state) + outputs.size() <= kSealedHereMax) {
-        Pieces sealed = seal(info, state, outputs);
+        Pieces sealed = seal(info, std::move(state), std::move(outputs));
         return append(std::move(info), std::move(sealed), std::move(done));
     }
     auto back = lifetime_.guard(
@@ -227,8 +229,8 @@ void CheckpointStore::sealAndAppend(CheckpointInfo info, Pieces state,
     env_.disk.workLater(
         [info = std::move(info), state = std::move(state), outputs = std::move(outputs),
          back]() mutable -> Disk::Then {
-            return
-                [info, sealed = seal(info, state, outputs), back]() mutable { back(info, sealed); };
+            Pieces sealed = seal(info, std::move(state), std::move(outputs));
+            return [info, sealed = std::move(sealed), back]() mutable { back(info, sealed); };
         },
         env_.strand);
 }

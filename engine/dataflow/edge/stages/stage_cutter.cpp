@@ -33,7 +33,7 @@ void assignSlotsInRuns(sql::RowBatch& batch, SlotRange range)
 void routeInput(sql::RowBatch& batch, const sql::Stage& stage, const sql::StageInput& input,
                 SlotRange range)
 {
-    if (!input.key.empty() || stage.shuffle
+    if (!input.key.empty() || (stage.shuffle && stage.steps.empty())
         || !std::holds_alternative<sql::PassOperator>(stage.operation))
         return sql::assignSlots(batch, input.key, range.first, range.last);
     if (!input.retracts) return assignSlotsInRuns(batch, range);
@@ -198,8 +198,8 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
     for (std::uint32_t index = 0; index < stages; ++index) {
         const sql::Stage& stage = plan_->stages[index];
         // A stage that only sends drops the rows that its receiver would drop.
-        const bool sends =
-            stage.shuffle && std::holds_alternative<sql::PassOperator>(stage.operation);
+        const bool sends = stage.shuffle && stage.steps.empty()
+                           && std::holds_alternative<sql::PassOperator>(stage.operation);
         const sql::Stage* const receiver = sends ? sql::soleConsumer(*plan_, index) : nullptr;
         sql::ValueContext values;
         std::vector<sql::RowBatch> batches;

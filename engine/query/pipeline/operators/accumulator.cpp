@@ -110,9 +110,11 @@ void Accumulator::addText(BytesView text, std::int64_t weight)
     count_ += weight;
 }
 
-void Accumulator::add(const RowBatch& batch, RowList rows)
+void Accumulator::add(const RowBatch& batch, RowList rows, std::int64_t sign)
 {
-    const auto weightOf = [&batch](std::uint32_t row) { return batch.retracts[row] != 0 ? -1 : 1; };
+    const auto weightOf = [&batch, sign](std::uint32_t row) {
+        return batch.retracts[row] != 0 ? -sign : sign;
+    };
     if (storage_ == Storage::kCount) {
         std::int64_t added = 0;
         for (const std::uint32_t row : rows)
@@ -128,13 +130,14 @@ void Accumulator::add(const RowBatch& batch, RowList rows)
     }
 }
 
-void Accumulator::addPacked(BytesView value)
+void Accumulator::addPacked(BytesView value, std::int64_t weight)
 {
     NumberReader reader(value);
-    type_.isText() ? addText(takeSized(reader), 1) : addCell(reader.take<std::int64_t>(), 1);
+    type_.isText() ? addText(takeSized(reader), weight)
+                   : addCell(reader.take<std::int64_t>(), weight);
 }
 
-void Accumulator::merge(NumberReader& stored)
+[[gnu::flatten]] void Accumulator::merge(NumberReader& stored)
 {
     const auto count = stored.take<std::int64_t>();
     if (count == 0) return;

@@ -12,11 +12,23 @@ namespace foreshard::sql {
 
 class Accumulator {
 public:
+    __extension__ using WideSum = __int128;
+    enum class Storage : std::uint8_t {
+        kCount,
+        kCell,
+        kText,
+        kIntegerSum,
+        kNumericSum,
+        kDoubleSums,
+        kDecimalsAndDoubles  // short decimals as billionths in `integers_`, the rest as doubles
+    };
+
     // The call must outlive it. REQUIRES: aggregateType() accepts the call.
     Accumulator(const Aggregation& call, const Fields& input);
 
     const Aggregation& call() const { return *call_; }
     Reduction reduction() const { return reduction_; }
+    Storage storage() const { return storage_; }
     bool isExtreme() const
     {
         return reduction_ == Reduction::kMin || reduction_ == Reduction::kMax;
@@ -30,26 +42,21 @@ public:
     }
     void reset();
     // Adds or retracts the rows that it accepts. Only counts and sums can be retracted.
-    void add(const RowBatch& batch, RowList rows);
+    void add(const RowBatch& batch, RowList rows, std::int64_t sign = 1);
     // One argument, as packRow() writes it.
-    void addPacked(BytesView value);
+    void addPacked(BytesView value, std::int64_t weight = 1);
+    // REQUIRES: the storage is kIntegerSum.
+    void setSum(std::int64_t count, WideSum sum)
+    {
+        count_ = count;
+        integers_ = sum;
+    }
     // Adds the stored accumulator of later rows.
     void merge(NumberReader& stored);
     void store(Bytes& out) const;
     void appendResult(Column& out, ValueContext& values) const;
 
 private:
-    __extension__ using WideSum = __int128;
-    enum class Storage : std::uint8_t {
-        kCount,
-        kCell,
-        kText,
-        kIntegerSum,
-        kNumericSum,
-        kDoubleSums,
-        kDecimalsAndDoubles  // short decimals as billionths in `integers_`, the rest as doubles
-    };
-
     bool sumsIntegers() const
     {
         return storage_ == Storage::kIntegerSum || storage_ == Storage::kDecimalsAndDoubles;
@@ -87,6 +94,7 @@ public:
 
     std::size_t size() const { return all_.size(); }
     Accumulator& operator[](std::size_t call) { return all_[call]; }
+    const Accumulator& operator[](std::size_t call) const { return all_[call]; }
 
     // Empty bytes stand for no rows.
     void load(BytesView stored);

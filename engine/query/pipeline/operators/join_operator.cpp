@@ -1,5 +1,6 @@
 // A symmetric hash join: each row meets the stored rows of the other side, and is then stored
 // itself.
+#include "engine/common/model/key_hashes.h"
 #include "engine/query/pipeline/operators/join_pairs.h"
 #include "engine/query/pipeline/operators/join_rows.h"
 #include "engine/query/pipeline/operators/key_groups.h"
@@ -11,15 +12,14 @@
 namespace foreshard::sql {
 namespace {
 
-constexpr std::size_t kPairsAtOnce = 2048;
-
 struct JoinSide {
     StageInput input;
-    ColumnList columns;
+    ColumnList columns;  // that are stored
+    PartnerColumns asPartner;
+    JoinLayout layout;
     std::size_t firstOutput = 0;
     bool preserved = false;  // rows are also emitted alone, depending on their matches
     bool distinct = false;   // further copies of a row change nothing
-    bool hashed = false;
     // A partner's time minus the row's own.
     std::int64_t lowerMs = kNoTime;
     std::int64_t upperMs = -kNoTime;
@@ -60,6 +60,7 @@ void emitAlone(const JoinSide& side, JoinRow row, bool retraction, RowCause caus
         for (std::size_t i = 0; i < columns.size(); ++i)
             if (i - side.firstOutput >= side.columns.size()) columns[i].appendNull();
         work.out.endRow(retraction, cause.origin, cause.slot);
+        work.budget.bytes += kept.size() + columns.size();
     }
 }
 
@@ -72,15 +73,25 @@ public:
           other_(join.sides[1 - side]),
           input_(input),
           work_(work),
+          side_(side),
           groups_(input, own_.input.key, side),
-          pairs_(input, side, other_.input.columns, work)
+          packed_(input, own_.columns, own_.layout.headBytes),
+          pairs_(input, side, other_.asPartner, work)
     {
+        for (std::size_t group = 0; group < groups_.size(); ++group) {
+            const BytesView key = groups_.key(group);
+            char* const other = otherKeyBytes_.allocate(key.size());
+            otherKeys_.emplace_back(other, copyShort(other, key));
+            other[kSlotPrefixBytes] ^= 1;
+        }
+        otherHashes_ = keyHashes(otherKeys_);
     }
 
     void applyAll()
     {
         for (std::size_t group = 0; group < groups_.size(); ++group) {
             groups_.prefetchAfter(group, work_.state.table());
+            prefetchEntries(std::span(otherHashes_).subspan(group), work_.state.table());
             applyGroup(group, groups_.rows(group));
         }
         flush();
@@ -120,35 +131,46 @@ private:
         const bool nullKey = std::ranges::any_of(own_.input.key, [&](std::size_t i) {
             return input_.columns[i].isNullAt(rows.front());
         });
-        JoinRows stored(work_.state, groups_.key(group), groups_.hash(group), own_.hashed);
-        otherKey_.assign(groups_.key(group))[kSlotPrefixBytes] ^= 1;
+        std::optional<JoinRows> stored;
+        group_ = group;
         listed_ = false;
         for (const std::uint32_t row : rows) {
-            packed_.clear();
-            JoinRow::begin(packed_, timeOf(row), 0);
-            packRow(input_, row, own_.columns, packed_);
-            JoinRow::finish(packed_, 0);
+            if (!work_.budget.deferred.empty() || work_.budget.isSpent()) {
+                work_.budget.deferred.push_back({side_, row});
+                continue;
+            }
+            if (!stored)
+                stored.emplace(work_.state, groups_.key(group), groups_.hash(group), own_.layout);
+            const JoinRow own =
+                JoinRow::begin(packed_.headOf(row), packed_[row].size(), timeOf(row), own_.layout);
             if (nullKey || timeOf(row) == kNullCell) {
-                if (own_.preserved && join_.kind != JoinKind::kSemi) emitOwn(row);
-            } else if (own_.hashed) {
-                applyHashed(stored, row);
-            } else {
-                add(stored.newest(), row);
+                if (own_.preserved && join_.kind != JoinKind::kSemi) emitOwn(own, row);
+            } else if (own_.layout.hashed) {
+                applyHashed(*stored, own, row);
+            } else if (meetAsNew(own, row)) {
+                noteStored(stored->append(own.all()), row);
             }
         }
     }
 
-    void emitOwn(std::uint32_t row)
+    void emitOwn(JoinRow own, std::uint32_t row)
     {
-        emitAlone(own_, JoinRow(packed_.data()), input_.retracts[row] != 0, causeOf(row), work_);
+        emitAlone(own_, own, input_.retracts[row] != 0, causeOf(row), work_);
     }
 
-    void add(KeyEntry& entry, std::uint32_t row)
+    // False: the row is deferred.
+    bool meetAsNew(JoinRow own, std::uint32_t row)
     {
-        const std::int64_t matches = meet(row);
-        if (own_.preserved && join_.showsAlone(matches)) emitOwn(row);
-        JoinRow(packed_.data()).setMatches(matches);
-        EntryStore::bytesToWrite(entry) += packed_;
+        const std::optional<std::int64_t> matches = meet(row);
+        if (!matches) return false;
+        if (own_.preserved && join_.showsAlone(*matches)) emitOwn(own, row);
+        own.setMatches(*matches);
+        return true;
+    }
+
+    void noteStored(KeyEntry& entry, std::uint32_t row)
+    {
+        if (!join_.timed) return;
         const std::int64_t expiry = own_.expiry(timeOf(row));
         if (expiry < EntryStore::timer(entry)) work_.state.setTimer(entry, expiry);
         // Every partner that the row could have had is forgotten.
@@ -156,27 +178,27 @@ private:
             ++work_.late;
     }
 
-    void applyHashed(JoinRows& stored, std::uint32_t row)
+    void applyHashed(JoinRows& stored, JoinRow own, std::uint32_t row)
     {
-        const BytesView packed = JoinRow(packed_.data()).packed();
         const bool retraction = input_.retracts[row] != 0;
-        KeyEntry& entry = stored.entryFor(packed);
+        KeyEntry& entry = stored.entryFor(own.packed());
         Bytes& rows = EntryStore::bytesToWrite(entry);
         std::optional<JoinRow> found;
-        JoinRow::forEach(rows, [&](JoinRow one) {
-            if (one.packed() == packed) found = one;
+        JoinRow::forEach(rows, own_.layout, [&](JoinRow one) {
+            if (one.packed() == own.packed()) found = one;
         });
-        if (!found && !retraction) return add(entry, row);
         if (!found) {
-            ++work_.unmatched;
-            return stored.dropIfEmpty(entry);
+            if (retraction) ++work_.unmatched;
+            if (retraction || !meetAsNew(own, row)) return stored.dropIfEmpty(entry);
+            rows += own.all();
+            return noteStored(entry, row);
         }
         const std::uint32_t copies =
             retraction ? found->copies() - 1
                        : found->copies() + (own_.distinct && !own_.input.retracts ? 0 : 1);
+        if ((!own_.distinct || copies == 0) && !meet(row)) return;
         found->setCopies(copies);
-        if (!own_.distinct || copies == 0) meet(row);
-        if (own_.preserved && join_.showsAlone(found->matches())) emitOwn(row);
+        if (own_.preserved && join_.showsAlone(found->matches())) emitOwn(own, row);
         if (copies > 0) return;
         rows.erase(static_cast<std::size_t>(found->all().data() - rows.data()),
                    found->all().size());
@@ -187,9 +209,10 @@ private:
     {
         listed_ = true;
         partners_.clear();
-        JoinRows(work_.state, otherKey_, keyHash(otherKey_), other_.hashed).listEntries(entries_);
+        JoinRows(work_.state, otherKeys_[group_], otherHashes_[group_], other_.layout)
+            .listEntries(entries_);
         for (KeyEntry* const entry : entries_)
-            JoinRow::forEach(EntryStore::bytes(*entry), [&](JoinRow row) {
+            JoinRow::forEach(EntryStore::bytes(*entry), other_.layout, [&](JoinRow row) {
                 partners_.push_back({row, entry});
             });
         const auto earlier = [](const Partner& a, const Partner& b) {
@@ -199,32 +222,59 @@ private:
             std::stable_sort(partners_.begin(), partners_.end(), earlier);
     }
 
-    // Emits the row's pairs, and returns their number unless the join is an inner one.
-    std::int64_t meet(std::uint32_t row)
+    // Emits the row's pairs, and returns their number unless the join is an inner one. Nothing: the
+    // budget is spent, and the row is deferred.
+    std::optional<std::int64_t> meet(std::uint32_t row)
     {
+        WorkBudget& budget = work_.budget;
+        RowProgress progress = std::exchange(budget.progress, {});
         if (!listed_) listPartners();
-        if (partners_.empty()) return 0;
+        if (partners_.empty()) return progress.matches;
+        const std::span<Partner> partners = partnersOf(row);
+        const bool isInner = join_.kind == JoinKind::kInner;
+        const std::size_t ownBytes = packed_[row].size() + groups_.key(group_).size();
+        while (progress.position < partners.size()) {
+            if (budget.isSpent()) break;
+            addPairs(row, partners[progress.position++], ownBytes);
+            // Earlier plans emit all pairs of an outer join's row together.
+            if (!pairs_.isFull() || (!isInner && !budget.isLimited())) continue;
+            isInner ? flush() : void(progress.matches += settle(row));
+        }
+        if (!isInner) progress.matches += settle(row);
+        if (progress.position >= partners.size()) return progress.matches;
+        budget.progress = progress;
+        budget.deferred.push_back({side_, row});
+        return std::nullopt;
+    }
+
+    // Those within the time bounds that have not expired.
+    std::span<Partner> partnersOf(std::uint32_t row)
+    {
+        if (!join_.timed) return partners_;
         const std::int64_t watermarkMs = work_.watermarkAt(input_, row);
         const std::int64_t timeMs = timeOf(row);
-        auto partner =
-            std::partition_point(partners_.begin(), partners_.end(), [&](const Partner& one) {
-                return one.row.timeMs() < timeMs + own_.lowerMs
-                       || other_.expiry(one.row.timeMs()) <= watermarkMs;
-            });
-        for (; partner != partners_.end() && partner->row.timeMs() <= timeMs + own_.upperMs;
-             ++partner) {
-            if (partner->number == Partner::kPacked) {
-                partner->number = pairs_.addPartner(partner->row.packed());
-                byNumber_.resize(partner->number);
-                byNumber_.push_back(&*partner);
+        const auto first = std::ranges::partition_point(partners_, [&](const Partner& one) {
+            return one.row.timeMs() < timeMs + own_.lowerMs
+                   || other_.expiry(one.row.timeMs()) <= watermarkMs;
+        });
+        return {first, std::partition_point(first, partners_.end(), [&](const Partner& one) {
+                    return one.row.timeMs() <= timeMs + own_.upperMs;
+                })};
+    }
+
+    void addPairs(std::uint32_t row, Partner& partner, std::size_t ownBytes)
+    {
+        if (partner.number == Partner::kPacked) {
+            partner.number = pairs_.addPartner(partner.row.packed());
+            if (other_.preserved) {
+                byNumber_.resize(partner.number);
+                byNumber_.push_back(&partner);
             }
-            for (std::uint32_t copies = other_.distinct ? 1 : partner->row.copies(); copies > 0;
-                 --copies)
-                pairs_.add(row, partner->number);
         }
-        if (join_.kind != JoinKind::kInner) return settle(row);
-        if (pairs_.size() >= kPairsAtOnce) flush();
-        return 0;
+        const std::uint32_t copies = other_.distinct ? 1 : partner.row.copies();
+        for (std::uint32_t copy = 0; copy < copies; ++copy)
+            pairs_.add(row, partner.number, ownBytes + partner.row.all().size());
+        work_.budget.steps += copies;
     }
 
     // A pair and its partner alone are never in the output at the same time.
@@ -264,17 +314,21 @@ private:
     const JoinSide& other_;
     const RowBatch& input_;
     StageWork& work_;
+    std::uint8_t side_;
     const KeyGroups groups_;
+    PackedRows packed_;
     JoinPairs pairs_;
+    // The other side's key of each group.
+    ByteArena otherKeyBytes_;
+    std::vector<BytesView> otherKeys_;
+    std::vector<std::uint64_t> otherHashes_;
     // Of the current key.
-    Bytes otherKey_;
+    std::size_t group_ = 0;
     bool listed_ = false;
     std::vector<KeyEntry*> entries_;
     std::vector<Partner> partners_;  // by time
     std::vector<const Partner*> byNumber_;
-    // Of the current row.
-    Bytes packed_;
-    std::vector<std::uint32_t> matched_;
+    std::vector<std::uint32_t> matched_;  // of the current row
 };
 
 class HashJoin final : public StageOperator {
@@ -307,10 +361,10 @@ public:
         const bool emits = side.preserved && join_.waits && join_.kind != JoinKind::kSemi;
         const RowCause cause{work.lastOrigin, slotOfPrefix(entry.key())};
         work.state.open(entry);
-        Bytes& rows = EntryStore::bytesToWrite(entry);
+        const BytesView rows = EntryStore::bytes(entry);
         std::size_t kept = 0;
         std::int64_t nextMs = emits ? kNeverMs : kNoTime;
-        JoinRow::forEach(rows, [&](JoinRow row) {
+        JoinRow::forEach(rows, side.layout, [&](JoinRow row) {
             const std::int64_t expiry = side.expiry(row.timeMs());
             if (expiry <= std::max(timerMs, work.watermarkMs)) {
                 if (emits && row.matches() == 0) emitAlone(side, row, false, cause, work);
@@ -318,13 +372,16 @@ public:
             }
             nextMs = emits ? std::min(nextMs, expiry) : std::max(nextMs, expiry);
             const BytesView all = row.all();
-            std::memmove(rows.data() + kept, all.data(), all.size());
+            std::memmove(entry.resetRest(rows.size()) + kept, all.data(), all.size());
             kept += all.size();
         });
-        rows.resize(kept);
+        // Most keys of a join with time bounds have one entry, without pages.
+        if (kept == 0 && tagOfKey(entry.key()) < JoinRows::kPageTag && EntryStore::word(entry) == 0)
+            return work.state.erase(entry);
+        if (kept < rows.size()) EntryStore::bytesToWrite(entry).resize(kept);
         if (kept > 0) return work.state.setTimer(entry, nextMs);
         const Bytes headKey = JoinRows::headKeyOf(entry);
-        JoinRows(work.state, headKey, keyHash(headKey), side.hashed).dropIfEmpty(entry);
+        JoinRows(work.state, headKey, keyHash(headKey), side.layout).dropIfEmpty(entry);
     }
 
     void forget(BytesView key, StageWork& work) const override
@@ -332,7 +389,7 @@ public:
         Bytes headKey(key);
         std::vector<KeyEntry*> entries;
         for (const JoinSide& side : join_.sides) {
-            JoinRows(work.state, headKey, keyHash(headKey), side.hashed).listEntries(entries);
+            JoinRows(work.state, headKey, keyHash(headKey), side.layout).listEntries(entries);
             for (KeyEntry* const entry : entries) {
                 work.state.open(*entry);
                 work.state.erase(*entry);
@@ -365,6 +422,29 @@ void setTimeBounds(const JoinOperator& operation, JoinSettings& join)
     join.timed = left.lifeMs || right.lifeMs;
 }
 
+// A compact side stores only the fields that it uses, and no key that a partner can supply.
+void chooseLayout(JoinSide& side, const StageInput& other, bool timed, bool isCompact)
+{
+    const bool hashed = side.input.retracts || side.distinct;
+    side.layout =
+        isCompact ? JoinLayout::of(hashed, timed, side.preserved) : JoinLayout::of(true, true, true);
+    side.layout.hashed = hashed;
+    side.layout.growsPages = isCompact;
+    const ColumnList& key = side.input.key;
+    for (std::size_t i = 0; i < side.input.columns.size(); ++i) {
+        const Field& field = side.input.columns[i];
+        const auto part = static_cast<std::size_t>(std::ranges::find(key, i) - key.begin());
+        if (isCompact && !side.preserved && part < key.size()
+            && other.columns[other.key[part]].type == field.type) {
+            side.asPartner.sources.push_back({false, other.key[part]});
+            continue;
+        }
+        side.asPartner.sources.push_back({true, side.columns.size()});
+        side.asPartner.stored.push_back(field);
+        side.columns.push_back(i);
+    }
+}
+
 }  // namespace
 
 MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation)
@@ -379,17 +459,17 @@ MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation)
     for (const StageInput& input : stage.inputs) {
         if (join.timed && !input.timeColumn) return missingTimeColumn(stage);
         JoinSide& side = join.sides.at(input.side);
-        side.hashed = side.hashed || input.retracts;
+        const bool retracts = side.input.retracts || input.retracts;
         side.input = input;
-        side.input.retracts = side.hashed;
-        side.columns = allColumns(input.columns.size());
+        side.input.retracts = retracts;
     }
     auto& [left, right] = join.sides;
     left.preserved = join.kind != JoinKind::kInner && join.kind != JoinKind::kRight;
     right.preserved = join.kind == JoinKind::kRight || join.kind == JoinKind::kFull;
-    right.firstOutput = left.columns.size();
+    right.firstOutput = left.input.columns.size();
     right.distinct = !join.emitsPairs() && !join.timed;
-    right.hashed = right.hashed || right.distinct;
+    chooseLayout(left, right.input, join.timed, stage.isRevised);
+    chooseLayout(right, left.input, join.timed, stage.isRevised);
     return std::unique_ptr<StageOperator>(std::make_unique<HashJoin>(std::move(join)));
 }
 

@@ -4,6 +4,8 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::size_t kJoinPageBytes = 8U << 10U;
+constexpr std::size_t kFirstPageBytes = 384;
+constexpr std::size_t kPageGrowthBytes = 32;
 constexpr std::size_t kBucketRowsMax = 64;
 
 // Valid until this thread asks again.
@@ -16,17 +18,6 @@ BytesView joinPageKey(BytesView headKey, std::uint32_t number)
 }
 
 }  // namespace
-
-std::size_t JoinRow::begin(Bytes& out, std::int64_t timeMs, std::int64_t matches)
-{
-    const std::size_t at = out.size();
-    out.resize(at + kHeadBytes);
-    const JoinRow row(out.data() + at);
-    row.setCopies(1);
-    storeNumber(out.data() + at + 8, timeMs);
-    row.setMatches(matches);
-    return at;
-}
 
 Bytes JoinRows::headKeyOf(const KeyEntry& entry)
 {
@@ -61,21 +52,34 @@ void JoinRows::listEntries(std::vector<KeyEntry*>& out) const
 {
     out.clear();
     if (head_ == nullptr) return;
-    for (std::uint32_t number = hashed_ ? 0 : pages().mark; number != pages().end; ++number)
+    for (std::uint32_t number = layout_.hashed ? 0 : pages().mark; number != pages().end; ++number)
         if (KeyEntry* const page = findPage(number)) out.push_back(page);
     out.push_back(head_);
 }
 
-KeyEntry& JoinRows::newest()
+KeyEntry& JoinRows::append(BytesView row)
 {
-    openHead();
-    if (EntryStore::bytes(*head_).size() < kJoinPageBytes) return *head_;
+    if (head_ == nullptr) {
+        head_ = &state_.add(headKey_, hash_, row.size());
+        copyShort(head_->resetRest(row.size()), row);
+        return *head_;
+    }
+    state_.open(*head_);
+    const std::size_t growingBytes = kFirstPageBytes + kPageGrowthBytes * pages().end;
+    if (EntryStore::bytes(*head_).size()
+        >= (layout_.growsPages ? std::min(growingBytes, kJoinPageBytes) : kJoinPageBytes))
+        sealHead();
+    EntryStore::bytesToWrite(*head_) += row;
+    return *head_;
+}
+
+void JoinRows::sealHead()
+{
     KeyEntry& page = openPage(pages().end);
-    EntryStore::bytesToWrite(page) = EntryStore::bytes(*head_);
+    page.rest = std::make_unique<Bytes>(EntryStore::bytes(*head_));
     EntryStore::bytesToWrite(*head_).clear();
     state_.setTimer(page, EntryStore::timer(*head_));
     setPages({pages().end + 1, pages().mark});
-    return *head_;
 }
 
 KeyEntry& JoinRows::bucketOf(BytesView packed)
@@ -91,7 +95,7 @@ KeyEntry& JoinRows::entryFor(BytesView packed)
     openHead();
     KeyEntry& entry = bucketOf(packed);
     std::size_t rows = 0;
-    JoinRow::forEach(EntryStore::bytes(entry), [&rows](JoinRow /*row*/) { ++rows; });
+    JoinRow::forEach(EntryStore::bytes(entry), layout_, [&rows](JoinRow /*row*/) { ++rows; });
     // Mostly empty pages mean colliding hashes, which more pages would not separate.
     if (rows < kBucketRowsMax || pages().mark < pages().end / 2) return entry;
     rehash();
@@ -111,7 +115,7 @@ void JoinRows::rehash()
         if (entry != head_) state_.erase(*entry);
     }
     setPages({4 * std::max(1U, pages().end), 0});
-    JoinRow::forEach(rows, [&](JoinRow row) {
+    JoinRow::forEach(rows, layout_, [&](JoinRow row) {
         KeyEntry& page = bucketOf(row.packed());
         EntryStore::bytesToWrite(page) += row.all();
         state_.setTimer(page, timerMs);
@@ -125,12 +129,12 @@ void JoinRows::dropIfEmpty(KeyEntry& entry)
     Pages left = pages();
     if (&entry != head_) {
         state_.erase(entry);
-        if (hashed_) --left.mark;
-        while (!hashed_ && left.mark != left.end && findPage(left.mark) == nullptr)
+        if (layout_.hashed) --left.mark;
+        while (!layout_.hashed && left.mark != left.end && findPage(left.mark) == nullptr)
             ++left.mark;
         setPages(left);
     }
-    if (left.mark == (hashed_ ? 0 : left.end) && EntryStore::bytes(*head_).empty())
+    if (left.mark == (layout_.hashed ? 0 : left.end) && EntryStore::bytes(*head_).empty())
         state_.erase(*std::exchange(head_, nullptr));
 }
 

@@ -6,41 +6,77 @@
 
 namespace foreshard::sql {
 
+// Where a stored row has the fields that follow its size. 0: it has no such field.
+struct JoinLayout {
+    static constexpr JoinLayout of(bool hasCopies, bool hasTime, bool hasMatches)
+    {
+        JoinLayout layout;
+        const auto add = [&layout](bool has, std::size_t bytes) {
+            return has ? std::exchange(layout.headBytes, layout.headBytes + bytes) : 0;
+        };
+        layout.copiesAt = add(hasCopies, sizeof(std::uint32_t));
+        layout.timeAt = add(hasTime, sizeof(std::int64_t));
+        layout.matchesAt = add(hasMatches, sizeof(std::int64_t));
+        return layout;
+    }
+
+    std::size_t headBytes = sizeof(std::uint32_t);
+    std::size_t copiesAt = 0;
+    std::size_t timeAt = 0;
+    std::size_t matchesAt = 0;
+    bool hashed = false;      // a row's hash selects its page, so that the row can be found again
+    bool growsPages = false;  // the first pages are small, because checkpoints repeat the head
+};
+
 // A view of one row in an entry's bytes.
 class JoinRow {
 public:
-    static constexpr std::size_t kHeadBytes = 24;
-
-    explicit JoinRow(const char* at) : at_(at) {}
-    // Appends the head of a row, which finish() completes after the packed cells.
-    static std::size_t begin(Bytes& out, std::int64_t timeMs, std::int64_t matches);
-    static void finish(Bytes& out, std::size_t at)
+    JoinRow(const char* at, const JoinLayout& layout) : at_(at), layout_(&layout) {}
+    // Writes the head of a row of `size` bytes, with one copy and no matches.
+    static JoinRow begin(char* at, std::size_t size, std::int64_t timeMs, const JoinLayout& layout)
     {
-        storeNumber(out.data() + at, static_cast<std::uint32_t>(out.size() - at));
+        const JoinRow row(at, layout);
+        storeNumber(at, static_cast<std::uint32_t>(size));
+        row.setCopies(1);
+        row.write(layout.timeAt, timeMs);
+        row.setMatches(0);
+        return row;
     }
 
     BytesView all() const { return {at_, loadNumber<std::uint32_t>(at_)}; }
-    BytesView packed() const { return all().substr(kHeadBytes); }
-    std::uint32_t copies() const { return loadNumber<std::uint32_t>(at_ + 4); }
-    std::int64_t timeMs() const { return loadNumber<std::int64_t>(at_ + 8); }
+    BytesView packed() const { return all().substr(layout_->headBytes); }
+    std::uint32_t copies() const { return read<std::uint32_t>(layout_->copiesAt, 1); }
+    std::int64_t timeMs() const { return read<std::int64_t>(layout_->timeAt, 0); }
     // Counted only on a side whose rows are also emitted without a partner.
-    std::int64_t matches() const { return loadNumber<std::int64_t>(at_ + 16); }
+    std::int64_t matches() const { return read<std::int64_t>(layout_->matchesAt, 0); }
     // REQUIRES, of both: the entry was opened.
-    void setCopies(std::uint32_t count) const { storeNumber(const_cast<char*>(at_) + 4, count); }
-    void setMatches(std::int64_t count) const { storeNumber(const_cast<char*>(at_) + 16, count); }
+    void setCopies(std::uint32_t count) const { write(layout_->copiesAt, count); }
+    void setMatches(std::int64_t count) const { write(layout_->matchesAt, count); }
 
     template <class Visit>
-    static void forEach(BytesView rows, Visit visit)
+    static void forEach(BytesView rows, const JoinLayout& layout, Visit visit)
     {
         while (!rows.empty()) {
-            const JoinRow row(rows.data());
+            const JoinRow row(rows.data(), layout);
             rows.remove_prefix(row.all().size());
             visit(row);
         }
     }
 
 private:
+    template <class Number>
+    Number read(std::size_t at, Number absent) const
+    {
+        return at == 0 ? absent : loadNumber<Number>(at_ + at);
+    }
+    template <class Number>
+    void write(std::size_t at, Number value) const
+    {
+        if (at != 0) storeNumber(const_cast<char*>(at_) + at, value);
+    }
+
     const char* at_;
+    const JoinLayout* layout_;
 };
 
 class JoinRows {
@@ -48,22 +84,22 @@ public:
     // A head's tag is its side, and a page's is this much higher.
     static constexpr std::uint8_t kPageTag = 2;
 
-    // `hashed`: a row's hash selects its page, so that the row can be found again. Otherwise the
-    // head has the newest rows, and full pages stay unchanged. `headKey` must outlive the object.
-    JoinRows(EntryStore& state, BytesView headKey, std::uint64_t hash, bool hashed)
+    // Unless the rows are hashed, the head has the newest ones, and full pages stay unchanged.
+    // `headKey` and `layout` must outlive the object.
+    JoinRows(EntryStore& state, BytesView headKey, std::uint64_t hash, const JoinLayout& layout)
         : state_(state),
           headKey_(headKey),
           hash_(hash),
           head_(state.find(headKey, hash)),
-          hashed_(hashed)
+          layout_(layout)
     {
     }
     static Bytes headKeyOf(const KeyEntry& entry);
 
     // The entries that have rows, oldest first.
     void listEntries(std::vector<KeyEntry*>& out) const;
-    // The opened entry to which the next row is appended. REQUIRES: not hashed.
-    KeyEntry& newest();
+    // Returns the opened entry that has the row. REQUIRES: not hashed.
+    KeyEntry& append(BytesView row);
     // The opened entry that has this row, or takes it. REQUIRES: hashed.
     KeyEntry& entryFor(BytesView packed);
     // Erases an opened entry if it has no rows left.
@@ -81,6 +117,7 @@ private:
     void openHead();
     KeyEntry* findPage(std::uint32_t number) const;
     KeyEntry& openPage(std::uint32_t number);
+    void sealHead();
     KeyEntry& bucketOf(BytesView packed);
     void rehash();
 
@@ -88,7 +125,7 @@ private:
     BytesView headKey_;
     std::uint64_t hash_;
     KeyEntry* head_;
-    bool hashed_;
+    const JoinLayout& layout_;
 };
 
 }  // namespace foreshard::sql

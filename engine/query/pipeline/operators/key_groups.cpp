@@ -1,67 +1,65 @@
 #include "engine/query/pipeline/operators/key_groups.h"
 
-#include <algorithm>
+#include "engine/common/model/key_hashes.h"
+
+#include <numeric>
 
 namespace foreshard::sql {
-namespace {
 
-bool haveEqualKeys(const RowBatch& batch, const ColumnList& key, std::size_t a, std::size_t b)
+void prefetchEntries(std::span<const std::uint64_t> hashes, const KeyTable& table)
 {
-    for (const std::size_t i : key)
-        if (!batch.columns[i].isEqualAt(a, b)) return false;
-    return true;
+    constexpr std::size_t kStep = 4;
+    asm volatile("");  // GCC drops calls to a function that only prefetches.
+    if (hashes.size() <= 4 * kStep) return;
+    table.fetchPlace(hashes[4 * kStep]);
+    table.fetchEntry(hashes[3 * kStep]);
+    if (const KeyEntry* const entry = table.fetchEntry(hashes[2 * kStep]))
+        __builtin_prefetch(entry->rest ? static_cast<const void*>(entry->rest.get())
+                                       : entry->fixed());
+    if (const KeyEntry* const entry = table.fetchEntry(hashes[kStep])) entry->prefetchRest();
 }
-
-}  // namespace
 
 KeyGroups::KeyGroups(const RowBatch& batch, const ColumnList& key, std::uint8_t tag)
-    : groupOf_(batch.size()), rows_(batch.size())
+    : keys_(batch, key, kKeyHeadBytes), lastRows_(batch.size()), groupOf_(batch.size())
 {
-    findGroups(batch, key);
-    std::uint32_t rowsAt = 0;
-    Bytes head;
-    for (Group& group : groups_) {
-        group.rowsAt = rowsAt;
-        rowsAt += std::exchange(group.rows, 0);
-        group.keyAt = keys_.size();
-        beginKey(head, batch.slots[group.firstRow], tag);
-        packRow(batch, group.firstRow, key, keys_ += head);
-        group.keyBytes = keys_.size() - group.keyAt;
-    }
-    for (std::size_t i = 0; i < size(); ++i)
-        groups_[i].hash = keyHash(this->key(i));
-    for (std::size_t row = 0; row < groupOf_.size(); ++row) {
-        Group& group = groups_[groupOf_[row]];
-        rows_[group.rowsAt + group.rows++] = static_cast<std::uint32_t>(row);
-    }
-}
-
-void KeyGroups::findGroups(const RowBatch& batch, const ColumnList& key)
-{
-    constexpr std::uint32_t kNoGroup = UINT32_MAX;
-    const std::vector<std::uint64_t> hashes = hashRows(batch, key);
-    std::vector<std::uint32_t> places(std::bit_ceil(2 * batch.size()), kNoGroup);
-    const std::size_t mask = places.size() - 1;
-    for (std::size_t row = 0; row < hashes.size(); ++row) {
-        std::size_t at = hashes[row] & mask;
-        while (places[at] != kNoGroup
-               && !haveEqualKeys(batch, key, groups_[places[at]].firstRow, row))
-            at = (at + 1) & mask;
-        if (places[at] == kNoGroup) {
-            places[at] = static_cast<std::uint32_t>(groups_.size());
-            groups_.push_back({.firstRow = static_cast<std::uint32_t>(row)});
+    batch.slots.withReader(batch.size(), [&](auto slotOf) {
+        for (std::size_t row = 0; row < groupOf_.size(); ++row) {
+            char* const head = keys_.headOf(row);
+            writeSlotPrefix(head, slotOf(row));
+            head[kSlotPrefixBytes] = static_cast<char>(tag);
         }
-        groupOf_[row] = places[at];
-        ++groups_[places[at]].rows;
+    });
+    // The groups' hashes replace those of the rows, which are never fewer.
+    hashes_ = keyHashes(keys_.all());
+    constexpr std::uint32_t kNoGroup = UINT32_MAX;
+    std::vector<std::uint32_t> places(std::bit_ceil(3 * batch.size()), kNoGroup);
+    const std::size_t mask = places.size() - 1;
+    std::uint32_t groups = 0;
+    for (std::uint32_t row = 0; row < groupOf_.size(); ++row) {
+        const std::uint64_t hash = hashes_[row];
+        std::size_t at = hash & mask;
+        std::uint32_t group = places[at];
+        while (group != kNoGroup
+               && (hashes_[group] != hash || !equalShort(this->key(group), keys_[row])))
+            group = places[at = (at + 1) & mask];
+        if (group == kNoGroup) hashes_[group = places[at] = groups++] = hash;
+        lastRows_[group] = row;
+        groupOf_[row] = group;
     }
+    hashes_.resize(groups);
+    lastRows_.resize(groups);
 }
 
-void KeyGroups::prefetchAfter(std::size_t group, const KeyTable& table) const
+void KeyGroups::sortRows() const
 {
-    constexpr std::size_t kGroupsAhead = 4;
-    if (group + 2 * kGroupsAhead < size()) table.fetchPlace(hash(group + 2 * kGroupsAhead));
-    if (group + kGroupsAhead < size()) table.fetchEntry(hash(group + kGroupsAhead));
-    asm volatile("");  // GCC drops calls to a function that only prefetches.
+    ends_.resize(size() + 1);
+    std::uint32_t* const next = ends_.data() + 1;
+    for (const std::uint32_t group : groupOf_)
+        ++next[group];
+    std::exclusive_scan(next, next + size(), next, 0U);
+    rows_.resize(groupOf_.size());
+    for (std::uint32_t row = 0; row < groupOf_.size(); ++row)
+        rows_[next[groupOf_[row]]++] = row;
 }
 
 }  // namespace foreshard::sql

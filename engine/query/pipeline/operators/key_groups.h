@@ -6,43 +6,44 @@
 
 namespace foreshard::sql {
 
+// Begins to fetch the entries whose hashes follow the first. Each step needs the memory that the
+// previous one has fetched.
+void prefetchEntries(std::span<const std::uint64_t> hashes, const KeyTable& table);
+
 class KeyGroups {
 public:
     // A state key is the row's slot, `tag` and the packed `key` columns.
     KeyGroups(const RowBatch& batch, const ColumnList& key, std::uint8_t tag);
 
-    std::size_t size() const { return groups_.size(); }
-    BytesView key(std::size_t group) const
-    {
-        return {keys_.data() + groups_[group].keyAt, groups_[group].keyBytes};
-    }
-    std::uint64_t hash(std::size_t group) const { return groups_[group].hash; }
+    std::size_t size() const { return hashes_.size(); }
+    BytesView key(std::size_t group) const { return keys_[lastRows_[group]]; }
+    std::uint64_t hash(std::size_t group) const { return hashes_[group]; }
     // Ascending.
     RowList rows(std::size_t group) const
     {
-        return {rows_.data() + groups_[group].rowsAt, groups_[group].rows};
+        if (ends_.empty()) sortRows();
+        return {rows_.data() + ends_[group], rows_.data() + ends_[group + 1]};
     }
     // By row.
     RowList groupOfRow() const { return groupOf_; }
+    // By group.
+    RowList lastRows() const { return lastRows_; }
     // Begins to fetch the entries of the groups that follow this one.
-    void prefetchAfter(std::size_t group, const KeyTable& table) const;
+    void prefetchAfter(std::size_t group, const KeyTable& table) const
+    {
+        prefetchEntries(std::span(hashes_).subspan(group), table);
+    }
 
 private:
-    struct Group {
-        std::uint64_t hash = 0;
-        std::size_t keyAt = 0;
-        std::size_t keyBytes = 0;
-        std::uint32_t firstRow = 0;
-        std::uint32_t rowsAt = 0;
-        std::uint32_t rows = 0;
-    };
+    void sortRows() const;
 
-    void findGroups(const RowBatch& batch, const ColumnList& key);
-
-    Bytes keys_;
-    std::vector<Group> groups_;
+    PackedRows keys_;
+    std::vector<std::uint64_t> hashes_;
+    std::vector<std::uint32_t> lastRows_;
     std::vector<std::uint32_t> groupOf_;
-    std::vector<std::uint32_t> rows_;
+    // Computed on first use.
+    mutable std::vector<std::uint32_t> rows_;
+    mutable std::vector<std::uint32_t> ends_;  // after a leading 0
 };
 
 }  // namespace foreshard::sql

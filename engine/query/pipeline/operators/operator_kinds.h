@@ -19,6 +19,9 @@ StageInput unitedInput(const Stage& stage);
 
 // REQUIRES: the operation has a window.
 MadeOperator makeWindowGroups(const Stage& stage, const GroupOperator& operation);
+// Whether makeTumblingGroups() applies.
+bool hasOneEntryPerWindow(const Stage& stage, const GroupOperator& operation);
+MadeOperator makeTumblingGroups(const Stage& stage, const GroupOperator& operation);
 MadeOperator makeGroupOperator(const Stage& stage, const GroupOperator& operation);
 MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation);
 MadeOperator makeTopOperator(const Stage& stage, const TopOperator& operation);

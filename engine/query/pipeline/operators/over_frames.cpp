@@ -1,9 +1,24 @@
 #include "engine/query/pipeline/operators/over_frames.h"
 
+#include "engine/query/pipeline/operators/sort_key.h"
+
 #include <algorithm>
 #include <numeric>
 
 namespace foreshard::sql {
+namespace {
+
+// An earlier row that is no better than this one can never be the result again.
+void addCandidate(const Accumulator& extreme, const RowBatch& rows, std::uint32_t row,
+                  std::deque<std::uint32_t>& candidates)
+{
+    const SortKey best{extreme.call().arguments[0], extreme.reduction() == Reduction::kMax};
+    while (!candidates.empty() && compareRows(rows, row, candidates.back(), {&best, 1}) <= 0)
+        candidates.pop_back();
+    candidates.push_back(row);
+}
+
+}  // namespace
 
 OverFrames::OverFrames(const OverOperator& over, const Fields& input)
     : over_(over), calls_(over.calls, input), running_(over.withPeers && !over.range)
@@ -22,6 +37,10 @@ void OverFrames::resume(BytesView state)
         *number = reader.take<std::int64_t>();
     calls_.load(reader.rest());
     added_.clear();
+    first_ = end_ = 0;
+    candidates_.resize(over_.preceding || over_.range ? calls_.size() : 0);
+    for (std::deque<std::uint32_t>& candidates : candidates_)
+        candidates.clear();
 }
 
 bool OverFrames::arePeers(const RowBatch& rows, std::size_t a, std::size_t b) const
@@ -49,22 +68,60 @@ std::uint32_t OverFrames::frameStart(const RowBatch& rows, std::uint32_t row) co
 
 void OverFrames::accumulate(const RowBatch& rows, std::uint32_t row, bool firstPeer)
 {
-    if (over_.withPeers && !firstPeer && !added_.empty()) return;
+    if (over_.withPeers && !firstPeer && end_ > 0) return;
     const std::uint32_t first = frameStart(rows, row);
-    const bool slides = over_.preceding || over_.range;
     std::uint32_t end = row + 1;
     while (over_.withPeers && end < rows.size() && arePeers(rows, row, end))
         ++end;
+    if (over_.preceding || over_.range) return slide(rows, first, end);
+    end_ = end;
     added_.resize(end - first);
     std::iota(added_.begin(), added_.end(), first);
-    if (slides) calls_.load({});
     for (std::size_t call = 0; call < calls_.size(); ++call) {
         Accumulator& one = calls_[call];
         if (one.reduction() != Reduction::kFirst)
             one.add(rows, added_);
-        else if (slides || number_ == 1)
+        else if (number_ == 1)
             one.add(rows, {&first, 1});  // even if it is NULL
     }
+}
+
+void OverFrames::slide(const RowBatch& rows, std::uint32_t first, std::uint32_t end)
+{
+    if (first >= end_) {
+        calls_.load({});
+        first_ = end_ = first;
+    }
+    const std::size_t leaving = first - first_;
+    added_.resize(leaving + end - end_);
+    const auto entering = added_.begin() + static_cast<std::ptrdiff_t>(leaving);
+    std::iota(added_.begin(), entering, first_);
+    std::iota(entering, added_.end(), end_);
+    for (std::size_t call = 0; call < calls_.size(); ++call) {
+        Accumulator& one = calls_[call];
+        if (one.isExtreme()) {
+            for (const std::uint32_t row : RowList(added_).subspan(leaving))
+                if (one.accepts(rows, row)) addCandidate(one, rows, row, candidates_[call]);
+            slideExtreme(call, rows, first);
+        } else if (one.reduction() == Reduction::kFirst) {
+            one.reset();
+            one.add(rows, {&first, 1});  // even if it is NULL
+        } else if (one.reduction() != Reduction::kLast && one.reduction() < Reduction::kLag) {
+            one.add(rows, RowList(added_).first(leaving), -1);
+            one.add(rows, RowList(added_).subspan(leaving));
+        }
+    }
+    first_ = first;
+    end_ = end;
+}
+
+void OverFrames::slideExtreme(std::size_t call, const RowBatch& rows, std::uint32_t first)
+{
+    std::deque<std::uint32_t>& candidates = candidates_[call];
+    while (!candidates.empty() && candidates.front() < first)
+        candidates.pop_front();
+    calls_[call].reset();
+    if (!candidates.empty()) calls_[call].add(rows, {&candidates.front(), 1});
 }
 
 void OverFrames::next(const RowBatch& rows, std::uint32_t row, RowBatch& results, Bytes& state,
@@ -89,7 +146,7 @@ void OverFrames::next(const RowBatch& rows, std::uint32_t row, RowBatch& results
             out.appendNull();
         else if (reduction == Reduction::kLag || reduction == Reduction::kLast)
             out.append(rows.columns[one.call().arguments[0]],
-                       reduction == Reduction::kLag ? row - 1 : added_.back());
+                       reduction == Reduction::kLag ? row - 1 : end_ - 1);
         else
             one.appendResult(out, values);
     }

@@ -2,6 +2,8 @@
 // OverFrames computes the calls of an OVER clause for consecutive rows of one key.
 #include "engine/query/pipeline/operators/accumulator.h"
 
+#include <deque>
+
 namespace foreshard::sql {
 
 class OverFrames {
@@ -29,6 +31,9 @@ private:
     // Of the rows that the calls do not have in their running state.
     std::uint32_t frameStart(const RowBatch& rows, std::uint32_t row) const;
     void accumulate(const RowBatch& rows, std::uint32_t row, bool firstPeer);
+    // Moves the frame to the rows from `first` to `end`, neither of which is ever earlier.
+    void slide(const RowBatch& rows, std::uint32_t first, std::uint32_t end);
+    void slideExtreme(std::size_t call, const RowBatch& rows, std::uint32_t first);
 
     const OverOperator& over_;
     Accumulators calls_;
@@ -37,6 +42,10 @@ private:
     std::int64_t rank_ = 0;
     std::int64_t denseRank_ = 0;
     std::vector<std::uint32_t> added_;  // the rows that were accumulated last
+    // Of a sliding frame: its rows, and for each min or max those that may still become the result.
+    std::uint32_t first_ = 0;
+    std::uint32_t end_ = 0;
+    std::vector<std::deque<std::uint32_t>> candidates_;
 };
 
 }  // namespace foreshard::sql

@@ -17,6 +17,7 @@ struct OverSettings {
     OverOperator over;
     StageInput input;
     Fields results;
+    bool releasesAtOnce = false;  // all rows before the frame's watermark, and not only a timer's
 
     // Rows only ever join the end, so old ones can be dropped.
     bool appendsOnly() const { return !input.retracts && (input.timeColumn || over.order.empty()); }
@@ -115,8 +116,12 @@ public:
         origin_ = work_.lastOrigin;
         std::int64_t nextMs = kNoTime;
         waiting.scan({}, [&](BytesView key, BytesView value) {
-            nextMs = millisOfCell(timeOfSortable(key), settings_.timeType());
+            constexpr std::size_t kRowsAtOnce = 32'768;
+            const std::int64_t previousMs =
+                std::exchange(nextMs, millisOfCell(timeOfSortable(key), settings_.timeType()));
             if (nextMs >= watermarkMs) return false;
+            if (settings_.releasesAtOnce && changed_.size() >= kRowsAtOnce && nextMs > previousMs)
+                return false;
             map.put(changed_.emplace_back(key), value);
             return true;
         });
@@ -287,7 +292,9 @@ public:
     void onTimer(KeyEntry& entry, std::int64_t timerMs, StageWork& work) const override
     {
         work.state.open(entry);
-        OverRun(settings_, work).release(Bytes(entry.key()), std::max(timerMs, work.watermarkMs));
+        const std::int64_t reachedMs =
+            settings_.releasesAtOnce ? work.nextWatermarkMs : work.watermarkMs;
+        OverRun(settings_, work).release(Bytes(entry.key()), std::max(timerMs, reachedMs));
     }
     // Rows that wait for the watermark stay.
     void forget(BytesView key, StageWork& work) const override
@@ -303,7 +310,7 @@ private:
 
 MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation)
 {
-    OverSettings settings{operation, unitedInput(stage), {}};
+    OverSettings settings{operation, unitedInput(stage), {}, stage.isRevised};
     FS_TRY_STATUS(Accumulators::check(operation.calls, settings.input.columns, true));
     for (const Aggregation& call : operation.calls)
         settings.results.push_back({call.function, call.type});

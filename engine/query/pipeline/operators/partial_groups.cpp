@@ -1,6 +1,6 @@
 #include "engine/query/pipeline/operators/partial_groups.h"
 
-#include "engine/query/pipeline/operators/accumulator.h"
+#include "engine/query/pipeline/operators/call_columns.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
@@ -28,29 +28,45 @@ public:
             input.columns.push_back(subgroupsOf(input));
         }
         const KeyGroups groups(input, key, 0);
-        Accumulators calls = empty_;
-        Bytes stored;
-        std::vector<std::uint32_t> kept;
+        std::vector<std::uint32_t> rows = allRows(input.size());
+        if (group_.keepsEmpty)
+            std::erase_if(rows, [&seeds = input.columns[input_.columns.size() - 1]](auto row) {
+                return seeds.isNullAt(row);
+            });
+        std::vector<std::int64_t> counts(groups.size());
+        for (const std::uint32_t row : rows)
+            ++counts[groups.groupOfRow()[row]];
+        const std::vector<BytesView> stored = accumulate(input, rows, groups, work.values);
         // Insertions come first, so that no count falls below zero.
         for (const bool retractions : {false, true}) {
             for (std::size_t group = 0; group < groups.size(); ++group) {
-                RowList rows = groups.rows(group);
-                const std::uint32_t last = rows.back();
-                if ((input.retracts[last] != 0) != retractions) continue;
-                if (group_.keepsEmpty)
-                    rows = withoutSeeds(input.columns[input_.columns.size() - 1], rows, kept);
-                stored.clear();
-                for (std::size_t call = 0; call < calls.size(); ++call) {
-                    calls[call].reset();
-                    calls[call].add(input, rows);
-                    calls[call].store(stored);
-                }
-                emit(input, last, std::ssize(rows), work.values.keep(stored), work.out);
+                const std::uint32_t last = groups.lastRows()[group];
+                if ((input.retracts[last] != 0) == retractions)
+                    emit(input, last, counts[group], stored[group], work.out);
             }
         }
     }
 
 private:
+    // Returns the stored accumulators of each group.
+    std::vector<BytesView> accumulate(const RowBatch& input, RowList rows, const KeyGroups& groups,
+                                      ValueContext& values) const
+    {
+        CallColumns calls(empty_, groups.size(), false);
+        std::vector<std::uint32_t> accepted;
+        for (std::size_t call = 0; call < calls.size(); ++call)
+            calls[call].add(input, acceptedRows(empty_[call], input, rows, accepted),
+                            groups.groupOfRow());
+        std::vector<char*> places;
+        std::vector<BytesView> stored;
+        for (const std::size_t size : calls.measure()) {
+            places.push_back(values.texts.allocate(size));
+            stored.push_back(size == 0 ? kZeroLengthText : BytesView(places.back(), size));
+        }
+        calls.write(std::move(places));
+        return stored;
+    }
+
     // Keeps panes apart, or else retractions from insertions.
     Column subgroupsOf(const RowBatch& input) const
     {
@@ -88,15 +104,6 @@ private:
 };
 
 }  // namespace
-
-RowList withoutSeeds(const Column& marks, RowList rows, std::vector<std::uint32_t>& kept)
-{
-    const auto isSeed = [&marks](std::uint32_t row) { return marks.isNullAt(row); };
-    if (std::ranges::none_of(rows, isSeed)) return rows;
-    kept.assign(rows.begin(), rows.end());
-    std::erase_if(kept, isSeed);
-    return kept;
-}
 
 bool canPreaggregate(const GroupOperator& group, const std::vector<StageInput>& inputs)
 {

@@ -12,9 +12,6 @@ void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group);
 
 MadeOperator makePartialGroups(const Stage& stage, const GroupOperator& operation);
 
-// The rows that are no seeds; see GroupOperator::keepsEmpty. The result may point into `kept`.
-RowList withoutSeeds(const Column& marks, RowList rows, std::vector<std::uint32_t>& kept);
-
 inline std::int64_t rowsOfPartial(const RowBatch& partials, std::size_t row)
 {
     return partials.columns[partials.columns.size() - 2].cells[row];

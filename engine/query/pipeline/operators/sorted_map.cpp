@@ -20,7 +20,7 @@ struct MapItem {
     explicit operator bool() const { return end != at; }
 };
 
-MapItem itemAt(const KeyEntry& node, std::size_t at)
+[[gnu::always_inline]] inline MapItem itemAt(const KeyEntry& node, std::size_t at)
 {
     const BytesView items = EntryStore::bytes(node);
     if (at >= items.size()) return {at, at};
@@ -59,6 +59,7 @@ void writeItem(Bytes& items, const MapItem& item)
 // The first item of the upper half, if the node is too large.
 MapItem splitPoint(const KeyEntry& node)
 {
+    if (EntryStore::bytes(node).size() <= kNodeItemsMax * kItemHeadBytes) return {};
     std::size_t count = 0;
     std::size_t middle = 0;
     for (MapItem item = itemAt(node, 0); item; item = itemAt(node, item.end))
@@ -114,6 +115,16 @@ std::optional<BytesView> SortedMap::find(BytesView key) const
         node = &child(seekItem(*node, level, key).value);
     const MapItem item = seekItem(*node, 0, key);
     return item && item.key == key ? std::optional(item.value) : std::nullopt;
+}
+
+std::optional<SortedMap::Item> SortedMap::first() const
+{
+    if (root_ == nullptr) return std::nullopt;
+    const KeyEntry* node = root_;
+    for (unsigned level = height(); level > 0; --level)
+        node = &child(itemAt(*node, 0).value);
+    const MapItem item = itemAt(*node, 0);
+    return item ? std::optional(Item{item.key, item.value}) : std::nullopt;
 }
 
 void SortedMap::put(BytesView key, BytesView value)

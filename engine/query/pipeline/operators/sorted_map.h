@@ -13,6 +13,11 @@ public:
     // Returns whether the scan continues. It must not change the map.
     using Visit = std::function<bool(BytesView key, BytesView value)>;
 
+    struct Item {
+        BytesView key;
+        BytesView value;
+    };
+
     // The map uses the tag of `rootKey` and the next one. `rootKey` must outlive the map, so it
     // may not point into the root entry.
     SortedMap(EntryStore& state, BytesView rootKey, std::uint64_t hash)
@@ -27,6 +32,7 @@ public:
 
     // Views that the map returns are valid until it changes, and may not be passed to a change.
     std::optional<BytesView> find(BytesView key) const;
+    std::optional<Item> first() const;
     void put(BytesView key, BytesView value);
     void erase(BytesView key);
     void clear();

@@ -22,6 +22,38 @@ public:
     }
 };
 
+// Precedes a step that repeats each row for its windows.
+class PassInPortions final : public StageOperator {
+public:
+    explicit PassInPortions(std::int64_t copies) : copies_(static_cast<std::size_t>(copies)) {}
+
+    void apply(std::span<RowBatch> sides, StageWork& work) const override
+    {
+        FS_CHECK(sides.size() == 1);
+        RowBatch& rows = sides.front();
+        rows.watermarks.clear();
+        std::uint32_t taken = 0;
+        for (; taken < rows.size() && !work.budget.isSpent(); ++taken) {
+            std::size_t bytes = sizeof(std::int64_t) * (rows.columns.size() + 3);
+            for (const Column& column : rows.columns)
+                bytes += column.type.isText() ? column.texts[taken].size() : 0;
+            work.budget.bytes += copies_ * bytes;
+        }
+        work.out.append(rows, allRows(taken));
+        while (taken < rows.size())
+            work.budget.deferred.push_back({0, taken++});
+    }
+
+private:
+    std::size_t copies_;
+};
+
+const WindowStep* leadingWindowStep(const Stage& stage)
+{
+    const bool passes = stage.isRevised && std::holds_alternative<PassOperator>(stage.operation);
+    return passes && !stage.steps.empty() ? std::get_if<WindowStep>(stage.steps.data()) : nullptr;
+}
+
 class WatermarkStamp final : public StageOperator {
 public:
     void apply(std::span<RowBatch> sides, StageWork& work) const override
@@ -54,8 +86,25 @@ StageInput unitedInput(const Stage& stage)
     return input;
 }
 
+bool defersRows(const Stage& stage)
+{
+    const auto* const join = std::get_if<JoinOperator>(&stage.operation);
+    return leadingWindowStep(stage) != nullptr
+           || (stage.isRevised && join != nullptr && !join->isTemporal);
+}
+
+bool viewsItsState(const Stage& stage)
+{
+    const auto* const group = std::get_if<GroupOperator>(&stage.operation);
+    return stage.isRevised && stage.retracts && stage.ttlMs == 0 && group != nullptr
+           && !group->window && !group->partial;
+}
+
 MadeOperator makeStageOperator(const Stage& stage)
 {
+    if (const WindowStep* const step = leadingWindowStep(stage))
+        return std::unique_ptr<StageOperator>(
+            std::make_unique<PassInPortions>(step->window.overlap()));
     MadeOperator made = std::visit(
         Overloaded{
             [](const PassOperator& /*pass*/) { return makeStateless<PassThrough>(); },

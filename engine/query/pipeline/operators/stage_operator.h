@@ -8,9 +8,35 @@
 #include "engine/query/pipeline/value_context.h"
 #include "engine/query/state/entry_store.h"
 
+#include <any>
 #include <memory>
 
 namespace foreshard::sql {
+
+// How far an operator has come with an input row. Both numbers are 0 at its start.
+struct RowProgress {
+    std::uint64_t position = 0;
+    std::int64_t matches = 0;
+};
+
+// Bounds the work of an operator that multiplies rows. Such an operator stops once the budget is
+// spent, and the stage passes the remaining rows to it again in a later frame.
+struct WorkBudget {
+    struct Row {
+        std::uint8_t side = 0;
+        std::uint32_t row = 0;
+    };
+
+    bool isLimited() const { return limit != SIZE_MAX; }
+    bool isSpent() const { return bytes >= limit || steps >= limit; }
+
+    std::size_t limit = SIZE_MAX;
+    std::size_t bytes = 0;  // of the output
+    std::size_t steps = 0;  // also those without an output
+    // On entry, of the first row of the input. After a stop, of the first deferred row.
+    RowProgress progress = {};
+    std::vector<Row> deferred = {};  // the rows of a key in their order
+};
 
 // One frame's work.
 struct StageWork {
@@ -26,6 +52,8 @@ struct StageWork {
     std::int64_t wallMs = 0;                 // when the edge cut the frame
     std::uint64_t late = 0;                  // rows that were dropped as late
     std::uint64_t unmatched = 0;             // retractions of unknown rows, which were ignored
+    WorkBudget budget = {};
+    std::any scratch = {};  // the operator's, for all its calls in this frame
 
     // The watermark that decides whether this row is late.
     std::int64_t watermarkAt(const RowBatch& batch, std::size_t row) const
@@ -47,7 +75,17 @@ public:
     }
     // For Stage::ttlMs: erases the state of a key, whose tag is 0, and emits nothing.
     virtual void forget(BytesView /*key*/, StageWork& /*work*/) const {}
+    // Appends the row that a group's entry stands for, if it is one. REQUIRES: viewsItsState().
+    virtual void readRow(const KeyEntry& /*entry*/, RowBatch& /*out*/, ValueContext& /*values*/,
+                         std::any& /*scratch*/) const
+    {
+    }
 };
+
+// Whether the stage's operator observes a WorkBudget.
+bool defersRows(const Stage& stage);
+// Whether all rows that the stage has emitted and not retracted can be read from its state.
+bool viewsItsState(const Stage& stage);
 
 Result<std::unique_ptr<StageOperator>> makeStageOperator(const Stage& stage);
 

@@ -17,7 +17,10 @@ void keepTopCandidates(const Stage& stage, const StageInput& input, RowBatch& ro
         const int order = compareRows(rows, a, b, top->order);
         return order != 0 ? order < 0 : top->newestFirst ? b < a : a < b;
     };
+    // The slots may be those of another key.
+    auto slots = std::exchange(rows.slots, SparseColumn<std::uint32_t>());
     const KeyGroups groups(rows, input.key, 0);
+    rows.slots = std::move(slots);
     std::vector<std::uint32_t> kept = allRows(rows.size());
     std::vector<std::uint32_t> ranked;
     constexpr std::uint32_t kDropped = UINT32_MAX;

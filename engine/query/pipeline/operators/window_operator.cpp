@@ -3,18 +3,18 @@
 #include "engine/query/pipeline/operators/collected_values.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/operators/pane_totals.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"
+#include "engine/query/pipeline/operators/window_distinct.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
-#include <set>
 
 namespace foreshard::sql {
 namespace {
 
-constexpr char kWindowValuesTag = 2;
 constexpr char kWindowCollectedTag = 4;
 
 struct WindowSettings {
@@ -24,12 +24,25 @@ struct WindowSettings {
           window(group.window.value_or(WindowSpec{})),
           empty(calls, group.argumentsIn(input.columns)),
           bounds(window),
-          hasDistinct(std::ranges::any_of(calls, &Aggregation::distinct)),
           isUnion(stage.inputs.size() > 1),
           merges(group.merges.has_value())
     {
+        constexpr std::int64_t kPanesScannedMax = 16;
+        keepsTotals = stage.isRevised && window.overlap() > kPanesScannedMax && !calls.empty();
+        if (window.everyMs == window.sizeMs && !window.followsCalendar())
+            distinctMethod = WindowDistinct::Method::kOnePane;
+        else if (stage.isRevised && window.overlap() > 1)
+            distinctMethod = WindowDistinct::Method::kCounted;
+        for (std::size_t call = 0; call < calls.size(); ++call)
+            hasDistinct = hasDistinct || listsValues(call);
     }
 
+    // DISTINCT does not change an extreme, which could not be taken out of a total again.
+    bool listsValues(std::size_t call) const
+    {
+        return calls[call].distinct && !calls[call].collects
+               && !(distinctMethod == WindowDistinct::Method::kCounted && empty[call].isExtreme());
+    }
     bool isSession() const { return window.everyMs == 0; }
     // The start of the first window that ends after this time.
     std::int64_t startAfter(std::int64_t ms) const { return bounds.startOf(bounds.endAfter(ms)); }
@@ -39,7 +52,9 @@ struct WindowSettings {
     WindowSpec window;
     Accumulators empty;
     WindowBounds bounds;
-    bool hasDistinct;
+    WindowDistinct::Method distinctMethod = WindowDistinct::Method::kRescan;
+    bool hasDistinct = false;
+    bool keepsTotals = false;  // in PaneTotals
     bool isUnion;  // one input's watermark may not close the windows of the others
     bool merges;
 };
@@ -115,12 +130,8 @@ private:
 
     std::optional<Pane> firstPane() const
     {
-        std::optional<Pane> pane;
-        panes_.scan({}, [&pane](BytesView key, BytesView value) {
-            pane = Pane::of(key, value);
-            return false;
-        });
-        return pane;
+        const std::optional<SortedMap::Item> item = panes_.first();
+        return item ? std::optional(Pane::of(item->key, item->value)) : std::nullopt;
     }
 
     bool admits(std::int64_t ms, std::int64_t watermarkMs, std::int64_t rows)
@@ -152,6 +163,7 @@ private:
         const std::optional<BytesView> found = panes_.find(key);
         calls_.load(found ? Pane::of(key, *found).calls : BytesView());
         loaded_ = {startMs, endMs};
+        if (settings_.keepsTotals) PaneTotals(work_.state, key_).noteChange(startMs);
         dueMs_ = std::min(dueMs_, settings_.bounds.endAfter(std::max(ms, closedMs)));
     }
 
@@ -185,11 +197,9 @@ private:
         dueMs_ = std::min(dueMs_, session.endMs + 1);
     }
 
-    // The arguments of DISTINCT calls, under their pane's start and their call.
-    SortedMap distinctValues()
+    WindowDistinct distinctValues()
     {
-        valuesKey_.assign(key_)[kSlotPrefixBytes] = kWindowValuesTag;
-        return {work_.state, valuesKey_, keyHash(valuesKey_)};
+        return {settings_.distinctMethod, settings_.empty, work_, key_};
     }
 
     CollectedValues collected(std::size_t call)
@@ -206,22 +216,12 @@ private:
         }
         for (std::size_t call = 0; call < calls_.size(); ++call) {
             Accumulator& one = calls_[call];
-            if (one.call().collects) {
+            if (one.call().collects)
                 collected(call).addToPane(input, rows, loaded_->startMs);
-                continue;
-            }
-            if (!one.call().distinct) {
+            else if (settings_.listsValues(call))
+                distinctValues().add(call, input, rows, loaded_->startMs);
+            else
                 one.add(input, rows);
-                continue;
-            }
-            SortedMap values = distinctValues();
-            for (const std::uint32_t row : rows) {
-                if (!one.accepts(input, row)) continue;
-                appendNumber(value_.assign(sortableTime(loaded_->startMs)),
-                             static_cast<std::uint16_t>(call));
-                packRow(input, row, one.call().arguments, value_);
-                if (!values.find(value_)) values.put(value_, {});
-            }
         }
     }
 
@@ -253,13 +253,11 @@ private:
     // Panes before `keptFromMs` are in no later window.
     void emit(const Pane& window, std::int64_t keptFromMs)
     {
-        calls_.load({});
-        panes_.scan({}, [this, &window](BytesView key, BytesView value) {
-            const Pane pane = Pane::of(key, value);
-            if (pane.startMs < window.endMs) calls_.merge(pane.calls);
-            return pane.startMs < window.endMs;
-        });
-        if (settings_.hasDistinct) addDistinct(window.endMs, keptFromMs);
+        if (settings_.keepsTotals)
+            PaneTotals(work_.state, key_).closeWindow(panes_, window.endMs, keptFromMs, calls_);
+        else
+            mergePanesBefore(window.endMs);
+        if (settings_.hasDistinct) distinctValues().closeWindow(calls_, window.endMs, keptFromMs);
         for (std::size_t call = 0; call < calls_.size(); ++call)
             if (calls_[call].call().collects) collected(call).closeWindow(window.endMs, keptFromMs);
         RowBatch& out = work_.out;
@@ -274,22 +272,14 @@ private:
             panes_.erase(sortableTime(pane->startMs));
     }
 
-    void addDistinct(std::int64_t endMs, std::int64_t keptFromMs)
+    void mergePanesBefore(std::int64_t endMs)
     {
-        SortedMap values = distinctValues();
-        std::set<BytesView> seen;
-        std::vector<Bytes> expired;
-        values.scan({}, [&](BytesView key, BytesView /*value*/) {
-            if (timeOfSortable(key) >= endMs) return false;
-            if (timeOfSortable(key) < keptFromMs) expired.emplace_back(key);
-            key.remove_prefix(sizeof(endMs));
-            if (seen.insert(key).second)
-                calls_[loadNumber<std::uint16_t>(key.data())].addPacked(
-                    key.substr(sizeof(std::uint16_t)));
-            return true;
+        calls_.load({});
+        panes_.scan({}, [this, endMs](BytesView key, BytesView value) {
+            const Pane pane = Pane::of(key, value);
+            if (pane.startMs < endMs) calls_.merge(pane.calls);
+            return pane.startMs < endMs;
         });
-        for (const Bytes& key : expired)
-            values.erase(key);
     }
 
     void setTimer()
@@ -309,7 +299,6 @@ private:
     std::optional<Pane> loaded_;             // the pane that calls_ holds
     std::int64_t nextSessionMs_ = kNeverMs;  // the start of the session after it
     std::uint64_t origin_ = 0;
-    Bytes valuesKey_;
 };
 
 class WindowGroups final : public StageOperator {
@@ -331,8 +320,9 @@ public:
     void onTimer(KeyEntry& entry, std::int64_t timerMs, StageWork& work) const override
     {
         const Bytes key(entry.key());
-        WindowScratch scratch{settings_.empty};
-        KeyWindows(settings_, scratch, work, key, keyHash(key)).onTimer(timerMs);
+        if (!work.scratch.has_value()) work.scratch = WindowScratch{settings_.empty};
+        KeyWindows(settings_, std::any_cast<WindowScratch&>(work.scratch), work, key, keyHash(key))
+            .onTimer(timerMs);
     }
 
 private:

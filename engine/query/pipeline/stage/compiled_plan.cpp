@@ -1,7 +1,6 @@
 #include "engine/query/pipeline/stage/compiled_plan.h"
 
 #include "engine/query/pipeline/operators/top_candidates.h"
-#include "engine/query/pipeline/table/output_rows.h"
 
 namespace foreshard::sql {
 
@@ -12,9 +11,8 @@ Result<std::unique_ptr<CompiledPlan>> CompiledPlan::make(Plan plan, std::size_t 
     for (const Stage& stage : pipeline->plan_.stages) {
         const Output* const output =
             stage.output ? &pipeline->plan_.outputs.at(*stage.output) : nullptr;
-        const bool discards = output != nullptr && !goesToSink(*output);
         pipeline->stages_.push_back(
-            std::make_unique<CompiledStage>(stage, output, discards ? SIZE_MAX : frameOutputBytes));
+            std::make_unique<CompiledStage>(stage, output, frameOutputBytes));
         const Stage* const consumer = soleConsumer(pipeline->plan_, pipeline->stages_.size() - 1);
         FS_TRY_STATUS(
             pipeline->stages_.back()->compile(consumer).during("prepare stage " + stage.name));

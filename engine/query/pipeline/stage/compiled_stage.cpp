@@ -1,8 +1,11 @@
 #include "engine/query/pipeline/stage/compiled_stage.h"
 
 #include "engine/query/pipeline/operators/top_candidates.h"
+#include "engine/query/pipeline/stage/deferred_input.h"
 #include "engine/query/pipeline/stage/overflow_queue.h"
 #include "engine/query/pipeline/stage/view_rows.h"
+#include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/state/keyed_state.h"
 
 #include <algorithm>
@@ -76,6 +79,43 @@ std::uint64_t CompiledStage::fireTimers(const FrameHeader& header, StageWork& wo
     return fired;
 }
 
+std::size_t CompiledStage::continueWork(std::span<const RowBatch> sides, OverflowQueue& overflow,
+                                        StageWork& work, RowBatch& older) const
+{
+    DeferredInput deferred(stage_, *operator_, work);
+    deferred.keepAll(sides);
+    std::size_t olderBytes = 0;
+    while (!work.budget.isSpent()) {
+        const KeyEntry* const head = work.state.nextDue(kNoTime);
+        if (head == nullptr) break;
+        const std::uint32_t slot = slotOfPrefix(head->key());
+        const std::size_t bytes = overflow.popPage(slot, older, work.values);
+        if (bytes == 0) deferred.resume(slot);
+        olderBytes += bytes;
+        work.budget.bytes += bytes;
+    }
+    return olderBytes;
+}
+
+// Runs the steps on the emitted rows, and applies them to the view.
+void CompiledStage::finishRows(KeyedState& state, StageWork& work) const
+{
+    RowBatch& rows = work.out;
+    if (rows.size() == 0) {
+        rows = RowBatch(stage_.columns);
+    } else {
+        const Status computed = steps_.run(rows, work.values);
+        FS_CHECK(computed.ok());  // only a lookup can fail
+    }
+    FS_CHECK(rows.columns.size() == stage_.columns.size());
+    if (consumer_ != nullptr) keepTopCandidates(*consumer_, consumer_->inputs.front(), rows);
+    if (output_ == nullptr || !output_->materialized || viewsItsState(stage_)) return;
+    if (output_->retracts)
+        work.unmatched += changeView(work.state, rows);
+    else
+        appendToView(state.finalRows(), rows);
+}
+
 CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
                                           const FrameHeader& header) const
 {
@@ -84,7 +124,8 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     Outcome outcome{RowBatch(stage_.emitted)};
     RowBatch& rows = outcome.rows;
     EntryStore entries(state);
-    OverflowQueue overflow(entries, frameOutputBytes_);
+    const bool discards = output_ != nullptr && !goesToSink(*output_);
+    OverflowQueue overflow(entries, discards ? SIZE_MAX : frameOutputBytes_);
     // A partition may get shuffled rows before the first record of its own.
     const Offset lastOrigin = header.lastOffset == UINT64_MAX ? 0 : header.lastOffset;
     StageWork work{entries,           rows,       outcome.values,
@@ -96,30 +137,57 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
         if (stage_.inputs[i].isSeed) seeds += frame.inputs[i].size();
     }
     std::vector<RowBatch> sides = sidesOf(frame);
-    if (outcome.rowsIn > 0) operator_->apply(sides, work);
-    if (overflow.empty()) outcome.timersFired = fireTimers(header, work);
-
-    if (rows.size() == 0) {
-        rows = RowBatch(stage_.columns);
-    } else {
-        const Status computed = steps_.run(rows, outcome.values);
-        FS_CHECK(computed.ok());  // only a lookup can fail
+    const bool hadQueues = entries.nextDue(kNoTime) != nullptr;
+    const bool defers = defersRows(stage_);
+    // Half a frame, so that the last portion rarely has to wait in the overflow queue.
+    if (defers) work.budget.limit = frameOutputBytes_ / 2 + 1;
+    RowBatch older(stage_.columns);
+    std::size_t olderBytes = 0;
+    if (defers && hadQueues) {
+        olderBytes = continueWork(sides, overflow, work, older);
+    } else if (outcome.rowsIn > 0) {
+        operator_->apply(sides, work);
+        if (!work.budget.deferred.empty())
+            DeferredInput(stage_, *operator_, work).keepDeferred(sides);
     }
-    FS_CHECK(rows.columns.size() == stage_.columns.size());
-    if (consumer_ != nullptr) keepTopCandidates(*consumer_, consumer_->inputs.front(), rows);
-    if (output_ != nullptr && output_->materialized) {
-        if (output_->retracts)
-            work.unmatched += changeView(entries, rows);
-        else
-            appendToView(state.finalRows(), rows);
-    }
+    if (entries.nextDue(kNoTime) == nullptr) outcome.timersFired = fireTimers(header, work);
+    finishRows(state, work);
     const ValueErrors& errors = outcome.values.errors;
     state.finalRows().stageCounts().add({outcome.rowsIn - seeds, rows.size(), work.late,
                                          work.unmatched, errors.count, errors.first});
-    overflow.limit(rows, outcome.values);
+    hadQueues && !defers ? overflow.exchange(rows, outcome.values)
+                         : overflow.limit(rows, olderBytes);
+    if (older.size() > 0) {
+        older.append(rows, allRows(rows.size()));
+        rows = std::move(older);
+    }
     rows.slots.clear();
     rows.watermarks.clear();
     return outcome;
+}
+
+void CompiledStage::readView(const KeyedState& state,
+                             const std::function<void(const RowBatch&)>& take) const
+{
+    FS_CHECK(output_ != nullptr);
+    if (!viewsItsState(stage_)) return readStoredView(state, output_->columns, take);
+    constexpr std::size_t kBatchRows = 4096;
+    RowBatch rows(stage_.emitted);
+    ValueContext values;
+    std::any scratch;
+    const auto pass = [&] {
+        if (rows.size() == 0) return;
+        const Status computed = steps_.run(rows, values);
+        FS_CHECK(computed.ok());
+        take(rows);
+        rows = RowBatch(stage_.emitted);
+        values = {};
+    };
+    state.table().forEach([&](const KeyEntry& entry) {
+        operator_->readRow(entry, rows, values, scratch);
+        if (rows.size() == kBatchRows) pass();
+    });
+    pass();
 }
 
 }  // namespace foreshard::sql

@@ -8,6 +8,8 @@
 
 namespace foreshard::sql {
 
+class OverflowQueue;
+
 class CompiledStage {
 public:
     struct Outcome {
@@ -18,7 +20,7 @@ public:
         std::uint64_t timersFired = 0;
     };
 
-    // Borrows the stage and its output, which may be null. SIZE_MAX: no output ever waits.
+    // Borrows the stage and its output, which may be null.
     CompiledStage(const Stage& stage, const Output* output, std::size_t frameOutputBytes)
         : stage_(stage), output_(output), frameOutputBytes_(frameOutputBytes)
     {
@@ -31,9 +33,15 @@ public:
     // Uses the header's eventTimeMs, wallMs, timers and lastOffset. A frame of time needs no
     // inputs. REQUIRES: compile() has succeeded.
     Outcome run(KeyedState& state, StageFrame frame, const FrameHeader& header) const;
+    // Passes on the view's rows that are in memory, in batches. Their texts live during the call.
+    void readView(const KeyedState& state, const std::function<void(const RowBatch&)>& take) const;
 
 private:
     std::vector<RowBatch> sidesOf(StageFrame& frame) const;
+    // Works off the queues of a stage that defers rows. Returns the bytes that `older` has.
+    std::size_t continueWork(std::span<const RowBatch> sides, OverflowQueue& overflow,
+                             StageWork& work, RowBatch& older) const;
+    void finishRows(KeyedState& state, StageWork& work) const;
     std::uint64_t fireTimers(const FrameHeader& header, StageWork& work) const;
 
     const Stage& stage_;

@@ -22,6 +22,7 @@ public:
     std::size_t members() const override { return 1; }
     void measure(const KeyStateView& state, bool adds,
                  std::span<OperatorFigures> figures) const override;
+    bool allowsInlineBytes() const override { return true; }
     Status check(const KeyStateView& /*state*/) const override { return {}; }
 
 private:

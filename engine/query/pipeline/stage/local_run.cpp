@@ -101,8 +101,11 @@ public:
     {
         const Output& view = plan_.outputs.at(output);
         OwnedRows all{RowBatch(view.columns)};
+        const auto stage = std::ranges::find(plan_.stages, std::optional(output), &Stage::output);
+        const CompiledStage& compiled =
+            pipeline_->compiled(static_cast<std::uint32_t>(stage - plan_.stages.begin() + 1));
         for (const LocalShard& shard : shardsOfOutput(output))
-            readView(*shard.state, view.columns, [&all](const RowBatch& some) {
+            compiled.readView(*shard.state, [&all](const RowBatch& some) {
                 const Status appended = all.append(some);
                 FS_CHECK(appended.ok());
             });

@@ -5,14 +5,6 @@
 namespace foreshard::sql {
 namespace {
 
-constexpr std::size_t kOverflowPageBytes = 64U << 10U;
-
-// The word of a queue's head. Page numbers may wrap around.
-struct QueuedPages {
-    std::uint32_t last = 0;
-    std::uint32_t first = 0;
-};
-
 // Of the rows [first, end), as a page holds them.
 std::size_t queuedBytes(const RowBatch& rows, std::size_t first, std::size_t end)
 {
@@ -29,19 +21,29 @@ std::size_t queuedBytes(const RowBatch& rows, std::size_t first, std::size_t end
 
 }  // namespace
 
-void OverflowQueue::limit(RowBatch& rows, ValueContext& values)
+OverflowQueue::OverflowQueue(EntryStore& state, std::size_t frameBytes)
+    : state_(state), queues_(state, kOverflowHeadTag, frameBytes), frameBytes_(frameBytes)
 {
-    if (!empty()) {
-        push(rows, 0);
-        rows.clear();
-        for (std::size_t bytes = 0; bytes < frameBytes_ && !empty();)
-            bytes += popPage(*state_.nextDue(kNoTime), rows, values);
-        return;
+}
+
+void OverflowQueue::exchange(RowBatch& rows, ValueContext& values)
+{
+    push(rows, 0);
+    rows.clear();
+    for (std::size_t bytes = 0; bytes < frameBytes_;) {
+        const KeyEntry* const head = state_.nextDue(kNoTime);
+        if (head == nullptr) return;
+        bytes += popPage(slotOfPrefix(head->key()), rows, values);
     }
-    if (frameBytes_ == SIZE_MAX || queuedBytes(rows, 0, rows.size()) <= frameBytes_) return;
+}
+
+void OverflowQueue::limit(RowBatch& rows, std::size_t usedBytes)
+{
+    if (frameBytes_ == SIZE_MAX || usedBytes + queuedBytes(rows, 0, rows.size()) <= frameBytes_)
+        return;
     std::size_t kept = 0;
-    for (std::size_t bytes = 0; bytes < frameBytes_; ++kept)
-        bytes += queuedBytes(rows, kept, kept + 1);
+    for (; usedBytes < frameBytes_; ++kept)
+        usedBytes += queuedBytes(rows, kept, kept + 1);
     push(rows, kept);
     rows = rows.select(allRows(kept));
 }
@@ -50,46 +52,18 @@ void OverflowQueue::push(const RowBatch& rows, std::size_t first)
 {
     const ColumnList columns = allColumns(rows.columns.size());
     for (std::size_t row = first; row < rows.size(); ++row) {
-        Bytes& page = pageToWrite(rows.slots[row]);
+        Bytes& page = queues_.back(rows.slots[row]);
         appendNumber(page, rows.origins[row]);
         appendNumber(page, rows.retracts[row]);
         packRow(rows, row, columns, page);
     }
 }
 
-Bytes& OverflowQueue::pageToWrite(std::uint32_t slot)
+std::size_t OverflowQueue::popPage(std::uint32_t slot, RowBatch& out, ValueContext& values)
 {
-    beginKey(key_, slot, kOverflowHeadTag);
-    KeyEntry& head = state_.open(key_, keyHash(key_));
-    if (EntryStore::timer(head) != kNoTime) state_.setAlwaysDue(head);
-    auto pages = std::bit_cast<QueuedPages>(EntryStore::word(head));
-    Bytes& last = EntryStore::bytesToWrite(openPage(slot, pages.last));
-    if (last.size() < std::min(kOverflowPageBytes, frameBytes_)) return last;
-    ++pages.last;
-    EntryStore::setWord(head, std::bit_cast<std::int64_t>(pages));
-    return EntryStore::bytesToWrite(openPage(slot, pages.last));
-}
-
-KeyEntry& OverflowQueue::openPage(std::uint32_t slot, std::uint32_t number)
-{
-    beginKey(key_, slot, kOverflowPageTag);
-    appendNumber(key_, number);
-    return state_.open(key_, keyHash(key_));
-}
-
-std::size_t OverflowQueue::popPage(KeyEntry& head, RowBatch& out, ValueContext& values)
-{
-    const std::uint32_t slot = slotOfPrefix(head.key());
-    auto pages = std::bit_cast<QueuedPages>(EntryStore::word(head));
-    KeyEntry& page = openPage(slot, pages.first);
-    const BytesView all = values.keep(EntryStore::bytes(page));
-    state_.erase(page);
-    if (pages.first++ == pages.last) {
-        state_.erase(head);
-    } else {
-        state_.open(head);
-        EntryStore::setWord(head, std::bit_cast<std::int64_t>(pages));
-    }
+    KeyEntry* const head = queues_.find(slot);
+    if (head == nullptr) return 0;
+    const BytesView all = queues_.pop(*head, values);
     for (BytesView rest = all; !rest.empty();) {
         NumberReader reader(rest);
         const auto origin = reader.take<std::uint64_t>();

@@ -1,33 +1,27 @@
 #pragma once
-// OverflowQueue bounds the output of a frame. Further rows wait in the shard's state, in one queue
-// for each slot, so that they keep their order through checkpoints, splits and merges.
+// OverflowQueue bounds the output of a frame. Further rows wait in the shard's state.
 #include "engine/query/pipeline/row_batch.h"
-#include "engine/query/pipeline/value_context.h"
-#include "engine/query/state/entry_store.h"
+#include "engine/query/pipeline/stage/slot_queues.h"
 
 namespace foreshard::sql {
 
 class OverflowQueue {
 public:
-    OverflowQueue(EntryStore& state, std::size_t frameBytes)
-        : state_(state), frameBytes_(frameBytes)
-    {
-    }
+    OverflowQueue(EntryStore& state, std::size_t frameBytes);
 
-    bool empty() const { return state_.nextDue(kNoTime) == nullptr; }
-    // Takes a frame's new rows and replaces them with those that the frame may output.
-    void limit(RowBatch& rows, ValueContext& values);
+    // Queues the new rows, and replaces them with the oldest. REQUIRES: no input is deferred.
+    void exchange(RowBatch& rows, ValueContext& values);
+    // Queues the rows that exceed a frame which has `usedBytes` already.
+    void limit(RowBatch& rows, std::size_t usedBytes);
+    // Appends the slot's oldest rows, and returns their size. 0: it has none.
+    std::size_t popPage(std::uint32_t slot, RowBatch& out, ValueContext& values);
 
 private:
     void push(const RowBatch& rows, std::size_t first);
-    Bytes& pageToWrite(std::uint32_t slot);
-    KeyEntry& openPage(std::uint32_t slot, std::uint32_t number);
-    // Returns the size of the page.
-    std::size_t popPage(KeyEntry& head, RowBatch& out, ValueContext& values);
 
     EntryStore& state_;
+    SlotQueues queues_;
     std::size_t frameBytes_;
-    Bytes key_;
 };
 
 }  // namespace foreshard::sql

@@ -6,7 +6,7 @@ namespace foreshard::sql {
 
 inline constexpr std::uint8_t kViewTag = kReservedTags;
 inline constexpr std::uint8_t kOverflowHeadTag = kReservedTags + 1;
-inline constexpr std::uint8_t kOverflowPageTag = kReservedTags + 2;
-// operators/idle_keys.cpp has the next three.
+// The next is that of its pages, and operators/idle_keys.cpp has the three after it.
+inline constexpr std::uint8_t kDeferredHeadTag = kReservedTags + 6;
 
 }  // namespace foreshard::sql

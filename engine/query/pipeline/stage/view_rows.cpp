@@ -50,8 +50,8 @@ std::uint64_t changeView(EntryStore& view, const RowBatch& rows)
     return unmatched;
 }
 
-void readView(const KeyedState& state, const Fields& columns,
-              const std::function<void(const RowBatch&)>& take)
+void readStoredView(const KeyedState& state, const Fields& columns,
+                    const std::function<void(const RowBatch&)>& take)
 {
     constexpr std::size_t kBatchRows = 4096;
     RowBatch batch(columns);

@@ -18,8 +18,8 @@ void appendToView(FinalRows& view, const RowBatch& rows);
 std::uint64_t changeView(EntryStore& view, const RowBatch& rows);
 
 // Passes on the rows that are in memory, in batches. Their texts point into the state.
-void readView(const KeyedState& state, const Fields& columns,
-              const std::function<void(const RowBatch&)>& take);
+void readStoredView(const KeyedState& state, const Fields& columns,
+                    const std::function<void(const RowBatch&)>& take);
 // The view's ORDER BY, and then all columns in ascending order, with NULL last.
 std::vector<SortKey> viewOrder(const Output& view);
 

@@ -121,10 +121,12 @@ std::string encodedStages(Plan plan)
     plan.text.clear();
     for (Options* options : tableOptionsOf(plan))
         options->clear();
-    for (Stage& stage : plan.stages)
+    for (Stage& stage : plan.stages) {
+        stage.isRevised = false;
         if (auto* group = std::get_if<GroupOperator>(&stage.operation))
             for (Aggregation& call : group->calls)
                 call.function = standardAggregate(call.function);
+    }
     return encodePlan(plan);
 }
 

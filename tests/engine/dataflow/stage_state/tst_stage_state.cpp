@@ -245,7 +245,7 @@ private Q_SLOTS:
         QCOMPARE(changeView(store, changes), std::uint64_t{2});
 
         std::multiset<std::int64_t> rows;
-        readView(state, kNumberField, [&rows](const RowBatch& some) {
+        readStoredView(state, kNumberField, [&rows](const RowBatch& some) {
             rows.insert(some.columns[0].cells.begin(), some.columns[0].cells.end());
         });
         QVERIFY((rows == std::multiset<std::int64_t>{1, 1, 3}));
