@@ -50,6 +50,23 @@ std::uint64_t outputBytesMax(std::uint32_t shards)
     return std::clamp<std::uint64_t>(kAll / std::max(1U, shards), kMin, kMax);
 }
 
+// Per shard, so that all of them together do not overload the sink.
+std::uint64_t outputWindowBytes(std::uint32_t shards)
+{
+    return std::max(OutputCore::kWindowBytes, SinkDriver::kUnderWayMax / 2 / std::max(4U, shards));
+}
+
+// A SQL job recomputes the same outputs from its buffer boxes. If they are synced and the only
+// copy to recover from, a frame is as safe as a checkpoint, and its outputs need not wait for one.
+SinkMode releaseModeOf(const EngineHostOptions& options, Disk& disk)
+{
+    const bool framesAreCommitted = stageCountOf(options.edge.schema) > 0
+                                    && options.edge.boxes.syncEvery == Nanos{0}
+                                    && !options.edge.replica && options.partition == nullptr
+                                    && disk.repository() == nullptr;
+    return framesAreCommitted ? SinkMode::kImmediate : options.sink.mode;
+}
+
 // A frame costs the same with few records: the more shards, the longer the batches.
 std::uint64_t batchBytes(std::uint32_t shards)
 {
@@ -98,7 +115,9 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
     NodeOptions& node = engine.node;
     node.outputs.on = directory.stream != 0;
     node.outputs.stream = directory.stream;
-    node.outputs.mode = options.sink.mode;
+    node.outputs.mode = releaseModeOf(options, disk);
+    control.outputsAwaitCheckpoints = node.outputs.mode == SinkMode::kCommitted;
+    node.outputs.windowBytes = outputWindowBytes(control.shards);
     node.outputs.pendingBytesMax = outputBytesMax(control.shards);
     node.sharesEdgeMemory = true;
     node.rssBytes = readRssBytes;
@@ -165,7 +184,7 @@ NodeJob EngineHost::nodeJob() const
             options_.operatorSpec,
             options_.operatorTimeout.count(),
             directory_.stream,
-            options_.sink.mode,
+            releaseModeOf(options_, *disk_),
             outputBytesMax(options_.control.shards),
             {},
             options_.stateMemory,

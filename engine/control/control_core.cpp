@@ -13,7 +13,8 @@ namespace {
 LoadTracker::Options loadOptions(const ControlOptions& options)
 {
     // Outputs wait for a checkpoint: nobody is to wait long for them.
-    const bool waits = !options.sinkUri.empty() && options.sinkMode == SinkMode::kCommitted;
+    const bool waits = !options.sinkUri.empty() && options.sinkMode == SinkMode::kCommitted
+                       && options.outputsAwaitCheckpoints;
     return {options.nodes,
             firstShardCount(options),
             options.memoryTotalBytes,

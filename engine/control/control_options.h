@@ -108,6 +108,7 @@ struct ControlOptions {
     std::vector<std::string> keptFiles = {};
     std::string sinkUri = {};  // empty: no sink, no outputs
     SinkMode sinkMode = SinkMode::kCommitted;
+    bool outputsAwaitCheckpoints = true;  // false: synced frames commit them
     LogSink log;
     // The data directory is new, or the last engine in it ended well: the start recovers nothing.
     bool endedWell = false;

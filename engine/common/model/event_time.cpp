@@ -8,31 +8,44 @@
 
 namespace foreshard {
 
-std::string isoMoment(std::int64_t ms)
+char* writeIsoMoment(char* to, std::int64_t ms)
 {
     constexpr std::int64_t kCalendarEnd = 10'000'000 * kDayMs;
     ms = std::clamp(ms, -kCalendarEnd, kCalendarEnd);
     const std::int64_t midnight = floorTo(ms, kDayMs);
     const std::chrono::year_month_day day{
         std::chrono::sys_days(std::chrono::days(midnight / kDayMs))};
-    const auto rest = static_cast<int>(ms - midnight);
+    const auto rest = static_cast<unsigned>(ms - midnight);
     // Sinks call this for every row, and snprintf would take most of their time.
-    std::string text = "0000-00-00T00:00:00.000Z";
-    const auto put = [&text](std::size_t end, auto number) {
-        for (; number > 0; number /= 10)
-            text[--end] = static_cast<char>('0' + number % 10);
+    const auto put = [&to](char before, unsigned number) {
+        to[0] = before;
+        to[1] = static_cast<char>('0' + number / 10);
+        to[2] = static_cast<char>('0' + number % 10);
+        to += 3;
     };
     const int year{day.year()};
-    put(4, std::abs(year) % 10'000);
-    put(7, unsigned{day.month()});
-    put(10, unsigned{day.day()});
-    put(13, rest / 3'600'000);
-    put(16, rest / 60'000 % 60);
-    put(19, rest / 1000 % 60);
-    put(23, rest % 1000);
-    if (year < 0) text[0] = '-';
-    if (year < -999 || year > 9999) text.replace(0, 4, std::to_string(year));
-    return text;
+    if (year < -999 || year > 9999) {
+        to = std::to_chars(to, to + 6, year).ptr;
+    } else {
+        const auto size = static_cast<unsigned>(std::abs(year));
+        *to++ = year < 0 ? '-' : static_cast<char>('0' + size / 1000);
+        put(static_cast<char>('0' + size / 100 % 10), size % 100);
+    }
+    put('-', unsigned{day.month()});
+    put('-', unsigned{day.day()} % 100);
+    put('T', rest / 3'600'000);
+    put(':', rest / 60'000 % 60);
+    put(':', rest / 1000 % 60);
+    put('.', rest % 1000 / 10);
+    *to++ = static_cast<char>('0' + rest % 10);
+    *to++ = 'Z';
+    return to;
+}
+
+std::string isoMoment(std::int64_t ms)
+{
+    char text[kIsoMomentMax];
+    return {text, writeIsoMoment(text, ms)};
 }
 
 std::optional<std::int64_t> parseSpanMs(std::string_view text)

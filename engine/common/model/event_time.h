@@ -31,6 +31,9 @@ constexpr std::int64_t floorTo(std::int64_t ms, std::int64_t step)
 
 // "2015-05-17T10:05:03.000Z"
 std::string isoMoment(std::int64_t ms);
+// The same into a buffer with room for kIsoMomentMax bytes. Returns the end.
+inline constexpr std::size_t kIsoMomentMax = 32;
+char* writeIsoMoment(char* to, std::int64_t ms);
 // A whole number with ms, s, m, h or d, or 0. Nothing: it is none, or above kSpanMaxMs.
 std::optional<std::int64_t> parseSpanMs(std::string_view text);
 

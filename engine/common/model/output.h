@@ -17,17 +17,25 @@
 namespace foreshard {
 
 enum class SinkMode : std::uint8_t {
-    kCommitted = 0,  // an output leaves when a checkpoint that contains its frame is listed
+    kCommitted = 0,  // an output leaves when its frame can no longer be lost
     kImmediate = 1   // as soon as its frame is applied
 };
 template <>
 inline constexpr std::array kNames<SinkMode> = {"committed", "immediate"};
 enum class SinkFormat : std::uint8_t {
     kJsonl = 0,
-    kCsv = 1
+    kCsv = 1,
+    // Without the fields that identify and check a row.
+    kPlainJsonl = 2,
+    kPlainCsv = 3
 };
 template <>
-inline constexpr std::array kNames<SinkFormat> = {"jsonl", "csv"};
+inline constexpr std::array kNames<SinkFormat> = {"jsonl", "csv", "plain jsonl", "plain csv"};
+constexpr bool isCsv(SinkFormat format)
+{
+    return format == SinkFormat::kCsv || format == SinkFormat::kPlainCsv;
+}
+constexpr bool isPlain(SinkFormat format) { return format >= SinkFormat::kPlainJsonl; }
 
 // What an operator put out when it had one record of a key.
 struct OutputRow {

@@ -3,6 +3,7 @@
 #include "engine/common/base/check.h"
 #include "engine/common/model/event_time.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdint>
@@ -74,19 +75,55 @@ void appendEscape(std::string& out, std::uint32_t code)
     out += text;
 }
 
+char* writeWord(char* to, BytesView word) { return std::copy(word.begin(), word.end(), to); }
+
+char* writeDouble(char* to, double value)
+{
+    if (std::isnan(value)) return writeWord(to, "nan");  // some have a sign
+    const double size = std::fabs(value);
+    const bool plain = size == 0 || (size >= kPlainMin && size <= kPlainMax);
+    const auto [end, error] =
+        std::to_chars(to, to + kScalarTextMax, value,
+                      plain ? std::chars_format::fixed : std::chars_format::scientific);
+    FS_CHECK(error == std::errc{});
+    return end;
+}
+
+char* writeExact(char* to, ExactNumber number)
+{
+    auto size = static_cast<std::uint64_t>(number.digits);
+    if (number.digits < 0) {
+        *to++ = '-';
+        size = 0 - size;
+    }
+    std::uint64_t fraction = 0;
+    char digits[ExactNumber::kScaleMax];
+    for (; fraction < number.scale; size /= 10)
+        digits[fraction++] = static_cast<char>('0' + size % 10);
+    to = std::to_chars(to, to + 20, size).ptr;
+    if (fraction > 0) *to++ = '.';
+    while (fraction > 0)
+        *to++ = digits[--fraction];
+    return to;
+}
+
+char* writeTime(char* to, EventTime time)
+{
+    to = writeIsoMoment(to, time.ms);
+    if (time.micros == 0) return to;
+    to[-1] = static_cast<char>('0' + time.micros / 100);
+    to[0] = static_cast<char>('0' + time.micros / 10 % 10);
+    to[1] = static_cast<char>('0' + time.micros % 10);
+    to[2] = 'Z';
+    return to + 3;
+}
+
 }  // namespace
 
 std::string plainDecimal(double value)
 {
-    if (std::isnan(value)) return "nan";  // some have a sign
-    const double size = std::fabs(value);
-    const bool plain = size == 0 || (size >= kPlainMin && size <= kPlainMax);
-    char text[64];
-    const auto [end, error] =
-        std::to_chars(text, text + sizeof text, value,
-                      plain ? std::chars_format::fixed : std::chars_format::scientific);
-    FS_CHECK(error == std::errc{});
-    return {text, end};
+    char text[kScalarTextMax];
+    return {text, writeDouble(text, value)};
 }
 
 std::string jsonNumber(double value)
@@ -147,34 +184,25 @@ std::string printable(BytesView text, LineEnds lineEnds)
     return out;
 }
 
-static std::string exactText(ExactNumber number)
+char* writeScalar(char* to, const Cell& cell)
 {
-    std::string text = std::to_string(number.digits);
-    if (number.scale == 0) return text;
-    const std::size_t sign = number.digits < 0 ? 1 : 0;
-    const std::size_t length = sign + 1 + number.scale;
-    if (text.size() < length) text.insert(sign, length - text.size(), '0');
-    return text.insert(text.size() - number.scale, 1, '.');
-}
-
-static std::string timeText(EventTime time)
-{
-    std::string text = isoMoment(time.ms);
-    if (time.micros != 0) text.insert(text.size() - 1, std::to_string(1000 + time.micros), 1);
-    return text;
+    if (const auto* exact = std::get_if<ExactNumber>(&cell)) return writeExact(to, *exact);
+    if (const auto* time = std::get_if<EventTime>(&cell)) return writeTime(to, *time);
+    if (const auto* number = std::get_if<Number>(&cell)) return writeDouble(to, number->value);
+    if (const auto* whole = std::get_if<std::uint64_t>(&cell))
+        return std::to_chars(to, to + 20, *whole).ptr;
+    if (const auto* truth = std::get_if<Boolean>(&cell))
+        return writeWord(to, truth->value ? "true" : "false");
+    return std::holds_alternative<std::monostate>(cell) ? to : nullptr;
 }
 
 std::string csvCell(const Cell& cell)
 {
-    if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return std::to_string(*whole);
-    if (const auto* number = std::get_if<Number>(&cell)) return plainDecimal(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return csvField(*text);
-    if (const auto* time = std::get_if<EventTime>(&cell)) return timeText(*time);
-    if (const auto* exact = std::get_if<ExactNumber>(&cell)) return exactText(*exact);
     if (const auto* number = std::get_if<LongNumber>(&cell)) return std::string(number->text);
-    if (const auto* truth = std::get_if<Boolean>(&cell)) return truth->value ? "true" : "false";
     if (const auto* json = std::get_if<JsonText>(&cell)) return csvField(json->text);
-    return {};
+    char text[kScalarTextMax];
+    return {text, writeScalar(text, cell)};
 }
 
 std::string jsonCell(const Cell& cell)
@@ -182,7 +210,7 @@ std::string jsonCell(const Cell& cell)
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return std::to_string(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return jsonNumber(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return jsonString(*text);
-    if (const auto* time = std::get_if<EventTime>(&cell)) return '"' + timeText(*time) + '"';
+    if (std::holds_alternative<EventTime>(cell)) return '"' + csvCell(cell) + '"';
     if (const auto* json = std::get_if<JsonText>(&cell)) {
         std::string line(json->text);
         std::erase_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; });

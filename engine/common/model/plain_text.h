@@ -18,6 +18,10 @@ std::string csvField(BytesView key);
 // is no UTF-8 is U+FFFD.
 std::string jsonString(BytesView key);
 
+// Writes a cell without text of its own as csvCell() does, and returns the end. Null: the cell is
+// a text, JSON or a long number. REQUIRES: room for kScalarTextMax bytes.
+inline constexpr std::size_t kScalarTextMax = 64;
+char* writeScalar(char* to, const Cell& cell);
 // A cell in either form; nothing at all is an empty field, or null.
 std::string csvCell(const Cell& cell);
 std::string jsonCell(const Cell& cell);

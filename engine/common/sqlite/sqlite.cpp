@@ -71,6 +71,12 @@ SqliteStatement& SqliteStatement::bind(std::string_view value)
         sqlite3_bind_text64(statement_, next_++, value.data(), value.size(), copy, SQLITE_UTF8));
 }
 
+SqliteStatement& SqliteStatement::bindBorrowed(std::string_view value)
+{
+    const char* const text = value.empty() ? "" : value.data();  // a null pointer means NULL
+    return bound(sqlite3_bind_text64(statement_, next_++, text, value.size(), nullptr, SQLITE_UTF8));
+}
+
 SqliteStatement& SqliteStatement::bindBlob(std::string_view value)
 {
     const auto copy = reinterpret_cast<sqlite3_destructor_type>(std::intptr_t{-1});

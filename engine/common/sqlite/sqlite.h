@@ -31,6 +31,8 @@ public:
     SqliteStatement& bind(std::int64_t value);
     SqliteStatement& bind(double value);
     SqliteStatement& bind(std::string_view value);
+    // Without a copy. REQUIRES: the text lives until the statement has run.
+    SqliteStatement& bindBorrowed(std::string_view value);
     SqliteStatement& bindBlob(std::string_view value);
     SqliteStatement& bindNull();
     // Runs it to its end and makes it ready for the next values.

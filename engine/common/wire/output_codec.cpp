@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -50,7 +51,7 @@ struct CellPacker {
     {
         FS_CHECK(text.size() <= std::numeric_limits<std::uint32_t>::max());
         put(tag, static_cast<std::uint32_t>(text.size()));
-        to = std::copy(text.begin(), text.end(), to);
+        to = copyShort(to, text);
     }
     void operator()(EventTime time)
     {
@@ -77,7 +78,15 @@ struct CellPacker {
     }
 };
 
-Cell takeCell(NumberReader& reader, bool& known)
+template <class Value>
+void packOne(ByteWriter& out, const Value& value)
+{
+    char* to = out.room(CellSize{}(value));
+    CellPacker{to}(value);
+    out.commit(to);
+}
+
+[[gnu::always_inline]] inline Cell takeCell(NumberReader& reader, bool& known)
 {
     switch (static_cast<Tag>(reader.take<std::uint8_t>())) {
         case Tag::kNothing:
@@ -144,20 +153,36 @@ std::optional<std::int64_t> leadingTime(BytesView packed)
 
 void OutputPacker::add(Offset offset, BytesView key, const std::vector<Cell>& cells)
 {
+    beginRow(offset, key, cells.size());
+    for (const Cell& cell : cells)
+        addCell(cell);
+}
+
+void OutputPacker::beginRow(Offset offset, BytesView key, std::size_t cells)
+{
     FS_CHECK(key.size() <= std::numeric_limits<std::uint32_t>::max());
-    FS_CHECK(cells.size() <= std::numeric_limits<std::uint16_t>::max());
-    appendNumber(packed_, offset);
-    appendNumber(packed_, static_cast<std::uint32_t>(key.size()));
-    appendNumber(packed_, static_cast<std::uint16_t>(cells.size()));
-    packed_.append(key);
-    packCells(packed_, cells);
+    FS_CHECK(cells <= std::numeric_limits<std::uint16_t>::max());
+    char* const to = packed_.room(14 + key.size());
+    storeNumber(to, offset);
+    storeNumber(to + 8, static_cast<std::uint32_t>(key.size()));
+    storeNumber(to + 12, static_cast<std::uint16_t>(cells));
+    packed_.commit(copyShort(to + 14, key));
     ++count_;
 }
+
+void OutputPacker::addCell(const Cell& cell)
+{
+    std::visit([this](const auto& value) { packOne(packed_, value); }, cell);
+}
+
+void OutputPacker::addCell(ExactNumber number) { packOne(packed_, number); }
+
+void OutputPacker::addCell(BytesView text) { packOne(packed_, text); }
 
 Bytes OutputPacker::take()
 {
     count_ = 0;
-    return std::exchange(packed_, {});
+    return packed_.take();
 }
 
 void OutputPacker::clear()
@@ -174,10 +199,10 @@ bool OutputUnpacker::next(OutputRow& out)
     const auto keyLength = reader.take<std::uint32_t>();
     const auto cells = reader.take<std::uint16_t>();
     out.key = reader.takeBytes(keyLength);
-    out.cells.clear();
+    out.cells.resize(cells);
     bool known = true;
-    while (out.cells.size() < cells && reader.ok() && known)
-        out.cells.push_back(takeCell(reader, known));
+    for (auto cell = out.cells.begin(); cell != out.cells.end() && reader.ok() && known; ++cell)
+        std::construct_at(&*cell, takeCell(reader, known));
     if (!reader.ok() || !known) {
         status_ = Error{Errc::kCorrupt, "unpack output at byte " + std::to_string(position_) + ": "
                                             + (known ? "it is truncated"

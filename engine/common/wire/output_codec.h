@@ -1,7 +1,7 @@
 #pragma once
 // The packed rows inside an OutputBatch and inside the pending outputs of a checkpoint; FORMAT.md
 // gives the bytes. Flat for the same reason as the records of a frame.
-#include "engine/common/base/bytes.h"
+#include "engine/common/base/byte_writer.h"
 #include "engine/common/base/result.h"
 #include "engine/common/model/output.h"
 
@@ -21,13 +21,20 @@ class OutputPacker {
 public:
     // Copies what it is given. REQUIRES: key and texts below 4 GiB.
     void add(Offset offset, BytesView key, const std::vector<Cell>& cells);
+    // The same cell by cell: beginRow(), then addCell() `cells` times.
+    void beginRow(Offset offset, BytesView key, std::size_t cells);
+    void addCell(const Cell& cell);
+    void addCell(ExactNumber number);
+    void addCell(BytesView text);
+    void reserve(std::size_t bytes) { packed_.room(bytes); }
+    std::size_t bytes() const { return packed_.size(); }
     std::uint32_t count() const { return count_; }
     // Hands the packed rows out and starts again with none.
     Bytes take();
     void clear();
 
 private:
-    Bytes packed_;
+    ByteWriter packed_;
     std::uint32_t count_ = 0;
 };
 

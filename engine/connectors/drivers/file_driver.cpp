@@ -2,6 +2,7 @@
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/posix_file_tree.h"
+#include "engine/common/env/real/worker_pool.h"
 #include "engine/common/model/byte_size.h"
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/broker/broker_address.h"
@@ -12,6 +13,7 @@
 #include "engine/connectors/source/file_names.h"
 
 #include <algorithm>
+#include <system_error>
 
 namespace foreshard {
 namespace {
@@ -92,6 +94,16 @@ Error lockedByPredecessor(const std::string& path)
     return {Errc::kBusy, "sink " + path + " is locked by " + process + advice};
 }
 
+std::unique_ptr<Workers> makeFormatWorkers()
+{
+    constexpr std::size_t kCountMax = 4;
+    try {
+        return std::make_unique<WorkerPool>(std::min(WorkerPool::defaultCount(), kCountMax));
+    } catch (const std::system_error&) {
+        return nullptr;
+    }
+}
+
 Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions& options,
                                                    SinkTarget::Events events)
 {
@@ -103,7 +115,7 @@ Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions
                                                            options.log, options.endPatience);
     rotation.publish = [publisher](std::uint64_t number) { publisher->publish(number); };
     auto opened = FileTarget::open(env, {uri.target, uri.format}, std::move(rotation),
-                                   std::move(events), {escape, options.log});
+                                   std::move(events), {{escape, options.log}, makeFormatWorkers});
     const bool partitioned = uri.firstStream != 0;
     if (partitioned && !opened.ok() && opened.error().code == Errc::kBusy)
         return lockedByPredecessor(uri.target);

@@ -10,10 +10,11 @@ namespace foreshard {
 
 Result<std::unique_ptr<SinkTarget>> FileTarget::open(Env& env, SinkFile::Options options,
                                                      Rotation rotation, Events events,
-                                                     FormulaOptions formulas)
+                                                     FormatOptions formatting)
 {
     std::unique_ptr<FileTarget> target(new FileTarget(env, std::move(rotation)));
-    target->formulas_ = std::move(formulas);
+    target->formatting_ = std::move(formatting);
+    target->onFailure_ = events.onFailure;
     auto onDurable = [self = target.get(), tell = std::move(events.onDurable)] {
         self->goOn();
         tell();
@@ -62,23 +63,55 @@ FrameNo FileTarget::has(ShardId shard) const
 
 void FileTarget::append(const OutputBatch& batch)
 {
-    FormulaCells cells{formulas_.escape};
-    Result<Bytes> text = rowsText(file_->format(), batch, &cells);
-    if (!text.ok()) return;
-    if (cells.written && formulas_.log) {
-        const LogSink log = std::exchange(formulas_.log, {});
-        log(LogLevel::kWarning,
-            {LogTopic::kSink,
-             "sink: " + name()
-                 + " has a cell that a spreadsheet would run as a formula: if the file is for a "
-                   "spreadsheet, add the parameter escape-formulas=true to the sink"});
+    Held held{{}, batch.packed.size()};
+    if (!isForWorkers(batch)) {
+        FormulaCells cells{formatting_.formulas.escape};
+        Result<Bytes> text = rowsText(file_->format(), batch, &cells);
+        if (!text.ok()) return;
+        if (cells.written) warnOfFormula();
+        held.text = std::move(text).value();
     }
-    Held& held = held_.emplace_back(Held{{}, std::move(text).value()});
     held.head.shard = batch.shard;
     held.head.n = taken_[batch.shard] = batch.n;
     held.head.rows = batch.rows;
-    heldBytes_ += held.text.size();
+    heldBytes_ += held.bytes;
+    held_.push_back(std::move(held));
+    if (!held_.back().text) return formatInWorker(batch, held_.back());
     goOn();
+}
+
+bool FileTarget::isForWorkers(const OutputBatch& batch)
+{
+    constexpr std::size_t kBytesMin = 32U << 10U;
+    if (batch.packed.size() < kBytesMin) return false;
+    if (formatting_.makeWorkers) workers_ = std::exchange(formatting_.makeWorkers, {})();
+    return workers_ != nullptr;
+}
+
+void FileTarget::formatInWorker(const OutputBatch& batch, Held& held)
+{
+    auto done = lifetime_.guard([this, &held](Result<Bytes>& text, bool hasFormula) {
+        if (!text.ok()) return onFailure_(text.error().during("sink " + name()));
+        if (hasFormula) warnOfFormula();
+        held.text = std::move(text).value();
+        goOn();
+    });
+    workers_->run([batch, done, &strand = env_.strand, format = file_->format(),
+                   cells = FormulaCells{formatting_.formulas.escape}]() mutable {
+        Result<Bytes> text = rowsText(format, batch, &cells);
+        strand.post([done, text = std::move(text), cells]() mutable { done(text, cells.written); });
+    });
+}
+
+void FileTarget::warnOfFormula()
+{
+    const LogSink log = std::exchange(formatting_.formulas.log, {});
+    if (!log) return;
+    log(LogLevel::kWarning,
+        {LogTopic::kSink,
+         "sink: " + name()
+             + " has a cell that a spreadsheet would run as a formula: if the file is for a "
+               "spreadsheet, add the parameter escape-formulas=true to the sink"});
 }
 
 bool FileTarget::isDue()
@@ -97,9 +130,9 @@ void FileTarget::goOn()
 {
     if (rotating_) return;
     for (; !isDue(); held_.pop_front()) {
-        if (held_.empty()) return;
-        heldBytes_ -= held_.front().text.size();
-        file_->append(held_.front().head, std::move(held_.front().text));
+        if (held_.empty() || !held_.front().text) return;
+        heldBytes_ -= held_.front().bytes;
+        file_->append(held_.front().head, std::move(*held_.front().text));
     }
     if (!file_->whole() || file_->bytesUnderWay() > 0) return;
     rotating_ = true;

@@ -2,11 +2,13 @@
 // FileTarget is a SinkFile as the target of a sink, and decides when it is rotated: between two
 // frames, once all before is durable. Lives on the sink's strand.
 #include "engine/common/base/log.h"
+#include "engine/common/env/workers.h"
 #include "engine/connectors/sink/sink_file.h"
 #include "engine/connectors/sink/sink_target.h"
 
 #include <deque>
 #include <memory>
+#include <optional>
 
 namespace foreshard {
 
@@ -24,12 +26,18 @@ struct FormulaOptions {
     LogSink log = {};  // warned about the first formula that is not escaped
 };
 
+struct FormatOptions {
+    FormulaOptions formulas = {};
+    // Called for the first large batch. Empty, or null: the sink's strand formats all rows.
+    std::function<std::unique_ptr<Workers>()> makeWorkers = {};
+};
+
 class FileTarget final : public SinkTarget {
 public:
     // Errors: those of SinkFile::open(); kInvalid when a file has the name of a later closed one.
     static Result<std::unique_ptr<SinkTarget>> open(Env& env, SinkFile::Options options,
                                                     Rotation rotation, Events events,
-                                                    FormulaOptions formulas = {});
+                                                    FormatOptions formatting = {});
     // Saves the file's progress: the next start then has less of the file to read.
     ~FileTarget() override;
 
@@ -48,29 +56,39 @@ public:
     FrameNo durable(ShardId shard) const override { return file_->durable(shard); }
     bool admits(ShardId shard, Epoch epoch) override { return file_->admits(shard, epoch); }
     void append(const OutputBatch& batch) override;
-    std::uint64_t bytesUnderWay() const override { return file_->bytesUnderWay() + heldBytes_; }
+    std::uint64_t bytesUnderWay() const override
+    {
+        return file_->bytesUnderWay() + file_->uncommittedBytes() + heldBytes_;
+    }
     Status stillThere() override { return file_->stillThere(); }
     Status tick() override;
 
 private:
     struct Held {
-        OutputBatch head;  // without its rows
-        Bytes text;
+        OutputBatch head;           // without its rows
+        std::size_t bytes = 0;      // packed
+        std::optional<Bytes> text = {};  // nothing: a worker is formatting it
     };
 
     FileTarget(Env& env, Rotation rotation) : env_(env), rotation_(std::move(rotation)) {}
     Status findClosed();
+    bool isForWorkers(const OutputBatch& batch);
+    void formatInWorker(const OutputBatch& batch, Held& held);
+    void warnOfFormula();
     bool isDue();
     void goOn();
 
     Env& env_;
     std::unique_ptr<SinkFile> file_;
     Rotation rotation_;      // goes first: whatever publishes works under the lock of the file
-    std::deque<Held> held_;  // for the next file
+    std::deque<Held> held_;  // being formatted, or for the next file
     std::uint64_t heldBytes_ = 0;
     ShardFrames taken_;
-    FormulaOptions formulas_;
+    FormatOptions formatting_;
+    std::function<void(const Error&)> onFailure_;
     bool rotating_ = false;
+    Lifetime lifetime_;
+    std::unique_ptr<Workers> workers_;
 };
 
 }  // namespace foreshard

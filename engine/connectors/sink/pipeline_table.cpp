@@ -62,11 +62,7 @@ SqlValue valueAt(const SqlTable::Column& column, const RowChange& change, std::s
     if (text && column.primary) return distinctText(*text, keyBytesMax);
     if (text && column.from == SqlTable::From::kWholeKey && !isShortened(*text, keyBytesMax))
         return {};
-    // SQLite would round a text to 15 digits, which merges keys. It keeps this form as a BLOB.
-    const auto* const number = std::get_if<LongNumber>(&cell);
-    if (number != nullptr && (column.primary || number->text.find('.') > DBL_DIG + 1))
-        return SqlTypedText{nativeTypeOf(CellType::kDecimal), std::string(number->text)};
-    return valueOf(cell, column.type);
+    return pipelineValue(column, cell);
 }
 
 std::vector<RowChange> newestByKey(std::vector<RowChange>& changes, const SqlTable& table)
@@ -372,6 +368,15 @@ std::vector<SqlStatement> pipelineStatements(const SqlTable& table,
                           .target = {table.target.ledger}};
     std::ranges::move(ChangeWriter(ledger, dialect).write(changes), std::back_inserter(statements));
     return statements;
+}
+
+SqlValue pipelineValue(const SqlTable::Column& column, const Cell& cell)
+{
+    // SQLite would round a text to 15 digits, which merges keys. It keeps this form as a BLOB.
+    const auto* const number = std::get_if<LongNumber>(&cell);
+    if (number != nullptr && (column.primary || number->text.find('.') > DBL_DIG + 1))
+        return SqlTypedText{nativeTypeOf(CellType::kDecimal), std::string(number->text)};
+    return valueOf(cell, column.type);
 }
 
 std::vector<SqlValue> pipelineValues(const SqlTable& table, const RowChange& change)

@@ -12,6 +12,8 @@ void keepNetChanges(std::vector<RowChange>& changes, const SqlTable& table);
 std::vector<SqlStatement> pipelineStatements(const SqlTable& table,
                                              std::span<const RowChange> changes,
                                              const SqlDialect& dialect);
+// Without the shortening of a key.
+SqlValue pipelineValue(const SqlTable::Column& column, const Cell& cell);
 std::vector<SqlValue> pipelineValues(const SqlTable& table, const RowChange& change);
 
 }  // namespace foreshard

@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/row_text.h"
 
+#include "engine/common/base/byte_scan.h"
 #include "engine/common/base/crc32c.h"
 #include "engine/common/model/output_layout.h"
 #include "engine/common/model/plain_text.h"
@@ -8,6 +9,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <string>
 #include <vector>
 
@@ -41,10 +43,10 @@ const RowFraming& framingOf(BytesView columns)
     return columns.starts_with(kOutputMark) ? kPipelineRows : kOperatorRows;
 }
 
-Bytes hex(std::uint32_t value)
+std::array<char, kCrcDigits> hex(std::uint32_t value)
 {
     constexpr char kDigits[] = "0123456789abcdef";
-    Bytes text(kCrcDigits, '0');
+    std::array<char, kCrcDigits> text{};
     for (std::size_t i = kCrcDigits; i-- > 0; value >>= 4U)
         text[i] = kDigits[value & 15U];
     return text;
@@ -92,10 +94,12 @@ std::size_t rowLength(SinkFormat format, BytesView text)
 // Underscores are appended to a name that the row already has.
 std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
 {
-    const auto& reserved = framingOf(columns).reserved;
+    std::array<BytesView, 7> reserved = {};
+    if (!isPlain(format)) reserved = framingOf(columns).reserved;
+    else if (&framingOf(columns) == &kOperatorRows) reserved = {"key"};
     columns = cellNamesOf(columns);
     const auto written = [format](BytesView name) {
-        return format == SinkFormat::kCsv ? csvField(name) : ',' + jsonString(name) + ':';
+        return isCsv(format) ? csvField(name) : ',' + jsonString(name) + ':';
     };
     std::vector<Bytes> names;
     for (std::size_t at = 0; at <= columns.size();) {
@@ -111,76 +115,136 @@ std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
     return names;
 }
 
-void appendDigits(Bytes& out, std::integral auto number)
-{
-    std::array<char, 20> digits{};
-    const char* const end = std::to_chars(digits.begin(), digits.end(), number).ptr;
-    out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
-}
+// Writes the rows of one batch.
+class RowTextWriter {
+public:
+    RowTextWriter(SinkFormat format, const OutputBatch& batch, FormulaCells* formulas)
+        : out_(batch.packed.size() * (isCsv(format) ? 3 : 4) / 2),
+          names_(namesIn(batch.columns, format)),
+          framing_(framingOf(batch.columns)),
+          formulas_(formulas),
+          csv_(isCsv(format)),
+          plain_(isPlain(format)),
+          keyed_(&framing_ == &kOperatorRows)
+    {
+        const auto& words = csv_ ? kCsvSeparators : framing_.jsonNames;
+        frame_ = Bytes(words[0]) + std::to_string(batch.shard.value) + Bytes(words[1])
+                 + std::to_string(batch.n) + Bytes(words[2]);
+        count_ = Bytes(words[3]) + std::to_string(batch.rows);
+    }
 
-void appendJson(Bytes& out, const OutputRow& row, bool keyed, const std::vector<Bytes>& names)
-{
-    if (keyed)
-        out += ",\"offset\":" + std::to_string(row.offset) + ",\"key\":" + jsonString(row.key);
-    for (std::size_t cell = 0; cell < row.cells.size(); ++cell)
-        out.append(names[cell]).append(jsonCell(row.cells[cell]));
-}
+    std::size_t cells() const { return names_.size(); }
+    Bytes take() { return out_.take(); }
 
-Bytes csvText(BytesView text, FormulaCells* formulas)
-{
-    if (formulas == nullptr || !startsFormula(text)) return csvField(text);
-    if (formulas->escape) return csvField(escapeFormula(text));
-    formulas->written = true;
-    return csvField(text);
-}
+    void add(const OutputRow& row, std::uint32_t i)
+    {
+        const std::size_t begin = out_.size();
+        if (!plain_) {
+            out_.append(frame_);
+            addDigits(i);
+            out_.append(count_);
+        }
+        if (keyed_) addKey(row);
+        for (std::size_t cell = 0; cell < row.cells.size(); ++cell) {
+            if (csv_) {
+                if (cell > 0 || keyed_ || !plain_) out_.append(',');
+                addCsv(row.cells[cell]);
+            } else {
+                const bool first = cell == 0 && !keyed_ && plain_;
+                if (first) out_.append('{');
+                out_.append(BytesView(names_[cell]).substr(first ? 1 : 0));
+                addJson(row.cells[cell]);
+            }
+        }
+        if (plain_) return out_.append(csv_ ? "\n" : "}\n");
+        const auto crc = hex(crc32c(out_.view().substr(begin)));
+        out_.append(csv_ ? "," : framing_.jsonCrc);
+        out_.append({crc.data(), crc.size()});
+        out_.append(csv_ ? "\n" : kJsonEnd);
+    }
 
-// Without an early exit, so that the compiler can check many bytes at once.
-bool isPlainCsv(BytesView text)
-{
-    std::uint8_t special = 0;
-    for (const char c : text)
-        special |= static_cast<std::uint8_t>((c == ',') | (c == '"') | (c == '\n') | (c == '\r'));
-    return special == 0 && !text.empty() && !startsFormula(text);
-}
+private:
+    void addDigits(std::uint64_t number)
+    {
+        char* const to = out_.room(kScalarTextMax);
+        out_.commit(std::to_chars(to, to + kScalarTextMax, number).ptr);
+    }
 
-void appendCsv(Bytes& out, const OutputRow& row, bool keyed, FormulaCells* formulas)
-{
-    if (keyed) out += ',' + std::to_string(row.offset) + ',' + csvText(row.key, formulas);
-    for (const Cell& cell : row.cells) {
-        out += ',';
+    bool addScalar(const Cell& cell)
+    {
+        const char* const end = writeScalar(out_.room(kScalarTextMax), cell);
+        if (end != nullptr) out_.commit(end);
+        return end != nullptr;
+    }
+
+    void addKey(const OutputRow& row)
+    {
+        if (!plain_) {
+            out_.append(csv_ ? "," : ",\"offset\":");
+            addDigits(row.offset);
+            out_.append(',');
+        }
+        if (csv_) return addCsvText(row.key);
+        out_.append(plain_ ? "{\"key\":" : "\"key\":");
+        addJson(row.key);
+    }
+
+    void addCsvText(BytesView text)
+    {
+        if (formulas_ != nullptr && startsFormula(text)) {
+            if (formulas_->escape) return out_.append(csvField(escapeFormula(text)));
+            formulas_->written = true;
+        }
+        if (isAsciiWithout<',', '"'>(text)) return out_.append(text);
+        out_.append(csvField(text));
+    }
+
+    void addCsv(const Cell& cell)
+    {
+        if (const auto* const text = std::get_if<BytesView>(&cell))
+            return text->empty() && !keyed_ ? out_.append("\"\"") : addCsvText(*text);
+        if (!addScalar(cell)) out_.append(csvCell(cell));
+    }
+
+    void addJson(const Cell& cell)
+    {
         const auto* const text = std::get_if<BytesView>(&cell);
-        const auto* const exact = std::get_if<ExactNumber>(&cell);
-        if (exact != nullptr && exact->scale == 0)
-            appendDigits(out, exact->digits);
-        else if (text == nullptr)
-            out += csvCell(cell);
-        else if (isPlainCsv(*text))
-            out += *text;
-        else
-            out += text->empty() && !keyed ? "\"\"" : csvText(*text, formulas);
+        if (text != nullptr ? isAsciiWithout<'"', '\\'>(*text)
+                            : std::holds_alternative<EventTime>(cell)) {
+            out_.append('"');
+            if (text != nullptr) out_.append(*text);
+            else addScalar(cell);
+            return out_.append('"');
+        }
+        const auto* const number = std::get_if<Number>(&cell);
+        if (std::holds_alternative<std::monostate>(cell)
+            || (number != nullptr && !std::isfinite(number->value)))
+            return out_.append("null");
+        if (!addScalar(cell)) out_.append(jsonCell(cell));
     }
-}
 
-void appendCrc(Bytes& out, std::size_t begin, SinkFormat format, const RowFraming& framing)
-{
-    const Bytes crc = hex(crc32c(BytesView(out).substr(begin)));
-    if (format == SinkFormat::kJsonl) {
-        out.append(framing.jsonCrc).append(crc).append(kJsonEnd);
-    } else {
-        out.append(",").append(crc).append("\n");
-    }
-}
+    ByteWriter out_;
+    std::vector<Bytes> names_;
+    const RowFraming& framing_;
+    FormulaCells* formulas_;
+    Bytes frame_;  // the fields before i
+    Bytes count_;  // and after it
+    bool csv_;
+    bool plain_;
+    bool keyed_;
+};
 
 }  // namespace
 
 Bytes sinkHeader(SinkFormat format, BytesView columns)
 {
-    if (format == SinkFormat::kJsonl) return {};
-    Bytes header(framingOf(columns).csvHeader);
+    if (!isCsv(format)) return {};
+    const RowFraming& framing = framingOf(columns);
+    Bytes header(!isPlain(format) ? framing.csvHeader : &framing == &kOperatorRows ? "key," : "");
     for (const Bytes& name : namesIn(columns, format))
         header += name + ',';
     header.pop_back();
-    return header.append(framingOf(columns).csvHeaderEnd);
+    return header.append(isPlain(format) ? "\n" : framing.csvHeaderEnd);
 }
 
 bool isSinkHeader(BytesView line)
@@ -191,31 +255,13 @@ bool isSinkHeader(BytesView line)
 
 Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch, FormulaCells* formulas)
 {
-    Bytes out;
-    out.reserve(batch.packed.size() * 3);
+    RowTextWriter writer(format, batch, formulas);
     OutputUnpacker rows(batch.packed);
-    OutputRow row;
     std::uint32_t i = 0;
-    const std::vector<Bytes> names = namesIn(batch.columns, format);
-    const RowFraming& framing = framingOf(batch.columns);
-    const bool keyed = &framing == &kOperatorRows;
-    const auto& words = format == SinkFormat::kJsonl ? framing.jsonNames : kCsvSeparators;
-    const Bytes frame = Bytes(words[0]) + std::to_string(batch.shard.value) + Bytes(words[1])
-                        + std::to_string(batch.n) + Bytes(words[2]);
-    const Bytes count = Bytes(words[3]) + std::to_string(batch.rows);
-    while (rows.next(row)) {
-        if (row.cells.size() != names.size()) break;
-        const std::size_t begin = out.size();
-        appendDigits(out += frame, ++i);
-        out += count;
-        if (format == SinkFormat::kJsonl)
-            appendJson(out, row, keyed, names);
-        else
-            appendCsv(out, row, keyed, formulas);
-        appendCrc(out, begin, format, framing);
-    }
+    for (OutputRow row; rows.next(row) && row.cells.size() == writer.cells();)
+        writer.add(row, ++i);
     FS_TRY_STATUS(rows.status());
-    if (i == batch.rows && i > 0) return out;
+    if (i == batch.rows && i > 0) return writer.take();
     return Error{Errc::kCorrupt,
                  "outputs of shard " + std::to_string(batch.shard.value) + ", frame "
                      + std::to_string(batch.n) + ": " + std::to_string(i) + " rows instead of "
@@ -241,7 +287,8 @@ Result<SinkRow> readRow(SinkFormat format, BytesView text)
     if (length <= tail || !line.ends_with(behind)) return noRow;
     const BytesView body = line.substr(0, length - tail);
     if (line.substr(body.size(), before.size()) != before) return noRow;
-    if (line.substr(body.size() + before.size(), kCrcDigits) != hex(crc32c(body))) return noRow;
+    if (!std::ranges::equal(line.substr(body.size() + before.size(), kCrcDigits), hex(crc32c(body))))
+        return noRow;
     RowReader reader(body);
     SinkRow row;
     row.bytes = length;

@@ -1,7 +1,7 @@
 #pragma once
 // The rows of a sink file as text: written from packed outputs, and read back to find out what a
 // file holds. Every row ends with the CRC-32C of what is before it, so that a torn write or a hole
-// in it is seen; FORMAT.md shows both forms. Pure.
+// in it is seen. The plain formats have only the columns. FORMAT.md shows all forms. Pure.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
 #include "engine/common/model/output.h"
@@ -37,6 +37,7 @@ struct SinkRow {
 };
 
 // The row at the front of `text`. kGap: the text ends before the row does. kCorrupt: it is no row.
+// REQUIRES: the format is not plain.
 Result<SinkRow> readRow(SinkFormat format, BytesView text);
 
 }  // namespace foreshard

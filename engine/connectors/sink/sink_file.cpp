@@ -7,6 +7,7 @@
 #include "engine/common/wire/codec.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -182,7 +183,7 @@ Status SinkFile::checkKnownPart(std::uint64_t size) const
 Result<Bytes> SinkFile::readTail()
 {
     Bytes tail = progress_.tail;
-    if (tail.empty() && !progress_.cut) {
+    if (tail.empty() && !progress_.cut && !isPlain(format())) {
         const auto length = static_cast<std::size_t>(file_->size() - durableBytes_);
         FS_TRY(tail, file_->read(durableBytes_, length));
     }
@@ -298,7 +299,7 @@ void SinkFile::append(const OutputBatch& batch, Bytes text)
     FS_CHECK(batch.n > has(batch.shard));
     shards_[batch.shard].has = batch.n;
     write(std::move(text), [this, shard = batch.shard, n = batch.n, rows = batch.rows] {
-        shards_[shard].durable = n;
+        (isPlain(format()) ? shards_[shard].found : shards_[shard].durable) = n;
         rows_ += rows;
     });
 }
@@ -354,10 +355,27 @@ void SinkFile::count(const Bytes& text)
     durableBytes_ += text.size();
     newCrc_ = durableBytes_ > progress_.bytes ? crc32c(text, newCrc_) : 0;
     unbound_ = false;
-    if (durableBytes_ - progress_.bytes >= options_.progressEveryBytes) {
+    if (isPlain(format())) {
+        commitSoon();
+    } else if (durableBytes_ - progress_.bytes >= options_.progressEveryBytes) {
         if (const Status noted = noteProgress(); !noted.ok()) return fail(noted.error());
     }
     onDurable_();
+}
+
+void SinkFile::commitSoon()
+{
+    if (std::exchange(commitPosted_, true)) return;
+    const auto commit = lifetime_.guard([this] {
+        commitPosted_ = false;
+        if (failed_ || uncommittedBytes() == 0) return onDurable_();
+        if (const Status there = stillThere(); !there.ok()) return fail(there.error());
+        const Status noted = writeProgress(durableBytes_, false);
+        unbound_ = !noted.ok() && noted.error().code == Errc::kNoSpace;
+        if (unbound_) return commitSoon();
+        noted.ok() ? onDurable_() : fail(noted.error());
+    });
+    env_.strand.postAfter(unbound_ ? DurableAppender::kSpaceAgain : Nanos{0}, commit);
 }
 
 void SinkFile::fail(const Error& error)
@@ -391,6 +409,9 @@ Status SinkFile::writeProgress(std::uint64_t bytes, bool cut)
     FS_TRY_STATUS(note(progress));
     if (bytes == durableBytes_) newCrc_ = 0;
     progress_ = std::move(progress);
+    if (!isPlain(format())) return {};
+    for (auto& [id, shard] : shards_)
+        shard.durable = shard.found;
     return {};
 }
 

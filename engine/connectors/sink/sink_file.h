@@ -3,6 +3,8 @@
 // FILE.progress, which says now and then how far the file is durable and what it holds per shard.
 // What lies behind that is read back from the rows themselves, so what the sink remembers is
 // exactly as durable as what it wrote. Formats: FORMAT.md. Lives on the sink's strand.
+// The rows of a plain file have no tags: they count only once the progress file names them, and a
+// start cuts off the others.
 //
 // A full disk is waited for (env/durable_appender.h). After any other failure the file takes no
 // more, and the progress file tells the next start to cut off what was not made durable.
@@ -77,6 +79,11 @@ public:
     SinkFormat format() const { return options_.format; }
     std::uint64_t durableBytes() const { return durableBytes_; }
     std::uint64_t bytesUnderWay() const { return underWayBytes_; }
+    // Synced, but not yet named by the progress file of a plain file.
+    std::uint64_t uncommittedBytes() const
+    {
+        return isPlain(format()) ? durableBytes_ - progress_.bytes : 0;
+    }
     std::uint64_t rows() const { return rows_; }
     // False after a start, while rows that were there before are written again.
     bool whole() const { return !redoing_; }
@@ -88,7 +95,7 @@ private:
         Epoch epoch;
         FrameNo has = 0;
         FrameNo durable = 0;
-        FrameNo found = 0;  // by the scan at the start, durable or not
+        FrameNo found = 0;  // by the scan at the start, durable or not; plain: synced
     };
 
     SinkFile(Env& env, Options options);
@@ -111,6 +118,8 @@ private:
     void write(Bytes text, std::function<void()> durable);
     // The oldest text that was under way is durable.
     void count(const Bytes& text);
+    // One progress file commits all rows of a plain file that were synced meanwhile.
+    void commitSoon();
     void fail(const Error& error);
 
     Env& env_;
@@ -127,8 +136,9 @@ private:
     std::uint64_t rows_ = 0;
     std::uint32_t newCrc_ = 0;  // of the rows from progress_.bytes to durableBytes_
     bool redoing_ = false;      // the tail is in the progress file, and not yet durable here
-    bool unbound_ = false;      // bind() found no room
+    bool unbound_ = false;      // the progress file found no room
     bool failed_ = false;
+    bool commitPosted_ = false;
     DurableAppender writer_{env_};
 };
 

@@ -86,6 +86,12 @@ Result<SinkUri> parseSinkUri(const std::string& text)
     uri.uri = std::string(scheme) + (server ? "" : uri.target);
     if (query != std::string::npos)
         FS_TRY_STATUS(parseParameters(uri, server, text.substr(query + 1)));
+    if (const auto plain = uri.parameters.find("plain"); plain != uri.parameters.end() && !server) {
+        if (plain->second == "true")
+            uri.format = isCsv(uri.format) ? SinkFormat::kPlainCsv : SinkFormat::kPlainJsonl;
+        else if (plain->second != "false")
+            return Error{Errc::kInvalid, "sink " + uri.uri + ": plain= is invalid: use true or false"};
+    }
     if (uri.kind == Kind::kNull && !uri.target.empty())
         return invalid(text, "null: takes no argument");
     if (uri.kind == Kind::kNull || server) return uri;

@@ -27,6 +27,10 @@ public:
     {
         // The progress file is read first: the sink may still write, and the file then only grows.
         FS_TRY_STATUS(readProgress(disk));
+        if (progress_ && isPlain(progress_->format))
+            return Error{Errc::kInvalid,
+                         path_ + " cannot be checked: plain rows have no checksums: compare the "
+                                 "file with the one that `foreshard resink` writes"};
         FS_TRY(file_, disk.open(path_, OpenMode::kRead));
         report_.bytes = file_->size();
         FS_TRY_STATUS(begin());

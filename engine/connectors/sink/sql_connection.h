@@ -20,7 +20,14 @@ public:
     virtual Status connect() = 0;
     // Returns the first column of the first row as text, or an empty string.
     virtual Result<std::string> run(const SqlStatement& statement) = 0;
-    // Set if the last run() failed because of a value, a constraint or SqlStatement::expected.
+    // Appends all rows of the batches at once; see bulk_rows.h. A refusal() names no row.
+    // REQUIRES: appendsInBulk() and allowsBulkAppend().
+    virtual bool appendsInBulk() const { return false; }
+    virtual Status appendRows(const SqlTable& /*table*/, std::span<const OutputBatch> /*batches*/)
+    {
+        return Error{Errc::kInvalid, "rows cannot be loaded in bulk: insert them"};
+    }
+    // Set if the last call failed because of a value, a constraint or SqlStatement::expected.
     virtual std::optional<SqlRefusal> refusal() const { return std::nullopt; }
     virtual Status beginTransaction() { return runAll({{"BEGIN"}}); }
 

@@ -1,6 +1,7 @@
 #include "engine/connectors/sink/sql_store.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/connectors/sink/bulk_rows.h"
 #include "engine/connectors/sink/table_binding.h"
 
 #include <algorithm>
@@ -164,63 +165,73 @@ Status SqlStore::compare(StoreProgress& progress)
     return checkNotEmptied();
 }
 
-Status SqlStore::markFilled(std::size_t table, const std::vector<RowChange>& changes,
-                            std::uint64_t refused, StoreProgress& progress)
+Status SqlStore::markFilled(std::size_t table, const RowCounts& rows, StoreProgress& progress)
 {
     const SqlTable::Target& target = bound_[table].target;
     const bool retracts = bound_[table].effect == RowEffect::kChanges;
     const std::string mark = retracts ? kOccupiedMark : filledMark(table);
-    const auto deleted = static_cast<std::size_t>(
-        std::ranges::count(changes, RowChange::Action::kDelete, &RowChange::action));
-    const bool wrote = changes.size() > deleted + refused;
-    if (deleted > 0 && !wrote) progress.marks.erase(mark);
+    const bool wrote = rows.written > rows.refused;
+    if (rows.deleted > 0 && !wrote) progress.marks.erase(mark);
     if (progress.marks.contains(mark) || !target.readable) return {};
     // The remaining rows may belong to another writer, which may delete them.
-    if (!wrote && (options_.partitioned || target.shared || (!retracts && changes.empty())))
-        return {};
+    const bool unchanged = rows.written + rows.deleted == 0;
+    if (!wrote && (options_.partitioned || target.shared || (!retracts && unchanged))) return {};
     FS_TRY(const std::string one, connection_->run({"SELECT 1 FROM " + target.sql + " LIMIT 1"}));
     if (!one.empty()) progress.marks[mark] = retracts ? progress.writer : 1;
     return {};
 }
 
-Status SqlStore::write(const Changes& changes, StoreProgress& progress, bool findsRefusedRows)
+Status SqlStore::writeRows(Batches batches, StoreProgress& progress, bool findsRefusedRows)
+{
+    if (!findsRefusedRows && !batches.empty() && connection_->appendsInBulk()
+        && allowsBulkAppend(bound_.front(), tables_.dialect())) {
+        FS_TRY_STATUS(connection_->appendRows(bound_.front(), batches));
+        return markFilled(0, {BulkRows(bound_.front(), batches).left()}, progress);
+    }
+    const auto changes = tables_.changesOf(batches, bound_);
+    for (std::size_t i = 0; i < bound_.size(); ++i) {
+        RowCounts rows;
+        for (const RowChange& change : changes[i])
+            ++(change.action == RowChange::Action::kDelete ? rows.deleted : rows.written);
+        if (findsRefusedRows) {
+            FS_TRY(rows.refused, refusedRows().write(bound_[i], changes[i]));
+        } else {
+            FS_TRY_STATUS(connection_->runAll(tables_.statementsFor(bound_[i], changes[i])));
+        }
+        if (rows.refused > 0) progress.marks[kRefusedMark] += rows.refused;
+        FS_TRY_STATUS(markFilled(i, rows, progress));
+    }
+    return {};
+}
+
+Status SqlStore::write(Batches batches, StoreProgress& progress, bool findsRefusedRows)
 {
     if (progress.marks.contains(kOccupiedMark)) progress.marks[kOccupiedMark] = progress.writer;
     const auto marks = progress.marks;
     FS_TRY_STATUS(progress_.replace(progressText(progress)));
     FS_TRY_STATUS(connection_->runAll(setup_));
     if (!rewriting_) FS_TRY_STATUS(checkNotEmptied());
-    for (std::size_t i = 0; i < bound_.size(); ++i) {
-        std::uint64_t refused = 0;
-        if (findsRefusedRows) {
-            FS_TRY(refused, refusedRows().write(bound_[i], changes[i]));
-        } else {
-            FS_TRY_STATUS(connection_->runAll(tables_.statementsFor(bound_[i], changes[i])));
-        }
-        if (refused > 0) progress.marks[kRefusedMark] += refused;
-        FS_TRY_STATUS(markFilled(i, changes[i], refused, progress));
-    }
+    FS_TRY_STATUS(writeRows(batches, progress, findsRefusedRows));
     return progress.marks == marks ? Status{} : progress_.replace(progressText(progress));
 }
 
-Status SqlStore::transact(const Changes& changes, StoreProgress& progress, bool findsRefusedRows)
+Status SqlStore::transact(Batches batches, StoreProgress& progress, bool findsRefusedRows)
 {
     FS_TRY_STATUS(connection_->beginTransaction());
     // Otherwise a deferred constraint fails only at the commit, for no row in particular.
     if (findsRefusedRows && tables_.dialect().isPostgres)
         FS_TRY_STATUS(connection_->run({"SET CONSTRAINTS ALL IMMEDIATE"}));
-    FS_TRY_STATUS(write(changes, progress, findsRefusedRows));
+    FS_TRY_STATUS(write(batches, progress, findsRefusedRows));
     return connection_->runAll({{"COMMIT"}});
 }
 
 Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& progress)
 {
     FS_TRY_STATUS(bindTables());
-    const Changes changes = tables_.changesOf(batches, bound_);
     const std::string known = progress_.known();
     const auto marks = progress.marks;
     Status status =
-        rewriting_ ? write(changes, progress, true) : transact(changes, progress, false);
+        rewriting_ ? write(batches, progress, true) : transact(batches, progress, false);
     if (!status.ok() && !rewriting_ && connection_->refusal()) {
         // kGap: SQLite has rolled back already.
         if (Status undone = connection_->runAll({{"ROLLBACK"}});
@@ -228,7 +239,7 @@ Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& pro
             return undone;
         progress_.rolledBackTo(known);
         progress.marks = marks;
-        status = transact(changes, progress, true);
+        status = transact(batches, progress, true);
     }
     if (status.ok()) setup_.clear();
     return status;

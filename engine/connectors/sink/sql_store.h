@@ -33,17 +33,22 @@ public:
     Status endRewrite(bool keep) override;
 
 private:
-    using Changes = std::vector<std::vector<RowChange>>;
+    using Batches = std::span<const OutputBatch>;
+    struct RowCounts {
+        std::uint64_t written = 0;
+        std::uint64_t deleted = 0;
+        std::uint64_t refused = 0;
+    };
 
     RefusedRows refusedRows();
     Result<CatalogTable> readCatalog(const SqlTable& table);
     Result<TablePlan> plan(const SqlTable& table, const std::string& records, Clearing clearing);
     Status bindTables();
     Status checkNotEmptied();
-    Status markFilled(std::size_t table, const std::vector<RowChange>& changes,
-                      std::uint64_t refused, StoreProgress& progress);
-    Status write(const Changes& changes, StoreProgress& progress, bool findsRefusedRows);
-    Status transact(const Changes& changes, StoreProgress& progress, bool findsRefusedRows);
+    Status markFilled(std::size_t table, const RowCounts& rows, StoreProgress& progress);
+    Status writeRows(Batches batches, StoreProgress& progress, bool findsRefusedRows);
+    Status write(Batches batches, StoreProgress& progress, bool findsRefusedRows);
+    Status transact(Batches batches, StoreProgress& progress, bool findsRefusedRows);
 
     std::shared_ptr<SqlConnection> connection_;
     std::string name_;

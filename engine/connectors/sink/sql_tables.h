@@ -88,6 +88,7 @@ struct SqlTable {
         std::vector<Column> uniqueKey = {};  // of the table, for retractions without key or hash
         std::string autoKey = {};            // the column in which SQLite replaces NULL with an id
         bool allowsOnConflict = true;        // on the job's key
+        bool allowsCopy = false;
         bool overridesIdentity = false;
         bool readable = true;
         bool shared = false;  // with rows that are not the job's

@@ -83,6 +83,7 @@ Result<SqlTable> bindTable(SqlTable wanted, const CatalogTable& stored, const Ta
     target.rowId = stored.rowId;
     target.autoKey = stored.autoKey;
     target.allowsOnConflict = allowsOnConflict(stored, wanted);
+    target.allowsCopy = stored.allowsCopy;
     target.readable = stored.may("SELECT");
     target.shared = record.has(TableRecord::kShared);
     if (record.has(TableRecord::kLedger)) target.ledger = stored.sql(":keys");

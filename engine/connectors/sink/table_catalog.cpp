@@ -45,7 +45,8 @@ SELECT concat_ws(chr(31), c.oid, nspname, relname, relkind,
         WHERE row_security_active(c.oid) AND NOT EXISTS (
           SELECT FROM pg_policy, unnest(polroles) AS member
           WHERE polrelid = c.oid AND polpermissive AND polcmd::text IN ('*', code)
-            AND (member = 0 OR pg_has_role(member, 'USAGE')))))
+            AND (member = 0 OR pg_has_role(member, 'USAGE')))),
+  NOT relhasrules AND NOT row_security_active(c.oid))
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE relkind IN ('r', 'p', 'v', 'f', 'm')
   AND (relname = $2 OR $3 = 0 AND lower(relname) = lower($2::name))
@@ -208,7 +209,7 @@ Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, Ca
     const SqlStatement query{
         kPostgresTable,
         {name.schema.empty() ? name.schema : table.schema, name.table, std::int64_t{name.quoted}}};
-    FS_TRY(const auto found, catalogRows(connection, query, 9));
+    FS_TRY(const auto found, catalogRows(connection, query, 10));
     if (found.empty()) return {};
     const CatalogRow& row = found[0];
     table.exists = true;
@@ -222,6 +223,7 @@ Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, Ca
     table.hasTriggers = isSet(row[6]);
     table.deniedPrivileges = row[7];
     table.withoutPolicy = row[8];
+    table.allowsCopy = storesRows && isSet(row[9]);
     FS_TRY(const auto published,
            catalogRows(connection, {kPostgresWithoutIdentity, {table.identity}}, 3));
     for (const CatalogRow& one : published)

@@ -48,6 +48,7 @@ struct CatalogTable {
     bool mayAlter = true;
     bool partitioned = false;
     bool hasTriggers = false;
+    bool allowsCopy = false;  // a table without rules and row-level security
     // The table itself, its partitions and its child tables.
     std::vector<TableWithoutIdentity> withoutReplicaIdentity = {};
     std::string deniedPrivileges = {};  // among SELECT, INSERT, UPDATE and DELETE

@@ -55,14 +55,16 @@ OutputCore::Pending* OutputCore::next(Instant now)
 
 bool OutputCore::wantsCheckpoint() const { return bytes_ > bytesMax_ / 2 && waitsForCheckpoint(); }
 
-Bytes OutputCore::pack() const
+Bytes OutputCore::pack(FrameNo last) const
 {
+    const auto end = std::ranges::upper_bound(pending_, last, {}, &Pending::n);
     Bytes out;
-    out.reserve(bytes_ + 28 * pending_.size() + 24);
+    if (end != pending_.begin()) out.reserve(bytes_ + 28 * pending_.size() + 24);
     appendNumber(out, kVersion);
-    appendNumber(out, static_cast<std::uint32_t>(pending_.size()));
-    appendNumber(out, last_);
+    appendNumber(out, static_cast<std::uint32_t>(end - pending_.begin()));
+    appendNumber(out, last);
     for (const Pending& one : pending_) {
+        if (one.n > last) break;
         appendNumber(out, one.n);
         appendNumber(out, one.previous);
         appendNumber(out, one.rows);

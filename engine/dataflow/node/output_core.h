@@ -60,7 +60,12 @@ public:
     std::uint64_t bytes() const { return bytes_; }
     std::size_t count() const { return pending_.size(); }
 
-    Bytes pack() const;
+    // Whether outputs up to frame n may leave and are not confirmed yet.
+    bool expectsConfirmation(FrameNo n) const { return n <= released_ && floor() < n; }
+
+    Bytes pack() const { return pack(last_); }
+    // The unconfirmed outputs as they were when `last` was last().
+    Bytes pack(FrameNo last) const;
     // REQUIRES: nothing was added. kCorrupt on damage.
     Status load(BytesView packed);
 

@@ -24,6 +24,7 @@ public:
     // second-newest one. Later repeats are full, so that old checkpoint files can be deleted.
     static constexpr Nanos kIdle = 1min;
     static constexpr Nanos kIdleAgain = 60min;
+    static constexpr Nanos kOutputWait = 500ms;
     static constexpr std::uint32_t kUnalignedCheckpoints = 8;
 
     enum class Verdict : std::uint8_t {
@@ -68,6 +69,8 @@ public:
     // The started checkpoint gives way to frames until then. A longer delay would endanger the
     // recovery target, and a requested checkpoint is being waited for.
     Instant packDeadline() const { return requested_ ? last_.start : last_.packDeadline; }
+    // The started checkpoint waits until then for its outputs to be confirmed.
+    Instant outputDeadline() const { return last_.start + std::min(interval_ / 2, kOutputWait); }
     // `bytes`: of the checkpoint.
     void committed(CheckpointId id, std::uint64_t bytes);
     // The checkpoint could not be stored, or was not listed; the next one must be full.

@@ -22,6 +22,7 @@ struct OutputOptions {
     SinkMode mode = SinkMode::kCommitted;
     std::uint64_t stream = 0;
     std::uint64_t pendingBytesMax = 4U << 20U;  // per shard; when full, it applies no frame
+    std::uint64_t windowBytes = OutputCore::kWindowBytes;  // per shard, on the way to the sink
 };
 
 class ShardOutputs {
@@ -63,7 +64,14 @@ public:
     // Applied::outputN.
     FrameNo newestForEdge() const { return owed_ && owed_->toEdge ? owed_->core.last() : 0; }
     void describe(NodeShardReport& report) const;
-    Bytes pack() const { return owed_ ? owed_->core.pack() : Bytes{}; }
+    // The newest frame with outputs.
+    FrameNo last() const { return owed_ ? owed_->core.last() : 0; }
+    // Whether a checkpoint should wait for the receiver instead of storing these outputs.
+    bool expectsConfirmation(FrameNo last) const
+    {
+        return owed_ && stage_ > 0 && owed_->core.expectsConfirmation(last);
+    }
+    Bytes pack(FrameNo last) const { return owed_ ? owed_->core.pack(last) : Bytes{}; }
 
 private:
     void sendMore(Instant now);

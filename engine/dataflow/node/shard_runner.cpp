@@ -170,6 +170,7 @@ void ShardRunner::tick(Instant now, bool mayCheckpoint)
     if (seam_->reachedBy(core_.appliedN())) passSeam();
     applyWaiting();
     if (gone()) return;
+    storeIfConfirmed();
     if (outputs_.wantsCheckpoint()) core_.request(CheckpointReason::kOutputs);
     const auto due = mayCheckpoint && !packed_ && seam_->mayCheckpoint() && !follows()
                          ? core_.due(now)
@@ -186,7 +187,7 @@ void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
     info.slotsSince = seam_->stateSince();
     state_.beginCheckpoint(info);
     const Nanos toSpend = context_.operatorSpec.declaredPacking(info.keys);
-    packed_ = std::make_unique<Packed>(Packed{std::move(info), outputs_.pack(), toSpend});
+    packed_ = std::make_unique<Packed>(Packed{std::move(info), outputs_.last(), toSpend});
     core_.started(now, packed_->info.kind);
     packSome();
 }
@@ -194,7 +195,7 @@ void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
 void ShardRunner::packSome()
 {
     // The shard came to a seam, where all of it had to be packed.
-    if (!packed_ || gone()) return;
+    if (!packed_ || packed_->waitsForOutputs || gone()) return;
     const Nanos usedBefore = context_.env.strand.used();
     bool all = state_->packMore(packStepOf(*state_, context_));
     if (const Nanos piece = std::min(packed_->toSpend, kPiece); piece.count() > 0) {
@@ -203,9 +204,20 @@ void ShardRunner::packSome()
         all = all && packed_->toSpend.count() == 0;
     }
     packed_->took += context_.env.strand.used() - usedBefore;
-    if (all) return storePacked();
+    packed_->waitsForOutputs = all;
+    if (all) storeIfConfirmed();
+    if (!packed_) return;
     checkpointNanos_ += context_.clock.lap().count();
+    if (all) return;
     context_.packLater(lifetime_.guard([this] { packSome(); }), core_.packDeadline());
+}
+
+void ShardRunner::storeIfConfirmed()
+{
+    if (!packed_ || !packed_->waitsForOutputs) return;
+    const Instant now = context_.env.strand.now();
+    if (outputs_.expectsConfirmation(packed_->lastOutputN) && now < core_.outputDeadline()) return;
+    storePacked();
 }
 
 void ShardRunner::storePacked()
@@ -223,7 +235,7 @@ void ShardRunner::storePacked()
         core_.rebase(context_.env.strand.now());
     };
     context_.store.store(std::move(packed->info), state_.takeCheckpoint(assigned_),
-                         lifetime_.guard(back), std::move(packed->outputs));
+                         lifetime_.guard(back), outputs_.pack(packed->lastOutputN));
     checkpointNanos_ += context_.clock.lap().count();
 }
 
@@ -310,6 +322,7 @@ void ShardRunner::onTaken(const OutputTaken& taken)
 {
     const Status status = outputs_.onTaken(taken, context_.env.strand.now());
     if (!status.ok()) return context_.fail(status.error());
+    storeIfConfirmed();
     if (assigned_.stage > 0 && seam_->reachedBy(core_.appliedN())) passSeam();
     applyWaiting();
 }
@@ -343,7 +356,7 @@ bool ShardRunner::passSeam()
     if (follows()) return false;  // the owner does what is due there
     if (!outputs_.drainForBoundary()) return false;
     while (seam_->takes() && packed_ && !gone())
-        packSome();
+        packed_->waitsForOutputs ? storePacked() : packSome();
     if (seam_->passEarlier(*state_, assigned_.seam.since)) core_.reshaped();
     CheckpointId bad;
     const Result<bool> passed = seam_->pass(*state_, appliedOffset_, bad);

@@ -114,6 +114,8 @@ private:
     void startCheckpoint(Instant now, const ShardCore::Due& due);
     // A piece of the state, then of frames, and so on.
     void packSome();
+    // Outputs that the receiver confirms before the checkpoint's deadline are not stored.
+    void storeIfConfirmed();
     void storePacked();
     void stored(const Result<CheckpointInfo>& info);
     void listed(CheckpointId id, Instant now);
@@ -168,9 +170,10 @@ private:
     // The checkpoint whose state is being packed.
     struct Packed {
         CheckpointInfo info;
-        Bytes outputs;
+        FrameNo lastOutputN = 0;
         Nanos toSpend{0};  // see OperatorSpec::declaredPacking
         Nanos took{0};
+        bool waitsForOutputs = false;  // all state is packed
     };
     std::unique_ptr<Packed> packed_;
     // The newest checkpoint of this runner that was invalidated before its answer came.

@@ -62,6 +62,7 @@ Connector fileConnector()
     sink.usage = "jsonl:FILE, csv:FILE";
     sink.options = {{"rotate", "100MB,1h"},
                     {"compress", "zstd&rotate=1h"},
+                    {"plain", "true"},
                     {"escape-formulas", "true", "csv:"}};
     sink.uriOfTable = fileSinkOfTable;
     const char* path = translatable("path of the file to write");

@@ -6,6 +6,8 @@
 #include "engine/connectors/broker/handle.h"
 #include "engine/common/model/password_text.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/connectors/sink/bulk_rows.h"
+#include "engine/connectors/sink/sql_values.h"
 #include "engine/connectors/sink/table_binding.h"
 
 #include <algorithm>
@@ -137,9 +139,47 @@ public:
         return std::string(rows > 0 ? PQgetvalue(result.get(), 0, 0) : "");
     }
 
+    bool appendsInBulk() const override { return true; }
+
+    Status appendRows(const SqlTable& table, std::span<const OutputBatch> batches) override
+    {
+        refusal_.reset();
+        const std::string copy = "COPY " + table.target.sql + " ("
+                                 + sql_values::columnList(table.columns) + ") FROM STDIN";
+        Handle<PGresult, PQclear> result(PQexec(connection_.get(), copy.c_str()));
+        if (PQresultStatus(result.get()) == PGRES_COPY_IN) {
+            if (!sendRows(BulkRows(table, batches))) return away();
+            result.reset(PQgetResult(connection_.get()));
+            while (PQstatus(connection_.get()) == CONNECTION_OK
+                   && Handle<PGresult, PQclear>(PQgetResult(connection_.get()))) {
+            }
+            if (PQresultStatus(result.get()) == PGRES_COMMAND_OK) return {};
+        }
+        // An INSERT decides whether it was a row, the statement, or COPY as such.
+        const Error error = errorOf(result.get());
+        if (error.code == Errc::kInvalid) refusal_ = SqlRefusal{error.message};
+        return error;
+    }
+
     std::optional<SqlRefusal> refusal() const override { return refusal_; }
 
 private:
+    // In parts, so that the server loads one while the next is formatted.
+    bool sendRows(BulkRows rows)
+    {
+        constexpr std::size_t kPartBytes = 64U << 10U;
+        for (ByteWriter part; rows.left() > 0; part.clear()) {
+            while (rows.left() > 0 && part.size() < kPartBytes) {
+                rows.next();
+                rows.writeForCopy(part);
+            }
+            const BytesView text = part.view();
+            if (PQputCopyData(connection_.get(), text.data(), static_cast<int>(text.size())) != 1)
+                return false;
+        }
+        return PQputCopyEnd(connection_.get(), nullptr) == 1;
+    }
+
     Status logIn()
     {
         std::vector<const char*> names;

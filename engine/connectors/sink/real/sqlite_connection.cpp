@@ -1,13 +1,18 @@
 #include "engine/connectors/sink/real/sqlite_connection.h"
 
+#include "engine/common/base/byte_scan.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/sqlite/sqlite.h"
+#include "engine/connectors/sink/bulk_rows.h"
+#include "engine/connectors/sink/pipeline_table.h"
+#include "engine/connectors/sink/sql_values.h"
 #include "engine/connectors/sink/table_binding.h"
 
 #include <sqlite3.h>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -24,6 +29,32 @@ void bindValue(SqliteStatement& statement, const SqlValue& value)
                    },
                    [&](const auto& plain) { statement.bind(plain); }},
         value);
+}
+
+// As bindValue(), without allocations for the usual cells. `scratch` has room for kScalarTextMax
+// bytes, and keeps them until the statement has run.
+void bindCell(SqliteStatement& statement, const SqlTable::Column& column, const Cell& cell,
+              char* scratch)
+{
+    const auto* const exact = std::get_if<ExactNumber>(&cell);
+    const auto* const text = std::get_if<BytesView>(&cell);
+    if (exact != nullptr && exact->scale == 0)
+        statement.bind(exact->digits);
+    else if (exact != nullptr || std::holds_alternative<EventTime>(cell))
+        statement.bindBorrowed({scratch, writeScalar(scratch, cell)});
+    else if (text != nullptr && isAsciiWithout<>(*text))
+        statement.bindBorrowed(*text);
+    else
+        bindValue(statement, pipelineValue(column, cell));
+}
+
+std::string insertOfRows(const SqlTable& table, std::size_t count)
+{
+    const std::string row = sql_values::listOf(table.columns, [](const auto&) { return "?"; });
+    std::string text = sql_values::insertInto(table, table.columns) + "VALUES ";
+    for (std::size_t i = 0; i < count; ++i)
+        text.append(i == 0 ? "(" : ",(").append(row).append(")");
+    return text;
 }
 
 class SqliteConnection final : public SqlConnection {
@@ -55,21 +86,7 @@ public:
 
     Result<std::string> run(const SqlStatement& statement) override
     {
-        refusal_.reset();
-        if (!database_) return Error{Errc::kUnavailable, "the database is not open"};
-        if (database_->hasMoved())
-            return Error{
-                Errc::kCorrupt,
-                std::string("the file is missing: it was deleted or renamed: restore it, or ")
-                    + kResinkAdvice,
-                ErrorReason::kNeedsResink};
-        if (!prepared_ || statement.text != preparedText_) {
-            prepared_.reset();
-            FS_TRY(SqliteStatement made, database_->prepare(statement.text));
-            prepared_.emplace(std::move(made));
-            preparedText_ = statement.text;
-        }
-        prepared_->reset();
+        FS_TRY_STATUS(prepare(statement.text));
         for (const SqlValue& value : statement.values)
             bindValue(*prepared_, value);
         std::string first;
@@ -89,11 +106,57 @@ public:
         return first;
     }
 
+    bool appendsInBulk() const override { return true; }
+
+    Status appendRows(const SqlTable& table, std::span<const OutputBatch> batches) override
+    {
+        constexpr std::size_t kValuesAtOnce = 256;
+        BulkRows rows(table, batches);
+        for (const std::size_t count : {kValuesAtOnce / table.columns.size() + 1, std::size_t{1}}) {
+            if (rows.left() < count) continue;
+            FS_TRY_STATUS(prepare(insertOfRows(table, count)));
+            Bytes scratch(count * table.columns.size() * kScalarTextMax, '\0');
+            while (rows.left() >= count) {
+                char* room = scratch.data();
+                for (std::size_t row = 0; row < count; ++row) {
+                    rows.next();
+                    for (const SqlTable::Column& column : table.columns)
+                        bindCell(*prepared_, column, rows.cell(column), std::exchange(room, room + kScalarTextMax));
+                }
+                const Status status = prepared_->run();
+                if (!status.ok() && status.error().code == Errc::kGap)
+                    refusal_ = SqlRefusal{lastMessage_};
+                FS_TRY_STATUS(status);
+            }
+        }
+        return {};
+    }
+
     std::optional<SqlRefusal> refusal() const override { return refusal_; }
     // A transaction that reads first cannot wait for the write lock later.
     Status beginTransaction() override { return runAll({{"BEGIN IMMEDIATE"}}); }
 
 private:
+    Status prepare(const std::string& text)
+    {
+        refusal_.reset();
+        if (!database_) return Error{Errc::kUnavailable, "the database is not open"};
+        if (database_->hasMoved())
+            return Error{
+                Errc::kCorrupt,
+                std::string("the file is missing: it was deleted or renamed: restore it, or ")
+                    + kResinkAdvice,
+                ErrorReason::kNeedsResink};
+        if (!prepared_ || text != preparedText_) {
+            prepared_.reset();
+            FS_TRY(SqliteStatement made, database_->prepare(text));
+            prepared_.emplace(std::move(made));
+            preparedText_ = text;
+        }
+        prepared_->reset();
+        return {};
+    }
+
     Error explain(int code, const std::string& message)
     {
         const std::string why = printable(message);

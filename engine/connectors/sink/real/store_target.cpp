@@ -22,7 +22,7 @@ constexpr Nanos kLookEvery = 1s;
 constexpr Nanos kAgainMin = 20ms;
 constexpr Nanos kAgainMax = 1s;
 constexpr Nanos kEndPatience = 1s;
-constexpr std::uint64_t kCommitBytes = 1U << 20U;  // of packed rows; one batch may be more
+constexpr std::uint64_t kCommitBytes = 4U << 20U;  // of packed rows; one batch may be more
 
 // Between the strand and the thread.
 struct Shared {

@@ -114,14 +114,23 @@ bool goesToSink(const Output& output)
 void packSinkRows(const Output& output, const RowBatch& rows, OutputPacker& packer)
 {
     ByteArena texts;
-    std::vector<Cell> cells;
+    constexpr std::size_t kSampleRows = 32;
+    const std::size_t before = packer.bytes();
     for (std::size_t row = 0; row < rows.size(); ++row) {
-        cells.clear();
+        if (row == kSampleRows)
+            packer.reserve((packer.bytes() - before) * rows.size() / (kSampleRows - 2));
+        packer.beginRow(rows.origins[row], {}, rows.columns.size() + (output.retracts ? 1 : 0));
         if (output.retracts)
-            cells.emplace_back(rows.retracts[row] != 0 ? kDeleteWord : kInsertWord);
-        for (const Column& column : rows.columns)
-            cells.push_back(cellOf(column, row, texts));
-        packer.add(rows.origins[row], {}, cells);
+            packer.addCell(BytesView(rows.retracts[row] != 0 ? kDeleteWord : kInsertWord));
+        for (const Column& column : rows.columns) {
+            const TypeKind kind = column.isNullAt(row) ? TypeKind::kNull : column.type.kind;
+            if (kind == TypeKind::kBigint)
+                packer.addCell(ExactNumber{column.cells[row]});
+            else if (kind == TypeKind::kText)
+                packer.addCell(BytesView(column.texts[row]));
+            else
+                packer.addCell(cellOf(column, row, texts));
+        }
     }
 }
 
