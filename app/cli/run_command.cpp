@@ -220,13 +220,13 @@ private:
 bool superviseRun(EngineHost& engine, std::vector<Drill>& drills, RunTalk& talk,
                   ProgressLine& progress)
 {
-    constexpr std::chrono::milliseconds kStep{20};
+    const std::chrono::milliseconds step{drills.empty() ? 100 : 20};
     // `timeout` and terminals may send one signal twice at once.
     constexpr std::chrono::milliseconds kOneSignal{300};
     constexpr std::chrono::seconds kControlMayCome{5};
     std::optional<std::chrono::steady_clock::time_point> stopping;
     auto controlled = std::chrono::steady_clock::now();  // or not to be stopped
-    while (!engine.waitUntilOver(kStep)) {
+    while (!engine.waitUntilOver(step)) {
         const int signal = waitForSignal(0);
         const auto now = std::chrono::steady_clock::now();
         if (signal != 0 && stopping && now - *stopping < kOneSignal) continue;
@@ -251,12 +251,12 @@ bool superviseRun(EngineHost& engine, std::vector<Drill>& drills, RunTalk& talk,
             _exit(failureExitCode());
         }
         for (Drill& drill : drills) {
-            drill.left -= kStep;
+            drill.left -= step;
             if (drill.left.count() > 0 || stopping) continue;
             drill.left = drill.period;
             fire(drill, engine);
         }
-        talk.pass(kStep, engine);
+        talk.pass(step, engine);
     }
     progress.clear();
     return !stopping;

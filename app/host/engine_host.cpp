@@ -100,6 +100,8 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
     // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
     // limited.
     if (directory.stream == 0) engine.edge.frameBytes *= 4;
+    engine.edge.boxes.compacts = stageCountOf(options.edge.schema) > 0;
+    engine.control.slowsWhenIdle = true;
     engine.operatorSpec = options.operatorSpec;
     engine.operatorTimeout = options.operatorTimeout;
     ControlOptions& control = engine.control;
@@ -240,8 +242,9 @@ bool EngineHost::close()
     const bool done = state() == EngineState::kDone;
     if (directory_.lock && (done || (directory_.wasSealed && !began))) {
         const BoxStore::Options& boxes = options_.edge.boxes;
+        const bool shrinks = boxes.compress || stageCountOf(options_.edge.schema) > 0;
         sealDirectory(options_.control.dataDirectory, boxes.syncEvery.count() > 0,
-                      options_.control.log, done && boxes.compress ? options_.compressOn : nullptr);
+                      options_.control.log, done && shrinks ? options_.compressOn : nullptr, !boxes.compress);
     }
     directory_.lock.reset();
     // The model comes last: nothing else depends on it.

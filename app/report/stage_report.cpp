@@ -117,6 +117,9 @@ nlohmann::ordered_json stagesJson(const ClusterSnapshot& snapshot)
                        {"shards", shardsOfStage(snapshot, stage.number)}});
         all.back().update(stageSampleJson(stage));
         all.back()["first_value_error"] = stage.figures.firstError;
+        all.back()["multiplies_rows"] = stage.figures.multipliesRows();
+        all.back()["fan_out_rows"] = stage.figures.fanOutRows;
+        all.back()["fan_out_key"] = printable(stage.figures.fanOutKey);
     }
     return all;
 }
@@ -166,6 +169,19 @@ std::string stageLossSummary(const ClusterSnapshot& snapshot)
     return text;
 }
 
+static std::string multiplicationWarning(const StageSnapshot& stage)
+{
+    const StageFigures& figures = stage.figures;
+    std::string text = stageTitle(stage) + " multiplies rows: it made "
+                       + amountOf(figures.rowsOut, "row") + " of " + amountOf(figures.rowsIn, "row");
+    if (!figures.fanOutKey.empty())
+        text += ", and one row with the key " + printable(figures.fanOutKey) + " had at least "
+                + amountOf(figures.fanOutRows, "partner");
+    return text + ": if that is not intended, "
+           + (figures.fanOutRows > 0 ? "filter out that key, or extend the join condition"
+                                     : "check the join condition or the overlap of the windows");
+}
+
 std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
 {
     std::vector<std::string> warnings;
@@ -178,6 +194,7 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
                                + "between runs; then run with --reprocess "
                                  "(replaces the sinks' rows)");
         }
+        if (figures.multipliesRows()) warnings.push_back(multiplicationWarning(stage));
         // The stage of a changelog table also counts the changes that it has skipped.
         if (figures.valueErrors > 0 && stage.name.starts_with("upsert-")) {
             warnings.push_back(stageTitle(stage) + " counted "

@@ -130,6 +130,8 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
               options.recordPatience),
       snapshots_(view_, {ownership_, checkpoints_, loads_.tracker(), sink_}, options)
 {
+    view_.nodesReadBoxes = options.nodesReadBoxes;
+    view_.boxesAreLimited = options.boxesAreLimited;
     life_.keepsHistory = options.onHistory != nullptr;
     life_.members = options.members;
     life_.membersElsewhere = options.membersElsewhere;

@@ -97,6 +97,8 @@ struct ControlOptions {
     std::uint64_t moveBytesPerSecond = 0;  // that plans may bring to other nodes; 0: no limit
     Nanos silence = 1s;                    // a node that shows no life for so long is restarted
     Nanos recordPatience{0};               // how long the operator may take for one record
+    bool nodesReadBoxes = false;   // so they can replay the frames of other shards
+    bool boxesAreLimited = false;  // by retention
     bool slowsWhenIdle = false;            // see TickTimer
     std::string predictorName = "predictor";
     OnPoison onPoison = OnPoison::kSkip;

@@ -1709,6 +1709,8 @@
     <message><source>The watermark waits for %1.</source><translation>Die Wassermarke wartet auf %1.</translation></message>
     <message><source>The watermark of %1 waits for %2.</source><translation>Die Wassermarke von %1 wartet auf %2.</translation></message>
     <message><source>△ Ignored retractions of unknown rows: %1</source><translation>△ Ignorierte Rücknahmen unbekannter Zeilen: %1</translation></message>
+    <message><source>△ Multiplies rows: %1 in, %2 out</source><translation>△ Vervielfacht Zeilen: %1 hinein, %2 hinaus</translation></message>
+    <message><source>△ Key with the most partners: %1</source><translation>△ Schlüssel mit den meisten Partnern: %1</translation></message>
     <message><source>Latency</source><translation>Latenz</translation></message>
     <message><source>Stages</source><translation>Stufen</translation></message>
     <message><source>%1 of %2 partitions running</source><translation>%1 von %2 Partitionen laufen</translation></message>

@@ -23,6 +23,11 @@ void DurableAppender::append(Pieces data, Done done)
     add({std::move(data), {}, std::move(done)});
 }
 
+void DurableAppender::appendMore(Pieces data, Done done)
+{
+    add({.data = std::move(data), .step = {}, .done = std::move(done), .continues = true});
+}
+
 void DurableAppender::run(Step step, std::function<void(const Error&)> failed)
 {
     Done done;
@@ -75,7 +80,7 @@ void DurableAppender::send(Entry& append)
 {
     ++underWay_;
     Pieces data;
-    if (front_ && !append.syncsOnly) data.emplace_back(front_(append.data));
+    if (front_ && !append.syncsOnly && !append.continues) data.emplace_back(front_(append.data));
     // Both hold the same bytes: when the disk turns out to be full, they are written again.
     data.insert(data.end(), append.data.begin(), append.data.end());
     append.bytes = sizeOf(data);

@@ -40,6 +40,8 @@ public:
     // comes late. What
     // waits is kept in memory: owners bound how much they have under way.
     void append(Pieces data, Done done);
+    // The same without a front: `data` continues the previous append.
+    void appendMore(Pieces data, Done done);
     // Runs `step` when everything before it is durable, at once when nothing is under way; what is
     // appended behind it is written when it has succeeded. kNoSpace: it is tried again like an
     // append. Any other error is a failure as one of an append, and `failed` hears of that.
@@ -65,6 +67,7 @@ private:
         Done done;                // a step's hears of failures only
         std::uint64_t bytes = 0;  // as written
         bool syncs = false;
+        bool continues = false;
         bool syncsOnly = false;  // writes nothing: before a step
     };
 

@@ -140,6 +140,8 @@ struct Assign : Tenure {
     // over would be served by nobody. 0: any.
     std::uint32_t incarnation = 0;
     std::uint32_t stage = 0;
+    // No checkpoint has the state that the shard took over from others: replay their frames.
+    bool replaysAncestors = false;
 };
 // control -> node: forget the shard at once; a newer epoch lives elsewhere.
 struct Revoke : Tenure {};

@@ -22,7 +22,16 @@ struct StageFigures {
     std::string firstError = {};
     std::uint64_t stateEntries = 0;
     std::uint64_t stateBytes = 0;
+    // Of a join: the most rows that one input row has caused since the state was loaded, from 100
+    // on, and that row's key.
+    std::uint64_t fanOutRows = 0;
+    std::string fanOutKey = {};
 
+    bool multipliesRows() const
+    {
+        constexpr std::uint64_t kRowsMin = 100'000;
+        return fanOutRows >= kRowsMin || (rowsOut >= kRowsMin && rowsOut / 10 >= rowsIn);
+    }
     void add(const StageFigures& other)
     {
         rowsIn += other.rowsIn;
@@ -33,6 +42,9 @@ struct StageFigures {
         if (firstError.empty()) firstError = other.firstError;
         stateEntries += other.stateEntries;
         stateBytes += other.stateBytes;
+        if (other.fanOutRows <= fanOutRows) return;
+        fanOutRows = other.fanOutRows;
+        fanOutKey = other.fanOutKey;
     }
     friend bool operator==(const StageFigures&, const StageFigures&) = default;
 };

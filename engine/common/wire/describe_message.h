@@ -128,6 +128,7 @@ FS_MESSAGE(Assign)
     FS_FIELD(follows, Follows);
     FS_FIELD(incarnation, Incarnation);
     FS_DETAIL(stage, Stage);
+    FS_DETAIL(replaysAncestors, ReplaysAncestors);
 }
 
 FS_MESSAGE(Revoke)

@@ -26,6 +26,8 @@ FS_DESCRIBE(StageFigures)
     FS_DETAIL(firstError, FirstError);
     FS_DETAIL(stateEntries, StateEntries);
     FS_DETAIL(stateBytes, StateBytes);
+    FS_DETAIL(fanOutRows, FanOutRows);
+    FS_DETAIL(fanOutKey, FanOutKey);
 }
 
 FS_DESCRIBE(EdgeStageReport)

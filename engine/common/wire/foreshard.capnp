@@ -144,6 +144,8 @@ struct StageFigures {
   firstError @5 :Text;
   stateEntries @6 :UInt64;
   stateBytes @7 :UInt64;
+  fanOutRows @8 :UInt64;
+  fanOutKey @9 :Text;
 }
 
 struct EdgeStageReport {
@@ -541,6 +543,7 @@ struct Assign {
   follows @9 :Bool;
   incarnation @10 :UInt32;
   stage @11 :UInt32;
+  replaysAncestors @12 :Bool;
 }
 
 struct Revoke {

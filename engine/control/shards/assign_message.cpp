@@ -44,7 +44,8 @@ std::vector<SlotRange> firstSlots(const AssignmentState& assignment, const Shard
 void addEarlierBirths(const ControlView& view, const ShardAssignment& owner, Seam& seam)
 {
     const CheckpointInfo* newest = view.checkpoints.newest(owner.shard);
-    const Epoch restored = newest == nullptr ? Epoch{} : newest->slotsSince;
+    const Epoch restored = std::max(newest == nullptr ? Epoch{} : newest->slotsSince,
+                                    ownHistorySince(view.assignment, owner.shard));
     // No epoch lies in between; a split raises the epoch, so none has epoch 1.
     if (seam.since.value <= std::max(restored, Epoch{1}).value + 1) return;
     forEachEver(view.assignment, [&](const ShardAssignment& other) {
@@ -84,7 +85,8 @@ Assign assignFor(const ControlView& view, const ShardAssignment& owner, std::uin
     assign.shard = id;
     assign.epoch = owner.epoch;
     assign.intervalMs = intervalMs;
-    assign.chain = view.checkpoints.chain(id);
+    assign.replaysAncestors = hasLostState(view.state, owner);
+    if (!assign.replaysAncestors) assign.chain = view.checkpoints.chain(id);
     const FrameNo restored = assign.chain.empty() ? 0 : assign.chain.back().n;
     assign.dead = view.letters.deadBehind(id, restored);
     assign.suspects = view.suspects.behind(id, restored);

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <limits>
 #include <tuple>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -305,12 +306,13 @@ void CheckpointCore::askForFull(Instant now, Effects& effects)
     if (now - lastAskedFull_ < kFullAgain * pace) return;
     lastAskedFull_ = now;
     for (const auto& [id, owner] : view_.assignment.shards) {
-        if (hasLostState(view_.state, owner) && !view_.pending.any(id)) {
+        if (hasLostState(view_.state, owner) && !view_.nodesReadBoxes && !view_.pending.any(id)) {
             return effects.fail(withInvalidated(
                 {Errc::kGap, nameOf(id)
                                  + " has lost the state that it took over from another shard: "
                                    "restore the data directory from a backup"}));
         }
+        if (view_.boxesAreLimited) repeatIfIdle(owner, effects);
         if (!view_.checkpoints.wantsFull(id) || view_.pending.any(id)) continue;
         // Only once the boxes have given the shard what it lacks. Before that it may never go on
         // from here, and a repaired newer checkpoint must still count; see reinstate().
@@ -322,6 +324,18 @@ void CheckpointCore::askForFull(Instant now, Effects& effects)
                      CheckpointAnswer{{id, owner.epoch},
                                       CheckpointOutcome::kFullWanted,
                                       newest == nullptr ? CheckpointId{} : newest->id});
+    }
+}
+
+void CheckpointCore::repeatIfIdle(const ShardAssignment& owner, Effects& effects)
+{
+    const CheckpointInfo* newest = view_.checkpoints.newest(owner.shard);
+    if (newest == nullptr || newest->state != CheckpointState::kVerified
+        || newest->n <= view_.checkpoints.truncatable(owner.shard)
+        || newest->n < view_.edge.of(owner.shard).lastN) {
+        idle_.erase(owner.shard);
+    } else if (std::exchange(idle_[owner.shard], newest->id) == newest->id) {
+        effects.send(nodeAddress(owner.node), CheckpointNow{{owner.shard, owner.epoch}});
     }
 }
 

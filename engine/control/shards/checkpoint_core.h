@@ -93,6 +93,8 @@ private:
     // Of the shard's frames, the last that no follower waits for which has yet to come up with it.
     FrameNo neededFrom(ShardId shard) const;
     void askForFull(Instant now, Effects& effects);
+    // Boxes are truncated up to the second-newest checkpoint, so an idle shard needs another one.
+    void repeatIfIdle(const ShardAssignment& owner, Effects& effects);
     void scrub(Instant now, Effects& effects);
     std::vector<CheckpointInfo> unverified();
     std::vector<CheckpointInfo> nextOfRound(Instant now);
@@ -108,6 +110,7 @@ private:
     std::uint64_t nextTicket_ = 1;
     Scrub scrub_;
     Instant lastAskedFull_;
+    std::map<ShardId, CheckpointId> idle_;  // at the last look, with their newest checkpoints
     std::set<ShardId> unsound_;  // their checkpoints did not hold, and none since
     std::string problem_;
     std::uint64_t count_ = 0;

@@ -19,6 +19,12 @@ std::int64_t millis(Nanos span) { return static_cast<std::int64_t>(toMillis(span
 void noteRestoreFromNothing(const ControlView& view, ShardId shard, Effects& effects)
 {
     const ManifestCore& manifest = view.checkpoints;
+    if (hasLostState(view.state, *view.owner(shard))) {
+        return effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
+                           nameOf(shard)
+                               + " has no valid checkpoint since its split or merge: it replays "
+                                 "the frames of the shards whose state it took over");
+    }
     if (manifest.newest(shard) != nullptr || manifest.of(shard).empty()) return;
     effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
                 nameOf(shard)
@@ -393,7 +399,8 @@ void OwnershipCore::assign(Instant now, ShardId id, Effects& effects)
     // a control that goes on has heard what its nodes have.
     if (view_.pending.any(id) || shard.phase == Phase::kTakingOver || shard.adopts) return;
     const ShardAssignment& owner = view_.assignment.shards.at(id);
-    const bool unborn = !isBorn(view_.state, owner) || hasLostState(view_.state, owner);
+    const bool unborn = !isBorn(view_.state, owner)
+                        || (hasLostState(view_.state, owner) && !view_.nodesReadBoxes);
     if (unborn || wasJustTold(now, shard.lastAssign)) return;
     shard.lastAssign = now;
     noteRestoreFromNothing(view_, id, effects);

@@ -42,6 +42,8 @@ struct ControlView {
     const std::set<ShardId>& settingBack;
     const NodeTable& nodes;
     const EdgeTable& edge;
+    bool nodesReadBoxes = false;   // see ControlOptions
+    bool boxesAreLimited = false;
 
     // Null: there is no such shard.
     const ShardAssignment* owner(ShardId shard) const

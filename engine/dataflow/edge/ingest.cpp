@@ -56,10 +56,11 @@ std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
     return options.batchBytes + shards * kFrameOverheadBytes;
 }
 
-// A partition polls less often the longer its source has been quiet.
+// An edge polls less often the longer its source has been quiet, and a partition from the start.
 Nanos pollPause(Nanos usual, Nanos quiet, const EdgeOptions& options)
 {
-    if (!options.partition.isPartitioned()) return usual;
+    if (!options.partition.isPartitioned())
+        return quiet < TickTimer::kIdleAfter || usual < kIdle ? usual : kIdleInPartitionMax;
     return std::clamp(quiet / 8, std::max(usual, kIdle), kIdleInPartitionMax);
 }
 

@@ -252,6 +252,11 @@ void NodeDriver::onAssign(const Assign& assign)
     }
     crashPoint("restore.before");
     auto runner = std::make_unique<ShardRunner>(*context_, assign);
+    if (assign.replaysAncestors) {
+        // A follower gets the state from the owner's next checkpoint.
+        if (assign.follows || !options_.replayAncestors) return;
+        return loadLater(std::move(runner), std::bind_front(options_.replayAncestors, std::ref(env_.disk), assign.shard));
+    }
     std::uint64_t bytes = 0;
     for (const CheckpointInfo& info : assign.chain)
         bytes += info.bytes + info.spilledBytes;
@@ -324,6 +329,11 @@ void NodeDriver::loaded(ShardId shard, RestoredShard restored)
 
 void NodeDriver::begin(std::unique_ptr<ShardRunner> runner, RestoredShard restored)
 {
+    if (runner->assigned().replaysAncestors) {
+        Assign replayed = runner->assigned();
+        replayed.chain = {restored.replayed};
+        runner = std::make_unique<ShardRunner>(*context_, std::move(replayed));
+    }
     const Assign& assign = runner->assigned();
     const CheckpointId bad = restored.bad;
     Status status = restored.status;

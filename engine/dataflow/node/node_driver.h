@@ -42,6 +42,8 @@ struct NodeOptions {
     bool sharesEdgeMemory = false;
     std::shared_ptr<SpillStore> spill = {};  // of this process; null: state stays in memory
     ParkedShards* parked = nullptr;          // null: the node never outlives its edge
+    // For Assign::replaysAncestors; may be empty. Called on any thread.
+    std::function<RestoredShard(Disk&, ShardId)> replayAncestors = {};
     bool slowsWhenIdle = false;              // see TickTimer
 };
 

@@ -66,6 +66,8 @@ public:
     Bytes pack() const { return pack(last_); }
     // The unconfirmed outputs as they were when `last` was last().
     Bytes pack(FrameNo last) const;
+    // Of a shard whose outputs up to frame `last` are all confirmed.
+    static Bytes packConfirmed(FrameNo last) { return OutputCore(SinkMode::kCommitted, 0).pack(last); }
     // REQUIRES: nothing was added. kCorrupt on damage.
     Status load(BytesView packed);
 

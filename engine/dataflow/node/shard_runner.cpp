@@ -138,6 +138,7 @@ Status ShardRunner::restore(RestoredShard restored)
         if ((follows() || isAfterFailure(assigned_))
             && assigned_.chain.front().bytes > context_.piecesOfBytes)
             core_.continueChain(assigned_.chain);
+        if (assigned_.replaysAncestors) core_.reshaped();
     }
     loaded_ = context_.env.strand.now();
     subscribeAgain(loaded_);
@@ -196,6 +197,19 @@ void ShardRunner::packSome()
 {
     // The shard came to a seam, where all of it had to be packed.
     if (!packed_ || packed_->waitsForOutputs || gone()) return;
+    const auto again = lifetime_.guard([this] { packSome(); });
+    if (packed_->stream && packed_->stream->isBackedUp())
+        return context_.env.strand.postAfter(2 * kPiece, again);
+    const bool all = packPiece();
+    if (all) storeIfConfirmed();
+    if (!packed_) return;
+    checkpointNanos_ += context_.clock.lap().count();
+    const bool hurries = packed_->stream && packed_->stream->delaysOthers();
+    if (!all) context_.packLater(again, hurries ? Instant{} : core_.packDeadline());
+}
+
+bool ShardRunner::packPiece()
+{
     const Nanos usedBefore = context_.env.strand.used();
     bool all = state_->packMore(packStepOf(*state_, context_));
     if (const Nanos piece = std::min(packed_->toSpend, kPiece); piece.count() > 0) {
@@ -204,20 +218,19 @@ void ShardRunner::packSome()
         all = all && packed_->toSpend.count() == 0;
     }
     packed_->took += context_.env.strand.used() - usedBefore;
-    packed_->waitsForOutputs = all;
-    if (all) storeIfConfirmed();
-    if (!packed_) return;
-    checkpointNanos_ += context_.clock.lap().count();
-    if (all) return;
-    context_.packLater(lifetime_.guard([this] { packSome(); }), core_.packDeadline());
+    if (!packed_->stream && !all && sizeOf(state_->packedParts()) > CheckpointStore::kStreamedBytes)
+        packed_->stream = context_.store.openStream(packed_->info);
+    if (packed_->stream) packed_->stream->add(state_->takePackedParts());
+    return packed_->waitsForOutputs = all;
 }
 
 void ShardRunner::storeIfConfirmed()
 {
     if (!packed_ || !packed_->waitsForOutputs) return;
     const Instant now = context_.env.strand.now();
-    if (outputs_.expectsConfirmation(packed_->lastOutputN) && now < core_.outputDeadline()) return;
-    storePacked();
+    const bool mayWait =
+        now < core_.outputDeadline() && !(packed_->stream && packed_->stream->delaysOthers());
+    if (!mayWait || !outputs_.expectsConfirmation(packed_->lastOutputN)) storePacked();
 }
 
 void ShardRunner::storePacked()
@@ -234,8 +247,12 @@ void ShardRunner::storePacked()
         core_.failed();
         core_.rebase(context_.env.strand.now());
     };
-    context_.store.store(std::move(packed->info), state_.takeCheckpoint(assigned_),
-                         lifetime_.guard(back), outputs_.pack(packed->lastOutputN));
+    Pieces state = state_.takeCheckpoint(assigned_);
+    Bytes outputs = outputs_.pack(packed->lastOutputN);
+    if (packed->stream)
+        packed->stream->finish(packed->info, std::move(state), lifetime_.guard(back), std::move(outputs));
+    else
+        context_.store.store(packed->info, std::move(state), lifetime_.guard(back), std::move(outputs));
     checkpointNanos_ += context_.clock.lap().count();
 }
 
@@ -356,7 +373,7 @@ bool ShardRunner::passSeam()
     if (follows()) return false;  // the owner does what is due there
     if (!outputs_.drainForBoundary()) return false;
     while (seam_->takes() && packed_ && !gone())
-        packed_->waitsForOutputs ? storePacked() : packSome();
+        if (packed_->waitsForOutputs || packPiece()) storePacked();
     if (seam_->passEarlier(*state_, assigned_.seam.since)) core_.reshaped();
     CheckpointId bad;
     const Result<bool> passed = seam_->pass(*state_, appliedOffset_, bad);

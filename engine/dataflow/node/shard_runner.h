@@ -56,6 +56,7 @@ struct RestoredShard {
     Bytes outputs;  // that the sink had not confirmed
     Status status;
     CheckpointId bad;  // of a failure: the damaged checkpoint, if it is one
+    CheckpointInfo replayed = {};  // with Assign::replaysAncestors: where the state stands
 };
 // Any thread, as long as disk and operator are there.
 RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const KeyedOperator& keyed,
@@ -114,6 +115,7 @@ private:
     void startCheckpoint(Instant now, const ShardCore::Due& due);
     // A piece of the state, then of frames, and so on.
     void packSome();
+    bool packPiece();  // true: all is packed
     // Outputs that the receiver confirms before the checkpoint's deadline are not stored.
     void storeIfConfirmed();
     void storePacked();
@@ -174,6 +176,7 @@ private:
         Nanos toSpend{0};  // see OperatorSpec::declaredPacking
         Nanos took{0};
         bool waitsForOutputs = false;  // all state is packed
+        std::unique_ptr<CheckpointStore::Stream> stream = {};
     };
     std::unique_ptr<Packed> packed_;
     // The newest checkpoint of this runner that was invalidated before its answer came.

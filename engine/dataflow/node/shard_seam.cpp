@@ -25,7 +25,8 @@ ShardSeam::ShardSeam(Context context, const Assign& assign)
       seam_(assign.seam),
       before_(assign.chain.empty() ? Epoch{} : assign.chain.back().slotsSince),
       open_(before_ < seam_.since),
-      unborn_(!assign.chain.empty() && assign.chain.back().id == CheckpointId{})
+      unborn_(!assign.chain.empty() && assign.chain.back().id == CheckpointId{}
+              && !assign.replaysAncestors)
 {
     std::erase_if(seam_.births, [this](const ShardAssignment& child) {
         const bool earlier = child.parent.since < seam_.since;

@@ -3,6 +3,7 @@
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/partition_codec.h"
 
+#include <algorithm>
 #include <set>
 
 namespace foreshard {
@@ -86,8 +87,11 @@ PredictorService::Client* PredictorService::observe(const ClientKey& key, Predic
     // Doubled or overtaken: its ticks are in or too late.
     if (request.tick <= client->lastTick) return client;
     client->lastTick = request.tick;
-    for (const ShardTick& tick : request.shards)
+    ++client->idleTicks;
+    for (const ShardTick& tick : request.shards) {
         client->features.push(tick);
+        if (tick.records > 0) client->idleTicks = 0;
+    }
     if (client->round == round_) endRound();
     client->round = round_;
     roundTicks_.insert(roundTicks_.end(), request.shards.begin(), request.shards.end());
@@ -102,7 +106,7 @@ void PredictorService::endRound()
     ++round_;
 }
 
-PredictReply PredictorService::answer(const Client& client, const PredictRequest& request)
+PredictReply PredictorService::answer(Client& client, const PredictRequest& request)
 {
     PredictReply reply;
     reply.tick = request.tick;
@@ -112,6 +116,17 @@ PredictReply PredictorService::answer(const Client& client, const PredictRequest
     std::vector<ShardId> shards;
     for (const ShardTick& tick : request.shards)
         shards.push_back(tick.shard);
+    // The forecast of an idle job hardly changes.
+    constexpr std::uint64_t kIdleTicks = 20;
+    constexpr std::uint64_t kIdleEvery = 8;
+    if (client.idleTicks > kIdleTicks && client.idleTicks % kIdleEvery != 0
+        && client.idleReply.model == reply.model
+        && std::ranges::equal(client.idleReply.loads, shards, {}, [&](const LoadForecast& load) {
+               return ShardId{load.shard.value + client.firstShard};
+           })) {
+        client.idleReply.tick = request.tick;
+        return client.idleReply;
+    }
     const Instant begin = env_.strand.now();
     auto loads = model_->predict(client.features, shards);
     reply.batchMs = toMillis(env_.strand.now() - begin);
@@ -121,6 +136,7 @@ PredictReply PredictorService::answer(const Client& client, const PredictRequest
         reply.failure = loads.error().message;
     for (LoadForecast& load : reply.loads)
         load.shard.value -= client.firstShard;
+    if (client.idleTicks >= kIdleTicks) client.idleReply = reply;
     return reply;
 }
 
@@ -164,7 +180,7 @@ void PredictorService::onMessage(const std::string& from, const Bytes& bytes)
     }
     auto* const request = std::get_if<PredictRequest>(&*message);
     if (request == nullptr) return;
-    if (const Client* const client = observe({from, kNoPartition}, *request))
+    if (Client* const client = observe({from, kNoPartition}, *request))
         env_.network.send(options_.name, from, encode(answer(*client, *request)));
 }
 

@@ -49,6 +49,8 @@ private:
         FeatureBuilder features;
         std::uint32_t firstShard = 0;  // the model knows the client's shard 0 by this number
         std::uint64_t lastTick = 0;
+        std::uint64_t idleTicks = 0;  // since the last record
+        PredictReply idleReply;
         std::uint64_t round = 0;  // that has its newest tick
         Instant heardAt;
         std::optional<PredictRequest> waiting;
@@ -62,7 +64,7 @@ private:
     Client* observe(const ClientKey& key, PredictRequest& request);
     Client* clientOf(const ClientKey& key);
     void endRound();
-    PredictReply answer(const Client& client, const PredictRequest& request);
+    PredictReply answer(Client& client, const PredictRequest& request);
     void log(LogLevel level, const std::string& line) const;
 
     Env env_;

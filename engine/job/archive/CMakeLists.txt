@@ -1,5 +1,5 @@
 fs_add_module(engine_archive
-    SOURCES archive.cpp directory_picture.cpp locate.cpp output_replay.cpp proof_checker.cpp proof_hash.cpp proof_range.cpp proof_writer.cpp
+    SOURCES archive.cpp directory_picture.cpp lineage.cpp locate.cpp output_replay.cpp proof_checker.cpp proof_hash.cpp proof_range.cpp proof_writer.cpp
         query_driver.cpp merged_replay.cpp rejects.cpp replay_source.cpp row_reparser.cpp result_table.cpp results.cpp results_order.cpp shard_replay.cpp source_heads.cpp
         query_scope.cpp stored_batch.cpp stored_tail.cpp table_builder.cpp verify.cpp
         remote_results.cpp row_trail.cpp stage_replay.cpp stage_search.cpp view_query.cpp

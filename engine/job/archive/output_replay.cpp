@@ -1,95 +1,15 @@
 #include "engine/job/archive/output_replay.h"
 
+#include "engine/job/archive/lineage.h"
 #include "engine/job/archive/stage_replay.h"
 #include "engine/job/archive/table_builder.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/query/state/keyed_state.h"
 
-#include <bitset>
 #include <limits>
 
 namespace foreshard {
 namespace {
-
-// The states of all shards, cut and united at their seams as their owners did it. The shard map has
-// only the newest slots, and who came from and went into whom: the earlier ones follow backwards.
-class Lineage {
-public:
-    Lineage(const KeyedOperator& keyed, const AssignmentState& assignment) : keyed_(keyed)
-    {
-        for (const auto* all : {&assignment.shards, &assignment.ended}) {
-            for (const auto& [id, shard] : *all) {
-                shards_[id].now = shard;
-                if (shard.parent.there())
-                    shards_[shard.parent.shard].seams.emplace(shard.parent.since, Change{id, true});
-                if (shard.into.there())
-                    shards_[shard.into.shard].seams.emplace(shard.into.since, Change{id, false});
-            }
-        }
-        // A shard has a higher number than its parent.
-        for (auto one = shards_.rbegin(); one != shards_.rend(); ++one) {
-            Shard& shard = one->second;
-            shard.first = lastSlotsOf(shard.now);
-            for (auto seam = shard.seams.rbegin(); seam != shard.seams.rend(); ++seam) {
-                const Shard& other = shards_.at(seam->second.other);
-                if (seam->second.splits)
-                    shard.first |= other.first;
-                else
-                    shard.first &= ~lastSlotsOf(other.now);
-            }
-        }
-    }
-
-    // For a frame of that epoch. REQUIRES: all frames of earlier batches are applied.
-    KeyedState& stateAt(ShardId id, Epoch epoch)
-    {
-        Shard& shard = shards_[id];
-        if (!shard.state && shard.now.parent.there())
-            stateAt(shard.now.parent.shard, shard.now.parent.since);
-        if (!shard.state) shard.state = std::make_unique<KeyedState>(keyed_);
-        while (!shard.seams.empty() && shard.seams.begin()->first <= epoch)
-            pass(*shard.state, shard.seams.extract(shard.seams.begin()).mapped());
-        return *shard.state;
-    }
-
-private:
-    using Slots = std::bitset<kSlotCount>;
-    struct Change {
-        ShardId other;
-        bool splits = false;  // that one begins; else it ends
-    };
-    struct Shard {
-        ShardAssignment now;
-        std::multimap<Epoch, Change> seams;  // that are ahead
-        Slots first;
-        std::unique_ptr<KeyedState> state;  // null: it has not begun
-    };
-
-    static Slots lastSlotsOf(const ShardAssignment& shard)
-    {
-        Slots slots;
-        for (const SlotRange& range : shard.into.there() ? shard.shared : shard.slots)
-            for (std::uint32_t slot = range.first; slot < range.last; ++slot)
-                slots.set(slot);
-        return slots;
-    }
-
-    void pass(KeyedState& state, Change change)
-    {
-        Shard& other = shards_.at(change.other);
-        if (!change.splits) state.unite(stateAt(change.other, other.now.epoch));
-        other.state = std::make_unique<KeyedState>(keyed_);
-        if (!change.splits) return;
-        const SlotFilter leaves{[&other](std::uint32_t slot) { return other.first.test(slot); }};
-        for (const Bytes& piece : cutOut(state, leaves)) {
-            const Status loaded = other.state->load(piece);
-            FS_CHECK(loaded.ok());
-        }
-    }
-
-    const KeyedOperator& keyed_;
-    std::map<ShardId, Shard> shards_;
-};
 
 OutputBatch outputBatchOf(ShardId shard, FrameNo n, PackedOutput output)
 {
@@ -142,7 +62,7 @@ Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& wo
         if (isNeeded(frame)) bytes += frame.place.size;
     }));
     work.expect(bytes);
-    Lineage lineage(job_.keyed(), known_.assignment);
+    Lineage lineage(known_.assignment, [this] { return std::make_unique<KeyedState>(job_.keyed()); });
     return archive.catalog().forEachInOrder({}, [&](const FrameEntry& entry) -> Status {
         if (!isNeeded(entry)) return {};
         FS_TRY(const Frame frame, archive.read(entry));

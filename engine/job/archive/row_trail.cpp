@@ -188,11 +188,12 @@ bool RowTrail::passThrough(const std::vector<sql::Step>& steps)
     return tests_.size() >= testsNeeded_;
 }
 
-bool RowTrail::matches(const sql::RowBatch& rows, std::size_t row) const
+bool RowTrail::matches(const sql::RowBatch& rows, std::size_t row, const sql::ColumnList& known) const
 {
     if (!origins_.empty() && std::ranges::count(origins_, rows.origins[row]) == 0) return false;
     return std::ranges::all_of(tests_, [&](const ColumnTest& test) {
         if (test.column >= rows.columns.size()) return false;
+        if (std::ranges::count(known, test.column) == 0) return true;
         const sql::Column& column = rows.columns[test.column];
         if (!column.type.isText())
             return test.least <= column.cells[row] && column.cells[row] <= test.most;

@@ -20,7 +20,8 @@ public:
 
     // False: the steps drop a column without which the rows cannot be recognized.
     bool passThrough(const std::vector<sql::Step>& steps);
-    bool matches(const sql::RowBatch& rows, std::size_t row) const;
+    // Only the `known` columns have values.
+    bool matches(const sql::RowBatch& rows, std::size_t row, const sql::ColumnList& known) const;
 
 private:
     struct ColumnTest {

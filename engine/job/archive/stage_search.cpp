@@ -6,6 +6,7 @@
 #include "engine/connectors/format/csv_syntax.h"
 #include "engine/job/archive/stage_replay.h"
 #include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -13,8 +14,22 @@
 namespace foreshard {
 namespace {
 
-void addRowToHit(LocateHit& hit, const sql::Fields& fields, const sql::RowBatch& rows,
-                 std::size_t row)
+// Replaces partial rows by the rows that they stand for. Returns the columns that each input has
+// values for.
+std::vector<sql::ColumnList> expandPartials(const sql::Stage& stage, sql::StageFrame& frame)
+{
+    std::vector<sql::ColumnList> known;
+    for (const sql::StageInput& input : stage.inputs) {
+        sql::RowBatch& rows = frame.inputs[known.size()];
+        const bool isPartial = sql::isPreaggregated(rows, input);
+        known.push_back(isPartial ? input.key : sql::allColumns(input.columns.size()));
+        if (isPartial) rows = sql::membersOfPartials(rows);
+    }
+    return known;
+}
+
+void addRowToHit(LocateHit& hit, const sql::Fields& fields, const sql::ColumnList& known,
+                 const sql::RowBatch& rows, std::size_t row)
 {
     const Offset origin = rows.origins[row];
     hit.verified = true;
@@ -23,9 +38,11 @@ void addRowToHit(LocateHit& hit, const sql::Fields& fields, const sql::RowBatch&
     if (hit.records++ > 0) hit.line += '\n';
     hit.line += rows.retracts[row] != 0 ? kDeleteWord : kInsertWord;
     ByteArena texts;
-    for (std::size_t i = 0; i < fields.size() && hit.line.size() < LocateHit::kLineBytes; ++i)
-        hit.line += (i == 0 ? " " : ", ") + fields[i].name + '='
-                    + jsonCell(sql::cellOf(rows.columns[i], row, texts));
+    for (const std::size_t i : known)
+        if (hit.line.size() < LocateHit::kLineBytes)
+            hit.line += (i == known.front() ? " " : ", ") + fields[i].name + '='
+                        + jsonCell(sql::cellOf(rows.columns[i], row, texts));
+    if (known.size() < fields.size()) hit.line += " (pre-aggregated)";
     hit.line.resize(std::min(hit.line.size(), LocateHit::kLineBytes));
 }
 
@@ -158,12 +175,13 @@ void StageSearch::searchFrame(const FrameEntry& entry, const std::vector<Trails>
     LocateHit hit = hitOfFrame(entry, archive_, known_.checkpoints);
     hit.stage = static_cast<std::uint32_t>(emitted_.size());
     hit.stageName = stage.name;
+    const std::vector<sql::ColumnList> known = expandPartials(stage, frame);
     for (std::size_t input = 0; input < wanted.size(); ++input) {
         const sql::RowBatch& rows = frame.inputs[input];
         for (std::size_t row = 0; row < rows.size(); ++row) {
-            const auto matches = [&](const RowTrail& trail) { return trail.matches(rows, row); };
+            const auto matches = [&](const RowTrail& trail) { return trail.matches(rows, row, known[input]); };
             if (std::ranges::none_of(wanted[input], matches)) continue;
-            addRowToHit(hit, stage.inputs[input].columns, rows, row);
+            addRowToHit(hit, stage.inputs[input].columns, known[input], rows, row);
             if (emitted_.back().size() < kRowsFollowedMax)
                 emitted_.back().emplace_back(stage, frame, input, row);
         }
@@ -231,6 +249,7 @@ std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uin
     LocateHit hit = hitOfFrame(entry, archive_, known_.checkpoints);
     hit.stage = stage;
     hit.stageName = own.name;
+    const std::vector<sql::ColumnList> known = expandPartials(own, frame);
     const sql::ChangeTable* const table = sql::changeTableOf(own);
     Bytes packed;
     for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
@@ -238,7 +257,7 @@ std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uin
         for (std::size_t row = 0; row < frame.inputs[i].size(); ++row) {
             packed.clear();
             sql::packRow(frame.inputs[i], row, table != nullptr ? table->key : input.key, packed);
-            if (packed == packedKey) addRowToHit(hit, input.columns, frame.inputs[i], row);
+            if (packed == packedKey) addRowToHit(hit, input.columns, known[i], frame.inputs[i], row);
         }
     }
     return hit.verified ? std::optional(std::move(hit)) : std::nullopt;

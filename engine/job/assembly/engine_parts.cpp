@@ -1,5 +1,6 @@
 #include "engine/job/assembly/engine_parts.h"
 
+#include "engine/job/archive/lineage.h"
 #include "engine/query/compiled/compiled_job.h"
 
 #include <algorithm>
@@ -14,7 +15,11 @@ EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
     const std::uint32_t withOwnBox = options_.control.homeNode ? 1 : options_.control.nodes;
     options_.control.boxes = std::max(
         {options_.edge.boxes.boxes, withOwnBox, static_cast<std::uint32_t>(nodes_.size())});
-    options_.control.slowsWhenIdle = options_.edge.partition.isPartitioned();
+    options_.control.slowsWhenIdle |= options_.edge.partition.isPartitioned();
+    options_.control.nodesReadBoxes = seats_.nodesElsewhere == nullptr
+                                      && !options_.edge.partition.isPartitioned() && !options_.edge.replica;
+    options_.control.boxesAreLimited =
+        options_.edge.boxes.retainBytes > 0 || options_.edge.boxes.retainAge.count() > 0;
     options_.node.slowsWhenIdle = options_.control.slowsWhenIdle;
     options_.control.recordPatience = options_.operatorTimeout;
 }
@@ -40,6 +45,13 @@ NodeOptions EngineParts::nodeOptions(NodeId id)
     options.job = job_.get();
     if (seats_.watchOf) options.watch = seats_.watchOf(id);
     options.beat = &node.beat;
+    options.replayAncestors = [data = options.dataDirectory, job = job_.get(),
+                               spill = options.spill](Disk& disk, ShardId shard) {
+        Result<InheritedState> found = replayAncestors(disk, data, *job, shard, spill);
+        if (!found.ok()) return RestoredShard{{}, {}, found.error(), {}};
+        return RestoredShard{std::move(found->state), OutputCore::packConfirmed(found->lastOutputN),
+                             {}, {}, found->place};
+    };
     return options;
 }
 

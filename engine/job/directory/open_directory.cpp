@@ -1,5 +1,7 @@
 #include "engine/job/directory/open_directory.h"
 
+#include "engine/common/wire/envelope.h"
+#include "engine/storage/box/box_store.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/job.h"
@@ -33,7 +35,23 @@ Status checkFileLimit(std::uint64_t reserveBytes)
 }
 
 // The newest segments get their form back when the next start writes to them.
-void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::function<bool()>& goOn)
+// By a sample from its start.
+bool hasShortFrames(Disk& disk, const std::string& segment)
+{
+    constexpr std::size_t kSampleBytes = 64U << 10U;
+    const auto file = disk.open(segment, OpenMode::kRead);
+    const Result<Bytes> sample = file.ok() ? (*file)->read(0, kSampleBytes) : file.error();
+    if (!sample.ok() || sample->size() < kSampleBytes) return false;
+    std::size_t envelopes = 0;
+    for (BytesView rest = *sample; ; ++envelopes) {
+        const Result<EnvelopeView> envelope = openEnvelope(rest);
+        if (!envelope.ok()) break;
+        rest.remove_prefix(envelope->size);
+    }
+    return envelopes * BoxStore::kCompactedFrameBytes / 2 >= kSampleBytes;  // marks count, too
+}
+
+void compressBoxes(PosixDisk& disk, const DataDirectory& data, bool onlyShortFrames, const std::function<bool()>& goOn)
 {
     const auto in = [&disk](const std::string& folder) {
         const auto names = disk.list(folder);
@@ -43,7 +61,7 @@ void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::functi
         const std::string folder = data.boxes() + "/" + box;
         const std::string prefix = folder + "/";
         for (const std::string& file : in(folder))
-            if (file.ends_with(".seg")) disk.shrink(prefix + file);
+            if (file.ends_with(".seg") && (!onlyShortFrames || hasShortFrames(disk, prefix + file))) disk.shrink(prefix + file);
     }
     while (disk.shrinking() > 0 && goOn()) {
     }
@@ -133,7 +151,7 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
 }
 
 void sealDirectory(const std::string& data, bool unsynced, const LogSink& log,
-                   const std::function<bool()>& compressWhile)
+                   const std::function<bool()>& compressWhile, bool onlyShortFrames)
 {
     PosixDisk disk;
     disk.keepPrivate(data);
@@ -142,7 +160,7 @@ void sealDirectory(const std::string& data, bool unsynced, const LogSink& log,
     // Not vital: without a seal the next start recovers as after a kill, and finds all of it whole.
     const Status status = writeSeal(disk, data);
     if (!status.ok() && log) log(LogLevel::kWarning, "seal: " + status.error().message);
-    if (compressWhile) compressBoxes(disk, data, compressWhile);
+    if (compressWhile) compressBoxes(disk, data, onlyShortFrames, compressWhile);
 }
 
 }  // namespace foreshard

@@ -28,6 +28,17 @@ void resetInputs(const Stage& stage, std::vector<RowBatch>& inputs)
 
 }  // namespace
 
+bool takesPreaggregatedRows(const Stage& stage)
+{
+    const auto* const group = std::get_if<GroupOperator>(&stage.operation);
+    const auto isPlain = [](const Aggregation& call) { return !call.distinct && !call.collects; };
+    return stage.isRevised && stage.ttlMs == 0 && group != nullptr && !group->merges
+           && (!group->window || group->window->everyMs > 0)
+           && std::ranges::all_of(group->calls, isPlain)
+           && std::ranges::count(stage.inputs, false, &StageInput::isSeed) == 1
+           && std::ranges::none_of(stage.inputs, &StageInput::retracts);
+}
+
 Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out)
 {
     if (!isStageFrame(payload)) return damagedStageFrame();
@@ -44,7 +55,13 @@ Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out)
         const auto rows = reader.take<std::uint32_t>();
         if (!reader.ok() || input >= out.inputs.size() || rows > rowsLeft)
             return damagedStageFrame();
-        FS_TRY_STATUS(decodeBatch(rest, out.inputs[input]));
+        RowBatch& batch = out.inputs[input];
+        const std::size_t columns = stage.inputs[input].columns.size() + kPreaggregateTypes.size();
+        if (reader.take<std::uint32_t>() == columns && batch.columns.size() < columns
+            && batch.size() == 0 && takesPreaggregatedRows(stage))
+            for (const TypeKind kind : kPreaggregateTypes)
+                batch.columns.push_back({{kind}});
+        FS_TRY_STATUS(decodeBatch(rest, batch));
         rowsLeft -= rows;
         reader = NumberReader(rest);
     }

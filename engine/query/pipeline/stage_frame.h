@@ -6,9 +6,14 @@
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/plan.h"
 
+#include <array>
+
 namespace foreshard::sql {
 
 inline constexpr std::size_t kStageFrameRowsMax = 65'536;
+
+// The columns that a worker adds to an input when it pre-aggregates: operators/partial_groups.h.
+inline constexpr std::array kPreaggregateTypes = {TypeKind::kText, TypeKind::kBigint, TypeKind::kText};
 
 struct StageFrame {
     // One for each of Stage::inputs, with slots. Only rows of a source that have a time column and
@@ -18,6 +23,7 @@ struct StageFrame {
     std::int64_t watermarkMs = kNoTime;   // of the stage, before the frame
 };
 
+bool takesPreaggregatedRows(const Stage& stage);
 // Replaces `out` and reuses its memory; its texts point into `payload`. kCorrupt.
 Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out);
 Bytes encodeStageFrame(const StageFrame& frame);

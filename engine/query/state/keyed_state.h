@@ -116,6 +116,9 @@ public:
     void beginPack(Pack what);
     bool packMore(std::size_t bytes);
     Pieces takePacked();
+    // The parts of the pack under way that are complete. takePacked() does not repeat taken ones.
+    const Pieces& packedParts() const;
+    Pieces takePackedParts();
     // Loads a pack over what is there: a full one first, then its deltas in order. Of the keys that
     // `wanted` names only, unless it is empty: so the packs of one shard make two shards, and those
     // of two make one. kCorrupt on damage.

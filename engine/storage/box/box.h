@@ -27,6 +27,7 @@ struct Box {
         indexSegment = segment;
     }
     std::map<std::uint64_t, FrameList> unindexed;        // by segment, until its index is written
+    WallMillis segmentSinceMs = 0;  // when the current one was first seen with frames; 0: not yet
     std::size_t framesInSegment = 0;                     // of the current one
     std::map<std::uint64_t, std::uint64_t> lastBatchOf;  // segment -> newest batch in it
     // segment -> when its newest frame was cut; read from the segment when first asked for

@@ -165,12 +165,15 @@ Result<JournalPosition> BoxStore::write(BoxId id, std::uint64_t batch, Pieces fr
     if (box.indexSegment != at.segment) {
         if (box.indexSegment != 0) {
             const std::uint64_t bytes = box.journal->segmentBytes().at(box.indexSegment);
-            seals_.push_back({id, box.indexSegment, batch, bytes, nullptr});
+            const bool isSparse = bytes <= box.framesInSegment * kCompactedFrameBytes;
+            seals_.push_back({id, box.indexSegment, batch, bytes, nullptr,
+                              options_.compress || (options_.compacts && isSparse)});
             if (box.indexWhole)
                 seals_.back().index = std::make_shared<SegmentIndexBuilder>(std::move(box.index));
         }
         box.beginIndex(at.segment, true);
         box.framesInSegment = 0;
+        box.segmentSinceMs = 0;
     }
     box.framesInSegment += count;
     box.lastBatchOf[at.segment] = batch;
@@ -285,8 +288,8 @@ void BoxStore::writeSeals()
         auto make = [index = std::move(seal.index), segment] {
             return indexOf(segment, index.get());
         };
-        auto done = [this, box = seal.box, segment = seal.segment, path](const Status&) {
-            indexWritten(box, segment, path);
+        auto done = [this, box = seal.box, segment = seal.segment, path, shrinks = seal.shrinks](const Status&) {
+            indexWritten(box, segment, path, shrinks);
         };
         env_.disk.writeWholeLater(path, std::move(make), env_.strand,
                                   lifetime_.guard(std::move(done)));
@@ -295,7 +298,7 @@ void BoxStore::writeSeals()
 }
 
 // A failure is not fatal: a segment without an index is scanned at the next start.
-void BoxStore::indexWritten(BoxId id, std::uint64_t segment, const std::string& path)
+void BoxStore::indexWritten(BoxId id, std::uint64_t segment, const std::string& path, bool shrinks)
 {
     --indexesUnderWay_;
     boxes_.at(id).unindexed.erase(segment);
@@ -303,7 +306,7 @@ void BoxStore::indexWritten(BoxId id, std::uint64_t segment, const std::string& 
     if (!journal.segmentBytes().contains(segment)) {
         // Retention has taken the segment away meanwhile.
         static_cast<void>(env_.disk.remove(path));
-    } else if (options_.compress) {
+    } else if (shrinks) {
         env_.disk.shrink(journal.pathOf(segment));
     }
 }
@@ -321,6 +324,27 @@ void BoxStore::truncate(ShardId shard, FrameNo n)
 {
     core_.truncate(shard, n);
     applyRetention();
+}
+
+void BoxStore::applyRetention()
+{
+    if (options_.retainAge.count() > 0) sealOldSegments();
+    retention_.apply(span().counted);
+}
+
+void BoxStore::sealOldSegments()
+{
+    constexpr std::int64_t kSegmentsPerAge = 8;
+    const WallMillis now = env_.strand.wallNow();
+    for (auto& [id, box] : boxes_) {
+        if (box.framesInSegment == 0) continue;
+        if (box.segmentSinceMs == 0 || box.segmentSinceMs > now) box.segmentSinceMs = now;
+        if (now - box.segmentSinceMs <= options_.retainAge.count() / kSegmentsPerAge) continue;
+        box.journal->rotate();
+        // A box without new frames gets an empty append. The next batch reports a failure.
+        if (pending_.empty() && options_.syncEvery.count() == 0 && write(id, lastBatch_, {}).ok())
+            writeSeals();
+    }
 }
 
 void BoxStore::startBehind(ShardId shard, FrameNo n)

@@ -32,6 +32,8 @@ public:
     static constexpr std::uint32_t kRetainedParts = 32;  // segments of a box, about
     static constexpr std::uint64_t kRetainedSegmentMin = 64U << 10U;
 
+    static constexpr std::uint64_t kCompactedFrameBytes = 2048;  // on average, or fewer
+
     struct Options {
         std::string directory;  // ".../box"
         std::uint32_t boxes = 1;
@@ -45,6 +47,7 @@ public:
         std::uint64_t cacheBytesMax = 64ULL << 20U;
         Nanos syncEvery{0};     // see Journal::Options; not 0: no batch is said to be durable
         bool compress = false;  // sealed segments: see Disk::shrink()
+        bool compacts = false;  // compresses those of short frames, which are mostly headers
     };
     using BoxFrame = foreshard::BoxFrame;
 
@@ -110,7 +113,7 @@ public:
     std::uint64_t diskBytes() const;
     FrameCache& cache() { return cache_; }
     // Removes what the retention no longer covers. To be called now and then: age passes by itself.
-    void applyRetention() { retention_.apply(span().counted); }
+    void applyRetention();
     // kCorrupt names a segment that was removed, moved or cut since it was written.
     Status filesThere() const;
     // The disk is full, and batches wait until there is room.
@@ -137,16 +140,19 @@ private:
         std::uint64_t nextBatch = 0;
         std::uint64_t segmentBytes = 0;
         std::shared_ptr<SegmentIndexBuilder> index;  // null: it is to be made from the segment
+        bool shrinks = false;
     };
 
     BoxStore(Env& env, Options options) : env_(env), options_(std::move(options)) {}
     // One box's part of a batch.
     Result<JournalPosition> write(BoxId id, std::uint64_t batch, Pieces frames);
+    // Age applies to whole segments, so a slow stream must not keep one open for long.
+    void sealOldSegments();
     void finishCopied();
     void partDone(std::uint64_t batch, const Status& status);
     void finishBatches();
     void writeSeals();
-    void indexWritten(BoxId id, std::uint64_t segment, const std::string& path);
+    void indexWritten(BoxId id, std::uint64_t segment, const std::string& path, bool shrinks);
 
     Env& env_;
     Options options_;

@@ -46,15 +46,20 @@ Pieces seal(const CheckpointInfo& info, Pieces state, Bytes outputs)
     return sealed;
 }
 
-void noteSizeAndChecksum(CheckpointInfo& info, const Pieces& sealed)
+void addChecksums(const Pieces& sealed, std::vector<std::uint32_t>& records)
 {
-    info.bytes = sizeOf(sealed);
-    std::vector<std::uint32_t> records;
     for (const SharedBytes& record : sealed) {
         const Result<EnvelopeHead> head = peekEnvelope(record);
         FS_CHECK(head.ok());
         records.push_back(head->crc);
     }
+}
+
+void noteSizeAndChecksum(CheckpointInfo& info, const Pieces& sealed)
+{
+    info.bytes = sizeOf(sealed);
+    std::vector<std::uint32_t> records;
+    addChecksums(sealed, records);
     info.crc = checksumOf(records);
 }
 
@@ -238,6 +243,10 @@ void CheckpointStore::sealAndAppend(CheckpointInfo info, Pieces state,
 void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
                              std::function<void(Result<CheckpointInfo>)> done)
 {
+    if (streams_) {
+        delayed_.emplace_back([=, this] { append(info, sealed, done); });
+        return;
+    }
     noteSizeAndChecksum(info, sealed);
     struct Storing {
         CheckpointInfo info;
@@ -262,6 +271,72 @@ void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
     repository->put(objectName({storedAt(storing->info), info.epoch}), std::move(sealed),
                     env_.strand, stored);
     trimCache();
+}
+
+std::unique_ptr<CheckpointStore::Stream> CheckpointStore::openStream(const CheckpointInfo& info)
+{
+    if (streams_ || !delayed_.empty() || stateFiles_ || env_.disk.repository() != nullptr)
+        return nullptr;
+    return std::make_unique<Stream>(*this, info);
+}
+
+CheckpointStore::Stream::Stream(CheckpointStore& store, CheckpointInfo info)
+    : store_(store), info_(std::move(info))
+{
+    store_.streams_ = true;
+    info_.bytes = 0;
+}
+
+CheckpointStore::Stream::~Stream()
+{
+    store_.streams_ = false;
+    store_.env_.strand.post(store_.lifetime_.guard([&store = store_] {
+        for (const auto& append : std::exchange(store.delayed_, {}))
+            append();
+    }));
+}
+
+void CheckpointStore::Stream::add(Pieces state, Bytes outputs)
+{
+    if (state.empty() || !written_->status.ok()) return;
+    Pieces sealed = seal(info_, std::move(state), std::move(outputs));
+    const std::size_t bytes = sizeOf(sealed);
+    const bool isFirst = checksums_.empty();
+    addChecksums(sealed, checksums_);
+    info_.bytes += bytes;
+    const auto stored = [written = written_, bytes](const Status& status) {
+        written->bytesUnderWay -= bytes;
+        if (written->status.ok()) written->status = status;
+        if (written->finished && written->bytesUnderWay == 0) written->finished(written->status);
+    };
+    if (!isFirst) {
+        written_->status = store_.journal_->appendMore(std::move(sealed), stored);
+    } else if (const auto at = store_.journal_->append(std::move(sealed), stored); at.ok()) {
+        info_.file = segmentPath(DataDirectory::names().checkpoints(store_.node_), at->segment);
+        info_.position = at->position;
+    } else {
+        written_->status = at.error();
+    }
+    if (written_->status.ok()) written_->bytesUnderWay += bytes;
+}
+
+void CheckpointStore::Stream::finish(CheckpointInfo info, Pieces state,
+                                     std::function<void(Result<CheckpointInfo>)> done, Bytes outputs)
+{
+    FS_CHECK(!state.empty());
+    add(std::move(state), std::move(outputs));
+    if (!written_->status.ok()) return done(written_->status.error());
+    info.node = store_.node_;
+    info.file = info_.file;
+    info.position = info_.position;
+    info.bytes = info_.bytes;
+    info.crc = checksumOf(checksums_);
+    written_->finished = store_.lifetime_.guard([&store = store_, info, done](const Status& status) {
+        if (!status.ok()) return done(status.error());
+        store.rowFiles_.whenDurable([info, done](const Status& rows) {
+            rows.ok() ? done(info) : done(rows.error());
+        });
+    });
 }
 
 void CheckpointStore::trimCache()

@@ -44,6 +44,41 @@ public:
     // the repository has not taken it, and a later one may fare better.
     void store(CheckpointInfo info, Pieces state, std::function<void(Result<CheckpointInfo>)> done,
                Bytes outputs = {});
+
+    // A large checkpoint is written while its state is packed, so that it is never in memory as a
+    // whole. It has the journal to itself until it is finished or destroyed.
+    class Stream {
+    public:
+        Stream(CheckpointStore& store, CheckpointInfo info);
+        ~Stream();
+        Stream(const Stream&) = delete;
+        Stream& operator=(const Stream&) = delete;
+
+        void add(Pieces state, Bytes outputs = {});
+        // The disk is behind: the caller should pause.
+        bool isBackedUp() const { return written_->bytesUnderWay > kStreamedBytes; }
+        // Other checkpoints wait for this one.
+        bool delaysOthers() const { return !store_.delayed_.empty(); }
+        // As store(), with the rest of the state.
+        void finish(CheckpointInfo info, Pieces state,
+                    std::function<void(Result<CheckpointInfo>)> done, Bytes outputs);
+
+    private:
+        struct Written {
+            std::uint64_t bytesUnderWay = 0;
+            Status status;
+            std::function<void(const Status&)> finished;
+        };
+
+        CheckpointStore& store_;
+        CheckpointInfo info_;
+        std::vector<std::uint32_t> checksums_;
+        std::shared_ptr<Written> written_ = std::make_shared<Written>();
+    };
+    static constexpr std::size_t kStreamedBytes = 4U << 20U;
+    // Null: another stream is open, or checkpoints also go to a repository or refer to state files.
+    std::unique_ptr<Stream> openStream(const CheckpointInfo& info);
+
     // store() waits for the files that were added before it, because the state may refer to them.
     RowFileWriter& rowFiles() { return rowFiles_; }
     // Lets store() take the manifests of spilled states. Without it, stateFiles() is null.
@@ -95,6 +130,8 @@ private:
     std::shared_ptr<StateFileCollector> cachedStateFiles_;
     Lifetime lifetime_;
     std::unique_ptr<Journal> journal_;
+    bool streams_ = false;
+    std::vector<std::function<void()>> delayed_;  // appends that wait for the stream
 };
 
 }  // namespace foreshard

@@ -193,10 +193,15 @@ bool hasLostState(const ControlState& state, const ShardAssignment& shard)
     const CheckpointInfo* newest = state.checkpoints.newest(shard.shard);
     if (newest == nullptr && shard.parent.there()) return isBorn(state, shard);
     const Epoch since = newest == nullptr ? Epoch{} : newest->slotsSince;
-    const auto& ended = state.assignment.ended;
-    return std::any_of(ended.begin(), ended.end(), [&](const auto& one) {
-        return one.second.into.shard == shard.shard && one.second.into.since > since;
-    });
+    return ownHistorySince(state.assignment, shard.shard) > since;
+}
+
+Epoch ownHistorySince(const AssignmentState& assignment, ShardId shard)
+{
+    Epoch since;
+    for (const auto& [id, ended] : assignment.ended)
+        if (ended.into.shard == shard) since = std::max(since, ended.into.since);
+    return since;
 }
 
 bool isThroughSeam(const ControlState& state, const ShardAssignment& shard)

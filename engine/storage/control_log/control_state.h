@@ -37,6 +37,8 @@ bool isBorn(const ControlState& state, const ShardAssignment& shard);
 // Nothing that is left leads to the shard's state any more: not its first state, or not that of a
 // shard that it has taken over.
 bool hasLostState(const ControlState& state, const ShardAssignment& shard);
+// From this epoch on, the shard's own frames lead to its state: that of its last completed merge.
+Epoch ownHistorySince(const AssignmentState& assignment, ShardId shard);
 // The shard's newest checkpoint is of the slots it has now.
 bool isThroughSeam(const ControlState& state, const ShardAssignment& shard);
 // Nothing is left to be done of an earlier split or merge with this shard: its slots may change.

@@ -156,6 +156,16 @@ Result<JournalPosition> Journal::append(Pieces envelopes, File::Done done)
     return at;
 }
 
+Status Journal::appendMore(Pieces envelopes, File::Done done)
+{
+    FS_CHECK(options_.fresh);
+    FS_TRY_STATUS(writer_.status());
+    bytes_[current_] += sizeOf(envelopes);
+    writer_.appendMore(std::move(envelopes),
+                       [done = std::move(done)](const Status& status, const Pieces&) { done(status); });
+    return {};
+}
+
 void Journal::write(Pieces envelopes, File::Done done)
 {
     writer_.append(std::move(envelopes),

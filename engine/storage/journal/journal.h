@@ -52,6 +52,8 @@ public:
     {
         return append(Pieces{SharedBytes(std::move(envelopes))}, std::move(done));
     }
+    // Continues the previous append, in its segment and without a mark. REQUIRES: Options::fresh.
+    Status appendMore(Pieces envelopes, File::Done done);
     // Buffer boxes: every batch up to `batch` is durable in all boxes. The next marks repeat the
     // number, so a reader that finds one knows that none of those batches may be missing.
     void setDurableBatch(std::uint64_t batch) { durableBatch_ = batch; }

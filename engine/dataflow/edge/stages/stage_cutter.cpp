@@ -1,15 +1,15 @@
 #include "engine/dataflow/edge/stages/stage_cutter.h"
 
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/hottest_key.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/stage_slots.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/operators/fan_out.h"
+#include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
-#include "engine/query/pipeline/scalar/stored_text.h"
 
 #include <algorithm>
 #include <utility>
@@ -52,20 +52,8 @@ void nameSomeKeys(const sql::RowBatch& batch, const sql::ColumnList& key, const 
     for (std::size_t left = std::min(kNamesMax, batch.size() / kRowsPerName + 1); left > 0;
          --left) {
         const std::size_t row = random.below(batch.size());
-        Bytes text;
-        for (const std::size_t& place : key) {
-            const sql::Column& column = batch.columns[place];
-            if (&place != key.data()) text += ',';
-            if (column.isNullAt(row))
-                text += "NULL";
-            else if (column.type.isString())
-                text += BytesView(column.texts[row]).substr(0, kHottestKeyBytesMax);
-            else
-                sql::appendValueText(text, sql::Operand::of(column), row);
-        }
-        text.resize(std::min(text.size(), kHottestKeyBytesMax));
         const std::uint32_t slot = batch.slots[row];
-        names.push_back({sharder.owners()[slot], slot, text.empty() ? "''" : std::move(text)});
+        names.push_back({sharder.owners()[slot], slot, sql::keyTextOf(batch, key, row)});
     }
 }
 
@@ -216,12 +204,13 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
                 batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
             FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
             sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
-            routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
-            nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
             if (fromSource && routing.timed && input.timeColumn && !sends && !isPartial(stage)
                 && input.clock == sql::Clock::kEvent)
                 setStreamTimes(batch, *records,
                                leastLimitMs(limitsMs, tables_[index] & ~(1U << input.from)));
+            sql::preaggregate(stage, input, batch, values);
+            routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
+            nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
         }
         if (!batches.empty()) addStageFrames(batches, fromSource, routing, out);
         out.valueErrors.push_back(std::move(values.errors));

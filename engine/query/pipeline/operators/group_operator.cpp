@@ -73,7 +73,8 @@ public:
         const std::uint64_t errors = work_.values.errors.count;
         addResults();
         work_.values.errors.count = errors;
-        settings_.merges ? entries_.mergePartials(input_) : update(countRows());
+        const bool merges = settings_.merges || isPreaggregated(input_, settings_.input);
+        merges ? entries_.mergePartials(input_) : update(countRows());
         entries_.store();
         addResults();
         emit();

@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/operators/partial_groups.h"
 
+#include "engine/common/base/byte_writer.h"
+#include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/operators/call_columns.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
@@ -9,54 +11,46 @@
 namespace foreshard::sql {
 namespace {
 
-// Has no state: it combines the rows of one frame.
-class PartialGroups final : public StageOperator {
+// Visits the rows that have a time.
+template <class Visit>
+void forEachPane(const GroupOperator& group, const StageInput& input, const RowBatch& rows,
+                 Visit visit)
+{
+    const WindowBounds bounds(group.window.value_or(WindowSpec{}));
+    const Column& times = rows.columns[input.timeColumn.value_or(0)];
+    WindowBounds::Pane pane;
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+        const std::int64_t ms = times.millisAt(row);
+        if (!isEventTime(ms)) continue;
+        if (ms < pane.startMs || ms >= pane.endMs) pane = bounds.paneOf(ms);
+        visit(row, pane);
+    }
+}
+
+// The rows of a batch by key, and by pane or else by sign.
+class Subgroups {
 public:
-    PartialGroups(GroupOperator group, StageInput input)
-        : group_(std::move(group)), input_(std::move(input)), empty_(group_.calls, input_.columns)
+    Subgroups(const GroupOperator& group, const StageInput& input, RowBatch& rows)
+        : groups_(groupRows(group, input, rows))
     {
-        if (group_.window) bounds_.emplace(*group_.window);
     }
 
-    void apply(std::span<RowBatch> sides, StageWork& work) const override
-    {
-        FS_CHECK(sides.size() == 1);
-        RowBatch& input = sides.front();
-        ColumnList key = input_.key;
-        if (group_.window || !input.retracts.empty()) {
-            key.push_back(input.columns.size());
-            input.columns.push_back(subgroupsOf(input));
-        }
-        const KeyGroups groups(input, key, 0);
-        std::vector<std::uint32_t> rows = allRows(input.size());
-        if (group_.keepsEmpty)
-            std::erase_if(rows, [&seeds = input.columns[input_.columns.size() - 1]](auto row) {
-                return seeds.isNullAt(row);
-            });
-        std::vector<std::int64_t> counts(groups.size());
-        for (const std::uint32_t row : rows)
-            ++counts[groups.groupOfRow()[row]];
-        const std::vector<BytesView> stored = accumulate(input, rows, groups, work.values);
-        // Insertions come first, so that no count falls below zero.
-        for (const bool retractions : {false, true}) {
-            for (std::size_t group = 0; group < groups.size(); ++group) {
-                const std::uint32_t last = groups.lastRows()[group];
-                if ((input.retracts[last] != 0) == retractions)
-                    emit(input, last, counts[group], stored[group], work.out);
-            }
-        }
-    }
+    const KeyGroups& groups() const { return groups_; }
+    const std::vector<std::int64_t>& counts() const { return counts_; }
 
-private:
     // Returns the stored accumulators of each group.
-    std::vector<BytesView> accumulate(const RowBatch& input, RowList rows, const KeyGroups& groups,
-                                      ValueContext& values) const
+    std::vector<BytesView> accumulate(const Accumulators& empty, const RowBatch& input,
+                                      RowList rows, bool merges, ValueContext& values)
     {
-        CallColumns calls(empty_, groups.size(), false);
+        counts_.assign(groups_.size(), 0);
+        for (const std::uint32_t row : rows)
+            counts_[groups_.groupOfRow()[row]] += merges ? rowsOfPartial(input, row) : 1;
+        CallColumns calls(empty, groups_.size(), false);
         std::vector<std::uint32_t> accepted;
-        for (std::size_t call = 0; call < calls.size(); ++call)
-            calls[call].add(input, acceptedRows(empty_[call], input, rows, accepted),
-                            groups.groupOfRow());
+        if (merges) calls.merge(input.columns.back().texts, groups_.groupOfRow());
+        for (std::size_t call = 0; call < calls.size() && !merges; ++call)
+            calls[call].add(input, acceptedRows(empty[call], input, rows, accepted),
+                            groups_.groupOfRow());
         std::vector<char*> places;
         std::vector<BytesView> stored;
         for (const std::size_t size : calls.measure()) {
@@ -67,24 +61,94 @@ private:
         return stored;
     }
 
-    // Keeps panes apart, or else retractions from insertions.
-    Column subgroupsOf(const RowBatch& input) const
+private:
+    static KeyGroups groupRows(const GroupOperator& group, const StageInput& input, RowBatch& rows)
     {
-        Column column{{TypeKind::kBigint}};
-        if (!bounds_) {
-            for (std::size_t row = 0; row < input.size(); ++row)
-                column.cells.push_back(input.retracts[row]);
-            return column;
-        }
-        const Column& times = input.columns[*input_.timeColumn];
-        column.cells = times.cells;
-        for (std::int64_t& cell : column.cells) {
-            const std::int64_t ms = millisOfCell(cell, times.type);
-            cell = isEventTime(ms) ? bounds_->paneOf(ms).startMs : kNullCell;
-        }
-        return column;
+        ColumnList key = input.key;
+        if (!group.window && rows.retracts.empty()) return {rows, key, 0};
+        key.push_back(rows.columns.size());
+        Column extra{{TypeKind::kBigint}, std::vector<std::int64_t>(rows.size(), kNullCell)};
+        for (std::size_t row = 0; row < rows.size() && !group.window; ++row)
+            extra.cells[row] = rows.retracts[row];
+        if (group.window)
+            forEachPane(group, input, rows, [&extra](std::size_t row, WindowBounds::Pane pane) {
+                extra.cells[row] = pane.startMs;
+            });
+        rows.columns.push_back(std::move(extra));
+        KeyGroups groups(rows, key, 0);
+        rows.columns.pop_back();
+        return groups;
     }
 
+    KeyGroups groups_;
+    std::vector<std::int64_t> counts_;
+};
+
+// Whether a row is late depends on the stream time at its record, which a partial row lacks.
+bool hasLateRows(const GroupOperator& group, const StageInput& input, const RowBatch& rows)
+{
+    bool isLate = false;
+    if (group.window && !rows.watermarks.empty())
+        forEachPane(group, input, rows, [&](std::size_t row, WindowBounds::Pane pane) {
+            isLate |= rows.watermarks[row] - input.delayMs >= pane.endMs;
+        });
+    return isLate;
+}
+
+// Differences between neighbours, with the sign in the lowest bit.
+TextColumn originsByGroup(const KeyGroups& groups, const RowBatch& rows, ValueContext& values)
+{
+    TextColumn texts;
+    ByteWriter list;
+    for (std::size_t group = 0; group < groups.size(); ++group) {
+        constexpr std::size_t kVarintBytesMax = 10;
+        list.clear();
+        char* to = list.room(groups.rows(group).size() * kVarintBytesMax);
+        std::uint64_t previous = 0;
+        for (const std::uint32_t row : groups.rows(group)) {
+            const std::uint64_t step = rows.origins[row] - std::exchange(previous, rows.origins[row]);
+            std::uint64_t code = (step << 1U) ^ (0 - (step >> 63U));
+            for (; code >= kVarintMore; code >>= 7U)
+                *to++ = static_cast<char>(code | kVarintMore);
+            *to++ = static_cast<char>(code);
+        }
+        list.commit(to);
+        texts.push_back(values.keep(list.view()));
+    }
+    return texts;
+}
+
+// Has no state: it combines the rows of one frame.
+class PartialGroups final : public StageOperator {
+public:
+    PartialGroups(GroupOperator group, StageInput input)
+        : group_(std::move(group)), input_(std::move(input)), empty_(group_.calls, input_.columns)
+    {
+    }
+
+    void apply(std::span<RowBatch> sides, StageWork& work) const override
+    {
+        FS_CHECK(sides.size() == 1);
+        RowBatch& input = sides.front();
+        const bool merges = isPreaggregated(input, input_);
+        Subgroups subgroups(group_, input_, input);
+        std::vector<std::uint32_t> rows = allRows(input.size());
+        if (group_.keepsEmpty && !merges)
+            std::erase_if(rows, [&seeds = input.columns[input_.columns.size() - 1]](auto row) {
+                return seeds.isNullAt(row);
+            });
+        const auto stored = subgroups.accumulate(empty_, input, rows, merges, work.values);
+        // Insertions come first, so that no count falls below zero.
+        for (const bool retractions : {false, true}) {
+            for (std::size_t group = 0; group < stored.size(); ++group) {
+                const std::uint32_t last = subgroups.groups().lastRows()[group];
+                if ((input.retracts[last] != 0) == retractions)
+                    emit(input, last, subgroups.counts()[group], stored[group], work.out);
+            }
+        }
+    }
+
+private:
     void emit(const RowBatch& input, std::uint32_t last, std::int64_t rows, BytesView calls,
               RowBatch& out) const
     {
@@ -100,7 +164,6 @@ private:
     GroupOperator group_;
     StageInput input_;
     Accumulators empty_;
-    std::optional<WindowBounds> bounds_;
 };
 
 }  // namespace
@@ -133,6 +196,54 @@ void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group)
     sender.emitted = sender.columns = partial;
     sender.retracts = received.retracts = false;
     group.merges = std::exchange(received.columns, partial);
+}
+
+void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows, ValueContext& values)
+{
+    constexpr std::size_t kSampleRows = 2048;
+    constexpr std::size_t kSampleGroupsMax = 1500;
+    constexpr std::size_t kReductionMin = 4;
+    if (rows.size() < 2 * kSampleRows || input.isSeed || !takesPreaggregatedRows(stage)) return;
+    const auto& group = std::get<GroupOperator>(stage.operation);
+    RowBatch sample = rows.select(allRows(kSampleRows));
+    if (Subgroups(group, input, sample).groups().size() > kSampleGroupsMax) return;
+    if (hasLateRows(group, input, rows)) return;
+    Subgroups subgroups(group, input, rows);
+    if (subgroups.groups().size() * kReductionMin > rows.size()) return;
+    const std::vector<BytesView> stored = subgroups.accumulate(
+        Accumulators(group.calls, input.columns), rows, allRows(rows.size()), false, values);
+    RowBatch partials = rows.select(subgroups.groups().lastRows());
+    partials.watermarks.clear();
+    for (std::size_t i = 0; i < partials.columns.size(); ++i) {
+        if (i == input.timeColumn || std::ranges::count(input.key, i) > 0) continue;
+        std::ranges::fill(partials.columns[i].cells, kNullCell);
+        std::ranges::fill(partials.columns[i].texts, kNullText);
+    }
+    partials.columns.push_back(
+        {{TypeKind::kText}, {}, originsByGroup(subgroups.groups(), rows, values)});
+    partials.columns.push_back({{TypeKind::kBigint}, subgroups.counts()});
+    partials.columns.push_back({{TypeKind::kText}, {}, {stored.begin(), stored.end()}});
+    rows = std::move(partials);
+}
+
+RowBatch membersOfPartials(const RowBatch& partials)
+{
+    const std::size_t columns = partials.columns.size() - kPreaggregateTypes.size();
+    std::vector<std::uint32_t> rows;
+    std::vector<std::uint64_t> origins;
+    for (std::uint32_t row = 0; row < partials.size(); ++row) {
+        std::uint64_t origin = 0;
+        for (NumberReader list(partials.columns[columns].texts[row]);
+             list.ok() && !list.rest().empty();) {
+            const std::uint64_t code = takeVarint(list);
+            origins.push_back(origin += (code >> 1U) ^ (0 - (code & 1U)));
+            rows.push_back(row);
+        }
+    }
+    RowBatch members = partials.select(rows);
+    members.origins = std::move(origins);
+    members.columns.resize(columns);
+    return members;
 }
 
 MadeOperator makePartialGroups(const Stage& stage, const GroupOperator& operation)

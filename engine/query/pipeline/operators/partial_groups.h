@@ -1,7 +1,10 @@
 #pragma once
-// Pre-aggregation before a shuffle. A partial row has the key, a time of the pane if the aggregate
-// has a window, the number of rows (negative for retractions), and their stored accumulators.
+// Pre-aggregation. A partial row ends with a number of rows (negative for retractions) and their
+// stored accumulators. Before a shuffle, it begins with the key, and a time of the pane if the
+// aggregate has a window. A worker's partial row begins with the input's columns, of which only
+// the key and the time are set, and the origins of its rows.
 #include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/stage_frame.h"
 
 namespace foreshard::sql {
 
@@ -11,6 +14,16 @@ bool canPreaggregate(const GroupOperator& group, const std::vector<StageInput>& 
 void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group);
 
 MadeOperator makePartialGroups(const Stage& stage, const GroupOperator& operation);
+
+// Replaces rows on their way into `stage` by partial rows, if that leaves far fewer of them and
+// changes no result. Their texts live in `values`.
+void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows, ValueContext& values);
+inline bool isPreaggregated(const RowBatch& rows, const StageInput& input)
+{
+    return rows.columns.size() == input.columns.size() + kPreaggregateTypes.size();
+}
+// One row for each row that went into the partial rows, with the key, time and origin.
+RowBatch membersOfPartials(const RowBatch& partials);
 
 inline std::int64_t rowsOfPartial(const RowBatch& partials, std::size_t row)
 {

@@ -53,6 +53,8 @@ struct StageWork {
     std::uint64_t late = 0;                  // rows that were dropped as late
     std::uint64_t unmatched = 0;             // retractions of unknown rows, which were ignored
     WorkBudget budget = {};
+    std::uint64_t fanOutRows = 0;  // see StageFigures
+    Bytes fanOutKey = {};
     std::any scratch = {};  // the operator's, for all its calls in this frame
 
     // The watermark that decides whether this row is late.

@@ -26,14 +26,15 @@ public:
         RowBatch& input = sides.front();
         ColumnList key = input_.key;
         key.push_back(input.columns.size());
-        Column starts = admitRows(input, work);
+        const bool merges = merges_ || isPreaggregated(input, input_);
+        Column starts = admitRows(input, merges, work);
         input.columns.push_back(std::move(starts));
         const KeyGroups groups(input, key, 0);
         starts = std::move(input.columns.back());
         input.columns.pop_back();
 
         GroupEntries entries(groups, empty_, false, work.state);
-        merges_ ? entries.mergePartials(input) : addRows(input, groups, entries.calls);
+        merges ? entries.mergePartials(input) : addRows(input, groups, entries.calls);
         std::ranges::fill(entries.words, 1);
         const std::vector<KeyEntry*>& stored = entries.store();
         WindowBounds::Pane window;
@@ -65,7 +66,7 @@ private:
     }
 
     // Drops the rows that are late or have no time. Returns the start of each other row's window.
-    Column admitRows(RowBatch& input, StageWork& work) const
+    Column admitRows(RowBatch& input, bool merges, StageWork& work) const
     {
         const Column& times = input.columns[input_.timeColumn.value_or(0)];
         Column starts{{TypeKind::kBigint}, std::vector<std::int64_t>(input.size())};
@@ -77,7 +78,7 @@ private:
             if (!isEventTime(ms)) continue;
             moveTo(ms, window);
             if (window.endMs <= work.watermarkAt(input, row)) {
-                work.late += static_cast<std::uint64_t>(merges_ ? rowsOfPartial(input, row) : 1);
+                work.late += static_cast<std::uint64_t>(merges ? rowsOfPartial(input, row) : 1);
                 continue;
             }
             starts.cells[count] = window.startMs;

@@ -97,7 +97,7 @@ public:
             const std::int64_t closedMs = settings_.isUnion ? work_.watermarkMs : watermarkMs;
             while (dueMs_ <= closedMs)
                 closeNext();
-            if (!admits(ms, watermarkMs, settings_.merges ? rowsOfPartial(input, rows[i]) : 1))
+            if (!admits(ms, watermarkMs, merges(input) ? rowsOfPartial(input, rows[i]) : 1))
                 ++first;
             else
                 settings_.isSession() ? loadSession(ms) : loadPane(ms, closedMs);
@@ -207,9 +207,14 @@ private:
         return {work_, key_, kWindowCollectedTag, call, calls_[call]};
     }
 
+    bool merges(const RowBatch& input) const
+    {
+        return settings_.merges || isPreaggregated(input, settings_.input);
+    }
+
     void add(const RowBatch& input, RowList rows)
     {
-        if (settings_.merges) {
+        if (merges(input)) {
             for (const std::uint32_t row : rows)
                 calls_.merge(callsOfPartial(input, row));
             return;

@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/stage/compiled_stage.h"
 
+#include "engine/query/pipeline/operators/fan_out.h"
+#include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/stage/deferred_input.h"
 #include "engine/query/pipeline/stage/overflow_queue.h"
@@ -36,6 +38,20 @@ void appendInput(RowBatch& side, const RowBatch& rows, bool inStreamOrder)
     side = side.select(order);
 }
 
+// As users count them: without seeds, and with all rows that a partial row stands for.
+std::uint64_t countInputRows(const Stage& stage, const StageFrame& frame)
+{
+    std::uint64_t count = 0;
+    for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
+        const RowBatch& rows = frame.inputs[i];
+        const bool isPartial = isPreaggregated(rows, stage.inputs[i]);
+        if (!isPartial && !stage.inputs[i].isSeed) count += rows.size();
+        for (std::size_t row = 0; isPartial && row < rows.size(); ++row)
+            count += static_cast<std::uint64_t>(rowsOfPartial(rows, row));
+    }
+    return count;
+}
+
 }  // namespace
 
 Status CompiledStage::compile(const Stage* consumer)
@@ -57,9 +73,10 @@ std::vector<RowBatch> CompiledStage::sidesOf(StageFrame& frame) const
         RowBatch& rows = frame.inputs[i];
         turnTimesIntoWatermarks(rows, input, frame.streamTimeMs);
         if (sides.size() <= input.side) sides.resize(input.side + 1U);
-        if (sides[input.side].size() == 0)
+        // Partial rows create their groups, so a seed would add nothing.
+        if (sides[input.side].size() == 0 || isPreaggregated(rows, input))
             sides[input.side] = std::move(rows);
-        else if (rows.size() > 0)
+        else if (rows.size() > 0 && !isPreaggregated(sides[input.side], input))
             appendInput(sides[input.side], rows, inStreamOrder);
     }
     return sides;
@@ -131,11 +148,9 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     StageWork work{entries,           rows,       outcome.values,
                    frame.watermarkMs, lastOrigin, header.eventTimeMs,
                    header.wallMs};
-    std::uint64_t seeds = 0;  // the edge counts them as rows of the shard, but users do not
-    for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
-        outcome.rowsIn += frame.inputs[i].size();
-        if (stage_.inputs[i].isSeed) seeds += frame.inputs[i].size();
-    }
+    for (const RowBatch& input : frame.inputs)
+        outcome.rowsIn += input.size();
+    StageFigures figures{countInputRows(stage_, frame)};
     std::vector<RowBatch> sides = sidesOf(frame);
     const bool hadQueues = entries.nextDue(kNoTime) != nullptr;
     const bool defers = defersRows(stage_);
@@ -147,14 +162,17 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
         olderBytes = continueWork(sides, overflow, work, older);
     } else if (outcome.rowsIn > 0) {
         operator_->apply(sides, work);
+        if (defers) noteFanOut(stage_, sides, 0, work);
         if (!work.budget.deferred.empty())
             DeferredInput(stage_, *operator_, work).keepDeferred(sides);
     }
     if (entries.nextDue(kNoTime) == nullptr) outcome.timersFired = fireTimers(header, work);
     finishRows(state, work);
     const ValueErrors& errors = outcome.values.errors;
-    state.finalRows().stageCounts().add({outcome.rowsIn - seeds, rows.size(), work.late,
-                                         work.unmatched, errors.count, errors.first});
+    figures.add({0, rows.size(), work.late, work.unmatched, errors.count, errors.first});
+    figures.fanOutRows = work.fanOutRows;
+    figures.fanOutKey = std::move(work.fanOutKey);
+    state.finalRows().stageCounts().add(figures);
     hadQueues && !defers ? overflow.exchange(rows, outcome.values)
                          : overflow.limit(rows, olderBytes);
     if (older.size() > 0) {

@@ -1,11 +1,12 @@
 #include "engine/query/pipeline/stage/deferred_input.h"
 
+#include "engine/query/pipeline/operators/fan_out.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
 
 namespace foreshard::sql {
 
 DeferredInput::DeferredInput(const Stage& stage, const StageOperator& operation, StageWork& work)
-    : operator_(operation), work_(work), queues_(work.state, kDeferredHeadTag, work.budget.limit)
+    : stage_(stage), operator_(operation), work_(work), queues_(work.state, kDeferredHeadTag, work.budget.limit)
 {
     for (const StageInput& input : stage.inputs) {
         emptySides_.resize(std::max<std::size_t>(emptySides_.size(), input.side + 1U));
@@ -85,7 +86,9 @@ void DeferredInput::resume(std::uint32_t slot)
             unpackRow(page, rows.columns);
             rows.endRow(retraction, origin, slot);
         }
+        const std::size_t emitted = work_.out.size();
         operator_.apply(sides, work_);
+        noteFanOut(stage_, sides, emitted, work_);
         for (const WorkBudget::Row one : std::exchange(work_.budget.deferred, {}))
             pack(sides, one, left);
     }

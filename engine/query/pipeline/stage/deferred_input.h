@@ -22,6 +22,7 @@ private:
     void pack(std::span<const RowBatch> sides, WorkBudget::Row which, Bytes& page) const;
     void saveProgress(KeyEntry& head);
 
+    const Stage& stage_;
     const StageOperator& operator_;
     StageWork& work_;
     SlotQueues queues_;
