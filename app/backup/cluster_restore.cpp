@@ -22,6 +22,7 @@
 #include "engine/job/directory/stream_words.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/storage/box/stored_frame.h"
 #include "engine/storage/control_log/savepoints.h"
 
 #include <thread>
@@ -113,7 +114,7 @@ Status addSavedBatches(const SavedPartition& saved, std::uint32_t partitions,
     const auto sealed = [&](const FrameEntry& entry) -> Result<Bytes> {
         if (entry.place != archive.lastFrame()->place) {
             FS_TRY(const File* file, segment.open(saved.disk(), archive.pathOf(entry.place)));
-            FS_TRY(Bytes bytes, file->read(entry.place.position, entry.place.size));
+            FS_TRY(Bytes bytes, readStoredFrame(*file, entry.place));
             FS_TRY_STATUS(decodeFrame(bytes).during("read " + archive.pathOf(entry.place)));
             return bytes;
         }

@@ -6,6 +6,7 @@
 #include "engine/connectors/broker/stream_settings.h"
 #include "engine/job/archive/archive.h"
 #include "engine/storage/box/box_segments.h"
+#include "engine/storage/box/stored_frame.h"
 
 #include <algorithm>
 
@@ -196,10 +197,11 @@ private:
     Result<Pieces> readLocal(std::span<const FrameEntry> batch)
     {
         Pieces frames;
+        LinkedFrameReader links;
         for (const FrameEntry& entry : batch) {
             const std::string path = boxes_->pathOf(entry.place);
             FS_TRY(const File* file, segments_[entry.place.box].open(disk_, path));
-            FS_TRY(Bytes bytes, file->read(entry.place.position, entry.place.size));
+            FS_TRY(Bytes bytes, readStoredFrame(*file, entry.place, links));
             FS_TRY(const Frame frame, decodeFrame(bytes).during("read " + path));
             if (frames.empty() && batch.size() < entry.parts) {
                 FS_TRY_STATUS(checkIsExpired(entry.batch));

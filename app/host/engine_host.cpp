@@ -101,7 +101,15 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
     // limited.
     if (directory.stream == 0) engine.edge.frameBytes *= 4;
     engine.edge.boxes.compacts = stageCountOf(options.edge.schema) > 0;
-    engine.control.slowsWhenIdle = true;
+    if (engine.edge.boxes.compacts && !options.edge.replica && options.partition == nullptr) {
+        engine.edge.linksFrames = true;
+        // The frames that wait for a node then stay in the cache.
+        engine.edge.backlogBytesMax =
+            std::min(engine.edge.backlogBytesMax, engine.edge.boxes.cacheBytesMax / 4 * 3);
+    }
+    engine.control.slowsWhenIdle = engine.edge.slowsWhenIdle = true;
+    if (options.partition == nullptr)
+        engine.edge.feedsPredictor = options.predictor || !options.predictorEndpoint.empty();
     engine.operatorSpec = options.operatorSpec;
     engine.operatorTimeout = options.operatorTimeout;
     ControlOptions& control = engine.control;
@@ -244,7 +252,8 @@ bool EngineHost::close()
         const BoxStore::Options& boxes = options_.edge.boxes;
         const bool shrinks = boxes.compress || stageCountOf(options_.edge.schema) > 0;
         sealDirectory(options_.control.dataDirectory, boxes.syncEvery.count() > 0,
-                      options_.control.log, done && shrinks ? options_.compressOn : nullptr, !boxes.compress);
+                      options_.control.log, done && shrinks ? options_.compressOn : nullptr,
+                      !boxes.compress);
     }
     directory_.lock.reset();
     // The model comes last: nothing else depends on it.

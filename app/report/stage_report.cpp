@@ -173,7 +173,8 @@ static std::string multiplicationWarning(const StageSnapshot& stage)
 {
     const StageFigures& figures = stage.figures;
     std::string text = stageTitle(stage) + " multiplies rows: it made "
-                       + amountOf(figures.rowsOut, "row") + " of " + amountOf(figures.rowsIn, "row");
+                       + amountOf(figures.rowsOut, "row") + " of "
+                       + amountOf(figures.rowsIn, "row");
     if (!figures.fanOutKey.empty())
         text += ", and one row with the key " + printable(figures.fanOutKey) + " had at least "
                 + amountOf(figures.fanOutRows, "partner");

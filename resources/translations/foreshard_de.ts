@@ -1382,7 +1382,7 @@
     <message><source>Explain (Y)</source><translation>Erklären (Y)</translation></message>
     <message><source>Explain the selected shard</source><translation>Gewählten Shard erklären</translation></message>
     <message><source>Explain the shard at that time</source><translation>Den Shard zu diesem Zeitpunkt erklären</translation></message>
-    <message><source>when its checkpoint is committed</source><translation>sobald ihr Checkpoint festgeschrieben ist</translation></message>
+    <message><source>when its input is committed</source><translation>sobald ihre Eingabe festgeschrieben ist</translation></message>
     <message><source>with the plan</source><translation>mit dem Plan</translation></message>
     <message><source>Words in the key, or =key</source><translation>Wörter im Schlüssel oder =Schlüssel</translation></message>
     <message><source>Rebuild the stream…</source><translation>Stream wiederherstellen…</translation></message>

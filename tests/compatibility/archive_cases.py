@@ -14,6 +14,23 @@ SQL = "--sql job.sql --nodes 2 --shards 2 --policy fixed:200"
 ORDERS = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, region TEXT, item TEXT,
     total DECIMAL(10, 2), WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (uri = 'csv:in.csv');
 """
+# The state of plan version 7.
+PAIRS = """SELECT a.customer, count(*), max(b.total) FROM orders a LEFT JOIN orders b
+    ON a.item = b.item AND a.customer = b.customer AND b.total > 900 GROUP BY a.customer"""
+REVISED = ORDERS + PAIRS + """;
+CREATE MATERIALIZED VIEW sliding AS SELECT window_end, min(total), count(DISTINCT customer)
+    FROM hop(orders, at, INTERVAL '5' SECOND, INTERVAL '2' MINUTE)
+    GROUP BY window_start, window_end;
+CREATE MATERIALIZED VIEW minutes AS SELECT window_end, region, sum(total)
+    FROM tumble(orders, at, INTERVAL '1' MINUTE) GROUP BY region, window_start, window_end;
+"""
+# Large blocks give linked frames and partial rows.
+LARGE_BLOCKS = """CREATE TABLE lines (line TEXT)
+    WITH (path = 'in.csv', delimiter = '|', columns = 'line');
+SELECT right(line, 1), count(*), max(line)
+    FROM lines, unnest(string_to_array('a,b', ',')) AS copies(copy) GROUP BY 1;
+CREATE MATERIALIZED VIEW copied AS SELECT line, substr(line, 2) AS rest FROM lines;
+"""
 # The types and operators of plan version 6.
 PRECISE = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, item CHAR(4) PRIMARY KEY,
     total NUMERIC, WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (uri = 'csv:in.csv');
@@ -148,6 +165,10 @@ CASES = {
                                   expected={"results": ABOVE_MEAN}),
     "sql-types-killed": Case(SQL, killed=True, sql=PRECISE, expected={"results": """
         SELECT item, sum(total), count(DISTINCT customer) FROM orders GROUP BY item"""}),
+    "sql-revised-killed": Case(SQL, killed=True, sql=REVISED, views=("sliding", "minutes"),
+                               expected={"results": PAIRS}),
+    "sql-large-blocks": Case("--sql job.sql --nodes 1 --shards 1", sql=LARGE_BLOCKS,
+                             views=("copied",)),
     "sql-changes-killed": Case(SQL, killed=True, sql=CHANGES, events=True,
                                expected={"results": LATEST_TOTALS}),
 }

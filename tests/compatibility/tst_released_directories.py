@@ -24,7 +24,7 @@ class ReleasedDirectories(ReleasedTest):
                               "format-3-pipeline/pipeline-killed", "cc1581b7/sql-spilled-killed",
                               "plan-3/decimal-sums-killed", "format-4/sql-changes-killed",
                               "plan-4/sql-overall-killed", "plan-5/sql-subqueries-killed",
-                              "plan-6/sql-types-killed"},
+                              "plan-6/sql-types-killed", "plan-7/sql-revised-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
@@ -42,15 +42,24 @@ class ReleasedDirectories(ReleasedTest):
         self.unpack("plan-3/decimal-sums-killed")
         shutil.rmtree(self.data)
         self.resume()
-        self.assertIn(b"foreshard-plan 4 ", (self.data / "stream.schema").read_bytes())
+        self.assertIn(b"foreshard-plan 7 ", (self.data / "stream.schema").read_bytes())
 
     def test_a_stored_plan_names_the_results_that_reprocessing_corrects(self):
         self.unpack("plan-4/sql-overall-killed")
         run = ("run", *self.arguments, "--predictor", "off", "--until-end")
         self.assertIn("has no row while its input is empty", self.call(*run).stderr)
         self.call(*run, "--reprocess")
-        self.assertIn(b"foreshard-plan 5 ", (self.data / "stream.schema").read_bytes())
+        self.assertIn(b"foreshard-plan 7 ", (self.data / "stream.schema").read_bytes())
         self.assertNotIn("stored plan", self.call(*run).stderr)
+
+    def test_linked_frames_and_partial_rows_replay(self):
+        self.unpack("plan-7/sql-large-blocks")
+        shutil.rmtree(self.data / "checkpoint")
+        (self.data / "SEAL").unlink()
+        self.resume()
+        self.assertEqual(self.call("results").stdout, (self.folder / "results.csv").read_text())
+        self.assertEqual(self.call("results", "--view", "copied").stdout,
+                         (self.folder / "copied.view").read_text())
 
     def test_stored_savepoint_restores(self):
         self.unpack("format-3-savepoint/savepoint-killed")

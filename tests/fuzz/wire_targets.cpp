@@ -5,8 +5,10 @@
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/column_frame.h"
 #include "engine/common/wire/envelope.h"
+#include "engine/common/wire/linked_frame.h"
 #include "engine/common/wire/record_codec.h"
 #include "engine/common/wire/senders.h"
+#include "engine/common/wire/stage_mark.h"
 #include "tests/engine/common/wire/described.h"
 #include "tests/fuzz/fuzz_target.h"
 #include "tests/support/door_rig.h"
@@ -242,6 +244,54 @@ std::vector<Bytes> machineSeeds()
     return seeds;
 }
 
+Bytes sourceOfLinks()
+{
+    FrameHeader header;
+    header.batch = 1;
+    return encodeFrame({header, packedColumns()});
+}
+
+Result<Bytes> resolveLinks(Bytes envelope)
+{
+    const Bytes source = sourceOfLinks();
+    return LinkedFrameReader().resolve(
+        std::move(envelope), source.size(), [&source](std::uint64_t at, std::size_t length) {
+            return Result<Bytes>(source.substr(std::min<std::size_t>(at, source.size()), length));
+        });
+}
+
+void runLinkedFrame(BytesView input)
+{
+    const Bytes envelope = sealedFrom(input);
+    const Result<Bytes> resolved = resolveLinks(envelope);
+    if (resolved.ok() && *resolved != envelope)
+        FS_CHECK(isStageFrame(decodeFrame(*resolved).value().records));
+}
+
+std::vector<Bytes> linkedFrameSeeds()
+{
+    const Bytes packed = packedColumns();
+    RecordColumns records;
+    FS_CHECK(decodeRecords(packed, records).ok());
+    Frame frame;
+    frame.header.batch = 1;
+    appendNumber(frame.records, kStageMagic);
+    appendNumber(frame.records, std::uint64_t{1});
+    FrameLinker linker;
+    const auto longest = std::ranges::max_element(records.raw, {}, &BytesView::size);
+    for (int i = 0; i < 64; ++i) {
+        linker.link(frame.records.size(), longest->size(),
+                    static_cast<std::uint64_t>(longest - records.raw.begin()), 0);
+        frame.records += *longest;
+    }
+    frame.records.append(kStageTailBytes, '\1');
+    const Bytes plain = encodeFrame(frame);
+    const Bytes linked = sealLinkedFrame(linker.finish(frame.records), frame.header, plain,
+                                         sourceOfLinks().size());
+    FS_CHECK(resolveLinks(linked).value() == plain);
+    return {opened(linked)};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> wireTargets()
@@ -254,6 +304,7 @@ std::vector<FuzzTarget> wireTargets()
         {"message", runMessage, messageSeeds},
         {"machines", runMachines, machineSeeds},
         {"frame", runFrame, frameSeeds},
+        {"linked-frame", runLinkedFrame, linkedFrameSeeds},
         {"disk-record", runDiskRecord, diskRecordSeeds},
         {"records", walk,
          [] {

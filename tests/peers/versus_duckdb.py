@@ -24,7 +24,8 @@ ORDERS = """
            hash(i, 'p') % 20000 AS product,
            ['new', 'paid', 'sent', 'lost'][1 + (hash(i, 's') % 4)::INT] AS state,
            (hash(i, 't') % 100000 / 100)::DECIMAL(9, 2) AS total,
-           substr('please-leave-the-parcel-with-the-neighbour-on-the-left-side', 1 + i % 16, 40) note
+           substr('please-leave-the-parcel-with-the-neighbour-on-the-left-side',
+                  1 + i % 16, 40) note
     FROM range({rows}) AS numbers(i)"""
 TABLES = {  # file, columns, rows
     "orders": ("orders.csv", ORDER_COLUMNS, ORDERS),
@@ -68,7 +69,8 @@ def start_postgres(cleanups):
     as_owner = {"user": postgres.USER, "cwd": "/"}
     if postgres.USER:
         shutil.chown(folder, postgres.USER)
-    output_of(postgres.BIN / "initdb", "-U", "test", "-E", "UTF8", "--no-locale", folder, **as_owner)
+    output_of(postgres.BIN / "initdb", "-U", "test", "-E", "UTF8", "--no-locale", folder,
+              **as_owner)
     port = reserve_port()
     server = cleanups.enter_context(subprocess.Popen(
         [postgres.BIN / "postgres", "-D", folder, "-h", "127.0.0.1", "-k", "", "-p", str(port)],

@@ -68,7 +68,8 @@ QString stageDetails(const StageSnapshot& stage)
         lines << QObject::tr("\u25B3 Multiplies rows: %1 in, %2 out")
                      .arg(formatCount(figures.rowsIn), formatCount(figures.rowsOut));
     if (figures.multipliesRows() && !figures.fanOutKey.empty())
-        lines << QObject::tr("\u25B3 Key with the most partners: %1").arg(plainText(figures.fanOutKey));
+        lines << QObject::tr("\u25B3 Key with the most partners: %1")
+                     .arg(plainText(figures.fanOutKey));
     if (figures.unmatched > 0)
         lines << QObject::tr("\u25B3 Ignored retractions of unknown rows: %1")
                      .arg(formatCount(figures.unmatched));

@@ -207,7 +207,7 @@ void StreamsView::showSink(const ClusterSnapshot& snapshot)
         {plainText(sink.uri),
          sink.problem.empty() ? tr("accepting rows") : engineText(sink.problem),
          formatCount(sink.rows), formatBytes(sink.bytes), formatBytes(sink.pendingBytes),
-         sink.mode == SinkMode::kCommitted ? tr("when its checkpoint is committed")
+         sink.mode == SinkMode::kCommitted ? tr("when its input is committed")
                                            : tr("immediately"),
          tr("p50 %1, p99 %2")
              .arg(formatMicros(snapshot.outputLatency.p50), formatP99(snapshot.outputLatency))});

@@ -50,6 +50,7 @@ enum class Mutant : std::uint8_t {
     kRecordUnfilledSink,        // a job record lists an added sink before that has been filled
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
     kJoinBeforeWatermark,       // a temporal join does not wait for further versions
+    kOmitUnconfirmedOutputs,    // a checkpoint neither waits for its outputs nor stores them
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
     kRaftReadsUnasked,          // a leader answers a read without asking whether it still leads
@@ -70,7 +71,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 32> kMutantNames{{
+inline constexpr std::array<MutantName, 33> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -103,6 +104,7 @@ inline constexpr std::array<MutantName, 32> kMutantNames{{
     {Mutant::kRecordUnfilledSink, "record-unfilled-sink"},
     {Mutant::kLoseTombstone, "lose-tombstone"},
     {Mutant::kJoinBeforeWatermark, "join-before-watermark"},
+    {Mutant::kOmitUnconfirmedOutputs, "omit-unconfirmed-outputs"},
 }};
 
 // In the control log's replication: found by the scripts and seeds of

@@ -4,8 +4,12 @@
 
 namespace foreshard {
 
-TickTimer::TickTimer(Strand& strand, bool slowsWhenIdle, Strand::Task tick)
-    : strand_(strand), slowsWhenIdle_(slowsWhenIdle), tick_(std::move(tick)), workAt_(strand.now())
+TickTimer::TickTimer(Strand& strand, bool slowsWhenIdle, Strand::Task tick, Nanos idleAfter)
+    : strand_(strand),
+      slowsWhenIdle_(slowsWhenIdle),
+      tick_(std::move(tick)),
+      idleAfter_(idleAfter),
+      workAt_(strand.now())
 {
 }
 

@@ -74,7 +74,8 @@ SqliteStatement& SqliteStatement::bind(std::string_view value)
 SqliteStatement& SqliteStatement::bindBorrowed(std::string_view value)
 {
     const char* const text = value.empty() ? "" : value.data();  // a null pointer means NULL
-    return bound(sqlite3_bind_text64(statement_, next_++, text, value.size(), nullptr, SQLITE_UTF8));
+    return bound(
+        sqlite3_bind_text64(statement_, next_++, text, value.size(), nullptr, SQLITE_UTF8));
 }
 
 SqliteStatement& SqliteStatement::bindBlob(std::string_view value)

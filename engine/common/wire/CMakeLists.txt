@@ -11,6 +11,6 @@ target_link_libraries(fs_wire_schema PUBLIC CapnProto::capnp)
 fs_add_module(engine_wire
     SOURCES column_decoder.cpp column_encoder.cpp column_frame.cpp
         decoder.cpp encoder.cpp envelope.cpp field_compressor.cpp output_codec.cpp record_codec.cpp senders.cpp
-        lz4_block.cpp tail_rows.cpp
+        linked_frame.cpp lz4_block.cpp tail_rows.cpp
     DEPENDS fs_engine_model
     PRIVATE_DEPENDS fs_wire_schema PkgConfig::LZ4)

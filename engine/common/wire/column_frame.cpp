@@ -64,8 +64,8 @@ bool isLz4Better(BytesView input, std::size_t otherwise)
 {
     constexpr std::size_t kSampleBytes = 8U << 10U;
     if (otherwise <= input.size() / 4 * 3) return false;
-    const BytesView sample = input.substr(std::max(input.size(), kSampleBytes) / 2 - kSampleBytes / 2,
-                                          kSampleBytes);
+    const BytesView sample =
+        input.substr(std::max(input.size(), kSampleBytes) / 2 - kSampleBytes / 2, kSampleBytes);
     std::array<char, kSampleBytes> room{};
     const std::size_t wanted = sample.size() * otherwise / input.size() / 4 * 3;
     return compressWithLz4(sample, std::span(room).first(wanted)) > 0;

@@ -20,7 +20,7 @@ public:
     BytesView records() const;
     // Of the records, without stream time floor and watermark. Takes constant time.
     std::uint32_t checksum() const;
-    // Adds a compressed form of the frame, unless that would save less than a quarter: false.
+    // Adds a compressed form of the frame, unless that would save less than an eighth: false.
     bool compress();
     // No record's stream time is earlier than this.
     void setStreamTimeFloor(std::int64_t ms);

@@ -52,38 +52,66 @@ inline std::size_t commonPrefix(const char* a, const char* b)
     return static_cast<std::size_t>(std::countr_one(equal));
 }
 
-// One bit for each of 16 bytes that is a comma or a line feed.
-inline std::uint64_t delimitersOf(const char* bytes)
+// How many of the 16 bytes before `at` equal those that are `distance` earlier.
+inline std::size_t commonSuffix(const char* text, std::size_t at, std::size_t distance)
+{
+    if (at < distance + kVector) return 0;
+    const char* const here = text + at - kVector;
+    return static_cast<std::size_t>(
+        std::countl_one(static_cast<std::uint16_t>(equalBytes(here, here - distance))));
+}
+
+struct Separators {
+    std::uint64_t fields = 0;  // a bit for each comma and line feed
+    std::uint64_t slashes = 0;
+};
+
+// Of 16 bytes.
+inline Separators separatorsOf(const char* bytes)
 {
 #if defined(__SSE2__)
     const __m128i all = _mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes));
-    return static_cast<std::uint32_t>(_mm_movemask_epi8(
-        _mm_cmpeq_epi8(all, _mm_set1_epi8(',')) | _mm_cmpeq_epi8(all, _mm_set1_epi8('\n'))));
+    const auto are = [all](char byte) { return _mm_cmpeq_epi8(all, _mm_set1_epi8(byte)); };
+    return {static_cast<std::uint32_t>(_mm_movemask_epi8(are(',') | are('\n'))),
+            static_cast<std::uint32_t>(_mm_movemask_epi8(are('/')))};
 #else
-    std::uint64_t mask = 0;
-    for (std::size_t i = 0; i < kVector; ++i)
-        mask |= std::uint64_t{bytes[i] == ',' || bytes[i] == '\n'} << i;
-    return mask;
+    Separators found;
+    for (std::size_t i = 0; i < kVector; ++i) {
+        found.fields |= std::uint64_t{bytes[i] == ',' || bytes[i] == '\n'} << i;
+        found.slashes |= std::uint64_t{bytes[i] == '/'} << i;
+    }
+    return found;
 #endif
 }
 
-// Writes the places of the delimiters from `first` to `end` that a long field follows, and returns
-// the end of that list. Reads a vector beyond `end`, and writes one place beyond the list.
+// The bits that no other follows within a long field.
+inline std::uint64_t beforeLongGaps(std::uint64_t bits)
+{
+    std::uint64_t nearNext = bits >> 1U;
+#pragma GCC unroll 4
+    for (unsigned shift = 1; shift < kLongField; shift *= 2)
+        nearNext |= nearNext >> shift;
+    return bits & ~nearNext;
+}
+
+// Writes the places of the separators from `first` to `end` that a long field or part of a path
+// follows, and returns the end of that list. Reads a vector beyond `end`, and writes one place
+// beyond the list.
 std::uint32_t* findLongFields(const char* text, std::size_t first, std::size_t end,
                               std::uint32_t* to)
 {
     constexpr std::uint64_t kInChunk = (std::uint64_t{1} << kChunk) - 1;
-    std::uint64_t ahead = delimitersOf(text + first);
+    Separators ahead = separatorsOf(text + first);
     for (std::size_t chunk = first; chunk < end; chunk += kChunk) {
-        std::uint64_t delimiters = ahead;
+        Separators all = ahead;
 #pragma GCC unroll 3
-        for (std::size_t at = kVector; at <= kChunk; at += kVector)
-            delimiters |= (ahead = delimitersOf(text + chunk + at)) << at;
-        std::uint64_t nearNext = delimiters >> 1U;
-#pragma GCC unroll 4
-        for (unsigned shift = 1; shift < kLongField; shift *= 2)
-            nearNext |= nearNext >> shift;
-        std::uint64_t found = delimiters & ~nearNext & kInChunk;
+        for (std::size_t at = kVector; at <= kChunk; at += kVector) {
+            ahead = separatorsOf(text + chunk + at);
+            all.fields |= ahead.fields << at;
+            all.slashes |= ahead.slashes << at;
+        }
+        std::uint64_t found =
+            (beforeLongGaps(all.fields) | beforeLongGaps(all.fields | all.slashes)) & kInChunk;
         do {
             *to = static_cast<std::uint32_t>(chunk)
                   + static_cast<unsigned>(std::countr_zero(found | ~kInChunk));
@@ -180,17 +208,19 @@ std::size_t compressFields(BytesView input, std::span<char> room)
     RecentPlaces places;
     std::size_t done = 0;
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): written before it is read
-    std::array<std::uint32_t, kRunBytes / kLongField + 1> fields;
+    std::array<std::uint32_t, 2 * (kRunBytes / kLongField + 1)> fields;
     for (std::size_t run = 0; run < end; run += kRunBytes) {
         const std::size_t runEnd = std::min(run + kRunBytes, end);
         for (const std::size_t at :
              std::span(fields.data(), findLongFields(text, run, runEnd, fields.data()))) {
             if (at < done) continue;
-            const Match match = findMatch(text, at, end, places);
+            Match match = findMatch(text, at, end, places);
             if (match.distance == 0) continue;
+            const std::size_t before = std::min(at - done, commonSuffix(text, at, match.distance));
+            match.length += before;
             if (roomFor(at - done, match.length) > static_cast<std::size_t>(last - to)) return 0;
-            to = putSequence({text + done, at - done}, match, to);
-            done = at + match.length;
+            to = putSequence({text + done, at - before - done}, match, to);
+            done = at - before + match.length;
         }
     }
     const BytesView rest = input.substr(done);

@@ -1,7 +1,7 @@
 #pragma once
 // Compresses delimited text into the LZ4 block format. LZ4's own compressor looks for a match at
-// every byte; this one looks only where a field of 16 bytes or more begins, which is where CSV and
-// JSON rows repeat most. That takes a quarter to a half of the processor time. Pure.
+// every byte; this one looks only where a long field or part of a path begins, which is where CSV
+// and JSON rows repeat most. That takes a quarter to a half of the processor time. Pure.
 #include "engine/common/base/bytes.h"
 
 #include <cstddef>

@@ -287,7 +287,8 @@ Result<SinkRow> readRow(SinkFormat format, BytesView text)
     if (length <= tail || !line.ends_with(behind)) return noRow;
     const BytesView body = line.substr(0, length - tail);
     if (line.substr(body.size(), before.size()) != before) return noRow;
-    if (!std::ranges::equal(line.substr(body.size() + before.size(), kCrcDigits), hex(crc32c(body))))
+    if (!std::ranges::equal(line.substr(body.size() + before.size(), kCrcDigits),
+                            hex(crc32c(body))))
         return noRow;
     RowReader reader(body);
     SinkRow row;

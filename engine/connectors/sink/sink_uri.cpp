@@ -90,7 +90,8 @@ Result<SinkUri> parseSinkUri(const std::string& text)
         if (plain->second == "true")
             uri.format = isCsv(uri.format) ? SinkFormat::kPlainCsv : SinkFormat::kPlainJsonl;
         else if (plain->second != "false")
-            return Error{Errc::kInvalid, "sink " + uri.uri + ": plain= is invalid: use true or false"};
+            return Error{Errc::kInvalid,
+                         "sink " + uri.uri + ": plain= is invalid: use true or false"};
     }
     if (uri.kind == Kind::kNull && !uri.target.empty())
         return invalid(text, "null: takes no argument");

@@ -113,4 +113,20 @@ bool awaitsState(const ControlView& view, const ShardAssignment& owner)
     });
 }
 
+void noteRestoreFromNothing(const ControlView& view, ShardId shard, Effects& effects)
+{
+    const ManifestCore& manifest = view.checkpoints;
+    if (hasLostState(view.state, *view.owner(shard))) {
+        return effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
+                           nameOf(shard)
+                               + " has no valid checkpoint since its split or merge: it replays "
+                                 "the frames of the shards whose state it took over");
+    }
+    if (manifest.newest(shard) != nullptr || manifest.of(shard).empty()) return;
+    effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
+                nameOf(shard)
+                    + " has no valid checkpoint left: it restarts from empty state and needs "
+                      "every frame from 1 on");
+}
+
 }  // namespace foreshard

@@ -14,4 +14,7 @@ Assign followFor(const ControlView& view, const ShardAssignment& owner, std::uin
 // The owner stands at a seam, and there is a state for it to take over: it is to be told again.
 bool awaitsState(const ControlView& view, const ShardAssignment& owner);
 
+// Raises an event if the shard is assigned without any of the checkpoints that it had.
+void noteRestoreFromNothing(const ControlView& view, ShardId shard, Effects& effects);
+
 }  // namespace foreshard

@@ -16,22 +16,6 @@ constexpr Nanos kAssignAgain = 200ms;
 
 std::int64_t millis(Nanos span) { return static_cast<std::int64_t>(toMillis(span)); }
 
-void noteRestoreFromNothing(const ControlView& view, ShardId shard, Effects& effects)
-{
-    const ManifestCore& manifest = view.checkpoints;
-    if (hasLostState(view.state, *view.owner(shard))) {
-        return effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
-                           nameOf(shard)
-                               + " has no valid checkpoint since its split or merge: it replays "
-                                 "the frames of the shards whose state it took over");
-    }
-    if (manifest.newest(shard) != nullptr || manifest.of(shard).empty()) return;
-    effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
-                nameOf(shard)
-                    + " has no valid checkpoint left: it restarts from empty state and needs "
-                      "every frame from 1 on");
-}
-
 void noteMove(Instant now, const MoveCore& move, Effects& effects)
 {
     MoveSnapshot snapshot;

@@ -30,6 +30,7 @@ struct Routing {
     const StageCutter* stages = nullptr;
     std::int64_t arrivalMs = 0;
     std::shared_ptr<const ShardSlots> slots = {};  // that the sharder was made of
+    bool links = false;                            // see EdgeOptions::linksFrames
 };
 
 // The data records of one frame.

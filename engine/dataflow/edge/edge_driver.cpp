@@ -24,6 +24,8 @@ namespace {
 
 constexpr Nanos kTick = 100ms;
 constexpr std::uint32_t kIdlePace = TickTimer::kIdlePeriod / kTick;
+// The model sees 30 s, so it forecasts no pattern with longer pauses.
+constexpr Nanos kPredictedSilence = 15s;
 constexpr std::uint64_t kRetentionTicks = 50;
 constexpr std::uint64_t kWatchTicks = 10;  // files are looked after once a second
 
@@ -40,7 +42,13 @@ Status passToStages(StageDriver& stages, Message& message)
 }  // namespace
 
 EdgeDriver::EdgeDriver(Env& env, EdgeOptions options)
-    : env_(env), options_(std::move(options)), lastTick_(env.strand.now())
+    : env_(env),
+      options_(std::move(options)),
+      lastTick_(env.strand.now()),
+      timer_(
+          env.strand,
+          options_.partition.isPartitioned() ? !options_.feedsPredictor : options_.slowsWhenIdle,
+          [this] { tick(); }, options_.feedsPredictor ? kPredictedSilence : TickTimer::kIdleAfter)
 {
     options_.boxes.directory = DataDirectory(options_.dataDirectory).boxes();
 }

@@ -71,8 +71,7 @@ private:
     RouteTable routes_;
     std::uint64_t tick_ = 0;
     Instant lastTick_;
-    TickTimer timer_{env_.strand, options_.partition.isPartitioned() && !options_.feedsPredictor,
-                     [this] { tick(); }};
+    TickTimer timer_;
     std::uint32_t pace_ = 1;    // see slowPace()
     bool saidDrained_ = false;  // in the last report
     std::optional<Error> failure_;

@@ -41,6 +41,7 @@ struct EdgeOptions {
     bool keepOpen = false;                  // the end of the stream does not close windows
     std::vector<std::int64_t> idleMs = {};  // see TimeRules
     bool feedsPredictor = false;            // so even an idle partition reports at the usual period
+    bool slowsWhenIdle = false;             // once the predictor has seen a long silence
     BoxStore::Options boxes;                // `directory` is set by the edge
     std::uint64_t batchBytes = 1U << 20U;   // of input, about, in one batch over all boxes
     std::uint64_t frameBytes = 64U << 10U;  // of packed records; one frame holds little more
@@ -50,6 +51,9 @@ struct EdgeOptions {
     // While so many batches wait for the disk, the disk is the bottleneck, and workers compress new
     // frames. 0: always.
     std::uint64_t compressFromBatches = 3;
+    // Stage frames refer to the texts of their source records: wire/linked_frame.h. Not with a
+    // second copy.
+    bool linksFrames = false;
     // Makes the workers that parse and cut blocks. Empty: they are tasks of the edge's strand.
     std::function<std::unique_ptr<Workers>(Env&)> makeWorkers = {};
     // Puts something between the source and the edge; may be empty.

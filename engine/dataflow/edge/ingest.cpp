@@ -17,6 +17,7 @@ namespace {
 
 constexpr Nanos kIdle = 2ms;
 constexpr Nanos kBacklogAgain = 500us;  // a pipe delivers a long row in many short reads
+constexpr Nanos kIdleMax = 100ms;
 constexpr Nanos kTimeEvery = 20ms;
 constexpr Nanos kSpaceAgain = 200ms;
 constexpr Nanos kPausedAgain = 10ms;
@@ -43,8 +44,9 @@ constexpr Nanos kSpaceEvery = 20ms;
 // them, and after a restart the backlog knows only the stored size of the frames that wait.
 bool nodesLag(const FrameCache& cache, const EdgeOptions& options)
 {
-    return cache.bytes()
-           > std::min(options.boxes.cacheBytesMax / 8 * 7, options.backlogBytesMax / 2);
+    return options.backlogBytesMax > options.boxes.cacheBytesMax / 8 * 7
+           && cache.bytes()
+                  > std::min(options.boxes.cacheBytesMax / 8 * 7, options.backlogBytesMax / 2);
 }
 
 // About what a block that is still being read or cut will add to the backlog. Each shard may get a
@@ -60,7 +62,7 @@ std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
 Nanos pollPause(Nanos usual, Nanos quiet, const EdgeOptions& options)
 {
     if (!options.partition.isPartitioned())
-        return quiet < TickTimer::kIdleAfter || usual < kIdle ? usual : kIdleInPartitionMax;
+        return quiet < TickTimer::kIdleAfter || usual < kIdle ? usual : kIdleMax;
     return std::clamp(quiet / 8, std::max(usual, kIdle), kIdleInPartitionMax);
 }
 
@@ -148,6 +150,7 @@ Routing Ingest::routing()
     tables.compress = boxes_.span().last < compressUntil_ && !tables.asRows;
     if (!stages_) return tables;
     tables.stages = &stages_->cutter();
+    tables.links = options_.linksFrames && !options_.replica && !options_.partition.isPartitioned();
     tables.arrivalMs = stages_->arrivalMs();
     return tables;
 }

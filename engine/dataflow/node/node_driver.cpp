@@ -255,7 +255,8 @@ void NodeDriver::onAssign(const Assign& assign)
     if (assign.replaysAncestors) {
         // A follower gets the state from the owner's next checkpoint.
         if (assign.follows || !options_.replayAncestors) return;
-        return loadLater(std::move(runner), std::bind_front(options_.replayAncestors, std::ref(env_.disk), assign.shard));
+        return loadLater(std::move(runner), std::bind_front(options_.replayAncestors,
+                                                            std::ref(env_.disk), assign.shard));
     }
     std::uint64_t bytes = 0;
     for (const CheckpointInfo& info : assign.chain)

@@ -57,14 +57,15 @@ bool OutputCore::wantsCheckpoint() const { return bytes_ > bytesMax_ / 2 && wait
 
 Bytes OutputCore::pack(FrameNo last) const
 {
-    const auto end = std::ranges::upper_bound(pending_, last, {}, &Pending::n);
+    const FrameNo stored = mutant(Mutant::kOmitUnconfirmedOutputs) ? 0 : last;
+    const auto end = std::ranges::upper_bound(pending_, stored, {}, &Pending::n);
     Bytes out;
     if (end != pending_.begin()) out.reserve(bytes_ + 28 * pending_.size() + 24);
     appendNumber(out, kVersion);
     appendNumber(out, static_cast<std::uint32_t>(end - pending_.begin()));
     appendNumber(out, last);
     for (const Pending& one : pending_) {
-        if (one.n > last) break;
+        if (one.n > stored) break;
         appendNumber(out, one.n);
         appendNumber(out, one.previous);
         appendNumber(out, one.rows);

@@ -67,7 +67,10 @@ public:
     // The unconfirmed outputs as they were when `last` was last().
     Bytes pack(FrameNo last) const;
     // Of a shard whose outputs up to frame `last` are all confirmed.
-    static Bytes packConfirmed(FrameNo last) { return OutputCore(SinkMode::kCommitted, 0).pack(last); }
+    static Bytes packConfirmed(FrameNo last)
+    {
+        return OutputCore(SinkMode::kCommitted, 0).pack(last);
+    }
     // REQUIRES: nothing was added. kCorrupt on damage.
     Status load(BytesView packed);
 

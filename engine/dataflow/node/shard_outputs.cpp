@@ -11,7 +11,8 @@ ShardOutputs::ShardOutputs(const OutputOptions& options, const CompiledJob& job,
         const std::uint64_t bytesMax = 2 * options.pendingBytesMax;
         owed_.reset(new Owed{{}, OutputCore(SinkMode::kImmediate, bytesMax, bytesMax), true});
     } else if (route.to == OutputRoute::To::kSink && options.on) {
-        owed_.reset(new Owed{{}, OutputCore(options.mode, options.pendingBytesMax, options.windowBytes)});
+        owed_.reset(
+            new Owed{{}, OutputCore(options.mode, options.pendingBytesMax, options.windowBytes)});
     } else {
         return;
     }

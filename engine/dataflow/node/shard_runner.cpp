@@ -102,30 +102,6 @@ void ShardRunner::setSeam()
         assigned_);
 }
 
-RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const KeyedOperator& keyed,
-                           const std::vector<CheckpointInfo>& chain, bool withOutputs,
-                           const std::shared_ptr<SpillStore>& spill)
-{
-    RestoredShard restored;
-    restored.state = std::make_unique<KeyedState>(keyed);
-    // The table is sized once, from the full state: growing it while loading is quadratic.
-    if (!chain.empty() && !spill) restored.state->reserve(chain.front().keys);
-    StateSpill::attach(*restored.state, spill, disk);
-    const auto read = spill ? CheckpointStore::readStored : CheckpointStore::read;
-    const auto load = [&](const CheckpointData& data) {
-        if (withOutputs) restored.outputs += data.outputs;
-        return restored.state->load(data.state);
-    };
-    for (const CheckpointInfo& info : chain) {
-        restored.bad = info.id;
-        restored.outputs.clear();  // only those of the newest checkpoint are pending
-        restored.status = read(disk, dataDirectory, info, load);
-        if (!restored.status.ok()) return restored;
-    }
-    restored.bad = {};
-    return restored;
-}
-
 Status ShardRunner::restore(RestoredShard restored)
 {
     state_.reset(std::move(restored.state));
@@ -227,6 +203,7 @@ bool ShardRunner::packPiece()
 void ShardRunner::storeIfConfirmed()
 {
     if (!packed_ || !packed_->waitsForOutputs) return;
+    if (mutant(Mutant::kOmitUnconfirmedOutputs)) return storePacked();
     const Instant now = context_.env.strand.now();
     const bool mayWait =
         now < core_.outputDeadline() && !(packed_->stream && packed_->stream->delaysOthers());
@@ -250,9 +227,11 @@ void ShardRunner::storePacked()
     Pieces state = state_.takeCheckpoint(assigned_);
     Bytes outputs = outputs_.pack(packed->lastOutputN);
     if (packed->stream)
-        packed->stream->finish(packed->info, std::move(state), lifetime_.guard(back), std::move(outputs));
+        packed->stream->finish(packed->info, std::move(state), lifetime_.guard(back),
+                               std::move(outputs));
     else
-        context_.store.store(packed->info, std::move(state), lifetime_.guard(back), std::move(outputs));
+        context_.store.store(packed->info, std::move(state), lifetime_.guard(back),
+                             std::move(outputs));
     checkpointNanos_ += context_.clock.lap().count();
 }
 

@@ -11,6 +11,7 @@
 #include "engine/dataflow/node/managed_state.h"
 #include "engine/dataflow/node/shard_core.h"
 #include "engine/dataflow/node/shard_outputs.h"
+#include "engine/dataflow/node/shard_restore.h"
 #include "engine/dataflow/node/shard_seam.h"
 #include "engine/dataflow/node/work_clock.h"
 #include "engine/query/operator/cost_meter.h"
@@ -49,19 +50,6 @@ struct NodeContext {
     std::size_t piecesOfBytes = 0;  // see NodeOptions
     NodeKin kin = {};
 };
-
-// What the checkpoints of a shard lead to.
-struct RestoredShard {
-    std::unique_ptr<KeyedState> state;
-    Bytes outputs;  // that the sink had not confirmed
-    Status status;
-    CheckpointId bad;  // of a failure: the damaged checkpoint, if it is one
-    CheckpointInfo replayed = {};  // with Assign::replaysAncestors: where the state stands
-};
-// Any thread, as long as disk and operator are there.
-RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const KeyedOperator& keyed,
-                           const std::vector<CheckpointInfo>& chain, bool withOutputs,
-                           const std::shared_ptr<SpillStore>& spill);
 
 class ShardRunner {
 public:

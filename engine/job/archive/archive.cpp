@@ -1,6 +1,7 @@
 #include "engine/job/archive/archive.h"
 
 #include "engine/storage/box/batch_survey.h"
+#include "engine/storage/box/stored_frame.h"
 #include "engine/storage/box/whole_batches.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/correlation/reassembler.h"
@@ -337,7 +338,7 @@ Result<Frame> Archive::read(const FrameEntry& frame) const
 {
     const std::string path = pathOf(frame.place);
     FS_TRY(const File* const file, reading_[frame.place.box].open(*disk_, path));
-    FS_TRY(const Bytes sealed, file->read(frame.place.position, frame.place.size));
+    FS_TRY(const Bytes sealed, readStoredFrame(*file, frame.place, links_));
     Result<Frame> decoded = decodeFrame(sealed);
     if (!decoded.ok()) return damagedSegment(path, frame.place.position, decoded.error().message);
     const FrameHeader& header = decoded->header;

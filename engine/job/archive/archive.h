@@ -9,6 +9,7 @@
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/dead_letter.h"
 #include "engine/common/model/frame.h"
+#include "engine/common/wire/linked_frame.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -86,6 +87,7 @@ private:
     DataDirectory dataDirectory_;
     // By box: frames are read in an order that goes through all boxes side by side.
     mutable std::map<BoxId, OpenSegment> reading_;
+    mutable LinkedFrameReader links_;
     BoxCatalog catalog_;
     std::optional<FrameEntry> lastFrame_;
     std::map<Offset, DeadLetter> deadLetters_;

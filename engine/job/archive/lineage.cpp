@@ -11,8 +11,9 @@ namespace {
 
 Error lostInheritance(ShardId shard, const std::string& why)
 {
-    return {Errc::kGap, nameOf(shard) + " has lost the state that it took over from another shard, and "
-                            + why + ": restore the data directory from a backup, or run with --reprocess"};
+    return {Errc::kGap,
+            nameOf(shard) + " has lost the state that it took over from another shard, and " + why
+                + ": restore the data directory from a backup, or run with --reprocess"};
 }
 
 }  // namespace
@@ -108,8 +109,9 @@ void Lineage::pass(KeyedState& state, Change change)
     }
 }
 
-Result<InheritedState> replayAncestors(Disk& disk, const DataDirectory& data, const CompiledJob& job,
-                                       ShardId shard, const std::shared_ptr<SpillStore>& spill)
+Result<InheritedState> replayAncestors(Disk& disk, const DataDirectory& data,
+                                       const CompiledJob& job, ShardId shard,
+                                       const std::shared_ptr<SpillStore>& spill)
 {
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
@@ -135,7 +137,8 @@ Result<InheritedState> replayAncestors(Disk& disk, const DataDirectory& data, co
         if (entry.n != ++last[entry.shard]) return lostInheritance(shard, "frames are missing");
         FS_TRY(const Frame frame, archive.read(entry));
         KeyedState& state = lineage.stateAt(entry.shard, entry.epoch);
-        FS_TRY(const PackedOutput output, job.replayFrame(state, stage, frame, archive.deadOffsets()));
+        FS_TRY(const PackedOutput output,
+               job.replayFrame(state, stage, frame, archive.deadOffsets()));
         place.offset = std::max(place.offset, entry.lastOffset + 1);
         if (entry.shard == shard) {
             place.n = entry.n;

@@ -54,7 +54,8 @@ struct InheritedState {
 };
 // Recomputes the state that a shard had after its last merge, or else at its split, from the buffer
 // boxes. `spill` may be null. kGap: retention has deleted frames.
-Result<InheritedState> replayAncestors(Disk& disk, const DataDirectory& data, const CompiledJob& job,
-                                       ShardId shard, const std::shared_ptr<SpillStore>& spill);
+Result<InheritedState> replayAncestors(Disk& disk, const DataDirectory& data,
+                                       const CompiledJob& job, ShardId shard,
+                                       const std::shared_ptr<SpillStore>& spill);
 
 }  // namespace foreshard

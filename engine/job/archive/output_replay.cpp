@@ -62,7 +62,8 @@ Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& wo
         if (isNeeded(frame)) bytes += frame.place.size;
     }));
     work.expect(bytes);
-    Lineage lineage(known_.assignment, [this] { return std::make_unique<KeyedState>(job_.keyed()); });
+    Lineage lineage(known_.assignment,
+                    [this] { return std::make_unique<KeyedState>(job_.keyed()); });
     return archive.catalog().forEachInOrder({}, [&](const FrameEntry& entry) -> Status {
         if (!isNeeded(entry)) return {};
         FS_TRY(const Frame frame, archive.read(entry));

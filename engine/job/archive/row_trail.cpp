@@ -188,7 +188,8 @@ bool RowTrail::passThrough(const std::vector<sql::Step>& steps)
     return tests_.size() >= testsNeeded_;
 }
 
-bool RowTrail::matches(const sql::RowBatch& rows, std::size_t row, const sql::ColumnList& known) const
+bool RowTrail::matches(const sql::RowBatch& rows, std::size_t row,
+                       const sql::ColumnList& known) const
 {
     if (!origins_.empty() && std::ranges::count(origins_, rows.origins[row]) == 0) return false;
     return std::ranges::all_of(tests_, [&](const ColumnTest& test) {

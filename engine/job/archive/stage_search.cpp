@@ -179,7 +179,9 @@ void StageSearch::searchFrame(const FrameEntry& entry, const std::vector<Trails>
     for (std::size_t input = 0; input < wanted.size(); ++input) {
         const sql::RowBatch& rows = frame.inputs[input];
         for (std::size_t row = 0; row < rows.size(); ++row) {
-            const auto matches = [&](const RowTrail& trail) { return trail.matches(rows, row, known[input]); };
+            const auto matches = [&](const RowTrail& trail) {
+                return trail.matches(rows, row, known[input]);
+            };
             if (std::ranges::none_of(wanted[input], matches)) continue;
             addRowToHit(hit, stage.inputs[input].columns, known[input], rows, row);
             if (emitted_.back().size() < kRowsFollowedMax)
@@ -257,7 +259,8 @@ std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uin
         for (std::size_t row = 0; row < frame.inputs[i].size(); ++row) {
             packed.clear();
             sql::packRow(frame.inputs[i], row, table != nullptr ? table->key : input.key, packed);
-            if (packed == packedKey) addRowToHit(hit, input.columns, known[i], frame.inputs[i], row);
+            if (packed == packedKey)
+                addRowToHit(hit, input.columns, known[i], frame.inputs[i], row);
         }
     }
     return hit.verified ? std::optional(std::move(hit)) : std::nullopt;

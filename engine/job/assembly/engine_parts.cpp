@@ -17,7 +17,8 @@ EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
         {options_.edge.boxes.boxes, withOwnBox, static_cast<std::uint32_t>(nodes_.size())});
     options_.control.slowsWhenIdle |= options_.edge.partition.isPartitioned();
     options_.control.nodesReadBoxes = seats_.nodesElsewhere == nullptr
-                                      && !options_.edge.partition.isPartitioned() && !options_.edge.replica;
+                                      && !options_.edge.partition.isPartitioned()
+                                      && !options_.edge.replica;
     options_.control.boxesAreLimited =
         options_.edge.boxes.retainBytes > 0 || options_.edge.boxes.retainAge.count() > 0;
     options_.node.slowsWhenIdle = options_.control.slowsWhenIdle;

@@ -1,11 +1,10 @@
 #include "engine/job/directory/open_directory.h"
 
-#include "engine/common/wire/envelope.h"
-#include "engine/storage/box/box_store.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_traits.h"
+#include "engine/common/wire/envelope.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/job_meaning.h"
 #include "engine/job/directory/member_binding.h"
@@ -13,6 +12,7 @@
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/directory/source_guard.h"
 #include "engine/job/directory/unused_directory.h"
+#include "engine/storage/box/box_store.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/journal/clean_seal.h"
 
@@ -43,7 +43,7 @@ bool hasShortFrames(Disk& disk, const std::string& segment)
     const Result<Bytes> sample = file.ok() ? (*file)->read(0, kSampleBytes) : file.error();
     if (!sample.ok() || sample->size() < kSampleBytes) return false;
     std::size_t envelopes = 0;
-    for (BytesView rest = *sample; ; ++envelopes) {
+    for (BytesView rest = *sample;; ++envelopes) {
         const Result<EnvelopeView> envelope = openEnvelope(rest);
         if (!envelope.ok()) break;
         rest.remove_prefix(envelope->size);
@@ -51,7 +51,8 @@ bool hasShortFrames(Disk& disk, const std::string& segment)
     return envelopes * BoxStore::kCompactedFrameBytes / 2 >= kSampleBytes;  // marks count, too
 }
 
-void compressBoxes(PosixDisk& disk, const DataDirectory& data, bool onlyShortFrames, const std::function<bool()>& goOn)
+void compressBoxes(PosixDisk& disk, const DataDirectory& data, bool onlyShortFrames,
+                   const std::function<bool()>& goOn)
 {
     const auto in = [&disk](const std::string& folder) {
         const auto names = disk.list(folder);
@@ -61,7 +62,8 @@ void compressBoxes(PosixDisk& disk, const DataDirectory& data, bool onlyShortFra
         const std::string folder = data.boxes() + "/" + box;
         const std::string prefix = folder + "/";
         for (const std::string& file : in(folder))
-            if (file.ends_with(".seg") && (!onlyShortFrames || hasShortFrames(disk, prefix + file))) disk.shrink(prefix + file);
+            if (file.ends_with(".seg") && (!onlyShortFrames || hasShortFrames(disk, prefix + file)))
+                disk.shrink(prefix + file);
     }
     while (disk.shrinking() > 0 && goOn()) {
     }

@@ -55,7 +55,6 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
 // `unsynced`: some writes were not synced. If `compressWhile` is not empty, all box segments are
 // then compressed for as long as it returns true. REQUIRES: the lock is held and nothing writes.
 void sealDirectory(const std::string& data, bool unsynced, const LogSink& log,
-                   const std::function<bool()>& compressWhile,
-                   bool onlyShortFrames = false);
+                   const std::function<bool()>& compressWhile, bool onlyShortFrames = false);
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "engine/common/wire/codec.h"
 #include "engine/dataflow/node/output_core.h"
+#include "engine/storage/box/stored_frame.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/single_control_log.h"
 
@@ -12,7 +13,7 @@ Result<Frame> readSavedFrame(Disk& disk, const std::string& path, const FrameEnt
                              OpenSegment& segment)
 {
     FS_TRY(const File* const file, segment.open(disk, path));
-    FS_TRY(const Bytes sealed, file->read(entry.place.position, entry.place.size));
+    FS_TRY(const Bytes sealed, readStoredFrame(*file, entry.place));
     Result<Frame> frame = decodeFrame(sealed);
     if (frame.ok() && frame->header.shard == entry.shard && frame->header.n == entry.n)
         return frame;

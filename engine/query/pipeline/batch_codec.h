@@ -11,6 +11,18 @@ public:
     // Returns the encoded size. The batch and `rows` must outlive write().
     std::size_t prepare(const RowBatch& batch, RowList rows);
     void write(char* to) const;
+    // Calls visit(position, text, origin) for the texts that write() puts at `at` and later.
+    template <class Visit>
+    void forEachText(std::size_t at, Visit visit) const
+    {
+        at += head_.size();
+        for (const Column& column : batch_->columns) {
+            for (const std::uint32_t row : column.type.isText() ? rows_ : RowList()) {
+                visit(at, column.texts[row], batch_->origins[row]);
+                at += column.texts[row].size();
+            }
+        }
+    }
 
 private:
     template <class CellAt>

@@ -13,7 +13,8 @@ namespace foreshard::sql {
 inline constexpr std::size_t kStageFrameRowsMax = 65'536;
 
 // The columns that a worker adds to an input when it pre-aggregates: operators/partial_groups.h.
-inline constexpr std::array kPreaggregateTypes = {TypeKind::kText, TypeKind::kBigint, TypeKind::kText};
+inline constexpr std::array kPreaggregateTypes = {TypeKind::kText, TypeKind::kBigint,
+                                                  TypeKind::kText};
 
 struct StageFrame {
     // One for each of Stage::inputs, with slots. Only rows of a source that have a time column and
@@ -35,6 +36,16 @@ public:
     std::size_t prepare(std::span<const RowBatch> inputs, std::span<const RowList> rows);
     // Both times are kNoTime: the edge sets them through UnsealedFrame.
     void write(char* to) const;
+    // As in BatchEncoder.
+    template <class Visit>
+    void forEachText(Visit visit) const
+    {
+        std::size_t at = kStageHeadBytes;
+        for (const Part& part : std::span(parts_).first(used_)) {
+            part.encoder.forEachText(at + sizeof part.input, visit);
+            at += sizeof part.input + part.bytes;
+        }
+    }
 
 private:
     struct Part {

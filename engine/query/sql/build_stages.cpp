@@ -409,7 +409,8 @@ private:
         stage.steps = {WindowStep{time, window.spec}};
         stage.columns = fieldsOf(row.values, graph_);
         stage.isRevised = true;
-        flow_ = {Branch(false, plan_.stages.size() - 1, row.values.size(), positionsIn(row.values))};
+        flow_ = {
+            Branch(false, plan_.stages.size() - 1, row.values.size(), positionsIn(row.values))};
         return defineWindowTime(window);
     }
 

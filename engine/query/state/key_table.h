@@ -15,7 +15,7 @@
 
 namespace foreshard {
 
-// In memory it is followed by the key, the inline bytes and the fixed part, each at a multiple of 8.
+// Followed in memory by the key, the inline bytes and the fixed part, each at a multiple of 8.
 struct KeyEntry {
     static constexpr std::size_t kKeyBytesMax = (1U << 27U) - 1;
     static constexpr std::size_t kInlineBytesMax = UINT8_MAX;

@@ -12,6 +12,7 @@ struct BoxFrame {
     Frame frame;                  // its header's batch, part and parts are set by BoxStore
     IndexedRecords indexed = {};  // of all its records, or nothing: then they are unpacked
     UnsealedFrame unsealed = {};  // has the records, in place of frame.records; needs `indexed`
+    Bytes linked = {};            // the form to store, if there is one: wire/linked_frame.h
 };
 
 // The same as it lies there.

@@ -123,10 +123,14 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
         header.part = static_cast<std::uint32_t>(i);
         header.parts = static_cast<std::uint32_t>(frames.size());
         sealed[i] = sealFrame(frames[i]);
-        Bytes compressed = frames[i].unsealed.sealCompressed(header);
-        stored[i] = compressed.empty() ? sealed[i] : SharedBytes(std::move(compressed));
-        // A node that joined after the start shares a box.
-        const BoxId box{frames[i].box.value % options_.boxes};
+        // A node that joined after the start shares a box. A linked frame follows the batch's
+        // source frames, which come first.
+        const bool isLinked = !frames[i].linked.empty();
+        const BoxId box{frames[isLinked ? 0 : i].box.value % options_.boxes};
+        Bytes shorter =
+            isLinked ? sealLinkedFrame(std::move(frames[i].linked), header, sealed[i], sizes[box])
+                     : frames[i].unsealed.sealCompressed(header);
+        stored[i] = shorter.empty() ? sealed[i] : SharedBytes(std::move(shorter));
         places[box].emplace_back(i, sizes[box]);
         sizes[box] += stored[i].size();
         writes[box].push_back(stored[i]);
@@ -288,9 +292,8 @@ void BoxStore::writeSeals()
         auto make = [index = std::move(seal.index), segment] {
             return indexOf(segment, index.get());
         };
-        auto done = [this, box = seal.box, segment = seal.segment, path, shrinks = seal.shrinks](const Status&) {
-            indexWritten(box, segment, path, shrinks);
-        };
+        auto done = [this, box = seal.box, segment = seal.segment, path, shrinks = seal.shrinks](
+                        const Status&) { indexWritten(box, segment, path, shrinks); };
         env_.disk.writeWholeLater(path, std::move(make), env_.strand,
                                   lifetime_.guard(std::move(done)));
     }
@@ -314,8 +317,13 @@ void BoxStore::indexWritten(BoxId id, std::uint64_t segment, const std::string& 
 Result<SharedBytes> BoxStore::read(const FrameEntry& frame)
 {
     if (const SharedBytes* cached = cache_.find(frame.shard, frame.n)) return *cached;
-    FS_TRY(Bytes stored,
-           boxes_.at(frame.place.box).journal->read(startOf(frame.place), frame.place.size));
+    Journal& journal = *boxes_.at(frame.place.box).journal;
+    FS_TRY(Bytes stored, journal.read(startOf(frame.place), frame.place.size));
+    const auto readAt = [&](std::uint64_t position, std::size_t length) {
+        return journal.readBytes({frame.place.segment, position}, length);
+    };
+    FS_TRY(stored, links_.resolve(std::move(stored), frame.place.position, readAt)
+                       .during("read " + journal.pathOf(frame.place.segment)));
     FS_TRY(Bytes sealed, expandFrame(std::move(stored)));
     return SharedBytes(std::move(sealed));
 }

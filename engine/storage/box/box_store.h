@@ -14,6 +14,7 @@
 #include "engine/common/env/env.h"
 #include "engine/storage/journal/journal.h"
 #include "engine/common/model/frame.h"
+#include "engine/common/wire/linked_frame.h"
 
 #include <chrono>
 #include <cstdint>
@@ -169,6 +170,7 @@ private:
     Status broken_;  // why the first batch failed; every later batch fails with it
     std::vector<PendingSeal> seals_;
     std::size_t indexesUnderWay_ = 0;
+    LinkedFrameReader links_;
     FrameCache cache_{options_.cacheBytesMax};
 };
 

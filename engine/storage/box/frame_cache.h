@@ -1,12 +1,13 @@
 #pragma once
 // The newest sealed frames, so that a subscriber who keeps up is served without a disk. Bounded:
 // the oldest leave when it holds more than `bytesMax`, but for the newest of all. Frames that are
-// applied leave earlier, because reusing their memory is much cheaper than touching fresh memory.
+// applied leave first and earlier, because reusing their memory is much cheaper than touching fresh
+// memory.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/shared_bytes.h"
 
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <map>
 #include <utility>
 
@@ -18,51 +19,55 @@ public:
 
     void add(ShardId shard, FrameNo n, SharedBytes sealed)
     {
+        // So many bytes stay for followers, and for a replay after a move.
+        constexpr std::uint64_t kKeptBytes = 8U << 20U;
+        if (const auto known = frames_.find({shard, n}); known != frames_.end()) erase(known);
         bytes_ += sealed.size();
-        frames_[{shard, n}] = std::move(sealed);
-        order_.emplace_back(shard, n);
-        while (order_.size() > 1 && (bytes_ > bytesMax_ || oldestIsSpare())) {
-            const auto oldest = frames_.find(order_.front());
-            order_.pop_front();
-            if (oldest == frames_.end()) continue;
-            const auto [itsShard, itsN] = oldest->first;
-            const auto mark = applied_.find(itsShard);
-            if (mark != applied_.end() && mark->second <= itsN) applied_.erase(mark);
-            bytes_ -= oldest->second.size();
-            frames_.erase(oldest);
-        }
+        frames_[{shard, n}] = {std::move(sealed), waiting_.insert(waiting_.end(), {shard, n})};
+        while (!applied_.empty() && bytes_ > std::min(kKeptBytes, bytesMax_))
+            erase(frames_.find(applied_.front()));
+        while (waiting_.size() > 1 && bytes_ > bytesMax_)
+            erase(frames_.find(waiting_.front()));
     }
     // The shard's owner has applied its frames up to `n`.
     void applied(ShardId shard, FrameNo n)
     {
-        if (frames_.contains({shard, n}))
-            applied_[shard] = n;
-        else
-            applied_.erase(shard);
+        auto place = applied_.end();
+        for (auto it = frames_.upper_bound({shard, n}); it != frames_.begin();) {
+            Cached& frame = (--it)->second;
+            if (it->first.first != shard || std::exchange(frame.isApplied, true)) return;
+            applied_.splice(place, waiting_, frame.place);
+            place = frame.place;
+        }
     }
     // Null when the frame has left, or never came.
     const SharedBytes* find(ShardId shard, FrameNo n) const
     {
         const auto it = frames_.find({shard, n});
-        return it == frames_.end() ? nullptr : &it->second;
+        return it == frames_.end() ? nullptr : &it->second.sealed;
     }
     std::uint64_t bytes() const { return bytes_; }
 
 private:
-    bool oldestIsSpare() const
+    using Key = std::pair<ShardId, FrameNo>;
+    struct Cached {
+        SharedBytes sealed;
+        std::list<Key>::iterator place;
+        bool isApplied = false;
+    };
+
+    void erase(std::map<Key, Cached>::iterator frame)
     {
-        // So many bytes stay for followers, and for a replay after a move.
-        constexpr std::uint64_t kKeptBytes = 8U << 20U;
-        if (bytes_ <= kKeptBytes) return false;
-        const auto found = applied_.find(order_.front().first);
-        return found != applied_.end() && found->second >= order_.front().second;
+        bytes_ -= frame->second.sealed.size();
+        (frame->second.isApplied ? applied_ : waiting_).erase(frame->second.place);
+        frames_.erase(frame);
     }
 
     std::uint64_t bytesMax_;
     std::uint64_t bytes_ = 0;
-    std::map<std::pair<ShardId, FrameNo>, SharedBytes> frames_;
-    std::deque<std::pair<ShardId, FrameNo>> order_;  // as added
-    std::map<ShardId, FrameNo> applied_;             // names only frames that are cached
+    std::map<Key, Cached> frames_;
+    std::list<Key> waiting_;  // oldest first, as is the next
+    std::list<Key> applied_;
 };
 
 }  // namespace foreshard

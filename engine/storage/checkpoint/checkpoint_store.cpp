@@ -321,7 +321,8 @@ void CheckpointStore::Stream::add(Pieces state, Bytes outputs)
 }
 
 void CheckpointStore::Stream::finish(CheckpointInfo info, Pieces state,
-                                     std::function<void(Result<CheckpointInfo>)> done, Bytes outputs)
+                                     std::function<void(Result<CheckpointInfo>)> done,
+                                     Bytes outputs)
 {
     FS_CHECK(!state.empty());
     add(std::move(state), std::move(outputs));
@@ -331,7 +332,8 @@ void CheckpointStore::Stream::finish(CheckpointInfo info, Pieces state,
     info.position = info_.position;
     info.bytes = info_.bytes;
     info.crc = checksumOf(checksums_);
-    written_->finished = store_.lifetime_.guard([&store = store_, info, done](const Status& status) {
+    written_->finished = store_.lifetime_.guard([&store = store_, info,
+                                                 done](const Status& status) {
         if (!status.ok()) return done(status.error());
         store.rowFiles_.whenDurable([info, done](const Status& rows) {
             rows.ok() ? done(info) : done(rows.error());

@@ -161,8 +161,9 @@ Status Journal::appendMore(Pieces envelopes, File::Done done)
     FS_CHECK(options_.fresh);
     FS_TRY_STATUS(writer_.status());
     bytes_[current_] += sizeOf(envelopes);
-    writer_.appendMore(std::move(envelopes),
-                       [done = std::move(done)](const Status& status, const Pieces&) { done(status); });
+    writer_.appendMore(
+        std::move(envelopes),
+        [done = std::move(done)](const Status& status, const Pieces&) { done(status); });
     return {};
 }
 
@@ -207,11 +208,16 @@ void Journal::proveNow()
     write({}, [](const Status&) {});
 }
 
+Result<Bytes> Journal::readBytes(JournalPosition at, std::uint64_t bytes)
+{
+    FS_TRY(const File* const file, reading_.open(env_.disk, pathOf(at.segment)));
+    return file->read(at.position, bytes);
+}
+
 Result<Bytes> Journal::read(JournalPosition at, std::uint64_t bytes)
 {
     const std::string path = pathOf(at.segment);
-    FS_TRY(const File* const file, reading_.open(env_.disk, path));
-    FS_TRY(Bytes data, file->read(at.position, bytes));
+    FS_TRY(Bytes data, readBytes(at, bytes));
     const Result<EnvelopeView> envelope = openEnvelope(data);
     if (!envelope.ok() || envelope->size != bytes) {
         return damagedSegment(

@@ -64,6 +64,7 @@ public:
     // The whole envelope at `at`, checked. Its segment stays open until filesThere(): whoever
     // replays comes back for the next one.
     Result<Bytes> read(JournalPosition at, std::uint64_t bytes);
+    Result<Bytes> readBytes(JournalPosition at, std::uint64_t bytes);  // unchecked
     // Cuts everything from `at` on, in all segments. REQUIRES: no append under way.
     Status cut(JournalPosition at);
     // Removes whole segments with a number below `segment`; never the current one.

@@ -2,6 +2,7 @@
 
 #include "engine/common/wire/codec.h"
 #include "engine/storage/box/box_segments.h"
+#include "engine/storage/box/stored_frame.h"
 
 #include <set>
 
@@ -56,7 +57,7 @@ Result<std::vector<LoggedBatch>> readUnloggedBatches(const RestoreContext& conte
             const FramePlace& place = entry.place;
             const std::string path = segmentPath(context.data.box(place.box), place.segment);
             FS_TRY(const File* file, open[place.box].open(context.disk, path));
-            FS_TRY(Bytes bytes, file->read(place.position, place.size));
+            FS_TRY(Bytes bytes, readStoredFrame(*file, place));
             frames.at(entry.part) = std::move(bytes);
         }
     }

@@ -121,7 +121,8 @@ public:
                 for (std::size_t row = 0; row < count; ++row) {
                     rows.next();
                     for (const SqlTable::Column& column : table.columns)
-                        bindCell(*prepared_, column, rows.cell(column), std::exchange(room, room + kScalarTextMax));
+                        bindCell(*prepared_, column, rows.cell(column),
+                                 std::exchange(room, room + kScalarTextMax));
                 }
                 const Status status = prepared_->run();
                 if (!status.ok() && status.error().code == Errc::kGap)

@@ -212,7 +212,7 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
             routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
             nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
         }
-        if (!batches.empty()) addStageFrames(batches, fromSource, routing, out);
+        if (!batches.empty()) addStageFrames(batches, records, routing, out);
         out.valueErrors.push_back(std::move(values.errors));
     }
     return {};

@@ -3,6 +3,7 @@
 #include "engine/common/base/split_mix.h"
 #include "engine/common/model/key_hash.h"
 #include "engine/common/wire/column_codec.h"
+#include "engine/common/wire/linked_frame.h"
 #include "engine/query/pipeline/stage_frame.h"
 
 #include <algorithm>
@@ -15,6 +16,9 @@ namespace {
 constexpr std::uint64_t kSourceFrameFactor = 2;  // like kStageFrameFactor
 // Frames with short rows are mostly packed numbers, which do not compress.
 constexpr std::size_t kCompressibleRowBytes = 48;
+// A linked frame is read together with all source frames of its batch, so it must be worth that.
+constexpr std::size_t kLinkedFrameBytes = 16U << 10U;
+constexpr std::size_t kLinkedRowBytes = 32;
 
 // The rows of one input, sorted by shard.
 class RowsByShard {
@@ -46,9 +50,9 @@ private:
 
 class StageFramer {
 public:
-    StageFramer(std::span<const sql::RowBatch> inputs, bool byOrigin, const Routing& routing,
-                CutBlock& out)
-        : inputs_(inputs), byOrigin_(byOrigin), routing_(routing), out_(out)
+    StageFramer(std::span<const sql::RowBatch> inputs, const RecordColumns* records,
+                const Routing& routing, CutBlock& out)
+        : inputs_(inputs), records_(records), routing_(routing), out_(out)
     {
     }
 
@@ -76,7 +80,7 @@ private:
         const auto rank = [&](const sql::RowList& list) -> std::uint64_t {
             if (list.empty()) return UINT64_MAX;
             const auto input = static_cast<std::size_t>(&list - rows.data());
-            return byOrigin_ ? inputs_[input].origins[list.front()] : input;
+            return records_ != nullptr ? inputs_[input].origins[list.front()] : input;
         };
         for (; count > 0; --count) {
             sql::RowList& next = *std::ranges::min_element(rows, {}, rank);
@@ -88,19 +92,40 @@ private:
         return taken;
     }
 
+    Bytes link(BytesView plain) const
+    {
+        constexpr std::size_t kTextBytesMin = 12;
+        FrameLinker linker;
+        encoder_.forEachText([&](std::size_t at, BytesView text, Offset origin) {
+            if (text.size() < kTextBytesMin) return;
+            const std::uint64_t record = origin - records_->firstOffset;
+            const BytesView raw = records_->raw[record];
+            if (liesWithin(text, raw))
+                linker.link(at, text.size(), record,
+                            static_cast<std::size_t>(text.data() - raw.data()));
+        });
+        return linker.finish(plain);
+    }
+
     void addPrepared(ShardId shard, std::size_t rows, std::size_t bytes)
     {
         BoxFrame& frame = out_.frames.emplace_back();
         frame.frame.header.shard = shard;
         frame.unsealed = UnsealedFrame(bytes, [this](char* to) { encoder_.write(to); });
-        if (compress_ && bytes >= rows * kCompressibleRowBytes)
+        if (links_ && routing_.links
+            && bytes >= std::max(kLinkedFrameBytes, rows * kLinkedRowBytes)) {
+            frame.linked = link(frame.unsealed.records());
+            links_ = !frame.linked.empty();
+        }
+        if (compress_ && frame.linked.empty() && bytes >= rows * kCompressibleRowBytes)
             compress_ = frame.unsealed.compress();
         out_.loads.push_back(
             {{static_cast<std::uint32_t>(rows)}, {static_cast<std::uint32_t>(bytes)}});
     }
 
     std::span<const sql::RowBatch> inputs_;
-    bool byOrigin_;
+    const RecordColumns* records_;
+    bool links_ = records_ != nullptr;
     const Routing& routing_;
     CutBlock& out_;
     bool compress_ = routing_.compress;
@@ -172,8 +197,8 @@ void addSourceFrames(RecordColumns& records, const Routing& routing, CutBlock& o
     records.texts = std::move(fields);
 }
 
-void addStageFrames(std::span<const sql::RowBatch> inputs, bool byOrigin, const Routing& routing,
-                    CutBlock& out)
+void addStageFrames(std::span<const sql::RowBatch> inputs, const RecordColumns* records,
+                    const Routing& routing, CutBlock& out)
 {
     FS_CHECK(routing.sharder != nullptr);
     std::vector<RowsByShard> sorted;
@@ -182,7 +207,7 @@ void addStageFrames(std::span<const sql::RowBatch> inputs, bool byOrigin, const 
         sorted.emplace_back(input, *routing.sharder);
         sampleSlots(input, *routing.sharder, out);
     }
-    StageFramer framer(inputs, byOrigin, routing, out);
+    StageFramer framer(inputs, records, routing, out);
     std::vector<sql::RowList> rows(inputs.size());
     for (ShardId shard; shard <= routing.sharder->highestShard(); ++shard.value) {
         for (std::size_t i = 0; i < inputs.size(); ++i)

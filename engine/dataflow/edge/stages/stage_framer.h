@@ -12,10 +12,11 @@ inline constexpr std::uint64_t kStageFrameFactor = 16;
 // Adds the frames of stage 0, which hold the records without their fields.
 void addSourceFrames(RecordColumns& records, const Routing& routing, CutBlock& out);
 
-// Adds the frames of one stage, given the rows of each input with their slots. `byOrigin`: the
-// origins ascend, and a shard's frames must keep that order across the inputs.
-void addStageFrames(std::span<const sql::RowBatch> inputs, bool byOrigin, const Routing& routing,
-                    CutBlock& out);
+// Adds the frames of one stage, given the rows of each input with their slots. `records`: the block
+// that the rows come from, or null. Their origins then ascend, and a shard's frames keep that order
+// across the inputs.
+void addStageFrames(std::span<const sql::RowBatch> inputs, const RecordColumns* records,
+                    const Routing& routing, CutBlock& out);
 
 // A stage frame without rows.
 UnsealedFrame emptyStageFrame();

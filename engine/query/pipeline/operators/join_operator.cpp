@@ -426,8 +426,8 @@ void setTimeBounds(const JoinOperator& operation, JoinSettings& join)
 void chooseLayout(JoinSide& side, const StageInput& other, bool timed, bool isCompact)
 {
     const bool hashed = side.input.retracts || side.distinct;
-    side.layout =
-        isCompact ? JoinLayout::of(hashed, timed, side.preserved) : JoinLayout::of(true, true, true);
+    side.layout = isCompact ? JoinLayout::of(hashed, timed, side.preserved)
+                            : JoinLayout::of(true, true, true);
     side.layout.hashed = hashed;
     side.layout.growsPages = isCompact;
     const ColumnList& key = side.input.key;

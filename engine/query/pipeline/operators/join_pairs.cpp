@@ -22,7 +22,8 @@ void JoinPairs::appendColumns(RowBatch& out) const
         (to++)->append(column, rows);
     };
     for (const bool own : {side_ == 0, side_ == 1}) {
-        for (const Column& column : std::span(input_.columns).first(own ? input_.columns.size() : 0))
+        for (const Column& column :
+             std::span(input_.columns).first(own ? input_.columns.size() : 0))
             add(column, rows_);
         if (own) continue;
         for (const auto [isStored, column] : other_.sources)

@@ -95,7 +95,7 @@ bool hasLateRows(const GroupOperator& group, const StageInput& input, const RowB
     return isLate;
 }
 
-// Differences between neighbours, with the sign in the lowest bit.
+// As differences between neighbours.
 TextColumn originsByGroup(const KeyGroups& groups, const RowBatch& rows, ValueContext& values)
 {
     TextColumn texts;
@@ -105,13 +105,9 @@ TextColumn originsByGroup(const KeyGroups& groups, const RowBatch& rows, ValueCo
         list.clear();
         char* to = list.room(groups.rows(group).size() * kVarintBytesMax);
         std::uint64_t previous = 0;
-        for (const std::uint32_t row : groups.rows(group)) {
-            const std::uint64_t step = rows.origins[row] - std::exchange(previous, rows.origins[row]);
-            std::uint64_t code = (step << 1U) ^ (0 - (step >> 63U));
-            for (; code >= kVarintMore; code >>= 7U)
-                *to++ = static_cast<char>(code | kVarintMore);
-            *to++ = static_cast<char>(code);
-        }
+        for (const std::uint32_t row : groups.rows(group))
+            to = writeVarint(
+                to, foldSign(rows.origins[row] - std::exchange(previous, rows.origins[row])));
         list.commit(to);
         texts.push_back(values.keep(list.view()));
     }
@@ -235,8 +231,7 @@ RowBatch membersOfPartials(const RowBatch& partials)
         std::uint64_t origin = 0;
         for (NumberReader list(partials.columns[columns].texts[row]);
              list.ok() && !list.rest().empty();) {
-            const std::uint64_t code = takeVarint(list);
-            origins.push_back(origin += (code >> 1U) ^ (0 - (code & 1U)));
+            origins.push_back(origin += unfoldSign(takeVarint(list)));
             rows.push_back(row);
         }
     }

@@ -17,7 +17,8 @@ MadeOperator makePartialGroups(const Stage& stage, const GroupOperator& operatio
 
 // Replaces rows on their way into `stage` by partial rows, if that leaves far fewer of them and
 // changes no result. Their texts live in `values`.
-void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows, ValueContext& values);
+void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows,
+                  ValueContext& values);
 inline bool isPreaggregated(const RowBatch& rows, const StageInput& input)
 {
     return rows.columns.size() == input.columns.size() + kPreaggregateTypes.size();

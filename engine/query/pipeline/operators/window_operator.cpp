@@ -55,7 +55,7 @@ struct WindowSettings {
     WindowDistinct::Method distinctMethod = WindowDistinct::Method::kRescan;
     bool hasDistinct = false;
     bool keepsTotals = false;  // in PaneTotals
-    bool isUnion;  // one input's watermark may not close the windows of the others
+    bool isUnion;              // one input's watermark may not close the windows of the others
     bool merges;
 };
 

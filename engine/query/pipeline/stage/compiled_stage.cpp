@@ -3,10 +3,10 @@
 #include "engine/query/pipeline/operators/fan_out.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
+#include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/stage/deferred_input.h"
 #include "engine/query/pipeline/stage/overflow_queue.h"
 #include "engine/query/pipeline/stage/view_rows.h"
-#include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/state/keyed_state.h"
 

@@ -6,7 +6,10 @@
 namespace foreshard::sql {
 
 DeferredInput::DeferredInput(const Stage& stage, const StageOperator& operation, StageWork& work)
-    : stage_(stage), operator_(operation), work_(work), queues_(work.state, kDeferredHeadTag, work.budget.limit)
+    : stage_(stage),
+      operator_(operation),
+      work_(work),
+      queues_(work.state, kDeferredHeadTag, work.budget.limit)
 {
     for (const StageInput& input : stage.inputs) {
         emptySides_.resize(std::max<std::size_t>(emptySides_.size(), input.side + 1U));

@@ -91,13 +91,16 @@ void collect(const RowBatch& rows, RowsBySlot& all)
 }
 
 // Row n of table t has k = n % 7 and the time n seconds.
-std::unique_ptr<LocalRun> runLocally(const std::string& query, const LocalOptions& options)
+std::unique_ptr<LocalRun> runLocally(const std::string& query, const LocalOptions& options,
+                                     bool isRevised = true)
 {
-    const Plan plan = compileSql(
-                          "CREATE TABLE t (k BIGINT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - "
-                          "INTERVAL '1' SECOND) WITH (uri = 'csv:t.csv');"
-                          + query)
-                          .value();
+    Plan plan = compileSql(
+                    "CREATE TABLE t (k BIGINT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - "
+                    "INTERVAL '1' SECOND) WITH (uri = 'csv:t.csv');"
+                    + query)
+                    .value();
+    for (Stage& stage : plan.stages)
+        stage.isRevised = stage.isRevised && isRevised;
     std::unique_ptr<LocalRun> run = LocalRun::start(plan, {}, options).value();
     RowBatch block(plan.sources[0].columns);
     for (std::uint32_t n = 0; n < 200; ++n) {
@@ -110,6 +113,17 @@ std::unique_ptr<LocalRun> runLocally(const std::string& query, const LocalOption
     }
     FS_CHECK(run->finish().ok());
     return run;
+}
+
+std::multiset<Bytes> packedRowsOf(const RowBatch& rows)
+{
+    std::multiset<Bytes> all;
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+        Bytes packed;
+        packRow(rows, row, allColumns(rows.columns.size()), packed);
+        all.insert(packed);
+    }
+    return all;
 }
 
 }  // namespace
@@ -211,7 +225,7 @@ private Q_SLOTS:
         const auto applyFrame = [&](KeyedState& state, RowBatch rows) {
             EntryStore store(state);
             ValueContext values;
-            OverflowQueue(store, kFrameRows * kRowBytes).limit(rows, values);
+            OverflowQueue(store, kFrameRows * kRowBytes).exchange(rows, values);
             collect(rows, sent);
             largest = std::max(largest, rows.size());
             return rows.size();
@@ -249,6 +263,35 @@ private Q_SLOTS:
             rows.insert(some.columns[0].cells.begin(), some.columns[0].cells.end());
         });
         QVERIFY((rows == std::multiset<std::int64_t>{1, 1, 3}));
+    }
+
+    void revisedStages_inPortionsAndThroughRestores_giveTheRowsOfEarlierPlans()
+    {
+        const std::string hop =
+            " FROM hop(t, ts, INTERVAL '2' SECOND, INTERVAL '50' SECOND) GROUP BY k % 2, "
+            "window_start, window_end";
+        for (const std::string& query : std::vector<std::string>{
+                 "SELECT a.ts, b.ts FROM t a JOIN t b USING (k)",
+                 "SELECT a.ts, b.ts FROM t a FULL JOIN t b ON a.k = b.k + 2 AND a.ts < b.ts",
+                 "SELECT a.ts, b.ts FROM t a LEFT JOIN t b ON a.k = b.k + 1 AND b.ts BETWEEN a.ts "
+                 "AND a.ts + INTERVAL '30' SECOND",
+                 "SELECT ts, n FROM t JOIN (SELECT k, count(*) AS n FROM t GROUP BY k) c USING (k)",
+                 "SELECT ts FROM t WHERE k NOT IN (SELECT count(*) % 7 FROM t)",
+                 "SELECT window_end, count(*), min(ts), max(k), sum(k)" + hop,
+                 "SELECT window_end, count(DISTINCT k), max(DISTINCT k), sum(DISTINCT k)" + hop,
+                 "SELECT window_start, k, min(ts) FROM tumble(t, ts, INTERVAL '20' SECOND) GROUP "
+                 "BY "
+                 "k, window_start, window_end",
+                 "SELECT ts, max(k) OVER (ORDER BY ts ROWS 4 PRECEDING) FROM t"}) {
+            const auto wanted = packedRowsOf(runLocally(query, {}, false)->rows(0));
+            QVERIFY2(wanted.size() > 50, query.c_str());
+            for (const LocalOptions& options : {LocalOptions{}, LocalOptions{true, 5, 2000}}) {
+                const std::unique_ptr<LocalRun> run = runLocally(query, options);
+
+                QVERIFY2(packedRowsOf(run->rows(0)) == wanted, query.c_str());
+                QCOMPARE(run->late() + run->unmatched(), std::uint64_t{0});
+            }
+        }
     }
 
     void localRun_withRestoresAndSmallFrames_givesTheSameRows()

@@ -87,7 +87,8 @@ struct Framed {
         Routing routing{std::make_shared<Sharder>(), nullptr, frameBytes};
         routing.compress = true;
         FS_CHECK(routing.sharder->assign(twoStages().shards, RoutingMode::kKeyed).ok());
-        addStageFrames(inputs, true, routing, cut);
+        const RecordColumns records;
+        addStageFrames(inputs, &records, routing, cut);
     }
 
     sql::Stage stage;

@@ -1,0 +1,160 @@
+"""Jobs stay exact on the paths that only large blocks and large states take."""
+import csv
+import json
+import os
+import random
+import signal
+import sqlite3
+import unittest
+from unittest import mock
+
+from postgres import Postgres
+from program import ProgramTest, rows_of
+
+START = 1_772_359_200_000
+TABLE = """CREATE TABLE t (id BIGINT, ts TIMESTAMP, k TEXT, v BIGINT, note TEXT{})
+    WITH (path = 'in.csv');"""
+TIMED = TABLE.format(", WATERMARK FOR ts AS ts - INTERVAL '1' SECOND")
+FIGURES = "count(*), count(v), sum(v), min(v), max(note), count(*) FILTER (WHERE v > 50)"
+
+
+class LargeBlocks(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.chance, self.count = random.Random(1), 0
+        self.oracle = sqlite3.connect(":memory:")
+        self.addCleanup(self.oracle.close)
+        self.oracle.execute("CREATE TABLE t (id, ts, k, v, note)")
+        self.append("in.csv", "id,ts,k,v,note")
+
+    def feed(self, count):
+        rows = [(n, START + n + self.chance.randrange(900), self.chance.choice([None, *"abcdefg"]),
+                 self.chance.choice([None, self.chance.randrange(100)]),
+                 self.chance.randbytes(30).hex()) for n in range(self.count, self.count + count)]
+        self.count += count
+        self.oracle.executemany("INSERT INTO t VALUES (?, ?, ?, ?, ?)", rows)
+        with open(self.folder / "in.csv", "a") as file:
+            csv.writer(file, lineterminator="\n").writerows(rows)
+
+    def assert_rows(self, rows, query):
+        wanted = (["" if one is None else str(one) for one in row]
+                  for row in self.oracle.execute(query))
+        self.assertTrue(sorted(rows) == sorted(wanted), query)
+
+    def view(self, name):
+        return self.results("--view", name)[1:]
+
+    def crash_at(self, point, *job):
+        with mock.patch.dict(os.environ, FORESHARD_CRASH_AT=point):
+            engine = self.start(*job)
+        self.assertEqual(engine.wait(120), -signal.SIGKILL, point)
+
+    def megabytes(self, folder):
+        return sum(path.stat().st_size for path in (self.folder / folder).rglob("*.seg")) / 1e6
+
+    def test_workers_pre_aggregate_without_changing_results_counts_or_trails(self):
+        self.feed(30_000)
+        job = "--query", TIMED + f"""
+            CREATE MATERIALIZED VIEW keyed AS SELECT k, {FIGURES} FROM t GROUP BY k;
+            CREATE MATERIALIZED VIEW overall AS SELECT {FIGURES} FROM t;
+            CREATE MATERIALIZED VIEW tumbling AS SELECT k, {FIGURES}
+                FROM tumble(t, ts, INTERVAL '2' SECOND) GROUP BY k, window_start, window_end;
+            CREATE MATERIALIZED VIEW hopping AS SELECT {FIGURES}
+                FROM hop(t, ts, INTERVAL '2' SECOND, INTERVAL '4' SECOND)
+                GROUP BY window_start, window_end"""
+        self.crash_at("frame.apply.after:3", *job)
+        stages = json.loads(self.finish(*job).stdout)["stages"]
+        self.assertEqual({(stage["rows_in"], stage["late"]) for stage in stages}, {(30_000, 0)})
+        self.assert_rows(self.view("keyed"), f"SELECT k, {FIGURES} FROM t GROUP BY k")
+        self.assert_rows(self.view("overall"), f"SELECT {FIGURES} FROM t")
+        self.assert_rows(self.view("tumbling"), f"SELECT k, {FIGURES} FROM t GROUP BY k, ts / 2000")
+        self.assert_rows(self.view("hopping"), f"""SELECT {FIGURES} FROM t,
+            (SELECT 0 AS back UNION SELECT 1) GROUP BY ts / 2000 - back""")
+        trail = self.call("locate", "--data", "data", "--offset", 12_345).stdout
+        self.assertEqual(trail.count("(pre-aggregated)"), 4, trail)
+
+    def test_a_block_with_a_late_row_is_not_pre_aggregated(self):
+        self.feed(10_000)
+        self.append("in.csv", f"-1,{START},a,1,late")
+        self.feed(10_000)
+        done = self.finish("--query", TIMED + """SELECT count(*)
+            FROM tumble(t, ts, INTERVAL '2' SECOND) GROUP BY window_start, window_end""")
+        self.assertEqual(json.loads(done.stdout)["stages"][0]["late"], 1)
+        self.assert_rows(self.view("result"), "SELECT count(*) FROM t GROUP BY ts / 2000")
+
+    def test_texts_are_stored_once_and_replayed_from_their_source_records(self):
+        job = "--query", TABLE.format("") + """CREATE TABLE o WITH (path = 'o.csv', plain = 'true');
+            INSERT INTO o SELECT note, id, k FROM t"""
+        for point in "batch.durable:1", "frame.apply.after:4", "write.half:9", "sync.after:14":
+            self.feed(20_000)
+            self.crash_at(point, *job)
+        self.finish(*job)
+        header, *rows = rows_of(self.read("o.csv"))
+        self.assertEqual(header, ["note", "id", "k"])
+        self.assert_rows(rows, "SELECT note, id, k FROM t")
+        size = len(self.read("in.csv")) / 1e6
+        self.assertLess(self.megabytes("data/box"), 1.5 * size)
+        self.call("verify", "--data", "data")
+        self.assertIn("no checksums", self.call("sink", "--verify", "o.csv", code=2).stderr)
+        self.call("resink", "--data", "data", "--sink", "csv:o.csv?plain=true")
+        self.assert_rows(rows_of(self.read("o.csv"))[1:], "SELECT note, id, k FROM t")
+
+    def test_plain_json_has_only_the_columns_and_a_file_keeps_its_form(self):
+        self.append("in.csv", f'1,{START},"a""b",,x')
+        job = "--query", TABLE.format("") + "SELECT k, v AS _n, ts FROM t", "--sink"
+        self.finish(*job, "jsonl:o.jsonl?plain=true")
+        self.assertEqual(self.read("o.jsonl"),
+                         '{"k":"a\\"b","_n":null,"ts":"2026-03-01T10:00:00.000Z"}\n')
+        self.assertIn("contains plain jsonl", self.finish(*job, "jsonl:o.jsonl", code=2).stderr)
+
+    def test_large_checkpoints_of_shards_that_share_a_node_restore(self):
+        query = "SELECT note, id, count(*) FROM t GROUP BY 1, 2"
+        job = "--nodes", "1", "--shards", "2", "--query", TABLE.format("") + query
+        self.feed(130_000)
+        self.crash_at("checkpoint.store.before:2", *job, "--policy", "fixed:500")
+        self.finish(*job)
+        self.assertGreater(self.megabytes("data/checkpoint"), 12)
+        self.feed(10)
+        self.finish(*job)
+        self.call("verify", "--data", "data")
+        self.assert_rows(self.view("result"), query)
+
+    def test_the_status_names_the_stage_and_key_that_multiply_rows(self):
+        self.append("in.csv", *(f"{n},{START},{'hot' if n % 2 else n},1,x" for n in range(1000)))
+        query = TABLE.format("") + "SELECT count(*) FROM t JOIN t u USING (k)"
+        done = self.finish("--query", query)
+        self.assertEqual(self.view("result"), [["250500"]])
+        stage = json.loads(done.stdout)["stages"][0]
+        self.assertEqual((stage["multiplies_rows"], stage["fan_out_key"]), (True, "hot"))
+        self.assertRegex(done.stderr, "join-1.* multiplies rows.* key hot")
+
+
+class Copy(ProgramTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = Postgres(cls)
+
+    def load(self, table, *notes):
+        with open(self.folder / "in.csv", "w") as file:
+            csv.writer(file).writerows([("id", "note"), *enumerate(notes)])
+        self.finish("--query", f"""CREATE TABLE t (id BIGINT, note TEXT) WITH (path = 'in.csv');
+            CREATE TABLE {table} WITH (connector = 'postgres', url = '{self.server.conninfo}');
+            INSERT INTO {table} SELECT * FROM t""")
+
+    def test_texts_arrive_unchanged(self):
+        self.server.sql("""CREATE TABLE texts (id int, note text, command text
+            DEFAULT substr(current_query(), 1, 4))""")
+        notes = "a\tb", "\\N", "\\.", "line\nbreak", "back\\slash", "Zoë"
+        self.load("texts", *notes)
+        stored = self.server.sql("SELECT jsonb_agg(ARRAY[command, note] ORDER BY id) FROM texts")
+        self.assertEqual(json.loads("".join(stored)), [["COPY", note] for note in notes])
+
+    def test_a_rule_still_applies(self):
+        self.server.sql("""CREATE TABLE ruled (id int, note text); CREATE TABLE seen (note text);
+            CREATE RULE also AS ON INSERT TO ruled DO ALSO INSERT INTO seen VALUES (NEW.note)""")
+        self.load("ruled", "x")
+        self.assertEqual("".join(self.server.sql("SELECT note FROM seen")).strip(), "x")
+
+
+if __name__ == "__main__":
+    unittest.main()
