@@ -4,6 +4,7 @@
 #include "app/host/partition_hooks.h"
 #include "app/host/predictor_model.h"
 #include "app/host/state_memory.h"
+#include "engine/common/model/job_traits.h"
 #include "engine/common/base/crc32c.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/query/pipeline/table/describe_job.h"
@@ -60,7 +61,7 @@ std::uint64_t outputWindowBytes(std::uint32_t shards)
 // copy to recover from, a frame is as safe as a checkpoint, and its outputs need not wait for one.
 SinkMode releaseModeOf(const EngineHostOptions& options, Disk& disk)
 {
-    const bool framesAreCommitted = stageCountOf(options.edge.schema) > 0
+    const bool framesAreCommitted = traitsOf(options.edge.schema).logsDerivedRows
                                     && options.edge.boxes.syncEvery == Nanos{0}
                                     && !options.edge.replica && options.partition == nullptr
                                     && disk.repository() == nullptr;
@@ -100,7 +101,7 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
     // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
     // limited.
     if (directory.stream == 0) engine.edge.frameBytes *= 4;
-    engine.edge.boxes.compacts = stageCountOf(options.edge.schema) > 0;
+    engine.edge.boxes.compacts = traitsOf(options.edge.schema).logsDerivedRows;
     if (engine.edge.boxes.compacts && !options.edge.replica && options.partition == nullptr) {
         engine.edge.linksFrames = true;
         // The frames that wait for a node then stay in the cache.
@@ -250,7 +251,7 @@ bool EngineHost::close()
     const bool done = state() == EngineState::kDone;
     if (directory_.lock && (done || (directory_.wasSealed && !began))) {
         const BoxStore::Options& boxes = options_.edge.boxes;
-        const bool shrinks = boxes.compress || stageCountOf(options_.edge.schema) > 0;
+        const bool shrinks = boxes.compress || traitsOf(options_.edge.schema).logsDerivedRows;
         sealDirectory(options_.control.dataDirectory, boxes.syncEvery.count() > 0,
                       options_.control.log, done && shrinks ? options_.compressOn : nullptr,
                       !boxes.compress);

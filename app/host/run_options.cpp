@@ -65,7 +65,7 @@ Result<double> parseRate(const std::string& text)
 }
 
 // "7d", "12h", "30m", "45s"; nothing is no limit.
-Result<std::chrono::milliseconds> parseAge(const std::string& text)
+Result<std::chrono::milliseconds> parseAge(const char* flag, const std::string& text)
 {
     static constexpr std::pair<char, std::int64_t> kUnits[] = {
         {'d', 86'400'000}, {'h', 3'600'000}, {'m', 60'000}, {'s', 1'000}};
@@ -79,7 +79,19 @@ Result<std::chrono::milliseconds> parseAge(const std::string& text)
             if (*last == letter) return std::chrono::milliseconds(number * millis);
         }
     }
-    return invalid("--retain-age", text, "a number with d, h, m or s, such as 7d or 12h");
+    return invalid(flag, text, "a number with d, h, m or s, such as 7d or 12h");
+}
+
+Status setRetention(const RunWords& words, EdgeOptions& edge)
+{
+    edge.boxes.retainBytes = words.retain;
+    FS_TRY(edge.boxes.retainAge, parseAge("--retain-age", words.retainAge));
+    FS_TRY(edge.boxes.derivedAge, parseAge("--retain-derived", words.retainDerived));
+    if (!words.retainDerived.empty() && !traitsOf(edge.schema).logsDerivedRows)
+        return Error{Errc::kInvalid,
+                     "--retain-derived does not apply: only a SQL job has rows between stages: use "
+                     "--retain-age"};
+    return {};
 }
 
 // How long a record may be acknowledged without being on the disk.
@@ -404,8 +416,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     FS_TRY(edge.ratePerSecond, parseRate(words.rate));
     edge.finishAtEnd = words.untilEnd;
     edge.keepOpen = words.keepOpen;
-    edge.boxes.retainBytes = words.retain;
-    FS_TRY(edge.boxes.retainAge, parseAge(words.retainAge));
+    FS_TRY_STATUS(setRetention(words, edge));
     edge.boxes.segmentBytesMax = words.segmentBytes;
     edge.boxes.compress = words.compress;
     FS_TRY(edge.boxes.syncEvery, parseDurability(words.durability));

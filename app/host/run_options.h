@@ -58,6 +58,7 @@ struct RunWords {
     std::uint32_t keepCheckpoints = 0;
     std::string checkpoints;  // the URI of their repository
     std::uint64_t historyBytes = 64U << 20U;
+    std::string retainDerived;
     std::string retainAge;  // "7d", "12h", "30m"; empty: no limit
     std::uint64_t segmentBytes = 64U << 20U;
     bool compress = false;

@@ -35,8 +35,8 @@ std::vector<HelpGroup> jobOptionGroups()
         {"Checkpoints and failover",
          "--policy --checkpoints --keep-checkpoints --standby --members --members-at"},
         {"Storage and retention",
-         "--durability --state-memory --retain-bytes --retain-age --compress --segment-bytes "
-         "--disk-reserve --history-bytes"},
+         "--durability --state-memory --retain-bytes --retain-age --retain-derived --compress "
+         "--segment-bytes --disk-reserve --history-bytes"},
         {"Autoscaling",
          "--autoscale --autoscale-mode --max-wait --late-share --provisioner --provision-timeout"},
         {"Forecasting", "--predictor --model --capacity-model --model-key"},

@@ -185,6 +185,8 @@ void addStorageOptions(CLI::App& command, RunWords& words)
     addOption(command, "--retain-age AGE", words.retainAge,
               "retain checkpointed records this long, e.g. 7d, 12h, 30m; with --retain-bytes, the "
               "stricter limit applies");
+    addOption(command, "--retain-derived AGE", words.retainDerived,
+              "retain the rows between a SQL job's stages this long, and keep the source records");
     addOption(command, "--segment-bytes BYTES", words.segmentBytes,
               "size of a buffer box segment (64 MiB)")
         ->check(CLI::Range(4096U, 1U << 30U));

@@ -228,8 +228,18 @@ class Backups(BackupTest):
         self.start_one(1, "--from", self.backup, *replica, **job)
         self.assert_soon(self.shown, [(k, 2, 1200) for k in keys])
 
+    def test_keys_with_a_time_to_live_are_divided(self):
+        query = self.table + "SET state_ttl = '1 hour';" + SPENT
+        self.orders.send(100)
+        self.run_to_end("data", query=query)
+        self.start_one(2, "--from", self.folder / "data", query=query)
+        self.orders.send(100)
+        self.assert_soon(self.shown, self.spent())
+
     def test_state_that_cannot_be_divided_is_refused_and_the_run_stays(self):
-        query = self.table + "SELECT count(*) AS orders FROM t GROUP BY customer"
+        query = self.table + """SELECT total FROM (SELECT total,
+            row_number() OVER (PARTITION BY customer ORDER BY total) AS place FROM t)
+            WHERE place = 1"""
         self.orders.send(100)
         self.run_to_end("data", query=query)
         self.assertIn("lack the columns of their GROUP BY",

@@ -15,9 +15,9 @@ ORDERS = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, region TEXT, item 
     total DECIMAL(10, 2), WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (uri = 'csv:in.csv');
 """
 # The state of plan version 7.
-PAIRS = """SELECT a.customer, count(*), max(b.total) FROM orders a LEFT JOIN orders b
+SELF_JOIN = """SELECT a.customer, count(*), max(b.total) FROM orders a LEFT JOIN orders b
     ON a.item = b.item AND a.customer = b.customer AND b.total > 900 GROUP BY a.customer"""
-REVISED = ORDERS + PAIRS + """;
+REVISED = ORDERS + SELF_JOIN + """;
 CREATE MATERIALIZED VIEW sliding AS SELECT window_end, min(total), count(DISTINCT customer)
     FROM hop(orders, at, INTERVAL '5' SECOND, INTERVAL '2' MINUTE)
     GROUP BY window_start, window_end;
@@ -166,7 +166,7 @@ CASES = {
     "sql-types-killed": Case(SQL, killed=True, sql=PRECISE, expected={"results": """
         SELECT item, sum(total), count(DISTINCT customer) FROM orders GROUP BY item"""}),
     "sql-revised-killed": Case(SQL, killed=True, sql=REVISED, views=("sliding", "minutes"),
-                               expected={"results": PAIRS}),
+                               expected={"results": SELF_JOIN}),
     "sql-large-blocks": Case("--sql job.sql --nodes 1 --shards 1", sql=LARGE_BLOCKS,
                              views=("copied",)),
     "sql-changes-killed": Case(SQL, killed=True, sql=CHANGES, events=True,

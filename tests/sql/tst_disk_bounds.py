@@ -1,7 +1,9 @@
 """Slow streams and idle shards do not fill the disk, and retained input repairs lost state."""
+import os
 import random
 import signal
 import unittest
+from unittest import mock
 
 from program import ProgramTest
 
@@ -59,6 +61,33 @@ class DiskBounds(ProgramTest):
         self.finish(*SUMS, "--retain-age", "1s")
         self.assert_exact()
 
+    def test_derived_rows_expire_and_source_records_stay(self):
+        job = ("--query", TABLE + """SELECT k, sum(v) FROM (SELECT DISTINCT k, v, n FROM t,
+            unnest(string_to_array('a,b,c,d,e,f,g,h', ',')) AS copies(n)) GROUP BY k""",
+               "--nodes", "1", "--segment-bytes", "65536", "--policy", "fixed:100")
+        self.feed(300)
+        self.finish(*job)
+        first = self.segments()[0]
+        size = first.stat().st_size
+        for point in "rename.before:9", None:
+            with mock.patch.dict(os.environ, {"FORESHARD_CRASH_AT": point} if point else {}):
+                engine = self.start(*job, "--retain-derived", "1s")
+            self.wait_for(lambda e=engine: self.feed(20) or e.poll() is not None
+                          or (not point and first.stat().st_size < size / 4))
+        self.stop(engine)
+        self.finish(*job)
+        wanted = [[key, "8"] for key in sorted(self.keys)]
+        self.assertTrue(sorted(self.results()[1:]) == wanted)
+        self.call("verify", "--data", "data")
+        self.assertEqual(self.call("rebuild", "--data", "data").stdout, self.read("in.csv"))
+        self.assertIn("deleted by --retain-derived",
+                      self.call("locate", "--data", "data", "--offset", 5).stdout)
+        resink = "resink", "--data", "data", "--sink", "csv:o.csv"
+        self.assertIn("deleted by retention", self.call(*resink, code=3).stderr)
+        self.finish(*job, "--reprocess")
+        self.call(*resink)
+        self.assertTrue(sorted(self.results()[1:]) == wanted)
+
     def test_damaged_state_files_are_replayed_across_a_split_and_a_merge(self):
         job = (*SUMS, "--nodes", "2", "--shards", "2", "--state-memory", "1MB",
                "--policy", "fixed:100")
@@ -68,7 +97,8 @@ class DiskBounds(ProgramTest):
             self.wait_for(lambda: (status := self.status())
                           and status["stages"][0]["rows_in"] == len(self.keys))
             self.wait_for(lambda: self.ctl(*command).returncode == 0)
-            self.wait_for(lambda: self.feed(20) or not self.ctl("savepoint", "create", 3, "s").returncode)
+            self.wait_for(lambda: self.feed(20)
+                          or not self.ctl("savepoint", "create", 3, "s").returncode)
             self.ctl("savepoint", "release", "s")
             self.stop(engine)
             for path in (self.folder / "data/state").iterdir():

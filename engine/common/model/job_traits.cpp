@@ -40,7 +40,8 @@ constexpr JobTraits kSqlTraits{.unsupported = kUnsupportedWithSql,
                                .defaultShards = 4,
                                .shardCountSuffix = " per stage",
                                .partitioningOption = "the table option partitioned_by",
-                               .declaresTables = true};
+                               .declaresTables = true,
+                               .logsDerivedRows = true};
 
 }  // namespace
 

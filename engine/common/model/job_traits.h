@@ -37,6 +37,8 @@ struct JobTraits {
     bool declaresTables = false;
     // The output of a frame is limited only if there is a sink, so a sink can change the state.
     bool sinkAffectsState = false;
+    // The buffer boxes also log the rows that enter each stage, and those determine its outputs.
+    bool logsDerivedRows = false;
 
     bool supports(JobCommand command) const;
     // The error tells the user what to do instead.

@@ -8,12 +8,20 @@ namespace foreshard {
 inline constexpr std::uint64_t kStageMagic = 0xFF00'3347'5453'5346;  // "FSSTG3", 00, FF
 inline constexpr std::size_t kStageHeadBytes = 16;                   // magic, rows, inputs
 inline constexpr std::size_t kStageTailBytes = 16;                   // watermark, stream time
+inline constexpr std::uint32_t kExpiredInputs = UINT32_MAX - 1;      // box/expired_rows.h
 
 // These take Frame::records.
 inline bool isStageFrame(BytesView payload)
 {
     return payload.size() >= kStageHeadBytes + kStageTailBytes
            && loadNumber<std::uint64_t>(payload.data()) == kStageMagic;
+}
+
+inline bool isExpiredStageFrame(BytesView payload)
+{
+    constexpr std::size_t kInputsAt = kStageHeadBytes - sizeof kExpiredInputs;
+    return isStageFrame(payload)
+           && loadNumber<std::uint32_t>(payload.data() + kInputsAt) == kExpiredInputs;
 }
 
 // Of all inputs; 0 for any other frame.

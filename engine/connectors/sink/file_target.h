@@ -58,7 +58,7 @@ public:
     void append(const OutputBatch& batch) override;
     std::uint64_t bytesUnderWay() const override
     {
-        return file_->bytesUnderWay() + file_->uncommittedBytes() + heldBytes_;
+        return file_->bytesUnderWay(true) + heldBytes_;
     }
     Status stillThere() override { return file_->stillThere(); }
     Status tick() override;

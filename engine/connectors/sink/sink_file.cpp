@@ -239,7 +239,13 @@ Status SinkFile::redo(Bytes tail)
         for (auto& [id, shard] : shards_)
             shard.durable = std::max(shard.durable, shard.found);
     });
-    if (redoing_) writer_.run([this] { return forgetTail(); }, failed);
+    // The tail is then durable in the file, and the progress file need not keep it.
+    const auto forgetTail = [this]() -> Status {
+        FS_TRY_STATUS(writeProgress(writer_.durable(), false));
+        redoing_ = false;
+        return {};
+    };
+    if (redoing_) writer_.run(forgetTail, failed);
     return writer_.status();
 }
 
@@ -248,13 +254,6 @@ Status SinkFile::cutBack()
     FS_TRY(std::unique_ptr<File> file, env_.disk.open(path(), OpenMode::kAppend));
     if (file->size() > durableBytes_) FS_TRY_STATUS(file->truncate(durableBytes_));
     writer_.adopt(std::move(file));
-    return {};
-}
-
-Status SinkFile::forgetTail()
-{
-    FS_TRY_STATUS(writeProgress(writer_.durable(), false));
-    redoing_ = false;
     return {};
 }
 
@@ -341,26 +340,22 @@ void SinkFile::write(Bytes text, std::function<void()> durable)
 {
     underWayBytes_ += text.size();
     writer_.append({std::move(text)}, [this, durable = std::move(durable)](const Status& status,
-                                                                           const Pieces& written) {
+                                                                           const Pieces& pieces) {
         if (failed_) return;
         if (!status.ok()) return fail(status.error());
         durable();
-        count(written.front());
+        const Bytes& written = pieces.front();
+        underWayBytes_ -= written.size();
+        durableBytes_ += written.size();
+        newCrc_ = durableBytes_ > progress_.bytes ? crc32c(written, newCrc_) : 0;
+        unbound_ = false;
+        if (isPlain(format())) {
+            commitSoon();
+        } else if (durableBytes_ - progress_.bytes >= options_.progressEveryBytes) {
+            if (const Status noted = noteProgress(); !noted.ok()) return fail(noted.error());
+        }
+        onDurable_();
     });
-}
-
-void SinkFile::count(const Bytes& text)
-{
-    underWayBytes_ -= text.size();
-    durableBytes_ += text.size();
-    newCrc_ = durableBytes_ > progress_.bytes ? crc32c(text, newCrc_) : 0;
-    unbound_ = false;
-    if (isPlain(format())) {
-        commitSoon();
-    } else if (durableBytes_ - progress_.bytes >= options_.progressEveryBytes) {
-        if (const Status noted = noteProgress(); !noted.ok()) return fail(noted.error());
-    }
-    onDurable_();
 }
 
 void SinkFile::commitSoon()
@@ -368,7 +363,7 @@ void SinkFile::commitSoon()
     if (std::exchange(commitPosted_, true)) return;
     const auto commit = lifetime_.guard([this] {
         commitPosted_ = false;
-        if (failed_ || uncommittedBytes() == 0) return onDurable_();
+        if (failed_ || durableBytes_ == progress_.bytes) return onDurable_();
         if (const Status there = stillThere(); !there.ok()) return fail(there.error());
         const Status noted = writeProgress(durableBytes_, false);
         unbound_ = !noted.ok() && noted.error().code == Errc::kNoSpace;

@@ -78,11 +78,11 @@ public:
     const std::string& path() const { return options_.path; }
     SinkFormat format() const { return options_.format; }
     std::uint64_t durableBytes() const { return durableBytes_; }
-    std::uint64_t bytesUnderWay() const { return underWayBytes_; }
-    // Synced, but not yet named by the progress file of a plain file.
-    std::uint64_t uncommittedBytes() const
+    // With `uncommitted`: also those of a plain file that its progress file does not name yet.
+    std::uint64_t bytesUnderWay(bool uncommitted = false) const
     {
-        return isPlain(format()) ? durableBytes_ - progress_.bytes : 0;
+        const bool counts = uncommitted && isPlain(format());
+        return underWayBytes_ + (counts ? durableBytes_ - progress_.bytes : 0);
     }
     std::uint64_t rows() const { return rows_; }
     // False after a start, while rows that were there before are written again.
@@ -109,15 +109,11 @@ private:
     // beyond any later sync, so it is not relied on.
     Status redo(Bytes tail);
     Status cutBack();
-    // The tail is durable in the file, and the progress file need not keep it.
-    Status forgetTail();
     SinkProgress progressAt(std::uint64_t bytes) const;
     Status writeProgress(std::uint64_t bytes, bool cut);
     Status note(const SinkProgress& progress);
     // `durable` says what that means for the rows in it.
     void write(Bytes text, std::function<void()> durable);
-    // The oldest text that was under way is durable.
-    void count(const Bytes& text);
     // One progress file commits all rows of a plain file that were synced meanwhile.
     void commitSoon();
     void fail(const Error& error);

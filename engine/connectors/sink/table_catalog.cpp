@@ -230,8 +230,8 @@ Status readPostgresTable(SqlConnection& connection, const SqlTableName& name, Ca
         table.withoutReplicaIdentity.push_back(
             {sqlName(one[0]) + '.' + sqlName(one[1]), isSet(one[2])});
     FS_TRY(const auto cascades, catalogRows(connection, {kPostgresCascades, {table.identity}}, 2));
-    table.cascadesToItself = isSet(cascades.at(0)[0]);
-    table.cascadesTo = cascades.at(0)[1];
+    table.cascades.toItself = isSet(cascades.at(0)[0]);
+    table.cascades.to = cascades.at(0)[1];
     // A ctid is unique only within one partition or child table.
     if (storesRows) table.rowId = "tableoid,ctid";
     FS_TRY_STATUS(readPostgresColumns(connection, table));

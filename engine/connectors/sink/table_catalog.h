@@ -53,9 +53,11 @@ struct CatalogTable {
     std::vector<TableWithoutIdentity> withoutReplicaIdentity = {};
     std::string deniedPrivileges = {};  // among SELECT, INSERT, UPDATE and DELETE
     std::string withoutPolicy = {};     // those for which row-level security permits no row
-    bool cascadesToItself = false;
-    std::string cascadesTo = {};  // tables that a deletion changes through a foreign key
-    std::string rowId = {};       // the columns that identify a row; empty: there are none
+    struct {
+        bool toItself = false;
+        std::string to = {};  // other tables
+    } cascades = {};          // what a deletion changes through a foreign key
+    std::string rowId = {};   // the columns that identify a row; empty: there are none
     std::vector<CatalogColumn> columns = {};
     std::vector<CatalogIndex> indexes = {};  // without partial and expression indexes
     // Of the sink's index on the key. A renamed table keeps its index, and with it the usual name.

@@ -227,10 +227,10 @@ private:
         keepsRows_ = count != all;
         if (count == "0") return {};
         FS_TRY_STATUS(checkPrivilege("DELETE"));
-        if (!stored_.cascadesTo.empty() || (keepsRows_ && stored_.cascadesToItself))
+        if (!stored_.cascades.to.empty() || (keepsRows_ && stored_.cascades.toItself))
             return refuse(
                 "cannot be rewritten: through a foreign key, deleting its rows would also change "
-                    + (stored_.cascadesTo.empty() ? "the rows of others" : stored_.cascadesTo),
+                    + (stored_.cascades.to.empty() ? "the rows of others" : stored_.cascades.to),
                 "make that key ON DELETE NO ACTION INITIALLY DEFERRED, or use another table");
         const std::string rows = " FROM " + stored_.sql() + " AS t" + where;
         add({"DELETE" + rows});

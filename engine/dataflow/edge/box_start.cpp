@@ -31,7 +31,7 @@ Result<StartedBoxes> startBoxes(Env& env, const DataDirectory& dataDirectory,
     StartedBoxes started;
     FS_TRY(const ControlState known, SingleControlLog::read(env.disk, dataDirectory));
     const ManifestCore& manifest = known.checkpoints;
-    const bool deletes = options.retainBytes > 0 || options.retainAge.count() > 0;
+    const bool deletes = options.deletes();
     const auto truncated = [&](ShardId shard) {
         if (shard == kNoShard || known.assignment.ended.contains(shard))
             return BoxStore::kAllFrames;

@@ -202,7 +202,7 @@ void EdgeDriver::sendReport(Instant now)
     report.tick = ++tick_;
     report.source = ingest_->report();
     if (replica_) replica_->describe(report.source);
-    report.boxBytes = boxes_->diskBytes();
+    report.boxBytes = boxes_->retention().diskBytes();
     report.holdsVersion = boxes_->retention().holds().version();
     report.held = boxes_->retention().holds().report();
     const Result<std::uint64_t> free = env_.disk.freeBytes(options_.dataDirectory);

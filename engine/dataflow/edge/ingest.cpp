@@ -44,7 +44,8 @@ constexpr Nanos kSpaceEvery = 20ms;
 // them, and after a restart the backlog knows only the stored size of the frames that wait.
 bool nodesLag(const FrameCache& cache, const EdgeOptions& options)
 {
-    return options.backlogBytesMax > options.boxes.cacheBytesMax / 8 * 7
+    // With linked frames, the backlog is limited to what the cache holds.
+    return !options.linksFrames
            && cache.bytes()
                   > std::min(options.boxes.cacheBytesMax / 8 * 7, options.backlogBytesMax / 2);
 }

@@ -13,7 +13,7 @@ namespace {
 
 constexpr Nanos kRepeat = 100ms;   // between two sayings of what was not answered
 constexpr Nanos kQuiet = 100ms;    // without a frame: it is not behind
-constexpr Nanos kPiece = 500us;    // about what NodeOptions::piecesOfBytes take
+constexpr Nanos kDiskAgain = 1ms;  // after a checkpoint found the disk busy
 constexpr int kWaitingAtOnce = 8;  // frames in one task, so that a tick never waits long
 
 FrameNo restoredN(const Assign& assign) { return assign.chain.empty() ? 0 : assign.chain.back().n; }
@@ -55,12 +55,6 @@ std::int64_t nextTimerMs(KeyedState& state)
 {
     const TimerQueue::Timer* const next = state.timers().next();
     return next == nullptr ? kNeverMs : next->ms;
-}
-
-std::size_t packStepOf(KeyedState& state, const NodeContext& context)
-{
-    const StateSpill* const spill = state.spill();
-    return spill != nullptr && spill->isActive() ? spill->packStepBytes() : context.piecesOfBytes;
 }
 
 void spillFinalRows(NodeContext& context, const Assign& assign, KeyedState& state)
@@ -162,76 +156,45 @@ void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
     info.recordsApplied = recordsApplied_;
     info.wallMs = context_.env.strand.wallNow();
     info.slotsSince = seam_->stateSince();
-    state_.beginCheckpoint(info);
-    const Nanos toSpend = context_.operatorSpec.declaredPacking(info.keys);
-    packed_ = std::make_unique<Packed>(Packed{std::move(info), outputs_.last(), toSpend});
-    core_.started(now, packed_->info.kind);
+    packed_ = std::make_unique<CheckpointPack>(context_, state_, std::move(info), outputs_.last());
+    core_.started(now, packed_->info().kind);
     packSome();
 }
 
 void ShardRunner::packSome()
 {
     // The shard came to a seam, where all of it had to be packed.
-    if (!packed_ || packed_->waitsForOutputs || gone()) return;
+    if (!packed_ || packed_->isComplete() || gone()) return;
     const auto again = lifetime_.guard([this] { packSome(); });
-    if (packed_->stream && packed_->stream->isBackedUp())
-        return context_.env.strand.postAfter(2 * kPiece, again);
-    const bool all = packPiece();
-    if (all) storeIfConfirmed();
+    if (packed_->isBackedUp()) return context_.env.strand.postAfter(kDiskAgain, again);
+    if (packed_->packPiece()) storeIfConfirmed();
     if (!packed_) return;
     checkpointNanos_ += context_.clock.lap().count();
-    const bool hurries = packed_->stream && packed_->stream->delaysOthers();
-    if (!all) context_.packLater(again, hurries ? Instant{} : core_.packDeadline());
-}
-
-bool ShardRunner::packPiece()
-{
-    const Nanos usedBefore = context_.env.strand.used();
-    bool all = state_->packMore(packStepOf(*state_, context_));
-    if (const Nanos piece = std::min(packed_->toSpend, kPiece); piece.count() > 0) {
-        context_.env.strand.spend(piece, context_.operatorSpec.workBusy);
-        packed_->toSpend -= piece;
-        all = all && packed_->toSpend.count() == 0;
-    }
-    packed_->took += context_.env.strand.used() - usedBefore;
-    if (!packed_->stream && !all && sizeOf(state_->packedParts()) > CheckpointStore::kStreamedBytes)
-        packed_->stream = context_.store.openStream(packed_->info);
-    if (packed_->stream) packed_->stream->add(state_->takePackedParts());
-    return packed_->waitsForOutputs = all;
+    if (packed_->isComplete()) return;
+    context_.packLater(again, packed_->delaysOthers() ? Instant{} : core_.packDeadline());
 }
 
 void ShardRunner::storeIfConfirmed()
 {
-    if (!packed_ || !packed_->waitsForOutputs) return;
-    if (mutant(Mutant::kOmitUnconfirmedOutputs)) return storePacked();
-    const Instant now = context_.env.strand.now();
-    const bool mayWait =
-        now < core_.outputDeadline() && !(packed_->stream && packed_->stream->delaysOthers());
-    if (!mayWait || !outputs_.expectsConfirmation(packed_->lastOutputN)) storePacked();
+    if (!packed_ || !packed_->isComplete()) return;
+    const bool mayWait = context_.env.strand.now() < core_.outputDeadline()
+                         && !packed_->delaysOthers() && !mutant(Mutant::kOmitUnconfirmedOutputs);
+    if (!mayWait || !outputs_.expectsConfirmation(packed_->lastOutputN())) storePacked();
 }
 
 void ShardRunner::storePacked()
 {
-    const std::unique_ptr<Packed> packed = std::move(packed_);
+    const std::unique_ptr<CheckpointPack> packed = std::move(packed_);
     if (state_.failed()) return;
     storeStarted_ = context_.env.strand.now();
-    packed->info.snapshotMicros = packed->took.count() / 1000;
-    crashPoint("checkpoint.store.before");
-    const auto back = [this, epoch = packed->info.epoch](const Result<CheckpointInfo>& done) {
+    const auto back = [this, epoch = packed->info().epoch](const Result<CheckpointInfo>& done) {
         if (done.ok() || done.error().code != Errc::kUnavailable) return stored(done);
         if (epoch != assigned_.epoch) return;
         // The repository has not taken it: a full one follows, after a pause that grows.
         core_.failed();
         core_.rebase(context_.env.strand.now());
     };
-    Pieces state = state_.takeCheckpoint(assigned_);
-    Bytes outputs = outputs_.pack(packed->lastOutputN);
-    if (packed->stream)
-        packed->stream->finish(packed->info, std::move(state), lifetime_.guard(back),
-                               std::move(outputs));
-    else
-        context_.store.store(packed->info, std::move(state), lifetime_.guard(back),
-                             std::move(outputs));
+    packed->store(assigned_, outputs_.pack(packed->lastOutputN()), lifetime_.guard(back));
     checkpointNanos_ += context_.clock.lap().count();
 }
 
@@ -352,7 +315,7 @@ bool ShardRunner::passSeam()
     if (follows()) return false;  // the owner does what is due there
     if (!outputs_.drainForBoundary()) return false;
     while (seam_->takes() && packed_ && !gone())
-        if (packed_->waitsForOutputs || packPiece()) storePacked();
+        if (packed_->isComplete() || packed_->packPiece()) storePacked();
     if (seam_->passEarlier(*state_, assigned_.seam.since)) core_.reshaped();
     CheckpointId bad;
     const Result<bool> passed = seam_->pass(*state_, appliedOffset_, bad);

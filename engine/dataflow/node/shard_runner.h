@@ -8,6 +8,7 @@
 #include "engine/common/model/frame.h"
 #include "engine/common/model/message.h"
 #include "engine/common/model/operator_spec.h"
+#include "engine/dataflow/node/checkpoint_pack.h"
 #include "engine/dataflow/node/managed_state.h"
 #include "engine/dataflow/node/shard_core.h"
 #include "engine/dataflow/node/shard_outputs.h"
@@ -103,7 +104,6 @@ private:
     void startCheckpoint(Instant now, const ShardCore::Due& due);
     // A piece of the state, then of frames, and so on.
     void packSome();
-    bool packPiece();  // true: all is packed
     // Outputs that the receiver confirms before the checkpoint's deadline are not stored.
     void storeIfConfirmed();
     void storePacked();
@@ -157,16 +157,7 @@ private:
     // and again.
     bool announcing_ = false;
     CheckpointInfo announced_;
-    // The checkpoint whose state is being packed.
-    struct Packed {
-        CheckpointInfo info;
-        FrameNo lastOutputN = 0;
-        Nanos toSpend{0};  // see OperatorSpec::declaredPacking
-        Nanos took{0};
-        bool waitsForOutputs = false;  // all state is packed
-        std::unique_ptr<CheckpointStore::Stream> stream = {};
-    };
-    std::unique_ptr<Packed> packed_;
+    std::unique_ptr<CheckpointPack> packed_;
     // The newest checkpoint of this runner that was invalidated before its answer came.
     CheckpointId invalidated_;
     Instant lastAnnounce_;

@@ -1,6 +1,7 @@
 #include "engine/job/archive/archive.h"
 
 #include "engine/storage/box/batch_survey.h"
+#include "engine/storage/box/expired_rows.h"
 #include "engine/storage/box/stored_frame.h"
 #include "engine/storage/box/whole_batches.h"
 #include "engine/storage/control_log/single_control_log.h"
@@ -161,12 +162,14 @@ Result<Archive> Archive::openOnce(Disk& disk, DataDirectory dataDirectory)
 Status Archive::openBox(BoxId box, const std::vector<SegmentFile>& files)
 {
     const std::string directory = dataDirectory_.box(box);
+    FS_TRY(const std::uint64_t expiredThrough, readExpiredThrough(*disk_, directory));
     std::uint64_t first = 0;  // that is there
     std::uint64_t next = 1;
     std::uint64_t firstBatch = 0;  // that this box still has a part of
     for (const SegmentFile& file : files) {
         const bool sealed = file.number != files.back().number;
         CatalogSegment segment{box, file};
+        segment.isExpired = file.number <= expiredThrough;
         const Status read = [&]() -> Status {
             FS_TRY_STATUS(describeSegment(catalog_.filesOf(segment), sealed, segment, tornEnd_));
             if (files.front().number == 1 || (first != 0 && file.number > first + 2)) return {};

@@ -34,6 +34,11 @@ public:
     // on (of older ones some may be left: each box loses its oldest segments by itself).
     Offset end() const { return end_; }
     Offset begin() const { return begin_; }
+    // Whether retention has left every record and every stage's rows.
+    bool replaysFromStart() const
+    {
+        return begin_ == 0 && std::ranges::none_of(catalog_.segments(), &CatalogSegment::isExpired);
+    }
     // One past the newest record that was ever acknowledged as far as the checkpoints know; above
     // end() when the end of a box has been lost.
     Offset promisedEnd() const { return std::max(end_, checkpointedEnd_); }

@@ -115,7 +115,8 @@ Result<InheritedState> replayAncestors(Disk& disk, const DataDirectory& data,
 {
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
-    if (archive.begin() > 0) return lostInheritance(shard, "retention has deleted their frames");
+    if (!archive.replaysFromStart())
+        return lostInheritance(shard, "retention has deleted their frames");
     if (spill) spill->setEnabled(true);
     Lineage lineage(known.assignment, [&] {
         auto state = std::make_unique<KeyedState>(job.keyed());

@@ -32,7 +32,7 @@ FrameNo OutputReplay::lastOf(ShardId shard) const
 
 Status OutputReplay::checkFrames(const Archive& archive) const
 {
-    bool whole = archive.begin() == 0 && archive.endHolds().ok();
+    bool whole = archive.replaysFromStart() && archive.endHolds().ok();
     std::map<ShardId, FrameNo> last;
     FS_TRY_STATUS(archive.catalog().forEachInOrder({}, [&](const FrameEntry& frame) {
         whole = whole && frame.n == ++last[frame.shard];

@@ -28,6 +28,13 @@ std::vector<sql::ColumnList> expandPartials(const sql::Stage& stage, sql::StageF
     return known;
 }
 
+std::string unreadableFrames(const sql::Stage& stage, const Result<Frame>& frame)
+{
+    const bool isExpired = frame.ok() && isExpiredStageFrame(frame->records);
+    return "some frames of stage " + stage.name
+           + (isExpired ? " were deleted by --retain-derived" : " are unreadable");
+}
+
 void addRowToHit(LocateHit& hit, const sql::Fields& fields, const sql::ColumnList& known,
                  const sql::RowBatch& rows, std::size_t row)
 {
@@ -171,7 +178,7 @@ void StageSearch::searchFrame(const FrameEntry& entry, const std::vector<Trails>
     work_.did(entry.place.size);
     sql::StageFrame frame;
     if (!read.ok() || !sql::decodeStageFrame(read->records, stage, frame).ok())
-        return note("some frames of stage " + stage.name + " are unreadable");
+        return note(unreadableFrames(stage, read));
     LocateHit hit = hitOfFrame(entry, archive_, known_.checkpoints);
     hit.stage = static_cast<std::uint32_t>(emitted_.size());
     hit.stageName = stage.name;
@@ -245,7 +252,7 @@ std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uin
     work_.did(entry.place.size);
     sql::StageFrame frame;
     if (!read.ok() || !sql::decodeStageFrame(read->records, own, frame).ok()) {
-        note("some frames of stage " + own.name + " are unreadable");
+        note(unreadableFrames(own, read));
         return std::nullopt;
     }
     LocateHit hit = hitOfFrame(entry, archive_, known_.checkpoints);

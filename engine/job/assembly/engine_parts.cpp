@@ -19,8 +19,7 @@ EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
     options_.control.nodesReadBoxes = seats_.nodesElsewhere == nullptr
                                       && !options_.edge.partition.isPartitioned()
                                       && !options_.edge.replica;
-    options_.control.boxesAreLimited =
-        options_.edge.boxes.retainBytes > 0 || options_.edge.boxes.retainAge.count() > 0;
+    options_.control.boxesAreLimited = options_.edge.boxes.deletes();
     options_.node.slowsWhenIdle = options_.control.slowsWhenIdle;
     options_.control.recordPatience = options_.operatorTimeout;
 }

@@ -12,9 +12,9 @@
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/directory/source_guard.h"
 #include "engine/job/directory/unused_directory.h"
-#include "engine/storage/box/box_store.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/journal/clean_seal.h"
+#include "engine/storage/journal/segment_reader.h"
 
 #include <algorithm>
 #include <sys/resource.h>
@@ -34,7 +34,6 @@ Status checkFileLimit(std::uint64_t reserveBytes)
                                 + " bytes): raise the limit (ulimit -f) and restart"};
 }
 
-// The newest segments get their form back when the next start writes to them.
 // By a sample from its start.
 bool hasShortFrames(Disk& disk, const std::string& segment)
 {
@@ -48,9 +47,10 @@ bool hasShortFrames(Disk& disk, const std::string& segment)
         if (!envelope.ok()) break;
         rest.remove_prefix(envelope->size);
     }
-    return envelopes * BoxStore::kCompactedFrameBytes / 2 >= kSampleBytes;  // marks count, too
+    return envelopes * kCompactedFrameBytes / 2 >= kSampleBytes;  // marks count, too
 }
 
+// The newest segments get their form back when the next start writes to them.
 void compressBoxes(PosixDisk& disk, const DataDirectory& data, bool onlyShortFrames,
                    const std::function<bool()>& goOn)
 {

@@ -38,7 +38,7 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
     SinkFilling filling{numbers.back(), owner == 0 ? numbers.back() : owner};
     filling.resumes = sink.kind == SinkKind::kBroker;
     FS_TRY(const Archive archive, Archive::open(disk, options.dataDirectory));
-    if (archive.begin() > 0)
+    if (!archive.replaysFromStart())
         filling.content = holdsResults(sink) ? Content::kResults : Content::kNothing;
     if (filling.content == Content::kNothing && owner == filling.stream)
         return Error{Errc::kGap, "sink " + sink.uri + " cannot be added again: retention has "

@@ -2,6 +2,8 @@
 
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/stage_slots.h"
+#include "engine/query/pipeline/operators/idle_keys.h"
+#include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
 
 #include <algorithm>
@@ -19,6 +21,20 @@ Bytes withSlot(BytesView key, std::uint32_t slot)
     Bytes moved(key);
     writeSlotPrefix(moved.data(), slot);
     return moved;
+}
+
+// The old queues belong to the old slots.
+void addExpiryQueues(StateDivision::Shard& shard)
+{
+    const sql::EntryLayout layout;
+    KeyedState queues(layout);
+    {
+        EntryStore store(queues);
+        for (const auto& [key, expiresMs] : std::exchange(shard.expiries, {}))
+            sql::queueForExpiry(store, key, expiresMs);
+    }
+    shard.keys += queues.keys();
+    shard.state.emplace_back(queues.packFull());
 }
 
 }  // namespace
@@ -115,13 +131,17 @@ Result<StateDivision::Place> StateDivision::placeOf(std::size_t stage, BytesView
 Status StateDivision::addEntry(std::size_t stage, BytesView key, const KeyStateView& value)
 {
     constexpr std::size_t kFixedBytes = 2 * sizeof(std::int64_t);  // the timer and the word
-    if (sql::tagOfKey(key) > sql::kViewTag)
+    const std::uint8_t tag = sql::tagOfKey(key);
+    if (tag == sql::kExpiryQueueTag || tag == sql::kExpiryQueueTag + 1) return {};
+    if (tag > sql::kViewTag && tag != sql::kExpiryTag)
         return Error{Errc::kBusy, "the job was saved during a large output"}.withAdvice(
             "let it catch up, and save it again");
     FS_TRY(const Place place, placeOf(stage, key));
-    if (sql::tagOfKey(key) == sql::kViewTag)
-        viewCopies_[place.partition][withSlot(key, place.slot)] +=
-            loadNumber<std::int64_t>(value.fixed + sizeof(std::int64_t));
+    const auto word = loadNumber<std::int64_t>(value.fixed + sizeof(std::int64_t));
+    if (tag == sql::kExpiryTag)
+        shardAt(place).expiries.emplace_back(withSlot(key, place.slot), word);
+    if (tag == sql::kViewTag)
+        viewCopies_[place.partition][withSlot(key, place.slot)] += word;
     else
         put(place, withSlot(key, place.slot), {value.fixed, kFixedBytes}, value.rest);
     return {};
@@ -165,6 +185,7 @@ void StateDivision::merge(StateDivision other)
             shard.state.insert(shard.state.end(), added.state.begin(), added.state.end());
             if (!added.open.empty()) shard.state.emplace_back(std::move(added.open));
             shard.keys += added.keys;
+            std::ranges::move(added.expiries, std::back_inserter(shard.expiries));
         }
     }
 }
@@ -178,8 +199,10 @@ std::vector<std::vector<StateDivision::Shard>> StateDivision::finish() &&
             appendNumber(fixed, copies);
             put({partition, slotOfPrefix(key)}, key, fixed, {});
         }
-        for (Shard& shard : shards_[partition])
+        for (Shard& shard : shards_[partition]) {
             shard.state.emplace_back(std::exchange(shard.open, {}));
+            if (!shard.expiries.empty()) addExpiryQueues(shard);
+        }
     }
     return std::move(shards_);
 }

@@ -14,7 +14,8 @@ public:
     struct Shard {
         Pieces state;  // a full pack
         std::uint64_t keys = 0;
-        Bytes open = {};  // the last piece
+        Bytes open = {};                                            // the last piece
+        std::vector<std::pair<Bytes, std::int64_t>> expiries = {};  // of keys with a time to live
     };
     // How the stages of the unpartitioned plan map to those of a partitioned one.
     struct Stages {

@@ -116,6 +116,7 @@ public:
     bool acceptsFrame(std::uint32_t stage, BytesView payload) const override
     {
         if (RecordColumns records; stage == 0) return decodeRecords(payload, records).ok();
+        if (isExpiredStageFrame(payload)) return true;
         sql::StageFrame input;
         return stage <= description_.stages.size()
                && sql::decodeStageFrame(payload, plan_->compiled(stage).stage(), input).ok();

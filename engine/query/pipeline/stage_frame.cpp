@@ -42,6 +42,10 @@ bool takesPreaggregatedRows(const Stage& stage)
 Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out)
 {
     if (!isStageFrame(payload)) return damagedStageFrame();
+    if (isExpiredStageFrame(payload))
+        return Error{Errc::kGap, "the rows of stage " + stage.name
+                                     + " cannot be replayed: --retain-derived has deleted them: "
+                                       "--reprocess recomputes them from the source records"};
     resetInputs(stage, out.inputs);
     NumberReader tail(payload.substr(payload.size() - kStageTailBytes));
     out.watermarkMs = tail.take<std::int64_t>();

@@ -114,6 +114,13 @@ void addSeed(const Scalars& row, const Graph& graph, Stage& stage)
 }
 
 // Visits one node, and makes its flow from those of its inputs.
+Result<ProjectNode> windowTimeOf(const WindowNode& window, const Node& node, const Graph& graph)
+{
+    FS_TRY(const Scalar last, located(node.at, makeCall("-", {graph.column(window.bounds[1]),
+                                                              literalOf(TypeKind::kInterval, 1)})));
+    return ProjectNode{{{window.bounds[2], last}}};
+}
+
 class Lowering {
 public:
     Lowering(const Node& node, const Graph& graph, Flows& flows, Plan& plan)
@@ -234,7 +241,8 @@ public:
             branch.addStep(
                 WindowStep{idOf(branch.positioned(graph_.column(window.time))), window.spec});
         }
-        return defineWindowTime(window);
+        FS_TRY(const ProjectNode windowTime, windowTimeOf(window, node_, graph_));
+        return (*this)(windowTime);
     }
 
     Status operator()(const ArrivalNode& arrival)
@@ -342,7 +350,9 @@ public:
         for (const BoundCall& call : group.calls)
             emitted.push_back(graph_.column(call.result));
         FS_TRY_STATUS(addStage(std::move(operation), emitted));
-        return hasBounds ? defineWindowTime(*group.window) : Status{};
+        if (!hasBounds) return {};
+        FS_TRY(const ProjectNode windowTime, windowTimeOf(*group.window, node_, graph_));
+        return (*this)(windowTime);
     }
 
     Status operator()(const OverNode& over)
@@ -411,7 +421,8 @@ private:
         stage.isRevised = true;
         flow_ = {
             Branch(false, plan_.stages.size() - 1, row.values.size(), positionsIn(row.values))};
-        return defineWindowTime(window);
+        FS_TRY(const ProjectNode windowTime, windowTimeOf(window, node_, graph_));
+        return (*this)(windowTime);
     }
 
     Status addRecallStage(const LookupNode& lookup, const Scalars& found)
@@ -452,14 +463,6 @@ private:
         flow_ = {Branch(false, plan_.stages.size() - 1, row.size() + 1, positionsIn(row))};
         flow_[0].addStep(FilterStep{std::move(isRow)});
         return {};
-    }
-
-    Status defineWindowTime(const WindowNode& window)
-    {
-        FS_TRY(const Scalar last,
-               located(node_.at, makeCall("-", {graph_.column(window.bounds[1]),
-                                                literalOf(TypeKind::kInterval, 1)})));
-        return (*this)(ProjectNode{{{window.bounds[2], last}}});
     }
 
     void addSide(const Node& from, InputRow& row, std::optional<ColumnId> time)

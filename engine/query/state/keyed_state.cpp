@@ -362,9 +362,7 @@ Pieces KeyedState::takePacked()
     return std::move(packing->parts);
 }
 
-const Pieces& KeyedState::packedParts() const { return packing_->parts; }
-
-Pieces KeyedState::takePackedParts() { return std::exchange(packing_->parts, {}); }
+Pieces& packedPartsOf(KeyedState& state) { return state.packing_->parts; }
 
 Bytes KeyedState::packFull() { return packAtOnce(*this, Pack::kFull); }
 Bytes KeyedState::packChanges() { return packAtOnce(*this, Pack::kChanges); }

@@ -116,9 +116,6 @@ public:
     void beginPack(Pack what);
     bool packMore(std::size_t bytes);
     Pieces takePacked();
-    // The parts of the pack under way that are complete. takePacked() does not repeat taken ones.
-    const Pieces& packedParts() const;
-    Pieces takePackedParts();
     // Loads a pack over what is there: a full one first, then its deltas in order. Of the keys that
     // `wanted` names only, unless it is empty: so the packs of one shard make two shards, and those
     // of two make one. kCorrupt on damage.
@@ -148,6 +145,7 @@ private:
     friend class EntryStore;
     friend class SpillReshard;
     friend class StateSpill;
+    friend Pieces& packedPartsOf(KeyedState& state);
     friend std::uint64_t residentBytesOf(const KeyedState& state);
     using Entry = KeyEntry;
     // Its fixed part and its rest are in undoBytes_, in the same order.
@@ -217,6 +215,9 @@ private:
     bool spilled_ = false;  // see StateSpill::isActive()
     KeyTotals evicted_;     // open_ and keyBytes_ count the resident keys
 };
+
+// The complete parts of the pack in progress. takePacked() omits those that the caller removes.
+Pieces& packedPartsOf(KeyedState& state);
 
 // Whether KeyedState::load() would accept the pack, without building the state. kCorrupt.
 Status checkPack(const KeyedOperator& keyed, BytesView packed);

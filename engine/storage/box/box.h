@@ -32,6 +32,8 @@ struct Box {
     std::map<std::uint64_t, std::uint64_t> lastBatchOf;  // segment -> newest batch in it
     // segment -> when its newest frame was cut; read from the segment when first asked for
     std::map<std::uint64_t, WallMillis> newestOf;
+    std::uint64_t expiredThrough = 0;  // see expired_rows.h
+    std::uint64_t rewrittenThrough = 0;
     std::map<std::uint64_t, std::uint64_t> foundBytes;  // segment -> length while opening
 };
 

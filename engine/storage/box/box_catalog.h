@@ -16,6 +16,7 @@ struct CatalogSegment {
     SegmentFile file;
     SegmentSummary summary = {};
     std::shared_ptr<const FrameList> frames = {};  // null: they are in the index file
+    bool isExpired = false;                        // see expired_rows.h
 
     void setFrames(FrameList list);
 };

@@ -3,6 +3,7 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/common/base/mutant.h"
 #include "engine/storage/box/batch_survey.h"
+#include "engine/storage/box/expired_rows.h"
 #include "engine/common/wire/codec.h"
 
 #include <algorithm>
@@ -99,6 +100,10 @@ std::map<ShardId, FrameNo> floorsOf(const BoxCatalog& catalog, const BoxStore::T
                             ? last
                             : std::max(own[first].first - 1, std::min(unneeded, last - 1));
     }
+    for (const CatalogSegment& segment : catalog.segments())
+        for (const FrameRun& run : segment.summary.runs)
+            if (segment.isExpired && run.records == 0)
+                floors[run.shard] = std::max(floors[run.shard], run.last);
     return floors;
 }
 
@@ -166,8 +171,16 @@ Status Opening::openBox(BoxId id)
     FS_TRY(box.journal,
            Journal::open(env_, {directory, options_.segmentBytesMax, false, options_.syncEvery},
                          visit, wanted));
+    FS_TRY(box.expiredThrough, readExpiredThrough(env_.disk, directory));
+    if (box.expiredThrough >= box.journal->currentSegment()) {  // the segments have been replaced
+        box.expiredThrough = box.journal->currentSegment() - 1;
+        FS_TRY_STATUS(writeExpiredThrough(env_.disk, directory, box.expiredThrough));
+    }
+    // A crash may have interrupted the last rewrite.
+    box.rewrittenThrough = std::max<std::uint64_t>(box.expiredThrough, 1) - 1;
     for (const SegmentFile& file : segments) {
         CatalogSegment segment{id, file};
+        segment.isExpired = file.number <= box.expiredThrough;
         if (wanted(file.number))
             segment.setFrames(std::move(scanned[file.number]));
         else

@@ -1,5 +1,6 @@
 #include "engine/storage/box/box_retention.h"
 
+#include "engine/storage/box/expired_rows.h"
 #include "engine/storage/box/indexed_segment.h"
 #include "engine/storage/box/whole_batches.h"
 #include "engine/common/wire/codec.h"
@@ -12,9 +13,9 @@ namespace {
 std::uint64_t oldestOf(const Box& box) { return box.journal->segmentBytes().begin()->first; }
 
 // Empty if the segment is unreadable; a restore then finds out which frames are missing.
-std::vector<FrameRun> runsOfOldest(Disk& disk, BoxId id, const Box& box)
+std::vector<FrameRun> runsOf(Disk& disk, BoxId id, const Box& box, std::uint64_t segment)
 {
-    const auto [segment, bytes] = *box.journal->segmentBytes().begin();
+    const std::uint64_t bytes = box.journal->segmentBytes().at(segment);
     if (const auto recent = box.unindexed.find(segment); recent != box.unindexed.end())
         return summarize(recent->second).runs;
     const IndexedSegment files(disk, box.journal->directory(), id, {segment, bytes, {}});
@@ -31,6 +32,7 @@ bool BoxRetention::mayGo(BoxId id, std::uint64_t segment) const
     const Box& box = boxes_.at(id);
     if (segment == box.journal->currentSegment() || core_.retainedFrames(id, segment) > 0)
         return false;
+    if (rewriting_ == id && segment == box.rewrittenThrough) return false;
     const auto last = box.lastBatchOf.find(segment);
     if (last == box.lastBatchOf.end()) return true;
     return last->second + kBatchesKept <= durableBatch_ && last->second < heldBatch_;
@@ -50,31 +52,62 @@ WallMillis BoxRetention::newestFrameOf(BoxId id, std::uint64_t segment) const
     return header.ok() ? header->wallMs : 0;
 }
 
-bool BoxRetention::isTooOld(BoxId id, std::uint64_t segment, WallMillis now)
+bool BoxRetention::isTooOld(BoxId id, std::uint64_t segment, std::chrono::milliseconds age)
 {
-    if (limits_.age.count() == 0) return false;
+    if (age.count() == 0) return false;
     Box& box = boxes_.at(id);
     WallMillis& newest = box.newestOf[segment];
     if (newest == 0) newest = newestFrameOf(id, segment);
     // A segment whose age is not known stays.
-    return newest != 0 && now - newest > limits_.age.count();
+    return newest != 0 && env_.strand.wallNow() - newest > age.count();
 }
 
 void BoxRetention::apply(std::uint64_t durableBatch)
 {
     durableBatch_ = durableBatch;
-    if (limits_.bytes == 0 && limits_.age.count() == 0) return;
+    if (limits_.bytes == 0 && limits_.age.count() == 0 && limits_.derivedAge.count() == 0) return;
     heldBatch_ = holds_.oldestBatch();
-    const WallMillis now = env_.strand.wallNow();
     for (auto& [id, box] : boxes_) {
-        while (mayGo(id, oldestOf(box)) && isTooOld(id, oldestOf(box), now)) {
+        while (mayGo(id, oldestOf(box)) && isTooOld(id, oldestOf(box), limits_.age)) {
             if (!expireOldest(id)) return;  // the next call of apply() tries again
         }
     }
-    if (limits_.bytes == 0) return;
-    for (std::uint64_t total = diskBytes(); total > limits_.bytes; total = diskBytes()) {
+    for (std::uint64_t total = diskBytes(); limits_.bytes > 0 && total > limits_.bytes;
+         total = diskBytes()) {
         const std::optional<BoxId> next = nextToGo(total > 2 * limits_.bytes);
-        if (!next || !expireOldest(*next)) return;
+        if (!next || !expireOldest(*next)) break;
+    }
+    if (limits_.derivedAge.count() > 0 && !rewriting_) expireDerived();
+}
+
+void BoxRetention::expireDerived()
+{
+    for (auto& [id, box] : boxes_) {
+        const std::uint64_t segment = std::max(box.rewrittenThrough + 1, oldestOf(box));
+        if (!mayGo(id, segment) || !isTooOld(id, segment, limits_.derivedAge)) continue;
+        const std::string& directory = box.journal->directory();
+        if (!writeExpiredThrough(env_.disk, directory, segment).ok()) return;
+        for (const FrameRun& run : runsOf(env_.disk, id, box, segment))
+            if (run.records == 0) noteDeleted(run.shard, run.last);
+        box.expiredThrough = box.rewrittenThrough = segment;
+        rewriting_ = id;
+        // A damaged segment stays as it is, for `verify` to report.
+        auto make = [&disk = env_.disk, directory, segment] {
+            Result<Bytes> content = expireStageFrames(disk, directory, segment);
+            return content.ok() ? std::move(*content) : Bytes{};
+        };
+        const std::string path = box.journal->pathOf(segment);
+        auto done = [this, &rewritten = box.rewrittenThrough, path](const Status& status) {
+            rewriting_.reset();
+            if (!status.ok()) {
+                --rewritten;  // the next call of apply() tries again
+                return;
+            }
+            env_.disk.shrink(path);
+            apply(durableBatch_);
+        };
+        return env_.disk.writeWholeLater(path, std::move(make), env_.strand,
+                                         lifetime_.guard(std::move(done)));
     }
 }
 
@@ -103,7 +136,7 @@ void BoxRetention::noteDeleted(ShardId shard, FrameNo n)
 bool BoxRetention::expireOldest(BoxId id)
 {
     Box& box = boxes_.at(id);
-    const std::vector<FrameRun> runs = runsOfOldest(env_.disk, id, box);
+    const std::vector<FrameRun> runs = runsOf(env_.disk, id, box, oldestOf(box));
     if (!removeOldest(box)) return false;
     for (const FrameRun& run : runs)
         noteDeleted(run.shard, run.last);

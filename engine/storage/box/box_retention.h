@@ -16,6 +16,7 @@ public:
     struct Limits {
         std::uint64_t bytes = 0;           // of all boxes; 0: no limit
         std::chrono::milliseconds age{0};  // of a segment's newest frame; 0: no limit
+        std::chrono::milliseconds derivedAge{0};  // the same for the rows of stage frames
     };
 
     // What it is given outlives it.
@@ -35,18 +36,20 @@ public:
     // The shard's newest frame that is no longer stored; 0: none.
     FrameNo deletedN(ShardId shard) const;
     void noteDeleted(ShardId shard, FrameNo n);
+    std::uint64_t diskBytes() const;
 
 private:
     bool mayGo(BoxId id, std::uint64_t segment) const;
     // The box with the oldest sealed segment of all boxes; none when recovery needs that segment.
     // With `passOver` such segments are passed over: the oldest that recovery does not need.
     std::optional<BoxId> nextToGo(bool passOver) const;
-    bool isTooOld(BoxId id, std::uint64_t segment, WallMillis now);
+    bool isTooOld(BoxId id, std::uint64_t segment, std::chrono::milliseconds age);
+    // Starts to delete the rows of the stage frames in one segment, if any are due.
+    void expireDerived();
     WallMillis newestFrameOf(BoxId id, std::uint64_t segment) const;
     bool removeOldest(Box& box);
     // Also notes which frames the segment had.
     bool expireOldest(BoxId id);
-    std::uint64_t diskBytes() const;
 
     Env& env_;
     const BoxCore& core_;
@@ -57,6 +60,8 @@ private:
     BoxHolds holds_{env_.disk, core_, boxes_};
     std::uint64_t heldBatch_ = BoxHolds::kNoBatch;
     std::map<ShardId, FrameNo> deleted_;
+    std::optional<BoxId> rewriting_;  // its segment Box::rewrittenThrough
+    Lifetime lifetime_;
 };
 
 }  // namespace foreshard

@@ -5,6 +5,7 @@
 #include "engine/storage/box/indexed_segment.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
+#include "engine/common/wire/stage_mark.h"
 
 #include <algorithm>
 
@@ -78,11 +79,12 @@ Bytes indexOf(const IndexedSegment& segment, SegmentIndexBuilder* builder)
 
 // What an earlier run has sealed and not compressed. Torn batches are cut off by now, so that no
 // sealed segment will be written to again.
-void shrinkSealed(Disk& disk, const Boxes& boxes)
+void shrinkSealed(Disk& disk, const Boxes& boxes, bool all)
 {
     for (const auto& [id, box] : boxes) {
         for (const auto& [segment, bytes] : box.journal->segmentBytes()) {
-            if (segment != box.journal->currentSegment()) disk.shrink(box.journal->pathOf(segment));
+            if (all ? segment != box.journal->currentSegment() : segment <= box.expiredThrough)
+                disk.shrink(box.journal->pathOf(segment));
         }
     }
 }
@@ -102,7 +104,7 @@ Result<std::unique_ptr<BoxStore>> BoxStore::open(Env& env, Options options,
     store->retention_.beginAt(found.wholeFrom);
     for (const auto& [shard, n] : found.deleted)
         store->retention_.noteDeleted(shard, n);
-    if (store->options_.compress) shrinkSealed(env.disk, store->boxes_);
+    shrinkSealed(env.disk, store->boxes_, store->options_.compress);
     return store;
 }
 
@@ -325,6 +327,10 @@ Result<SharedBytes> BoxStore::read(const FrameEntry& frame)
     FS_TRY(stored, links_.resolve(std::move(stored), frame.place.position, readAt)
                        .during("read " + journal.pathOf(frame.place.segment)));
     FS_TRY(Bytes sealed, expandFrame(std::move(stored)));
+    if (isExpiredStageFrame(BytesView(sealed).substr(kEnvelopeHeadBytes + sizeof(std::uint64_t))))
+        return Error{Errc::kGap,
+                     nameOf(frame.shard) + " cannot replay frame " + std::to_string(frame.n)
+                         + ": --retain-derived has deleted its rows: run with --reprocess"};
     return SharedBytes(std::move(sealed));
 }
 
@@ -380,18 +386,13 @@ Result<BoxStore::Missing> BoxStore::retainFrom(ShardId shard, FrameNo fromN, boo
         ++next;
     }
     if (next < first) return Missing{next, first - 1};
+    // Expired stage frames are still listed.
+    if (const FrameNo deleted = retention_.deletedN(shard); fromN <= deleted && fromN < first)
+        return Missing{fromN, deleted};
     if (dryRun) return Missing{};
     core_.retainAgain(shard, frames);
     core_.savedOnly(shard, fromN - 1);
     return Missing{};
-}
-
-std::uint64_t BoxStore::diskBytes() const
-{
-    std::uint64_t total = 0;
-    for (const auto& [id, box] : boxes_)
-        total += box.journal->totalBytes();
-    return total;
 }
 
 Status BoxStore::filesThere() const

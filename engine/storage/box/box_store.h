@@ -33,8 +33,6 @@ public:
     static constexpr std::uint32_t kRetainedParts = 32;  // segments of a box, about
     static constexpr std::uint64_t kRetainedSegmentMin = 64U << 10U;
 
-    static constexpr std::uint64_t kCompactedFrameBytes = 2048;  // on average, or fewer
-
     struct Options {
         std::string directory;  // ".../box"
         std::uint32_t boxes = 1;
@@ -45,10 +43,16 @@ public:
         // smaller.
         std::uint64_t retainBytes = 0;           // of all boxes; 0: no limit
         std::chrono::milliseconds retainAge{0};  // of a segment's newest frame; 0: no limit
+        std::chrono::milliseconds derivedAge{0};  // see BoxRetention::Limits
         std::uint64_t cacheBytesMax = 64ULL << 20U;
         Nanos syncEvery{0};     // see Journal::Options; not 0: no batch is said to be durable
         bool compress = false;  // sealed segments: see Disk::shrink()
         bool compacts = false;  // compresses those of short frames, which are mostly headers
+
+        bool deletes() const
+        {
+            return retainBytes > 0 || retainAge.count() > 0 || derivedAge.count() > 0;
+        }
     };
     using BoxFrame = foreshard::BoxFrame;
 
@@ -111,7 +115,6 @@ public:
     BoxRetention& retention() { return retention_; }
     // See BoxCore: a shard whose frames are all gone starts behind its checkpoint.
     void startBehind(ShardId shard, FrameNo n);
-    std::uint64_t diskBytes() const;
     FrameCache& cache() { return cache_; }
     // Removes what the retention no longer covers. To be called now and then: age passes by itself.
     void applyRetention();
@@ -160,7 +163,8 @@ private:
     Lifetime lifetime_;
     BoxCore core_;
     Boxes boxes_;
-    BoxRetention retention_{env_, core_, boxes_, {options_.retainBytes, options_.retainAge}};
+    BoxRetention retention_{
+        env_, core_, boxes_, {options_.retainBytes, options_.retainAge, options_.derivedAge}};
     SourcePosition source_;
     std::vector<FrameEntry> lastBatchFound_;
     std::uint64_t lastBatch_ = 0;

@@ -13,6 +13,9 @@
 
 namespace foreshard {
 
+// The segments of a buffer box are compressed if their frames average no more than this.
+inline constexpr std::uint64_t kCompactedFrameBytes = 2048;
+
 struct JournalPosition {
     std::uint64_t segment = 0;
     std::uint64_t position = 0;

@@ -1,5 +1,7 @@
 // Forgets the keys that had no row for Stage::ttlMs. The stage's timers follow event time, so each
 // slot has its own queue of keys, which the slot's next rows work off. See FORMAT.md.
+#include "engine/query/pipeline/operators/idle_keys.h"
+
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/sort_key.h"
@@ -8,10 +10,15 @@
 namespace foreshard::sql {
 namespace {
 
-constexpr std::uint8_t kExpiryTag = kReservedTags + 3;
-constexpr std::uint8_t kExpiryQueueTag = kReservedTags + 4;
 // For one slot and frame, in addition to two for each row.
 constexpr std::size_t kKeysSweptMax = 256;
+
+Bytes queueKeyOf(std::uint32_t slot)
+{
+    Bytes key;
+    beginKey(key, slot, kExpiryQueueTag);
+    return key;
+}
 
 class IdleKeys final : public StageOperator {
 public:
@@ -44,13 +51,6 @@ public:
     }
 
 private:
-    static Bytes queueKeyOf(std::uint32_t slot)
-    {
-        Bytes key;
-        beginKey(key, slot, kExpiryQueueTag);
-        return key;
-    }
-
     void forgetKey(BytesView expiryKey, StageWork& work) const
     {
         Bytes key(expiryKey);
@@ -64,9 +64,7 @@ private:
         KeyEntry& entry = work.state.open(key, hash);
         const std::int64_t expiresMs = EntryStore::word(entry);
         if (expiresMs == 0) {
-            const Bytes root = queueKeyOf(slotOfPrefix(key));
-            SortedMap(work.state, root, keyHash(root))
-                .put(sortableTime(work.wallMs + ttlMs_).append(key), {});
+            queueForExpiry(work.state, key, work.wallMs + ttlMs_);
         } else if (expiresMs <= work.wallMs) {
             forgetKey(key, work);
         }
@@ -102,6 +100,12 @@ private:
 };
 
 }  // namespace
+
+void queueForExpiry(EntryStore& state, BytesView key, std::int64_t expiresMs)
+{
+    const Bytes root = queueKeyOf(slotOfPrefix(key));
+    SortedMap(state, root, keyHash(root)).put(sortableTime(expiresMs).append(key), {});
+}
 
 std::unique_ptr<StageOperator> expiringIdleKeys(const Stage& stage,
                                                 std::unique_ptr<StageOperator> inner)

@@ -33,12 +33,14 @@ Bytes storedMessage()
 }
 
 // The first column of table p decides the partition.
-sql::Plan partitionedPlan(const std::string& query)
+sql::Plan partitionedPlan(const std::string& query, bool isRevised = true)
 {
-    const sql::Plan plan =
+    sql::Plan plan =
         sql::compileSql("CREATE TABLE p (k BIGINT, v BIGINT); CREATE TABLE u (k BIGINT, v BIGINT);"
                         + query)
             .value();
+    for (sql::Stage& stage : plan.stages)
+        stage.isRevised = stage.isRevised && isRevised;
     std::vector<sql::TablePartitioning> tables;
     if (plan.sources[0].name == "p") tables.push_back({{0}, "murmur2"});
     return sql::partitionPlan(plan, tables).value();
@@ -144,11 +146,16 @@ private Q_SLOTS:
     void plan_keepsItsStoredHash()
     {
         QStringList hashes;
+        QStringList revised;
         for (const char* query :
              {"SELECT v, avg(k) FROM p WHERE k > 0 GROUP BY v",
               "SELECT p.k, count(DISTINCT u.v) FROM p JOIN u USING (k) GROUP BY p.k",
-              "SELECT n, max(k) FROM (SELECT k, count(*) AS n FROM u GROUP BY k) x GROUP BY n"})
-            hashes << QString::number(sql::hashOfPlan(partitionedPlan(query), 4), 16);
+              "SELECT n, max(k) FROM (SELECT k, count(*) AS n FROM u GROUP BY k) x GROUP BY n"}) {
+            hashes << QString::number(sql::hashOfPlan(partitionedPlan(query, false), 4), 16);
+            revised << QString::number(sql::hashOfPlan(partitionedPlan(query), 4), 16);
+        }
+        QCOMPARE(revised.join(u' '),
+                 QStringLiteral("3d5c146760b98481 34a132d5148b97ad 45e465b1b06830d5"));
         QCOMPARE(hashes.join(u' '),
                  QStringLiteral("a6f5490646af43b7 e0900bac03bb5db9 6abab243711c3b77"));
     }

@@ -177,6 +177,9 @@ private Q_SLOTS:
         rig.assign();
         rig.deliver(1);
         rig.say("control", CheckpointNow{rig.tenure()});
+        // The checkpoint stores the outputs only after it has waited for their confirmation.
+        QCOMPARE(rig.last<CheckpointDone>("control").info.n, FrameNo{0});
+        rig.run(ShardCore::kOutputWait);
         rig.assigned.chain = {rig.last<CheckpointDone>("control").info};
         rig.assigned.chain[0].id = CheckpointId{1};
 

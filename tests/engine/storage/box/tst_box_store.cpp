@@ -371,7 +371,7 @@ private Q_SLOTS:
         auto store = openStore(rig, options);
         Offset next = 0;
         fill(rig, *store, next, 60);
-        const std::uint64_t before = store->diskBytes();
+        const std::uint64_t before = store->retention().diskBytes();
         store->truncate(kA, 5);
         store->truncate(kB, 5);
         QVERIFY(rig.exists(segment(0, 3)));  // a frame of it is still needed
@@ -379,7 +379,7 @@ private Q_SLOTS:
         store->truncate(kB, 58);
         QVERIFY(!rig.exists(segment(0, 1)));
         QVERIFY(!rig.exists(sidecar(0, 1)));
-        QVERIFY(store->diskBytes() < before);
+        QVERIFY(store->retention().diskBytes() < before);
         rig.crash();
         store = openStore(rig, options);
         QVERIFY(store != nullptr);
