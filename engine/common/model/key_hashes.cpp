@@ -6,6 +6,11 @@
 #include <xxhash.h>
 
 namespace foreshard {
+namespace {
+
+constexpr std::size_t kRowsAhead = 24;  // whose texts are prefetched
+
+}  // namespace
 
 [[gnu::flatten]] void hashKeys(const SparseColumn<BytesView>& keys, std::size_t rows,
                                std::vector<std::uint64_t>& hashes)
@@ -13,7 +18,6 @@ namespace foreshard {
     hashes.resize(rows);
     std::uint64_t* const to = hashes.data();
     keys.withReader(rows, [=](auto keyOf) {
-        constexpr std::size_t kRowsAhead = 24;
         for (std::size_t row = 0; row < rows; ++row) {
             if (row + kRowsAhead < rows) __builtin_prefetch(keyOf(row + kRowsAhead).data());
             const BytesView key = keyOf(row);
@@ -26,8 +30,10 @@ namespace foreshard {
 {
     std::vector<std::uint64_t> hashes(texts.size());
     std::uint64_t* to = hashes.data();
-    for (const BytesView text : texts)
-        *to++ = XXH3_64bits(text.data(), text.size());
+    for (; !texts.empty(); texts = texts.subspan(1)) {
+        if (texts.size() > kRowsAhead) __builtin_prefetch(texts[kRowsAhead].data());
+        *to++ = XXH3_64bits(texts.front().data(), texts.front().size());
+    }
     return hashes;
 }
 

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/batch_codec.h"
 
+#include "engine/common/base/append_computed.h"
 #include "engine/common/base/short_copy.h"
 #include "engine/common/wire/little_endian.h"
 
@@ -62,47 +63,49 @@ struct EncodedCells {
         codes = reader.takeBytes(width * rows).data();
         return reader.ok() && width <= 8 && std::popcount(width) <= 1;
     }
-    template <class Code, class T>
-    void readAs(T* to) const
+    template <class Code>
+    auto readerOf() const
     {
-        const EncodedCells own = *this;  // cannot alias `to`
-        for (std::size_t row = 0; row < own.rows; ++row) {
+        return [own = *this](std::size_t row) {
             const auto code = loadNumber<Code>(own.codes + row * sizeof(Code));
-            to[row] =
-                static_cast<T>(code == 0 ? kNullCell : static_cast<std::int64_t>(own.base + code));
-        }
+            return code == 0 ? kNullCell : static_cast<std::int64_t>(own.base + code);
+        };
     }
-    template <class T>
-    void read(T* to) const
+    // Calls `loop` with a function from row to cell.
+    template <class Loop>
+    void withReader(Loop loop) const
     {
-        if (width == 0) std::fill_n(to, rows, static_cast<T>(base));
-        if (width == 1) readAs<std::uint8_t>(to);
-        if (width == 2) readAs<std::uint16_t>(to);
-        if (width == 4) readAs<std::uint32_t>(to);
-        if (width == 8) readAs<std::uint64_t>(to);
+        if (width == 1) return loop(readerOf<std::uint8_t>());
+        if (width == 2) return loop(readerOf<std::uint16_t>());
+        if (width == 4) return loop(readerOf<std::uint32_t>());
+        if (width == 8) return loop(readerOf<std::uint64_t>());
+        loop([cell = static_cast<std::int64_t>(base)](std::size_t /*row*/) { return cell; });
     }
     template <class T>
     void appendTo(std::vector<T>& to) const
     {
-        to.resize(to.size() + rows);
-        read(to.data() + to.size() - rows);
+        withReader([&](auto cellAt) { appendComputed(to, rows, cellAt); });
     }
     template <class T>
     void appendTo(SparseColumn<T>& to, std::size_t first) const
     {
-        if (width != kAbsentColumn) read(to.materialize(first + rows) + first);
+        if (width == kAbsentColumn) return;
+        withReader([cells = to.materialize(first + rows) + first, count = rows](auto cellAt) {
+            for (std::size_t row = 0; row < count; ++row)
+                cells[row] = static_cast<T>(cellAt(row));
+        });
     }
 };
 
-void readTexts(const EncodedCells& encoded, NumberReader& reader, TextColumn& out)
+void readTexts(const EncodedCells& lengths, NumberReader& reader, TextColumn& out)
 {
-    std::vector<std::int64_t> lengths;
-    encoded.appendTo(lengths);
-    out.resize(out.size() + lengths.size());
-    BytesView* to = out.data() + out.size() - lengths.size();
-    for (const std::int64_t length : lengths)
-        *to++ =
-            length == kNullCell ? kNullText : reader.takeBytes(static_cast<std::uint64_t>(length));
+    lengths.withReader([&](auto lengthAt) {
+        appendComputed(out, lengths.rows, [lengthAt, &reader](std::size_t row) {
+            const std::int64_t length = lengthAt(row);
+            return length == kNullCell ? kNullText
+                                       : reader.takeBytes(static_cast<std::uint64_t>(length));
+        });
+    });
 }
 
 Error damagedBatch()
@@ -167,8 +170,12 @@ void BatchEncoder::write(char* to) const
     to += head_.copy(to, head_.size());
     for (const Column& column : batch_->columns) {
         if (!column.type.isText()) continue;
-        for (const std::uint32_t row : rows_)
-            to = copyShort(to, column.texts[row]);
+        constexpr std::size_t kRowsAhead = 16;
+        const BytesView* const texts = column.texts.data();
+        for (RowList rows = rows_; !rows.empty(); rows = rows.subspan(1)) {
+            if (rows.size() > kRowsAhead) __builtin_prefetch(texts[rows[kRowsAhead]].data());
+            to = copyShort(to, texts[rows.front()]);
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/packed_row.h"
 
+#include "engine/common/base/append_computed.h"
 #include "engine/common/base/check.h"
 #include "engine/common/base/short_copy.h"
 #include "engine/common/base/split_mix.h"
@@ -45,35 +46,38 @@ void packRow(const RowBatch& batch, std::size_t row, std::span<const std::size_t
 
 PackedRows::PackedRows(const RowBatch& batch, std::span<const std::size_t> columns,
                        std::size_t headBytes)
-    : rows_(batch.size())
 {
-    if (rows_.empty()) return;
+    constexpr std::size_t kRowsAhead = 16;
+    const std::size_t count = batch.size();
+    if (count == 0) return;
     struct Source {
         const std::int64_t* cells = nullptr;
         const BytesView* texts = nullptr;
     };
     std::vector<Source> sources;
-    std::size_t bytes = headBytes * rows_.size();
+    std::size_t bytes = headBytes * count;
     for (const std::size_t i : columns) {
         const Column& column = batch.columns[i];
         const bool isText = column.type.isText();
         sources.push_back({column.cells.data(), isText ? column.texts.data() : nullptr});
-        bytes += rows_.size() * (isText ? sizeof(kNullLength) : sizeof(kNullCell));
-        for (const BytesView text : std::span(column.texts).first(isText ? rows_.size() : 0))
+        bytes += count * (isText ? sizeof(kNullLength) : sizeof(kNullCell));
+        for (const BytesView text : std::span(column.texts).first(isText ? count : 0))
             bytes += text.size();
     }
     bytes_ = std::make_unique_for_overwrite<char[]>(bytes);
-    char* to = bytes_.get();
-    for (std::size_t row = 0; row < rows_.size(); ++row) {
-        const char* const begin = std::exchange(to, to + headBytes);
-        for (const Source source : sources) {
-            if (source.texts != nullptr)
-                to = packText(to, source.texts[row]);
-            else
+    char* next = bytes_.get();
+    appendComputed(rows_, count, [=, &next, all = std::span(sources)](std::size_t row) {
+        char* to = next + headBytes;
+        for (const Source source : all) {
+            if (source.texts == nullptr) {
                 storeNumber(std::exchange(to, to + sizeof(kNullCell)), source.cells[row]);
+                continue;
+            }
+            __builtin_prefetch(source.texts[std::min(row + kRowsAhead, count - 1)].data());
+            to = packText(to, source.texts[row]);
         }
-        rows_[row] = {begin, to};
-    }
+        return BytesView(std::exchange(next, to), to);
+    });
 }
 
 void unpackRow(BytesView& packed, std::span<Column> columns)

@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/row_batch.h"
 
+#include "engine/common/base/append_computed.h"
+
 #include <algorithm>
 #include <numeric>
 
@@ -9,10 +11,9 @@ namespace {
 template <class T>
 void gatherCells(std::vector<T>& to, const std::vector<T>& from, RowList rows)
 {
-    const std::size_t first = to.size();
-    to.resize(first + rows.size());
-    std::ranges::transform(rows, to.data() + first,
-                           [cells = from.data()](auto row) { return cells[row]; });
+    if (&to == &from) to.reserve(to.size() + rows.size());
+    appendComputed(to, rows.size(),
+                   [cells = from.data(), rows](std::size_t i) { return cells[rows[i]]; });
 }
 
 template <class T>

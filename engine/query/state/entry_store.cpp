@@ -4,6 +4,8 @@
 #include "engine/query/state/key_changes.h"
 #include "engine/query/state/state_spill.h"
 
+#include <span>
+
 namespace foreshard {
 
 EntryStore::EntryStore(KeyedState& state)
@@ -15,8 +17,14 @@ EntryStore::EntryStore(KeyedState& state)
 EntryStore::~EntryStore()
 {
     // An entry that was erased and reused is listed twice.
-    for (KeyEntry* const entry : opened_)
-        if (entry->touched) close(*entry);
+    for (std::span entries(opened_); !entries.empty(); entries = entries.subspan(1)) {
+        constexpr std::size_t kAhead = 12;
+        if (entries.size() > 2 * kAhead) {
+            __builtin_prefetch(entries[2 * kAhead], 1);
+            __builtin_prefetch(entries[kAhead]->rest.get());
+        }
+        if (entries.front()->touched) close(*entries.front());
+    }
 }
 
 KeyEntry* EntryStore::findSpilled(BytesView key, std::uint64_t hash) const

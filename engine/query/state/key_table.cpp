@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t kFirstBlockBytes = 512;  // most shards of many have few keys
 constexpr std::size_t kFirstSlots = 8;
+constexpr std::size_t kWalkAheadBytes = 2048;  // are prefetched in a block
 // So many erased entries of one size keep the memory of a short rest for the next key.
 constexpr std::size_t kSpareRestsMax = 4096;
 constexpr std::size_t kSpareRestBytesMax = 128;
@@ -105,6 +106,7 @@ std::uint32_t KeyTable::allocate(std::size_t bytes)
         blocks_.push_back({std::unique_ptr<char[]>(new char[size]), size, 0});
     }
     Block& block = blocks_.back();
+    __builtin_prefetch(block.bytes.get() + std::min(block.used + kWalkAheadBytes, block.size), 1);
     new (block.bytes.get() + block.used) KeyEntry;
     const std::size_t number = (blocks_.size() - 1) << kPlaceBits | block.used / 8;
     block.used += bytes;
@@ -222,6 +224,7 @@ KeyEntry* KeyTable::next(Place& from, const Place& end) const
             continue;
         }
         auto* const entry = reinterpret_cast<KeyEntry*>(block.bytes.get() + from.at);
+        __builtin_prefetch(block.bytes.get() + std::min(from.at + kWalkAheadBytes, block.used));
         from.at += bytesOf(*entry);
         if (!entry->gone) return entry;
     }

@@ -46,7 +46,7 @@ struct KeyEntry {
         rest->resize(size);
         return rest->data();
     }
-    // Begins to fetch the first bytes of the rest; best when `rest` itself has arrived.
+    // Begins to fetch the start and the end of the rest; best when `rest` itself has arrived.
     // Always inlined: GCC drops calls to a function that only prefetches.
     [[gnu::always_inline]] void prefetchRest() const
     {
@@ -54,8 +54,9 @@ struct KeyEntry {
         const std::size_t bytes = rest ? std::min(rest->size(), 8 * kCacheLine) : 0;
         for (std::size_t at = 0; at < bytes; at += kCacheLine)
             __builtin_prefetch(rest->data() + at, 1);
+        if (rest) __builtin_prefetch(rest->data() + rest->size(), 1);
     }
-    KeyStateView state() const
+    [[gnu::always_inline]] KeyStateView state() const
     {
         return {fixed(), rest ? BytesView(*rest) : BytesView(inlined(), inlineBytes)};
     }

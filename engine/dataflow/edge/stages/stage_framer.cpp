@@ -1,5 +1,6 @@
 #include "engine/dataflow/edge/stages/stage_framer.h"
 
+#include "engine/common/base/append_computed.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/model/key_hash.h"
 #include "engine/common/wire/column_codec.h"
@@ -27,13 +28,15 @@ public:
     {
         if (order_.empty()) return;
         ends_.resize(sharder.highestShard().value + std::size_t{1});
+        std::vector<ShardId> shards;
         batch.slots.withReader(order_.size(), [&, owners = sharder.owners().data()](auto slotAt) {
-            for (std::size_t row = 0; row < order_.size(); ++row)
-                ++ends_[owners[slotAt(row)].value];
-            std::exclusive_scan(ends_.begin(), ends_.end(), ends_.begin(), 0U);
-            for (std::uint32_t row = 0; row < order_.size(); ++row)
-                order_[ends_[owners[slotAt(row)].value]++] = row;
+            appendComputed(shards, order_.size(), [=](auto row) { return owners[slotAt(row)]; });
         });
+        for (const ShardId shard : shards)
+            ++ends_[shard.value];
+        std::exclusive_scan(ends_.begin(), ends_.end(), ends_.begin(), 0U);
+        for (std::uint32_t row = 0; row < order_.size(); ++row)
+            order_[ends_[shards[row].value]++] = row;
     }
 
     sql::RowList of(ShardId shard) const

@@ -120,6 +120,11 @@ private:
         std::uint32_t number = kPacked;  // in pairs_
     };
 
+    struct Meeting {
+        bool isComplete = false;   // otherwise the budget is spent, and the row is deferred
+        std::int64_t matches = 0;  // not counted in an inner join
+    };
+
     std::int64_t timeOf(std::size_t row) const
     {
         return join_.timed ? input_.columns[*own_.input.timeColumn].millisAt(row) : 0;
@@ -161,10 +166,10 @@ private:
     // False: the row is deferred.
     bool meetAsNew(JoinRow own, std::uint32_t row)
     {
-        const std::optional<std::int64_t> matches = meet(row);
-        if (!matches) return false;
-        if (own_.preserved && join_.showsAlone(*matches)) emitOwn(own, row);
-        own.setMatches(*matches);
+        const auto [isComplete, matches] = meet(row);
+        if (!isComplete) return false;
+        if (own_.preserved && join_.showsAlone(matches)) emitOwn(own, row);
+        own.setMatches(matches);
         return true;
     }
 
@@ -196,7 +201,7 @@ private:
         const std::uint32_t copies =
             retraction ? found->copies() - 1
                        : found->copies() + (own_.distinct && !own_.input.retracts ? 0 : 1);
-        if ((!own_.distinct || copies == 0) && !meet(row)) return;
+        if ((!own_.distinct || copies == 0) && !meet(row).isComplete) return;
         found->setCopies(copies);
         if (own_.preserved && join_.showsAlone(found->matches())) emitOwn(own, row);
         if (copies > 0) return;
@@ -211,10 +216,14 @@ private:
         partners_.clear();
         JoinRows(work_.state, otherKeys_[group_], otherHashes_[group_], other_.layout)
             .listEntries(entries_);
-        for (KeyEntry* const entry : entries_)
-            JoinRow::forEach(EntryStore::bytes(*entry), other_.layout, [&](JoinRow row) {
-                partners_.push_back({row, entry});
+        for (std::size_t i = 0, fetched = 0; i < entries_.size(); ++i) {
+            constexpr std::size_t kPagesAhead = 4;
+            while (fetched < std::min(i + kPagesAhead, entries_.size() - 1))
+                entries_[fetched++]->prefetchRest();
+            JoinRow::forEach(EntryStore::bytes(*entries_[i]), other_.layout, [&](JoinRow row) {
+                partners_.push_back({row, entries_[i]});
             });
+        }
         const auto earlier = [](const Partner& a, const Partner& b) {
             return a.row.timeMs() < b.row.timeMs();
         };
@@ -222,14 +231,13 @@ private:
             std::stable_sort(partners_.begin(), partners_.end(), earlier);
     }
 
-    // Emits the row's pairs, and returns their number unless the join is an inner one. Nothing: the
-    // budget is spent, and the row is deferred.
-    std::optional<std::int64_t> meet(std::uint32_t row)
+    // Emits the row's pairs.
+    Meeting meet(std::uint32_t row)
     {
         WorkBudget& budget = work_.budget;
         RowProgress progress = std::exchange(budget.progress, {});
         if (!listed_) listPartners();
-        if (partners_.empty()) return progress.matches;
+        if (partners_.empty()) return {true, progress.matches};
         const std::span<Partner> partners = partnersOf(row);
         const bool isInner = join_.kind == JoinKind::kInner;
         const std::size_t ownBytes = packed_[row].size() + groups_.key(group_).size();
@@ -241,10 +249,10 @@ private:
             isInner ? flush() : void(progress.matches += settle(row));
         }
         if (!isInner) progress.matches += settle(row);
-        if (progress.position >= partners.size()) return progress.matches;
+        if (progress.position >= partners.size()) return {true, progress.matches};
         budget.progress = progress;
         budget.deferred.push_back({side_, row});
-        return std::nullopt;
+        return {};
     }
 
     // Those within the time bounds that have not expired.

@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/operators/join_rows.h"
 
+#include <array>
+
 namespace foreshard::sql {
 namespace {
 
@@ -52,8 +54,18 @@ void JoinRows::listEntries(std::vector<KeyEntry*>& out) const
 {
     out.clear();
     if (head_ == nullptr) return;
-    for (std::uint32_t number = layout_.hashed ? 0 : pages().mark; number != pages().end; ++number)
-        if (KeyEntry* const page = findPage(number)) out.push_back(page);
+    constexpr std::uint32_t kFetchedAtOnce = 16;
+    for (std::uint32_t first = layout_.hashed ? 0 : pages().mark; first != pages().end;) {
+        const std::uint32_t count = std::min(kFetchedAtOnce, pages().end - first);
+        std::array<std::uint64_t, kFetchedAtOnce> hashes{};
+        for (std::uint32_t i = 0; i < count; ++i)
+            state_.table().fetchPlace(hashes[i] = keyHash(joinPageKey(headKey_, first + i)));
+        for (const std::uint64_t hash : std::span(hashes).first(count))
+            state_.table().fetchEntry(hash);
+        for (const std::uint64_t hash : std::span(hashes).first(count))
+            if (KeyEntry* const page = state_.find(joinPageKey(headKey_, first++), hash))
+                out.push_back(page);
+    }
     out.push_back(head_);
 }
 

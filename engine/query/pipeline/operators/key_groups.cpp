@@ -8,7 +8,7 @@ namespace foreshard::sql {
 
 void prefetchEntries(std::span<const std::uint64_t> hashes, const KeyTable& table)
 {
-    constexpr std::size_t kStep = 4;
+    constexpr std::size_t kStep = 8;
     asm volatile("");  // GCC drops calls to a function that only prefetches.
     if (hashes.size() <= 4 * kStep) return;
     table.fetchPlace(hashes[4 * kStep]);

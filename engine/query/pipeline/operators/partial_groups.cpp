@@ -95,6 +95,20 @@ bool hasLateRows(const GroupOperator& group, const StageInput& input, const RowB
     return isLate;
 }
 
+// How many groups `rows` rows have, if they resemble the sample. The share of its groups with one
+// row estimates how fast new ones appear (Good, 1953). Uses integers, because a partition must cut
+// the same frames again on another machine.
+std::size_t estimateGroups(const KeyGroups& sample, std::size_t rows)
+{
+    std::size_t singles = 0;
+    for (std::size_t group = 0; group < sample.size(); ++group)
+        singles += sample.rows(group).size() == 1 ? 1U : 0U;
+    std::size_t groups = sample.size();
+    for (std::size_t seen = sample.groupOfRow().size(); seen < rows; seen *= 2)
+        groups += groups * singles / sample.size() * std::min(seen, rows - seen) / seen;
+    return groups;
+}
+
 // As differences between neighbours.
 TextColumn originsByGroup(const KeyGroups& groups, const RowBatch& rows, ValueContext& values)
 {
@@ -197,12 +211,13 @@ void splitAggregate(Stage& sender, StageInput& received, GroupOperator& group)
 void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows, ValueContext& values)
 {
     constexpr std::size_t kSampleRows = 2048;
-    constexpr std::size_t kSampleGroupsMax = 1500;
+    constexpr std::size_t kEstimatedReductionMin = 3;  // the estimate tends to be high
     constexpr std::size_t kReductionMin = 4;
     if (rows.size() < 2 * kSampleRows || input.isSeed || !takesPreaggregatedRows(stage)) return;
     const auto& group = std::get<GroupOperator>(stage.operation);
     RowBatch sample = rows.select(allRows(kSampleRows));
-    if (Subgroups(group, input, sample).groups().size() > kSampleGroupsMax) return;
+    const auto estimate = estimateGroups(Subgroups(group, input, sample).groups(), rows.size());
+    if (estimate * kEstimatedReductionMin > rows.size()) return;
     if (hasLateRows(group, input, rows)) return;
     Subgroups subgroups(group, input, rows);
     if (subgroups.groups().size() * kReductionMin > rows.size()) return;

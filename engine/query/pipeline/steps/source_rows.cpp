@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/steps/source_rows.h"
 
+#include "engine/common/base/append_computed.h"
 #include "engine/common/model/connectors/connector.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/json_scan.h"
@@ -37,9 +38,10 @@ TableFields::Kind fieldKindOf(const SourceTable& table, std::size_t column)
 
 void gatherField(const SparseColumn<BytesView>& from, RowList rows, TextColumn& to)
 {
-    to.resize(rows.size());
-    from.withReader(rows.back() + std::size_t{1},
-                    [&](auto text) { std::ranges::transform(rows, to.begin(), text); });
+    to.clear();
+    from.withReader(rows.back() + std::size_t{1}, [&](auto textAt) {
+        appendComputed(to, rows.size(), [=](std::size_t i) { return textAt(rows[i]); });
+    });
 }
 
 // Makes empty texts NULL, and returns the rows that are not one JSON value.
@@ -157,9 +159,8 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
         readUpserts(*this, block, texts);
     }
     rows.retracts = texts.retracts;
-    rows.origins.resize(texts.records.size());
-    std::ranges::transform(texts.records, rows.origins.begin(),
-                           [&records](std::uint32_t row) { return records.offset(row); });
+    appendComputed(rows.origins, texts.records.size(),
+                   [&](std::size_t i) { return records.offset(texts.records[i]); });
     TextColumn scratch;
     for (std::size_t i = 0; i < columns.size(); ++i) {
         Column& column = rows.columns[i];
