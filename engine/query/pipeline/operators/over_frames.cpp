@@ -30,8 +30,9 @@ OverFrames::OverFrames(const OverOperator& over, const Fields& input)
     }
 }
 
-void OverFrames::resume(BytesView state)
+void OverFrames::resume(BytesView state, bool hasPeers)
 {
+    hasPeers_ = hasPeers && over_.withPeers;
     NumberReader reader(state);
     for (std::int64_t* const number : {&number_, &rank_, &denseRank_})
         *number = reader.take<std::int64_t>();
@@ -75,6 +76,7 @@ void OverFrames::accumulate(const RowBatch& rows, std::uint32_t row, bool firstP
         ++end;
     if (over_.preceding || over_.range) return slide(rows, first, end);
     end_ = end;
+    if (hasPeers_ && !firstPeer) return;
     added_.resize(end - first);
     std::iota(added_.begin(), added_.end(), first);
     for (std::size_t call = 0; call < calls_.size(); ++call) {

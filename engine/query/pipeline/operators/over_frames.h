@@ -20,7 +20,8 @@ public:
     bool isRunning() const { return running_; }
 
     // Continues after the row that has this running state; empty bytes: at the key's first row.
-    void resume(BytesView state);
+    // `hasPeers`: the state includes that row's later peers.
+    void resume(BytesView state, bool hasPeers);
     // Appends the results of the next row to `results`, and its running state to `state`. `rows`
     // has the lookBack() rows before it, its range and all its peers.
     void next(const RowBatch& rows, std::uint32_t row, RowBatch& results, Bytes& state,
@@ -38,6 +39,7 @@ private:
     const OverOperator& over_;
     Accumulators calls_;
     bool running_;
+    bool hasPeers_ = false;
     std::int64_t number_ = 0;
     std::int64_t rank_ = 0;
     std::int64_t denseRank_ = 0;

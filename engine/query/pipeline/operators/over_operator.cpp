@@ -2,6 +2,7 @@
 // change, the rows that it can affect are computed again.
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/operators/over_backlog.h"
 #include "engine/query/pipeline/operators/over_frames.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"
@@ -12,6 +13,8 @@ namespace foreshard::sql {
 namespace {
 
 constexpr char kWaitingTag = 2;
+// A row that is computed again is in memory as read, as retracted and as inserted.
+constexpr std::size_t kRowCopies = 3;
 
 struct OverSettings {
     OverOperator over;
@@ -25,6 +28,11 @@ struct OverSettings {
     bool waits() const { return appendsOnly() && !over.order.empty(); }
     // The row's hash follows its sort key, so that a retraction finds it among many equal ones.
     bool hashesRows() const { return input.retracts && !over.order.empty(); }
+    // What the places of peers in a map begin with.
+    BytesView sortKeyOf(BytesView place) const
+    {
+        return place.substr(0, place.size() - sizeof(std::uint64_t) * (hashesRows() ? 2 : 1));
+    }
 
     // Whether the first sort keys of two places in a map are at most `distance` apart.
     // REQUIRES: the frame is a range, and `earlier` is not after `later`.
@@ -92,16 +100,11 @@ public:
     {
         const KeyGroups groups(input, settings_.input.key, settings_.waits() ? kWaitingTag : 0);
         for (std::size_t group = 0; group < groups.size(); ++group) {
+            if (work_.budget.deferIfSpent(groups.rows(group))) continue;
             groups.prefetchAfter(group, work_.state.table());
             SortedMap map(work_.state, groups.key(group), groups.hash(group));
             slot_ = slotOfPrefix(groups.key(group));
-            origin_ = input.origins[groups.rows(group).back()];
-            for (const std::uint32_t row : groups.rows(group)) {
-                packed_.clear();
-                packRow(input, row, rowColumns_, packed_);
-                settings_.waits() ? hold(map, input, row) : change(map, input, row);
-            }
-            recomputeChanged(map);
+            applyGroup(map, groups.key(group), input, groups.rows(group));
         }
     }
 
@@ -129,9 +132,52 @@ public:
             waiting.erase(key);
         if (waiting.root() != nullptr) work_.state.setTimer(*waiting.root(), nextMs + 1);
         recomputeChanged(map);
+        emitInsertions();
     }
 
 private:
+    // A deferred row with progress is in the map already, and stands for its key's backlog.
+    void applyGroup(SortedMap& map, BytesView key, const RowBatch& input, RowList rows)
+    {
+        origin_ = input.origins[rows.back()];
+        if (std::exchange(work_.budget.progress, {}).position > 0) {
+            changed_ = OverBacklog(work_, key).takePlaces();
+            if (!finishKey(map, key, true)) return deferWithBacklog(rows);
+            rows = rows.subspan(1);
+        }
+        for (const std::uint32_t row : rows) {
+            packed_.clear();
+            packRow(input, row, rowColumns_, packed_);
+            settings_.waits() ? hold(map, input, row) : change(map, input, row);
+        }
+        if (!finishKey(map, key, false)) deferWithBacklog(rows.last(1));
+    }
+
+    void deferWithBacklog(RowList rows)
+    {
+        const bool isDeferred = work_.budget.deferIfSpent(rows);
+        FS_CHECK(isDeferred);
+        work_.budget.progress.position = 1;
+    }
+
+    // False: the budget is spent, and the key has a backlog.
+    bool finishKey(SortedMap& map, BytesView key, bool hadBacklog)
+    {
+        recomputeChanged(map);
+        bool isFinished = changed_.empty();
+        if (!isFinished || hadBacklog) {
+            OverBacklog backlog(work_, key);
+            // A sink's key may be a rank, which another row has until that is retracted.
+            if (!work_.feedsView) backlog.keepInsertions(std::exchange(inserted_, {}));
+            if (isFinished)
+                isFinished = backlog.takeInsertions(inserted_);
+            else
+                backlog.keepPlaces(std::exchange(changed_, {}));
+        }
+        emitInsertions();
+        return isFinished;
+    }
+
     void insert(SortedMap& map, Bytes& key)
     {
         appendSortable(map.nextNumber(), key);
@@ -177,8 +223,12 @@ private:
     void recomputeChanged(SortedMap& map)
     {
         std::sort(changed_.begin(), changed_.end(), std::greater<>());
-        while (!changed_.empty())
+        while (!changed_.empty() && !work_.budget.isSpent())
             recompute(map, readAffected(map));
+    }
+
+    void emitInsertions()
+    {
         for (BytesView row : std::exchange(inserted_, {})) {
             unpackRow(row, work_.out.columns);
             work_.out.endRow(false, origin_, slot_);
@@ -186,13 +236,15 @@ private:
     }
 
     // Reads the rows that the first change affects, with further changes among them, after the
-    // rows that they look back at. Returns the number of the latter.
+    // rows that they look back at. Returns the number of the latter. If the budget ends first, the
+    // next row counts as changed.
     std::uint32_t readAffected(const SortedMap& map)
     {
         read_.clear();
         copies_ = {};
         const auto read = [this](BytesView key, BytesView value) {
             read_.push_back({copies_.store(key), copies_.store(value)});
+            work_.budget.steps += kRowCopies * (key.size() + value.size());
         };
         const Bytes from = changed_.back();
         map.scanBack(from, [&](BytesView key, BytesView value) {
@@ -213,13 +265,37 @@ private:
             }
             const bool isNear = frames_.isRunning() || distance++ < frames_.lookBack();
             // A row in a range cannot be computed without all its peers.
-            continues = isNear || settings_.isInRange(lastChange, key)
-                        || (settings_.over.range && settings_.areWithin(read_.back().key, key, 0));
+            const bool isPeer = settings_.over.range && !read_.empty()
+                                && settings_.areWithin(read_.back().key, key, 0);
+            continues = isNear || isPeer || settings_.isInRange(lastChange, key);
+            if (continues && !isPeer && work_.budget.isSpent() && read_.size() > 2UL * before) {
+                if (frames_.isRunning()) changed_.clear();
+                changed_.emplace_back(key);
+                return continues = false;
+            }
             if (continues || !settings_.over.range) read(key, value);
             return continues;
         });
         if (continues) changed_.clear();
         return before;
+    }
+
+    // The results of a portion's last rows depend on their peers after the portion. Once the
+    // running state has those, only last_value() still needs one.
+    void addUnreadPeers(const SortedMap& map, std::uint32_t first)
+    {
+        const BytesView sortKey = settings_.sortKeyOf(read_.back().key);
+        if (!changed_.back().starts_with(sortKey)) return;
+        const bool areCounted = first > 0 && read_[first - 1].key.starts_with(sortKey);
+        const auto add = [&](BytesView key, BytesView value) {
+            if (!key.starts_with(sortKey)) return false;
+            BytesView packed = copies_.store(OverRow{key, value}.packed());
+            unpackRow(packed, rows_.columns);
+            rows_.origins.push_back(0);
+            return !areCounted;
+        };
+        const Bytes afterPeers = Bytes(sortKey).append(2 * sizeof(std::uint64_t), '\xFF');
+        areCounted ? map.scanBack(afterPeers, add) : map.scan(changed_.back(), add);
     }
 
     void recompute(SortedMap& map, std::uint32_t first)
@@ -230,7 +306,10 @@ private:
             unpackRow(packed, rows_.columns);
         }
         rows_.origins.resize(read_.size());
-        frames_.resume(first == 0 ? BytesView() : read_[first - 1].state());
+        if (!changed_.empty() && settings_.over.withPeers && !settings_.over.range)
+            addUnreadPeers(map, first);
+        frames_.resume(first == 0 ? BytesView() : read_[first - 1].state(),
+                       !settings_.appendsOnly());
         for (std::uint32_t row = first; row < read_.size(); ++row) {
             const OverRow& old = read_[row];
             results_.clear();
@@ -252,7 +331,7 @@ private:
             map.erase(read_[row].key);
     }
 
-    // A key's insertions follow all its retractions.
+    // A key's insertions follow its retractions.
     void emit(BytesView row, bool retraction)
     {
         if (row.empty()) return;

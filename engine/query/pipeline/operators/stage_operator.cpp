@@ -86,10 +86,19 @@ StageInput unitedInput(const Stage& stage)
     return input;
 }
 
+bool rewritesRows(const Stage& stage)
+{
+    constexpr std::uint64_t kShortRankingMax = 10;
+    if (!stage.isRevised) return false;
+    if (const auto* const top = std::get_if<TopOperator>(&stage.operation))
+        return !top->perWindow && top->emitsRank && top->limit > kShortRankingMax;
+    return stage.retracts && std::holds_alternative<OverOperator>(stage.operation);
+}
+
 bool defersRows(const Stage& stage)
 {
     const auto* const join = std::get_if<JoinOperator>(&stage.operation);
-    return leadingWindowStep(stage) != nullptr
+    return leadingWindowStep(stage) != nullptr || rewritesRows(stage)
            || (stage.isRevised && join != nullptr && !join->isTemporal);
 }
 

@@ -29,6 +29,14 @@ struct WorkBudget {
 
     bool isLimited() const { return limit != SIZE_MAX; }
     bool isSpent() const { return bytes >= limit || steps >= limit; }
+    // For an operator with one side. Returns whether the rows have to wait.
+    bool deferIfSpent(RowList rows)
+    {
+        if (deferred.empty() && !isSpent()) return false;
+        for (const std::uint32_t row : rows)
+            deferred.push_back({0, row});
+        return true;
+    }
 
     std::size_t limit = SIZE_MAX;
     std::size_t bytes = 0;  // of the output
@@ -55,7 +63,8 @@ struct StageWork {
     WorkBudget budget = {};
     std::uint64_t fanOutRows = 0;  // see StageFigures
     Bytes fanOutKey = {};
-    std::any scratch = {};  // the operator's, for all its calls in this frame
+    bool feedsView = false;  // so the planner, and not the user, has chosen the key of `out`
+    std::any scratch = {};   // the operator's, for all its calls in this frame
 
     // The watermark that decides whether this row is late.
     std::int64_t watermarkAt(const RowBatch& batch, std::size_t row) const
@@ -86,6 +95,9 @@ public:
 
 // Whether the stage's operator observes a WorkBudget.
 bool defersRows(const Stage& stage);
+// Whether one row may change the results of many earlier rows of its key. Such an operator does
+// less work if it gets many rows at once.
+bool rewritesRows(const Stage& stage);
 // Whether all rows that the stage has emitted and not retracted can be read from its state.
 bool viewsItsState(const Stage& stage);
 

@@ -49,6 +49,7 @@ public:
     {
         const KeyGroups groups(input_, settings_.input.key, 0);
         for (std::size_t group = 0; group < groups.size(); ++group) {
+            if (work_.budget.deferIfSpent(groups.rows(group))) continue;
             groups.prefetchAfter(group, work_.state.table());
             SortedMap map(work_.state, groups.key(group), groups.hash(group));
             const RowList rows = groups.rows(group);
@@ -237,6 +238,7 @@ private:
             for (const std::size_t i : settings_.columns)
                 out.columns[i].append(input_.columns[i], row.row);
         }
+        work_.budget.bytes += row.key.size() + row.packed.size();
         if (top_.emitsRank) out.columns.back().cells.push_back(static_cast<std::int64_t>(row.rank));
         out.endRow(retraction, stored ? origin_ : input_.origins[row.row], slot_);
     }

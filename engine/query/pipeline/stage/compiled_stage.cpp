@@ -148,6 +148,7 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     StageWork work{entries,           rows,       outcome.values,
                    frame.watermarkMs, lastOrigin, header.eventTimeMs,
                    header.wallMs};
+    work.feedsView = output_ != nullptr && output_->materialized;
     for (const RowBatch& input : frame.inputs)
         outcome.rowsIn += input.size();
     StageFigures figures{countInputRows(stage_, frame)};

@@ -72,6 +72,12 @@ void DeferredInput::resume(std::uint32_t slot)
     work_.state.open(*head);
     EntryStore::bytesToWrite(*head).clear();
     BytesView page = queues_.pop(*head, work_.values);
+    if (rewritesRows(stage_) && work_.budget.progress.position == 0) {
+        Bytes pages(page);
+        while (pages.size() < work_.budget.limit && queues_.find(slot) != nullptr)
+            pages += queues_.pop(*queues_.find(slot), work_.values);
+        page = work_.values.keep(pages);
+    }
     // Each row has the watermark of its arrival.
     const std::int64_t watermarkMs = std::exchange(work_.watermarkMs, kNoTime);
     Bytes left;

@@ -274,8 +274,7 @@ private Q_SLOTS:
                  "SELECT a.ts, b.ts AS u FROM t a JOIN t b USING (k)",
                  "SELECT a.ts, b.ts AS u FROM t a FULL JOIN t b ON a.k = b.k + 2 AND a.ts < b.ts",
                  "SELECT a.ts, b.ts AS u FROM t a LEFT JOIN t b ON a.k = b.k + 1 AND b.ts BETWEEN "
-                 "a.ts "
-                 "AND a.ts + INTERVAL '30' SECOND",
+                 "a.ts AND a.ts + INTERVAL '30' SECOND",
                  "SELECT ts, n FROM t JOIN (SELECT k, count(*) AS n FROM t GROUP BY k) c USING (k)",
                  "SELECT ts FROM t WHERE k NOT IN (SELECT count(*) % 7 FROM t)",
                  "SELECT window_end, count(*), min(ts), max(k), sum(k)" + hop,
@@ -290,6 +289,40 @@ private Q_SLOTS:
 
                 QVERIFY2(packedRowsOf(run->rows(0)) == wanted, query.c_str());
                 QCOMPARE(run->late() + run->unmatched(), std::uint64_t{0});
+            }
+        }
+    }
+
+    void rewritingOver_inPortions_givesTheRowsOfEarlierPlans()
+    {
+        const std::string changing =
+            "(SELECT count(*) + min(k) AS k, max(ts) AS ts FROM t "
+            "GROUP BY CAST(extract(epoch FROM ts) AS BIGINT) % 61) c";
+        std::vector<std::string> queries = {
+            "SELECT * FROM (SELECT ts, row_number() OVER (PARTITION BY k ORDER BY ts DESC) AS r "
+            "FROM t) ranked WHERE r <= 20"};
+        for (const char* frame : {"", "PARTITION BY k", "ORDER BY k", "ORDER BY ts DESC",
+                                  "ORDER BY k RANGE 1 PRECEDING", "ORDER BY k, ts ROWS 9 PRECEDING",
+                                  "ORDER BY k, ts ROWS UNBOUNDED PRECEDING"}) {
+            for (const std::string& from : {std::string("t"), changing}) {
+                const std::string over =
+                    "SELECT ts, sum(k) OVER w AS s, max(ts) OVER w AS m, last_value(ts) OVER w AS "
+                    "l "
+                    "FROM "
+                    + from + " WINDOW w AS (" + frame + ")";
+                queries.push_back(over);
+                queries.push_back("SELECT DISTINCT s, m, l, ts FROM (" + over + ") o");
+            }
+        }
+        for (const std::string& query : queries) {
+            const auto wanted = packedRowsOf(runLocally(query, {}, false)->rows(0));
+            QVERIFY2(wanted.size() > 50, query.c_str());
+            for (const LocalOptions& options :
+                 {LocalOptions{false, 5, 1}, LocalOptions{true, 5, 4000}}) {
+                const std::unique_ptr<LocalRun> run = runLocally(query, options);
+
+                QVERIFY2(packedRowsOf(run->rows(0)) == wanted, query.c_str());
+                QCOMPARE(run->unmatched(), std::uint64_t{0});
             }
         }
     }
