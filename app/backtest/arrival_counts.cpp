@@ -53,8 +53,9 @@ Result<LoadTrace> rateTraceOf(const ArrivalCounts& counts, int stepMinutes)
     if (end - first < kBacktestMinutesMin - kTrimmedMinutes)
         return Error{Errc::kInvalid,
                      "cannot backtest: the event times cover only "
-                         + std::to_string((end - first) / 60)
-                         + " hours: give at least 3 days of input, or better several weeks"};
+                         + (end - first < 120 ? std::to_string(end - first) + " minutes"
+                                              : std::to_string((end - first) / 60) + " hours")
+                         + ": give at least 3 days of input, or better several weeks"};
     if (stepMinutes == 0)
         stepMinutes = stepFor(recordsWithin(counts.lower_bound(first), counts.lower_bound(end))
                               / static_cast<double>(end - first));

@@ -240,7 +240,7 @@ Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, con
     if (!bound.empty() && (given.sinks.empty() || given.sinks.front() == SinkUri{}.uri)) {
         words.sinks.clear();
         for (const auto& [slot, sink] : bound) {
-            FS_TRY(words.sinks.emplace_back(), boundSinkWords(sink));
+            FS_TRY(words.sinks.emplace_back(), boundSinkWords(disk, sink));
         }
     }
     FS_TRY(EngineHostOptions options, engineOptions(words, stored));

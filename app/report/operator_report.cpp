@@ -97,7 +97,7 @@ nlohmann::ordered_json operatorsJson(const ClusterSnapshot& snapshot)
 std::string operatorLines(const ClusterSnapshot& snapshot)
 {
     using std::to_string;
-    std::string text = stageTable(snapshot);
+    std::string text = stageTable(snapshot) + multiplicationLines(snapshot);
     for (const OperatorSnapshot& one : snapshot.operators) {
         const OperatorFigures& figures = one.figures;
         text += "operator "

@@ -179,8 +179,18 @@ static std::string multiplicationWarning(const StageSnapshot& stage)
         text += ", and one row with the key " + printable(figures.fanOutKey) + " had at least "
                 + amountOf(figures.fanOutRows, "partner");
     return text + ": if that is not intended, "
-           + (figures.fanOutRows > 0 ? "filter out that key, or extend the join condition"
-                                     : "check the join condition or the overlap of the windows");
+           + (figures.fanOutRows > 0
+                  ? "filter out that key, or extend the join condition"
+                  : "check the join condition, the overlap of the windows or the ORDER BY of OVER");
+}
+
+std::string multiplicationLines(const ClusterSnapshot& snapshot)
+{
+    std::string text;
+    for (const StageSnapshot& stage : snapshot.stages)
+        if (stage.figures.multipliesRows())
+            text.append("warning: ").append(multiplicationWarning(stage)).append("\n");
+    return text;
 }
 
 std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)

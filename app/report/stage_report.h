@@ -14,6 +14,8 @@ std::string stageTable(const ClusterSnapshot& snapshot);
 std::string stageLines(const ClusterSnapshot& snapshot);
 // Appended to the summary line: ", 3 late rows, 1 value error".
 std::string stageLossSummary(const ClusterSnapshot& snapshot);
+// A line for each stage that multiplies rows.
+std::string multiplicationLines(const ClusterSnapshot& snapshot);
 // Rows and values that are missing from the results.
 std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot);
 

@@ -107,4 +107,14 @@ std::vector<std::string> notesOnTable(const sql::SourceTable& table, const Inspe
     return notes;
 }
 
+std::vector<std::string> notesOnLookup(const sql::LookupStep& lookup)
+{
+    const Result<InspectedTable> found = inspectFiles(lookup.options, lookup.columns);
+    if (!found.ok()) return {};
+    std::vector<std::string> notes = found->forms.doubts;
+    for (std::string& note : notes)
+        note.insert(0, "table " + printable(lookup.table) + ": ");
+    return notes;
+}
+
 }  // namespace foreshard

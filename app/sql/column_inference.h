@@ -21,5 +21,7 @@ InspectedTable inspectTable(const sql::SourceTable& table);
 std::string writtenName(const std::string& name);
 // Messages for the user, with the CREATE TABLE of inferred columns.
 std::vector<std::string> notesOnTable(const sql::SourceTable& table, const InspectedTable& found);
+// The numbers and dates of a lookup file that could be read in two ways.
+std::vector<std::string> notesOnLookup(const sql::LookupStep& lookup);
 
 }  // namespace foreshard

@@ -106,6 +106,8 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
         idleMs = std::max(idleMs, ownIdleMs);
     }
     if (sources.empty()) return Error{Errc::kInvalid, "the job reads no table: add a FROM clause"};
+    for (const sql::LookupStep* const lookup : sql::lookupsOf(plan))
+        std::ranges::move(notesOnLookup(*lookup), std::back_inserter(job.notes));
     for (const sql::Output& output : plan.outputs) {
         if (output.materialized || !sql::goesToSink(output)) continue;
         FS_TRY(std::string sink, sql::sinkOfTable(output.options, output.name));

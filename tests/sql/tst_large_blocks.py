@@ -1,8 +1,10 @@
 """Jobs stay exact on the paths that only large blocks and large states take."""
+import contextlib
 import csv
 import json
 import os
 import random
+import re
 import signal
 import sqlite3
 import unittest
@@ -12,6 +14,7 @@ from postgres import Postgres
 from program import ProgramTest, rows_of
 
 START = 1_772_359_200_000
+ROTATED = "plain=true&rotate=1kB"
 TABLE = """CREATE TABLE t (id BIGINT, ts TIMESTAMP, k TEXT, v BIGINT, note TEXT{})
     WITH (path = 'in.csv');"""
 TIMED = TABLE.format(", WATERMARK FOR ts AS ts - INTERVAL '1' SECOND")
@@ -106,6 +109,38 @@ class LargeBlocks(ProgramTest):
         self.assertEqual(self.read("o.jsonl"),
                          '{"k":"a\\"b","_n":null,"ts":"2026-03-01T10:00:00.000Z"}\n')
         self.assertIn("contains plain jsonl", self.finish(*job, "jsonl:o.jsonl", code=2).stderr)
+
+    def test_rewriting_a_plain_sink_replaces_its_rotated_files_and_keeps_its_form(self):
+        self.feed(2000)
+        for form in "csv", "jsonl":
+            def ids(form=form):
+                return sorted(int(one) for file in self.folder.glob(f"o*.{form}") for one in
+                              re.findall(r'(?m)^(?:{"id":)?(\d+)}?$', file.read_text()))
+            query = TABLE.format("") + "SELECT id FROM t"
+            run = "run", "--until-end", "--data", form, "--sink", f"{form}:o.{form}?{ROTATED}"
+            self.call(*run, "--query", query)
+            self.assertTrue((self.folder / f"o.000001.{form}").exists())
+            self.call(*run, "--query", query + " WHERE id < 1500", "--reprocess")
+            self.assertEqual(ids(), list(range(1500)))
+            self.call("resink", "--data", form)
+            self.assertEqual(ids(), list(range(1500)))
+
+    def test_a_table_keyed_by_rank_is_exact_when_over_works_in_portions(self):
+        query = "SELECT row_number() OVER (ORDER BY id DESC) AS place, id, note FROM t"
+        job = "--query", TABLE.format("") + f"""CREATE TABLE o (place BIGINT PRIMARY KEY, id BIGINT,
+            note TEXT) WITH (connector = 'sqlite', path = 'o.db'); INSERT INTO o {query}"""
+        for rows in 40_000, 10:
+            self.feed(rows)
+            self.finish(*job)
+        with contextlib.closing(sqlite3.connect(self.folder / "o.db")) as sink:
+            rows = sink.execute("SELECT place, id, note FROM o").fetchall()
+        self.assert_rows([list(map(str, row)) for row in rows], query)
+
+    def test_a_variance_recovers_when_a_huge_value_leaves_its_frame(self):
+        self.feed(5)
+        self.finish("--query", TABLE.format("") + """SELECT id, var_samp(CASE id WHEN 0 THEN 1e155
+            ELSE id END) OVER (ORDER BY id ROWS 1 PRECEDING) FROM t""")
+        self.assertEqual([row[1] for row in self.view("result")], ["", "", "0.5", "0.5", "0.5"])
 
     def test_large_checkpoints_of_shards_that_share_a_node_restore(self):
         query = "SELECT note, id, count(*) FROM t GROUP BY 1, 2"

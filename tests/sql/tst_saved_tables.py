@@ -40,6 +40,21 @@ class SavedFiles(ProgramTest):
             done = self.run_on("id,day,total\n1,01/03/2026,1\n", table + "SELECT day FROM t", None)
             self.assertIn("time_format", done.stderr)
 
+    def test_a_point_that_may_separate_thousands_names_the_options(self):
+        self.append("ids.csv", "id", "1")
+        text, options = "id;day;total\n1;2026-03-01;15.000\n", "decimal = ',' and thousands = '.'"
+        for query in USES.values():
+            self.assertIn(options, self.run_on(text, query).stderr)
+            self.run_on(text, query.replace("'t.csv'", "'t.csv', " + options.replace(" and", ",")))
+            self.assertEqual(float(self.results()[1][2]), 30_000)
+
+    def test_a_repeated_local_time_is_the_later_instant_as_in_postgresql(self):
+        self.run_on("seen\n2026-03-29 02:30:00\n2026-10-25 02:30:00\n", """
+            CREATE TABLE t (seen TIMESTAMP WITHOUT TIME ZONE) WITH (path = 't.csv');
+            SELECT seen AT TIME ZONE 'Europe/Berlin' FROM t""")
+        self.assertEqual([seen[:16] for seen, in self.results()[1:]],
+                         ["2026-03-29T01:30", "2026-10-25T01:30"])
+
     def test_day_numbers_of_a_spreadsheet_name_the_option(self):
         self.append("ids.csv", "id", "1")
         text = "id,day,total\n1,46082,1\n"

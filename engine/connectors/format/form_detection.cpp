@@ -114,12 +114,29 @@ Result<DetectedForms> detectJson(const StreamSchema& own, RecordFormatKind forma
     return found;
 }
 
+// Files with semicolons are usually saved where a point separates thousands.
+void doubtPoints(const SampleValues& values, DetectedForms& found)
+{
+    if (found.delimiter != ';') return;
+    const re2::RE2 thousands(R"([-+]?[1-9]\d{0,2}(\.\d{3})+)");
+    std::string example;
+    for (const std::string& value : values) {
+        if (value.find('.') == std::string::npos) continue;
+        if (!re2::RE2::FullMatch(value, thousands)) return;
+        example = value;
+    }
+    if (example.empty()) return;
+    found.doubts.push_back("the point in " + example
+                           + " is ambiguous, and is read as a decimal point: if it separates "
+                             "thousands, specify --decimal , and --thousands .");
+}
+
 }  // namespace
 
 void detectNumbers(const SampleValues& values, std::size_t commasNeeded, DetectedForms& found)
 {
     const auto hasComma = [](BytesView value) { return value.find(',') != BytesView::npos; };
-    if (std::ranges::none_of(values, hasComma)) return;
+    if (std::ranges::none_of(values, hasComma)) return doubtPoints(values, found);
     const re2::RE2 eitherWay(R"([-+]?[1-9]\d{0,2}[,.]\d{3})");
     const re2::RE2 decimalComma(
         R"([-+]?(?:\d+|\d{1,3}(?:([. '\x{A0}\x{202F}])\d{3})+),\d+(?:[eE][-+]?\d+)?)");
@@ -194,6 +211,7 @@ void detectDates(const SampleValues& values, DetectedForms& found)
 void describeLayout(BytesView text, const CsvHeader& header, const Dialect& dialect,
                     DetectedForms& found)
 {
+    found.delimiter = header.delimiter;
     if (header.delimiter != dialect.delimiter)
         found.findings.push_back(header.delimiter == '\t'
                                      ? "tabs as delimiters"

@@ -14,6 +14,7 @@ struct DetectedForms {
     std::vector<std::string> words;     // of the dialect, such as "decimal=,"
     std::vector<std::string> findings;  // for the user: "the delimiter ';'"
     std::vector<std::string> doubts;    // whole messages, each with a value and a flag
+    char delimiter = ',';
 };
 
 // From the values of number columns. `commasNeeded`: how many must have a comma for it to be the

@@ -247,6 +247,13 @@ Bytes sinkHeader(SinkFormat format, BytesView columns)
     return header.append(isPlain(format) ? "\n" : framing.csvHeaderEnd);
 }
 
+Bytes plainFileStart(SinkFormat format, BytesView columns)
+{
+    if (isCsv(format)) return sinkHeader(format, columns);
+    if (&framingOf(columns) == &kOperatorRows) return "{\"key\":";
+    return '{' + namesIn(columns, format).front().substr(1);
+}
+
 bool isSinkHeader(BytesView line)
 {
     const RowFraming& framing = line.starts_with('_') ? kPipelineRows : kOperatorRows;

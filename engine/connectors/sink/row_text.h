@@ -13,6 +13,8 @@ namespace foreshard {
 
 // "shard,n,i,of,..." and the columns (one a line, as in OutputBatch) for csv, nothing for jsonl.
 Bytes sinkHeader(SinkFormat format, BytesView columns);
+// What every file of a plain format with these columns begins with.
+Bytes plainFileStart(SinkFormat format, BytesView columns);
 // Whether a csv line is the header of some sink file.
 bool isSinkHeader(BytesView line);
 

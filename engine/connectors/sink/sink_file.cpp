@@ -68,6 +68,12 @@ std::string restoreOrResink()
            + kResinkAdvice;
 }
 
+Error unreadableProgress(const Error& error, const std::string& path)
+{
+    const Error read = error.during("read " + sinkProgressPath(path));
+    return error.code == Errc::kUnsupported ? read : read.withAdvice(restoreOrResink());
+}
+
 }  // namespace
 
 std::string sinkProgressPath(const std::string& path) { return path + ".progress"; }
@@ -85,8 +91,9 @@ Result<std::uint64_t> sinkStreamOf(Disk& disk, const std::string& path)
     const Result<Bytes> noted = disk.readWhole(progressPath);
     if (!noted.ok() && noted.error().code == Errc::kNotFound) return std::uint64_t{0};
     if (!noted.ok()) return noted.error();
-    FS_TRY(const SinkProgress progress, decodeSinkProgress(*noted).during("read " + progressPath));
-    return progress.stream;
+    const Result<SinkProgress> progress = decodeSinkProgress(*noted);
+    if (!progress.ok()) return unreadableProgress(progress.error(), path);
+    return progress->stream;
 }
 
 Result<SinkProgress> parseSinkProgress(BytesView file)
@@ -121,7 +128,7 @@ Status SinkFile::openFiles()
     if (!noted.ok() && noted.error().code != Errc::kNotFound) return noted.error();
     if (noted.ok()) {
         Result<SinkProgress> progress = parseSinkProgress(*noted);
-        if (!progress.ok()) return progress.error().during("read " + sinkProgressPath(path()));
+        if (!progress.ok()) return unreadableProgress(progress.error(), path());
         progress_ = std::move(progress).value();
         if (!file.ok() && progress_.bytes > 0)
             file = takeRotationBack(env_.disk, path(), rotations());
@@ -151,10 +158,12 @@ Status SinkFile::openFiles()
 Status SinkFile::makeNew(bool fileExists)
 {
     if (fileExists && file_->size() > 0) {
+        const std::string verify =
+            isPlain(format()) ? "" : "; `foreshard sink --verify` checks its rows";
         return Error{Errc::kInvalid,
                      "the file exists and is not overwritten: another program wrote it, or its "
                      ".progress file is lost: choose another name, or restore both from the same "
-                     "backup; `foreshard sink --verify` checks its rows"};
+                     "backup" + verify};
     }
     progress_ = {};
     progress_.format = options_.format;
@@ -170,7 +179,8 @@ Status SinkFile::checkKnownPart(std::uint64_t size) const
     if (progress_.format != options_.format) {
         return Error{Errc::kInvalid, std::string("the file contains ") + nameOf(progress_.format)
                                          + ", not " + nameOf(options_.format)
-                                         + ": use the same format, or another file"};
+                                         + ": use the same format, or another file, or rewrite it "
+                                           "with `foreshard resink --sink`, and plain= as wanted"};
     }
     if (size >= progress_.bytes) return {};
     return Error{Errc::kGap,

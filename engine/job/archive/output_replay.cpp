@@ -41,6 +41,10 @@ Status OutputReplay::checkFrames(const Archive& archive) const
     for (const auto& [id, shard] : known_.assignment.shards)
         whole = whole && last[id] >= lastOf(id);
     if (whole) return {};
+    if (archive.begin() == 0 && !archive.replaysFromStart())
+        return Error{Errc::kGap,
+                     "not all outputs can be regenerated: the rows between stages were deleted by "
+                     "retention: `foreshard run --reprocess` recomputes them and rewrites the sinks"};
     return Error{Errc::kGap,
                  "not all outputs can be regenerated: records were deleted by retention or lost: "
                  "--from-checkpoints writes the results to sqlite: or postgres: tables"};

@@ -94,9 +94,10 @@ Status StageSearch::follow(const LocateCommand& what, std::uint64_t batch, Comma
     crossesShuffles_ = what.partition != kNoPartition;
     FS_TRY(const std::string reached, search({RowTrail(what.offset)}, batch, reply));
     if (batch < archive_.firstBatch()) note("retention may have deleted frames of stages");
-    reply.message += reached.empty()
-                         ? "; no stage has the record: it is a header, rejected or filtered out"
-                         : "; stages reached: " + printable(reached);
+    reply.message +=
+        reached.empty() ? "; no stage has the record" : "; stages reached: " + printable(reached);
+    if (reached.empty() && notes_.empty())
+        reply.message += ": it is a header, rejected or filtered out";
     reply.message += printable(notes_);
     return {};
 }

@@ -147,7 +147,7 @@ Result<std::vector<std::string>> ownClosedFiles(Disk& disk, const SinkUri& uri,
         const std::string path = closed.pathOf(*file);
         const bool counted = own && file->number <= own->rotations;
         const bool beingClosed = own && file->hidden && file->number == own->rotations + 1;
-        if ((counted && file->hidden) || ((counted || beingClosed) && beginsAsSinkFile(path)))
+        if ((counted && file->hidden) || ((counted || beingClosed) && beginsAsSinkFile(path, *own)))
             paths.push_back(path);
         else if (uri.parameters.contains("rotate"))
             return nameIsTaken(name);
@@ -240,9 +240,10 @@ Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& 
     });
 }
 
-Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& binding)
+Result<SinkUri> targetOf(Disk& disk, const ResinkOptions& options, const SinkBinding& binding)
 {
-    FS_TRY(const std::string words, options.sink.empty() ? boundSinkWords(binding) : options.sink);
+    FS_TRY(const std::string words,
+           options.sink.empty() ? boundSinkWords(disk, binding) : options.sink);
     FS_TRY(SinkUri uri, resolveSinkUri(words));
     if (uri.kind == SinkUri::Kind::kNull || uri.kind == SinkUri::Kind::kZmq)
         return Error{Errc::kInvalid,
@@ -523,7 +524,7 @@ Result<ResinkReport> resink(const ResinkOptions& options)
         return Error{Errc::kInvalid, data.path()
             + " has no outputs: it was created without --sink: add one with "
                      "`foreshard run --sink`"};
-    FS_TRY(SinkUri uri, targetOf(options, bound.at(0)));
+    FS_TRY(SinkUri uri, targetOf(disk, options, bound.at(0)));
     FS_TRY_STATUS(chooseOutput(schema, uri));
     const auto named =
         std::ranges::find_if(bound, [&](auto& one) { return isSameSink(one.second.uri, uri.uri); });

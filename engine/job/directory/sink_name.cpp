@@ -1,6 +1,7 @@
 #include "engine/job/directory/sink_name.h"
 
 #include "engine/common/model/connectors/registry.h"
+#include "engine/connectors/sink/sink_file.h"
 
 #include <filesystem>
 
@@ -38,6 +39,14 @@ Parts partsOf(const std::string& uri)
     return parts;
 }
 
+bool isPlainSinkFile(Disk& disk, const std::string& path)
+{
+    const Result<Bytes> bytes = disk.readWhole(sinkProgressPath(path));
+    if (!bytes.ok()) return false;
+    const Result<SinkProgress> progress = parseSinkProgress(*bytes);
+    return progress.ok() && isPlain(progress->format);
+}
+
 }  // namespace
 
 std::string storedSinkName(const std::string& uri)
@@ -70,7 +79,7 @@ std::string sinkWords(const std::string& uri, SinkMode mode)
     return uri + (partsOf(uri).hasTables() ? "&mode=" : "?mode=") + nameOf(mode);
 }
 
-Result<std::string> boundSinkWords(const SinkBinding& binding)
+Result<std::string> boundSinkWords(Disk& disk, const SinkBinding& binding)
 {
     Parts parts = partsOf(binding.uri);
     if (parts.isServer())
@@ -82,7 +91,8 @@ Result<std::string> boundSinkWords(const SinkBinding& binding)
     const std::string here = fs::current_path(error).string() + '/';
     if (parts.isPath() && !error && parts.place.starts_with(here))
         parts.place.erase(0, here.size());
-    return sinkWords(parts.text(), binding.mode);
+    const bool plain = parts.is(SinkKind::kFile) && isPlainSinkFile(disk, parts.place);
+    return sinkWords(parts.text(), binding.mode) + (plain ? "&plain=true" : "");
 }
 
 }  // namespace foreshard

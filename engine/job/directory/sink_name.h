@@ -2,6 +2,7 @@
 // The name under which a data directory knows its sink. All take a resolved SinkUri::uri or a
 // stored one, and look at the working directory. Any thread.
 #include "engine/common/base/result.h"
+#include "engine/common/env/env.h"
 #include "engine/common/model/output.h"
 
 #include <string>
@@ -17,6 +18,6 @@ bool isSameSink(const std::string& one, const std::string& other);
 // As `--sink` takes it.
 std::string sinkWords(const std::string& uri, SinkMode mode);
 // What stands for a `--sink` that was left out. kInvalid: it is a server's.
-Result<std::string> boundSinkWords(const SinkBinding& binding);
+Result<std::string> boundSinkWords(Disk& disk, const SinkBinding& binding);
 
 }  // namespace foreshard

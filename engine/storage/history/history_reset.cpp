@@ -11,7 +11,9 @@ Status forgetCheckpointHistory(const std::string& path)
     FS_TRY(const bool staged, database->hasColumn("sample_total", "stages"));
     if (staged)
         FS_TRY_STATUS(database->execute("UPDATE sample_total SET stages = '' WHERE stages <> ''"));
-    return database->execute("DELETE FROM checkpoint");
+    // A restored backup has no history yet.
+    FS_TRY(const bool hasTable, database->hasColumn("checkpoint", "shard"));
+    return hasTable ? database->execute("DELETE FROM checkpoint") : Status{};
 }
 
 }  // namespace foreshard

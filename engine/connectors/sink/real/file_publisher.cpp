@@ -2,6 +2,7 @@
 
 #include "engine/connectors/broker/handle.h"
 #include "engine/common/env/real/posix_io.h"
+#include "engine/connectors/sink/row_text.h"
 
 #include <cerrno>
 #include <cstdio>
@@ -88,9 +89,9 @@ Status renameToNewName(const std::string& from, const std::string& to)
 }
 
 // The first bytes of its text, as far as they can be read; NULs behind them.
-Bytes headOf(const std::string& path)
+Bytes headOf(const std::string& path, std::size_t bytes)
 {
-    Bytes head(32, '\0');
+    Bytes head(bytes, '\0');
     const Result<UniqueFd> file = openRegular(path, O_RDONLY, "open");
     if (!file.ok()) return head;
     if (!path.ends_with(".zst")) {
@@ -109,9 +110,13 @@ Bytes headOf(const std::string& path)
 
 }  // namespace
 
-bool beginsAsSinkFile(const std::string& path)
+bool beginsAsSinkFile(const std::string& path, const SinkProgress& sink)
 {
-    const Bytes head = headOf(path);
+    if (isPlain(sink.format)) {
+        const Bytes start = plainFileStart(sink.format, sink.columns);
+        return headOf(path, start.size()) == start;
+    }
+    const Bytes head = headOf(path, 32);
     return head.starts_with("{\"shard\":") || head.starts_with("shard,n,i,of,offset,key,")
            || head.starts_with("{\"_shard\":") || head.starts_with("_shard,_n,_i,_of,");
 }

@@ -4,6 +4,7 @@
 // it away. One that cannot be compressed appears as it is. One whose name is taken stays hidden.
 #include "engine/common/base/log.h"
 #include "engine/common/env/real/strand_thread.h"
+#include "engine/common/model/output.h"
 #include "engine/connectors/sink/closed_files.h"
 
 #include <atomic>
@@ -11,7 +12,7 @@
 namespace foreshard {
 
 // Compressed or not. False also if it cannot be read. Any thread.
-bool beginsAsSinkFile(const std::string& path);
+bool beginsAsSinkFile(const std::string& path, const SinkProgress& sink);
 
 class FilePublisher {
 public:

@@ -70,7 +70,11 @@ bool Accumulator::prefers(std::partial_ordering order) const
 void Accumulator::addDouble(double value, double weight)
 {
     doubles_.add(weight * value);
-    if (reduction_ >= Reduction::kVarPop) addProduct(squares_, weight * value, value);
+    if (reduction_ < Reduction::kVarPop) return;
+    if (std::isfinite(value * value)) return addProduct(squares_, weight * value, value);
+    // The sum is out of range too, but unlike infinity this can be retracted.
+    squares_.add(weight * std::numeric_limits<double>::max());
+    squares_.add(weight * std::numeric_limits<double>::max());
 }
 
 void Accumulator::addDecimalOrDouble(double value, std::int64_t weight)

@@ -239,6 +239,18 @@ Result<Kernel> zoneKernel(std::size_t time, const std::string& fromName, const s
     });
 }
 
+// In a repeated hour, PostgreSQL takes the later instant, and Flink's convert_tz() the earlier.
+Result<Kernel> localToInstant(const std::string& name)
+{
+    FS_TRY(const TimeZone zone, TimeZone::named(name));
+    return Kernel([zone](KernelCall& c) {
+        c.forEachRow([&] {
+            const std::int64_t ms = zone.instantOf(c.millis(1));
+            return c.ofTime(ms + zone.repeatsAfter(ms), c.micros(1));
+        });
+    });
+}
+
 std::int64_t timeOfEpoch(KernelCall& c)
 {
     const std::int64_t precision = c.has(1) ? c.cell(1) : 3;
@@ -311,7 +323,7 @@ void addCalendarArithmetic(FunctionTable& table)
     table.add("timezone(TEXT!, TIMESTAMP) TIMESTAMP", [](const Scalar& call) {
         const std::string& zone = call.arguments[0].text;
         const bool isLocal = call.arguments[1].type.form == TypeForm::kLocal;
-        return isLocal ? zoneKernel(1, zone, {}) : zoneKernel(1, {}, zone);
+        return isLocal ? localToInstant(zone) : zoneKernel(1, {}, zone);
     });
     table.add("convert_tz(TIMESTAMP, TEXT!, TEXT!) TIMESTAMP", [](const Scalar& call) {
         return zoneKernel(0, call.arguments[1].text, call.arguments[2].text);

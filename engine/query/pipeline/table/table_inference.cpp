@@ -90,6 +90,8 @@ void nameOptions(DetectedForms& found)
     for (std::string& doubt : found.doubts) {
         re2::RE2::Replace(&doubt, "specify --decimal , or --thousands ,",
                           "set decimal = ',' or thousands = ','");
+        re2::RE2::Replace(&doubt, "specify --decimal , and --thousands .",
+                          "set decimal = ',' and thousands = '.'");
         re2::RE2::Replace(&doubt, "specify --time-format", "set time_format =");
         re2::RE2::Replace(&doubt, ", so such rows are rejected", "");
     }
