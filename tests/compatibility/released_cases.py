@@ -39,11 +39,11 @@ def cases_in(pattern: str) -> list[str]:
                   for archive in archives for path in extracted(archive).glob("*/args"))
 
 
-def number_or_text(cell: Any) -> float | str:
+def number_or_text(cell: Any) -> float | str | None:
     try:
         return float(cell)
     except ValueError:
-        return str(cell)
+        return str(cell) or None  # CSV prints NULL as an empty field
 
 
 class ReleasedTest(unittest.TestCase):

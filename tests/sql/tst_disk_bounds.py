@@ -67,13 +67,13 @@ class DiskBounds(ProgramTest):
                "--nodes", "1", "--segment-bytes", "65536", "--policy", "fixed:100")
         self.feed(300)
         self.finish(*job)
-        first = self.segments()[0]
-        size = first.stat().st_size
+        derived = self.segments()[1]  # the first has the source records
+        size = derived.stat().st_size
         for point in "rename.before:9", None:
             with mock.patch.dict(os.environ, {"FORESHARD_CRASH_AT": point} if point else {}):
                 engine = self.start(*job, "--retain-derived", "1s")
             self.wait_for(lambda e=engine: self.feed(20) or e.poll() is not None
-                          or (not point and first.stat().st_size < size / 4))
+                          or (not point and derived.stat().st_size < size / 30))
         self.stop(engine)
         self.finish(*job)
         wanted = [[key, "8"] for key in sorted(self.keys)]

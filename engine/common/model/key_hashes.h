@@ -3,6 +3,7 @@
 #include "engine/common/model/key_hash.h"
 #include "engine/common/model/sparse_column.h"
 
+#include <span>
 #include <vector>
 
 namespace foreshard {

@@ -44,7 +44,7 @@ Status OutputReplay::checkFrames(const Archive& archive) const
     if (archive.begin() == 0 && !archive.replaysFromStart())
         return Error{Errc::kGap,
                      "not all outputs can be regenerated: the rows between stages were deleted by "
-                     "retention: `foreshard run --reprocess` recomputes them and rewrites the sinks"};
+                     "retention: `foreshard run --reprocess` recomputes them and the outputs"};
     return Error{Errc::kGap,
                  "not all outputs can be regenerated: records were deleted by retention or lost: "
                  "--from-checkpoints writes the results to sqlite: or postgres: tables"};

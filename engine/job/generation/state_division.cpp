@@ -3,7 +3,7 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/stage_slots.h"
 #include "engine/query/pipeline/operators/idle_keys.h"
-#include "engine/query/pipeline/stage/entry_layout.h"
+#include "engine/query/pipeline/stage/expiry_queues.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
 
 #include <algorithm>
@@ -26,15 +26,9 @@ Bytes withSlot(BytesView key, std::uint32_t slot)
 // The old queues belong to the old slots.
 void addExpiryQueues(StateDivision::Shard& shard)
 {
-    const sql::EntryLayout layout;
-    KeyedState queues(layout);
-    {
-        EntryStore store(queues);
-        for (const auto& [key, expiresMs] : std::exchange(shard.expiries, {}))
-            sql::queueForExpiry(store, key, expiresMs);
-    }
-    shard.keys += queues.keys();
-    shard.state.emplace_back(queues.packFull());
+    sql::PackedQueues queues = sql::packExpiryQueues(std::exchange(shard.expiries, {}));
+    shard.keys += queues.keys;
+    shard.state.emplace_back(std::move(queues.state));
 }
 
 }  // namespace

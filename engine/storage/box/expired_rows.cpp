@@ -68,7 +68,7 @@ Status writeExpiredThrough(Disk& disk, const std::string& boxDirectory, std::uin
     FS_TRY(const std::vector<std::string> names, disk.list(boxDirectory));
     for (const std::string& name : names)
         if (name.ends_with(kExpiredSuffix) && name != expiredName(segment))
-            FS_TRY_STATUS(disk.remove(boxDirectory + "/" + name));
+            FS_TRY_STATUS(disk.remove((boxDirectory + "/").append(name)));
     return {};
 }
 

@@ -273,14 +273,14 @@ private Q_SLOTS:
         for (const std::string& query : std::vector<std::string>{
                  "SELECT a.ts, b.ts AS u FROM t a JOIN t b USING (k)",
                  "SELECT a.ts, b.ts AS u FROM t a FULL JOIN t b ON a.k = b.k + 2 AND a.ts < b.ts",
-                 "SELECT a.ts, b.ts AS u FROM t a LEFT JOIN t b ON a.k = b.k + 1 AND b.ts BETWEEN "
-                 "a.ts AND a.ts + INTERVAL '30' SECOND",
+                 ("SELECT a.ts, b.ts AS u FROM t a LEFT JOIN t b ON a.k = b.k + 1 AND b.ts BETWEEN "
+                  "a.ts AND a.ts + INTERVAL '30' SECOND"),
                  "SELECT ts, n FROM t JOIN (SELECT k, count(*) AS n FROM t GROUP BY k) c USING (k)",
                  "SELECT ts FROM t WHERE k NOT IN (SELECT count(*) % 7 FROM t)",
                  "SELECT window_end, count(*), min(ts), max(k), sum(k)" + hop,
                  "SELECT window_end, count(DISTINCT k), max(DISTINCT k), sum(DISTINCT k)" + hop,
-                 "SELECT window_start, k, min(ts) FROM tumble(t, ts, INTERVAL '20' SECOND) "
-                 "GROUP BY k, window_start, window_end",
+                 ("SELECT window_start, k, min(ts) FROM tumble(t, ts, INTERVAL '20' SECOND) "
+                  "GROUP BY k, window_start, window_end"),
                  "SELECT ts, max(k) OVER (ORDER BY ts ROWS 4 PRECEDING) FROM t"}) {
             const auto wanted = packedRowsOf(runLocally(query, {}, false)->rows(0));
             QVERIFY2(wanted.size() > 50, query.c_str());

@@ -337,7 +337,7 @@ private Q_SLOTS:
 
     void compressedFrame_keepsItsTimesCursorAndProgress_andHasNoRecords()
     {
-        Framed framed(100, Bytes(200, 'a'), 1U << 20U);
+        Framed framed(100, ',' + Bytes(199, 'a'), 1U << 20U);
         UnsealedFrame& unsealed = framed.cut.frames.at(0).unsealed;
         unsealed.setWatermark(11);
         unsealed.setStreamTimeFloor(22);
