@@ -90,13 +90,14 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
         FS_TRY_STATUS(disk.createDirectories(job.folders.back().path()));
     }
     const Reading reading = request.withHistory ? Reading::kRecords : Reading::kState;
-    FS_TRY_STATUS(runInParallel(job.folders.size(), [&](std::size_t i) -> Status {
+    const auto restore = [&](std::size_t i) -> Status {
         const PartitionCopy copy{static_cast<std::uint32_t>(i), job.folders[i].path()};
         FS_TRY_STATUS(
             restorePartition(request.folder, roster, request.words, copy, reading, cut[i]));
         if (isUndivided(roster)) FS_TRY_STATUS(bindSinksOfRun(request, *job.disks[i], copy.path));
         return attachRepository(*job.disks[i], copy.path);
-    }));
+    };
+    FS_TRY_STATUS(runInParallel(job.folders.size(), restore));
     return job;
 }
 

@@ -6,6 +6,7 @@
 #include "engine/common/env/real/mapped_witness.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
+#include "engine/control/view/silence.h"
 #include "engine/query/operator/hang_watch.h"
 
 #include <atomic>

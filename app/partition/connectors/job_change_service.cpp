@@ -126,10 +126,11 @@ private:
         // After a move, the log has older records than the buffer boxes.
         if (!isWhole) {
             say(LogLevel::kInfo, "restoring earlier records from the broker for an added sink");
-            FS_TRY_STATUS(patiently([&]() -> Status {
+            const auto restore = [&]() -> Status {
                 FS_TRY_STATUS(copyHistory_(options, port_.here.roster, copy, added));
                 return {};
-            }));
+            };
+            FS_TRY_STATUS(patiently(restore));
         }
         Status filled = fillFrom(isWhole ? own : copy, options.partition->stream, added);
         std::error_code ignored;

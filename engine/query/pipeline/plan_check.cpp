@@ -206,7 +206,9 @@ CheckedRow withoutChangeColumns(const RowKinds& row)
 CheckedRow upsertedRow(const UpsertOperator& upsert, const StageInput& input)
 {
     const RowKinds row = kindsOf(input.columns);
-    RowKinds added(upsert.emitsVersions ? 1 : 0, TypeKind::kTimestamp);
+    RowKinds added;
+    added.reserve(2);
+    if (upsert.emitsVersions) added.push_back(TypeKind::kTimestamp);
     if (!upsert.changes) return rowIf(upsert.placeholders.empty(), extended(row, added));
     added.push_back(TypeKind::kText);
     if (!upsert.placeholders.empty())

@@ -111,8 +111,11 @@ public:
         if (kind != JoinKind::kInner)
             FS_TRY_STATUS(joinToSides(std::exchange(subqueries, {}), sides));
         Scalars last = takeConjunctsOn(subqueries, pairing.conjuncts);
-        FS_TRY(Node * node, joinCorrelated(sides[0], sides[1], {{.kind = kind}, pairing.conjuncts},
-                                           catalog_, item.at));
+        JoinNode joined;
+        joined.join.kind = kind;
+        joined.conjuncts = pairing.conjuncts;
+        FS_TRY(Node * node,
+               joinCorrelated(sides[0], sides[1], std::move(joined), catalog_, item.at));
         FS_TRY(node, joinSubqueries(node, subqueries, catalog_));
         return finish(std::move(pairing), graph_.filter(node, std::move(last)));
     }
