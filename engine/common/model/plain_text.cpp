@@ -1,5 +1,6 @@
 #include "engine/common/model/plain_text.h"
 
+#include "engine/common/base/byte_scan.h"
 #include "engine/common/base/check.h"
 #include "engine/common/model/event_time.h"
 
@@ -8,6 +9,7 @@
 #include <cmath>
 #include <cstdint>
 #include <cstdio>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -145,6 +147,7 @@ std::string csvField(BytesView key)
 std::string jsonString(BytesView key)
 {
     std::string out = "\"";
+    if (isAsciiWithout<'"', '\\'>(key)) out.append(std::exchange(key, {}));
     while (!key.empty()) {
         const Symbol symbol = firstSymbol(key);
         if (!symbol.valid) {

@@ -80,6 +80,8 @@ Result<std::unique_ptr<KafkaClient>> KafkaClient::open(const BrokerAddress& addr
     rd_kafka_conf_set_opaque(conf.get(), client.get());
     rd_kafka_conf_set_error_cb(conf.get(), onError);
     rd_kafka_conf_set_log_cb(conf.get(), nullptr);
+    if (role.wakesOnDelivery)
+        rd_kafka_conf_set_dr_msg_cb(conf.get(), [](auto*, const rd_kafka_message_t*, void*) {});
     client->countMetadataResponses(conf.get());
     std::array<char, kReasonBytesMax> reason{};
     rd_kafka_conf_t* given = conf.release();

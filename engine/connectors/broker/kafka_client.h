@@ -26,6 +26,8 @@ struct KafkaRole {
     rd_kafka_type_t type = RD_KAFKA_CONSUMER;
     BrokerSettings usual = {};  // unless the user says otherwise
     BrokerSettings fixed = {};  // what exactness rests on: another value of the user's is refused
+    // Without delivery reports, rd_kafka_flush() notices the last one up to 10 ms late.
+    bool wakesOnDelivery = false;
 };
 
 class KafkaClient {

@@ -80,7 +80,8 @@ private:
         template <class Column>
         auto* cellsOf(Column& column) const
         {
-            return column.materialize(first + paths.size(), out.records.size()) + first;
+            // The capacity grows in few steps, although a broker's batch has many small blocks.
+            return column.materialize(first + paths.size(), out.records.raw.capacity()) + first;
         }
     };
 

@@ -443,7 +443,8 @@ private:
              {"sticky.partitioning.linger.ms", "0"},
              {"enable.sparse.connections", "false"},
              {"batch.size", std::to_string(batchBytes_)}},
-            {{"transactional.id", transactionalId_}, {"allow.auto.create.topics", "false"}}};
+            {{"transactional.id", transactionalId_}, {"allow.auto.create.topics", "false"}},
+            true};
         BrokerAddress address = address_;
         address.settings["isolation.level"] = "read_uncommitted";  // for allOffsets()
         FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address, writes));

@@ -19,6 +19,8 @@ constexpr Nanos kSlow = 2s;  // for one attempt; beyond that it is a problem
 // Partitions start at different moments, so a shorter wait for another one is normal.
 constexpr Nanos kQuietWait = 10s;
 constexpr Nanos kLookEvery = 1s;
+// The shards emit at almost the same moment, and the later ones would wait for a whole commit.
+constexpr Nanos kGatherShards = 2ms;
 constexpr Nanos kAgainMin = 20ms;
 constexpr Nanos kAgainMax = 1s;
 constexpr Nanos kEndPatience = 1s;
@@ -91,8 +93,10 @@ void serve(Shared& shared, StoreSession& session)
         shared.underWayBytes -= work.bytes;
         work = {};
         pause = kAgainMin;
+        if (!shared.queue.empty()) continue;
         shared.changed.wait_for(lock, kLookEvery,
                                 [&] { return !shared.tell || !shared.queue.empty(); });
+        shared.changed.wait_for(lock, kGatherShards, [&] { return !shared.tell; });
     }
 }
 
