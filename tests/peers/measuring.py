@@ -38,16 +38,18 @@ def output_of(*command, **options):
 
 def cost_of(*command, **options):
     os.sync()
-    with tempfile.TemporaryFile("w+") as log:
+    with tempfile.TemporaryFile("w+") as log, tempfile.NamedTemporaryFile("r") as peak:
         begin = time.monotonic()
-        process = subprocess.Popen(command, stdout=log, stderr=log, **options)
+        # A direct child would inherit the peak memory of this process.
+        process = subprocess.Popen(["time", "-f%M", "-o", peak.name, *command], stdout=log,
+                                   stderr=log, **options)
         _, status, usage = os.wait4(process.pid, 0)
         seconds = time.monotonic() - begin
         process.returncode = os.waitstatus_to_exitcode(status)
         log.seek(0)
         if process.returncode != 0:
             sys.exit(f"{command[0]} failed: {log.read()[-2000:]}")
-    return Cost(seconds, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)
+        return Cost(seconds, usage.ru_utime + usage.ru_stime, int(peak.read()) / 1024)
 
 
 def median_cost(costs):
