@@ -133,7 +133,7 @@ class IntervalGain(Backlog):
         self.start_with_state()
         default = self.status_of(0)["policy"]
         own, fixed = self.measure(default), {}
-        for ms in map(int, asked("FIXED", "400,900").split(",")):
+        for ms in map(int, asked("FIXED", "900,1800").split(",")):
             self.set_policy(f"fixed:{ms}")
             fixed[ms] = self.measure(f"fixed:{ms}")
         ms, ratio = at_equal_replay(own, fixed)

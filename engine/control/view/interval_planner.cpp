@@ -71,7 +71,8 @@ void IntervalPlanner::divideBudgets(Instant now, const IntervalPolicySetting& po
         node.squaredBands += band * band;
         node.loadTime += costs_.loadTime(shard.id);
         node.shards.push_back({std::max(planned, shard.outlook), costs_.of(shard.id),
-                               shard.overrideMs, shard.inForce});
+                               shard.overrideMs, shard.inForce,
+                               steadied_[shard.id].recordsPerSecond});
     }
     for (auto& [id, node] : nodes) {
         // The shards' forecasts err independently of each other.

@@ -20,6 +20,10 @@ constexpr double kReplayShareOfNode = 0.5;
 constexpr double kCheckpointShareOfIdleTime = 0.7;
 // Of the recovery time. Less replay would gain almost nothing, and multiply the checkpoints.
 constexpr double kLeastReplayShare = 0.1;
+// A node's load omits the edge's part of a replay, which reads and sends each frame again. This is
+// about the time per record in drills of a live SQL job. It divides the budget, but uses none of
+// it.
+constexpr double kReplayedRecordSecondsMin = 5e-6;
 constexpr double kIntervalHysteresis = 0.8;
 constexpr double kComparableCostFactor = 4;
 constexpr double kNoticedBacklog = 0.1;  // seconds of work
@@ -32,6 +36,13 @@ struct BudgetShare {
 };
 
 double totalCostOf(const BudgetedShard& shard) { return shard.cost.work + shard.cost.storage; }
+
+double intervalWeightOf(const BudgetedShard& shard)
+{
+    if (shard.load <= 0) return 0;
+    const double replay = std::max(shard.load, shard.recordsPerSecond * kReplayedRecordSecondsMin);
+    return std::sqrt(totalCostOf(shard) / replay);
+}
 
 std::string budgetSecondsText(double value)
 {
@@ -166,9 +177,7 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
     double overridden = 0;
     for (const BudgetedShard& shard : shards) {
         overridden += shard.load * shard.overrideMs / 1000;
-        if (shard.overrideMs == 0)
-            shares.push_back(
-                {&shard, shard.load > 0 ? std::sqrt(totalCostOf(shard) / shard.load) : 0});
+        if (shard.overrideMs == 0) shares.push_back({&shard, intervalWeightOf(shard)});
     }
     const double whole = replayBudgetOf(policy, node);
     const double replay =

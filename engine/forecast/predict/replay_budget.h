@@ -37,6 +37,7 @@ struct BudgetedShard {
     std::uint32_t overrideMs = 0;  // such a shard uses up budget, but is not changed
     // Not null. Kept if it is within a quarter of the new interval.
     IntervalDecision* inForce = nullptr;
+    double recordsPerSecond = 0;
 };
 
 // A shard with more load never gets a longer interval than one with less, unless its checkpoints

@@ -20,6 +20,7 @@ private Q_SLOTS:
     void decide_whenFixed_isTheFixedInterval();
     void promise_whenLoadGrows_shortensTheInterval();
     void promise_forSeveralShards_isOfTheirNode();
+    void promise_forManyInexpensiveRecords_isShorter();
     void promise_whenIdle_isTheLongestInterval();
     void promise_whenOverloaded_saysItCannotBeKept();
     void promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain();
@@ -159,6 +160,20 @@ void LoadPolicyTest::promise_forSeveralShards_isOfTheirNode()
     // Together they have as much behind their checkpoints as one that does all of it.
     const double behind = 0.4 * busy.ms + 0.1 * calm.ms;
     QVERIFY(std::abs(behind - 325) < 2);
+}
+
+void LoadPolicyTest::promise_forManyInexpensiveRecords_isShorter()
+{
+    IntervalDecision many;
+    IntervalDecision few;
+    const std::vector<BudgetedShard> shards{{0.1, {0.001, 0}, 0, &many, 200'000},
+                                            {0.1, {0.001, 0}, 0, &few, 100}};
+    IntervalPolicySetting policy;
+    policy.backWithinMs = 2000;
+
+    divideReplayBudget(policy, {.load = 0.2}, shards);
+
+    QVERIFY(2 * many.ms < few.ms);
 }
 
 void LoadPolicyTest::promise_whenIdle_isTheLongestInterval()
