@@ -64,7 +64,8 @@ class DiskBounds(ProgramTest):
     def test_derived_rows_expire_and_source_records_stay(self):
         job = ("--query", TABLE + """SELECT k, sum(v) FROM (SELECT DISTINCT k, v, n FROM t,
             unnest(string_to_array('a,b,c,d,e,f,g,h', ',')) AS copies(n)) GROUP BY k""",
-               "--nodes", "1", "--segment-bytes", "65536", "--policy", "fixed:100")
+               "--nodes", "1", "--segment-bytes", "65536", "--policy", "fixed:100",
+               "--sink", "csv:o.csv")
         self.feed(300)
         self.finish(*job)
         derived = self.segments()[1]  # the first has the source records
