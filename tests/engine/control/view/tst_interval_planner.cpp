@@ -47,7 +47,7 @@ struct TrackedCluster {
             for (const auto& [id, node] : owners) {
                 ShardTick& tick = report.shards.emplace_back().tick;
                 tick.shard = id;
-                tick.records = 100;
+                tick.records = recordsPerTick;
                 tick.backlog = backlog;
                 tick.actual = clampPpm(kOneNode * loads[id.value] * (0.95 + 0.1 * random.unit()));
             }
@@ -74,6 +74,7 @@ struct TrackedCluster {
     SplitMix64 random{1};
     Instant now;
     std::uint64_t applied = 0;
+    std::uint32_t recordsPerTick = 100;
     Ppm backlog = 0;
     bool backfilling = false;
 };
@@ -123,6 +124,7 @@ private Q_SLOTS:
         const std::vector<std::uint32_t> shards = cluster.neighbours();
         std::ranges::fill(cluster.loads, 0.0005);
         cluster.loads[0] = 0.3;
+        cluster.recordsPerTick = 10;  // so few that the load decides
         cluster.run(100);
         double replay = 0;
         for (const std::uint32_t shard : shards)
