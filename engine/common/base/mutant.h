@@ -51,6 +51,8 @@ enum class Mutant : std::uint8_t {
     kLoseTombstone,             // the deletion of a spilled key is not written to a state file
     kJoinBeforeWatermark,       // a temporal join does not wait for further versions
     kOmitUnconfirmedOutputs,    // a checkpoint neither waits for its outputs nor stores them
+    kCloseRoundEarly,           // a stage ends a round that an earlier stage still works on
+    kCommitPartOfRound,         // a sink commits a round before it has the outputs of all shards
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
     kRaftReadsUnasked,          // a leader answers a read without asking whether it still leads
@@ -71,7 +73,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 33> kMutantNames{{
+inline constexpr std::array<MutantName, 35> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -105,6 +107,8 @@ inline constexpr std::array<MutantName, 33> kMutantNames{{
     {Mutant::kLoseTombstone, "lose-tombstone"},
     {Mutant::kJoinBeforeWatermark, "join-before-watermark"},
     {Mutant::kOmitUnconfirmedOutputs, "omit-unconfirmed-outputs"},
+    {Mutant::kCloseRoundEarly, "close-round-early"},
+    {Mutant::kCommitPartOfRound, "commit-part-of-round"},
 }};
 
 // In the control log's replication: found by the scripts and seeds of

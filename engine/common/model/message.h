@@ -43,6 +43,7 @@ struct Applied : Tenure {
     FrameNo n = 0;
     std::int64_t wakeMs = kNeverMs;  // the earliest stream time that a key waits for, behind n
     FrameNo outputN = 0;             // the newest frame up to n that had outputs for the edge
+    FrameNo sinkN = 0;               // the same for a sink that commits by rounds
 };
 // control -> edge: the table or its changes (route_changes.h).
 // An older version never replaces a newer one.
@@ -294,7 +295,7 @@ using MessageAlternatives =
                  CommandReply, ClusterSnapshot, Stop, OutputBatch, OutputTaken, SinkAsk, SinkStatus,
                  Poisoned, Quarantined, Retain, Retained, RestoreFailed, ScrubRequest, ScrubReply,
                  RecordCosts, Produce, Produced, SnapshotChange, CapacityRequest, CapacityReply,
-                 HoldFrames>;
+                 HoldFrames, OutputRound>;
 using Message = LargeVariant<MessageAlternatives>;
 
 }  // namespace foreshard

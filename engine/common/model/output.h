@@ -55,12 +55,28 @@ struct OutputBatch : Tenure {
     std::uint32_t rows = 0;
     Bytes packed;         // wire/output_codec.h
     std::string columns;  // the names of the cells, one a line
+    std::uint32_t roundStage = 0;  // not 0: the rows wait for an OutputRound of this stage
 };
 // sink -> node: everything of the shard up to n is durable. A failure is final for the sender.
 struct OutputTaken : Tenure {
     NodeId node;
     FrameNo n = 0;
     std::optional<Error> failure;
+    // The sink has the outputs up to here in memory. They do not count against the sender's limits.
+    FrameNo heldN = 0;
+};
+struct RoundEnd {
+    ShardId shard;
+    FrameNo n = 0;        // the shard's last frame in the round
+    FrameNo neededN = 0;  // with the outputs of this or a later frame, the sink has all up to n
+    friend bool operator==(const RoundEnd&, const RoundEnd&) = default;
+};
+// edge -> sink: the outputs of a stage up to these frames are committed together.
+struct OutputRound {
+    std::uint32_t stage = 0;
+    std::vector<RoundEnd> ends = {};
+    bool isApplied = false;  // false: the next round will reach at least these frames
+    friend bool operator==(const OutputRound&, const OutputRound&) = default;
 };
 // control -> sink, now and then: how are you?
 struct SinkAsk {};

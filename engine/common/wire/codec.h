@@ -45,6 +45,7 @@ enum class WireType : std::uint16_t {
     kOutputTaken = 31,
     kSinkAsk = 32,
     kSinkStatus = 33,
+    kOutputRound = 34,
     kPoisoned = 40,
     kQuarantined = 41,
     kRetain = 50,

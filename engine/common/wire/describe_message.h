@@ -35,6 +35,7 @@ FS_MESSAGE(Applied)
     FS_FIELD(n, N);
     FS_DETAIL(wakeMs, WakeMs);
     FS_DETAIL(outputN, OutputN);
+    FS_DETAIL(sinkN, SinkN);
 }
 
 FS_MESSAGE(RouteTable)

@@ -17,6 +17,7 @@ FS_MESSAGE(OutputBatch)
     FS_FIELD(rows, Rows);
     FS_DETAIL(packed, Packed);
     FS_DETAIL(columns, Columns);
+    FS_DETAIL(roundStage, RoundStage);
 }
 
 FS_MESSAGE(OutputTaken)
@@ -26,6 +27,21 @@ FS_MESSAGE(OutputTaken)
     FS_FIELD(epoch, Epoch);
     FS_FIELD(n, N);
     FS_FAILURE(failure, Failure);
+    FS_DETAIL(heldN, HeldN);
+}
+
+FS_DESCRIBE(RoundEnd)
+{
+    FS_FIELD(shard, Shard);
+    FS_FIELD(n, N);
+    FS_FIELD(neededN, NeededN);
+}
+
+FS_MESSAGE(OutputRound)
+{
+    FS_FIELD(stage, Stage);
+    FS_FIELD(ends, Ends);
+    FS_FIELD(isApplied, IsApplied);
 }
 
 FS_MESSAGE(SinkAsk) {}

@@ -437,6 +437,7 @@ struct Applied {
   n @3 :UInt64;
   wakeMs @4 :Int64;
   outputN @5 :UInt64;
+  sinkN @6 :UInt64;
 }
 
 struct RouteTable {
@@ -712,6 +713,7 @@ struct OutputBatch {
   rows @7 :UInt32;
   packed @8 :Data;
   columns @9 :Text;
+  roundStage @10 :UInt32;
 }
 
 struct Produce {
@@ -740,6 +742,19 @@ struct OutputTaken {
   failureCode @5 :UInt8;
   failureReason @6 :UInt8;
   failureAdviceBytes @7 :UInt32;
+  heldN @8 :UInt64;
+}
+
+struct RoundEnd {
+  shard @0 :UInt32;
+  n @1 :UInt64;
+  neededN @2 :UInt64;
+}
+
+struct OutputRound {
+  stage @0 :UInt32;
+  ends @1 :List(RoundEnd);
+  isApplied @2 :Bool;
 }
 
 struct SinkAsk {}

@@ -68,6 +68,11 @@ public:
         for (const auto& target : targets_)
             if (batch.n > target->has(batch.shard)) target->append(batch);
     }
+    void endRound() override
+    {
+        for (const auto& target : targets_)
+            target->endRound();
+    }
     std::uint64_t bytesUnderWay() const override
     {
         std::uint64_t most = 0;

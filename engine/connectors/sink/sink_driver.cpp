@@ -143,7 +143,9 @@ void SinkDriver::onBatch(const std::string& from, const OutputBatch& batch)
     waiting_[batch.shard] = to;
     // A repeated batch, or one is missing before it: the answer tells the sender where to go on.
     if (batch.n <= has || batch.previous > has) return answer(batch.shard, to);
-    if (target.bytesUnderWay() <= kUnderWayMax) target.append(batch);
+    if (target.bytesUnderWay() > kUnderWayMax) return;
+    target.append(batch);
+    target.endRound();
 }
 
 void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)

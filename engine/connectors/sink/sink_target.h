@@ -48,6 +48,8 @@ public:
     // A damaged batch is not taken. What waits is held in memory: callers bound bytesUnderWay().
     // REQUIRES: batch.n > has(batch.shard).
     virtual void append(const OutputBatch& batch) = 0;
+    // The batches since the last call are committed together. Follows them in the same task.
+    virtual void endRound() {}
     virtual std::uint64_t bytesUnderWay() const = 0;
 
     // An error: somebody has changed it, and it takes no more.

@@ -64,6 +64,8 @@ public:
         // By source: the highest stream time of other sources' rows in the stages that it feeds.
         // Empty: the rows' stream times include these limits.
         std::vector<std::int64_t> limitsMs = {};
+        // The last record leaves a source transaction incomplete, so no round may end here.
+        bool endsInTransaction = false;
 
         // Completes and returns `times`, except for what follows from the records.
         std::vector<InputTime> takeTimes();

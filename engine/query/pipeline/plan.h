@@ -220,6 +220,7 @@ struct Output {
     bool materialized = false;        // a view: its stage keeps the rows for `foreshard results`
     Options options = {};             // of a sink table
     std::vector<SortKey> order = {};  // in which a view is shown
+    bool isConsistent = false;        // changes are released by rounds: docs/internals/rounds.md
 };
 
 struct Plan {
