@@ -39,11 +39,11 @@ class Repartitioning(GenerationTest):
     def test_a_frozen_machine_loses_its_worker_and_follows_the_switch(self):
         self.start_job(("edge", "node"), partitions=2)
         late = self.machines[1]
+        self.assertEqual(len(worker_pids(late)), 1)
         command = self.start_change("change.built:2:stop", "--partitions", 3)
         self.await_stop(command)
         late.process.send_signal(signal.SIGSTOP)
         self.addCleanup(late.process.send_signal, signal.SIGCONT)
-        self.assertEqual(len(worker_pids(late)), 1)
         command.send_signal(signal.SIGCONT)
         self.assert_ends(command, 0)
         self.progresses()
