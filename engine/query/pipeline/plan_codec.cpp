@@ -11,7 +11,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 7;
+constexpr std::int64_t kPlanVersion = 8;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -302,9 +302,10 @@ void transfer(PlanStream& stream, Stage& value)
 
 void transfer(PlanStream& stream, Output& value)
 {
-    auto& [name, columns, primaryKey, retracts, materialized, options, order] = value;
+    auto& [name, columns, primaryKey, retracts, materialized, options, order, isConsistent] = value;
     transferAll(stream, name, columns, primaryKey, retracts, materialized, options);
     if (stream.version >= 5) transfer(stream, order);
+    if (stream.version >= 8) transfer(stream, isConsistent);
 }
 
 void transfer(PlanStream& stream, Plan& value)
@@ -371,7 +372,8 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
-    if (std::ranges::any_of(plan.stages, &Stage::isRevised)) return encode(kPlanVersion).written;
+    if (std::ranges::any_of(plan.outputs, &Output::isConsistent)) return encode(8).written;
+    if (std::ranges::any_of(plan.stages, &Stage::isRevised)) return encode(7).written;
     PlanStream newest = encode(6);
     return newest.needsVersion6 ? std::move(newest.written) : encode(lowestVersionOf(plan)).written;
 }

@@ -91,7 +91,8 @@ std::string ofTraces(const ordered_json& traces)
 std::string ablations(const ordered_json& traces)
 {
     std::string text = "With one component removed, geometric means 1, 5 and 10 steps ahead\n";
-    for (const auto& [name, error] : traces[0]["horizons"][0]["relative_mae"].items()) {
+    for (const auto& item : traces[0]["horizons"][0]["relative_mae"].items()) {
+        const std::string& name = item.key();
         const bool everywhere = std::all_of(traces.begin(), traces.end(), [&](const auto& trace) {
             return trace["horizons"][0]["relative_mae"].contains(name);
         });
