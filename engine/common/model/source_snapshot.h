@@ -42,6 +42,7 @@ struct SourceSight {
     std::uint64_t lag = 0;          // likewise
     ShuffleSight shuffle = {};
     std::vector<TableTime> times = {};  // by source; empty if the job does not use event time
+    std::uint64_t retainedBytes = 0;    // of WAL that databases keep for replication slots
 };
 
 struct RejectSample {

@@ -46,6 +46,7 @@ FS_DESCRIBE(SourceSight)
     FS_DETAIL(lag, Lag);
     FS_DETAIL(shuffle, Shuffle);
     FS_DETAIL(times, Times);
+    FS_DETAIL(retainedBytes, RetainedBytes);
 }
 
 FS_DESCRIBE(RejectSample)

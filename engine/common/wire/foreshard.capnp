@@ -1107,6 +1107,7 @@ struct SourceSight {
   lag @4 :UInt64;
   shuffle @5 :ShuffleSight;
   times @6 :List(TableTime);
+  retainedBytes @7 :UInt64;
 }
 
 struct RejectSample {
