@@ -56,6 +56,8 @@ struct OutputColumn {
     CellType type = CellType::kText;
     std::size_t place = 0;  // among the cells of a row
     bool primary = false;   // part of the primary key of a pipeline's output
+    // Of a kDecimal whose values all have one scale. Not part of a packed StreamDescription.
+    std::uint8_t scale = UINT8_MAX;
 };
 
 struct OperatorLayout {

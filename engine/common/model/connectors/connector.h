@@ -28,7 +28,8 @@ enum class SinkKind : std::uint8_t {
     kFile,
     kZmq,       // to `foreshard sink`
     kDatabase,  // a Store whose rows can be replaced; the address ends in ?table=NAME
-    kBroker     // an append-only Store; the address ends in /NAME
+    kBroker,    // an append-only Store; the address ends in /NAME
+    kFolder     // a Store that publishes whole files, and can delete them again
 };
 
 // What follows the scheme of an address.
@@ -79,6 +80,8 @@ struct ConnectorSide {
 
 struct SourceDescriptor : ConnectorSide {
     SourceKind kind = SourceKind::kServer;
+    // Of kFile: the files are not text, so the driver reads them. Rows are shown as JSON Lines.
+    bool isColumnar = false;
     // Stored rows mix input partitions, each of which had its own watermark.
     bool mixesPartitions = false;
 };

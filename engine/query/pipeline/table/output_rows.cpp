@@ -95,8 +95,8 @@ OutputLayout layoutOfOutput(const Output& output)
     if (output.retracts) layout.cells.emplace_back(kChangeColumn);
     for (const Field& field : output.columns) {
         const bool primary = std::ranges::count(output.primaryKey, rows.columns.size()) > 0;
-        rows.columns.push_back(
-            {printable(field.name), cellTypeOf(field.type), layout.cells.size(), primary});
+        rows.columns.push_back({printable(field.name), cellTypeOf(field.type), layout.cells.size(),
+                                primary, field.type.scale});
         layout.cells.push_back(rows.columns.back().name);
     }
     layout.operators.push_back(std::move(rows));
