@@ -45,8 +45,7 @@ struct Applied : Tenure {
     FrameNo outputN = 0;             // the newest frame up to n that had outputs for the edge
     FrameNo sinkN = 0;               // the same for a sink that commits by rounds
 };
-// control -> edge: the table or its changes (route_changes.h).
-// An older version never replaces a newer one.
+// control -> edge: the table or its changes (route_changes.h). The newest version wins.
 struct RouteTable {
     LogIndex version = 0;
     RoutingMode routing = RoutingMode::kKeyed;
