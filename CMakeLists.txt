@@ -91,6 +91,7 @@ pkg_check_modules(LUAJIT REQUIRED IMPORTED_TARGET luajit)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 fs_find_deferred_library(NATS libnats)
 fs_find_deferred_library(RDKAFKA rdkafka)
+fs_find_deferred_library(LIBPQ libpq)
 find_library(RE2_LIBRARY re2 REQUIRED) # pkg-config takes half a minute over its Abseil modules
 find_library(ROARING_LIBRARY roaring REQUIRED)
 pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)

@@ -8,7 +8,7 @@ set(FORESHARD_ENGINE_FOLDERS
     connectors/broker connectors/broker/logs connectors/drivers connectors/encoding
         connectors/expression connectors/format connectors/repository connectors/repository/copies
         connectors/sink
-        connectors/sink/real connectors/source
+        connectors/sink/real connectors/source connectors/postgres
     query/compiled
         query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar
         query/pipeline/stage query/pipeline/steps query/pipeline/table query/sql query/state

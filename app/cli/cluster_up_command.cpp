@@ -2,12 +2,14 @@
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
+#include "app/host/pipeline_options.h"
 #include "app/local_cluster/local_cluster.h"
 #include "app/partition/partition_options.h"
 #include "app/settings/add_option.h"
 #include "engine/common/model/endpoint.h"
-#include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/broker/broker_address.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 
@@ -45,8 +47,9 @@ Status useBrokerOfSource(InitFlags& job, const LocalFolder& folder)
 {
     Roster& roster = job.roster;
     FS_TRY(const RunWords words, runWordsOf(roster.settings).during(job.configFile()));
-    FS_TRY(const EngineHostOptions engine, partitionedJobOptions(words, roster));
-    if (roster.replica.empty() && sourceOfKind(engine.edge.schema, SourceKind::kServer)) {
+    FS_TRY_STATUS(partitionedJobOptions(words, roster));
+    FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
+    if (roster.replica.empty() && std::ranges::any_of(sources, isBrokerUri)) {
         FS_TRY(roster.replica, replicaOfSource(words));
     }
     if (roster.checkpoints.empty() && roster.replica.starts_with("kafka:"))

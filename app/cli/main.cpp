@@ -202,6 +202,7 @@ int main(int argc, char** argv)
     addProduceCommand(app, exitCode);
     addServeCommand(app, exitCode);
     addClusterCommand(app, exitCode);
+    addPgSlotsCommand(app, exitCode);
     addMemberCommand(app, exitCode);
     addManualCommands(app, exitCode);
     takePlainNumbersOnly(app);

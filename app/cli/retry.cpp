@@ -4,6 +4,7 @@
 #include "app/report/operator_report.h"
 #include "app/sql/retried_tables.h"
 #include "engine/common/model/job_traits.h"
+#include "engine/connectors/source/source_cursors.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/rejects.h"
 #include "engine/job/directory/sink_name.h"
@@ -27,8 +28,8 @@ using Batches = std::deque<ParsedBatch>;
 // It never ends: an end would close every window of the stream.
 class RetrySource final : public Source {
 public:
-    RetrySource(Batches& batches, SourcePosition position)
-        : batches_(batches), position_(std::move(position))
+    RetrySource(Batches& batches, const SourceRequest& request)
+        : batches_(batches), position_(request.resumeAt), sources_(request.schema.sources.size())
     {
     }
 
@@ -42,6 +43,7 @@ public:
         batch.parsed.records.renumber(position_.nextOffset);
         position_.nextOffset += batch.parsed.records.size();
         batch.after = position_;
+        batch.endsInTransaction = isInTransaction(position_.cursor, sources_);
         batch.due = {now};
         batch.timesChecked = true;
         return batch;
@@ -55,6 +57,7 @@ public:
 private:
     Batches& batches_;
     SourcePosition position_;
+    std::size_t sources_;
 };
 
 Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
@@ -268,7 +271,7 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
         if (request.resumeAt.nextOffset != archive.end())
             return Error{Errc::kStale,
                          data + " has changed: another process has used it: try again"};
-        return {std::make_unique<RetrySource>(batches, request.resumeAt)};
+        return {std::make_unique<RetrySource>(batches, request)};
     };
     FS_TRY(const auto host, EngineHost::start(std::move(options)));
     while (!host->waitUntilOver(std::chrono::milliseconds(20)))

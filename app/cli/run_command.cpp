@@ -351,6 +351,7 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     FS_TRY_STATUS(useScenario(flags.words));
     if (flags.words.hasSql()) {
         FS_TRY(flags.words.sql, sqlTextOf(flags.words));
+        flags.words.rereadsCatalog = flags.change.reprocess;
     }
     FS_TRY(EngineHostOptions options, engineOptions(flags.words));
     flags.dialects = options.edge.schema.dialect;

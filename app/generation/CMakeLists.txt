@@ -3,5 +3,5 @@ fs_compile_quickly()
 fs_add_module(app_generation
     SOURCES generation_note.cpp generation_switch.cpp repartitioning.cpp reprocessing.cpp
         reprocessing_checks.cpp temporary_cluster.cpp
-    DEPENDS fs_app_backup fs_app_local_cluster
+    DEPENDS fs_engine_postgres_source fs_app_backup fs_app_local_cluster
     PRIVATE_DEPENDS fs_engine_drivers)

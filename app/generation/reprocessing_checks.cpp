@@ -5,7 +5,9 @@
 #include "engine/connectors/broker/feed_options.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/postgres/table_address.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/job/directory/sink_check.h"
 
@@ -78,6 +80,11 @@ Result<std::string> findMissingInput(const NextGeneration& next, const StreamSch
                                : "may have lost files");
     if (uri.kind != SourceKind::kServer)
         return cannotReprocess("only brokers and files can be read again");
+    if (uris[source].starts_with(kDatabaseLogPrefix)) {
+        FS_TRY(const cdc::TableAddress table, cdc::TableAddress::parse(uris[source]));
+        if (table.options.slot.empty()) return std::string();
+        return cannotReprocess("both jobs would read the slot " + table.options.slot);
+    }
     FS_TRY(const FeedOptions feed, parseFeedOptions(uris[source]));
     if (feed.address.traits().dividedByRanges && !feed.group.empty())
         return cannotReprocess("both jobs would read through the consumer " + feed.group);
@@ -97,6 +104,9 @@ Status checkInput(const NextGeneration& next, const StreamSchema& schema,
     for (std::size_t i = 0; i < uris.size(); ++i) {
         const std::string name = "source " + sourceText(schema, i);
         FS_TRY(const std::string missing, findMissingInput(next, schema, uris, i).during(name));
+        if (uris[i].starts_with(kDatabaseLogPrefix))
+            notes.push_back(
+                name + " gets a new slot: remove the old one with `foreshard pg-slots drop`");
         if (missing.empty()) continue;
         std::string note = name;
         note.append(" ").append(missing).append(", so the new state counts only what remains");

@@ -1,7 +1,11 @@
 #include "app/host/pipeline_options.h"
 
+#include "app/sql/database_tables.h"
 #include "app/sql/flag_query.h"
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/common/model/job.h"
+#include "engine/common/wire/codec.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/plan_codec.h"
@@ -9,6 +13,7 @@
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/query/pipeline/table/table_options.h"
 
+#include <algorithm>
 #include <fstream>
 #include <utility>
 
@@ -50,12 +55,33 @@ Status checkFlagsBesideSql(const RunWords& words)
     return {};
 }
 
+// Null for a flag-defined job.
+Result<std::shared_ptr<const sql::Plan>> planToResume(const RunWords& words)
+{
+    if (!words.storedPlan.empty()) {
+        FS_TRY(sql::Plan plan, sql::decodePlan(words.storedPlan));
+        return std::make_shared<const sql::Plan>(std::move(plan));
+    }
+    FS_TRY(const Bytes bytes, PosixDisk().readWhole(DataDirectory(words.data).schema()));
+    FS_TRY(const StreamSchema schema, decodeSchema(bytes));
+    return sql::planOf(schema);
+}
+
+// With these columns, a job also starts while its database is down. Null if there are none.
+std::shared_ptr<const sql::Plan> planWithCatalogColumns(const RunWords& words)
+{
+    if (words.rereadsCatalog || (words.data.empty() && words.storedPlan.empty())) return nullptr;
+    const auto plan = planToResume(words);
+    const auto hasThem = [](const auto& table) { return !catalogColumnsOf(table).empty(); };
+    return plan.ok() && *plan && std::ranges::any_of((*plan)->sources, hasThem) ? *plan : nullptr;
+}
+
 Result<SqlJob> compileStatements(const RunWords& words)
 {
     FS_TRY_STATUS(checkFlagsBesideSql(words));
     FS_TRY(const std::string text, sqlTextOf(words));
     return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, words.sqlFolder,
-                         words.keepsEventTime);
+                         words.keepsEventTime, planWithCatalogColumns(words).get());
 }
 
 Result<SqlJob> compileFlags(RunWords words)

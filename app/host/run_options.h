@@ -71,6 +71,7 @@ struct RunWords {
     std::string envelope;
     std::string storedPlan;  // encoded; replaces the compiled one, so that a cluster's edges agree
     bool keepsEventTime = false;  // see sql::CompileOptions
+    bool rereadsCatalog = false;  // instead of keeping the stored columns of database tables
 
     bool hasSql() const { return !sql.empty() || !sqlFile.empty(); }
 };

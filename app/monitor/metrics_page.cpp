@@ -113,6 +113,9 @@ void addParts(Families& out, SourceSight sight)
         out.add("foreshard_shuffle_received_rows", "Rows taken from the partitions' inboxes.",
                 sight.shuffle.rowsReceived);
     }
+    if (sight.retainedBytes > 0)
+        out.add("foreshard_source_retained_wal_bytes",
+                "WAL that PostgreSQL keeps for the job's replication slots.", sight.retainedBytes);
     if (sight.unit.empty()) return;
     out.add("foreshard_source_lag", "Input that is available but not yet read.", sight.lag,
             {{"unit", sight.unit}});

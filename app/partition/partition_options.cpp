@@ -14,6 +14,7 @@
 #include "engine/connectors/broker/feed_options.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/connectors/source/shares/partitioning.h"
@@ -50,6 +51,14 @@ Status checkWords(const RunWords& words, const Roster& roster)
     if (roster.localAck && roster.partitions > 1)
         return needsOnePartition("--ack local", "the broker decides who owns a partition",
                                  "omit --ack");
+    if (roster.localAck) {
+        FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
+        for (const std::string& uri : sources)
+            if (uri.starts_with(kDatabaseLogPrefix))
+                return Error{Errc::kInvalid,
+                             "--ack local cannot be used with postgres-cdc: the database would "
+                             "release changes that only one machine has: omit --ack"};
+    }
     const Result<ProvisionerSpec> provisioner = parseProvisioner(words.provisioner);
     if (!provisioner.ok()) return provisioner.error();
     return {};

@@ -118,6 +118,7 @@ Json sourceJson(const SourceSnapshot& source)
             {"waiting_for", source.sight.waitingFor},
             {"unit", source.sight.unit},
             {"lag", source.sight.lag},
+            {"retained_wal_bytes", source.sight.retainedBytes},
             {"shuffle", shuffleJson(source.sight.shuffle)},
             {"watermarks", eventTimeJson(source.sight.times)},
             {"part_count", source.sight.partCount},
@@ -131,6 +132,8 @@ std::string sourceLines(const SourceSnapshot& source)
     std::string text = "\nsource: " + printable(source.uri);
     if (sight.partCount > 0)
         text += ", " + std::to_string(sight.lag) + ' ' + printable(sight.unit) + " of lag";
+    if (sight.retainedBytes > 0)
+        text += "\n  PostgreSQL retains " + std::to_string(sight.retainedBytes) + " bytes of WAL";
     text += shuffleLine(sight.shuffle);
     if (!source.acknowledgement.empty()) text += "\n  " + printable(source.acknowledgement);
     if (!source.instructionSet.empty())

@@ -1,5 +1,6 @@
 #include "app/sql/column_inference.h"
 
+#include "app/sql/database_tables.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/job/directory/format_detection.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -87,7 +88,7 @@ std::vector<std::string> notesOnTable(const sql::SourceTable& table, const Inspe
 {
     std::vector<std::string> notes;
     const std::string where = "table " + printable(table.name) + ": ";
-    std::string text;
+    std::string text = catalogColumnsOf(table);
     for (const sql::Field& column : found.inferred.columns)
         text.append(text.empty() ? "" : ", ").append(writtenName(column.name)).append(" ") +=
             sql::typeText(column.type);

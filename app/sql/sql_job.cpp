@@ -1,6 +1,7 @@
 #include "app/sql/sql_job.h"
 
 #include "app/sql/column_inference.h"
+#include "app/sql/database_tables.h"
 #include "engine/common/env/real/environment.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
@@ -100,7 +101,7 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
         for (const std::string& word : found.forms.words)
             sources.back().options.push_back(std::string(kDetectedPrefix) + word);
         std::ranges::move(notesOnTable(table, found), std::back_inserter(job.notes));
-        job.sources.push_back(sources.back().uri);
+        job.sources.push_back(withUsedColumns(sources.back().uri, table));
         sources.back().uri = withoutSecrets(job.sources.back());
         FS_TRY(const std::int64_t ownIdleMs, sql::idleOfTable(table.options));
         idleMs = std::max(idleMs, ownIdleMs);
@@ -126,7 +127,8 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
 }  // namespace
 
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
-                             const std::string& folder, bool keepsEventTime)
+                             const std::string& folder, bool keepsEventTime,
+                             const sql::Plan* stored)
 {
     sql::CompileOptions compile{.origin = origin, .keepsEventTime = keepsEventTime};
     compile.checkTable = [&folder](const sql::Options& written, sql::TableUse use) -> Status {
@@ -139,7 +141,14 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
         FS_TRY(inferred[options], inferTable(options));
         return inferred[options].inferred.columns;
     };
+    compile.describeTable = [&](const std::string& name,
+                                const sql::Options& written) -> Result<std::string> {
+        FS_TRY(const sql::Options options, resolvedOptions(written, folder));
+        return describeDatabaseTable(name, options, stored);
+    };
     Result<sql::Plan> compiled = sql::compileSql(text, compile);
+    if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))
+        return compileSqlJob(text, origin, folder, keepsEventTime);
     if (!compiled.ok()) return withInferenceDoubts(compiled.error(), inferred);
     sql::Plan plan = std::move(compiled).value();
     for (sql::Options* options : sql::tableOptionsOf(plan)) {

@@ -17,7 +17,9 @@ struct SqlJob {
 
 // Reads samples of the file tables. Relative paths start at `folder`, or
 // at the working directory. `keepsEventTime` and errors: see sql::compileSql().
+// While the query is that of `stored`, database tables keep the columns that they have there.
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
-                             const std::string& folder = {}, bool keepsEventTime = false);
+                             const std::string& folder = {}, bool keepsEventTime = false,
+                             const sql::Plan* stored = nullptr);
 
 }  // namespace foreshard

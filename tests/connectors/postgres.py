@@ -16,9 +16,9 @@ USER = "nobody" if os.getuid() == 0 else None  # it does not run as root
 
 
 class Postgres:
-    """The user `test` needs no password; all others do."""
+    """The user `test` needs no password; all others do. Each of `settings` is NAME=VALUE."""
 
-    def __init__(self, test_class):
+    def __init__(self, test_class, *settings):
         self.folder = pathlib.Path(tempfile.mkdtemp())
         test_class.addClassCleanup(shutil.rmtree, self.folder)
         if USER:
@@ -26,6 +26,8 @@ class Postgres:
         subprocess.run([BIN / "initdb", "-N", "-U", "test", "-E", "UTF8", "--no-locale",
                         self.folder], user=USER, cwd="/", check=True, capture_output=True)
         (self.folder / "pg_hba.conf").write_text("host all test all trust\nhost all all all md5\n")
+        with open(self.folder / "postgresql.conf", "a") as file:
+            file.writelines(setting + "\n" for setting in settings)
         self.port = reserve_port()
         self.conninfo = f"host=127.0.0.1 port={self.port} dbname=postgres user=test"
         self.process = None

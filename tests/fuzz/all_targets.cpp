@@ -7,6 +7,7 @@ std::vector<FuzzTarget> allTargets()
     std::vector<FuzzTarget> all = wireTargets();
     for (const auto& more : {textTargets(), storeTargets(), messageTargets(), stageTargets()})
         all.insert(all.end(), more.begin(), more.end());
+    all.push_back(pgoutputTarget());
     return all;
 }
 

@@ -26,6 +26,8 @@ std::vector<FuzzTarget> messageTargets();  // Avro and Protobuf, with their sche
 std::vector<FuzzTarget> sqlTargets();      // SQL text, stored plans and stage rows
 std::vector<FuzzTarget> stageTargets();    // those, parcels, partition logs and spill manifests
 
+FuzzTarget pgoutputTarget();  // PostgreSQL's replication stream
+
 std::vector<FuzzTarget> allTargets();
 
 // Several byte strings as one, each behind its length of two bytes, and back. Any bytes are some

@@ -142,7 +142,7 @@ const std::vector<LibraryHome>& libraryHomes()
          {"librdkafka/", "nats/"},
          {"engine/connectors/broker/", "engine/cluster/replica/", "engine/connectors/repository/",
           "engine/connectors/sink/real/", "app/bench/", "tests/"}},
-        {"libpq", {"libpq"}, {"engine/connectors/sink/real/"}},
+        {"libpq", {"libpq"}, {"engine/connectors/sink/real/", "engine/connectors/postgres/session.cpp"}},
         {"libpg_query", {"pg_query"}, {"engine/query/sql/syntax.cpp"}},
         {"RocksDB", {"rocksdb/"}, {"engine/storage/spill/rocksdb_tables.cpp"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/query/operator/lua_code.cpp"}},
@@ -154,7 +154,7 @@ const std::vector<LibraryHome>& libraryHomes()
          {"engine/common/env/real/", "engine/common/env/zmq/", "engine/connectors/broker/",
           "engine/cluster/etcd/", "engine/connectors/repository/",
           "engine/connectors/sink/real/", "engine/job/directory/resink.cpp", "engine/query/lookup/",
-          "engine/connectors/drivers/", "app/", "tests/"}},
+          "engine/connectors/drivers/", "engine/connectors/postgres/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/common/env/real/", "engine/common/env/zmq/", "engine/forecast/predict/torch/",
@@ -319,7 +319,7 @@ void checkPurity(const Files& files, Found& found)
                               "engine/forecast/predict/torch/", "engine/connectors/broker/",
                               "engine/cluster/replica/", "engine/connectors/repository/",
                               "engine/connectors/drivers/", "engine/connectors/sink/real/",
-                              "engine/query/lookup/"}))
+                              "engine/connectors/postgres/", "engine/query/lookup/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {

@@ -7,4 +7,4 @@ fs_add_module(engine_drivers
         sqlite_driver.cpp stdin_driver.cpp synth_driver.cpp zmq_driver.cpp
     DEPENDS fs_engine_sink fs_engine_source
     PRIVATE_DEPENDS fs_engine_broker_source fs_engine_env_real fs_engine_env_zmq
-        fs_engine_sink_real)
+        fs_engine_postgres_source fs_engine_sink_real)

@@ -9,6 +9,7 @@ ConnectorDriver fileDriver();
 ConnectorDriver stdinDriver();
 ConnectorDriver sqliteDriver();
 ConnectorDriver postgresDriver();
+ConnectorDriver postgresCdcDriver();
 ConnectorDriver kafkaDriver();
 ConnectorDriver natsDriver();
 ConnectorDriver zmqDriver();

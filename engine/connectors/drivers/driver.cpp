@@ -9,9 +9,11 @@ namespace foreshard {
 const ConnectorDriver& driverOf(const Connector& connector)
 {
     static const std::map<std::string_view, ConnectorDriver> kDrivers = {
-        {"blackhole", blackholeDriver()}, {"file", fileDriver()},         {"stdin", stdinDriver()},
-        {"sqlite", sqliteDriver()},       {"postgres", postgresDriver()}, {"kafka", kafkaDriver()},
-        {"nats", natsDriver()},           {"zmq", zmqDriver()},           {"synth", synthDriver()},
+        {"blackhole", blackholeDriver()}, {"file", fileDriver()},
+        {"stdin", stdinDriver()},         {"sqlite", sqliteDriver()},
+        {"postgres", postgresDriver()},   {"kafka", kafkaDriver()},
+        {"nats", natsDriver()},           {"zmq", zmqDriver()},
+        {"synth", synthDriver()},         {"postgres-cdc", postgresCdcDriver()},
     };
     const auto found = kDrivers.find(connector.name);
     FS_CHECK(found != kDrivers.end());

@@ -4,6 +4,9 @@
 #include "engine/connectors/drivers/databases.h"
 #include "engine/connectors/drivers/parameters.h"
 #include "engine/connectors/format/source_uri.h"
+#include "engine/connectors/postgres/postgres_source.h"
+#include "engine/connectors/postgres/table_address.h"
+#include "engine/connectors/postgres/table_queries.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 
 namespace foreshard {
@@ -41,16 +44,24 @@ std::string passwordFileOf(const std::string& password)
     return line + '\n';
 }
 
-Result<std::string> storePostgresSecrets(const std::string& uri, const StoreSecret& store)
+// False: there is no password.
+Result<bool> movePasswordToFile(PostgresSettings& settings, const StoreSecret& store)
 {
-    FS_TRY(const SinkUri sink, parseSinkUri(uri));
-    FS_TRY(PostgresSettings settings, postgresSettingsOf(sink));
     if (settings.contains("sslpassword"))
         return Error{Errc::kInvalid,
                      "sslpassword cannot be stored: put it in a PostgreSQL service file"};
     const auto password = settings.extract("password");
-    if (!password) return uri;
+    if (!password) return false;
     FS_TRY(settings["passfile"], store(passwordFileOf(password.mapped())));
+    return true;
+}
+
+Result<std::string> storePostgresSecrets(const std::string& uri, const StoreSecret& store)
+{
+    FS_TRY(const SinkUri sink, parseSinkUri(uri));
+    FS_TRY(PostgresSettings settings, postgresSettingsOf(sink));
+    FS_TRY(const bool isMoved, movePasswordToFile(settings, store));
+    if (!isMoved) return uri;
     PostgresSettings server;
     for (const char* name : {"service", "host", "port", "dbname"})
         server.insert(settings.extract(name));
@@ -64,6 +75,28 @@ Result<std::string> storePostgresSecrets(const std::string& uri, const StoreSecr
     return visible;
 }
 
+Result<std::string> storeCdcSecrets(const std::string& uri, const StoreSecret& store)
+{
+    FS_TRY(cdc::TableAddress address, cdc::TableAddress::parse(uri));
+    FS_TRY(const bool isMoved, movePasswordToFile(address.server, store));
+    if (!isMoved) return uri;
+    std::string visible = address.publicName();
+    address.server.insert({{"slot", address.options.slot},
+                           {"publication", address.options.publication},
+                           {"on-loss", address.options.onLoss}});
+    for (const auto& [name, value] : address.server)
+        if (!value.empty()) appendParameter(visible, name, value);
+    return visible;
+}
+
+// The server may have a new address. Another server would lack the job's slot.
+bool isSameCdcTable(const std::string& stored, const std::string& wanted)
+{
+    const auto before = cdc::TableAddress::parse(stored);
+    const auto now = cdc::TableAddress::parse(wanted);
+    return before.ok() && now.ok() && before->table == now->table;
+}
+
 }  // namespace
 
 ConnectorDriver postgresDriver()
@@ -73,6 +106,30 @@ ConnectorDriver postgresDriver()
     driver.sink.resolve = resolvePostgres;
     driver.sink.makeStore = makePostgresStore;
     driver.storeSecrets = storePostgresSecrets;
+    return driver;
+}
+
+ConnectorDriver postgresCdcDriver()
+{
+    ConnectorDriver driver;
+    driver.source.test = [](const std::string& uri) -> Result<SourceSample> {
+        FS_TRY_STATUS(cdc::describeTableAt(uri));
+        return SourceSample{};
+    };
+    driver.source.check = [](const std::string& uri) -> Status {
+        FS_TRY_STATUS(cdc::TableAddress::parse(uri));
+        return {};
+    };
+    driver.source.publicName = [](const std::string& uri) -> Result<std::string> {
+        FS_TRY(const cdc::TableAddress address, cdc::TableAddress::parse(uri));
+        return address.publicName();
+    };
+    driver.source.previewUri = [](const std::string& uri) -> Result<std::string> {
+        return cdc::asPreview(uri);
+    };
+    driver.source.isSameInput = isSameCdcTable;
+    driver.source.open = cdc::openPostgresSource;
+    driver.storeSecrets = storeCdcSecrets;
     return driver;
 }
 

@@ -1,15 +1,54 @@
 #include "engine/connectors/source/interleaved_source.h"
 
 #include "engine/common/model/job_rules.h"
+#include "engine/common/model/record_gather.h"
+#include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/source/file_set_source.h"
 #include "engine/connectors/source/pacer.h"
 #include "engine/connectors/source/push_queue.h"
 #include "engine/connectors/source/source_lane.h"
+#include "engine/connectors/source/stream_member.h"
 
 #include <deque>
 
 namespace foreshard {
 namespace {
+
+// Lanes that are always read together: the members of one stream, or a single other source.
+struct LaneGroup {
+    std::vector<SourceLane*> lanes;
+    bool isStream = false;
+};
+
+void appendOrigins(RowOrigins& all, const RowOrigins& more)
+{
+    for (const std::uint32_t origin : more.ofRow)
+        all.ofRow.push_back(static_cast<std::uint32_t>(all.origins.size()) + origin);
+    all.origins.insert(all.origins.end(), more.origins.begin(), more.origins.end());
+}
+
+ParsedBatch concatenated(std::vector<ParsedBatch> batches)
+{
+    if (batches.size() == 1) return std::move(batches.front());
+    const auto parts = std::make_shared<std::vector<ParsedBatch>>(std::move(batches));
+    ParsedBatch out;
+    std::vector<const RecordColumns*> columns;
+    std::vector<PickedRow> picks;
+    for (ParsedBatch& part : *parts) {
+        part.readFields();
+        out.rejects.origins[picks.size()] = part.origin;
+        for (std::uint32_t row = 0; row < part.records.size(); ++row) {
+            picks.push_back({static_cast<std::uint32_t>(columns.size()), row});
+            out.records.raw.push_back(part.records.raw[row]);
+            out.lines.push_back(part.lines[row]);
+            if (!part.records.isData(row)) countRejected(part.records[row], true, out);
+        }
+        columns.push_back(&part.records);
+    }
+    gatherFields(columns, picks, out.records);
+    out.borrowed.push_back(parts);
+    return out;
+}
 
 class InterleavedSource final : public Source {
 public:
@@ -39,14 +78,21 @@ public:
     bool continues() const override { return false; }
 
 private:
+    Status addToGroup(SourceLane& lane);
+    bool endsInTransaction() const
+    {
+        return std::ranges::any_of(lanes_, &SourceLane::endsInTransaction);
+    }
     bool holdsBack(const SourceLane& other, const SourceLane& lane) const;
     bool mustWait(const SourceLane& lane) const;
     std::int64_t heldBackAtMs(const SourceLane& lane) const;
+    Result<ParsedBatch> readGroup(const LaneGroup& group, std::size_t bytesMax, Instant now);
     Result<ParsedBatch> readLane(SourceLane& lane, std::size_t bytesMax, Instant now);
     void append(RecordColumns& records, const RowOrigins& origins);
     SourceSight sight() const;
 
     std::deque<SourceLane> lanes_;
+    std::vector<LaneGroup> groups_;
     SourceHelp help_;
     bool finishAtEnd_;
     Pacer pacer_;
@@ -63,9 +109,23 @@ Status InterleavedSource::open(const SourceRequest& request, Disk& disk)
     }
     for (std::size_t i = 0; i < cursors.size(); ++i) {
         FS_TRY_STATUS(lanes_.emplace_back(disk, i).open(request, cursors[i]));
+        FS_TRY_STATUS(addToGroup(lanes_[i]));
         if (lanes_[i].kind() == SourceKind::kPushed)
             help_.pushed->mapByte(position_.byte, cursors[i].position.byte);
     }
+    return {};
+}
+
+Status InterleavedSource::addToGroup(SourceLane& lane)
+{
+    auto* const member = dynamic_cast<StreamMember*>(&lane.source());
+    for (std::size_t i = 0; member != nullptr && i < groups_.size(); ++i) {
+        FS_TRY(const bool hasJoined, member->join(groups_[i].lanes.front()->source()));
+        if (!hasJoined) continue;
+        groups_[i].lanes.push_back(&lane);
+        return {};
+    }
+    groups_.push_back({{&lane}, member != nullptr});
     return {};
 }
 
@@ -102,10 +162,12 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
     const std::size_t rowsMax = pacer_.allowed(now);
     if (rowsMax < bytesMax / kPacedRowBytes) bytesMax = rowsMax * kPacedRowBytes;
     batch.due = pacer_.due(now);
-    for (std::size_t i = 0; i < lanes_.size() && rowsMax > 0 && batch.parsed.records.empty(); ++i) {
-        FS_TRY(batch.parsed, readLane(lanes_[turn_++ % lanes_.size()], bytesMax, now));
+    for (std::size_t i = 0; i < groups_.size() && rowsMax > 0 && batch.parsed.records.empty();
+         ++i) {
+        FS_TRY(batch.parsed, readGroup(groups_[turn_++ % groups_.size()], bytesMax, now));
     }
     batch.after = position_;
+    batch.endsInTransaction = endsInTransaction();
     batch.timesChecked = true;
     batch.end = std::ranges::all_of(lanes_, &SourceLane::hasEnded);
     for (SourceLane& lane : lanes_) {
@@ -122,23 +184,42 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
     return batch;
 }
 
-Result<ParsedBatch> InterleavedSource::readLane(SourceLane& lane, std::size_t bytesMax, Instant now)
+// A stream begins no transaction while another has one open, or they might never both be complete.
+Result<ParsedBatch> InterleavedSource::readGroup(const LaneGroup& group, std::size_t bytesMax,
+                                                 Instant now)
 {
-    if (lane.hasEnded() || mustWait(lane)) {
-        lane.pause();
+    const SourceLane& first = *group.lanes.front();
+    const bool isOpen = std::ranges::any_of(group.lanes, &SourceLane::endsInTransaction);
+    if (first.hasEnded() || (group.isStream ? !isOpen && endsInTransaction() : mustWait(first))) {
+        std::ranges::for_each(group.lanes, &SourceLane::pause);
         return ParsedBatch{};
     }
+    std::vector<ParsedBatch> parts;
+    RowOrigins origins;
+    for (SourceLane* const lane : group.lanes) {
+        FS_TRY(ParsedBatch part, readLane(*lane, bytesMax, now));
+        if (part.records.empty()) continue;
+        parts.push_back(std::move(part));
+        if (group.isStream) appendOrigins(origins, lane->origins());
+    }
+    if (parts.empty()) return ParsedBatch{};
+    ParsedBatch parsed = concatenated(std::move(parts));
+    append(parsed.records, group.isStream ? origins : first.origins());
+    return parsed;
+}
+
+Result<ParsedBatch> InterleavedSource::readLane(SourceLane& lane, std::size_t bytesMax, Instant now)
+{
     const SourcePosition& own = lane.cursor().position;
     const std::uint64_t byte = own.byte;
     const std::uint64_t line = own.line;
     FS_TRY(ParsedBatch parsed, lane.read(bytesMax, now, help_.wallNow(), heldBackAtMs(lane)));
-    RecordColumns& records = parsed.records;
+    const RecordColumns& records = parsed.records;
     if (records.empty()) return parsed;
     position_.byte += own.byte - byte;
     position_.line += own.line - line;
     if (lane.kind() == SourceKind::kPushed) help_.pushed->mapByte(position_.byte, own.byte);
     pacer_.take(records.size());
-    append(records, lane.origins());
     return parsed;
 }
 
@@ -170,6 +251,7 @@ SourceSight InterleavedSource::sight() const
     all.unit = (lagging == lanes_.end() ? lanes_.front() : *lagging).sight().unit;
     for (const SourceLane& lane : lanes_) {
         if (all.waitingFor.empty()) all.waitingFor = lane.sight().waitingFor;
+        all.retainedBytes += lane.sight().retainedBytes;
         for (SourcePart part : lane.sight().parts) {
             if (lane.sight().unit != all.unit) part.end = part.position;
             all.parts.push_back(std::move(part));

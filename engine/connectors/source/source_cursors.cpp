@@ -3,7 +3,21 @@
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/source/row_origins.h"
 
+#include <algorithm>
+
 namespace foreshard {
+namespace {
+
+bool anyCursorHas(BytesView magic, BytesView cursor, std::size_t count)
+{
+    if (!isInterleaved(cursor)) return withoutRowOrigins(cursor).starts_with(magic);
+    const auto sources = readSourceCursors(cursor, count);
+    return sources.ok() && std::ranges::any_of(*sources, [magic](const SourceCursor& source) {
+               return source.position.cursor.starts_with(magic);
+           });
+}
+
+}  // namespace
 
 bool isInterleaved(BytesView cursor)
 {
@@ -44,6 +58,16 @@ Result<std::vector<SourceCursor>> readSourceCursors(BytesView cursor, std::size_
     return Error{Errc::kCorrupt,
                  "the buffer boxes contain no position for each source: they belong to "
                  "another stream: restore the data directory from a backup"};
+}
+
+bool hasTransactions(BytesView cursor, std::size_t count)
+{
+    return anyCursorHas(kAtCommitMagic, cursor, count) || isInTransaction(cursor, count);
+}
+
+bool isInTransaction(BytesView cursor, std::size_t count)
+{
+    return anyCursorHas(kInTransactionMagic, cursor, count);
 }
 
 }  // namespace foreshard

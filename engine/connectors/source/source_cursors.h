@@ -6,6 +6,9 @@
 namespace foreshard {
 
 inline constexpr BytesView kInterleavedMagic = "FSINTL1\xff";
+// The cursor of a source with transactions begins with one of these.
+inline constexpr BytesView kAtCommitMagic = "FSTXN-C\xff";
+inline constexpr BytesView kInTransactionMagic = "FSTXN-O\xff";
 
 struct SourceCursor {
     SourcePosition position = {};
@@ -17,6 +20,9 @@ bool isInterleaved(BytesView cursor);
 void appendSourceCursor(Bytes& cursor, const SourceCursor& source);
 // Of the first `count` sources, in either form. kCorrupt.
 Result<std::vector<SourceCursor>> readSourceCursors(BytesView cursor, std::size_t count);
+// Whether any of the job's `count` sources has transactions, and whether one is incomplete.
+bool hasTransactions(BytesView cursor, std::size_t count = 1);
+bool isInTransaction(BytesView cursor, std::size_t count = 1);
 
 // RowOrigin::number for a file of one of several sources. A single file has mark 1.
 constexpr std::uint64_t originNumber(std::size_t source, std::uint64_t mark)

@@ -72,6 +72,9 @@ Result<ParsedBatch> SourceLane::read(std::size_t bytesMax, Instant now, WallMill
     time_ = std::move(batch->takeTimes().front());
     time_.caughtUp = time_.caughtUp && sight_.waitingFor.empty();
     backlog_ = batch->hasBacklog || batch->after.byte > at_.position.byte + bytesMax / 2;
+    // Each member of a stream stores its position, so that any other member can be removed.
+    if (rows == 0 && hasTransactions(batch->after.cursor))
+        at_.position.cursor = batch->after.cursor;
     if (rows == 0 && timed_) advanceTime(parsed.records, heldBackAtMs);
     if (rows == 0) return std::move(parsed);
 

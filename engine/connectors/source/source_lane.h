@@ -29,6 +29,7 @@ public:
     const SourceSight& sight() const { return sight_; }
     bool hasEnded() const { return time_.ended; }
     bool hasBacklog() const { return backlog_; }
+    bool endsInTransaction() const { return isInTransaction(at_.position.cursor); }
     bool isTimed() const { return timed_; }
     std::int64_t timeMs() const { return at_.position.streamTimeMs; }
     bool holdsTime() const { return timed_ && (keepOpen_ || !time_.ended); }

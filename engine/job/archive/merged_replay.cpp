@@ -280,6 +280,11 @@ Result<Source::Batch> MergedReplay::read(std::size_t bytesMax, Instant now)
     else
         rows.holdBackAt(heldBackAtMs());
     std::move(rows).finish(batch.parsed, 0);
+    // The merge reorders the tables of a transaction, so the whole replay counts as one.
+    const std::size_t sources = rows_.request().wanted.sources.size();
+    batch.endsInTransaction = bytesLeft_ > 0 && !merge_.isDrained()
+                                  ? hasTransactions(cursor, sources)
+                                  : isInTransaction(cursor, sources);
     if (merge_.isDrained()) FS_TRY_STATUS(rows_.finish());
     return batch;
 }

@@ -1,6 +1,7 @@
 #include "engine/job/archive/replay_source.h"
 
 #include "engine/common/model/job.h"
+#include "engine/connectors/source/source_cursors.h"
 #include "engine/connectors/source/time_check.h"
 #include "engine/job/archive/merged_replay.h"
 #include "engine/job/archive/row_reparser.h"
@@ -107,6 +108,7 @@ Result<Source::Batch> OrderedReplay::read(std::size_t bytesMax, Instant now)
     } else if (rows_.kind() == SourceKind::kFile && !batch.after.cursor.empty()) {
         batch.after.cursor = withRowOrigins(batch.after.cursor, origins, records);
     }
+    batch.endsInTransaction = isInTransaction(batch.after.cursor);
     batch.parsed.records.renumber(records);
     batch.after.nextOffset = records += batch.parsed.records.size();
     if (batch.parsed.records.empty()) FS_TRY_STATUS(rows_.finish());

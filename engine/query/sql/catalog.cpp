@@ -32,7 +32,8 @@ Result<Relation> Catalog::read(CatalogEntry& entry, TextPosition at)
     if (entry.rows.node == nullptr) {
         if (entry.table->isDatabase())
             return refusedAt(at, "reading the database table '" + entry.name + "' as a stream",
-                             "put it on the right of a JOIN, as a lookup table");
+                             "put it on the right of a JOIN, as a lookup table, or read the "
+                             "changes of a PostgreSQL table with connector = 'postgres-cdc'");
         FS_TRY(entry.rows, entry.table->scan(*this));
     }
     Relation rows;

@@ -1,6 +1,7 @@
 #include "engine/query/sql/change_rules.h"
 
 #include "engine/connectors/format/connect_json.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/sql/problem.h"
 
@@ -45,6 +46,13 @@ Result<ChangeRules> changeRulesOf(const SourceTable& table)
         .tables = changeOption(table, "source_table"),
         .placeholders = placeholderForms(placeholder.empty() ? kDefaultPlaceholder : placeholder)};
     const std::string state = stateOption(table);
+    if (readsDatabaseLog(table.options)) {
+        if (state == "none" || !rules.tables.empty() || !placeholder.empty())
+            return Error{Errc::kInvalid,
+                         "source_table, unavailable_value and state = 'none' do not apply to "
+                         "postgres-cdc: remove them"};
+        rules.placeholders = {Bytes(kUnchangedValue)};
+    }
     if (table.envelope != Envelope::kDebezium && (!state.empty() || !rules.tables.empty()))
         return Error{Errc::kInvalid,
                      "the options state and source_table need Debezium events: remove them"};

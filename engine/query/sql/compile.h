@@ -20,6 +20,9 @@ struct CompileOptions {
     // The columns of a table that declares none. May be empty.
     std::function<Result<Fields>(const Options&)> inferColumns = {};
     bool keepsEventTime = false;  // of the sources, even if no query uses it
+    // Replaces inferColumns for a table in a database's log. Returns its columns and primary key as
+    // the list of a CREATE TABLE. May be empty.
+    std::function<Result<std::string>(const std::string& name, const Options&)> describeTable = {};
 };
 
 // kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/password_text.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
@@ -9,6 +10,7 @@
 #include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace foreshard::sql::planner {
 namespace {
@@ -60,23 +62,49 @@ Result<TableDefinition> TableDefinition::declare(const Syntax& statement, Catalo
     for (const Syntax& option : statement["options"].items)
         FS_TRY_STATUS(table.addOption(option));
     FS_TRY_STATUS(table.chooseEnvelope());
+    if (readsDatabaseLog(table.table_.options)
+        && (table.option("uri") + table.option("table-name")).empty())
+        table.table_.options.emplace("table", table.table_.name);
     table.jobZone_ = catalog.timeZone;
-    for (const Syntax& element : statement["tableElts"].items)
-        FS_TRY_STATUS(element.type == "ColumnDef" ? table.addColumn(element)
-                                                  : table.addConstraint(element, {}));
-    // The watermark follows instants, so the zone applies even to a local time.
-    for (Field& field : table.table_.columns)
-        if (field.type.form == TypeForm::kLocal
-            && (!table.timeZone().empty() || !table.jobZone_.empty()) && !table.watermark_.empty()
-            && table.watermark_[0].has("fields")
-            && sameName(table.watermark_[0]["fields"].items.back().text, field.name))
-            field.type.form = TypeForm::kPlain;
+    FS_TRY_STATUS(table.addElements(statement));
     if (table.table_.columns.empty()) return table;
     // Mistakes are reported even if no query reads the table.
     Catalog scratch{
         .options = catalog.options, .timeZone = catalog.timeZone, .functions = catalog.functions};
     FS_TRY_STATUS(table.scanOf(table.table_, scratch));
     return table;
+}
+
+Status TableDefinition::addElements(const Syntax& statement)
+{
+    for (const Syntax& element : statement["tableElts"].items)
+        FS_TRY_STATUS(element.type == "ColumnDef" ? addColumn(element)
+                                                  : addConstraint(element, {}));
+    // The watermark follows instants, so the zone applies even to a local time.
+    for (Field& field : table_.columns)
+        if (field.type.form == TypeForm::kLocal && (!timeZone().empty() || !jobZone_.empty())
+            && !watermark_.empty() && watermark_[0].has("fields")
+            && sameName(watermark_[0]["fields"].items.back().text, field.name))
+            field.type.form = TypeForm::kPlain;
+    return {};
+}
+
+// A declared key replaces that of the catalog, and computed columns come last.
+Status TableDefinition::addCatalogColumns(const CompileOptions& options)
+{
+    if (options.checkTable) FS_TRY_STATUS(options.checkTable(table_.options, TableUse::kSource));
+    FS_TRY(const std::string list, options.describeTable(table_.name, table_.options));
+    if (list.empty()) return Error{Errc::kInvalid, "it has no columns: add one in the database"};
+    table_.options[kCatalogColumnsOption] = list;
+    std::vector<Tokens> statements;
+    FS_TRY_STATUS(splitStatements("CREATE TABLE t (" + list + ')', statements));
+    FS_TRY(const Syntax statement, parseStatement(std::move(statements.front())));
+    const std::vector<Syntax> declaredKey = std::exchange(key_, {});
+    FS_TRY_STATUS(addElements(statement));
+    if (!declaredKey.empty()) key_ = declaredKey;
+    for (const auto& [place, column] : std::exchange(computed_, {}))
+        computed_.emplace(table_.columns.size() + place, column);
+    return {};
 }
 
 std::string TableDefinition::option(const std::string& name) const
@@ -93,6 +121,7 @@ std::string TableDefinition::timeZone() const
 
 bool TableDefinition::isDatabase() const
 {
+    if (readsDatabaseLog(table_.options)) return false;
     const std::string kind = option("connector") + option("uri");
     for (const Connector& connector : allConnectors())
         if (kind.starts_with(connector.name))
@@ -119,7 +148,7 @@ Status TableDefinition::chooseEnvelope()
     const std::string envelope = option("envelope");
     if (!envelope.empty() && envelope != "none" && envelope != "debezium" && envelope != "upsert")
         return invalidAt(at_, "unknown envelope '" + envelope + "': use 'debezium' or 'upsert'");
-    if (envelope == "debezium"
+    if (envelope == "debezium" || readsDatabaseLog(table_.options)
         || (option("format") + option("value.format")).starts_with("debezium"))
         table_.envelope = Envelope::kDebezium;
     else if (envelope == "upsert" || option("connector") == "upsert-kafka")
@@ -225,6 +254,13 @@ Result<SourceTable> TableDefinition::open(TableUse use, const CompileOptions& op
 
 Result<Relation> TableDefinition::scan(Catalog& catalog) const
 {
+    if (table_.columns.empty() && readsDatabaseLog(table_.options)
+        && catalog.options.describeTable) {
+        TableDefinition described = *this;
+        const Status added = described.addCatalogColumns(catalog.options);
+        if (!added.ok()) return located(at_, added.error().during("table " + table_.name));
+        return described.scan(catalog);
+    }
     FS_TRY(SourceTable table, open(TableUse::kSource, catalog.options));
     if (table.envelope == Envelope::kUpsert && key_.empty())
         return invalidAt(at_,

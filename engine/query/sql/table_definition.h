@@ -23,6 +23,8 @@ public:
 private:
     Status addOption(const Syntax& option);
     Status chooseEnvelope();
+    Status addElements(const Syntax& statement);
+    Status addCatalogColumns(const CompileOptions& options);
     Status addColumn(const Syntax& column);
     Status addConstraint(const Syntax& constraint, const Syntax& column);
     Result<Relation> scanOf(SourceTable table, Catalog& catalog) const;

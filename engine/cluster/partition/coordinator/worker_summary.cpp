@@ -145,7 +145,8 @@ void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
         total.problemCode = one.problemCode;
     }
     SourceSight& sight = total.sight;
-    addMembers(sight, one.sight, &SourceSight::partCount, &SourceSight::lag);
+    addMembers(sight, one.sight, &SourceSight::partCount, &SourceSight::lag,
+               &SourceSight::retainedBytes);
     if (sight.unit.empty()) sight.unit = one.sight.unit;
     if (sight.waitingFor.empty()) sight.waitingFor = one.sight.waitingFor;
     sight.parts.insert(sight.parts.end(), one.sight.parts.begin(), one.sight.parts.end());

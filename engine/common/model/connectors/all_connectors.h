@@ -9,6 +9,7 @@ Connector fileConnector();
 Connector stdinConnector();
 Connector sqliteConnector();
 Connector postgresConnector();
+Connector postgresCdcConnector();
 Connector kafkaConnector();
 Connector natsConnector();
 Connector zmqConnector();

@@ -1,4 +1,5 @@
-// PostgreSQL tables as a sink.
+// PostgreSQL tables as a sink, and their changes as a source. These are two connectors, because
+// a join with a `postgres` table is a lookup.
 #include "engine/common/model/connectors/all_connectors.h"
 #include "engine/common/model/connectors/shared_options.h"
 
@@ -10,6 +11,14 @@ std::string postgresSinkOfTable(TableOptionReader& table)
     std::string uri = databaseOfTable(table, "url");
     table.moveLoginTo(uri);
     return uri.starts_with("postgres:") || uri.starts_with("postgresql:") ? uri : "postgres:" + uri;
+}
+
+std::string postgresSourceOfTable(TableOptionReader& table)
+{
+    std::string uri = table.need("url");
+    if (uri.starts_with("jdbc:")) uri.erase(0, uri.find(':') + 1);
+    table.moveLoginTo(uri);
+    return "postgres-cdc:" + uri;
 }
 
 }  // namespace
@@ -27,6 +36,21 @@ Connector postgresConnector()
     sink.uriOfTable = postgresSinkOfTable;
     sink.forms = {{"PostgreSQL", "postgres", "host=\u2026 port=5432 dbname=\u2026",
                    translatable("Table"), "sslmode=require"}};
+    return connector;
+}
+
+Connector postgresCdcConnector()
+{
+    Connector connector = postgresConnector();
+    connector.name = "postgres-cdc";
+    connector.sink.reset();
+
+    SourceDescriptor& source = connector.source.emplace();
+    source.prefixes = {"postgres-cdc:"};
+    source.usage = "postgres-cdc:CONNINFO?table=T";
+    source.options = {
+        {"table", "orders"}, {"slot", "reports"}, {"publication", "shop"}, {"on-loss", "copy"}};
+    source.uriOfTable = postgresSourceOfTable;
     return connector;
 }
 

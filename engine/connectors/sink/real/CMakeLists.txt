@@ -1,5 +1,4 @@
 # What sinks need of threads and of other people's libraries.
-fs_find_deferred_library(LIBPQ libpq)
 fs_add_module(engine_sink_real
     SOURCES file_publisher.cpp kafka_lost_markers.cpp kafka_store.cpp nats_store.cpp postgres_connection.cpp sqlite_connection.cpp store_target.cpp
     DEPENDS fs_engine_sink

@@ -57,18 +57,21 @@ Binary binaryOf(const SqlValue& value)
         value);
 }
 
+std::string reasonOf(const PGconn* connection)
+{
+    const std::string_view text = PQerrorMessage(connection);
+    return printable(text.substr(0, text.find('\n')));
+}
+
+Error serverAway(const PGconn* connection)
+{
+    return Error{Errc::kUnavailable, reasonOf(connection)}.withAdvice(
+        "check that PostgreSQL is running there, accepts writes, and supports sslmode=");
+}
+
 class PostgresConnection final : public SqlConnection {
 public:
-    explicit PostgresConnection(PostgresSettings settings) : settings_(std::move(settings))
-    {
-        // A host that vanishes without a word is given up within half a minute.
-        settings_.insert({{"connect_timeout", "5"},
-                          {"keepalives_idle", "10"},
-                          {"keepalives_interval", "5"},
-                          {"tcp_user_timeout", "30000"},
-                          {"fallback_application_name", "foreshard"}});
-        settings_["client_encoding"] = "UTF8";
-    }
+    explicit PostgresConnection(PostgresSettings settings) : settings_(std::move(settings)) {}
 
     SqlDialect dialect() const override
     {
@@ -82,9 +85,8 @@ public:
 
     Status connect() override
     {
-        FS_TRY_STATUS(logIn());
-        PQsetNoticeProcessor(
-            connection_.get(), [](void*, const char*) {}, nullptr);
+        connection_.reset();
+        FS_TRY(connection_, logInToPostgres(settings_));
         FS_TRY(const std::string encoding, run({"SHOW server_encoding"}));
         if (encoding != "UTF8" && encoding != "SQL_ASCII")
             return Error{Errc::kInvalid,
@@ -180,42 +182,8 @@ private:
         return PQputCopyEnd(connection_.get(), nullptr) == 1;
     }
 
-    Status logIn()
-    {
-        std::vector<const char*> names;
-        std::vector<const char*> values;
-        for (const auto& [name, value] : settings_) {
-            names.push_back(name.c_str());
-            values.push_back(value.c_str());
-        }
-        names.push_back(nullptr);
-        values.push_back(nullptr);
-        // libpq gives no code for a failed login. It is a refusal if the server takes connections
-        // before it and after it.
-        for (int tries = 0; tries < 3; ++tries) {
-            connection_.reset(PQconnectdbParams(names.data(), values.data(), 0));
-            if (PQstatus(connection_.get()) == CONNECTION_OK) return {};
-            const PGPing ping = PQpingParams(names.data(), values.data(), 0);
-            if (ping == PQPING_REJECT || ping == PQPING_NO_RESPONSE) return away();
-        }
-        const char* const password = PQpass(connection_.get());
-        const bool hasPassword = password != nullptr && *password != '\0';
-        return Error{Errc::kInvalid,
-                     reason() + ": check database, user, password and the other settings",
-                     hasPassword ? ErrorReason::kUnspecified : ErrorReason::kNoCredentials};
-    }
-
-    std::string reason() const
-    {
-        const std::string_view text = PQerrorMessage(connection_.get());
-        return printable(text.substr(0, text.find('\n')));
-    }
-
-    Error away() const
-    {
-        return Error{Errc::kUnavailable, reason()}.withAdvice(
-            "check that PostgreSQL is running there, accepts writes, and supports sslmode=");
-    }
+    std::string reason() const { return reasonOf(connection_.get()); }
+    Error away() const { return serverAway(connection_.get()); }
 
     // By SQLSTATE: appendix A of PostgreSQL's manual.
     Error errorOf(const PGresult* result)
@@ -257,7 +225,7 @@ private:
     }
 
     PostgresSettings settings_;
-    Handle<PGconn, PQfinish> connection_;
+    std::shared_ptr<PGconn> connection_;
     std::optional<SqlRefusal> refusal_;
 };
 
@@ -333,6 +301,43 @@ std::string publicConninfo(const PostgresSettings& settings)
             text.append(c == ' ' || c == '\'' || c == '\\' ? "\\" : "").push_back(c);
     }
     return text;
+}
+
+Result<std::shared_ptr<pg_conn>> logInToPostgres(PostgresSettings settings)
+{
+    // A host that vanishes without a word is given up within half a minute.
+    settings.insert({{"connect_timeout", "5"},
+                     {"keepalives_idle", "10"},
+                     {"keepalives_interval", "5"},
+                     {"tcp_user_timeout", "30000"},
+                     {"fallback_application_name", "foreshard"}});
+    settings["client_encoding"] = "UTF8";
+    std::vector<const char*> names;
+    std::vector<const char*> values;
+    for (const auto& [name, value] : settings) {
+        names.push_back(name.c_str());
+        values.push_back(value.c_str());
+    }
+    names.push_back(nullptr);
+    values.push_back(nullptr);
+    std::shared_ptr<PGconn> connection;
+    // libpq gives no code for a failed login. It is a refusal if the server takes connections
+    // before it and after it.
+    for (int tries = 0; tries < 3; ++tries) {
+        connection.reset(PQconnectdbParams(names.data(), values.data(), 0), PQfinish);
+        PQsetNoticeProcessor(
+            connection.get(), [](void*, const char*) {}, nullptr);
+        if (PQstatus(connection.get()) == CONNECTION_OK) return connection;
+        const PGPing ping = PQpingParams(names.data(), values.data(), 0);
+        if (ping == PQPING_REJECT || ping == PQPING_NO_RESPONSE)
+            return serverAway(connection.get());
+    }
+    const char* const password = PQpass(connection.get());
+    const bool hasPassword = password != nullptr && *password != '\0';
+    return Error{
+        Errc::kInvalid,
+        reasonOf(connection.get()) + ": check database, user, password and the other settings",
+        hasPassword ? ErrorReason::kUnspecified : ErrorReason::kNoCredentials};
 }
 
 std::unique_ptr<SqlConnection> postgresConnection(PostgresSettings settings)

@@ -4,6 +4,8 @@
 
 #include <map>
 
+struct pg_conn;  // NOLINT(readability-identifier-naming): libpq's PGconn
+
 namespace foreshard {
 
 // By libpq's keywords; may hold a password.
@@ -14,6 +16,9 @@ using PostgresSettings = std::map<std::string, std::string>;
 Result<PostgresSettings> parsePostgres(const std::string& conninfo, const std::string& query);
 // Those that say which database it is, as a CONNINFO: fit to be shown and stored.
 std::string publicConninfo(const PostgresSettings& settings);
+
+// Blocks. kUnavailable: no server accepts connections there; kInvalid: the login is refused.
+Result<std::shared_ptr<pg_conn>> logInToPostgres(PostgresSettings settings);
 
 // Opens nothing yet.
 std::unique_ptr<SqlConnection> postgresConnection(PostgresSettings settings);

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/table/describe_job.h"
 
+#include "engine/connectors/format/database_changes.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage_snapshots.h"
 #include "engine/query/pipeline/steps/source_rows.h"
@@ -51,6 +52,7 @@ JobDescription describeJob(const sql::Plan& plan)
                   "job: run it once with --reprocess "
                   "(replaces the sinks' rows)");
         if (table.envelope != sql::Envelope::kDebezium || !table.primaryKey.empty()) continue;
+        if (readsDatabaseLog(table.options)) continue;  // its source checks the replica identity
         job.warnings.push_back(
             "table " + table.name
             + " has no PRIMARY KEY: results are correct only if the stream has every insert and "

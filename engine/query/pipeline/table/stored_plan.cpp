@@ -2,6 +2,7 @@
 
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/password_text.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -106,7 +107,7 @@ bool mustBeHidden(const std::string& name, const std::string& value)
         return locationOfUri(value) != ConnectorLocation::kPath && !value.starts_with("null:");
     for (const Connector& connector : allConnectors())
         if (connector.isSecret(name)) return true;
-    if (name == "path" || name == "pattern") return false;
+    if (name == "path" || name == "pattern" || name == kCatalogColumnsOption) return false;
     return name == "url" || name.find('.') != std::string::npos || mentionsSecret(name)
            || mayContainPassword(value);
 }

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/connectors/table_option_reader.h"
 #include "engine/common/model/job_rules.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/table/sql_words.h"
 
@@ -13,6 +14,7 @@ Result<NamedSource> sourceOfTable(const Options& options)
     NamedSource source{{}, reader.address()};
     reader.choose("envelope", {"none", "debezium", "upsert"}, "none");
     reader.take("idle");
+    if (options.contains(kCatalogColumnsOption)) reader.take(kCatalogColumnsOption);
     for (const char* name : {"source-table", "state", "unavailable-value", "offset-gaps"})
         reader.take(name);
     const auto add = [&source](const std::string& name, const std::string& value) {

@@ -26,6 +26,7 @@ const std::map<std::string_view, ConnectorExample> kConnectorExamples = {
     {"stdin", {"-", {{"format", "lines"}}}},
     {"sqlite", {"sqlite:a.db", {}, {{"path", "a.db"}}}},
     {"postgres", {"postgres:host=h?table=totals", {}, {{"url", "host=h"}}}},
+    {"postgres-cdc", {"postgres-cdc:host=h?table=orders", {{"url", "host=h"}, {"table", "t"}}}},
     {"kafka",
      {"kafka:h/t", {{"brokers", "h"}, {"topic", "t"}}, {{"brokers", "h"}, {"topic", "t"}}}},
     {"nats", {"nats:h/t", {{"url", "h"}, {"stream", "t"}}, {{"url", "h"}, {"subject", "t"}}}},
@@ -187,7 +188,7 @@ private Q_SLOTS:
         for (const ConnectorUse& use : connectorUses()) {
             const auto isInSqlReference = [&](std::string_view name) {
                 return use.side.uriOfTable == nullptr
-                       || hasText(tables, '`' + sqlSpelling(name) + '`');
+                       || hasText(tables, '`' + std::string(name) + '`');
             };
             QVERIFY2(isInSqlReference(use.connector.name), use.side.usage);
             for (const ConnectorOption& option : use.side.options) {
@@ -195,7 +196,7 @@ private Q_SLOTS:
                     return hasText(pages, c + std::string(option.name) + '=');
                 };
                 QVERIFY2(follows('`') || follows('?') || follows('&'), option.name);
-                QVERIFY2(isInSqlReference(option.name), option.name);
+                QVERIFY2(isInSqlReference(sqlSpelling(option.name)), option.name);
             }
         }
     }

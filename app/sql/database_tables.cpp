@@ -1,0 +1,43 @@
+#include "app/sql/database_tables.h"
+
+#include "engine/connectors/format/database_changes.h"
+#include "engine/connectors/postgres/table_address.h"
+#include "engine/connectors/postgres/table_queries.h"
+#include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/table/table_options.h"
+
+#include <algorithm>
+
+namespace foreshard {
+
+Result<std::string> describeDatabaseTable(const std::string& name, const sql::Options& options,
+                                          const sql::Plan* stored)
+{
+    for (std::size_t i = 0; stored != nullptr && i < stored->sources.size(); ++i) {
+        std::string columns = catalogColumnsOf(stored->sources[i]);
+        if (stored->sources[i].name == name && !columns.empty()) return columns;
+    }
+    FS_TRY(const NamedSource source, sql::sourceOfTable(options));
+    FS_TRY(const cdc::DatabaseTable table, cdc::describeTableAt(source.uri));
+    return table.definition();
+}
+
+std::string catalogColumnsOf(const sql::SourceTable& table)
+{
+    const auto found = table.options.find(kCatalogColumnsOption);
+    return found == table.options.end() ? "" : found->second;
+}
+
+std::string withUsedColumns(const std::string& uri, const sql::SourceTable& table)
+{
+    if (!readsDatabaseLog(table.options)) return uri;
+    cdc::TableUse use{.definition = catalogColumnsOf(table)};
+    const sql::Fields columns = sql::declaredColumns(table);
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (std::ranges::count(table.metadata, i) == 0) use.columns.push_back(columns[i].name);
+    for (const std::size_t i : table.primaryKey)
+        use.key.push_back(columns[i].name);
+    return cdc::withTableUse(uri, use);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,56 @@
+#pragma once
+// ChangeQueue is all that the edge and the thread that reads a database share.
+#include "engine/common/base/time.h"
+#include "engine/common/model/source_snapshot.h"
+#include "engine/connectors/postgres/stream_position.h"
+
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+#include <optional>
+
+namespace foreshard::cdc {
+
+class ChangeQueue {
+public:
+    struct Taken {
+        std::vector<EventChunk> chunks = {};
+        bool hasMore = false;
+        SourceSight sight = {};
+        std::optional<Status> outcome = {};  // set after the last chunk
+    };
+
+    // For the edge. Takes about `bytesMax`, but nothing after the last commit among those chunks.
+    Taken take(std::size_t bytesMax);
+    void setDurable(Lsn lsn);
+    // False: the reader has not left in time.
+    bool close(Nanos patience);
+
+    // For the reader, which must not read on while the queue is full.
+    void push(EventChunk chunk);
+    bool isFull() const;
+    void report(SourceSight sight);
+    void finish(const Status& outcome);
+    // Empty until a batch of this run is durable.
+    std::optional<Lsn> durable() const;
+    bool isClosed() const;
+    // Returns early when the edge takes chunks, confirms a batch or closes the queue.
+    void wait(Nanos patience);
+    void leave();
+
+private:
+    void wakeReader();
+
+    mutable std::mutex mutex_;
+    std::condition_variable changed_;
+    std::deque<EventChunk> chunks_;
+    std::size_t bytes_ = 0;
+    SourceSight sight_;
+    std::optional<Status> outcome_;
+    std::optional<Lsn> durable_;
+    bool hasNews_ = false;
+    bool isClosed_ = false;
+    bool hasLeft_ = false;
+};
+
+}  // namespace foreshard::cdc

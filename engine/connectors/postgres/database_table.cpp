@@ -1,0 +1,155 @@
+#include "engine/connectors/postgres/database_table.h"
+
+#include "engine/common/base/crc32c.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/common/wire/little_endian.h"
+
+#include <algorithm>
+#include <cctype>
+
+namespace foreshard::cdc {
+namespace {
+
+std::string sqlTypeOf(const TableColumn& column)
+{
+    static const std::map<std::string, std::string> kTypes = {
+        {"bool", "BOOLEAN"},      {"int2", "INTEGER"},
+        {"int4", "INTEGER"},      {"int8", "BIGINT"},
+        {"oid", "BIGINT"},        {"float4", "DOUBLE"},
+        {"float8", "DOUBLE"},     {"numeric", "NUMERIC"},
+        {"date", "DATE"},         {"time", "TIME"},
+        {"interval", "INTERVAL"}, {"timestamptz", "TIMESTAMP"},
+        {"bpchar", "BPCHAR"},     {"timestamp", "TIMESTAMP_NTZ"},
+        {"uuid", "UUID"},         {"bytea", "BYTEA"},
+        {"json", "JSON"},         {"jsonb", "JSONB"}};
+    constexpr std::int64_t kModifierOffset = 4;
+    constexpr std::int64_t kScaleMax = 76;
+    std::string type = kTypes.contains(column.baseType) ? kTypes.at(column.baseType) : "TEXT";
+    const std::int64_t digits = (column.modifier - kModifierOffset) / 0x10000;
+    const std::int64_t scale = (column.modifier - kModifierOffset) % 0x10000;
+    if (type == "NUMERIC" && digits > 0 && scale <= kScaleMax)
+        type += '(' + std::to_string(digits) + ", " + std::to_string(scale) + ')';
+    return column.isArray ? type + "[]" : type;
+}
+
+bool isSameColumnName(BytesView one, BytesView other)
+{
+    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
+    return std::ranges::equal(one, other, {}, lower, lower);
+}
+
+bool hasColumnName(const std::vector<std::string>& names, BytesView name)
+{
+    return std::ranges::any_of(names, [name](auto& one) { return isSameColumnName(one, name); });
+}
+
+// All integers are stored with 64 bits.
+bool hasInferredType(const TableColumn& column, const std::string& definition)
+{
+    const auto declares = [&](const std::string& type) {
+        const std::string entry = sqlQuoted(column.name, '"') + ' ' + type + ',';
+        return (definition + ',').find(entry) != std::string::npos;
+    };
+    const std::string type = sqlTypeOf(column);
+    return definition.empty() || declares(type) || (type == "BIGINT" && declares("INTEGER"));
+}
+
+std::string keyListOf(const DatabaseTable& table)
+{
+    std::string list;
+    for (const TableColumn& column : table.columns)
+        if (column.isKey) list.append(list.empty() ? "" : ", ") += sqlQuoted(column.name, '"');
+    return list;
+}
+
+std::uint32_t checksumOfPartitions(const DatabaseTable& table, std::uint32_t last)
+{
+    Bytes numbers;
+    for (const auto& [oid, file] : table.partitions)
+        if (oid <= last) appendNumber(numbers, std::uint64_t{oid} << 32U | file);
+    return crc32c(numbers);
+}
+
+}  // namespace
+
+std::string sqlQuoted(BytesView text, char quote)
+{
+    std::string out(1, quote);
+    for (const char c : text)
+        out.append(c == quote ? 2 : 1, c);
+    return out + quote;
+}
+
+std::string DatabaseTable::definition() const
+{
+    std::string list;
+    for (const TableColumn& column : columns)
+        list.append(list.empty() ? "" : ", ").append(sqlQuoted(column.name, '"')).append(" ") +=
+            sqlTypeOf(column);
+    const std::string key = keyListOf(*this);
+    return key.empty() ? list : list + ", PRIMARY KEY (" + key + ')';
+}
+
+Status DatabaseTable::use(const TableUse& wanted)
+{
+    for (const std::string& used : wanted.columns) {
+        const auto refuse = [&](const std::string& cause) {
+            return Error{Errc::kInvalid,
+                         printable("column " + used + " of " + name + " cannot be read: ") + cause};
+        };
+        const auto isIt = [&](const TableColumn& one) { return isSameColumnName(one.name, used); };
+        const auto column = std::ranges::find_if(columns, isIt);
+        if (column == columns.end())
+            return refuse("it does not exist: restore the column, or change the job");
+        if (std::ranges::count_if(columns, isIt) > 1)
+            return refuse("another name differs only in case: rename one of them");
+        if (column->isGenerated)
+            return refuse("PostgreSQL does not send generated columns: compute it in the query");
+        if (!hasInferredType(*column, wanted.definition))
+            return refuse("its type has changed: change it back, or run the job with --reprocess");
+        column->isUsed = true;
+    }
+    const auto agrees = [&wanted](const TableColumn& column) {
+        return column.isKey == hasColumnName(wanted.key, column.name);
+    };
+    if (hasFullIdentity || std::ranges::all_of(columns, agrees)) return {};
+    return Error{Errc::kInvalid,
+                 printable(name + " cannot be read: the job's key is not its replica identity: "
+                           + "declare PRIMARY KEY (" + keyListOf(*this)
+                           + "), or set REPLICA IDENTITY FULL in the database")};
+}
+
+bool DatabaseTable::matches(const Relation& relation) const
+{
+    return std::ranges::all_of(columns, [&](const TableColumn& column) {
+        const auto sent = std::ranges::find(relation.columns, column.name, &Relation::Column::name);
+        if (!column.isUsed) return true;
+        return sent != relation.columns.end() && sent->type == column.type
+               && (sent->isIdentity || !(column.isKey || hasFullIdentity));
+    });
+}
+
+TableCopy DatabaseTable::copyAt(Lsn lsn) const
+{
+    const std::uint32_t seed = crc32c(publication, oid);
+    TableCopy copy{lsn, seed, seed};
+    for (const TableColumn& column : columns) {
+        copy.allColumns = crc32c(column.version, copy.allColumns);
+        if (column.isUsed) copy.usedColumns = crc32c(column.version, copy.usedColumns);
+    }
+    if (!partitions.empty()) copy.lastPartition = partitions.rbegin()->first;
+    copy.partitions = checksumOfPartitions(*this, copy.lastPartition);
+    return copy;
+}
+
+// A changed job may use other columns, whose stored values are right if no column has changed.
+void DatabaseTable::revalidate(TableCopy& copy) const
+{
+    TableCopy now = copyAt(copy.lsn);
+    const bool isValid = (now.allColumns == copy.allColumns || now.usedColumns == copy.usedColumns)
+                         && checksumOfPartitions(*this, copy.lastPartition) == copy.partitions;
+    now.allColumns = copy.allColumns;
+    copy = isValid ? now : TableCopy{};
+}
+
+}  // namespace foreshard::cdc

@@ -1,0 +1,51 @@
+#pragma once
+// A table as PostgreSQL's catalog describes it, and whether a job can read it. Pure.
+#include "engine/connectors/postgres/stream_position.h"
+
+#include <map>
+
+namespace foreshard::cdc {
+
+// What a job needs of a table. Names match in any case.
+struct TableUse {
+    std::vector<std::string> columns = {};
+    std::vector<std::string> key = {};
+    std::string definition = {};  // DatabaseTable::definition() when the job inferred its columns
+};
+
+struct TableColumn {
+    std::string name;
+    std::uint32_t type = 0;
+    std::string baseType = {};  // the name, after domains and arrays are resolved
+    std::int64_t modifier = -1;
+    std::string version = {};  // changes with every ALTER of the column
+    bool isArray = false;
+    bool isGenerated = false;
+    bool isKey = false;  // in the replica identity's index, or else in the primary key
+    bool isUsed = false;
+};
+
+struct DatabaseTable {
+    // The columns and the key, as in Foreshard's CREATE TABLE.
+    std::string definition() const;
+    // Marks the used columns. kInvalid: the changes that the server sends would not suffice.
+    Status use(const TableUse& wanted);
+    // Whether rows in this form have the used columns and the replica identity.
+    bool matches(const Relation& relation) const;
+    TableCopy copyAt(Lsn lsn) const;
+    // Updates the checksums, or resets `copy` if rows may have changed without a message.
+    void revalidate(TableCopy& copy) const;
+
+    std::uint32_t oid = 0;
+    std::string name = {};  // quoted, with its schema
+    bool isPartitioned = false;
+    bool hasFullIdentity = false;
+    std::string publication = {};  // changes whenever the table may have been unpublished
+    std::vector<TableColumn> columns = {};
+    std::map<std::uint32_t, std::uint32_t> partitions = {};  // the file number of each OID
+};
+
+// With " for a name and ' for a text.
+std::string sqlQuoted(BytesView text, char quote);
+
+}  // namespace foreshard::cdc

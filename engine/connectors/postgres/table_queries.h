@@ -1,0 +1,22 @@
+#pragma once
+// Reads the definitions of tables from PostgreSQL's catalog.
+#include "engine/connectors/postgres/database_table.h"
+#include "engine/connectors/postgres/session.h"
+
+namespace foreshard::cdc {
+
+// Takes no lock. kInvalid: there is no such table, or its changes cannot be published.
+Result<DatabaseTable> describeTable(Session& session, const std::string& name,
+                                    const std::string& publication = {});
+// The same on a new connection, for the address of a source. Also checks the server.
+Result<DatabaseTable> describeTableAt(const std::string& uri);
+// kInvalid: the server cannot stream changes.
+Status checkServer(Session& session);
+
+// Keeps the table from being rewritten until the transaction ends.
+// kStale: that has happened since the transaction's snapshot, to which the table now seems empty.
+Status lockForCopy(Session& session, const DatabaseTable& table);
+// The table after FROM, without tables that inherit from it.
+std::string rowsOfTable(const DatabaseTable& table);
+
+}  // namespace foreshard::cdc
