@@ -46,7 +46,7 @@ class PartitionPostgres(PartitionedTest):
         self.append("job.sql", self.db.tables("t") + query)
         self.addCleanup(self.call, "cluster", "down", "--data", "up")
         self.call("cluster", "up", "--data", "up", "--sql", "job.sql", "--machines", 1)
-        self.wait_for_view(query, "up/m1")
+        self.wait_for_view(query, "up/m0")
 
     def test_local_acknowledgement_is_refused(self):
         self.append("job.sql", self.db.tables("t (id INT PRIMARY KEY)") + "SELECT id FROM t")

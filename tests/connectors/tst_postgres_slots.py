@@ -22,7 +22,7 @@ class Failures(PostgresSourceTest):
 
     def kill_after(self, records, *flags):
         engine = self.start(*self.job, *flags)
-        self.source(lambda source: source["records_in"] >= records)
+        self.wait_for(lambda: (self.status() or {}).get("records_in", 0) >= records)
         engine.kill()
         engine.wait()
 

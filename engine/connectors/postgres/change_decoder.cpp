@@ -136,7 +136,7 @@ Status ChangeDecoder::change(const Change& change)
         if (!isNewFor(i, change.oid)) continue;
         if (!forms_[i]) {
             position_.copies[i] = {};
-            return Error{Errc::kStale, printable(tables_[i].name) + " has changed"};
+            return tables_[i].changed();
         }
         FS_TRY_STATUS(write(i, change.op, change.before, change.after));
     }

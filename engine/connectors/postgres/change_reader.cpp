@@ -204,7 +204,8 @@ Status ChangeReader::checkSlot()
                      slot + " has lost the changes after " + lsnText(position_.lsn) + ": " + cause}
             .withAdvice("set on_loss = 'copy' to replace the tables' rows with a new snapshot");
     position_ = {.slot = position_.slot, .copies = std::vector<TableCopy>(tables_.size())};
-    return {};
+    return Error{Errc::kStale,
+                 slot + " has lost changes, so all tables are copied again: " + cause};
 }
 
 // A slot cannot decode changes that are older than its publication.
@@ -298,7 +299,9 @@ Status ChangeReader::receive()
 Status ChangeReader::survey()
 {
     FS_TRY_STATUS(describeTables(catalog_));
-    return state_.needsCopy() ? Error{Errc::kStale, "a table has changed"} : Status{};
+    for (std::size_t i = 0; i < tables_.size(); ++i)
+        if (position_.copies[i].lsn == 0) return tables_[i].changed();
+    return {};
 }
 
 Status ChangeReader::emit(EventChunk chunk)

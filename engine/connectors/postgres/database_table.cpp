@@ -152,4 +152,9 @@ void DatabaseTable::revalidate(TableCopy& copy) const
     copy = isValid ? now : TableCopy{};
 }
 
+Error DatabaseTable::changed() const
+{
+    return {Errc::kStale, printable(name) + " was altered, so its rows are copied again"};
+}
+
 }  // namespace foreshard::cdc

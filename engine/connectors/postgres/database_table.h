@@ -35,6 +35,8 @@ struct DatabaseTable {
     TableCopy copyAt(Lsn lsn) const;
     // Updates the checksums, or resets `copy` if rows may have changed without a message.
     void revalidate(TableCopy& copy) const;
+    // The kStale that leads to a new copy.
+    Error changed() const;
 
     std::uint32_t oid = 0;
     std::string name = {};  // quoted, with its schema

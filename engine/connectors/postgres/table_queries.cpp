@@ -142,7 +142,7 @@ Status lockForCopy(Session& session, const DatabaseTable& table)
            session.rows("SELECT FROM pg_class WHERE oid IN (" + oids
                         + ") AND relfilenode <> coalesce(pg_relation_filenode(oid), 0)"));
     if (rewritten.empty()) return {};
-    return Error{Errc::kStale, printable(table.name) + " was rewritten"};
+    return table.changed();
 }
 
 std::string rowsOfTable(const DatabaseTable& table)

@@ -1,0 +1,1 @@
+fs_add_test(tst_change_decoder SOURCES tst_change_decoder.cpp DEPENDS fs_engine_postgres_source)
