@@ -177,7 +177,9 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data, bool sql
         say("for multi-line records, specify how each begins with "
             + settingName("record-start", sql));
     if (source.recordsFiltered > 0 && source.recordsIn > 0)
-        say("rows filtered out by --where in this run: " + std::to_string(source.recordsFiltered),
+        say((sql ? "heartbeats and other events without a change in this run: "
+                 : "rows filtered out by --where in this run: ")
+                + std::to_string(source.recordsFiltered),
             Tone::kNote);
     if (source.timesUnreadable > 0) {
         say(std::to_string(source.timesUnreadable)

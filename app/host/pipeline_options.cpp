@@ -9,6 +9,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/query/pipeline/table/table_options.h"
@@ -55,25 +56,23 @@ Status checkFlagsBesideSql(const RunWords& words)
     return {};
 }
 
-// Null for a flag-defined job.
-Result<std::shared_ptr<const sql::Plan>> planToResume(const RunWords& words)
+Result<sql::Plan> planToResume(const RunWords& words)
 {
-    if (!words.storedPlan.empty()) {
-        FS_TRY(sql::Plan plan, sql::decodePlan(words.storedPlan));
-        return std::make_shared<const sql::Plan>(std::move(plan));
-    }
+    if (!words.storedPlan.empty()) return sql::decodePlan(words.storedPlan);
     FS_TRY(const Bytes bytes, PosixDisk().readWhole(DataDirectory(words.data).schema()));
     FS_TRY(const StreamSchema schema, decodeSchema(bytes));
-    return sql::planOf(schema);
+    FS_TRY(const JobDescription job, describeJob(schema));
+    return sql::decodePlan(job.storedPlan);
 }
 
 // With these columns, a job also starts while its database is down. Null if there are none.
-std::shared_ptr<const sql::Plan> planWithCatalogColumns(const RunWords& words)
+std::unique_ptr<sql::Plan> planWithCatalogColumns(const RunWords& words)
 {
     if (words.rereadsCatalog || (words.data.empty() && words.storedPlan.empty())) return nullptr;
     const auto plan = planToResume(words);
     const auto hasThem = [](const auto& table) { return !catalogColumnsOf(table).empty(); };
-    return plan.ok() && *plan && std::ranges::any_of((*plan)->sources, hasThem) ? *plan : nullptr;
+    if (!plan.ok() || std::ranges::none_of(plan->sources, hasThem)) return nullptr;
+    return std::make_unique<sql::Plan>(*plan);
 }
 
 Result<SqlJob> compileStatements(const RunWords& words)
