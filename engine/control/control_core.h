@@ -93,6 +93,7 @@ public:
     // The engine is done or has failed: from here on it only answers.
     void noteOver() { life_.over = true; }
 
+    const CheckpointCore& checkpoints() const { return checkpoints_; }
     bool ready() const { return life_.ready; }
     bool stopping() const { return life_.stopping; }
     bool firstLife() const { return life_.first; }

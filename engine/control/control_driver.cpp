@@ -403,7 +403,7 @@ void ControlDriver::endIfSettled()
 void ControlDriver::watchFiles(Instant now)
 {
     if (!core_->ready() || state_ == EngineState::kFailed) return;
-    looked_.stateFiles->tick();
+    looked_.stateFiles->tick(core_->checkpoints().listing());
     if (looked_.keeper) {
         looked_.keeper->tick();  // nodes look after their own files then
     } else if (now - looked_.garbage >= kGarbageEvery) {

@@ -58,12 +58,15 @@ StateFileKeeper::StateFileKeeper(Env& env, const DataDirectory& data,
 {
 }
 
-void StateFileKeeper::tick()
+void StateFileKeeper::tick(const std::map<std::uint64_t, CheckpointDone>& listing)
 {
     if (!needed_ || env_.strand.now() < nextRound_ || holdsJobSavepoint(state_)) return;
     const bool remote = env_.disk.repository() != nullptr;
     nextRound_ = env_.strand.now() + (remote ? kStateObjectRound : kLocalStateRound);
-    collector_.collect({spilledCheckpoints(state_), remote ? settledObjects(state_) : nullptr,
+    std::vector<CheckpointInfo> kept = spilledCheckpoints(state_);
+    for (const auto& [ticket, done] : listing)
+        if (done.info.spilledBytes > 0) kept.push_back(done.info);
+    collector_.collect({std::move(kept), remote ? settledObjects(state_) : nullptr,
                         remote ? RepositoryKeeper::kGrace : kLocalStateGrace},
                        [this](const Status& status) {
                            failures_ = status.ok() ? 0 : failures_ + 1;

@@ -1,6 +1,7 @@
 #pragma once
 // StateFileKeeper decides from the control log which state files are still needed, and has the
 // others deleted. Lives on the control strand.
+#include "engine/common/model/message.h"
 #include "engine/storage/checkpoint/state_file_collector.h"
 #include "engine/storage/control_log/control_state.h"
 
@@ -11,7 +12,8 @@ public:
     // `state`: of committed entries only; borrowed.
     StateFileKeeper(Env& env, const DataDirectory& data, const std::shared_ptr<SpillStore>& store,
                     const ControlState& state, std::function<void(const Error&)> warn);
-    void tick();
+    // `listing`: the checkpoints that are being committed, which can take any time.
+    void tick(const std::map<std::uint64_t, CheckpointDone>& listing);
 
 private:
     Env& env_;

@@ -2,6 +2,7 @@
 #include "engine/common/env/sim/world.h"
 #include "engine/common/wire/output_codec.h"
 #include "engine/common/wire/record_codec.h"
+#include "engine/control/state_file_keeper.h"
 #include "engine/query/operator/operator_set.h"
 #include "engine/query/state/state_spill.h"
 #include "engine/simulation/operator_stream.h"
@@ -286,6 +287,31 @@ private Q_SLOTS:
         state.reset();
         QCOMPARE(afterRound(), files);
         QCOMPARE(afterRound(), std::size_t{0});
+    }
+
+    void keeper_deletesNoFile_thatACheckpointOnItsWayToTheLogMayNeed()
+    {
+        Rig rig(sumSchema(), TableKind::kSimulated, 20'000);
+        State state = rig.spilling();
+        countKeys(*state, 500);
+        QVERIFY(rig.store->persist(rig.env.disk).ok());
+        state.reset();
+        const std::size_t files = rig.files().size();
+        const ControlState committed;
+        StateFileKeeper keeper(rig.env, rig.data, rig.store, committed, [](const Error&) {});
+        const auto afterMinute = [&](const std::map<std::uint64_t, CheckpointDone>& listing) {
+            for (int second = 0; second < 60; ++second) {
+                keeper.tick(listing);
+                rig.world.runFor(1s);
+            }
+            return rig.files().size();
+        };
+        CheckpointDone slow;
+        slow.info.spilledBytes = 1;
+
+        QVERIFY(files > 0);
+        QCOMPARE(afterMinute({{1, slow}}), files);
+        QCOMPARE(afterMinute({}), std::size_t{0});
     }
 };
 

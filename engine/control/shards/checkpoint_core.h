@@ -42,6 +42,9 @@ public:
     void tick(Instant now, Effects& effects);
     void read(const ScrubReply& reply, Effects& effects);
 
+    // Those that are being committed.
+    const std::map<std::uint64_t, CheckpointDone>& listing() const { return listing_; }
+
     // Outcomes of appends with a ticket of this part.
     void listed(Instant now, std::uint64_t number, const Result<CheckpointInfo>& info,
                 Effects& effects);
