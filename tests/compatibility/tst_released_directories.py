@@ -42,14 +42,14 @@ class ReleasedDirectories(ReleasedTest):
         self.unpack("plan-3/decimal-sums-killed")
         shutil.rmtree(self.data)
         self.resume()
-        self.assertIn(b"foreshard-plan 7 ", (self.data / "stream.schema").read_bytes())
+        self.assertIn(b"foreshard-plan 8 ", (self.data / "stream.schema").read_bytes())
 
     def test_a_stored_plan_names_the_results_that_reprocessing_corrects(self):
         self.unpack("plan-4/sql-overall-killed")
         run = ("run", *self.arguments, "--predictor", "off", "--until-end")
         self.assertIn("has no row while its input is empty", self.call(*run).stderr)
         self.call(*run, "--reprocess")
-        self.assertIn(b"foreshard-plan 7 ", (self.data / "stream.schema").read_bytes())
+        self.assertIn(b"foreshard-plan 8 ", (self.data / "stream.schema").read_bytes())
         self.assertNotIn("stored plan", self.call(*run).stderr)
 
     def test_linked_frames_and_partial_rows_replay(self):

@@ -4,6 +4,6 @@ fs_add_module(engine_sink
         bulk_rows.cpp keyed_messages.cpp partition_sink.cpp pipeline_table.cpp sql_values.cpp
         progress_table.cpp refused_rows.cpp table_binding.cpp table_catalog.cpp table_plan.cpp
         table_record.cpp table_reshape.cpp
-        sql_store.cpp sql_tables.cpp store.cpp store_session.cpp stream_description.cpp
+        round_gate.cpp sql_store.cpp sql_tables.cpp store.cpp store_session.cpp stream_description.cpp
     DEPENDS fs_engine_env fs_engine_wire
     PRIVATE_DEPENDS PkgConfig::SODIUM)

@@ -76,8 +76,31 @@ void FileTarget::append(const OutputBatch& batch)
     held.head.rows = batch.rows;
     heldBytes_ += held.bytes;
     held_.push_back(std::move(held));
-    if (!held_.back().text) return formatInWorker(batch, held_.back());
+    if (!held_.back().text) formatInWorker(batch, held_.back());
+}
+
+void FileTarget::endRound()
+{
+    if (!held_.empty()) held_.back().endsRound = true;
     goOn();
+}
+
+// False if the oldest round is not complete and formatted yet.
+bool FileTarget::writeRound()
+{
+    const auto last =
+        std::ranges::find_if(held_, [](const Held& one) { return !one.text || one.endsRound; });
+    if (last == held_.end() || !last->text) return false;
+    std::vector<OutputBatch> heads;
+    Bytes text;
+    for (auto left = last - held_.begin(); left >= 0; --left, held_.pop_front()) {
+        Held& held = held_.front();
+        heldBytes_ -= held.bytes;
+        heads.push_back(std::move(held.head));
+        text.empty() ? text = std::move(*held.text) : text += *held.text;
+    }
+    file_->append(std::move(heads), std::move(text));
+    return true;
 }
 
 bool FileTarget::isForWorkers(const OutputBatch& batch)
@@ -129,11 +152,8 @@ bool FileTarget::isDue()
 void FileTarget::goOn()
 {
     if (rotating_) return;
-    for (; !isDue(); held_.pop_front()) {
-        if (held_.empty() || !held_.front().text) return;
-        heldBytes_ -= held_.front().bytes;
-        file_->append(held_.front().head, std::move(*held_.front().text));
-    }
+    while (!isDue())
+        if (!writeRound()) return;
     if (!file_->whole() || file_->bytesUnderWay() > 0) return;
     rotating_ = true;
     file_->rotate([this] {

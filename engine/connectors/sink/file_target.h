@@ -1,6 +1,6 @@
 #pragma once
 // FileTarget is a SinkFile as the target of a sink, and decides when it is rotated: between two
-// frames, once all before is durable. Lives on the sink's strand.
+// rounds, once all before is durable. Lives on the sink's strand.
 #include "engine/common/base/log.h"
 #include "engine/common/env/workers.h"
 #include "engine/connectors/sink/sink_file.h"
@@ -13,7 +13,7 @@
 namespace foreshard {
 
 struct Rotation {
-    std::uint64_t bytes = 0;  // a file is closed behind the frame that reaches so many; 0: never
+    std::uint64_t bytes = 0;  // a file is closed after the round that reaches so many; 0: never
     std::int64_t ageMs = 0;   // or so long after its first row
     // Gets the number of each file that is closed and hidden, also of those that a start finds.
     std::function<void(std::uint64_t)> publish = {};
@@ -56,6 +56,7 @@ public:
     FrameNo durable(ShardId shard) const override { return file_->durable(shard); }
     bool admits(ShardId shard, Epoch epoch) override { return file_->admits(shard, epoch); }
     void append(const OutputBatch& batch) override;
+    void endRound() override;
     std::uint64_t bytesUnderWay() const override
     {
         return file_->bytesUnderWay(true) + heldBytes_;
@@ -68,6 +69,7 @@ private:
         OutputBatch head;           // without its rows
         std::size_t bytes = 0;      // packed
         std::optional<Bytes> text = {};  // nothing: a worker is formatting it
+        bool endsRound = false;
     };
 
     FileTarget(Env& env, Rotation rotation) : env_(env), rotation_(std::move(rotation)) {}
@@ -76,6 +78,7 @@ private:
     void formatInWorker(const OutputBatch& batch, Held& held);
     void warnOfFormula();
     bool isDue();
+    bool writeRound();
     void goOn();
 
     Env& env_;

@@ -78,9 +78,14 @@ void SinkDriver::failAhead(const Error& error)
 void SinkDriver::onMessage(const std::string& from, const Bytes& message)
 {
     if (const auto description = unpackDescription(message)) return target_->describe(*description);
-    const Result<Message> decoded = decode(message);
+    Result<Message> decoded = decode(message);
     if (!decoded.ok() || failed_) return;  // the sender repeats what it needs an answer to
-    if (const auto* batch = std::get_if<OutputBatch>(&*decoded)) onBatch(from, *batch);
+    if (auto* batch = std::get_if<OutputBatch>(&*decoded)) onBatch(from, std::move(*batch));
+    if (auto* round = std::get_if<OutputRound>(&*decoded)) {
+        RoundGate& gate = gates_[round->stage];
+        gate.add(std::move(*round));
+        confirmDurable();
+    }
     if (std::holds_alternative<SinkAsk>(*decoded)) onAsk(from);
 }
 
@@ -121,7 +126,7 @@ Status SinkDriver::check(const SinkTarget& target, const OutputBatch& batch)
         .during("sink " + target.name());
 }
 
-void SinkDriver::onBatch(const std::string& from, const OutputBatch& batch)
+void SinkDriver::onBatch(const std::string& from, OutputBatch batch)
 {
     Waiting to{from, batch.node, batch.epoch, batch.n, target_->partFor(batch.columns)};
     if (to.target == nullptr) return answer(batch.shard, to);
@@ -139,18 +144,56 @@ void SinkDriver::onBatch(const std::string& from, const OutputBatch& batch)
         if (!bound.ok()) return fail(bound.error());
     }
     if (!target.admits(batch.shard, batch.epoch)) return;  // of an earlier owner
-    const FrameNo has = target.has(batch.shard);
-    waiting_[batch.shard] = to;
+    const ShardId shard = batch.shard;
+    RoundGate* const gate = batch.roundStage == 0 ? nullptr : &gates_[batch.roundStage];
+    const FrameNo has = std::max(target.has(shard), gate != nullptr ? gate->newest(shard) : 0);
+    Waiting& sender = waiting_[shard];
+    const bool confirms = to.confirmed != sender.confirmed;
+    to.gate = gate;
+    to.held = std::min(sender.held, has);
+    sender = std::move(to);
     // A repeated batch, or one is missing before it: the answer tells the sender where to go on.
-    if (batch.n <= has || batch.previous > has) return answer(batch.shard, to);
-    if (target.bytesUnderWay() > kUnderWayMax) return;
-    target.append(batch);
-    target.endRound();
+    if (batch.n <= has || batch.previous > has) return answer(shard, sender);
+    const bool isFull = target.bytesUnderWay() > kUnderWayMax;
+    if (gate == nullptr) {
+        if (isFull) return;
+        target.append(batch);
+        return target.endRound();
+    }
+    if (!isFull || gate->bytes() <= kUnderWayMax) gate->add(std::move(batch), target);
+    releaseRounds();
+    if (grantCredit(shard, sender) || confirms) answer(shard, sender);
+}
+
+void SinkDriver::releaseRounds()
+{
+    // A target may report durable rows while it takes a round.
+    if (failed_ || std::exchange(isReleasing_, true)) return;
+    for (auto& [stage, gate] : gates_) {
+        const SinkTarget* const target = gate.target();
+        if (target == nullptr || !target->isOpen() || target->bytesUnderWay() > kUnderWayMax)
+            continue;
+        if (gate.release() || !options_.log) continue;
+        options_.log(LogLevel::kWarning,
+                     {LogTopic::kSink,
+                      "sink " + target->name() + " commits one change in parts: it exceeds "
+                          + std::to_string(RoundGate::kRoundBytesMax >> 20U)
+                          + " MiB: readers see a consistent result again after the last part"});
+    }
+    isReleasing_ = false;
+}
+
+bool SinkDriver::grantCredit(ShardId shard, Waiting& to)
+{
+    if (to.gate == nullptr || to.target->bytesUnderWay() > kUnderWayMax / 2) return false;
+    const FrameNo before = to.held;
+    to.held = std::max(before, to.gate->credit(shard));
+    return to.held > before;
 }
 
 void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)
 {
-    OutputTaken taken{{shard, to.epoch}, to.node, to.confirmed, {}};
+    OutputTaken taken{{shard, to.epoch}, to.node, to.confirmed, {}, to.held};
     if (!status.ok()) taken.failure = status.error();
     env_.network.send(kName, to.from, encode(taken));
 }
@@ -158,9 +201,10 @@ void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)
 void SinkDriver::confirmDurable()
 {
     if (const Status checked = checkOnceOpen(); !checked.ok()) return fail(checked.error());
+    releaseRounds();
     for (auto& [shard, to] : waiting_) {
         const FrameNo durable = to.target->durable(shard);
-        if (durable == to.confirmed) continue;
+        if (!grantCredit(shard, to) && durable == to.confirmed) continue;
         to.confirmed = durable;
         answer(shard, to);
     }
@@ -180,6 +224,9 @@ void SinkDriver::tick()
         return fail(status.error().during("sink " + target_->name()));
     if (const Status checked = checkOnceOpen(); !checked.ok()) return fail(checked.error());
     sayProblem();
+    // A sender that hears nothing assumes that the sink has lost what it held.
+    for (const auto& [shard, to] : waiting_)
+        if (to.held > to.confirmed) answer(shard, to);
     env_.strand.postAfter(kProgressEvery, lifetime_.guard([this] { tick(); }));
 }
 

@@ -5,11 +5,12 @@
 // Lives on its own strand.
 //
 // Bounded: at most kUnderWayMax bytes wait for the target, also while it is away; what is above is
-// dropped, and sent again.
+// dropped, and sent again. A RoundGate has its own bounds.
 #include "engine/common/base/log.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/message.h"
 #include "engine/connectors/sink/file_target.h"
+#include "engine/connectors/sink/round_gate.h"
 
 #include <functional>
 #include <map>
@@ -55,11 +56,16 @@ private:
         Epoch epoch;
         FrameNo confirmed = 0;
         SinkTarget* target = nullptr;  // the part of target_ that has the shard's rows
+        const RoundGate* gate = nullptr;
+        FrameNo held = 0;  // see OutputTaken
     };
 
     void onMessage(const std::string& from, const Bytes& message);
     void onAsk(const std::string& from);
-    void onBatch(const std::string& from, const OutputBatch& batch);
+    void onBatch(const std::string& from, OutputBatch batch);
+    void releaseRounds();
+    // True if the sender has news.
+    static bool grantCredit(ShardId shard, Waiting& to);
     // Why the batch can never be taken; ok when it can.
     static Status check(const SinkTarget& target, const OutputBatch& batch);
     Status checkNotAhead(ShardId shard) const;
@@ -76,9 +82,11 @@ private:
     Lifetime lifetime_;
     std::unique_ptr<SinkTarget> target_;
     std::map<ShardId, Waiting> waiting_;  // the sender to answer when more rows are durable
+    std::map<std::uint32_t, RoundGate> gates_;  // by stage
     std::optional<ShardFrames> boxEnds_;
     std::string saidProblem_;
     bool failed_ = false;
+    bool isReleasing_ = false;
 };
 
 }  // namespace foreshard

@@ -303,13 +303,18 @@ bool SinkFile::admits(ShardId shard, Epoch epoch)
     return true;
 }
 
-void SinkFile::append(const OutputBatch& batch, Bytes text)
+void SinkFile::append(std::vector<OutputBatch> batches, Bytes text)
 {
-    FS_CHECK(batch.n > has(batch.shard));
-    shards_[batch.shard].has = batch.n;
-    write(std::move(text), [this, shard = batch.shard, n = batch.n, rows = batch.rows] {
-        (isPlain(format()) ? shards_[shard].found : shards_[shard].durable) = n;
-        rows_ += rows;
+    for (const OutputBatch& batch : batches) {
+        FS_CHECK(batch.n > has(batch.shard));
+        shards_[batch.shard].has = batch.n;
+    }
+    write(std::move(text), [this, batches = std::move(batches)] {
+        for (const OutputBatch& batch : batches) {
+            Shard& shard = shards_[batch.shard];
+            (isPlain(format()) ? shard.found : shard.durable) = batch.n;
+            rows_ += batch.rows;
+        }
     });
 }
 

@@ -58,8 +58,8 @@ public:
     bool admits(ShardId shard, Epoch epoch);
 
     // What waits is held in memory: callers bound bytesUnderWay().
-    // REQUIRES: batch.n > has(batch.shard); `text` is its rowsText().
-    void append(const OutputBatch& batch, Bytes text);
+    // REQUIRES: each batch.n > has(batch.shard); `text` is their rowsText().
+    void append(std::vector<OutputBatch> batches, Bytes text);
     // Writes the progress file when there is news; a write that fails leaves the old one, which
     // holds too. The error is one of stillThere().
     Status noteProgress();

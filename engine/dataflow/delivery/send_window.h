@@ -34,6 +34,12 @@ public:
     bool goBackIfSilent(Instant now);
     // The same at once, for a receiver that has been replaced.
     void goBack();
+    // The same for a receiver that has lost the items after `confirmed`.
+    void goBackTo(Number confirmed)
+    {
+        confirmed_ = confirmed;
+        goBack();
+    }
 
     Number confirmed() const { return confirmed_; }
     // The next item to leave is the first behind this one.

@@ -192,7 +192,8 @@ void Ingest::goOn()
 {
     if (reading_.blockedAt) reading_.blocked += env_.strand.now() - *reading_.blockedAt;
     reading_.blockedAt.reset();
-    const bool paused = options_.pause && options_.pause->holds(env_.strand.now());
+    const bool paused = options_.pause && options_.pause->holds(env_.strand.now())
+                        && !(stages_ && stages_->transactions().isInTransaction);
     reading_.pausedAtMs = paused ? std::min(reading_.pausedAtMs, env_.strand.wallNow()) : kNeverMs;
     // A shuffled source keeps receiving, and pauses its own share.
     if (paused && !reading_.shuffled && !reading_.holds && !pipeline_.needsLookahead())
@@ -299,6 +300,8 @@ void Ingest::appendBlocks()
             return pipeline_.cutAgain(routing());
         }
         if (!cut.frames.empty() && !batches_.isCurrent(cut)) return pipeline_.cutAgain(routing());
+        reading_.awaitsRound = stages_ && !admitsSourceBlock(stages_->rounds(), cut);
+        if (reading_.awaitsRound) break;
         if (const Status status = append(*pipeline_.take()); !status.ok())
             return heard_.fail(status.error());
         if (!readScheduled_) readSoon(Nanos{0});
@@ -344,6 +347,11 @@ void Ingest::pollStages()
         status = append({}, {env_.strand.now()}, position_.nextOffset - 1);
     }
     if (!status.ok()) return heard_.fail(status.error().during("pass rows to the next stage"));
+    if (reading_.awaitsRound && pipeline_.checkFront(isOver())
+        && admitsSourceBlock(stages_->rounds(), pipeline_.front()->cut)) {
+        reading_.awaitsRound = false;
+        return appendBlocks();
+    }
     if (heard_.finished && stages_->finished()) heard_.finished();
 }
 
@@ -363,6 +371,8 @@ Status Ingest::append(BlockPipeline::Block& block)
     advanceClocks(reading_.clocks, time_, stages_.get(), position_, env_.strand.wallNow());
     notes_.ended(batch.end);
     if (batch.end && !options_.keepOpen) time_.end();
+    if (stages_ && (hasRecords || batch.end))
+        stages_->transactions().noteBlock(batch.endsInTransaction && !batch.end);
     if (!hasRecords) return {};
     reading_.lastBatch = boxes_.span().last + 1;
     if (stages_) {

@@ -108,6 +108,7 @@ private:
         bool keepsUp = false;  // see ReadState
         bool holds = false;    // see SourceReader::Read::heldFor
         bool ended = false;    // the last block was read
+        bool awaitsRound = false;  // the oldest block
         bool shuffled = false;  // the source decides when time passes
         std::uint64_t openRowLine = 0;
         std::uint64_t lastBatch = 0;       // the newest with a block

@@ -29,6 +29,10 @@ void OutputCore::taken(FrameNo n, Instant now)
     const FrameNo upTo = std::min(n, window_.newestEverSent());
     while (!pending_.empty() && pending_.front().n <= upTo) {
         window_.confirm(pending_.front().n, now);
+        if (held_.count > 0) {
+            --held_.count;
+            held_.bytes -= pending_.front().packed.size();
+        }
         bytes_ -= pending_.front().packed.size();
         pending_.pop_front();
     }
@@ -43,17 +47,39 @@ void OutputCore::takenFromOther(FrameNo n)
     }
 }
 
+void OutputCore::held(FrameNo n, Instant now)
+{
+    if (held_.count > 0 && pending_[held_.count - 1].n > n) sendAgain();
+    held_.heardAt = now;
+    const FrameNo upTo = std::min(n, window_.newestEverSent());
+    for (; held_.count < pending_.size() && pending_[held_.count].n <= upTo; ++held_.count) {
+        window_.confirm(pending_[held_.count].n, now);
+        held_.bytes += pending_[held_.count].packed.size();
+    }
+}
+
+void OutputCore::sendAgain()
+{
+    window_.goBackTo(std::min(window_.confirmed(), floor()));
+    held_ = {};
+}
+
 OutputCore::Pending* OutputCore::next(Instant now)
 {
+    if (held_.count > 0 && now - held_.heardAt > kHeldPatience) sendAgain();
     window_.goBackIfSilent(now);
-    if (window_.itemsInFlight() == pending_.size() || !window_.open()) return nullptr;
-    Pending& next = pending_[window_.itemsInFlight()];
+    const std::size_t sent = held_.count + window_.itemsInFlight();
+    if (sent == pending_.size() || !window_.open()) return nullptr;
+    Pending& next = pending_[sent];
     if (next.n > released_ && !mutant(Mutant::kReleaseOutputEarly)) return nullptr;
     window_.sent(next.n, next.packed.size(), now);
     return &next;
 }
 
-bool OutputCore::wantsCheckpoint() const { return bytes_ > bytesMax_ / 2 && waitsForCheckpoint(); }
+bool OutputCore::wantsCheckpoint() const
+{
+    return bytes_ - held_.bytes > bytesMax_ / 2 && waitsForCheckpoint();
+}
 
 Bytes OutputCore::pack(FrameNo last) const
 {

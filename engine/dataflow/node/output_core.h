@@ -22,6 +22,7 @@ public:
     static constexpr std::uint64_t kWindowBytes = 256U << 10U;  // sent and not confirmed
     static constexpr Nanos kPatienceMin = 250ms;                // until it is sent again
     static constexpr Nanos kPatienceMax = 2s;
+    static constexpr Nanos kHeldPatience = 2500ms;  // the sink repeats what it holds every second
 
     struct Pending {
         FrameNo n = 0;
@@ -44,14 +45,17 @@ public:
     // The same, of another node that sent them. REQUIRES: nothing was sent from here.
     void takenFromOther(FrameNo n);
 
+    // See OutputTaken::heldN. Outputs that the sink no longer holds are sent again.
+    void held(FrameNo n, Instant now);
+
     // The next one to send now; null: none. It counts as sent. Valid until the next call.
     Pending* next(Instant now);
     // What is in flight counts as lost, and is next again.
-    void sendAgain() { window_.goBack(); }
+    void sendAgain();
     // What the sink has confirmed: nothing up to here can be sent again.
     FrameNo floor() const { return pending_.empty() ? last_ : pending_.front().previous; }
 
-    bool full() const { return bytes_ > bytesMax_; }
+    bool full() const { return bytes_ - held_.bytes > bytesMax_; }
     // Too much waits for a checkpoint: one should be taken now.
     bool wantsCheckpoint() const;
     bool waitsForCheckpoint() const { return !pending_.empty() && pending_.back().n > released_; }
@@ -78,7 +82,11 @@ private:
     SinkMode mode_;
     std::uint64_t bytesMax_;
     std::deque<Pending> pending_;
-    // What is in flight is the front of pending_.
+    struct {
+        std::size_t count = 0;  // at the front of pending_; those in flight follow
+        std::uint64_t bytes = 0;
+        Instant heardAt;
+    } held_;
     SendWindow window_;
     std::uint64_t bytes_ = 0;
     FrameNo last_ = 0;      // newest frame that had outputs

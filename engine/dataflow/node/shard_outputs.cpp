@@ -22,6 +22,7 @@ ShardOutputs::ShardOutputs(const OutputOptions& options, const CompiledJob& job,
     head.shard = assign.shard;
     head.epoch = assign.epoch;
     head.columns = route.columns;
+    head.roundStage = route.inRounds ? stage_ : 0;
     owed_->ordered = route.ordered;
 }
 
@@ -63,6 +64,14 @@ bool ShardOutputs::drainForBoundary()
     return !owed_->draining;
 }
 
+bool ShardOutputs::repeatsApplied(Instant now, bool isBlocked)
+{
+    if (!owed_ || owed_->head.roundStage == 0 || mute_) return false;
+    if ((!isBlocked && owed_->core.count() == 0) || now < owed_->repeatAt) return false;
+    owed_->repeatAt = now + OutputCore::kPatienceMin;
+    return true;
+}
+
 void ShardOutputs::describe(NodeShardReport& report) const
 {
     if (!owed_) return;
@@ -80,6 +89,7 @@ Status ShardOutputs::onTaken(const OutputTaken& taken, Instant now)
         owed_->core.takenFromOther(taken.n);
     else
         owed_->core.taken(taken.n, now);
+    if (!mute_) owed_->core.held(taken.heldN, now);
     measureTaken(now);
     sendMore(now);
     return {};

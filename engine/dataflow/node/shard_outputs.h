@@ -63,6 +63,11 @@ public:
     bool drainForBoundary();
     // Applied::outputN.
     FrameNo newestForEdge() const { return owed_ && owed_->toEdge ? owed_->core.last() : 0; }
+    // Applied::sinkN.
+    FrameNo newestInRounds() const { return owed_ && owed_->head.roundStage != 0 ? last() : 0; }
+    // A commit at a reshard boundary needs every shard's Applied, also of those that cannot
+    // answer a new frame.
+    bool repeatsApplied(Instant now, bool isBlocked);
     void describe(NodeShardReport& report) const;
     // The newest frame with outputs.
     FrameNo last() const { return owed_ ? owed_->core.last() : 0; }
@@ -89,6 +94,7 @@ private:
         bool toEdge = false;
         bool draining = false;
         bool ordered = false;  // see OutputRoute
+        Instant repeatAt = {};
         FrameRows rows = {};
         std::deque<Measured> measured = {};  // those of core that were applied here
     };

@@ -57,6 +57,19 @@ std::int64_t nextTimerMs(KeyedState& state)
     return next == nullptr ? kNeverMs : next->ms;
 }
 
+void sendApplied(NodeContext& context, const Tenure& tenure, FrameNo n, KeyedState& state,
+                 const ShardOutputs& outputs)
+{
+    context.send("edge", Applied{tenure, context.node, n, nextTimerMs(state),
+                                 outputs.newestForEdge(), outputs.newestInRounds()});
+    crashPoint("applied.sent");
+}
+
+bool isMergedAway(const Assign& assign)
+{
+    return assign.seam.since.value != 0 && assign.seam.slots.empty();
+}
+
 void spillFinalRows(NodeContext& context, const Assign& assign, KeyedState& state)
 {
     constexpr std::size_t kPiecesPerFile = 4;
@@ -141,6 +154,8 @@ void ShardRunner::tick(Instant now, bool mayCheckpoint)
     if (seam_->reachedBy(core_.appliedN())) passSeam();
     applyWaiting();
     if (gone()) return;
+    if (subscribed_ && outputs_.repeatsApplied(now, isMergedAway(assigned_) || !waiting_.empty()))
+        sendApplied(context_, assigned_, core_.appliedN(), *state_, outputs_);
     storeIfConfirmed();
     if (outputs_.wantsCheckpoint()) core_.request(CheckpointReason::kOutputs);
     const auto due = mayCheckpoint && !packed_ && seam_->mayCheckpoint() && !follows()
@@ -418,9 +433,7 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
         reportRecovery(after);
         crashPoint("frame.apply.after");
     }
-    context_.send("edge", Applied{assigned_, context_.node, core_.appliedN(), nextTimerMs(*state_),
-                                  outputs_.newestForEdge()});
-    crashPoint("applied.sent");
+    sendApplied(context_, assigned_, core_.appliedN(), *state_, outputs_);
 }
 
 bool ShardRunner::applyInTurn(const SharedFrame& frame)

@@ -8,6 +8,8 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kHasStamps = 1U << 13U;  // added to the number of senders
+constexpr unsigned kHasEnded = 1;
+constexpr unsigned kHasRound = 2;
 
 }  // namespace
 
@@ -16,20 +18,31 @@ void SenderMark::raise(const SenderMark& other)
     watermarkMs = std::max(watermarkMs, other.watermarkMs);
     streamMs = std::max(streamMs, other.streamMs);
     arrivalMs = std::max(arrivalMs, other.arrivalMs);
-    ended = ended || other.ended;
+    if (other.round.owner >= round.owner)
+        ended = other.ended || (ended && other.round.owner == round.owner);
+    round = std::max(round, other.round);
 }
 
 void SenderMark::write(Bytes& out) const
 {
     for (const std::int64_t ms : {watermarkMs, streamMs, arrivalMs})
         appendNumber(out, ms);
-    appendNumber(out, std::uint8_t{ended});
+    const bool hasRound = round.owner != 0;
+    appendNumber(out,
+                 static_cast<std::uint8_t>((ended ? kHasEnded : 0) | (hasRound ? kHasRound : 0)));
+    if (!hasRound) return;
+    for (const std::uint64_t number : {round.owner, round.started, round.ended, round.abandoned})
+        appendVarint(out, number);
 }
 
 SenderMark SenderMark::read(NumberReader& in)
 {
-    return {in.take<std::int64_t>(), in.take<std::int64_t>(), in.take<std::int64_t>(),
-            in.take<std::uint8_t>() != 0};
+    SenderMark mark{in.take<std::int64_t>(), in.take<std::int64_t>(), in.take<std::int64_t>()};
+    const auto flags = in.take<std::uint8_t>();
+    mark.ended = (flags & kHasEnded) != 0;
+    if ((flags & kHasRound) != 0)
+        mark.round = {takeVarint(in), takeVarint(in), takeVarint(in), takeVarint(in)};
+    return mark;
 }
 
 SenderMark ShuffleProgress::combined(bool keepOpen) const

@@ -8,12 +8,22 @@
 
 namespace foreshard {
 
+// The newest rounds of a sender (docs/internals/rounds.md).
+struct RoundMark {
+    std::uint64_t owner = 0;  // rises with each start of the sender; 0: no rounds cross the shuffle
+    std::uint64_t started = 0;
+    std::uint64_t ended = 0;  // in this shuffle
+    std::uint64_t abandoned = 0;
+    friend auto operator<=>(const RoundMark&, const RoundMark&) = default;
+};
+
 // How far a sender has come, after the rows that it has sent.
 struct SenderMark {
     std::int64_t watermarkMs = kNoTime;
     std::int64_t streamMs = kNoTime;   // of its source, for quiet partitions to follow
     std::int64_t arrivalMs = kNoTime;  // of its newest rows, if the job uses processing time
     bool ended = false;                // its input has ended, and all rows are sent
+    RoundMark round = {};
 
     // Marks may arrive late or twice, so they only rise.
     void raise(const SenderMark& other);

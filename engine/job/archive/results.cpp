@@ -110,8 +110,8 @@ using ApplyFrames = std::function<Status(KeyedState&, std::span<const ShardRepla
 class StatesAt {
 public:
     StatesAt(const std::map<ShardId, ShardReplay>& shards, const AssignmentState& assignment,
-             Offset to)
-        : shards_(shards), assignment_(assignment), to_(to)
+             Offset to, const CompiledJob& job)
+        : job_(job), shards_(shards), assignment_(assignment), to_(to)
     {
         noteGivers(assignment.shards, false);
         noteGivers(assignment.ended, true);
@@ -129,22 +129,45 @@ public:
         }
         std::vector<std::unique_ptr<KeyedState>> states;
         std::vector<ShardReplay::Pending> frames;
-        for (auto& [id, replayed] : replayed_) {
-            states.push_back(std::move(replayed.state));
+        for (const auto& [id, replayed] : replayed_)
             frames.insert(frames.end(), replayed.pending.begin(), replayed.pending.end());
-        }
-        if (frames.empty()) return states;
-        // A key may have gone from one shard to another behind their checkpoints: in one state its
-        // records find what they follow.
-        for (; states.size() > 1; states.pop_back())
-            states.front()->unite(*states.back());
         std::sort(frames.begin(), frames.end(),
                   [](const auto& a, const auto& b) { return a.frame < b.frame; });
-        FS_TRY_STATUS(apply(*states.front(), frames));
+        // An earlier round of another shard must not release the changes that a checkpoint holds.
+        std::multimap<std::size_t, std::unique_ptr<KeyedState>> joining;
+        for (auto& [id, replayed] : replayed_) {
+            const bool waits = !frames.empty() && job_.holdsChanges(*replayed.state);
+            joining.emplace(waits ? firstBatchOf(id, frames) : 0, std::move(replayed.state));
+        }
+        // A key may have gone from one shard to another behind their checkpoints: in one state its
+        // records find what they follow.
+        for (auto next = joining.begin(); next != joining.end();) {
+            const std::size_t first = states.empty() ? 0 : next->first;
+            if (states.empty() || frames.empty())
+                states.push_back(std::move(next->second));
+            else
+                states.front()->unite(*next->second);
+            next = joining.erase(next);
+            const std::size_t end = next == joining.end() ? frames.size() : next->first;
+            FS_TRY_STATUS(apply(*states.front(), std::span(frames).subspan(first, end - first)));
+        }
         return states;
     }
 
 private:
+    // The index at which the first batch begins that needs the shard's state.
+    std::size_t firstBatchOf(ShardId id, std::span<const ShardReplay::Pending> frames) const
+    {
+        const ShardAssignment* const owner = find(id);
+        const Kin into = owner != nullptr ? owner->into : Kin{};
+        for (std::size_t i = 0, batch = 0; i < frames.size(); ++i) {
+            const FrameEntry& frame = *frames[i].frame;
+            if (frame.batch != frames[batch].frame->batch) batch = i;
+            if (frame.shard == id || (frame.shard == into.shard && frame.epoch >= into.since))
+                return batch;
+        }
+        return frames.size();
+    }
     const ShardAssignment* find(ShardId shard) const
     {
         for (const auto* all : {&assignment_.shards, &assignment_.ended}) {
@@ -195,6 +218,7 @@ private:
         }
     }
 
+    const CompiledJob& job_;
     const std::map<ShardId, ShardReplay>& shards_;
     const AssignmentState& assignment_;
     Offset to_;
@@ -408,7 +432,7 @@ private:
             noteSplits(shards_, known_.assignment);
         }
         if (work_.watched()) work_.expect(bytesFor(shards_, request_.to()));
-        return StatesAt(shards_, known_.assignment, request_.to())
+        return StatesAt(shards_, known_.assignment, request_.to(), request_.job)
             .read(request_.disk, request_.data, std::bind_front(&QueryRun::apply, this));
     }
 
@@ -430,6 +454,19 @@ private:
     std::vector<FrameEntry> frames_;
     std::map<ShardId, ShardReplay> shards_;  // point into frames_
 };
+
+Status checkLogReaches(const ControlState& known, const Archive& archive,
+                       const DataDirectory& dataDirectory)
+{
+    for (const CatalogSegment& segment : archive.catalog().segments()) {
+        for (const FrameRun& run : segment.summary.runs) {
+            const FrameEntry first{
+                .shard = run.shard, .epoch = run.epoch, .n = run.first, .place = {}};
+            FS_TRY_STATUS(checkReaches(known, first, dataDirectory.controlLog()));
+        }
+    }
+    return {};
+}
 
 Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
                             const CompiledJob& job, const Archive& archive,
@@ -459,17 +496,24 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
                                 const WorkWatch& watch)
 {
     const std::optional<Offset> asOf = query.asOf;
+    // A checkpoint from after the last batch would put one shard of a view ahead of the others.
+    constexpr int kViewAttempts = 4;
+    for (int left = job.description().viewNames().empty() ? 0 : kViewAttempts; left > 0; --left) {
+        const Result<ControlState> before = SingleControlLog::readHistory(disk, dataDirectory);
+        if (!before.ok()) break;
+        FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
+        FS_TRY(const ControlState after, SingleControlLog::readHistory(disk, dataDirectory));
+        if (after.assignment.version != before->assignment.version) continue;
+        FS_TRY_STATUS(checkLogReaches(after, archive, dataDirectory));
+        Result<ResultTable> table =
+            tableOf(disk, dataDirectory, job, archive, *before, query, watch);
+        if (table.ok() || after.checkpoints.lastId() == before->checkpoints.lastId()) return table;
+    }
     // The control log is read last: for a checkpoint that a running engine lists meanwhile, the
     // frames lead to the same state.
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     FS_TRY(const ControlState known, SingleControlLog::readHistory(disk, dataDirectory));
-    for (const CatalogSegment& segment : archive.catalog().segments()) {
-        for (const FrameRun& run : segment.summary.runs) {
-            const FrameEntry first{
-                .shard = run.shard, .epoch = run.epoch, .n = run.first, .place = {}};
-            FS_TRY_STATUS(checkReaches(known, first, dataDirectory.controlLog()));
-        }
-    }
+    FS_TRY_STATUS(checkLogReaches(known, archive, dataDirectory));
     if (asOf && *asOf > archive.end()
         && job.description().traits.supports(JobCommand::kResultsAsOf)) {
         return Error{Errc::kGap, "state as of offset " + std::to_string(*asOf) + ": the stream in "

@@ -1,5 +1,9 @@
 #include "engine/job/archive/stage_replay.h"
 
+#include "engine/query/pipeline/output_mode.h"
+
+#include <algorithm>
+
 namespace foreshard {
 
 std::set<ShardId> shardsOfStage(const AssignmentState& assignment, std::uint32_t stage)
@@ -15,15 +19,19 @@ Status replayStage(const CompiledJob& job, KeyedState& state, std::uint32_t stag
                    std::span<const ShardReplay::Pending> frames, const Archive& archive,
                    WorkCount& work)
 {
-    std::int64_t timeMs = kNoTime;
+    FrameHeader last;
+    last.eventTimeMs = kNoTime;
     for (std::size_t i = 0; i < frames.size(); ++i) {
         const FrameEntry& entry = *frames[i].frame;
         FS_TRY(const Frame frame, archive.read(entry));
         work.did(entry.place.size);
         FS_TRY_STATUS(job.replayState(state, stage, frame, {frames[i].gone}));
-        timeMs = std::max(timeMs, frame.header.eventTimeMs);
+        last.eventTimeMs = std::max(last.eventTimeMs, frame.header.eventTimeMs);
+        sql::setOutputMode(last,
+                           std::max(sql::outputModeOf(last), sql::outputModeOf(frame.header)));
         if (i + 1 < frames.size() && frames[i + 1].frame->batch == entry.batch) continue;
-        job.advanceTime(state, stage, timeMs, 0);
+        job.finishBatch(state, stage, last);
+        sql::setOutputMode(last, sql::OutputMode::kDirect);
     }
     return {};
 }

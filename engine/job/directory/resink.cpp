@@ -82,6 +82,7 @@ public:
         return await([&]() -> Status {
             for (const OutputBatch& batch : batches) {
                 target_->append(batch);
+                target_->endRound();
                 FS_TRY_STATUS(checkHolds(batch.shard, target_->has(batch.shard), batch.n));
             }
             return {};

@@ -24,6 +24,7 @@ struct OutputRoute {
     std::string columns = {};  // OutputBatch::columns
     // After a split or merge, the rows of a key's new shard must not overtake those of the old one.
     bool ordered = false;
+    bool inRounds = false;  // the sink commits them by rounds
 };
 
 struct SinkOutput {
@@ -68,6 +69,13 @@ public:
     // Fires all timers up to `timeMs`. Their rows belong to the record at `offset`.
     virtual void advanceTime(KeyedState& state, std::uint32_t stage, std::int64_t timeMs,
                              Offset offset) const = 0;
+    // In place of advanceTime() for a stage: `last` has the time and the sql::OutputMode.
+    virtual void finishBatch(KeyedState& /*state*/, std::uint32_t /*stage*/,
+                             const FrameHeader& /*last*/) const
+    {
+    }
+    // Whether the state has changes that wait for the end of a round.
+    virtual bool holdsChanges(KeyedState& /*state*/) const { return false; }
     // Puts the rows of the open windows into a view, as if the input ended now. `stateOf` gives the
     // united state of an earlier stage. REQUIRES: `state` is that of all shards of the stage.
     using StateOfStage = std::function<Result<std::unique_ptr<KeyedState>>(std::uint32_t)>;

@@ -6,7 +6,9 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/compiled/stage_applier.h"
 #include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/stage/held_changes.h"
 #include "engine/query/pipeline/stage/open_windows.h"
 #include "engine/query/pipeline/stage/view_rows.h"
 #include "engine/query/pipeline/table/describe_job.h"
@@ -92,6 +94,8 @@ public:
         if (scope.gone) dropRowsOfSlots(input, scope.gone);
         FrameHeader header = frame.header;
         header.timers = 0;
+        if (sql::outputModeOf(frame.header) != sql::OutputMode::kDirect)
+            sql::setOutputMode(header, sql::OutputMode::kHoldBack);
         compiled.run(state, std::move(input), header);
         return {};
     }
@@ -102,9 +106,22 @@ public:
         FrameHeader header;
         header.lastOffset = offset;
         header.eventTimeMs = timeMs;
-        header.timers = UINT32_MAX;
-        while (EntryStore(state).nextDue(timeMs) != nullptr)
-            plan_->compiled(stage).run(state, {{}, kNoTime, timeMs}, header);
+        finishBatch(state, stage, header);
+    }
+
+    void finishBatch(KeyedState& state, std::uint32_t stage, const FrameHeader& last) const override
+    {
+        FrameHeader header = last;
+        header.timers |= sql::kAllTimers;
+        for (bool releases = sql::outputModeOf(header) == sql::OutputMode::kRelease;
+             releases || EntryStore(state).nextDue(header.eventTimeMs) != nullptr; releases = false)
+            plan_->compiled(stage).run(state, {{}, kNoTime, header.eventTimeMs}, header);
+    }
+
+    bool holdsChanges(KeyedState& state) const override
+    {
+        EntryStore entries(state);
+        return !sql::HeldChanges(entries, false).isEmpty();
     }
 
     Status closeOpenWindows(KeyedState& state, std::uint32_t stage,
@@ -127,8 +144,9 @@ public:
         if (stage == 0) return {};
         const sql::CompiledStage& compiled = plan_->compiled(stage);
         OutputRoute route{.to = receiverOf(compiled), .ordered = true};
-        if (route.to == OutputRoute::To::kSink)
-            route.columns = sql::layoutOfOutput(*compiled.output()).cellLines();
+        if (route.to != OutputRoute::To::kSink) return route;
+        route.columns = sql::layoutOfOutput(*compiled.output()).cellLines();
+        route.inRounds = compiled.output()->isConsistent;
         return route;
     }
 

@@ -222,6 +222,8 @@ struct Output {
     std::vector<SortKey> order = {};  // in which a view is shown
     bool isConsistent = false;        // changes are released by rounds: docs/internals/rounds.md
 };
+// False for a blackhole table, whose rows are never sent.
+bool goesToSink(const Output& output);
 
 struct Plan {
     static constexpr std::size_t kStagesMax = 32;

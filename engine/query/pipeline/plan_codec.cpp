@@ -351,6 +351,14 @@ std::int64_t lowestVersionOf(const Plan& plan)
 
 }  // namespace
 
+bool goesToSink(const Output& output)
+{
+    return std::ranges::none_of(output.options, [](const auto& option) {
+        return (option.first == "connector" && option.second == "blackhole")
+               || (option.first == "uri" && option.second == "null:");
+    });
+}
+
 bool keepsEmptyGroups(const Plan& plan)
 {
     return std::ranges::any_of(plan.stages, [](const Stage& stage) {

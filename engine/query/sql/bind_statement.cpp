@@ -37,6 +37,7 @@ Status addRoot(Output output, const Relation& rows, TextPosition at, Catalog& ca
         root->node = graph.add(UnionNode{}, {root->node, more}, at);
         return {};
     }
+    output.isConsistent = catalog.isConsistent && goesToSink(output);
     ColumnList ids;
     for (const Field& field : output.columns)
         ids.push_back(graph.addColumn(field));
@@ -151,9 +152,16 @@ Status bindSetting(const Syntax& setting, Catalog& catalog)
     const bool setsZone =
         name == "time_zone" || name == "timezone" || name == "table.local-time-zone";
     const bool setsTtl = name == "state_ttl" || name == "table.exec.state.ttl";
-    if ((!setsZone && !setsTtl && name != "join_ttl") || values.size() != 1)
+    if ((!setsZone && !setsTtl && name != "join_ttl" && name != "consistency")
+        || values.size() != 1)
         return refusedAt(setting.at, "the setting '" + setting["name"].text + "'",
-                         "set time_zone, state_ttl or join_ttl to one value");
+                         "set consistency, time_zone, state_ttl or join_ttl to one value");
+    if (name == "consistency") {
+        const std::string level = lowerCase(values[0]["sval"].text);
+        catalog.isConsistent = level == "prefix";
+        if (catalog.isConsistent || level == "eventual") return {};
+        return invalidAt(values[0].at, "this consistency is unknown: use 'prefix' or 'eventual'");
+    }
     if (setsZone) {
         catalog.timeZone = values[0]["sval"].text;
         FS_TRY_STATUS(located(values[0].at, TimeZone::named(catalog.timeZone).during(name)));

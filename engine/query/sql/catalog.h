@@ -19,6 +19,7 @@ struct Catalog {
     Graph graph = {};
     std::deque<CatalogEntry> entries = {};  // a later one hides an earlier one
     std::int64_t joinTtlMs = 0;
+    bool isConsistent = true;                        // of SET consistency
     std::string timeZone = {};                       // of SET time_zone; empty: it is not set
     std::map<ColumnId, DataType> elementTypes = {};  // of columns that are declared as arrays
     ColumnSet arrivals = {};                         // the columns that hold proctime()

@@ -4,6 +4,8 @@
 #include "engine/query/state/key_changes.h"
 #include "engine/query/state/state_spill.h"
 
+#include <algorithm>
+#include <numeric>
 #include <span>
 
 namespace foreshard {
@@ -90,6 +92,34 @@ KeyEntry* EntryStore::nextDue(std::int64_t ms)
 {
     const TimerQueue::Timer* const next = state_.timers().next();
     return next != nullptr && next->ms <= ms ? next->entry : nullptr;
+}
+
+std::vector<std::uint32_t>& EntryStore::slotsWithTag(std::uint8_t tag)
+{
+    if (state_.taggedSlots_) return *state_.taggedSlots_;
+    Bytes key(kSlotPrefixBytes + 1, static_cast<char>(tag));
+    std::vector<std::uint32_t> slots;
+    const auto consider = [&](BytesView other) {
+        if (other.size() == key.size() && other.back() == key.back())
+            slots.push_back(slotOfPrefix(other));
+    };
+    if (state_.keys() > kSlotCount) {
+        slots.resize(kSlotCount);
+        std::iota(slots.begin(), slots.end(), 0U);
+    } else {
+        table_.forEach([&](const KeyEntry& entry) { consider(entry.key()); });
+        if (spilled_ && !state_.spill_->forEachStoredKey(consider)) throw StateUnreadable();
+        std::ranges::sort(slots);
+        slots.erase(std::unique(slots.begin(), slots.end()), slots.end());
+    }
+    std::erase_if(slots, [&](std::uint32_t slot) {
+        writeSlotPrefix(key.data(), slot);
+        if (state_.cutting_ && state_.cutting_->share(key) != kStays) return true;
+        const KeyEntry* const entry = find(key, keyHash(key));
+        return entry == nullptr || state_.keyed().isSpent(entry->state());
+    });
+    slots.shrink_to_fit();
+    return state_.taggedSlots_.emplace(std::move(slots));
 }
 
 }  // namespace foreshard

@@ -149,13 +149,13 @@ void KeyedState::beginFrame()
 
 void KeyedState::Changes::settle()
 {
-    for (const Undo& undo : all_.undo_) {
+    for (const Undo& undo : all_.undo_.entries) {
         undo.entry->touched = 0;
         forgetIfSpent(*undo.entry);
     }
-    all_.undo_.clear();
-    all_.undoBytes_.clear();
-    if (all_.undoBytes_.capacity() > kUndoBytesKept) all_.undoBytes_.shrink_to_fit();
+    all_.undo_.entries.clear();
+    all_.undo_.bytes.clear();
+    if (all_.undo_.bytes.capacity() > kUndoBytesKept) all_.undo_.bytes.shrink_to_fit();
     all_.final_.beginFrame();
 }
 
@@ -182,8 +182,8 @@ void KeyedState::Changes::remember(Entry& entry, bool added)
     const bool marked = entry.changedIn != all_.packNumber_;
     if (marked) markChanged(entry);
     const BytesView rest = entry.state().rest;
-    all_.undo_.push_back({&entry, rest.size(), added, marked});
-    all_.undoBytes_.append(entry.fixed(), all_.fixedBytes_).append(rest);
+    all_.undo_.entries.push_back({&entry, rest.size(), added, marked});
+    all_.undo_.bytes.append(entry.fixed(), all_.fixedBytes_).append(rest);
 }
 
 void KeyedState::Changes::markChanged(Entry& entry)
@@ -281,18 +281,18 @@ std::size_t KeyedState::passTime(std::int64_t timeMs, Offset offset, RowTaker* r
 
 void KeyedState::takeBack()
 {
-    for (; !undo_.empty(); undo_.pop_back()) {
-        Undo& last = undo_.back();
+    for (; !undo_.entries.empty(); undo_.entries.pop_back()) {
+        Undo& last = undo_.entries.back();
         Entry& entry = *last.entry;
         if (last.marked) changed_.pop_back();
-        const std::size_t at = undoBytes_.size() - fixedBytes_ - last.restBytes;
+        const std::size_t at = undo_.bytes.size() - fixedBytes_ - last.restBytes;
         Changes(*this).changeState(entry, [&](const KeyState&) {
-            std::memcpy(entry.fixed(), undoBytes_.data() + at, fixedBytes_);
+            std::memcpy(entry.fixed(), undo_.bytes.data() + at, fixedBytes_);
             entry.rest = last.restBytes == 0
                              ? nullptr
-                             : std::make_unique<Bytes>(undoBytes_, at + fixedBytes_);
+                             : std::make_unique<Bytes>(undo_.bytes, at + fixedBytes_);
         });
-        undoBytes_.resize(at);
+        undo_.bytes.resize(at);
         entry.touched = 0;
         if (last.marked) entry.changedIn = 0;
         if (last.added) erase(entry);
@@ -370,6 +370,7 @@ Bytes KeyedState::packChanges() { return packAtOnce(*this, Pack::kChanges); }
 Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
 {
     beginFrame();
+    taggedSlots_.reset();
     if (spill_ && StateManifest::isOne(packed)) return spill_->adopt(packed);
     // The next pack may be a delta on this one.
     if (!spent_ && !spilled_ && !mutant(Mutant::kDeltaKeepsDeleted)) spent_.emplace();
@@ -421,6 +422,7 @@ Status KeyedState::loadOne(const Packed& packed, char* fixed)
 void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
 {
     beginFrame();
+    taggedSlots_.reset();
     final_.unite(other.final_);
     if (spilled_ || other.spilled_) return SpillReshard::unite(*this, other, merged);
     reserve(keys() + other.keys());
@@ -454,6 +456,8 @@ void KeyedState::beginCut(const SlotShare& ofSlot, std::size_t parts)
     beginFrame();
     auto share = [ofSlot](BytesView key) { return ofSlot(slotOfHash(keyHash(key))); };
     timers_.removeIf([&](BytesView key) { return share(key) != kStays; });
+    if (taggedSlots_)
+        std::erase_if(*taggedSlots_, [&](std::uint32_t slot) { return ofSlot(slot) != kStays; });
     cutting_ = std::make_unique<Cutting>();
     if (spilled_) cutting_->spilled = std::make_shared<SpillReshard>(*this, ofSlot, parts);
     cutting_->share = std::move(share);

@@ -148,7 +148,7 @@ private:
     friend Pieces& packedPartsOf(KeyedState& state);
     friend std::uint64_t residentBytesOf(const KeyedState& state);
     using Entry = KeyEntry;
-    // Its fixed part and its rest are in undoBytes_, in the same order.
+    // Its fixed part and its rest are in undo_.bytes, in the same order.
     struct Undo {
         Entry* entry = nullptr;
         std::size_t restBytes = 0;
@@ -202,9 +202,12 @@ private:
     std::uint32_t side_ = 0;
     std::unique_ptr<Packing> packing_;
     std::unique_ptr<Cutting> cutting_;
-    std::vector<Undo> undo_;  // as long as the frame
-    Bytes undoBytes_;
+    struct {
+        std::vector<Undo> entries;  // as long as the frame
+        Bytes bytes;
+    } undo_;
     TimerQueue timers_;
+    std::optional<std::vector<std::uint32_t>> taggedSlots_;  // see EntryStore::slotsWithTag()
     FinalRows final_;
     std::vector<OperatorFigures> open_;  // of the keys, by member of an OperatorSet
     std::size_t keyBytes_ = 0;           // of all keys and their rests

@@ -76,7 +76,7 @@ void KeyedState::WholeFrame::findEntries(const RecordColumns& records, FrameScra
 bool KeyedState::WholeFrame::apply(const RecordColumns& records, FrameScratch& scratch,
                                    RowTaker* rows)
 {
-    FS_CHECK(all_.undo_.empty());
+    FS_CHECK(all_.undo_.entries.empty());
     scratch.touched.clear();
     findEntries(records, scratch);
     KeyedFrame frame{records, scratch.rows, scratch.entries};

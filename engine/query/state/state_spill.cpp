@@ -240,6 +240,15 @@ void StateSpill::fetchTimers()
     }
 }
 
+bool StateSpill::forEachStoredKey(const std::function<void(BytesView key)>& visit)
+{
+    MergedScan scan(cold_.runs());
+    while (const StoredEntry* const entry = scan.next())
+        visit(entry->key());
+    note(scan.status());
+    return status_.ok();
+}
+
 void StateSpill::noteDeleted(BytesView key)
 {
     const std::uint64_t hash = keyHash(key);

@@ -42,6 +42,8 @@ public:
     KeyEntry* fetch(BytesView key, std::uint64_t hash);
     // Loads keys until the earliest timer of all is that of a resident key.
     void fetchTimers();
+    // Visits the keys in the files, which may be deleted by now. False after a failure.
+    bool forEachStoredKey(const std::function<void(BytesView key)>& visit);
     void noteDeleted(BytesView key);
     Status adopt(BytesView manifest);
     void beginPack();

@@ -24,14 +24,14 @@ constexpr Nanos kGatherShards = 2ms;
 constexpr Nanos kAgainMin = 20ms;
 constexpr Nanos kAgainMax = 1s;
 constexpr Nanos kEndPatience = 1s;
-constexpr std::uint64_t kCommitBytes = 4U << 20U;  // of packed rows; one batch may be more
+constexpr std::uint64_t kCommitBytes = 4U << 20U;  // of packed rows; one round may be more
 
 // Between the strand and the thread.
 struct Shared {
     std::mutex mutex;  // guards all below
     std::condition_variable changed;
     std::function<void()> tell;  // the strand of news; empty: the target is gone
-    std::deque<OutputBatch> queue;
+    std::deque<std::vector<OutputBatch>> queue;  // of rounds
     std::uint64_t underWayBytes = 0;
     ShardFrames durable;
     std::uint64_t refusedRows = 0;
@@ -52,9 +52,11 @@ struct Work {
 void takeWork(Shared& shared, Work& work)
 {
     for (; !shared.queue.empty() && work.bytes < kCommitBytes; shared.queue.pop_front()) {
-        work.rows += shared.queue.front().rows;
-        work.bytes += shared.queue.front().packed.size();
-        work.batches.push_back(std::move(shared.queue.front()));
+        for (OutputBatch& batch : shared.queue.front()) {
+            work.rows += batch.rows;
+            work.bytes += batch.packed.size();
+            work.batches.push_back(std::move(batch));
+        }
     }
 }
 
@@ -96,6 +98,7 @@ void serve(Shared& shared, StoreSession& session)
         if (!shared.queue.empty()) continue;
         shared.changed.wait_for(lock, kLookEvery,
                                 [&] { return !shared.tell || !shared.queue.empty(); });
+        if (!shared.queue.empty() && shared.queue.front().front().roundStage != 0) continue;
         shared.changed.wait_for(lock, kGatherShards, [&] { return !shared.tell; });
     }
 }
@@ -212,9 +215,15 @@ public:
     {
         if (!isSound(batch, cells_)) return;
         taken_[batch.shard] = batch.n;
+        round_.push_back(batch);
+    }
+    void endRound() override
+    {
+        if (round_.empty()) return;
         const std::lock_guard lock(shared_->mutex);
-        shared_->queue.push_back(batch);
-        shared_->underWayBytes += batch.packed.size();
+        for (const OutputBatch& batch : round_)
+            shared_->underWayBytes += batch.packed.size();
+        shared_->queue.push_back(std::exchange(round_, {}));
         shared_->changed.notify_all();
     }
     std::uint64_t bytesUnderWay() const override
@@ -259,6 +268,7 @@ private:
     std::string columns_;
     std::size_t cells_ = 0;
     ShardFrames taken_;
+    std::vector<OutputBatch> round_;
     std::map<ShardId, Epoch> epochs_;
     std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
     std::thread thread_;

@@ -95,6 +95,8 @@ bool StageSender::hasSent(const SenderMark& mark) const
 void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
 {
     FS_CHECK(isIdle());
+    // All partitions wait for the end of a round.
+    if (std::exchange(endedRound_, mark.round.ended) != mark.round.ended) marksAt_ = {};
     if (outputs.empty()) {
         if ((link_.strand.now() >= marksAt_ && !hasSent(mark)) || outbox_.isProbeDue())
             append(std::vector<Bytes>(marks_.size()), mark);

@@ -10,6 +10,15 @@ namespace {
 // Progress without rows waits this long for a batch that has some.
 constexpr Nanos kLogProgressAfter = 50ms;
 constexpr std::int64_t kArrivalStepMs = 500;
+// A round is abandoned if more than this waits for a sender that has failed while ending it.
+constexpr std::uint64_t kHeldParcelBytesMax = 64U << 20U;
+
+bool haveAllEnded(const ShuffleProgress& progress, std::uint64_t closed)
+{
+    return std::ranges::all_of(progress.senders, [closed](const SenderProgress& sender) {
+        return sender.mark.round.ended > closed;
+    });
+}
 
 }  // namespace
 
@@ -53,7 +62,10 @@ StageShuffles::StageShuffles(Context context) : context_(std::move(context))
                                context_.options.budget,    context_.options.parcelCopy};
         shuffles_.try_emplace(stage, context_, link).first->second.batches = {loggedOf(stage)};
         noteSenders(stage);
+        for (const SenderProgress& sender : shuffles_.at(stage).progress.senders)
+            context_.rounds.follow(sender.mark.round);
     }
+    noteRounds();
 }
 
 StageShuffles::Logged StageShuffles::loggedOf(std::size_t stage) const
@@ -70,6 +82,27 @@ void StageShuffles::noteSenders(std::size_t stage)
     others_.raise(all);
 }
 
+// A sender whose input has ended has ended every round, unless it has started again since.
+void StageShuffles::noteRounds()
+{
+    if (!context_.rounds.rules().crossesShuffles) return;
+    std::vector<std::uint64_t> owners(context_.options.partition.count);
+    for (const auto& [stage, shuffle] : shuffles_)
+        for (std::size_t i = 0; i < owners.size(); ++i)
+            owners[i] = std::max(owners[i], shuffle.progress.senders[i].mark.round.owner);
+    for (const auto& [stage, shuffle] : shuffles_) {
+        owners[context_.options.partition.index] = context_.rounds.markOf(stage).owner;
+        std::uint64_t received = UINT64_MAX;
+        for (std::size_t i = 0; i < owners.size(); ++i) {
+            const SenderMark& mark = shuffle.progress.senders[i].mark;
+            if (!mark.ended || mark.round.owner < owners[i])
+                received = std::min(received, mark.round.ended);
+        }
+        const Logged& durable = shuffle.batches.front();
+        context_.rounds.shuffle(stage) = {received, durable.reservedRound, durable.watermarkMs};
+    }
+}
+
 Status StageShuffles::poll()
 {
     const std::uint64_t batchBytes = context_.options.batchBytes;
@@ -83,7 +116,9 @@ Status StageShuffles::poll()
         }
         if (!shuffle.sender.wantsRound(context_.exchange.queue(stage).bytes >= batchBytes / 2))
             continue;
-        shuffle.taken = context_.exchange.take(stage, 2 * batchBytes);
+        shuffle.taken = context_.exchange.take(
+            stage, 2 * batchBytes,
+            std::bind_front(&RoundCore::outputLimit, &context_.rounds, stage));
         // No later mark can overtake these rows.
         for (const StageOutput& output : shuffle.taken)
             context_.watermarks.appended(output.shard, output.n);
@@ -98,10 +133,14 @@ void StageShuffles::send(std::int64_t streamMs, bool inputEnded)
         // The next owner resumes at the durable watermark, and its rows must not be late.
         const std::int64_t durableMs = shuffle.batches.front().watermarkMs;
         const std::int64_t completeMs = context_.watermarks.completeMs(stage);
-        shuffle.mark.raise(
-            {std::min(completeMs, durableMs), streamMs,
-             usesArrival_ ? context_.progress.arrivalMs : kNoTime,
-             inputEnded && context_.watermarks.isFinal(stage) && durableMs >= completeMs});
+        const RoundMark round = context_.rounds.markOf(stage);
+        const bool hasOpenRound =
+            std::min(round.ended, context_.rounds.closedAfter(stage)) < round.started;
+        shuffle.mark.raise({std::min(completeMs, durableMs), streamMs,
+                            usesArrival_ ? context_.progress.arrivalMs : kNoTime,
+                            inputEnded && context_.watermarks.isFinal(stage)
+                                && durableMs >= completeMs && !hasOpenRound,
+                            round});
         if (shuffle.sender.isIdle())
             shuffle.sender.send(std::exchange(shuffle.taken, {}), shuffle.mark);
     }
@@ -112,13 +151,26 @@ Result<std::vector<StageOutput>> StageShuffles::receive(std::size_t stage, bool 
 {
     Shuffle& shuffle = shuffles_.at(stage);
     std::vector<StageOutput> outputs;
-    if (shuffle.inbox.isEmpty() || (onlyFull && !shuffle.inbox.hasBacklog())) return outputs;
-    ShuffleProgress next = shuffle.blocks.empty() ? shuffle.progress : shuffle.blocks.back();
-    for (std::uint64_t bytes = 0; !shuffle.inbox.isEmpty() && bytes < bytesMax;) {
-        const Parcel parcel = shuffle.inbox.take();
+    RoundCore& rounds = context_.rounds;
+    // Once all senders have ended the round, their later rows stay in the topic.
+    const auto mayTake = [&](const ShuffleProgress& progress) {
+        return !shuffle.inbox.isEmpty() && !haveAllEnded(progress, rounds.closedAfter(stage));
+    };
+    const auto& newest = shuffle.blocks.empty() ? shuffle.progress : shuffle.blocks.back();
+    if (!shuffle.alignment.canResume(rounds.closedAfter(stage))
+        && (!mayTake(newest) || (onlyFull && !shuffle.inbox.hasBacklog())))
+        return outputs;
+    ShuffleProgress next = newest;
+    FS_TRY_STATUS(shuffle.alignment.resume(rounds.closedAfter(stage), next, outputs));
+    for (std::uint64_t bytes = 0; mayTake(next) && bytes < bytesMax;) {
+        Parcel parcel = shuffle.inbox.take();
         bytes += parcel.payload.size();
-        FS_TRY_STATUS(receiveOutputs(parcel, next, outputs));
+        rounds.follow(markOfParcel(parcel).round);
+        FS_TRY_STATUS(
+            shuffle.alignment.add(std::move(parcel), rounds.closedAfter(stage), next, outputs));
     }
+    if (shuffle.alignment.heldBytes() > kHeldParcelBytesMax)
+        rounds.abandon(rounds.closedAfter(stage) + 1);
     for (StageOutput& output : outputs)
         output.dueAt = context_.env.strand.now();
     // Marks without rows count as soon as the rows before them do.
@@ -138,12 +190,14 @@ void StageShuffles::appended(std::size_t stage)
     shuffle.progress = std::move(shuffle.blocks.front());
     shuffle.blocks.pop_front();
     noteSenders(stage);
+    noteRounds();
 }
 
 bool StageShuffles::hasUnloggedProgress() const
 {
     for (const auto& [stage, shuffle] : shuffles_)
         if (shuffle.batches.back().watermarkMs < context_.watermarks.watermarkMs(stage)
+            || shuffle.batches.back().reservedRound < context_.rounds.markOf(stage).started
             || shuffle.inbox.needsRelease(shuffle.progress.inbox))
             return true;
     return !stored_.empty();
@@ -173,8 +227,10 @@ void StageShuffles::addStored(std::map<ShardId, FrameNo>& outputs)
 void StageShuffles::closeBatch()
 {
     batchAt_ = context_.env.strand.now();
-    for (auto& [stage, shuffle] : shuffles_)
+    for (auto& [stage, shuffle] : shuffles_) {
         shuffle.batches.push_back(loggedOf(stage));
+        shuffle.batches.back().reservedRound = context_.progress.rounds.reserved;
+    }
 }
 
 void StageShuffles::onDurable()
@@ -184,6 +240,7 @@ void StageShuffles::onDurable()
         shuffle.batches.pop_front();
         shuffle.inbox.release(shuffle.batches.front().inbox);
     }
+    noteRounds();
 }
 
 std::int64_t StageShuffles::arrivalClock(std::int64_t ms) const
@@ -206,7 +263,7 @@ void StageShuffles::describe(SourceSnapshot& source, bool finished) const
 {
     ShuffleSight& sight = source.sight.shuffle;
     sight.busy = !isDrained(true) || !context_.watermarks.settled() || trailsOthers_
-                 || hasUnloggedProgress();
+                 || hasUnloggedProgress() || !context_.rounds.isIdle();
     for (const auto& [stage, shuffle] : shuffles_) {
         sight.rowsSent += shuffle.batches.front().rowsSent;
         sight.rowsReceived += shuffle.batches.front().rowsReceived;

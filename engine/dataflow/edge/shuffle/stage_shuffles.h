@@ -2,6 +2,8 @@
 // StageShuffles sends and receives the rows of the stages that end in a shuffle
 // (docs/internals/shuffle.md). Stages are indexes into Plan::stages. Lives on the edge's strand.
 #include "engine/dataflow/edge/edge_options.h"
+#include "engine/dataflow/edge/rounds/round_core.h"
+#include "engine/dataflow/edge/shuffle/round_alignment.h"
 #include "engine/dataflow/edge/shuffle/stage_sender.h"
 #include "engine/dataflow/edge/stages/watermark_core.h"
 #include "engine/dataflow/shuffle/inbox.h"
@@ -18,6 +20,7 @@ public:
         Workers& workers;
         ExchangeCore& exchange;
         WatermarkCore& watermarks;
+        RoundCore& rounds;
         StageProgress& progress;
         Strand::Task wake;
     };
@@ -63,6 +66,7 @@ private:
         std::uint64_t rowsSent = 0;
         std::uint64_t rowsReceived = 0;
         std::int64_t watermarkMs = kNoTime;  // of the stage that sends
+        std::uint64_t reservedRound = 0;
     };
     struct Shuffle {
         Shuffle(const Context& context, const ShuffleLink& link);
@@ -70,6 +74,7 @@ private:
         ShuffleProgress& progress;
         StageSender sender;
         Inbox inbox;
+        RoundAlignment alignment;
         SenderMark mark;
         std::vector<StageOutput> taken;      // between poll() and send()
         std::deque<ShuffleProgress> blocks;  // the progress after each block that is being cut
@@ -78,6 +83,7 @@ private:
 
     Logged loggedOf(std::size_t stage) const;
     void noteSenders(std::size_t stage);
+    void noteRounds();
     bool hasUnloggedProgress() const;
 
     Context context_;

@@ -72,14 +72,20 @@ void ExchangeCore::accept(StageOutput output)
     queue.outputs.push_back(std::move(output));
 }
 
-std::vector<StageOutput> ExchangeCore::take(std::size_t stage, std::uint64_t bytes)
+std::vector<StageOutput> ExchangeCore::take(std::size_t stage, std::uint64_t bytes,
+                                            const Limit& limit)
 {
     FS_CHECK(stage < queues_.size());
     Queue& queue = queues_[stage];
     std::vector<StageOutput> taken;
-    for (std::uint64_t size = 0; !queue.outputs.empty() && (taken.empty() || size < bytes);) {
-        const StageOutput& output = taken.emplace_back(std::move(queue.outputs.front()));
-        queue.outputs.pop_front();
+    auto next = queue.outputs.begin();
+    for (std::uint64_t size = 0; next != queue.outputs.end() && (taken.empty() || size < bytes);) {
+        if (limit && next->n > limit(next->shard)) {
+            ++next;
+            continue;
+        }
+        const StageOutput& output = taken.emplace_back(std::move(*next));
+        next = queue.outputs.erase(next);
         queue.bytes -= output.packed.size();
         // Equal values take no bytes until they are decoded.
         size += output.packed.size() + output.rows * sizeof(Offset);

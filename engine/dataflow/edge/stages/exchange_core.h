@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/plan.h"
 
 #include <deque>
+#include <functional>
 
 namespace foreshard {
 
@@ -47,8 +48,9 @@ public:
     // REQUIRES: judge() has said kAccept.
     void accept(StageOutput output);
     const Queue& queue(std::size_t stage) const { return queues_[stage]; }
-    // The oldest outputs: at least one, and no more once they have `bytes`.
-    std::vector<StageOutput> take(std::size_t stage, std::uint64_t bytes);
+    // The oldest outputs up to each shard's `limit`, and no more once they have `bytes`.
+    using Limit = std::function<FrameNo(ShardId)>;
+    std::vector<StageOutput> take(std::size_t stage, std::uint64_t bytes, const Limit& limit = {});
 
     void durable(ShardId id, FrameNo n);
     // For the shard's owner; nothing while no output is durable.

@@ -25,6 +25,7 @@ public:
     Status repairFront(const Routing& routing);
     bool isReady(const Routing& routing) const;
     // REQUIRES: isReady().
+    const Block& front() const { return *blocks_.front(); }
     std::shared_ptr<Block> take();
 
     std::size_t blocks() const { return blocks_.size(); }

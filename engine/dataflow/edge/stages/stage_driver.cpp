@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
 namespace foreshard {
@@ -58,7 +59,36 @@ void appendCut(BatchCore::Cut& batch, BatchCore::Cut more)
     batch.nanos.insert(batch.nanos.end(), more.nanos.begin(), more.nanos.end());
 }
 
+// Only later stages may hold outputs back: the backlog of this one waits for their confirmation.
+bool hasRoomAfter(const OutputPipeline& pipeline, std::size_t stage,
+                  const WatermarkCore& watermarks, const EdgeOptions& options)
+{
+    return !pipeline.isFull() && !watermarks.overflowsFrom(stage + 1)
+           && watermarks.backlogAfter(stage) <= options.backlogBytesMax / 2;
+}
+
+bool mayAppend(const OutputPipeline& pipeline, std::size_t stage, const RoundCore& rounds,
+               const Routing& routing)
+{
+    return pipeline.isReady(routing)
+           && (rounds.rules().stages[stage].takesPart
+               || admitsSourceBlock(rounds, pipeline.front().cut));
+}
+
+void sendToSink(CommitPoints& commits, Network& network)
+{
+    for (const OutputRound& round : commits.take())
+        network.send("edge", "sink", encode(round));
+}
+
 }  // namespace
+
+bool admitsSourceBlock(const RoundCore& rounds, const CutBlock& block)
+{
+    return std::ranges::all_of(block.frames, [&rounds](const BoxFrame& one) {
+        return rounds.admitsSourceRows(one.frame.header.shard);
+    });
+}
 
 StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress progress)
     : context_(std::move(context)),
@@ -66,6 +96,7 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
       progress_(std::move(progress)),
       exchange_(cutter_.plan(), context_.options.skipsLostInput),
       watermarks_(cutter_.plan(), progress_),
+      rounds_(cutter_.plan(), progress_, watermarks_),
       clockMs_(resumedClockMs(cutter_.plan(), progress_))
 {
     FS_CHECK(progress_.stages.size() == cutter_.plan().stages.size());
@@ -74,7 +105,7 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
     if (progress_.shuffles.empty()) return;
     shuffles_ = std::make_unique<StageShuffles>(StageShuffles::Context{
         context_.env, context_.options, cutter_.plan(), context_.workers, exchange_, watermarks_,
-        progress_, lifetime_.guard([this] { pollSoon(); })});
+        rounds_, progress_, lifetime_.guard([this] { pollSoon(); })});
 }
 
 Result<std::unique_ptr<StageDriver>> StageDriver::open(Context context,
@@ -111,6 +142,7 @@ Status StageDriver::assign(const RouteTable& routes)
                            "backup"};
     }
     watermarks_.assign(routes, progress_.shards);
+    rounds_.assign(routes);
     pace_.assign(routes);
     for (const ShardId ended : exchange_.assign(routes, progress_.shards)) {
         progress_.shards.erase(ended);
@@ -136,6 +168,7 @@ void StageDriver::onApplied(const Applied& applied)
 {
     if (!exchange_.isOwner(applied, applied.node)) return;
     watermarks_.heard(applied);
+    rounds_.heard(applied);
     pace_.applied(applied.shard, applied.n, context_.env.strand.now());
     pollSoon();
 }
@@ -161,6 +194,11 @@ void StageDriver::noteBlock(const CutBlock& block)
 {
     FS_CHECK(block.valueErrors.size() <= progress_.stages.size());
     progress_.arrivalMs = std::max(progress_.arrivalMs, block.arrivalMs);
+    std::uint64_t bytes = 0;
+    for (const FrameLoad& load : block.loads)
+        bytes += load.bytes[0];
+    if (bytes >= context_.options.batchBytes / 2)
+        rounds_.pace().noteFullBlock(context_.env.strand.now());
     for (std::size_t i = 0; i < block.valueErrors.size(); ++i) {
         EdgeStageReport& stage = progress_.stages[i];
         if (stage.valueErrors == 0) stage.firstError = block.valueErrors[i].first;
@@ -177,13 +215,6 @@ void StageDriver::pollSoon()
     }));
 }
 
-// Only later stages may hold outputs back: the backlog of this one waits for their confirmation.
-bool StageDriver::hasRoomAfter(std::size_t stage) const
-{
-    return !pipelines_[stage].isFull() && !watermarks_.overflowsFrom(stage + 1)
-           && watermarks_.backlogAfter(stage) <= context_.options.backlogBytesMax / 2;
-}
-
 bool StageDriver::isWriting(std::size_t stage) const
 {
     const auto hasStage = [stage](const Appended& one) { return (one.stages >> stage & 1U) != 0; };
@@ -195,8 +226,13 @@ Status StageDriver::cutOutputs(std::size_t stage, const Input& input, Routing ro
     OutputPipeline& pipeline = pipelines_[stage];
     if (!cutter_.plan().stages[stage].shuffle) {
         FS_TRY_STATUS(pipeline.repairFront(routing));
-        while (mayCut(stage))
-            pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
+        while (mayCut(stage)) {
+            std::vector<StageOutput> outputs =
+                exchange_.take(stage, context_.options.batchBytes / 2,
+                               std::bind_front(&RoundCore::outputLimit, &rounds_, stage));
+            if (outputs.empty()) break;
+            pipeline.start(std::move(outputs), routing);
+        }
         return {};
     }
     FS_CHECK(shuffles_ != nullptr);
@@ -206,7 +242,9 @@ Status StageDriver::cutOutputs(std::size_t stage, const Input& input, Routing ro
     const std::uint64_t bytes = std::min(grant.bytes, context_.options.batchBytes);
     // The pace does not count a block that is still being cut.
     const bool waits = bytes < context_.options.batchBytes && pipeline.blocks() > 0;
-    if (input.stopped || !grant.isOpen || waits || !hasRoomAfter(stage)) return {};
+    if (input.stopped || !grant.isOpen || waits
+        || !hasRoomAfter(pipeline, stage, watermarks_, context_.options))
+        return {};
     FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage), bytes));
     if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
     return {};
@@ -216,7 +254,8 @@ bool StageDriver::mayCut(std::size_t stage)
 {
     const ExchangeCore::Queue& queue = exchange_.queue(stage);
     const EdgeOptions& options = context_.options;
-    if (queue.outputs.empty() || !hasRoomAfter(stage)) return false;
+    if (queue.outputs.empty() || !hasRoomAfter(pipelines_[stage], stage, watermarks_, options))
+        return false;
     if (queue.bytes >= options.batchBytes / 4) return true;
     if (isWriting(stage)) return false;
     const bool bulk = context_.backlog.bytes() > options.batchBytes;
@@ -231,7 +270,7 @@ bool StageDriver::mayCut(std::size_t stage)
     return false;
 }
 
-void StageDriver::advanceWatermarks(const Input& input)
+void StageDriver::advanceTime(const Input& input)
 {
     WatermarkCore::Clocks clocks{input.streamMs, std::min(arrivalMs(), input.oldestArrivalMs)};
     for (const OutputPipeline& pipeline : pipelines_)
@@ -242,7 +281,9 @@ void StageDriver::advanceWatermarks(const Input& input)
     clocks.awaitsSenders = (input.over || input.closesWindows) && !input.stopped;
     clocks.tableMs = input.tableMs;
     clocks.wallMs = context_.env.strand.wallNow();
-    watermarks_.advance(clocks);
+    do {
+        watermarks_.advance(clocks);
+    } while (rounds_.advance(context_.env.strand.now(), input.over, input.stopped));
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
         progress_.stages[stage].watermarkMs = watermarks_.watermarkMs(stage);
 }
@@ -252,7 +293,10 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
     // After the end, no split or merge brings a row or a due timer.
     if (finished_) return {};
     if (shuffles_) FS_TRY_STATUS(shuffles_->poll());
-    advanceWatermarks(input);
+    do {
+        advanceTime(input);
+    } while (rounds_.close());
+    sendToSink(rounds_.commits(), context_.env.network);
     if (shuffles_)
         shuffles_->send(std::min(input.streamMs, input.latestMs), input.over && !input.stopped);
     Routing stamped = routing;
@@ -262,9 +306,11 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
     if (!input.over) return {};
     // Without a first record, no shard gets the frame that would settle its stage.
     const bool neverHadRows = !shuffles_ && progress_.arrivalMs == kNoTime;
-    const bool stagesSettled = watermarks_.settled();
+    const bool stagesSettled = watermarks_.settled() && rounds_.isIdle();
     const bool shufflesDrained = !shuffles_ || shuffles_->isDrained(input.stopped);
     finished_ = neverHadRows || (stagesSettled && shufflesDrained);
+    if (finished_ && input.stopped) rounds_.commits().addFinal();
+    sendToSink(rounds_.commits(), context_.env.network);
     return {};
 }
 
@@ -273,9 +319,9 @@ bool StageDriver::wantsBatch(const Routing& routing, bool diskIsIdle) const
     // A frame names the stream's newest record, so only a shuffle has any before the first record.
     if (finished_ || (!shuffles_ && progress_.arrivalMs == kNoTime)) return false;
     if (shuffles_ && shuffles_->wantsBatch()) return true;
-    const auto isReady = [&](const OutputPipeline& one) { return one.isReady(routing); };
-    return std::ranges::any_of(pipelines_, isReady)
-           || (diskIsIdle && !watermarks_.waiting().empty());
+    for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
+        if (mayAppend(pipelines_[stage], stage, rounds_, routing)) return true;
+    return !rounds_.closing().shards.empty() || (diskIsIdle && !watermarks_.waiting().empty());
 }
 
 void StageDriver::track(std::span<BoxFrame> frames, Instant dueAt, const SourcePosition& position)
@@ -293,6 +339,7 @@ void StageDriver::track(std::span<BoxFrame> frames, Instant dueAt, const SourceP
         header.eventTimeMs = watermarks_.watermarkOf(header.shard);
         frame.unsealed.setWatermark(header.eventTimeMs);
         watermarks_.sent(header.shard, {header.n, rows, payload.size(), dueAt});
+        rounds_.sent(header.shard, header.n);
         buffered_[header.shard].add(header.n, rows);
         if (shuffles_ && rows > 0)
             pace_.sent(header.shard, header.n, payload.size(), context_.env.strand.now());
@@ -304,7 +351,7 @@ StageDriver::Appended StageDriver::addOutputs(BatchCore::Cut& batch, const Sourc
     Appended appended;
     const Routing routing = context_.batches.routing(false);
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage) {
-        while (pipelines_[stage].isReady(routing)) {
+        while (mayAppend(pipelines_[stage], stage, rounds_, routing)) {
             const std::shared_ptr<OutputPipeline::Block> block = pipelines_[stage].take();
             const bool received = cutter_.plan().stages[stage].shuffle.has_value();
             if (received) shuffles_->appended(stage);
@@ -333,22 +380,29 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
 {
     track(batch.frames, dueAt, position);
     inFlight_.push_back(addOutputs(batch, position));
-    advanceWatermarks(input);
-    // Only a shard's last frame follows all the rows that the new watermark accounts for.
-    for (BoxFrame& frame : batch.frames) {
-        FrameHeader& header = frame.frame.header;
-        if (header.records == 0 && header.n == progress_.shards[header.shard].lastN)
-            header.eventTimeMs = watermarks_.watermarkOf(header.shard);
-    }
-    std::vector<ShardId> waiting = watermarks_.waiting();
+    advanceTime(input);
+    const RoundCore::Closing closing = rounds_.closing();
+    std::set<ShardId> waiting(closing.shards.begin(), closing.shards.end());
+    for (const BoxFrame& frame : batch.frames)
+        waiting.erase(frame.frame.header.shard);
+    std::ranges::copy(watermarks_.waiting(), std::inserter(waiting, waiting.end()));
     // The steps have dropped every row, but the progress needs a frame.
     if (waiting.empty() && batch.frames.empty())
-        waiting.push_back(context_.batches.routing(false).sharder->owners().back());
-    BatchCore::Cut times = context_.batches.cutTime(waiting, position);
+        waiting.insert(context_.batches.routing(false).sharder->owners().back());
+    BatchCore::Cut times = context_.batches.cutTime({waiting.begin(), waiting.end()}, position);
     for (BoxFrame& frame : times.frames)
         frame.unsealed = emptyStageFrame();
     track(times.frames, dueAt, position);
     appendCut(batch, std::move(times));
+    for (BoxFrame& frame : batch.frames) {
+        FrameHeader& header = frame.frame.header;
+        if (header.records > 0) continue;
+        // Only a shard's last frame follows all the rows that the new watermark accounts for.
+        const bool isLast = header.n == progress_.shards[header.shard].lastN;
+        if (isLast) header.eventTimeMs = watermarks_.watermarkOf(header.shard);
+        rounds_.stamp(header, isLast ? closing.stages : 0);
+    }
+    rounds_.close();
     position.stageProgress = encodeProgress(progress_);
     if (shuffles_) shuffles_->closeBatch();
     pollSoon();
@@ -369,6 +423,8 @@ void StageDriver::onDurable()
 void StageDriver::closeTick(EdgeReport& report)
 {
     watermarks_.probeSilent([this](ShardId shard) { return context_.backlog.settledN(shard); });
+    rounds_.commits().repeat(rounds_.pending());
+    sendToSink(rounds_.commits(), context_.env.network);
     report.stages = progress_.stages;
     if (shuffles_) shuffles_->describe(report.source, finished_);
     for (EdgeShardReport& shard : report.shards)

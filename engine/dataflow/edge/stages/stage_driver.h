@@ -13,6 +13,9 @@
 
 namespace foreshard {
 
+// False while a stage that gets rows of this source block waits for an earlier round.
+bool admitsSourceBlock(const RoundCore& rounds, const CutBlock& block);
+
 class StageDriver {
 public:
     struct Context {
@@ -56,6 +59,8 @@ public:
     LookupRetry& sourceRetry() { return sourceRetry_; }
     // Notes the value errors and the arrival time of a block that is about to be appended.
     void noteBlock(const CutBlock& block);
+    RoundProgress& transactions() { return progress_.rounds; }
+    const RoundCore& rounds() const { return rounds_; }
 
     // Advances the watermarks and gives the workers what has gathered.
     Status advance(const Input& input, const Routing& routing);
@@ -75,6 +80,7 @@ public:
     // As of the last advance(), no stage has a row or a due timer.
     bool isQuiet() const
     {
+        if (!finished_ && (!rounds_.isIdle() || progress_.rounds.isInTransaction)) return false;
         if (!shuffles_) return progress_.arrivalMs == kNoTime || watermarks_.settled();
         return finished_ || (watermarks_.settled() && shuffles_->isDrained(true));
     }
@@ -89,11 +95,11 @@ private:
     };
 
     void pollSoon();
-    bool hasRoomAfter(std::size_t stage) const;
     bool isWriting(std::size_t stage) const;
     bool mayCut(std::size_t stage);
     Status cutOutputs(std::size_t stage, const Input& input, Routing routing);
-    void advanceWatermarks(const Input& input);
+    // Advances the watermarks and the rounds, which depend on each other.
+    void advanceTime(const Input& input);
     Appended addOutputs(BatchCore::Cut& batch, const SourcePosition& position);
     // Tracks and stamps the stage frames among these.
     void track(std::span<BoxFrame> frames, Instant dueAt, const SourcePosition& position);
@@ -103,6 +109,7 @@ private:
     StageProgress progress_;
     ExchangeCore exchange_;
     WatermarkCore watermarks_;
+    RoundCore rounds_;
     ShufflePace pace_;
     std::deque<OutputPipeline> pipelines_;  // by stage
     std::deque<Appended> inFlight_;

@@ -6,13 +6,53 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kProgressVersion = 1;
+constexpr std::uint64_t kVersionWithRounds = 2;
+
+void appendRounds(Bytes& out, const RoundProgress& rounds)
+{
+    appendVarint(out, (rounds.isInTransaction ? 1U : 0U) | (rounds.hasTransactions ? 2U : 0U));
+    appendVarint(out, rounds.reserved);
+    appendVarint(out, rounds.layouts.size());
+    for (const auto& [stage, layout] : rounds.layouts) {
+        appendVarint(out, stage);
+        appendNumber(out, layout);
+    }
+    appendVarint(out, rounds.boundaries.size());
+    for (const OutputRound& boundary : rounds.boundaries) {
+        appendVarint(out, boundary.stage);
+        appendVarint(out, boundary.ends.size());
+        for (const RoundEnd& end : boundary.ends) {
+            appendVarint(out, end.shard.value);
+            appendVarint(out, end.n);
+        }
+    }
+}
+
+RoundProgress takeRounds(NumberReader& in)
+{
+    const auto takeSmall = [&in] { return static_cast<std::uint32_t>(takeVarint(in)); };
+    const std::uint32_t flags = takeSmall();
+    RoundProgress rounds{(flags & 1U) != 0, (flags & 2U) != 0, takeVarint(in)};
+    for (std::uint64_t left = takeVarint(in); left > 0 && in.ok(); --left) {
+        const std::uint32_t stage = takeSmall();
+        rounds.layouts[stage] = in.take<std::uint64_t>();
+    }
+    for (std::uint64_t left = takeVarint(in); left > 0 && in.ok(); --left) {
+        OutputRound& boundary = rounds.boundaries.emplace_back(OutputRound{takeSmall()});
+        for (std::uint64_t ends = takeVarint(in); ends > 0 && in.ok(); --ends)
+            boundary.ends.push_back({ShardId{takeSmall()}, takeVarint(in)});
+    }
+    return rounds;
+}
 
 }  // namespace
 
 Bytes encodeProgress(const StageProgress& progress)
 {
     Bytes out;
-    appendVarint(out, kProgressVersion);
+    const bool hasRounds = !progress.rounds.layouts.empty() || progress.rounds.hasTransactions;
+    appendVarint(out, hasRounds ? kVersionWithRounds : kProgressVersion);
+    if (hasRounds) appendRounds(out, progress.rounds);
     appendNumber(out, progress.arrivalMs);
     appendVarint(out, progress.stages.size());
     for (const EdgeStageReport& stage : progress.stages) {
@@ -42,11 +82,13 @@ Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages)
     StageProgress progress{std::vector<EdgeStageReport>(stages)};
     if (bytes.empty()) return progress;
     NumberReader reader(bytes);
-    if (takeVarint(reader) != kProgressVersion) {
+    const std::uint64_t version = takeVarint(reader);
+    if (version != kProgressVersion && version != kVersionWithRounds) {
         return Error{
             Errc::kUnsupported,
             "read the progress of the stages: a newer version wrote it: upgrade foreshard"};
     }
+    if (version == kVersionWithRounds) progress.rounds = takeRounds(reader);
     progress.arrivalMs = reader.take<std::int64_t>();
     const bool matches = takeVarint(reader) == stages;
     for (EdgeStageReport& stage : progress.stages) {

@@ -4,6 +4,7 @@
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/ids.h"
 #include "engine/common/base/result.h"
+#include "engine/common/model/output.h"
 #include "engine/common/model/stage_snapshot.h"
 #include "engine/dataflow/shuffle/shuffle_progress.h"
 
@@ -17,6 +18,22 @@ struct ShardProgress {
 };
 using ProgressByShard = std::map<ShardId, ShardProgress>;
 
+// See docs/internals/rounds.md. Stages have their numbers from 1.
+struct RoundProgress {
+    bool isInTransaction = false;  // of the source
+    bool hasTransactions = false;  // a batch has ever ended in one
+    std::uint64_t reserved = 0;    // no later round has been ended in a shuffle
+    std::map<std::uint32_t, std::uint64_t> layouts = {};  // a hash of each output stage's shards
+    std::vector<OutputRound> boundaries = {};  // the last frames before recent splits and merges
+
+    // See Source::Batch::endsInTransaction.
+    void noteBlock(bool endsInTransaction)
+    {
+        isInTransaction = endsInTransaction;
+        hasTransactions = hasTransactions || endsInTransaction;
+    }
+};
+
 struct StageProgress {
     std::vector<EdgeStageReport> stages;  // as Plan::stages
     ProgressByShard shards = {};
@@ -24,6 +41,7 @@ struct StageProgress {
     // Of a plan with shuffles.
     std::uint64_t planHash = 0;
     std::map<std::size_t, ShuffleProgress> shuffles = {};  // by the stage that sends
+    RoundProgress rounds = {};
 };
 
 Bytes encodeProgress(const StageProgress& progress);

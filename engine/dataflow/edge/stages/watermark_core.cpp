@@ -116,6 +116,38 @@ std::int64_t WatermarkCore::inputWatermark(const sql::StageInput& input, const C
     return ms <= kNoTime ? kNoTime : ms - input.delayMs;
 }
 
+std::int64_t WatermarkCore::readInputs(std::size_t index, const Clocks& clocks)
+{
+    Stage& stage = stages_[index];
+    std::int64_t leastMs = stage.sourceMs = stage.shuffledMs = kNeverMs;
+    for (const sql::StageInput& input : plan_.stages[index].inputs) {
+        const std::int64_t ms = inputWatermark(input, clocks);
+        leastMs = std::min(leastMs, ms);
+        if (input.fromSource || input.clock == sql::Clock::kWall)
+            stage.sourceMs = std::min(stage.sourceMs, ms);
+        else if (plan_.stages[input.from].shuffle)
+            stage.shuffledMs = std::min(stage.shuffledMs, ms);
+    }
+    return leastMs;
+}
+
+std::int64_t WatermarkCore::sourceMs(std::size_t stage, bool withShuffles) const
+{
+    return std::min(stages_[stage].sourceMs, withShuffles ? stages_[stage].shuffledMs : kNeverMs);
+}
+
+void WatermarkCore::limit(std::size_t stage, std::int64_t inputMs, std::int64_t outputMs)
+{
+    stages_[stage].inputLimitMs = inputMs;
+    stages_[stage].outputLimitMs = outputMs;
+}
+
+bool WatermarkCore::hasSettled(ShardId id, FrameNo n) const
+{
+    const std::deque<SentFrame>& frames = shards_.at(id).frames;
+    return frames.empty() || frames.front().n > n;
+}
+
 void WatermarkCore::advance(const Clocks& clocks)
 {
     FS_CHECK(stages_.size() == plan_.stages.size());
@@ -123,10 +155,10 @@ void WatermarkCore::advance(const Clocks& clocks)
     overflowEnd_ = 0;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         Stage& stage = stages_[i];
-        std::int64_t leastMs = kNeverMs;
-        for (const sql::StageInput& input : plan_.stages[i].inputs)
-            leastMs = std::min(leastMs, inputWatermark(input, clocks));
-        stage.completeMs = stage.watermarkMs = std::max(stage.watermarkMs, leastMs);
+        const std::int64_t leastMs = readInputs(i, clocks);
+        stage.watermarkMs = std::max(stage.watermarkMs, std::min(leastMs, stage.inputLimitMs));
+        stage.completeMs = std::min(stage.watermarkMs, stage.outputLimitMs);
+        if (stage.completeMs < leastMs) settled_ = false;
         stage.backlogBytes = 0;
         for (const Shard* shard : stage.shards) {
             if (!mutant(Mutant::kEarlyWatermark))

@@ -45,6 +45,8 @@ public:
     void probeSilent(const std::function<FrameNo(ShardId)>& confirmedN);
     // The rows of the stage's shuffle are appended up to this watermark of all its senders.
     void received(std::size_t stage, std::int64_t ms, bool ended);
+    // From now on, the stage's watermark and the time up to which it is complete rise no further.
+    void limit(std::size_t stage, std::int64_t inputMs, std::int64_t outputMs);
     void advance(const Clocks& clocks);
 
     std::int64_t watermarkMs(std::size_t stage) const { return stages_[stage].watermarkMs; }
@@ -54,11 +56,15 @@ public:
     // Nothing for a frame from before the start.
     std::optional<Instant> dueAt(ShardId id, FrameNo n) const;
 
+    bool hasSettled(ShardId id, FrameNo n) const;
+
     // The following are as of the last advance(). No stage has work left:
     bool settled() const { return settled_; }
     // Neither has this stage or an earlier one:
     bool isFinal(std::size_t stage) const { return stages_[stage].settled; }
     std::int64_t completeMs(std::size_t stage) const { return stages_[stage].completeMs; }
+    // The least watermark of the stage's inputs from sources and the wall clock.
+    std::int64_t sourceMs(std::size_t stage, bool withShuffles) const;
     // Of the frames that the stage, or any later stage, has not applied:
     std::uint64_t backlogOf(std::size_t stage) const { return stages_[stage].backlogBytes; }
     std::uint64_t backlogAfter(std::size_t stage) const;
@@ -92,9 +98,15 @@ private:
         bool settled = false;
         std::int64_t receivedMs = kNoTime;
         bool sendersEnded = false;
+        std::int64_t inputLimitMs = kNeverMs;
+        std::int64_t outputLimitMs = kNeverMs;
+        std::int64_t sourceMs = kNeverMs;
+        std::int64_t shuffledMs = kNeverMs;
     };
 
     std::int64_t inputWatermark(const sql::StageInput& input, const Clocks& clocks) const;
+    // Returns the least watermark of the stage's inputs.
+    std::int64_t readInputs(std::size_t index, const Clocks& clocks);
 
     const sql::Plan& plan_;
     // Without the shards that a merge ends: the survivor applies nothing until their outputs are

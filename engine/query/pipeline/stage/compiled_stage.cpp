@@ -3,8 +3,11 @@
 #include "engine/query/pipeline/operators/fan_out.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
+#include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/stage/deferred_input.h"
+#include "engine/query/pipeline/stage/held_changes.h"
+#include "engine/query/pipeline/stage/net_changes.h"
 #include "engine/query/pipeline/stage/overflow_queue.h"
 #include "engine/query/pipeline/stage/view_rows.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -86,7 +89,7 @@ std::uint64_t CompiledStage::fireTimers(const FrameHeader& header, StageWork& wo
 {
     const std::size_t rowsMax = work.out.size() + kTimerRowsPerFrame;
     std::uint64_t fired = 0;
-    for (; fired < header.timers && work.out.size() < rowsMax; ++fired) {
+    for (; fired < timerLimitOf(header) && work.out.size() < rowsMax; ++fired) {
         KeyEntry* const entry = work.state.nextDue(header.eventTimeMs);
         if (entry == nullptr) break;
         const std::int64_t ms = EntryStore::timer(*entry);
@@ -114,8 +117,27 @@ std::size_t CompiledStage::continueWork(std::span<const RowBatch> sides, Overflo
     return olderBytes;
 }
 
+void CompiledStage::applyOutputMode(const FrameHeader& header, StageWork& work) const
+{
+    RowBatch& rows = work.out;
+    if (const OutputMode mode = outputModeOf(header); mode != OutputMode::kDirect) {
+        HeldChanges held(work.state, output_->retracts);
+        if (mode == OutputMode::kHoldBack || work.state.nextDue(header.eventTimeMs) != nullptr) {
+            held.add(rows);
+            return rows.clear();
+        }
+        if (!held.isEmpty()) {
+            const RowBatch newest = std::exchange(rows, RowBatch(stage_.columns));
+            held.takeAll(rows, work.values);
+            rows.append(newest, allRows(newest.size()));
+            return keepNetChanges(rows);
+        }
+    }
+    viewsItsState(stage_) ? dropUnchangedUpdates(rows) : keepNetChanges(rows);
+}
+
 // Runs the steps on the emitted rows, and applies them to the view.
-void CompiledStage::finishRows(KeyedState& state, StageWork& work) const
+void CompiledStage::finishRows(KeyedState& state, const FrameHeader& header, StageWork& work) const
 {
     RowBatch& rows = work.out;
     if (rows.size() == 0) {
@@ -126,6 +148,7 @@ void CompiledStage::finishRows(KeyedState& state, StageWork& work) const
     }
     FS_CHECK(rows.columns.size() == stage_.columns.size());
     if (consumer_ != nullptr) keepTopCandidates(*consumer_, consumer_->inputs.front(), rows);
+    if (output_ != nullptr && output_->isConsistent) applyOutputMode(header, work);
     if (output_ == nullptr || !output_->materialized || viewsItsState(stage_)) return;
     if (output_->retracts)
         work.unmatched += changeView(work.state, rows);
@@ -167,15 +190,17 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
         if (!work.budget.deferred.empty())
             DeferredInput(stage_, *operator_, work).keepDeferred(sides);
     }
+    // A stage that holds its changes adds none to a queue, and releases them once that is empty.
+    const bool exchanges = hadQueues && !defers && outputModeOf(header) == OutputMode::kDirect;
+    if (hadQueues && !defers && !exchanges) olderBytes = overflow.popFrame(older, outcome.values);
     if (entries.nextDue(kNoTime) == nullptr) outcome.timersFired = fireTimers(header, work);
-    finishRows(state, work);
+    finishRows(state, header, work);
     const ValueErrors& errors = outcome.values.errors;
     figures.add({0, rows.size(), work.late, work.unmatched, errors.count, errors.first});
     figures.fanOutRows = work.fanOutRows;
     figures.fanOutKey = std::move(work.fanOutKey);
     state.finalRows().stageCounts().add(figures);
-    hadQueues && !defers ? overflow.exchange(rows, outcome.values)
-                         : overflow.limit(rows, olderBytes);
+    exchanges ? overflow.exchange(rows, outcome.values) : overflow.limit(rows, olderBytes);
     if (older.size() > 0) {
         older.append(rows, allRows(rows.size()));
         rows = std::move(older);
@@ -194,10 +219,12 @@ void CompiledStage::readView(const KeyedState& state,
     RowBatch rows(stage_.emitted);
     ValueContext values;
     std::any scratch;
+    ReleasedRows released(state);
     const auto pass = [&] {
         if (rows.size() == 0) return;
         const Status computed = steps_.run(rows, values);
         FS_CHECK(computed.ok());
+        released.dropInserted(rows);
         take(rows);
         rows = RowBatch(stage_.emitted);
         values = {};
@@ -207,6 +234,9 @@ void CompiledStage::readView(const KeyedState& state,
         if (rows.size() == kBatchRows) pass();
     });
     pass();
+    RowBatch retracted(stage_.columns);
+    released.appendRetracted(retracted);
+    if (retracted.size() > 0) take(retracted);
 }
 
 }  // namespace foreshard::sql

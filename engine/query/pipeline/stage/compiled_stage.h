@@ -30,8 +30,8 @@ public:
 
     const Stage& stage() const { return stage_; }
     const Output* output() const { return output_; }
-    // Uses the header's eventTimeMs, wallMs, timers and lastOffset. A frame of time needs no
-    // inputs. REQUIRES: compile() has succeeded.
+    // Uses the header's eventTimeMs, wallMs, timers with their OutputMode, and lastOffset. A frame
+    // of time needs no inputs. REQUIRES: compile() has succeeded.
     Outcome run(KeyedState& state, StageFrame frame, const FrameHeader& header) const;
     // Passes on the view's rows that are in memory, in batches. Their texts live during the call.
     void readView(const KeyedState& state, const std::function<void(const RowBatch&)>& take) const;
@@ -41,7 +41,8 @@ private:
     // Works off the queues of a stage that defers rows. Returns the bytes that `older` has.
     std::size_t continueWork(std::span<const RowBatch> sides, OverflowQueue& overflow,
                              StageWork& work, RowBatch& older) const;
-    void finishRows(KeyedState& state, StageWork& work) const;
+    void applyOutputMode(const FrameHeader& header, StageWork& work) const;
+    void finishRows(KeyedState& state, const FrameHeader& header, StageWork& work) const;
     std::uint64_t fireTimers(const FrameHeader& header, StageWork& work) const;
 
     const Stage& stage_;

@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/stage/open_windows.h"
 
 #include "engine/common/model/stage_slots.h"
+#include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/state/keyed_state.h"
 
@@ -40,7 +41,9 @@ public:
         FS_TRY(StageFrame frame, lastFrameOf(number));
         FrameHeader header;
         header.eventTimeMs = kNoTime;
-        header.timers = UINT32_MAX;
+        header.timers = kAllTimers;
+        if (compiled.output() != nullptr && compiled.output()->isConsistent)
+            setOutputMode(header, OutputMode::kRelease);
         if (holdsRowsByTime(compiled.stage())) header.eventTimeMs = kAfterAllWindowsMs;
         RowBatch emitted(compiled.stage().columns);
         do {

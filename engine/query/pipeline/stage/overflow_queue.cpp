@@ -30,11 +30,18 @@ void OverflowQueue::exchange(RowBatch& rows, ValueContext& values)
 {
     push(rows, 0);
     rows.clear();
-    for (std::size_t bytes = 0; bytes < frameBytes_;) {
+    popFrame(rows, values);
+}
+
+std::size_t OverflowQueue::popFrame(RowBatch& out, ValueContext& values)
+{
+    std::size_t bytes = 0;
+    while (bytes < frameBytes_) {
         const KeyEntry* const head = state_.nextDue(kNoTime);
-        if (head == nullptr) return;
-        bytes += popPage(slotOfPrefix(head->key()), rows, values);
+        if (head == nullptr) break;
+        bytes += popPage(slotOfPrefix(head->key()), out, values);
     }
+    return bytes;
 }
 
 void OverflowQueue::limit(RowBatch& rows, std::size_t usedBytes)

@@ -11,6 +11,8 @@ public:
 
     // Queues the new rows, and replaces them with the oldest. REQUIRES: no input is deferred.
     void exchange(RowBatch& rows, ValueContext& values);
+    // Appends the oldest rows, up to a frame, and returns their size. REQUIRES: as exchange().
+    std::size_t popFrame(RowBatch& out, ValueContext& values);
     // Queues the rows that exceed a frame which has `usedBytes` already.
     void limit(RowBatch& rows, std::size_t usedBytes);
     // Appends the slot's oldest rows, and returns their size. 0: it has none.

@@ -103,14 +103,6 @@ OutputLayout layoutOfOutput(const Output& output)
     return layout;
 }
 
-bool goesToSink(const Output& output)
-{
-    return std::ranges::none_of(output.options, [](const auto& option) {
-        return (option.first == "connector" && option.second == "blackhole")
-               || (option.first == "uri" && option.second == "null:");
-    });
-}
-
 void packSinkRows(const Output& output, const RowBatch& rows, OutputPacker& packer)
 {
     ByteArena texts;

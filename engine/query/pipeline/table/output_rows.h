@@ -13,8 +13,6 @@ Cell cellOf(const Column& column, std::size_t row, ByteArena& texts);
 
 // Its cellLines() are the OutputBatch::columns of the output.
 OutputLayout layoutOfOutput(const Output& output);
-// False for a blackhole table, whose rows are never sent.
-bool goesToSink(const Output& output);
 // Adds all rows with the cells of layoutOfOutput(). The offset is the origin; the key is empty.
 void packSinkRows(const Output& output, const RowBatch& rows, OutputPacker& packer);
 

@@ -122,6 +122,8 @@ std::string encodedStages(Plan plan)
     plan.text.clear();
     for (Options* options : tableOptionsOf(plan))
         options->clear();
+    for (Output& output : plan.outputs)
+        output.isConsistent = false;
     for (Stage& stage : plan.stages) {
         stage.isRevised = false;
         if (auto* group = std::get_if<GroupOperator>(&stage.operation))
@@ -150,6 +152,16 @@ std::vector<std::string_view> comparableWords(std::string_view text)
         if (words[i] == R"("$avg")") words[i] = "avg";
     }
     return words;
+}
+
+bool setsConsistency(const Plan& plan)
+{
+    const std::vector<std::string_view> words = wordsOfSql(plan.text);
+    const auto isSetting = [](std::string_view first, std::string_view second) {
+        return lowerCaseWord(first) == "set"
+               && lowerCaseWord(unquotedWord(second)) == "consistency";
+    };
+    return std::ranges::adjacent_find(words, isSetting) != words.end();
 }
 
 // Only sources and outputs can be matched between two plans.
@@ -252,8 +264,13 @@ bool isSameQuery(const Plan& one, const Plan& other)
     if (!std::ranges::equal(one.sources, other.sources, readsSameChanges)
         || !std::ranges::equal(one.outputs, other.outputs, {}, goesToSink, goesToSink))
         return false;
-    return (!one.text.empty() && comparableWords(one.text) == comparableWords(other.text))
-           || encodedStages(one) == encodedStages(other);
+    if (!one.text.empty() && comparableWords(one.text) == comparableWords(other.text)) return true;
+    // A plan from before version 8 is eventually consistent without saying so.
+    if ((setsConsistency(one) || setsConsistency(other))
+        && !std::ranges::equal(one.outputs, other.outputs, {}, &Output::isConsistent,
+                               &Output::isConsistent))
+        return false;
+    return encodedStages(one) == encodedStages(other);
 }
 
 std::string outdatedResultsOf(const Plan& stored, const Plan& compiled)
@@ -271,6 +288,15 @@ std::string outdatedResultsOf(const Plan& stored, const Plan& compiled)
             "doubles, or UUID, CHAR and JSONB as plain text)");
     if (windowsOfPlan(stored) != windowsOfPlan(compiled))
         add("windows begin at midnight UTC, and weeks on Thursday");
+    for (const Stage& stage : compiled.stages) {
+        if (!stage.output || !stage.retracts || *stage.output >= stored.outputs.size()
+            || std::ranges::all_of(stage.inputs, &StageInput::fromSource)
+            || !compiled.outputs[*stage.output].isConsistent
+            || stored.outputs[*stage.output].isConsistent)
+            continue;
+        add("an output may briefly show rows that were never true");
+        break;
+    }
     return text;
 }
 

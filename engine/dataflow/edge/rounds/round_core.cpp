@@ -1,0 +1,295 @@
+#include "engine/dataflow/edge/rounds/round_core.h"
+
+#include "engine/common/base/mutant.h"
+#include "engine/query/pipeline/output_mode.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+// Numbers are reserved ahead, so that a partition without input need not log every round.
+constexpr std::uint64_t kReservedRounds = 64;
+constexpr std::uint32_t kFailuresBeforeCare = 2;
+constexpr std::uint32_t kCarefulRounds = 4;
+
+}  // namespace
+
+RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks)
+    : rules_(RoundRules::of(plan)),
+      progress_(progress),
+      watermarks_(watermarks),
+      pace_(rules_.crossesShuffles),
+      commits_(rules_, progress),
+      stages_(plan.stages.size()),
+      owner_(progress.rounds.reserved + 1)
+{
+    if (rules_.crossesShuffles) abandon(owner_);
+}
+
+void RoundCore::assign(const RouteTable& routes)
+{
+    commits_.assign(routes);
+    std::map<ShardId, Shard> before = std::exchange(shards_, {});
+    const bool isFirst = before.empty();
+    bool isResharded = false;
+    for (Stage& stage : stages_)
+        stage.shards.clear();
+    for (const ShardAssignment& owner : routes.shards) {
+        if (owner.stage == 0 || owner.slots.empty() || !rules_.stages[owner.stage - 1].takesPart)
+            continue;
+        stages_[owner.stage - 1].shards.push_back(owner.shard);
+        const bool isKnown = shards_.insert(before.extract(owner.shard)).inserted;
+        Shard& shard = shards_[owner.shard];
+        if (isKnown && shard.slotsSince == owner.slotsSince) continue;
+        shard = {owner.stage - 1, owner.slotsSince, progress_.shards[owner.shard].lastN};
+        isResharded = !isFirst;
+    }
+    if (isResharded) abandon(started_);
+}
+
+void RoundCore::sent(ShardId id, FrameNo n)
+{
+    const auto found = shards_.find(id);
+    if (found == shards_.end()) return;
+    found->second.sent = n;
+    needed_ = std::max(needed_, stages_[found->second.stage].closed() + 1);
+}
+
+void RoundCore::heard(const Applied& applied)
+{
+    commits_.heard(applied);
+    const auto found = shards_.find(applied.shard);
+    if (found == shards_.end()) return;
+    Shard& shard = found->second;
+    if (applied.n <= shard.heard.n || applied.n > shard.sent) return;
+    for (Cut& cut : stages_[shard.stage].cuts) {
+        RoundEnd& last = cut.ends.at(applied.shard);
+        if (last.n > applied.n) break;
+        if (last.n <= shard.heard.n) continue;
+        last.neededN = applied.sinkN;
+        // Work that is left after the round's last frame would mix with the next round.
+        if (last.n != applied.n || applied.wakeMs <= cut.watermarkMs) cut.hasFailed = true;
+    }
+    shard.heard = applied;
+}
+
+bool RoundCore::admitsSourceRows(ShardId id) const
+{
+    const auto found = shards_.find(id);
+    return found == shards_.end() || stages_[found->second.stage].limitsMs.empty();
+}
+
+std::uint64_t RoundCore::closedAfter(std::size_t stage) const
+{
+    std::uint64_t round = UINT64_MAX;
+    for (const std::size_t reader : rules_.stages[stage].readers)
+        round = std::min(round, stages_[reader].closed());
+    return round;
+}
+
+FrameNo RoundCore::outputLimit(std::size_t stage, ShardId id) const
+{
+    const std::deque<Cut>& cuts = stages_[stage].cuts;
+    if (closedAfter(stage) < stages_[stage].ended) return 0;
+    return cuts.empty() || !shards_.contains(id) ? UINT64_MAX : cuts.front().ends.at(id).n;
+}
+
+std::uint64_t RoundCore::oldestEnded() const
+{
+    std::uint64_t round = started_;
+    for (std::size_t i = 0; i < stages_.size(); ++i)
+        if (rules_.stages[i].takesPart) round = std::min(round, stages_[i].ended);
+    return round;
+}
+
+bool RoundCore::start(Instant now, bool inputIsOver)
+{
+    if (progress_.rounds.isInTransaction || isAlone_) return false;
+    const bool wanted =
+        needed_ > started_ && pace_.allowsRound(now, started_ - oldestEnded(), inputIsOver);
+    if (!wanted && startedElsewhere_ <= started_) return false;
+    ++started_;
+    pace_.noteRound(now);
+    if (rules_.crossesShuffles) progress_.rounds.reserved = started_ + kReservedRounds;
+    for (std::size_t i = 0; i < stages_.size(); ++i)
+        if (rules_.stages[i].takesPart)
+            stages_[i].limitsMs.push_back(watermarks_.sourceMs(i, !rules_.crossesShuffles));
+    return true;
+}
+
+bool RoundCore::end(std::size_t index)
+{
+    Stage& stage = stages_[index];
+    if (stage.cuts.empty() || closedAfter(index) < stage.ended) return false;
+    const Cut& cut = stage.cuts.front();
+    if (cut.hasFailed) {
+        // The earlier rounds are still worth completing.
+        if (oldestEnded() < stage.ended) return false;
+        if (++stage.failures >= kFailuresBeforeCare) stage.carefulRounds = kCarefulRounds;
+        abandon(stage.ended + 1);
+        return true;
+    }
+    const RoundRules::Stage& rule = rules_.stages[index];
+    if (rule.isShuffle
+        && (stage.shuffle.reserved <= stage.ended || stage.shuffle.watermarkMs < cut.watermarkMs))
+        return false;
+    for (const auto& [id, last] : cut.ends)
+        if (!watermarks_.hasSettled(id, last.n)) return false;
+    if (rule.isOutput) {
+        OutputRound round{static_cast<std::uint32_t>(index + 1), {}, true};
+        for (const auto& [id, last] : cut.ends)
+            round.ends.push_back(last);
+        commits_.add(std::move(round));
+    }
+    stage.failures = 0;
+    stage.endedMs = cut.watermarkMs;
+    stage.cuts.pop_front();
+    ++stage.ended;
+    return true;
+}
+
+bool RoundCore::advance(Instant now, bool inputIsOver, bool isStopped)
+{
+    isAlone_ = isStopped && rules_.crossesShuffles;
+    if (isAlone_ && abandoned_ < started_) {
+        abandon(started_);
+        return true;
+    }
+    bool changed = false;
+    for (std::size_t i = 0; i < stages_.size(); ++i)
+        changed = end(i) || changed;
+    changed = start(now, inputIsOver) || changed;
+    if (changed) limitWatermarks();
+    return changed;
+}
+
+void RoundCore::abandon(std::uint64_t round)
+{
+    if (round <= abandoned_) return;
+    abandoned_ = round;
+    started_ = std::max(started_, round);
+    needed_ = std::max(needed_, round + 1);
+    if (rules_.crossesShuffles) progress_.rounds.reserved = started_ + kReservedRounds;
+    for (Stage& stage : stages_) {
+        for (; stage.ended < round && !stage.cuts.empty(); ++stage.ended)
+            stage.cuts.pop_front();
+        for (; stage.ended < round && !stage.limitsMs.empty(); ++stage.ended)
+            stage.limitsMs.pop_front();
+        stage.ended = std::max(stage.ended, round);
+    }
+    limitWatermarks();
+}
+
+// Time advances by rounds too, so that all stages have closed the same windows.
+void RoundCore::limitWatermarks()
+{
+    for (std::size_t i = 0; i < stages_.size(); ++i) {
+        const Stage& stage = stages_[i];
+        std::int64_t outputMs = stage.cuts.empty() ? kNeverMs : stage.cuts.front().watermarkMs;
+        if (closedAfter(i) < stage.ended) outputMs = stage.endedMs;
+        watermarks_.limit(i, stage.limitsMs.empty() ? kNeverMs : stage.limitsMs.front(), outputMs);
+    }
+}
+
+bool RoundCore::needsFrame(const Shard& shard) const
+{
+    const std::int64_t ms = watermarks_.watermarkMs(shard.stage);
+    return shard.needsFrame
+           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
+}
+
+bool RoundCore::mayClose(std::size_t stage) const
+{
+    const Stage& own = stages_[stage];
+    if (own.limitsMs.empty()) return false;
+    for (const std::size_t input : rules_.stages[stage].inputs) {
+        const Stage& from = stages_[input];
+        std::uint64_t ended = rules_.stages[input].isShuffle ? from.shuffle.received : from.ended;
+        if (mutant(Mutant::kCloseRoundEarly)) ended = from.closed();
+        if (ended <= own.closed()) return false;
+    }
+    return own.carefulRounds == 0 || std::ranges::all_of(own.shards, [&](ShardId id) {
+               const Shard& shard = shards_.at(id);
+               return shard.heard.n == shard.sent
+                      && shard.heard.wakeMs > watermarks_.watermarkMs(stage);
+           });
+}
+
+RoundCore::Closing RoundCore::closing() const
+{
+    Closing all;
+    for (std::size_t i = 0; i < stages_.size(); ++i) {
+        if (!mayClose(i)) continue;
+        all.stages |= std::uint64_t{1} << i;
+        for (const ShardId id : stages_[i].shards)
+            if (needsFrame(shards_.at(id))) all.shards.push_back(id);
+    }
+    return all;
+}
+
+void RoundCore::stamp(FrameHeader& header, std::uint64_t closingStages)
+{
+    const auto found = shards_.find(header.shard);
+    if (found == shards_.end()) return;
+    Shard& shard = found->second;
+    const bool closes = (closingStages >> shard.stage & 1U) != 0;
+    shard.sentMs = header.eventTimeMs;
+    const RoundRules::Stage& rule = rules_.stages[shard.stage];
+    const bool holds = rule.holds || (rule.isOutput && progress_.rounds.hasTransactions);
+    shard.needsFrame = holds && !closes;
+    if (holds)
+        sql::setOutputMode(header, closes ? sql::OutputMode::kRelease : sql::OutputMode::kHoldBack);
+}
+
+bool RoundCore::close()
+{
+    const auto lacksFrame = [this](ShardId id) { return needsFrame(shards_.at(id)); };
+    bool changed = false;
+    for (std::size_t i = 0; i < stages_.size(); ++i) {
+        Stage& stage = stages_[i];
+        if (!mayClose(i) || std::ranges::any_of(stage.shards, lacksFrame)) continue;
+        Cut& cut = stage.cuts.emplace_back(Cut{watermarks_.watermarkMs(i)});
+        for (const ShardId id : stage.shards)
+            cut.ends[id] = {id, shards_.at(id).sent, shards_.at(id).heard.sinkN};
+        stage.limitsMs.pop_front();
+        if (stage.carefulRounds > 0) --stage.carefulRounds;
+        changed = true;
+    }
+    if (changed) limitWatermarks();
+    return changed;
+}
+
+bool RoundCore::isIdle() const
+{
+    const bool mayStart = !progress_.rounds.isInTransaction && !isAlone_;
+    return oldestEnded() == started_
+           && (!mayStart || std::max(needed_, startedElsewhere_) <= started_);
+}
+
+std::vector<OutputRound> RoundCore::pending() const
+{
+    std::vector<OutputRound> rounds;
+    for (std::uint32_t i = 0; i < stages_.size(); ++i) {
+        const Stage& stage = stages_[i];
+        if (!rules_.stages[i].isOutput || stage.ended >= needed_) continue;
+        OutputRound& round = rounds.emplace_back(OutputRound{i + 1});
+        for (const ShardId id : stage.shards)
+            round.ends.push_back({id, std::min(shards_.at(id).sent, outputLimit(i, id))});
+    }
+    return rounds;
+}
+
+RoundMark RoundCore::markOf(std::size_t stage) const
+{
+    if (!rules_.stages[stage].takesPart) return {};
+    return {owner_, started_, stages_[stage].ended, abandoned_};
+}
+
+void RoundCore::follow(const RoundMark& mark)
+{
+    startedElsewhere_ = std::max(startedElsewhere_, mark.started);
+    abandon(mark.abandoned);
+}
+
+}  // namespace foreshard
