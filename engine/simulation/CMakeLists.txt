@@ -4,7 +4,7 @@ fs_add_module(engine_simulation
     SOURCES absences.cpp bit_rot.cpp cluster_shape.cpp cluster_watch.cpp explained_disk.cpp hostile_messages.cpp hostile_sender.cpp message_text.cpp planned_commands.cpp
         poisoned_operator.cpp operator_stream.cpp random_stream.cpp recorded_stream.cpp rehearsal.cpp removed_segment.cpp replaced_source.cpp scale_run.cpp scripted_forecaster.cpp shard_events.cpp sim_edges.cpp sim_engine.cpp
         sim_sink.cpp sim_source.cpp simulate_command.cpp simulation.cpp
-        fault_set.cpp pipeline_stream.cpp checkers/stage_checker.cpp checkers/stage_ledger.cpp
+        fault_set.cpp pipeline_stream.cpp checkers/prefix_checker.cpp checkers/stage_checker.cpp checkers/stage_ledger.cpp
         checkers/checkpoint_checker.cpp checkers/frame_ledger.cpp checkers/outputs_checker.cpp checkers/ownership_checker.cpp
         checkers/rebuild_checker.cpp checkers/record_checker.cpp checkers/replacement_checker.cpp checkers/source_checker.cpp
         partitions/partition_run.cpp partitions/partition_scale.cpp partitions/shared_sink.cpp partitions/sim_backups.cpp partitions/sim_cluster.cpp

@@ -5,6 +5,7 @@
 #include "engine/common/model/addresses.h"
 #include "engine/query/operator/operator_set.h"
 #include "engine/dataflow/sharding/route_changes.h"
+#include "engine/simulation/checkers/prefix_checker.h"
 #include "engine/simulation/checkers/stage_checker.h"
 #include "engine/simulation/message_text.h"
 #include "engine/simulation/pipeline_stream.h"
@@ -47,7 +48,21 @@ void ClusterWatch::report(std::string checker, std::string text)
     violations_.report(std::move(checker), std::move(text));
 }
 
-void ClusterWatch::checkLeftBehind() { checkDisk(false); }
+void ClusterWatch::checkLeftBehind()
+{
+    checkDisk(false);
+    if (stream_.pipeline) noteView(ledger_.stages(), *job_, disk_, dataDirectory_);
+}
+
+void ClusterWatch::noteCommit(const SinkTarget& target, bool opens)
+{
+    if (!stream_.pipeline) return;
+    StageLedger& stages = ledger_.stages();
+    std::map<ShardId, FrameNo> frames;
+    for (const auto& [id, owner] : stages.shards)
+        if (const FrameNo n = opens ? target.has(id) : target.durable(id); n > 0) frames[id] = n;
+    (opens ? stages.tornFiles : stages.commits).insert(std::move(frames));
+}
 
 void ClusterWatch::checkDisk(bool end)
 {

@@ -4,6 +4,7 @@
 // the cluster.
 #include "engine/common/env/sim/world.h"
 #include "engine/common/model/data_directory.h"
+#include "engine/connectors/sink/sink_target.h"
 #include "engine/simulation/checkers/checkpoint_checker.h"
 #include "engine/simulation/checkers/frame_ledger.h"
 #include "engine/simulation/checkers/memory_checker.h"
@@ -53,6 +54,8 @@ public:
     void checkLeftBehind();
     // The sink's process has ended; at the end of the run its file must be complete.
     void checkSink(bool end) { outputs_.checkFile(disk_, end); }
+    // See SimSink::Options::onCommit.
+    void noteCommit(const SinkTarget& target, bool opens);
     // The run is over by now. `finished`: the engine has said so.
     void checkProgress(bool finished);
     // REQUIRES: the engine was done and its process has crashed since: done means durable.

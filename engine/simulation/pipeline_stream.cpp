@@ -1,5 +1,6 @@
 #include "engine/simulation/pipeline_stream.h"
 
+#include "engine/common/model/key_hash.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
@@ -97,6 +98,13 @@ constexpr std::array kWindowQueries = {
     ("SELECT k, ended, sum(n) OVER (PARTITION BY k ORDER BY ended ROWS BETWEEN 2 PRECEDING AND "
      "CURRENT ROW) AS recent FROM panes")};
 
+// Both compare two ways to count the same rows.
+constexpr std::array kAlarmQueries = {
+    ("SELECT x.n - y.n AS alarm FROM (SELECT sum(n) AS n FROM counts) x, (SELECT sum(n) AS n FROM "
+     "(SELECT g, count(*) AS n FROM a GROUP BY g) s) y WHERE x.n <> y.n"),
+    ("SELECT a.k AS alarm FROM a LEFT JOIN (SELECT k, count(*) AS n FROM (SELECT k, g FROM a "
+     "GROUP BY k, g) s GROUP BY k) c ON c.k = a.k WHERE c.n IS NULL AND a.k IS NOT NULL")};
+
 // By their line. Rejected lines are missing.
 using DrawnRows = std::map<Bytes, DrawnRow, std::less<>>;
 
@@ -159,7 +167,7 @@ std::vector<sql::RowBatch> emptyTables(const sql::Plan& plan)
 
 // Also merges the files into the stream's input.
 std::vector<sql::RowBatch> tablesOf(RandomStream& stream, const sql::Plan& plan,
-                                    const DrawnRows& rows)
+                                    const DrawnRows& rows, DrawnPipeline& drawn)
 {
     std::vector<sql::RowBatch> tables = emptyTables(plan);
     Bytes merged;
@@ -170,6 +178,7 @@ std::vector<sql::RowBatch> tablesOf(RandomStream& stream, const sql::Plan& plan,
         const DrawnRow& row = found->second;
         appendDrawn(row, plan.sources[row.table].columns, tables[row.table]);
         tables[row.table].endRow(false, record.offset, 0);
+        drawn.rows[record.offset] = row;
         ++stream.records;
     });
     stream.input = merged;
@@ -265,9 +274,56 @@ std::string drawHelpers(SplitMix64& random) { return withIntervals(kSimHelpers, 
 
 std::string drawView(SplitMix64& random, bool windows)
 {
-    const std::string query = windows ? kWindowQueries.at(random.below(kWindowQueries.size()))
-                                      : kOnTimeQueries.at(random.below(kOnTimeQueries.size()));
+    std::string query = windows ? kWindowQueries.at(random.below(kWindowQueries.size()))
+                                : kOnTimeQueries.at(random.below(kOnTimeQueries.size()));
+    if (SplitMix64 other(SplitMix64(random).next()); !windows && other.chance(200))
+        query = kAlarmQueries.at(other.below(kAlarmQueries.size()));
     return withIntervals("CREATE MATERIALIZED VIEW one AS " + query + ";", random);
+}
+
+bool isAlwaysEmpty(const std::string& view) { return view.find(" AS alarm ") != std::string::npos; }
+
+std::uint64_t digestOfRow(std::span<const Cell> cells)
+{
+    RowCounts one;
+    countRow(one, cells);
+    return textHash(one.begin()->first);
+}
+
+std::set<std::uint64_t> prefixDigests(const sql::Plan& plan, const DrawnPipeline& drawn,
+                                      const std::set<Offset>& ends)
+{
+    const auto run = sql::LocalRun::start(plan, simulatedLookup(0, 0)).value();
+    std::uint64_t digest = 0;
+    std::set<std::uint64_t> digests{digest};
+    std::size_t counted = 0;
+    const auto note = [&](const Status& ran) {
+        FS_CHECK(ran.ok());
+        const sql::RowBatch& changes = run->changes(0);
+        std::vector<Cell> cells(changes.columns.size());
+        for (ByteArena texts; counted < changes.size(); ++counted) {
+            for (std::size_t i = 0; i < cells.size(); ++i)
+                cells[i] = sql::cellOf(changes.columns[i], counted, texts);
+            digest += changes.retracts[counted] != 0 ? -digestOfRow(cells) : digestOfRow(cells);
+        }
+        digests.insert(digest);
+    };
+    auto next = drawn.rows.begin();
+    const auto feedUpTo = [&](Offset end) {
+        std::vector<sql::RowBatch> tables = emptyTables(plan);
+        for (; next != drawn.rows.end() && next->first < end; ++next) {
+            const DrawnRow& row = next->second;
+            appendDrawn(row, plan.sources[row.table].columns, tables[row.table]);
+            tables[row.table].endRow(false, next->first, 0);
+        }
+        note(run->feed(std::move(tables), 0));
+    };
+    const Offset size = drawn.transactionRecords;
+    for (const Offset end : ends)
+        feedUpTo((end + size - 1) / size * size);
+    feedUpTo(UINT64_MAX);
+    note(run->finish());
+    return digests;
 }
 
 RowCounts referenceOf(const sql::Plan& plan, const std::vector<DrawnRow>& rows)
@@ -293,6 +349,7 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
         drawn.query += std::string(" CREATE MATERIALIZED VIEW two AS SELECT max(n) FROM ")
                        + (windows ? "panes;" : "counts;");
     sql::Plan plan = sql::compileSql(kSimTables + drawHelpers(random) + drawn.query).value();
+    if (options.seed % 11 == 0) plan.outputs.front().isConsistent = false;
     if (shape.sink && random.chance(500)) {
         plan.outputs.front().materialized = false;
         plan.outputs.front().options = {{"uri", "csv:sink/rows"}};
@@ -312,7 +369,9 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     if (sources.size() > 1) stream.path = "in/merged";
     stream.schema = sql::schemaOfPlan(plan, sources, stream.idleMs);
     stream.schema.recordBytesMax = 512;
-    addReference(drawn, plan, tablesOf(stream, plan, rows));
+    addReference(drawn, plan, tablesOf(stream, plan, rows, drawn));
+    if (options.seed % 3 == 0 && stream.idleMs == 0)
+        drawn.transactionRecords = 2 + options.seed % 7;
     stream.pipeline = std::make_shared<const DrawnPipeline>(std::move(drawn));
     return stream;
 }

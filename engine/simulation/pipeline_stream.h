@@ -26,6 +26,8 @@ struct DrawnRow {
 // The view `one`. It reads the tables `a`, `b` and `versions` of DrawnRow, and what drawHelpers()
 // declares.
 std::string drawView(SplitMix64& random, bool windows);
+// Whether this view of drawView() is empty on every prefix of any input.
+bool isAlwaysEmpty(const std::string& view);
 std::string drawHelpers(SplitMix64& random);
 // The final rows of the plan's first output.
 RowCounts referenceOf(const sql::Plan& plan, const std::vector<DrawnRow>& rows);
@@ -35,7 +37,16 @@ struct DrawnPipeline {
     // Neither applies to a source that is idle at times: then timing decides which rows are late.
     std::vector<RowCounts> outputs = {};
     std::uint64_t late = 0;
+    std::map<Offset, DrawnRow> rows = {};
+    Offset transactionRecords = 1;  // a source transaction ends at each multiple of this offset
 };
+
+// The sum over the rows, so the digests of changes add up to that of their result.
+std::uint64_t digestOfRow(std::span<const Cell> cells);
+// The digests of the first output at the start, at the end, and once the transactions that reach
+// these offsets are complete.
+std::set<std::uint64_t> prefixDigests(const sql::Plan& plan, const DrawnPipeline& drawn,
+                                      const std::set<Offset>& ends);
 
 // Also makes `shape` smaller, because every stage multiplies the work.
 RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape,

@@ -22,7 +22,7 @@ void SimSink::start()
     process_ = world_.startProcess("sink");
     env_ = std::make_unique<Env>(world_.env(world_.strand(process_, "sink")));
     SinkDriver::Options options;
-    options.file = {options_.path, options_.format, options_.progressEveryBytes};
+    options.open = std::bind_front(&SimSink::open, this);
     options.onFailure = [this](const Error& error) { failed(error); };
     options.log = [this](LogLevel, std::string_view text) {
         world_.note("sink: " + std::string(text));
@@ -32,6 +32,19 @@ void SimSink::start()
     Status status = env_->disk.createDirectories(options_.path.substr(0, slash));
     if (status.ok()) status = driver_->start();
     if (!status.ok()) failed(status.error());
+}
+
+Result<std::unique_ptr<SinkTarget>> SimSink::open(Env& env, SinkTarget::Events events)
+{
+    events.onDurable = [this, tell = events.onDurable] {
+        if (options_.onCommit) options_.onCommit(*target_, false);
+        tell();
+    };
+    const SinkFile::Options file{options_.path, options_.format, options_.progressEveryBytes};
+    FS_TRY(std::unique_ptr<SinkTarget> target, FileTarget::open(env, file, {}, std::move(events)));
+    target_ = target.get();
+    if (options_.onCommit) options_.onCommit(*target_, true);
+    return target;
 }
 
 void SimSink::failed(const Error& error)

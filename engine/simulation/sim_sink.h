@@ -18,6 +18,8 @@ public:
         // Nothing a restart could help with.
         std::function<void(const Error&)> onFailure;
         std::function<void()> onEnd;  // its process has ended: look at its file
+        // The file has been opened, or more of it is durable. May be empty.
+        std::function<void(const SinkTarget&, bool opens)> onCommit = {};
     };
 
     SimSink(World& world, Options options);
@@ -32,6 +34,7 @@ public:
 
 private:
     void start();
+    Result<std::unique_ptr<SinkTarget>> open(Env& env, SinkTarget::Events events);
     void failed(const Error& error);
 
     World& world_;
@@ -40,6 +43,7 @@ private:
     ProcessId process_;
     std::unique_ptr<Env> env_;
     std::unique_ptr<SinkDriver> driver_;
+    const SinkTarget* target_ = nullptr;  // of driver_
     std::uint64_t life_ = 0;
 };
 

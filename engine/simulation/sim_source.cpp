@@ -2,10 +2,48 @@
 
 #include "engine/connectors/source/source_doors.h"
 #include "engine/connectors/source/warped_source.h"
+#include "engine/simulation/pipeline_stream.h"
 
 #include <cmath>
 
 namespace foreshard::sim {
+namespace {
+
+class TransactionSource final : public Source {
+public:
+    TransactionSource(std::unique_ptr<Source> source, Offset records)
+        : source_(std::move(source)), records_(records)
+    {
+    }
+
+    Result<Batch> read(std::size_t bytesMax, Instant now) override
+    {
+        FS_TRY(Batch batch, source_->read(bytesMax, now));
+        batch.endsInTransaction = batch.after.nextOffset % records_ != 0;
+        return batch;
+    }
+    void durable(const SourcePosition& position) override { source_->durable(position); }
+    std::string describe() const override { return source_->describe(); }
+    std::uint64_t openRowLine() const override { return source_->openRowLine(); }
+    bool replayable() const override { return source_->replayable(); }
+    bool comparable() const override { return source_->comparable(); }
+    bool continues() const override { return source_->continues(); }
+
+private:
+    std::unique_ptr<Source> source_;
+    Offset records_;
+};
+
+}  // namespace
+
+void addTransactions(SimEngine::Options& options, const RandomStream& stream)
+{
+    const Offset records = stream.pipeline ? stream.pipeline->transactionRecords : 1;
+    if (records == 1) return;
+    options.wrapSource = [records](std::unique_ptr<Source> source) {
+        return std::make_unique<TransactionSource>(std::move(source), records);
+    };
+}
 
 void addIdleness(SimEngine::Options& options, const RandomStream& stream)
 {

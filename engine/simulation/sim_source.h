@@ -9,6 +9,8 @@ namespace foreshard::sim {
 
 // Gives the engine the stream's idle time, and pauses that exceed it.
 void addIdleness(SimEngine::Options& options, const RandomStream& stream);
+// Gives the source the transactions of a drawn pipeline.
+void addTransactions(SimEngine::Options& options, const RandomStream& stream);
 
 // One attempt to build the state of `stream` from the archive of an earlier job. As in the program,
 // a build whose engine ends early is discarded.

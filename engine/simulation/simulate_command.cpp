@@ -156,6 +156,8 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
     static constexpr std::pair<Mutant, const char*> kFaults[] = {
         {Mutant::kDuplicateStageOutput, "all,pipelines"},
         {Mutant::kEarlyWatermark, "all,pipelines"},
+        {Mutant::kCloseRoundEarly, "all,pipelines"},
+        {Mutant::kCommitPartOfRound, "all,pipelines"},
         {Mutant::kIgnoreQuietInput, kPartitioned},
         {Mutant::kIgnoreFence, kPartitioned},
         {Mutant::kApplyParcelTwice, kPartitioned},

@@ -229,6 +229,7 @@ void Run::startEngine()
         build_->replayInto(options);
     } else {
         addIdleness(options, stream_);
+        addTransactions(options, stream_);
     }
     options.dataDirectory = kData;
     options.shape = shape_;
@@ -287,6 +288,9 @@ void Run::startSink()
     options.format = shape_.sinkFormat;
     options.onFailure = [this](const Error& error) { watch_.report("outputs", error.message); };
     options.onEnd = [this] { watch_.checkSink(false); };
+    options.onCommit = [this](const SinkTarget& target, bool opens) {
+        watch_.noteCommit(target, opens);
+    };
     sink_ = std::make_unique<SimSink>(world_, std::move(options));
     if (!faults_.contains("all") && !faults_.contains("crash-sink")) return;
     SplitMix64 random(options_.seed ^ 0x63726173ULL);

@@ -7,6 +7,8 @@
 #include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/pipeline/stage_frame.h"
 #include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/state/entry_store.h"
+#include "engine/simulation/checkers/prefix_checker.h"
 #include "engine/simulation/pipeline_stream.h"
 
 #include <algorithm>
@@ -72,6 +74,7 @@ public:
             }
             compare("view " + name, rows, outputs_[i]);
         }
+        checkPrefixes(run_, plan_, changes_, violations_);
     }
 
 private:
@@ -172,6 +175,9 @@ private:
             const Frame& frame = *shard.frames.front();
             shard.n = frame.header.n;
             takeOutput(id, run_.job.replayFrame(shard.state, stageOf(id), frame, {}).value());
+            if (plan_.stages[stageOf(id) - 1].output
+                && EntryStore(shard.state).nextDue(frame.header.eventTimeMs) != nullptr)
+                changes_.exceedsFrames = true;
             checkState(id);
         }
     }
@@ -197,7 +203,7 @@ private:
             report(id, n, "has outputs that were never sent");
         }
         if (output.rows == 0) return;
-        if (to) return addToOutput(*to, output.packed);
+        if (to) return addToOutput(id, *to, output.packed);
         for (std::size_t later = index + 1; later < plan_.stages.size(); ++later) {
             const std::vector<sql::StageInput>& inputs = plan_.stages[later].inputs;
             for (std::size_t i = 0; i < inputs.size(); ++i)
@@ -234,14 +240,16 @@ private:
         }
     }
 
-    void addToOutput(std::size_t output, BytesView packed)
+    void addToOutput(ShardId id, std::size_t output, BytesView packed)
     {
         const bool changes = plan_.outputs[output].retracts;
         OutputUnpacker rows(packed);
         for (OutputRow row; rows.next(row);) {
             const bool deletes = changes && csvCell(row.cells.front()) == kDeleteWord;
-            countRow(outputs_[output], std::span(row.cells).subspan(changes ? 1 : 0),
-                     deletes ? -1 : 1);
+            const auto cells = std::span(row.cells).subspan(changes ? 1 : 0);
+            countRow(outputs_[output], cells, deletes ? -1 : 1);
+            const std::uint64_t digest = digestOfRow(cells);
+            if (output == 0) changes_.digests[id][shardOf(id).n] += deletes ? -digest : digest;
         }
     }
 
@@ -261,6 +269,7 @@ private:
     Violations& violations_;
     const sql::Plan plan_;
     std::vector<RowCounts> outputs_;
+    OutputChanges changes_;
     std::map<ShardId, Shard> shards_;
     std::map<Lane, std::vector<std::string>> lanes_;  // in the order of the log
     std::map<Input, RowCounts> received_;

@@ -31,6 +31,10 @@ struct StageLedger {
     std::map<std::pair<ShardId, FrameNo>, std::set<Bytes>> outputs;
     // By shard, slotsSince and frame.
     std::map<std::tuple<ShardId, Epoch, FrameNo>, std::set<std::uint64_t>> digests;
+    // The last frame of each shard in the sink's file: after a sync, and after a crash.
+    std::set<std::map<ShardId, FrameNo>> commits;
+    std::set<std::map<ShardId, FrameNo>> tornFiles;
+    std::map<std::uint64_t, Offset> views;  // digests of the first view, and the input read then
 };
 
 }  // namespace foreshard::sim

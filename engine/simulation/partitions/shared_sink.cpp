@@ -84,6 +84,7 @@ void SharedSink::catchUp(std::uint32_t partition, const OutputBatch& batch)
 void SharedSink::add(BytesView packed)
 {
     using enum TopicJob::SinkRows;
+    wasWritten_ = true;
     OutputUnpacker rows(packed);
     for (OutputRow row; rows.next(row);) {
         std::vector<Cell>& cells = row.cells;

@@ -18,6 +18,7 @@ public:
     // As a worker fills an added sink: takes the batch unless the table has it.
     void catchUp(std::uint32_t partition, const OutputBatch& batch);
     const RowCounts& rows() const { return rows_; }
+    bool wasWritten() const { return wasWritten_; }
 
 private:
     static constexpr std::uint64_t kStream = 1;  // as in SimEngine::nodeOptions()
@@ -34,6 +35,7 @@ private:
     TopicJob::SinkRows kind_;
     std::map<std::uint32_t, Progress> progress_;
     RowCounts rows_;
+    bool wasWritten_ = false;
 };
 
 }  // namespace foreshard::sim

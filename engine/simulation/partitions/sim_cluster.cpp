@@ -112,6 +112,8 @@ std::string SimCluster::checkResults()
     std::string wrong;
     for (const std::size_t sink : sinksOf(context_.roster)) {
         wrong = firstDifference(context_.sinks[sink].rows(), context_.job.outputs);
+        if (context_.sinks[sink].wasWritten() && isAlwaysEmpty(context_.job.text))
+            wrong = " has had a row that was never true";
         if (!wrong.empty()) return "sink " + std::to_string(sink) + wrong;
     }
     RowCounts rows;
