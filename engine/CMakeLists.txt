@@ -7,7 +7,7 @@ set(FORESHARD_ENGINE_FOLDERS
         storage/history storage/journal storage/spill
     connectors/broker connectors/broker/logs connectors/drivers connectors/encoding
         connectors/expression connectors/format connectors/repository connectors/repository/copies
-        connectors/sink
+        connectors/parquet connectors/sink
         connectors/sink/real connectors/source connectors/postgres
     query/compiled
         query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar

@@ -1,7 +1,8 @@
-# What is installed where, and the three Debian packages made of it:
+# What is installed where, and the four Debian packages made of it:
 #   foreshard             the headless program
 #   foreshard-console     the desktop console, with the engine inside
 #   foreshard-predictor   LibTorch plug-in and model; nearly all of the weight, so a package of its own
+#   foreshard-parquet     the Parquet module, with Apache Arrow's libraries
 # `./dev package` builds them. Component names are lower case here, upper case in CPack's variables.
 
 find_program(GZIP_PROGRAM gzip REQUIRED)
@@ -94,6 +95,16 @@ if(TARGET foreshard_predictor)
     fs_install_documents(predictor foreshard-predictor)
 endif()
 
+if(TARGET foreshard_parquet)
+    list(APPEND components parquet)
+    install(TARGETS foreshard_parquet LIBRARY DESTINATION lib/foreshard COMPONENT parquet)
+    file(GLOB libraries ${CMAKE_BINARY_DIR}/arrow/lib*.so.*)
+    install(FILES ${libraries} DESTINATION lib/foreshard COMPONENT parquet)
+    install(DIRECTORY ${CMAKE_BINARY_DIR}/arrow/licenses/
+        DESTINATION share/doc/foreshard-parquet/arrow COMPONENT parquet)
+    fs_install_documents(parquet foreshard-parquet)
+endif()
+
 if(FORESHARD_BUILD_TESTS)
     find_program(DESKTOP_FILE_VALIDATE desktop-file-validate)
     if(DESKTOP_FILE_VALIDATE)
@@ -146,7 +157,7 @@ set(CPACK_DEBIAN_ENGINE_PACKAGE_NAME foreshard)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_DEPENDS tzdata)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_RECOMMENDS foreshard-predictor)
-set(CPACK_DEBIAN_ENGINE_PACKAGE_SUGGESTS "foreshard-console, nats-server")
+set(CPACK_DEBIAN_ENGINE_PACKAGE_SUGGESTS "foreshard-console, foreshard-parquet, nats-server")
 set(CPACK_DEBIAN_ENGINE_DESCRIPTION "stream processing engine with predictive sharding
 Foreshard partitions a data stream into shards by predicted load, gives each
 shard its own checkpoint interval, and moves running shards between nodes
@@ -173,5 +184,12 @@ set(CPACK_DEBIAN_PREDICTOR_PACKAGE_ENHANCES "foreshard, foreshard-console")
 set(CPACK_DEBIAN_PREDICTOR_DESCRIPTION "load predictor for Foreshard stream processing
 This package contains Foreshard's trained load forecast model and the LibTorch
 plug-in that runs it. Without it, the engine relies on measured load only.")
+
+set(CPACK_DEBIAN_PARQUET_PACKAGE_NAME foreshard-parquet)
+set(CPACK_DEBIAN_PARQUET_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_PARQUET_PACKAGE_ENHANCES "foreshard, foreshard-console")
+set(CPACK_DEBIAN_PARQUET_DESCRIPTION "Parquet support for Foreshard stream processing
+This package lets Foreshard read and write Parquet files. It contains the Arrow
+and Parquet libraries that the Apache Software Foundation has built.")
 
 include(CPack)

@@ -22,6 +22,7 @@
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/connectors/parquet/parquet_library.h"
 #include "engine/job/migration/migration.h"
 #include "engine/common/env/real/directory_owner.h"
 #include "engine/common/env/real/lock_probe.h"
@@ -80,6 +81,10 @@ Status tryFirstRows(const StreamSchema& schema)
     constexpr std::size_t kBytes = 64U << 10U;
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
     std::error_code unknown;
+    if (!columnarSources(schema).empty()) {
+        FS_TRY_STATUS(parquetLibrary());
+        return {};
+    }
     if (sourceOfKind(schema, SourceKind::kServer) || sourceOfKind(schema, SourceKind::kPushed))
         return {};
     if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))

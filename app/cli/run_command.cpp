@@ -319,6 +319,19 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
     return kExitRowLimit;
 }
 
+// Returns the exit code, which is `code` unless closing fails.
+int closeEngine(EngineHost& host, int code)
+{
+    // The engine is stuck, and closing it would hang, too. Nothing is lost by leaving.
+    const Status outcome = host.outcome();
+    if (!outcome.ok() && outcome.error().code == Errc::kTimeout) leaveAtOnce(code);
+    // Everything durable is closed now; a model that never ends must not keep the process.
+    const bool isIdle = host.close();
+    if (outcome.ok() && !host.outcome().ok()) code = reportError(host.outcome().error());
+    if (!isIdle) leaveAtOnce(code);
+    return code;
+}
+
 // A file can be opened again from its start; a pipe, a terminal or a socket cannot.
 std::string noRestartReason(const std::string& source)
 {
@@ -443,12 +456,7 @@ int run(RunFlags& flags)
     errors->conclude();
     int code = conclude(host, flags, predictor);
     if (code == failureExitCode() && flags.rejectLimit.wasExceeded()) code = kExitRowLimit;
-    // The engine is stuck, and closing it would hang, too. Nothing is lost by leaving.
-    const Status outcome = host.outcome();
-    if (!outcome.ok() && outcome.error().code == Errc::kTimeout) leaveAtOnce(code);
-    // Everything durable is closed now; a model that never ends must not keep the process.
-    if (!host.close()) leaveAtOnce(code);
-    return code;
+    return closeEngine(host, code);
 }
 
 // How many of them may not count.

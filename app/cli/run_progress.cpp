@@ -13,7 +13,7 @@ namespace foreshard {
 RunProgress::Goal RunProgress::goalOf(const std::string& source)
 {
     const Result<SourceUri> uri = parseSourceUri(source);
-    if (!uri.ok()) return {};
+    if (!uri.ok() || uri->isColumnar()) return {};
     std::error_code unknown;
     if (uri->kind == SourceKind::kFile && std::filesystem::is_regular_file(uri->path, unknown)) {
         const std::uintmax_t bytes = std::filesystem::file_size(uri->path, unknown);

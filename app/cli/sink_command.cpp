@@ -39,6 +39,10 @@ struct SinkFlags {
 Result<SinkUri> targetOf(const std::string& text)
 {
     FS_TRY(SinkUri uri, resolveSinkUri(text));
+    if (uri.kind == SinkUri::Kind::kFolder)
+        return Error{Errc::kInvalid,
+                     "--out " + uri.uri + ": only the job knows its column types: make it the "
+                                          "job's --sink"};
     if (uri.kind != SinkUri::Kind::kNull && uri.kind != SinkUri::Kind::kZmq) return uri;
     return Error{
         Errc::kInvalid,
@@ -214,7 +218,8 @@ void addResinkCommand(CLI::App& app, int& exitCode)
               "data directory; no engine may be running on it")
         ->required();
     addOption(*command,
-              "--sink jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
+              "--sink jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS|"
+              "parquet:DIR",
               options->sink,
               "as in `run`; required for a server or rotation; a different sink permanently "
               "replaces the previous one");

@@ -7,6 +7,7 @@
 #include "engine/common/model/job_traits.h"
 #include "engine/common/base/crc32c.h"
 #include "engine/connectors/drivers/sinks.h"
+#include "engine/job/directory/sink_check.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/job/directory/member_binding.h"
@@ -255,6 +256,10 @@ bool EngineHost::close()
         sealDirectory(options_.control.dataDirectory, boxes.syncEvery.count() > 0,
                       options_.control.log, done && shrinks ? options_.compressOn : nullptr,
                       !boxes.compress);
+    }
+    if (directory_.lock && done) {
+        const Status published = publishSinks(sinkSettingsOf(options_));
+        if (!published.ok()) stateChanged(EngineState::kFailed, &published.error());
     }
     directory_.lock.reset();
     // The model comes last: nothing else depends on it.

@@ -114,6 +114,7 @@ public:
 
     // For the worker of a cluster.
     Network& partsNetwork() { return edgeEnv_->network; }
+    const EngineHostOptions& settings() const { return options_; }
     NodeJob nodeJob() const;
     void withControl(std::function<void(ControlDriver&)> work)
     {

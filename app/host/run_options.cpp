@@ -279,7 +279,8 @@ Status chooseSinks(const RunWords& words, EngineHostOptions& options)
             if (other.mode != sink.mode)
                 return refuse("the sinks of a job share one mode: give each the same mode=");
             const bool hasFile =
-                sink.kind == SinkUri::Kind::kFile || other.kind == SinkUri::Kind::kFile;
+                sink.kind == SinkUri::Kind::kFile || other.kind == SinkUri::Kind::kFile
+                || sink.kind == SinkUri::Kind::kFolder;
             if (isSameSink(other.uri, sink.uri)
                 || (hasFile && isSameSink("csv:" + other.target, "csv:" + sink.target)))
                 return refuse("another sink has the same file, table or topic: rename one");

@@ -72,7 +72,8 @@ private:
 
     Status clear(const EngineHostOptions& options, const SinkUri& sink) const
     {
-        if (sink.kind == SinkKind::kDatabase) return clearPart(options, sink, port_.partition);
+        if (sink.kind == SinkKind::kDatabase || sink.kind == SinkKind::kFolder)
+            return clearPart(options, sink, port_.partition);
         if (sink.kind != SinkKind::kFile) return {};
         // Earlier generations may have had more files.
         for (std::uint32_t i = port_.partition; i < PartitionShare::kCountMax;
@@ -90,7 +91,7 @@ private:
         FS_TRY(const std::uint64_t found, streamInSink(port_.disk, options.edge.schema, own));
         if (found != old) return {};
         if (own.partition != 0)
-            return Error{Errc::kBusy, "partition 0 has not emptied the table yet"};
+            return Error{Errc::kBusy, "partition 0 has not emptied the sink yet"};
         std::unique_ptr<Store> rewrite;
         // A table is left to a stream that nothing writes, so that a replaced worker which arrives
         // here late cannot delete its successor's rows. A file has a lock.

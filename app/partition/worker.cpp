@@ -24,6 +24,7 @@
 #include "engine/common/env/real/worker_pool.h"
 #include "engine/common/wire/partition_codec.h"
 #include "engine/common/wire/senders.h"
+#include "engine/job/directory/sink_check.h"
 
 #include <sys/socket.h>
 #include <thread>
@@ -108,6 +109,8 @@ public:
         outbox_.sendNow({WorkerMessage::Kind::kSummary,
                          {},
                          encode(summarizeWorker(engine.snapshot(), node_->id()))});
+        if (const Status published = publishSinks(sinkSettingsOf(engine.settings())); !published)
+            machine_.log(LogLevel::kWarning, published.error().message);
         ::_exit(0);
     }
 

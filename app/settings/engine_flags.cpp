@@ -16,7 +16,9 @@ void addStreamOptions(CLI::App& command, RunWords& words)
 {
     CLI::Option* source =
         addOption(
-            command, "--source csv:FILE|jsonl:FILE|json:FILE|lines:FILE|-|zmq:ENDPOINT|synth:NAME",
+            command,
+            "--source csv:FILE|jsonl:FILE|json:FILE|lines:FILE|parquet:FILE|-|"
+            "zmq:ENDPOINT|synth:NAME",
             words.moreSources,
             "the input. FILE may be compressed, a folder, 'logs/*.csv', or - (standard input). "
             "zmq: receives from `foreshard produce`. synth:NAME?rate=R&count=N&seed=S generates "
@@ -249,7 +251,7 @@ void addEngineOptions(CLI::App& command, RunWords& words)
     addOption(command,
               "--sink "
               "null:|jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS|"
-              "zmq:ENDPOINT",
+              "parquet:DIR|zmq:ENDPOINT",
               words.sinks,
               "the output (null:), with ?mode=committed (default) or ?mode=immediate; repeatable")
         ->allow_extra_args(false);

@@ -2,7 +2,9 @@
 
 #include "app/sql/database_tables.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/job/directory/format_detection.h"
+#include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/table_options.h"
@@ -22,10 +24,66 @@ Error notInferred(const std::string& cause)
                                 + ": declare them, as in CREATE TABLE t (id BIGINT, name TEXT)"};
 }
 
+sql::DataType sqlTypeOf(const ParquetColumn& column)
+{
+    using sql::TypeKind;
+    switch (column.kind) {
+        case ParquetKind::kBoolean:
+            return {TypeKind::kBoolean};
+        case ParquetKind::kInteger:
+            return {TypeKind::kBigint};
+        case ParquetKind::kUnsigned:
+            return sql::decimalType(20, 0);
+        case ParquetKind::kFloat:
+        case ParquetKind::kDouble:
+            return {TypeKind::kDouble};
+        case ParquetKind::kDate:
+            return {TypeKind::kDate};
+        case ParquetKind::kInstant:
+            return sql::preciseType(TypeKind::kTimestamp);
+        case ParquetKind::kLocalTime:
+            return {TypeKind::kTimestamp, sql::kMicrosScale, sql::TypeForm::kLocal};
+        case ParquetKind::kTimeOfDay:
+            return sql::preciseType(TypeKind::kTime);
+        case ParquetKind::kDuration:
+            return sql::preciseType(TypeKind::kInterval);
+        case ParquetKind::kDecimal:
+            return sql::decimalType(column.precision - column.scale, std::max(0, column.scale));
+        case ParquetKind::kBytes:
+            return {TypeKind::kBytes};
+        case ParquetKind::kUuid:
+            return {TypeKind::kText, 0, sql::TypeForm::kUuid};
+        case ParquetKind::kList:
+            return {TypeKind::kJson, 0, sql::TypeForm::kArray};
+        case ParquetKind::kJson:
+        case ParquetKind::kStruct:
+        case ParquetKind::kMap:
+            return {TypeKind::kJson};
+        case ParquetKind::kText:
+        case ParquetKind::kNull:
+        case ParquetKind::kUnsupported:
+            break;
+    }
+    return {TypeKind::kText};
+}
+
+Result<InspectedTable> inspectParquet(const std::string& uri)
+{
+    FS_TRY(ParquetDataset dataset, ParquetDataset::open(uri));
+    const Result<ParquetColumns> columns = dataset.schema();
+    if (!columns.ok() && columns.error().code == Errc::kNotFound)
+        return notInferred("no file matches " + uri);
+    if (!columns.ok()) return columns.error();
+    InspectedTable table;
+    for (const ParquetColumn& column : *columns)
+        table.inferred.columns.push_back({column.name, sqlTypeOf(column)});
+    return table;
+}
+
 // `declared` is empty if the columns are to be inferred.
 Result<InspectedTable> inspectFiles(sql::Options options, const sql::Fields& declared)
 {
-    constexpr char kNoFile[] = "it is not a CSV or JSON file";
+    constexpr char kNoFile[] = "it is not a CSV, JSON or Parquet file";
     if (options.contains("connector") && !options["connector"].starts_with("file"))
         return notInferred(kNoFile);
     std::erase_if(options, [](const auto& option) { return option.first.starts_with("cache_"); });
@@ -34,6 +92,7 @@ Result<InspectedTable> inspectFiles(sql::Options options, const sql::Fields& dec
     if (!uri.ok() || uri->kind != SourceKind::kFile || uri->format == RecordFormatKind::kLines
         || uri->path == "-")
         return notInferred(kNoFile);
+    if (uri->isColumnar()) return declared.empty() ? inspectParquet(source.uri) : InspectedTable{};
     FS_TRY(const Dialect dialect, sql::dialectOfWords(source.options));
     FS_TRY(const auto pieces, piecesOfFiles(uri->path, dialect.encoding,
                                             declared.empty() ? kInferenceBytes : kDetectionBytes,

@@ -38,6 +38,7 @@ Status expandVariables(std::string& value)
 // Where the option's value names a file; npos if it does not.
 std::size_t pathStart(const std::string& name, const std::string& value)
 {
+    if (value.starts_with("s3://")) return std::string::npos;
     if (name == "path" || name == "settings") return 0;
     if (name == "uri" && locationOfUri(value) == ConnectorLocation::kPath)
         return value.find(':') + 1;
@@ -95,7 +96,8 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
         FS_TRY(sources.emplace_back(), sql::sourceOfTable(table.options));
         FS_TRY(const SourceUri uri, parseSourceUri(sources.back().uri));
         table.readsConnectJson =
-            uri.format == RecordFormatKind::kJsonl || uri.format == RecordFormatKind::kJson;
+            !uri.isColumnar()
+            && (uri.format == RecordFormatKind::kJsonl || uri.format == RecordFormatKind::kJson);
         const InspectedTable found =
             table.isInferred ? inferred.at(table.options) : inspectTable(table);
         for (const std::string& word : found.forms.words)

@@ -110,6 +110,16 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
                 and given["Credential"] == "/".join(["tester"] + scope) and needed <= set(names)
                 and self.headers["x-amz-security-token"] == "to+ken=")
 
+    def entry(self, key):
+        return f"<Key>{key}</Key>"
+
+    def put_object(self, key, body):
+        self.server.objects[key] = body
+        self.answer(200)
+
+    def get_object(self, key, body):
+        self.answer(200, body)
+
     def page(self, query):
         behind = query.get("continuation-token", "+/=&")[4:]
         keys = sorted(key for key in list(self.server.objects)
@@ -119,7 +129,7 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
             if keys != some else ""
         return (f"<ListBucketResult><KeyCount>{len(some)}</KeyCount>"
                 f"<IsTruncated>{str(keys != some).lower()}</IsTruncated>{more}"
-                + "".join(f"<Contents><Key>{key}</Key></Contents>" for key in some)
+                + "".join(f"<Contents>{self.entry(key)}</Contents>" for key in some)
                 + "</ListBucketResult>").encode()
 
     def do_GET(self):
@@ -137,15 +147,14 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
         elif bucket != "bucket":
             self.refuse(404, "NoSuchBucket")
         elif self.command == "PUT":
-            objects[key] = body
-            self.answer(200)
+            self.put_object(key, body)
         elif self.command == "DELETE":
             objects.pop(key, None)
             self.answer(204)
         elif not key and query["list-type"] == "2":
             self.answer(200, self.page(query))
         elif key in objects:
-            self.answer(200, objects[key])
+            self.get_object(key, objects[key])
         else:
             self.refuse(404, "NoSuchKey")
 

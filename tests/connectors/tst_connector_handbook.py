@@ -13,7 +13,7 @@ class ConnectorHandbook(ProgramTest):
         pages += [ROOT / "docs/operating/monitoring.md", ROOT / "docs/operating/resink.md"]
         for page in pages:
             commands = "".join(text for language, text in blocks(page) if language == "sh")
-            has_its_test = re.search(r"\$(ADDRESS|BROKERS|NATS|PG|TOKEN)\b", commands)
+            has_its_test = re.search(r"\$(ADDRESS|BROKERS|NATS|PG|TOKEN)\b|'parquet'", commands)
             if not has_its_test:
                 with self.subTest(page.name):
                     run_page(self, page)

@@ -295,7 +295,7 @@ void BadInputTest::flags_unknownOrSenseless_areRefused_data()
     row("--routing random", "--routing");
     row("--rate -1", "--rate");
     row("--operator median", "median");
-    row("--sink parquet:out", "sink parquet:");  // what follows may be a password
+    row("--sink iceberg:out", "sink iceberg:");  // what follows may be a password
     row("--durability maybe", "--durability");
     row("--durability interval:0", "--durability");
     row("--drill earthquake:100", "--drill");

@@ -8,6 +8,10 @@
 #include "engine/common/model/more_values.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
+#include "engine/common/wire/output_codec.h"
+#include "engine/connectors/parquet/output_columns.h"
+#include "engine/connectors/parquet/staging_log.h"
+#include "engine/connectors/source/source_file.h"
 #include "tests/fuzz/fuzz_target.h"
 #include "tests/fuzz/memory_rig.h"
 #include "tests/support/frame_builder.h"
@@ -341,6 +345,28 @@ std::vector<Bytes> stateSeeds()
     return seeds;
 }
 
+// The input is the body of an entry. Its rows go into a column of each type.
+void runStaging(BytesView input)
+{
+    const Bytes file = sealSourceFile(StagingEntry::kMagic, input);
+    const Result<StagingEntry> entry = StagingEntry::decode(file);
+    if (!entry.ok()) return;
+    FS_CHECK(entry->encode() == file);
+    for (int kind = 0; kind <= static_cast<int>(ParquetKind::kBytes); ++kind) {
+        const OutputSchema schema{true, {{"k"}, {"v", static_cast<ParquetKind>(kind)}}, {0}, {1}};
+        static_cast<void>(OutputColumns().add(schema, entry->packedRows).ok());
+    }
+}
+
+std::vector<Bytes> stagingSeeds()
+{
+    OutputPacker rows;
+    for (const Cell& cell : {Cell(ExactNumber{5}), Cell(EventTime{7}), Cell(BytesView("10:00"))})
+        rows.add(0, "key", {cell});
+    const Bytes file = StagingEntry{{.progress = "p"}, rows.take()}.encode();
+    return {Bytes(*openSourceFile(StagingEntry::kMagic, file, "the seed"))};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> storeTargets()
@@ -360,6 +386,7 @@ std::vector<FuzzTarget> storeTargets()
          }},
         {"box", runBox, [] { return std::vector<Bytes>{payloads(boxFrames())}; }},
         {"segment-index", runIndex, indexSeeds},
+        {"parquet-staging", runStaging, stagingSeeds},
         {"state", runState, stateSeeds},
     };
 }

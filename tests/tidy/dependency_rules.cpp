@@ -145,6 +145,7 @@ const std::vector<LibraryHome>& libraryHomes()
         {"libpq", {"libpq"}, {"engine/connectors/sink/real/", "engine/connectors/postgres/"}},
         {"libpg_query", {"pg_query"}, {"engine/query/sql/syntax.cpp"}},
         {"RocksDB", {"rocksdb/"}, {"engine/storage/spill/rocksdb_tables.cpp"}},
+        {"Apache Arrow", {"arrow/", "parquet/"}, {"engine/connectors/parquet/arrow/"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/query/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/common/wire/", "tests/engine/common/wire/"}},
         {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},
@@ -153,6 +154,7 @@ const std::vector<LibraryHome>& libraryHomes()
           "latch>", "barrier>", "pthread.h>"},
          {"engine/common/env/real/", "engine/common/env/zmq/", "engine/connectors/broker/",
           "engine/cluster/etcd/", "engine/connectors/repository/",
+          "engine/connectors/parquet/parquet_store.cpp",
           "engine/connectors/sink/real/", "engine/job/directory/resink.cpp", "engine/query/lookup/",
           "engine/connectors/drivers/", "engine/connectors/postgres/", "app/", "tests/"}},
         {"files",
@@ -160,6 +162,8 @@ const std::vector<LibraryHome>& libraryHomes()
          {"engine/common/env/real/", "engine/common/env/zmq/", "engine/forecast/predict/torch/",
           "engine/query/operator/plugin_code.cpp", "engine/connectors/broker/broker_address.cpp",
           "engine/query/lookup/csv_table.cpp", "engine/connectors/sink/real/file_publisher.cpp",
+          "engine/connectors/parquet/parquet_address.cpp",
+          "engine/connectors/repository/local_file_storage.cpp",
           "engine/connectors/repository/folder_store.cpp", "engine/job/migration/migration.cpp",
           "engine/connectors/drivers/", "engine/job/directory/", "app/", "tests/",
           "resources/examples/"}},
@@ -319,6 +323,7 @@ void checkPurity(const Files& files, Found& found)
                               "engine/forecast/predict/torch/", "engine/connectors/broker/",
                               "engine/cluster/replica/", "engine/connectors/repository/",
                               "engine/connectors/drivers/", "engine/connectors/sink/real/",
+                              "engine/connectors/parquet/",
                               "engine/connectors/postgres/", "engine/query/lookup/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {

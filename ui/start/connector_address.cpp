@@ -57,7 +57,7 @@ ConnectorAddress splitAddress(ConnectorRole role, QString uri)
     address.place = uri.section(u':', 1);
     const Connector* connector = connectorOf(uri.toStdString(), role);
     if (role == ConnectorRole::kSource && connector != nullptr
-        && connector->source->kind == SourceKind::kFile)
+        && connector->source->kind == SourceKind::kFile && !connector->source->isColumnar)
         address.format = uri.section(u':', 0, 0);
     if (uri.isEmpty() || uri == u"null:" || !address.format.isEmpty()) return address;
     for (const ConnectorKind& kind : connectorKinds(role)) {

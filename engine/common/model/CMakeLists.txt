@@ -9,6 +9,7 @@ fs_add_module(engine_model
         connectors/file_connector.cpp
         connectors/kafka_connector.cpp
         connectors/nats_connector.cpp
+        connectors/parquet_connector.cpp
         connectors/postgres_connector.cpp
         connectors/registry.cpp
         connectors/shared_options.cpp

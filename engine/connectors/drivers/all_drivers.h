@@ -6,6 +6,7 @@ namespace foreshard {
 
 ConnectorDriver blackholeDriver();
 ConnectorDriver fileDriver();
+ConnectorDriver parquetDriver();
 ConnectorDriver stdinDriver();
 ConnectorDriver sqliteDriver();
 ConnectorDriver postgresDriver();

@@ -14,6 +14,7 @@ const ConnectorDriver& driverOf(const Connector& connector)
         {"postgres", postgresDriver()},   {"kafka", kafkaDriver()},
         {"nats", natsDriver()},           {"zmq", zmqDriver()},
         {"synth", synthDriver()},         {"postgres-cdc", postgresCdcDriver()},
+        {"parquet", parquetDriver()},     {"parquet+s3", parquetDriver()},
     };
     const auto found = kDrivers.find(connector.name);
     FS_CHECK(found != kDrivers.end());

@@ -13,8 +13,8 @@ struct SourceFunctions {
     // Null: the address must not change.
     bool (*isSameInput)(const std::string& stored, const std::string& wanted) = nullptr;
 
-    // The rest is for SourceKind::kServer. openSource() reads the other kinds through Env, so that
-    // they can be simulated.
+    // The rest is for SourceKind::kServer and columnar files. openSource() reads the other kinds
+    // through Env, so that they can be simulated.
     Status (*check)(const std::string& uri) = nullptr;
     Result<std::string> (*publicName)(const std::string& uri) = nullptr;
     // An address with the same rows whose reader leaves no state on the server.
@@ -42,6 +42,9 @@ struct SinkFunctions {
     // For SinkKind::kFile.
     Result<std::unique_ptr<SinkTarget>> (*open)(Env& env, const TargetOptions& options,
                                                 SinkTarget::Events events) = nullptr;
+    // For SinkKind::kFolder.
+    Status (*publish)(const SinkUri& uri, const OutputLayout& layout) = nullptr;
+    bool (*feeds)(const SinkUri& uri, const SourceUri& source) = nullptr;
 };
 
 struct ConnectorDriver {

@@ -3,9 +3,6 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/posix_file_tree.h"
 #include "engine/common/env/real/worker_pool.h"
-#include "engine/common/model/byte_size.h"
-#include "engine/common/model/event_time.h"
-#include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/parameters.h"
 #include "engine/connectors/sink/file_target.h"
@@ -37,22 +34,6 @@ Result<SourceSample> testFiles(const std::string& text)
     }
     FS_TRY_STATUS(PosixDisk().openInput(first));
     return SourceSample{first};
-}
-
-Result<Rotation> rotationOf(const SinkUri& uri)
-{
-    Rotation rotation;
-    if (!uri.parameters.contains("rotate")) return rotation;
-    for (const std::string_view limit : splitAt(uri.parameters.at("rotate"), ',')) {
-        if (const auto bytes = parseByteSize(limit).value_or(0); bytes > 0 && rotation.bytes == 0)
-            rotation.bytes = bytes;
-        else if (const auto ms = parseSpanMs(limit).value_or(0); ms > 0 && rotation.ageMs == 0)
-            rotation.ageMs = ms;
-        else
-            return invalidSinkOption("rotate=",
-                                     "a size like 100MB, a time like 1h, or both: 100MB,1h");
-    }
-    return rotation;
 }
 
 Result<std::string> compressedSuffixOf(const SinkUri& uri)

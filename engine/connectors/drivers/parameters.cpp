@@ -1,10 +1,31 @@
 #include "engine/connectors/drivers/parameters.h"
 
+#include "engine/common/model/byte_size.h"
+#include "engine/common/model/event_time.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/sink/file_target.h"
+
 namespace foreshard {
 
 Error invalidSinkOption(const std::string& what, const std::string& wanted)
 {
     return {Errc::kInvalid, "the sink's " + what + " is invalid: use " + wanted};
+}
+
+Result<Rotation> rotationOf(const SinkUri& uri)
+{
+    Rotation rotation;
+    if (!uri.parameters.contains("rotate")) return rotation;
+    for (const std::string_view limit : splitAt(uri.parameters.at("rotate"), ',')) {
+        if (const auto bytes = parseByteSize(limit).value_or(0); bytes > 0 && rotation.bytes == 0)
+            rotation.bytes = bytes;
+        else if (const auto ms = parseSpanMs(limit).value_or(0); ms > 0 && rotation.ageMs == 0)
+            rotation.ageMs = ms;
+        else
+            return invalidSinkOption("rotate=",
+                                     "a size like 100MB, a time like 1h, or both: 100MB,1h");
+    }
+    return rotation;
 }
 
 bool isSinkName(const std::string& name, const std::string& more)

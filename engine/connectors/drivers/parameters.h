@@ -6,6 +6,10 @@ namespace foreshard {
 
 Error invalidSinkOption(const std::string& what, const std::string& wanted);
 
+struct Rotation;
+// Of the parameter rotate=.
+Result<Rotation> rotationOf(const SinkUri& uri);
+
 // Whether `name` is not empty and has only lower-case letters, digits, _ and `more`.
 bool isSinkName(const std::string& name, const std::string& more = {});
 

@@ -28,7 +28,8 @@ bool isOnDisk(const SinkUri& uri) { return uri.connector().location == Connector
 
 bool hasStore(const SinkUri& uri)
 {
-    return uri.kind == SinkKind::kDatabase || uri.kind == SinkKind::kBroker;
+    return uri.kind == SinkKind::kDatabase || uri.kind == SinkKind::kBroker
+           || uri.kind == SinkKind::kFolder;
 }
 
 bool holdsResults(const SinkUri& uri)
@@ -40,7 +41,7 @@ Result<std::uint64_t> testSink(Disk& disk, const SinkUri& uri, const OutputLayou
 {
     namespace fs = std::filesystem;
     std::error_code unknown;
-    if (isOnDisk(uri)
+    if (isOnDisk(uri) && uri.kind != SinkKind::kFolder
         && !fs::is_directory(fs::absolute(uri.target, unknown).parent_path(), unknown))
         return Error{Errc::kNotFound, "its folder is missing: create it"};
     return sinkFunctionsOf(uri).test(disk, uri, layout);
@@ -84,6 +85,19 @@ Result<std::string> previewSink(Disk& disk, const SinkUri& uri, const OutputLayo
                         + " bytes) and any files rotated from it";
     }
     return deletions.empty() ? deletions : "rewriting sink " + uri.uri + ' ' + deletions;
+}
+
+Status publishSink(const SinkUri& uri, const OutputLayout& layout)
+{
+    const auto publish = sinkFunctionsOf(uri).publish;
+    return publish != nullptr ? publish(uri, layout) : Status{};
+}
+
+bool feedsSource(const SinkUri& uri, const std::string& source)
+{
+    const auto feeds = sinkFunctionsOf(uri).feeds;
+    const Result<SourceUri> parsed = parseSourceUri(source);
+    return feeds != nullptr && parsed.ok() && feeds(uri, *parsed);
 }
 
 Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env& env,

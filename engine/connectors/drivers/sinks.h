@@ -17,7 +17,7 @@ Result<SinkUri> resolveSinkUri(const std::string& text);
 
 // Whether `target` is a path.
 bool isOnDisk(const SinkUri& uri);
-// Whether the sink is a database or a broker.
+// Whether the sink is a database, a broker or a folder.
 bool hasStore(const SinkUri& uri);
 // Whether the sink has tables of current results instead of every output.
 bool holdsResults(const SinkUri& uri);
@@ -39,6 +39,11 @@ Result<std::unique_ptr<Store>> makeStore(const SinkUri& uri, const OutputLayout&
 // REQUIRES: a database, and partition 0 comes first.
 Result<std::unique_ptr<Store>> makeRewritingStore(const SinkUri& uri, const OutputLayout& layout,
                                                   std::unique_ptr<Store>& rewrite);
+
+// Makes the rows visible that a sink has committed but holds back to fill its files. Blocks.
+Status publishSink(const SinkUri& uri, const OutputLayout& layout);
+// Whether `source` would read the files in the sink's folder.
+bool feedsSource(const SinkUri& uri, const std::string& source);
 
 struct TargetOptions {
     SinkUri uri;                                   // resolved; neither null: nor zmq:

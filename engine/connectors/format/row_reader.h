@@ -41,10 +41,11 @@ public:
     // Both steps, for rows whose ends are known: `text` is the rows of `cuts`, joined.
     void read(BytesView text, std::span<const RowCut> cuts, SourcePosition& position,
               ParsedBatch& out);
+    // Fills in one record from its raw bytes, and counts it.
+    void readSlowRow(std::size_t row, bool rowStart, ParsedBatch& out);
 
 private:
     void choosePaths(const RowBlock& block, const RecordColumns& records);
-    void readSlowRow(std::size_t row, bool rowStart, ParsedBatch& out);
     void parseFields(RecordView& record, ParsedBatch& out);
 
     std::unique_ptr<RecordFormat> format_;

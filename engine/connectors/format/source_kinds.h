@@ -22,4 +22,13 @@ inline std::optional<SourceUri> sourceOfKind(const StreamSchema& schema, SourceK
     return std::nullopt;
 }
 
+inline std::vector<std::size_t> columnarSources(const StreamSchema& schema)
+{
+    std::vector<std::size_t> sources;
+    for (std::size_t i = 0; i == 0 || i < schema.sources.size(); ++i)
+        if (const auto uri = parseSourceUri(sourceText(schema, i)); uri.ok() && uri->isColumnar())
+            sources.push_back(i);
+    return sources;
+}
+
 }  // namespace foreshard

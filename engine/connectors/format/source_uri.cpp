@@ -110,6 +110,22 @@ SourceUri parseServer(std::string_view rest, SourceUri out)
     return out;
 }
 
+// In the path, ? is a wildcard.
+Result<SourceUri> parseColumnar(const std::string& uri, std::string_view rest, SourceUri out)
+{
+    const std::size_t question = rest.rfind('?');
+    const bool hasQuery = rest.find('=', question) < rest.find('/', question);
+    out.format = RecordFormatKind::kJsonl;
+    out.path = hasQuery ? rest.substr(0, question) : rest;
+    if (out.path.empty()) return invalid(uri, "the path is missing");
+    if (hasQuery && !parseParameters(rest.substr(question + 1), out.parameters))
+        return invalid(uri, "parameters must be unique name=value pairs, joined by &");
+    for (const auto& [name, value] : out.parameters)
+        if (!out.connector->source->hasOption(name))
+            return invalid(withoutLogin(uri), "unknown parameter '" + name + "'", "remove it");
+    return out;
+}
+
 Result<SourceUri> parseSynth(const std::string& uri, std::string_view rest, SourceUri out)
 {
     const std::size_t question = rest.find('?');
@@ -160,6 +176,7 @@ Result<SourceUri> parseSourceUri(const std::string& uri)
         case SourceKind::kFile:
             break;
     }
+    if (out.isColumnar()) return parseColumnar(uri, rest, std::move(out));
     const auto format = formatOf(uri.substr(0, colon));
     FS_CHECK(format.has_value());
     if (rest.empty()) return invalid(uri, "the file name is missing");

@@ -23,6 +23,8 @@ struct SourceUri {
     std::string name;  // synth: which stream
     std::map<std::string, std::string> parameters;  // behind the question mark
     const Connector* connector = nullptr;
+
+    bool isColumnar() const { return connector != nullptr && connector->source->isColumnar; }
 };
 
 // The address of any connector that has a source. Each may end in ?NAME=VALUE&...

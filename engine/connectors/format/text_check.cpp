@@ -134,7 +134,9 @@ Status checkText(BytesView head, RecordFormatKind format)
     if (head.starts_with("BZh") && head.find("1AY&SY") == 4)
         return notText("bzip2 data", "bzcat FILE", format);
     if (startsColumnar(head, "PAR1"))
-        return notText("a Parquet file", "YOUR-CONVERTER FILE", format);
+        return Error{Errc::kInvalid,
+                     "the source cannot be read as text: it is a Parquet file: use --source "
+                     "parquet:FILE, or format = 'parquet' in SQL"};
     if (startsColumnar(head, "ORC")) return notText("an ORC file", "YOUR-CONVERTER FILE", format);
     if (const std::string name = wideEncodingOf(head); !name.empty()) {
         return notText(name + " text", "iconv -f " + name + " -t UTF-8 FILE", format);

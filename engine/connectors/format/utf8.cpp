@@ -52,6 +52,17 @@ bool isUtf8(BytesView text)
     return true;
 }
 
+Bytes withValidUtf8(BytesView text)
+{
+    Bytes valid;
+    for (std::size_t at = 0; at < text.size();) {
+        const std::size_t length = sequenceLength(text, at);
+        valid += length == 0 ? "\xEF\xBF\xBD" : text.substr(at, length);
+        at += std::max<std::size_t>(1, length);
+    }
+    return valid;
+}
+
 bool isPlainAscii(BytesView text)
 {
     while (text.size() >= sizeof(std::uint64_t)) {

@@ -6,6 +6,8 @@ namespace foreshard {
 
 // Eight bytes at a time through ASCII.
 bool isUtf8(BytesView text);
+// Replaces each invalid byte by U+FFFD.
+Bytes withValidUtf8(BytesView text);
 // Nothing but ASCII, and no NUL?
 bool isPlainAscii(BytesView text);
 

@@ -1,5 +1,5 @@
 #pragma once
-// The parts of an s3: URI. Pure; internal to this folder.
+// The parts of an s3: URI. Pure.
 #include "engine/common/base/result.h"
 
 #include <string>

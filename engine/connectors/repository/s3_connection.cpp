@@ -103,6 +103,14 @@ S3Connection::S3Connection(S3Address address, std::shared_ptr<S3CredentialSource
 {
 }
 
+Status S3Connection::prepare()
+{
+    FS_TRY_STATUS(S3CredentialSource::check());
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
+        return Error{Errc::kIo, "libcurl cannot start: check its installation"};
+    return {};
+}
+
 Error S3Connection::refusal(const std::string& request, const S3Reply& reply)
 {
     return s3Refusal(request, reply, S3CredentialSource::isRenewable());
@@ -118,6 +126,7 @@ Result<S3Reply> S3Connection::send(const S3Call& call)
         {call.method, address_.host, call.path, call.query, address_.region, timeNow(), hash},
         keys);
     lines.emplace_back("Expect:");  // saves a round trip
+    if (!call.header.empty()) lines.push_back(call.header);
     Handle<curl_slist, curl_slist_free_all> headers;
     for (const std::string& line : lines) {
         curl_slist* const head = curl_slist_append(headers.get(), line.c_str());

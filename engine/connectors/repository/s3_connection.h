@@ -19,6 +19,7 @@ struct S3Call {
     std::string path;
     std::string query = {};  // encoded, and sorted by name
     Pieces payload = {};
+    std::string header = {};  // a further one, which is not signed
 };
 
 class S3Connection {
@@ -26,6 +27,8 @@ public:
     S3Connection(S3Address address, std::shared_ptr<S3CredentialSource> credentials,
                  const std::atomic<bool>& ending);
 
+    // Call this before the first request. kInvalid: no credentials are configured.
+    static Status prepare();
     // Succeeds if a complete reply arrived, whatever its status.
     Result<S3Reply> send(const S3Call& call);
     static Error refusal(const std::string& request, const S3Reply& reply);

@@ -12,8 +12,14 @@ namespace {
 
 std::string unescaped(std::string_view xml)
 {
-    static constexpr std::array<std::pair<std::string_view, char>, 5> kEntities = {
-        {{"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}, {"&apos;", '\''}}};
+    static constexpr std::array<std::pair<std::string_view, char>, 7> kEntities = {
+        {{"&amp;", '&'},
+         {"&lt;", '<'},
+         {"&gt;", '>'},
+         {"&quot;", '"'},
+         {"&apos;", '\''},
+         {"&#34;", '"'},
+         {"&#39;", '\''}}};
     std::string text;
     while (!xml.empty()) {
         const auto* entity = std::find_if(kEntities.begin(), kEntities.end(), [xml](const auto& e) {

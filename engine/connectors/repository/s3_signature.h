@@ -1,5 +1,5 @@
 #pragma once
-// AWS Signature Version 4, for S3. Pure; internal to this folder. libcurl's own does not put a
+// AWS Signature Version 4, for S3. Pure. libcurl's own does not put a
 // query into its canonical form before 8.3.
 #include "engine/common/base/bytes.h"
 

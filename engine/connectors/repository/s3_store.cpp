@@ -8,7 +8,6 @@
 namespace foreshard {
 namespace {
 
-constexpr std::size_t kSinglePutBytesMax = 64U << 20U;
 constexpr std::size_t kPagesMax = 4096;  // of 1000 names, usually
 
 // A bucket that is missing, or a proxy in between, says 404 too.
@@ -35,7 +34,7 @@ public:
     Status put(const std::string& name, const Pieces& data) override
     {
         const std::string path = address_.path + name;
-        if (sizeOf(data) <= kSinglePutBytesMax) {
+        if (sizeOf(data) <= S3Upload::kSinglePutBytesMax) {
             FS_TRY(const S3Reply reply, connection_.send({"PUT", path, "", data}));
             return reply.succeeded() ? Status{} : S3Connection::refusal("PUT", reply);
         }
@@ -113,9 +112,7 @@ private:
 
 Result<MakeStore> s3Store(S3Address address, const std::string& cluster)
 {
-    FS_TRY_STATUS(S3CredentialSource::check());
-    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-        return Error{Errc::kIo, "libcurl cannot start: check its installation"};
+    FS_TRY_STATUS(S3Connection::prepare());
     address.path += cluster + "/";
     const auto credentials = std::make_shared<S3CredentialSource>();
     return MakeStore([address, credentials](const std::atomic<bool>& ending) {

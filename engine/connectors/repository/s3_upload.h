@@ -11,6 +11,8 @@ namespace foreshard {
 
 class S3Upload {
 public:
+    static constexpr std::size_t kSinglePutBytesMax = 64U << 20U;
+
     S3Upload(S3Connection& connection, std::string path)
         : connection_(connection), path_(std::move(path))
     {

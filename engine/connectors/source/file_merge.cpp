@@ -12,11 +12,11 @@ FileMark::Unmerged nextRowToRead(const FileMark& mark)
 }  // namespace
 
 FileMerge::FileMerge(const SourceRequest& request, const TimeCheck& check, FileLedger& ledger,
-                     FileShelf& shelf)
+                     CloseFile close)
     : help_(request.help),
       check_(check),
       ledger_(ledger),
-      shelf_(shelf),
+      close_(std::move(close)),
       latestMs_(request.resumeAt.latestMs),
       merge_(*this, TimeMerge::Kind::kFiles, latestMs_),
       finishAtEnd_(request.finishAtEnd),
@@ -107,7 +107,7 @@ bool FileMerge::rewindInput(std::uint64_t input)
     FileMark& mark = ledger_.change(input);
     if (mark.missing) return false;
     mark.unmerged->buffered = mark.finished = false;
-    shelf_.close(input);
+    close_(input);
     return true;
 }
 

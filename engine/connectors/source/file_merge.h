@@ -11,10 +11,11 @@ class FileMerge final : private MergeInputs {
 public:
     // Reads a file and moves its mark. The rows' `firstByte` need not be set.
     using ReadFile = std::function<Result<Rows>(FileLedger::Number, std::size_t bytesMax)>;
+    using CloseFile = std::function<void(FileLedger::Number)>;
 
-    // `ledger` and `shelf` outlive it.
+    // `ledger` outlives it.
     FileMerge(const SourceRequest& request, const TimeCheck& check, FileLedger& ledger,
-              FileShelf& shelf);
+              CloseFile close);
 
     // The file may have unread rows.
     void wake(FileLedger::Number number);
@@ -41,7 +42,7 @@ private:
     SourceHelp help_;
     TimeCheck check_;
     FileLedger& ledger_;
-    FileShelf& shelf_;
+    CloseFile close_;
     std::int64_t latestMs_;  // of the stream
     TimeMerge merge_;
     const ReadFile* readFile_ = nullptr;    // during read()

@@ -20,6 +20,13 @@ bool FilePattern::matches(const std::string& path) const
     return many ? ::fnmatch(name.c_str(), own.c_str(), FNM_PERIOD) == 0 : own == name;
 }
 
+bool namesManyFiles(FileTree& tree, const SourceUri& uri)
+{
+    if (!uri.isColumnar()) return FilePattern::of(tree, uri.path).many;
+    return uri.connector->location != ConnectorLocation::kPath
+           || tree.kindOf(uri.path) != FileTree::Kind::kFile;
+}
+
 std::string fileNameOf(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 
 std::string uncompressedPath(const std::string& path)

@@ -1,6 +1,7 @@
 #pragma once
 // Which files a path or a pattern means, and what rotation does to their names.
 #include "engine/common/env/file_tree.h"
+#include "engine/connectors/format/source_uri.h"
 
 #include <string>
 
@@ -16,6 +17,9 @@ struct FilePattern {
     std::string name;
     bool many = false;
 };
+
+// A folder or a pattern. REQUIRES: SourceKind::kFile.
+bool namesManyFiles(FileTree& tree, const SourceUri& uri);
 
 std::string fileNameOf(const std::string& path);
 // Without ".gz" or ".zst".

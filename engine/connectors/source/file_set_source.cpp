@@ -45,7 +45,7 @@ public:
     {
         position_.hash = 0;
         if (mergesFiles(request.schema, doors_, request.help.only.value_or(0)))
-            merge_.emplace(request, check, ledger_, shelf_);
+            merge_.emplace(request, check, ledger_, [this](Number file) { shelf_.close(file); });
     }
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
@@ -158,11 +158,7 @@ Result<ParsedBatch> FileSetSource::readInTurn(std::size_t bytesMax, std::size_t 
         files.add(number, std::move(*parsed));
     }
     if (files.records() == 0) return ParsedBatch{};
-    ParsedBatch parsed = files.join();
-    FS_TRY(position_.cursor, ledger_.cursor(files.origins().origins.back().number));
-    if (!files.origins().ofRow.empty())
-        position_.cursor = withRowOrigins(position_.cursor, files.origins(), position_.nextOffset);
-    return parsed;
+    return files.join(ledger_, position_);
 }
 
 Result<ParsedBatch> FileSetSource::readMerged(std::size_t bytesMax, std::size_t recordsMax,
@@ -410,7 +406,7 @@ bool mergesFiles(const StreamSchema& schema, const SourceDoors& doors, std::size
     const Result<Job> job = jobOf(schema);
     const Result<SourceUri> uri = parseSourceUri(schema.source);
     return job.ok() && uri.ok() && job->reachMs() > 0 && hasCurrentRules(schema)
-           && uri->kind == SourceKind::kFile && FilePattern::of(*doors.files, uri->path).many;
+           && uri->kind == SourceKind::kFile && namesManyFiles(*doors.files, *uri);
 }
 
 Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& disk,

@@ -268,7 +268,8 @@ bool needsInterleaving(const SourceRequest& request)
     const SourceDoors* const doors = request.help.doors;
     return std::ranges::any_of(request.schema.sources, [&](const NamedSource& source) {
         const Result<SourceUri> uri = parseSourceUri(source.uri);
-        if (!uri.ok() || uri->kind != SourceKind::kFile || uri->path == "-") return true;
+        if (!uri.ok() || uri->kind != SourceKind::kFile || uri->path == "-" || uri->isColumnar())
+            return true;
         return doors != nullptr && doors->files
                && (doors->files->kindOf(uri->path) == FileTree::Kind::kOther
                    || isFileSet({request.schema, {}, 0, false, request.help}, *uri));

@@ -35,7 +35,16 @@ bool JoinedFiles::isFull(std::size_t bytesMax) const
     return bytes_ >= bytesMax || (!parts_.empty() && !parts_.back().deferred.empty());
 }
 
-ParsedBatch JoinedFiles::join()
+Result<ParsedBatch> JoinedFiles::join(FileLedger& ledger, SourcePosition& position)
+{
+    ParsedBatch parsed = joinParts();
+    FS_TRY(position.cursor, ledger.cursor(origins_.origins.back().number));
+    if (!origins_.ofRow.empty())
+        position.cursor = withRowOrigins(position.cursor, origins_, position.nextOffset);
+    return parsed;
+}
+
+ParsedBatch JoinedFiles::joinParts()
 {
     FS_CHECK(!parts_.empty());
     if (parts_.size() == 1) return std::move(parts_.front());
@@ -57,6 +66,7 @@ ParsedBatch JoinedFiles::join()
         origins_.ofRow.resize(picks.size(), index);
         out.lines.insert(out.lines.end(), part.lines.begin(), part.lines.end());
         out.pieces.insert(out.pieces.end(), part.pieces.begin(), part.pieces.end());
+        out.borrowed.insert(out.borrowed.end(), part.borrowed.begin(), part.borrowed.end());
         out.arena.join(std::move(part.arena));
         columns.push_back(&part.records);
     }

@@ -78,7 +78,7 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
         return Error{Errc::kInvalid,
                      "invalid rate: it is not a number of records per second: use a positive "
                      "number, or 0 for no limit"};
-    const SourceRequest request{schema, resumeAt, ratePerSecond, finishAtEnd, help};
+    const SourceRequest request{schema, resumeAt, ratePerSecond, finishAtEnd, help, &disk};
     if (help.doors != nullptr && help.doors->openInstead) return help.doors->openInstead(request);
     if (auto empty = openEmptyShare(request)) return empty;
     if (!schema.sources.empty() && !help.only)
@@ -87,7 +87,7 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
                    : openMerged(schema, disk, resumeAt, ratePerSecond, finishAtEnd, help);
     const std::string& name = help.only ? schema.sources.at(*help.only).uri : schema.source;
     FS_TRY(const SourceUri uri, parseSourceUri(name));
-    if (uri.kind == SourceKind::kServer) return openBroker(request);
+    if (uri.kind == SourceKind::kServer || uri.isColumnar()) return openBroker(request);
     std::unique_ptr<Source> source;
     if (uri.kind == SourceKind::kSynth) {
         FS_TRY(const SynthOptions options, synthOptions(uri, schema));

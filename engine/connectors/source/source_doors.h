@@ -19,6 +19,7 @@ struct SourceRequest {
     double ratePerSecond = 0;
     bool finishAtEnd = false;
     SourceHelp help;
+    Disk* disk = nullptr;
 };
 
 enum class FileOrder : std::uint8_t {
@@ -31,7 +32,7 @@ template <>
 inline constexpr std::array kNames<FileOrder> = {"name", "time", "found", "event-time"};
 
 struct SourceDoors {
-    // For SourceKind::kServer; see connectSources().
+    // For SourceKind::kServer and columnar files; see connectSources().
     std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openBroker;
     // In place of the stream's own source, which stays where it is; may be empty.
     std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openInstead = {};

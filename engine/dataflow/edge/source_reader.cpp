@@ -83,6 +83,8 @@ SourceReader::Read SourceReader::read(Instant now)
         }
         if (!taken.ok()) read.status = taken.error().during("take a batch");
         read.bytes = batch->after.byte - std::exchange(byte_, batch->after.byte);
+        // Rows that only refer to a file have one byte each.
+        if (read.bytes == batch->parsed.records.size()) read.bytes += batch->parsed.letBytes;
     }
     read.batch = std::move(*batch);
     return read;

@@ -70,6 +70,8 @@ public:
         return catalog_.framesOfBatches(0, UINT64_MAX);
     }
     Result<Frame> read(const FrameEntry& frame) const;
+    Disk& disk() const { return *disk_; }
+    const DataDirectory& directory() const { return dataDirectory_; }
     std::string pathOf(const FramePlace& place) const;
 
 private:

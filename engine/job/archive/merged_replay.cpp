@@ -57,6 +57,7 @@ Result<bool> hasUnreadFile(const ReplayRequest& request, const FileLedger& ledge
 {
     if (request.files == nullptr) return false;
     FS_TRY(const SourceUri uri, parseSourceUri(request.wanted.source));
+    if (uri.isColumnar()) return true;  // only its driver can list the files
     const FilePattern pattern = FilePattern::of(*request.files, uri.path);
     FS_TRY(const FileTree::Listing listing, request.files->list(pattern.folders));
     std::set<FileId> known;
@@ -191,8 +192,9 @@ Result<MergeInputs::Rows> MergedReplay::readInput(std::uint64_t input, std::size
     const auto& [origin, records] = batch->byOrigin.at(input);
     const std::size_t first = track.row;
     if (first == 0) track.origin = origin;
+    // A row that only refers to a file has one byte, but takes more memory.
     for (std::size_t bytes = 0; track.row < records.size() && bytes < bytesMax; ++track.row)
-        bytes += records[track.row].raw.size();
+        bytes += records[track.row].raw.size() == 1 ? 64 : records[track.row].raw.size();
     Rows rows;
     rows.parsed.origin = origin.name;
     FS_TRY_STATUS(rows_.parse(std::span(records).subspan(first, track.row - first), track.origin,

@@ -1,5 +1,6 @@
 #include "engine/job/archive/rejects.h"
 
+#include "engine/job/archive/referenced_rows.h"
 #include "engine/job/archive/stored_batch.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/source_kinds.h"
@@ -40,6 +41,7 @@ private:
     std::vector<std::pair<Offset, Offset>> notable_;  // ranges with headers and rejected rows
     std::map<Offset, Offset> retried_;
     std::map<std::uint64_t, Memory> memory_;
+    ReferencedRows referenced_{archive_, schema_};
 };
 
 Status RejectWalk::survey()
@@ -94,6 +96,14 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
             row.lines += lineFeeds(lineOf(records[next]));
         if (const auto at = retried_.find(record.offset); at != retried_.end())
             row.retriedAt = at->second;
+        Result<Bytes> text = Bytes();
+        if (referenced_.isReference(record)) {
+            text = referenced_.text(record.source, {origin.number, origin.name, before});
+            if (text.ok())
+                row.record.raw = *text;
+            else
+                row.unreadable = text.error();
+        }
         FS_TRY_STATUS(visit(row));
     }
     return {};
@@ -120,6 +130,15 @@ Status forRejectedRows(const Archive& archive, const StreamSchema& schema,
 {
     const auto isRejected = [](const RecordView& record) { return isFault(record.reason); };
     return forSelectedRows(archive, schema, isRejected, visit);
+}
+
+Status forRowsBetween(const Archive& archive, const StreamSchema& schema, Offset from, Offset to,
+                      const std::function<Status(const RejectedRow&)>& visit)
+{
+    const auto isWithin = [=](const RecordView& one) {
+        return one.offset >= from && one.offset < to;
+    };
+    return forSelectedRows(archive, schema, isWithin, visit);
 }
 
 Status forLateRows(const Archive& archive, const StreamSchema& schema,

@@ -12,12 +12,17 @@ struct RejectedRow {
     bool rowStart = true;             // false: a further piece of a line over the limit
     BytesView header;                 // of its csv file, unless retention has removed that
     std::optional<Offset> retriedAt;  // it was fed again, and is this record
+    std::optional<Error> unreadable = {};  // the Parquet file that the record refers to
 };
 
 // By offset, as far as retention has left them. The views hold for the call. Errors as
 // Archive::rebuild(), and those of `visit`.
 Status forRejectedRows(const Archive& archive, const StreamSchema& schema,
                        const std::function<Status(const RejectedRow&)>& visit);
+
+// The same for all records in [from, to).
+Status forRowsBetween(const Archive& archive, const StreamSchema& schema, Offset from, Offset to,
+                      const std::function<Status(const RejectedRow&)>& visit);
 
 // The same for the data records that an operator counted as late.
 Status forLateRows(const Archive& archive, const StreamSchema& schema,

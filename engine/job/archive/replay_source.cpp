@@ -86,7 +86,8 @@ Result<Source::Batch> OrderedReplay::read(std::size_t bytesMax, Instant now)
     batch.timesChecked = rows_.mixesPartitions();
     RowOrigins origins;
     // Small batches are joined.
-    for (const std::uint64_t before = bytes_; bytes_ - before <= bytesMax / 4;) {
+    for (const std::uint64_t before = bytes_;
+         bytes_ - before + batch.parsed.letBytes <= bytesMax / 4;) {
         FS_TRY(const StoredBatch stored, rows_.nextBatch(frames_));
         if (stored.records.empty()) break;
         const std::size_t pieces = batch.parsed.pieces.size();

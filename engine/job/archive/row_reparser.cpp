@@ -114,6 +114,8 @@ Status RowReparser::parseWholeRows(std::span<const RecordView> rows, const RowOr
                                    ParsedBatch& out)
 {
     const std::size_t source = rows.front().source;
+    if (referenced_.isReference(rows.front()))
+        return referenced_.parse(source, origin, rows.size(), out);
     const Bytes& header = headers_.try_emplace(origin.number, request_.messageHeader).first->second;
     if (header.empty() && hasHeader_.at(source)) return parseWithHeader(rows, origin, out);
     if (parsers_.size() > kCachedParsersMax) parsers_.clear();

@@ -3,6 +3,7 @@
 #include "engine/connectors/format/record_parser.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/source_cursors.h"
+#include "engine/job/archive/referenced_rows.h"
 #include "engine/job/archive/replay_source.h"
 #include "engine/job/archive/source_heads.h"
 #include "engine/job/archive/stored_batch.h"
@@ -51,6 +52,7 @@ private:
     ReplayRequest request_;
     std::vector<const SourceDescriptor*> sources_;
     SourceHeads heads_;
+    ReferencedRows referenced_{request_.archive, request_.wanted};
     std::vector<bool> hasHeader_;             // by source
     std::map<std::uint64_t, Bytes> headers_;  // by origin
     // By source and header.

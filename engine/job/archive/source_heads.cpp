@@ -41,15 +41,22 @@ bool fitsFingerprint(const ReplayRequest& request, BytesView text)
 
 }  // namespace
 
+Result<FileLedger> newestLedger(const Archive& archive, const StreamSchema& schema,
+                                std::size_t source)
+{
+    FileLedger ledger(archive.disk(), archive.directory(), source);
+    FS_TRY(const Frame last, archive.read(*archive.lastFrame()));
+    Bytes cursor = last.header.sourceAfter.cursor;
+    if (!schema.sources.empty()) cursor = positionOfSource(cursor, source).cursor;
+    if (!cursor.empty()) FS_TRY_STATUS(ledger.load(cursor));
+    return ledger;
+}
+
 Result<const FileLedger*> SourceHeads::ledgerOf(const ReplayRequest& request, std::size_t source)
 {
-    const auto [entry, isNew] = ledgers_.try_emplace(source, request.disk, request.data, source);
-    if (!isNew) return &entry->second;
-    FS_TRY(const Frame last, request.archive.read(*request.archive.lastFrame()));
-    Bytes cursor = last.header.sourceAfter.cursor;
-    if (!request.stored.sources.empty()) cursor = positionOfSource(cursor, source).cursor;
-    if (!cursor.empty()) FS_TRY_STATUS(entry->second.load(cursor));
-    return &entry->second;
+    if (ledgers_.contains(source)) return &ledgers_.at(source);
+    FS_TRY(FileLedger ledger, newestLedger(request.archive, request.stored, source));
+    return &ledgers_.emplace(source, std::move(ledger)).first->second;
 }
 
 Result<Bytes> SourceHeads::read(const ReplayRequest& request, const RowOrigin& origin,

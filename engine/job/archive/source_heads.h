@@ -7,6 +7,10 @@
 
 namespace foreshard {
 
+// Empty for a single text file. REQUIRES: the archive has a frame.
+Result<FileLedger> newestLedger(const Archive& archive, const StreamSchema& schema,
+                                std::size_t source);
+
 class SourceHeads {
 public:
     // kGap: the beginning no longer exists.

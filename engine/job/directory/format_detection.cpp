@@ -61,7 +61,8 @@ Result<DetectedForms> sampleSource(const StreamSchema& schema, std::size_t sourc
 {
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     FS_TRY(const SourceUri uri, parseSourceUri(own.source));
-    if (uri.kind != SourceKind::kFile || uri.format == RecordFormatKind::kLines || uri.path == "-")
+    if (uri.kind != SourceKind::kFile || uri.format == RecordFormatKind::kLines || uri.path == "-"
+        || uri.isColumnar())
         return DetectedForms{};
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     FS_TRY(const Bytes text, sampleOfFiles(uri.path, dialect.encoding, kSampleBytes));

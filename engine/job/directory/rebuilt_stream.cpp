@@ -1,12 +1,38 @@
 #include "engine/job/directory/rebuilt_stream.h"
 
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/job/archive/proof_range.h"
+#include "engine/job/archive/referenced_rows.h"
+#include "engine/job/archive/rejects.h"
 #include "engine/job/directory/source_guard.h"
 #include "engine/common/env/real/posix_disk.h"
 
 #include <utility>
 
 namespace foreshard {
+namespace {
+
+// As Archive::rebuild(), but with the rows that records only refer to.
+Status readWholeRows(const Archive& archive, const RebuildWish& wish,
+                     const std::function<Status(const RecordView&)>& write, WorkCount& work)
+{
+    const Result<StreamSchema> schema = schemaOf(archive.disk(), archive.directory());
+    if (!schema.ok() || columnarSources(*schema).empty())
+        return archive.rebuild(wish.from, wish.to, write, &work);
+    const ReferencedRows rows(archive, *schema);
+    const auto check = [&](const RecordView& record) -> Status {
+        if (wish.proof == nullptr || !rows.isReference(record)) return {};
+        return Error{Errc::kUnsupported,
+                     "the rows cannot be proven: the data directory only refers to Parquet files: "
+                     "run `foreshard rebuild` without a proof, or give new jobs copy-rows=true"};
+    };
+    FS_TRY_STATUS(archive.rebuild(wish.from, wish.to, check, &work));
+    return forRowsBetween(archive, *schema, wish.from, wish.to, [&](const RejectedRow& row) {
+        return row.unreadable ? Status(*row.unreadable) : write(row.record);
+    });
+}
+
+}  // namespace
 
 Result<Offset> writeRebuilt(Disk& disk, const DataDirectory& data, const Archive& archive,
                             const RebuildWish& wish, const std::function<Status(BytesView)>& out,
@@ -32,7 +58,7 @@ Result<Offset> writeRebuilt(Disk& disk, const DataDirectory& data, const Archive
         return held.size() >= kBytesAtOnce ? flush() : Status{};
     };
     WorkCount work(watch);
-    const Status read = archive.rebuild(wish.from, wish.to, write, &work);
+    const Status read = readWholeRows(archive, wish, write, work);
     const Status flushed = flush();
     FS_TRY_STATUS(read);
     FS_TRY_STATUS(flushed);

@@ -506,6 +506,8 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
     };
     FS_TRY(const std::uint64_t written, pour(outputs, layout, write));
     FS_TRY_STATUS(commit());
+    write = nullptr;
+    FS_TRY_STATUS(publishSink(uri, layout));
     return written;
 }
 

@@ -31,7 +31,11 @@ Status checkSinkIsWritable(const SinkUri& sink)
 {
     if (!isOnDisk(sink)) return {};
     std::error_code unknown;
-    const auto folder = std::filesystem::absolute(sink.target, unknown).parent_path();
+    const bool isFolder = sink.kind == SinkKind::kFolder;  // which is created with its parents
+    auto folder =
+        std::filesystem::absolute(sink.target + (isFolder ? "/" : ""), unknown).parent_path();
+    while (isFolder && folder.has_relative_path() && !std::filesystem::exists(folder, unknown))
+        folder = folder.parent_path();
     if (::access(folder.c_str(), W_OK) == 0
         && (isNewSinkFile(sink) || ::access(sink.target.c_str(), W_OK) == 0))
         return {};
@@ -45,7 +49,7 @@ Status checkIntact(Disk& disk, const SinkSettings& settings, const SinkUri& sink
 {
     FS_TRY(SinkOutput rows, sinkOutputOf(settings.schema, sink.output));
     rows.layout.byShard = settings.routing == RoutingMode::kClass;
-    if (sink.kind == SinkKind::kDatabase) {
+    if (sink.kind == SinkKind::kDatabase || sink.kind == SinkKind::kFolder) {
         FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, rows.layout));
         FS_TRY_STATUS(store->connect());
         FS_TRY(const std::string text, store->read());
@@ -70,6 +74,18 @@ Status checkNewSinks(Disk& disk, const SinkSettings& settings)
 {
     for (const SinkUri& sink : settings.sinks)
         if (hasStore(sink)) FS_TRY_STATUS(previewForJob(disk, settings, sink, {}));
+    return {};
+}
+
+Status publishSinks(const SinkSettings& settings)
+{
+    for (const SinkUri& sink : settings.sinks) {
+        if (sink.kind != SinkKind::kFolder) continue;
+        FS_TRY(const SinkOutput rows, sinkOutputOf(settings.schema, sink.output));
+        FS_TRY_STATUS(
+            publishSink(sink, rows.layout)
+                .during("the last rows of sink " + sink.uri + " wait for the next start"));
+    }
     return {};
 }
 

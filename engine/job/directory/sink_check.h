@@ -22,4 +22,7 @@ Result<bool> checkCatchUp(Disk& disk, const SinkSettings& settings, const SinkUr
 Status rehearseFilling(Disk& disk, const SinkSettings& settings, const DataDirectory& built,
                        const std::vector<std::uint64_t>& numbers);
 
+// publishSink() for each sink of a job that has stopped.
+Status publishSinks(const SinkSettings& settings);
+
 }  // namespace foreshard

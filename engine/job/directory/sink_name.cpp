@@ -32,7 +32,8 @@ Parts partsOf(const std::string& uri)
     const std::size_t begin = uri.find(':') + 1;
     Parts parts{uri.substr(0, begin), uri.substr(begin)};
     const std::size_t end = parts.place.rfind(parts.isBroker() ? '/' : '?');
-    if ((parts.isBroker() || parts.hasTables()) && end != std::string::npos) {
+    if ((parts.isBroker() || parts.hasTables() || parts.is(SinkKind::kFolder))
+        && end != std::string::npos) {
         parts.within = parts.place.substr(end);
         parts.place.resize(end);
     }
@@ -76,7 +77,9 @@ bool isSameSink(const std::string& one, const std::string& other)
 
 std::string sinkWords(const std::string& uri, SinkMode mode)
 {
-    return uri + (partsOf(uri).hasTables() ? "&mode=" : "?mode=") + nameOf(mode);
+    const Parts parts = partsOf(uri);
+    const bool hasQuery = parts.hasTables() || parts.within.starts_with('?');
+    return uri + (hasQuery ? "&mode=" : "?mode=") + nameOf(mode);
 }
 
 Result<std::string> boundSinkWords(Disk& disk, const SinkBinding& binding)

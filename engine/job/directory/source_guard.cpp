@@ -2,6 +2,7 @@
 
 #include "engine/common/env/real/posix_file_tree.h"
 #include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/sink/closed_files.h"
 #include "engine/connectors/source/file_names.h"
@@ -51,6 +52,10 @@ Status refuseTheSource(const StreamSchema& schema, const std::string& path, cons
 
 Status refuseTheSource(const StreamSchema& schema, const SinkUri& sink)
 {
+    for (const std::size_t source : columnarSources(schema))
+        if (feedsSource(sink, sourceText(schema, source)))
+            return Error{Errc::kInvalid, "sink " + sink.uri + " is among the source's files: it "
+                                         "would be read as input: put it in another folder"};
     if (!isOnDisk(sink)) return {};
     FS_TRY_STATUS(refuseTheSource(schema, sink.target, "sink"));
     if (!sink.parameters.contains("rotate")) return {};

@@ -80,13 +80,18 @@ Status TableDefinition::addElements(const Syntax& statement)
     for (const Syntax& element : statement["tableElts"].items)
         FS_TRY_STATUS(element.type == "ColumnDef" ? addColumn(element)
                                                   : addConstraint(element, {}));
-    // The watermark follows instants, so the zone applies even to a local time.
-    for (Field& field : table_.columns)
+    applyZoneToEventTime(table_.columns);
+    return {};
+}
+
+// The watermark follows instants, so the zone applies even to a local time.
+void TableDefinition::applyZoneToEventTime(Fields& columns) const
+{
+    for (Field& field : columns)
         if (field.type.form == TypeForm::kLocal && (!timeZone().empty() || !jobZone_.empty())
             && !watermark_.empty() && watermark_[0].has("fields")
             && sameName(watermark_[0]["fields"].items.back().text, field.name))
             field.type.form = TypeForm::kPlain;
-    return {};
 }
 
 // A declared key replaces that of the catalog, and computed columns come last.
@@ -237,6 +242,7 @@ Result<SourceTable> TableDefinition::open(TableUse use, const CompileOptions& op
     if (table.columns.empty() && options.inferColumns) {
         table.isInferred = true;
         FS_TRY(table.columns, located(at_, options.inferColumns(table.options).during(owner)));
+        applyZoneToEventTime(table.columns);
     }
     if (table.columns.empty())
         return invalidAt(at_, owner + " has no columns: list them with their types");

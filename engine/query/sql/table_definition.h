@@ -25,6 +25,7 @@ private:
     Status chooseEnvelope();
     Status addElements(const Syntax& statement);
     Status addCatalogColumns(const CompileOptions& options);
+    void applyZoneToEventTime(Fields& columns) const;
     Status addColumn(const Syntax& column);
     Status addConstraint(const Syntax& constraint, const Syntax& column);
     Result<Relation> scanOf(SourceTable table, Catalog& catalog) const;

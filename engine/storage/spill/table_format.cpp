@@ -1,12 +1,9 @@
 #include "engine/storage/spill/table_format.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/env/module_entry.h"
 #include "engine/common/wire/little_endian.h"
 
-#include <array>
-#include <climits>
-#include <cstdlib>
-#include <dlfcn.h>
 #include <map>
 
 namespace foreshard {
@@ -83,22 +80,11 @@ public:
 
 Result<const TableFormat*> loadRocksDb()
 {
-    // Once an upgrade has replaced the running program, only the loader knows its folder.
-    std::array<char, PATH_MAX> resolved{};
-    const std::string program =
-        realpath("/proc/self/exe", resolved.data()) != nullptr ? resolved.data() : "$ORIGIN/";
-    const std::string folder = program.substr(0, program.rfind('/'));
-    std::string reasons;
-    for (const char* place : {"", "/../lib/foreshard", "/../bin"}) {
-        const std::string path = folder + place + "/libforeshard_rocksdb.so";
-        void* const module = dlopen(path.c_str(), RTLD_LAZY | RTLD_LOCAL);
-        if (void* const entry = module ? dlsym(module, "foreshardTableFormat1") : nullptr)
-            return reinterpret_cast<const TableFormat* (*)()>(entry)();
-        // NOLINTNEXTLINE(concurrency-mt-unsafe): glibc keeps the message per thread
-        reasons.append(reasons.empty() ? "" : "; ").append(dlerror());
-    }
-    return Error{Errc::kInvalid, "RocksDB, which stores spilled state, cannot be loaded: " + reasons
-                                     + ": install the foreshard package and librocksdb"};
+    auto format = loadModuleEntry<TableFormat>("libforeshard_rocksdb.so", "foreshardTableFormat1");
+    if (format.ok()) return format;
+    return format.error()
+        .during("RocksDB, which stores spilled state, cannot be loaded")
+        .withSuffix(": install the foreshard package and librocksdb");
 }
 
 }  // namespace

@@ -23,20 +23,32 @@ std::string formatOfPath(const std::string& path)
 {
     const std::string extension = extensionOf(path);
     if (path.empty() || extension == "csv" || extension == "tsv") return "csv";
+    if (extension == "parquet") return "parquet";
     return extension == "json" || extension == "jsonl" || extension == "ndjson" ? "json" : "";
+}
+
+std::string chooseFileFormat(TableOptionReader& table, const std::string& path,
+                             const TableOptionReader::Names& formats)
+{
+    if (path.starts_with("s3://")) return table.choose("format", {"parquet"}, "parquet");
+    return table.choose("format", formats, formatOfPath(path));
 }
 
 std::string fileSourceOfTable(TableOptionReader& table)
 {
     const std::string path = table.need("path");
-    return textFormatOfTable(table, formatOfPath(path), extensionOf(path) == "json") + ':' + path;
+    const std::string format = chooseFileFormat(
+        table, path, {"csv", "json", "jsonl", "lines", "debezium-json", "parquet"});
+    if (format == "parquet") return parquetUriOfTable(table, path, ConnectorRole::kSource);
+    return textFormatOfTable(table, format, extensionOf(path) == "json") + ':' + path;
 }
 
 std::string fileSinkOfTable(TableOptionReader& table)
 {
     const std::string path = table.need("path");
-    const bool csv = table.choose("format", {"csv", "json", "jsonl"}, formatOfPath(path)) == "csv";
-    return (csv ? "csv:" : "jsonl:") + path;
+    const std::string format = chooseFileFormat(table, path, {"csv", "json", "jsonl", "parquet"});
+    if (format == "parquet") return parquetUriOfTable(table, path, ConnectorRole::kSink);
+    return (format == "csv" ? "csv:" : "jsonl:") + path;
 }
 
 }  // namespace

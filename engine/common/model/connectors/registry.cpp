@@ -10,9 +10,9 @@ const std::vector<Connector>& allConnectors()
 {
     // In the order in which messages and the console list them.
     static const std::vector<Connector> kAll = {
-        blackholeConnector(), fileConnector(),        stdinConnector(), sqliteConnector(),
-        postgresConnector(),  kafkaConnector(),       natsConnector(),  zmqConnector(),
-        synthConnector(),     postgresCdcConnector(),
+        blackholeConnector(), fileConnector(),  stdinConnector(), sqliteConnector(),
+        postgresConnector(),  kafkaConnector(), natsConnector(),  parquetConnector(),
+        s3ParquetConnector(), zmqConnector(),   synthConnector(), postgresCdcConnector(),
     };
     return kAll;
 }

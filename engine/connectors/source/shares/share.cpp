@@ -70,7 +70,7 @@ bool isDivisible(const std::string& uri, FileTree* files)
     if (parsed->kind == SourceKind::kPushed) return true;
     if (parsed->kind != SourceKind::kFile) return parsed->connector->broker.has_value();
     return files != nullptr && parsed->format != RecordFormatKind::kJson
-           && FilePattern::of(*files, parsed->path).many;
+           && namesManyFiles(*files, *parsed);
 }
 
 std::unique_ptr<Source> openEmptyShare(const SourceRequest& request)

@@ -23,6 +23,8 @@ struct ConnectorExample {
 const std::map<std::string_view, ConnectorExample> kConnectorExamples = {
     {"blackhole", {"null:"}},
     {"file", {"csv:a.csv", {{"path", "a.csv"}}, {{"path", "a.csv"}}}},
+    {"parquet", {"parquet:a"}},
+    {"parquet+s3", {"parquet+s3://bucket/a"}},
     {"stdin", {"-", {{"format", "lines"}}}},
     {"sqlite", {"sqlite:a.db", {}, {{"path", "a.db"}}}},
     {"postgres", {"postgres:host=h?table=totals", {}, {{"url", "host=h"}}}},

@@ -1,0 +1,112 @@
+#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/posix_io.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/connectors/repository/file_storage.h"
+
+#include <cerrno>
+#include <cstdio>
+#include <fcntl.h>
+#include <filesystem>
+#include <set>
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace foreshard {
+namespace {
+
+StoredFile storedFileOf(const std::string& path, const struct stat& info)
+{
+    const std::uint64_t nanos = static_cast<std::uint64_t>(info.st_mtim.tv_sec) * 1'000'000'000
+                                + static_cast<std::uint64_t>(info.st_mtim.tv_nsec);
+    return {path, static_cast<std::uint64_t>(info.st_size), static_cast<std::int64_t>(nanos),
+            nanos ^ info.st_ino << 32U};
+}
+
+Result<bool> writeAndRename(const std::string& temporary, const std::string& path, BytesView bytes)
+{
+    FS_TRY(const UniqueFd fd, openRegular(temporary, O_WRONLY | O_CREAT | O_EXCL, "create"));
+    FS_TRY_STATUS(writeAt(fd.get(), bytes, 0, temporary));
+    FS_TRY_STATUS(syncData(fd.get(), temporary));
+    // NFS has only link(), and some other file systems have only renameat2().
+    const bool isNew =
+        ::renameat2(AT_FDCWD, temporary.c_str(), AT_FDCWD, path.c_str(), RENAME_NOREPLACE) == 0
+        || ((errno == EINVAL || errno == ENOSYS) && ::link(temporary.c_str(), path.c_str()) == 0);
+    if (!isNew && errno != EEXIST) return posixError(errno, "create", path);
+    FS_TRY_STATUS(syncFolder(folderOf(path)));
+    return isNew;
+}
+
+class LocalFileStorage final : public FileStorage {
+public:
+    Result<std::vector<StoredFile>> list(const std::string& prefix, const Filter& filter) override
+    {
+        namespace fs = std::filesystem;
+        std::vector<StoredFile> files;
+        std::set<std::pair<dev_t, ino_t>> visited;  // symbolic links may form a cycle
+        for (std::vector folders{prefix.substr(0, prefix.rfind('/') + 1)}; !folders.empty();) {
+            const std::string folder = std::move(folders.back());
+            folders.pop_back();
+            std::error_code error;
+            for (fs::directory_iterator entry(folder, error);
+                 !error && entry != fs::directory_iterator{}; entry.increment(error)) {
+                const std::string& path = entry->path().native();
+                struct stat info = {};
+                if (!path.starts_with(prefix) || ::stat(path.c_str(), &info) != 0) continue;
+                if (filter && !filter(path, S_ISDIR(info.st_mode))) continue;
+                if (S_ISREG(info.st_mode)) files.push_back(storedFileOf(path, info));
+                if (S_ISDIR(info.st_mode) && visited.emplace(info.st_dev, info.st_ino).second)
+                    folders.push_back(path);
+            }
+            if (error && error.value() != ENOENT) return posixError(error.value(), "list", folder);
+        }
+        return files;
+    }
+
+    Result<Range> read(const std::string& path, std::uint64_t position, std::size_t length) override
+    {
+        FS_TRY(const UniqueFd fd, openRegular(path, O_RDONLY, "open"));
+        struct stat info = {};
+        if (::fstat(fd.get(), &info) != 0) return posixError(errno, "read", path);
+        const StoredFile file = storedFileOf(path, info);
+        FS_TRY(Bytes bytes, readAt(fd.get(), position, std::min(length, file.size), path));
+        return Range{std::move(bytes), file.version};
+    }
+
+    Result<bool> create(const std::string& path, const SharedBytes& content,
+                        const std::string& scratch) override
+    {
+        if (::access(folderOf(path).c_str(), F_OK) != 0)
+            FS_TRY_STATUS(PosixDisk().createDirectories(folderOf(path)));
+        const std::string temporary = scratch + std::to_string(random_.next());
+        Result<bool> created = writeAndRename(temporary, path, content);
+        ::unlink(temporary.c_str());
+        if (created.ok()) return created;
+        // A new writer deletes the temporary files that it finds.
+        const Errc code = created.error().code;
+        const bool mayPass = code == Errc::kNoSpace || code == Errc::kNotFound;
+        return created.error().withCode(mayPass ? Errc::kUnavailable : code);
+    }
+
+    Status remove(const std::vector<std::string>& paths) override
+    {
+        std::set<std::string> folders;
+        for (const std::string& path : paths) {
+            if (::unlink(path.c_str()) == 0)
+                folders.insert(folderOf(path));
+            else if (errno != ENOENT)
+                return posixError(errno, "remove", path);
+        }
+        for (const std::string& folder : folders)
+            FS_TRY_STATUS(syncFolder(folder));
+        return {};
+    }
+
+private:
+    SystemRandom random_;
+};
+
+}  // namespace
+
+std::unique_ptr<FileStorage> localFileStorage() { return std::make_unique<LocalFileStorage>(); }
+
+}  // namespace foreshard
