@@ -9,7 +9,7 @@ set(FORESHARD_ENGINE_FOLDERS
         connectors/expression connectors/format connectors/repository connectors/repository/copies
         connectors/parquet connectors/sink
         connectors/sink/real connectors/source connectors/postgres
-    query/compiled
+    query/adhoc query/compiled
         query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar
         query/pipeline/stage query/pipeline/steps query/pipeline/table query/sql query/state
     forecast/capacity forecast/capacity/forecast forecast/capacity/study forecast/predict

@@ -82,6 +82,9 @@ const FolderTable kConnectors = {
 };
 
 const FolderTable kQuery = {
+    {"query/adhoc",
+     {"common/wire", "query/pipeline", "query/pipeline/operators", "query/pipeline/scalar",
+      "query/pipeline/stage", "query/sql", "query/state"}},
     {"query/compiled",
      {"common/wire", "connectors/format", "query/operator", "query/pipeline",
       "query/pipeline/operators", "query/pipeline/stage", "query/pipeline/table", "query/state"}},

@@ -30,7 +30,7 @@ const std::map<std::string_view, std::vector<std::string_view>> kJobKindHomes = 
     {"makeOperator", {"engine/query/compiled/", "engine/query/operator/"}},
     {"OperatorSet", {"engine/query/compiled/", "engine/query/operator/"}},
     {"CompiledPlan", {"engine/query/compiled/", "engine/query/pipeline/stage/"}},
-    {"EntryLayout", {"engine/query/pipeline/stage/"}},
+    {"EntryLayout", {"engine/query/adhoc/", "engine/query/pipeline/stage/"}},
 };
 
 }  // namespace

@@ -14,7 +14,8 @@ bool isLetter(char c)
 
 class Lexer {
 public:
-    explicit Lexer(std::string_view text) : rest_(text)
+    Lexer(std::string_view text, bool allowsParameters)
+        : rest_(text), allowsParameters_(allowsParameters)
     {
         constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
         if (rest_.starts_with(kByteOrderMark)) rest_.remove_prefix(kByteOrderMark.size());
@@ -85,7 +86,7 @@ private:
         const bool escapes = (first == 'e' || first == 'E') && peek(1) == '\'';
         if (done() || first == ';')
             take(1);
-        else if (first == '$')
+        else if (first == '$' && !(allowsParameters_ && isDigit(peek(1))))
             FS_TRY_STATUS(readDollarQuoted(token));
         else if (escapes || first == '\'' || first == '"' || first == '`')
             FS_TRY_STATUS(readQuoted(token, escapes));
@@ -137,6 +138,7 @@ private:
     {
         token.kind = isLetter(peek())  ? Token::Kind::kWord
                      : isDigit(peek()) ? Token::Kind::kNumber
+                     : peek() == '$'   ? Token::Kind::kParameter
                                        : Token::Kind::kSymbol;
         const char also = token.kind == Token::Kind::kWord ? '$' : '.';
         std::size_t end = 1;
@@ -147,15 +149,17 @@ private:
     }
 
     std::string_view rest_;
+    bool allowsParameters_;
     TextPosition at_{1, 1};
 };
 
 }  // namespace
 
-Status splitStatements(std::string_view text, std::vector<Tokens>& statements)
+Status splitStatements(std::string_view text, std::vector<Tokens>& statements,
+                       bool allowsParameters)
 {
     if (text.size() > kTextBytesMax) return tooLargeAt({1, 1}, "the SQL", kTextBytesMax, "bytes");
-    for (Lexer lexer(text); !lexer.done();) {
+    for (Lexer lexer(text, allowsParameters); !lexer.done();) {
         FS_TRY_STATUS(lexer.readStatement(statements.emplace_back()));
         if (statements.back().size() == 1) statements.pop_back();
     }

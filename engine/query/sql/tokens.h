@@ -10,7 +10,8 @@ struct Token {
         kQuotedName,
         kString,
         kNumber,
-        kSymbol,  // one character
+        kSymbol,     // one character
+        kParameter,  // $1
         kEnd
     };
     Kind kind = Kind::kEnd;
@@ -31,7 +32,8 @@ struct Token {
 using Tokens = std::vector<Token>;
 
 // After an error, `statements` has the tokens before it.
-Status splitStatements(std::string_view text, std::vector<Tokens>& statements);
+Status splitStatements(std::string_view text, std::vector<Tokens>& statements,
+                       bool allowsParameters = false);
 // The token that closes the parenthesis at `open`, or the last one.
 std::size_t closingToken(const Tokens& tokens, std::size_t open);
 std::string inQuotes(const std::string& text, char quote);

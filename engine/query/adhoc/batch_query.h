@@ -1,0 +1,38 @@
+#pragma once
+// BatchQuery runs a SELECT with the operators of jobs, one stage after the other, so that a stage
+// gets only the final rows of its inputs. Unlike LocalRun, it works in bounded portions and can be
+// interrupted. Pure; threads may share it.
+#include "engine/query/adhoc/row_pages.h"
+#include "engine/query/adhoc/wanted_keys.h"
+#include "engine/query/sql/compile_query.h"
+
+namespace foreshard::sql {
+
+class BatchQuery {
+public:
+    struct Source {
+        Output table = {};
+        WantedKeys keys = {};
+        ColumnList used = {};  // by the plan
+    };
+    struct Part;
+    // Gets the bytes in use after each portion of work. An error ends the query.
+    using Watch = std::function<Status(std::size_t bytes)>;
+
+    static Result<BatchQuery> compile(planner::Tokens query, const QueryScope& scope);
+
+    const Plan& plan() const { return query_.plan; }
+    const Fields& columns() const { return columns_; }
+    const std::vector<Source>& sources() const { return sources_; }
+    // Takes the rows of each source. A result row may have further cells after columns().
+    // kInvalid: a value cannot be computed.
+    Result<RowPages> run(std::vector<RowPages> tables, const Watch& watch) const;
+
+private:
+    QueryPlan query_;
+    Fields columns_;
+    std::vector<Source> sources_;
+    std::vector<std::shared_ptr<const Part>> parts_;
+};
+
+}  // namespace foreshard::sql

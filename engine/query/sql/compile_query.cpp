@@ -1,0 +1,150 @@
+#include "engine/query/sql/compile_query.h"
+
+#include "engine/query/sql/bind_expression.h"
+#include "engine/query/sql/bind_query.h"
+#include "engine/query/sql/bind_statement.h"
+
+#include <algorithm>
+
+namespace foreshard::sql {
+namespace planner {
+namespace {
+
+Relation scanOfTable(const Output& table, Catalog& catalog)
+{
+    Relation rows{.order = {table.order}};
+    for (const Field& field : table.columns)
+        rows.columns.push_back({field.name, catalog.graph.addColumn(field), table.name});
+    // buildStages() tells sources apart by their positions.
+    const TextPosition at{1, catalog.entries.size() + 1};
+    rows.node = catalog.graph.add(ScanNode{{table.name, {}, table.columns}, rows.ids()}, {}, at);
+    return rows;
+}
+
+Result<Relation> bindOnlyInput(const Syntax& select, const Syntax& input, Catalog& catalog)
+{
+    FS_TRY_STATUS(bindWith(select["withClause"], catalog));
+    if (input.has("subquery")) return bindQuery(input["subquery"], catalog);
+    FS_TRY(const CatalogEntry* const entry, catalog.find(input["relname"].text, input.at));
+    return entry->rows;
+}
+
+// As in PostgreSQL, a plain selection keeps the order of its view or subquery. Tools rely on that
+// when they wrap a query to limit it.
+void inheritOrder(Syntax& select, Catalog& catalog)
+{
+    if (select.has("sortClause") || select["fromClause"].items.size() != 1) return;
+    const Syntax& input = select["fromClause"].items[0];
+    const std::size_t declared = catalog.entries.size();
+    const Result<Relation> rows = bindOnlyInput(select, input, catalog);
+    catalog.entries.resize(declared);
+    if (!rows.ok() || rows->order.keys.empty()) return;
+    const Syntax& table = input.has("alias") ? input["alias"]["aliasname"] : input["relname"];
+    Syntax sorted = select;
+    Syntax& keys = sorted.items.emplace_back(Syntax{.field = "sortClause"});
+    for (const SortKey& key : rows->order.keys) {
+        Syntax path{.field = "fields"};
+        if (!table.text.starts_with('$')) path.items.push_back({.text = table.text});
+        path.items.push_back({.text = rows->columns[key.column].name});
+        keys.items.emplace_back().items = {
+            {"ColumnRef", "node", "", input.at, {path}},
+            {"", "sortby_dir", key.descending ? "SORTBY_DESC" : "SORTBY_ASC"},
+            {"", "sortby_nulls", key.nullsFirst ? "SORTBY_NULLS_FIRST" : "SORTBY_NULLS_LAST"}};
+    }
+    // An aggregate has lost the sort keys.
+    if (bindQuery(sorted, catalog).ok()) select = std::move(sorted);
+}
+
+// Only a LIMIT after ORDER BY remains, because a top-N needs less memory than a sort.
+Status takeLimits(Syntax& select, Catalog& catalog, QueryPlan& query)
+{
+    const bool isLimited = select.has("limitCount") && !select["limitCount"].has("isnull");
+    if (isLimited && select.has("sortClause")) return {};
+    Relation none;
+    ExpressionBinder constants(catalog, none);
+    FS_TRY(query.limit, isLimited ? constants.bindCount(select["limitCount"]) : query.limit);
+    if (select.has("limitOffset")) {
+        FS_TRY(query.offset, constants.bindCount(select["limitOffset"]));
+    }
+    std::erase_if(select.items, [](const Syntax& part) { return part.field.starts_with("limit"); });
+    return {};
+}
+
+// Appends the sort keys that the select list lacks.
+Result<Relation> bindWithSortKeys(Syntax& select, Catalog& catalog, QueryPlan& query)
+{
+    FS_TRY(Relation rows, bindQuery(select, catalog));
+    query.shownColumns = rows.columns.size();
+    while (!rows.order.isComplete) {
+        const std::size_t found = rows.order.keys.size();
+        Syntax key = select["sortClause"].items.at(found)["node"];
+        const Error refusal = refusedAt(key.at, "this sort key", "add it to the select list");
+        const auto targets = std::ranges::find(select.items, "targetList", &Syntax::field);
+        if (targets == select.items.end()) return refusal;
+        key.field = "val";
+        targets->items.push_back({"ResTarget", "", "", key.at, {key, {"", "name", "$order"}}});
+        FS_TRY(rows, bindQuery(select, catalog));
+        if (rows.order.keys.size() <= found) return refusal;
+    }
+    return rows;
+}
+
+Status addResult(const Relation& rows, TextPosition at, Catalog& catalog)
+{
+    Root root{{.name = "result", .columns = {}, .order = rows.order.keys}, nullptr, {}, at};
+    for (const NamedColumn& column : rows.columns) {
+        DataType type = catalog.graph.field(column.id).type;
+        if (type.kind == TypeKind::kNull) type = {TypeKind::kText};
+        root.output.columns.push_back({column.name, type});
+        root.columns.push_back(catalog.graph.addColumn({column.name, type}));
+    }
+    FS_TRY(root.node, catalog.convert(rows, root.columns, at));
+    catalog.graph.roots.push_back(std::move(root));
+    return {};
+}
+
+Result<QueryPlan> planSelect(Syntax select, Catalog& catalog)
+{
+    if (select.type != "SelectStmt") return refusedAt(select.at, "this statement", "use SELECT");
+    QueryPlan query;
+    inheritOrder(select, catalog);
+    FS_TRY_STATUS(takeLimits(select, catalog, query));
+    FS_TRY(const Relation rows, bindWithSortKeys(select, catalog, query));
+    FS_TRY_STATUS(addResult(rows, select.at, catalog));
+    Graph& graph = catalog.graph;
+    const auto isScan = [](const Node* node) {
+        return std::holds_alternative<ScanNode>(node->operation);
+    };
+    // A plan needs a source, even for constants.
+    if (std::ranges::none_of(graph.sorted(), isScan)) {
+        const Output empty{"$empty", {{"unused", {TypeKind::kBoolean}}}};
+        FS_TRY_STATUS(addResult(scanOfTable(empty, catalog), select.at, catalog));
+    }
+    pushFilters(graph);
+    orderJoins(graph);
+    FS_TRY(const ClockUse clocks, chooseOperators(graph));
+    if (!catalog.arrivals.empty()) return refusedAt(select.at, "proctime() here", "use now()");
+    markNeededColumns(graph, false);
+    FS_TRY(query.plan, buildStages(graph, clocks.reachMs));
+    return query;
+}
+
+}  // namespace
+}  // namespace planner
+
+Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope)
+{
+    const CompileOptions options;
+    planner::Catalog catalog{options};
+    catalog.timeZone = scope.timeZone;
+    for (const Output& table : scope.tables)
+        catalog.entries.push_back({table.name, planner::scanOfTable(table, catalog)});
+    for (const planner::Tokens& tokens : scope.declarations) {
+        FS_TRY(const planner::Syntax declaration, planner::parseStatement(tokens));
+        FS_TRY_STATUS(planner::bindStatement(declaration, catalog));
+    }
+    FS_TRY(planner::Syntax select, planner::parseStatement(std::move(query)));
+    return planner::planSelect(std::move(select), catalog);
+}
+
+}  // namespace foreshard::sql

@@ -1,0 +1,25 @@
+#pragma once
+// Plans one SELECT over tables whose rows are all known, as opposed to a job over streams.
+#include "engine/query/sql/tokens.h"
+
+namespace foreshard::sql {
+
+struct QueryScope {
+    std::vector<Output> tables = {};
+    std::vector<planner::Tokens> declarations = {};  // CREATE VIEW and CREATE FUNCTION
+    std::string timeZone = {};
+};
+
+struct QueryPlan {
+    // The first output is the result. A source that is not in the scope has no rows.
+    Plan plan = {};
+    std::size_t shownColumns = 0;  // the result's further columns are sort keys
+    // To be applied after sorting.
+    std::int64_t offset = 0;
+    std::int64_t limit = INT64_MAX / 2;
+};
+
+// kInvalid or kUnsupported, with a position.
+Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope);
+
+}  // namespace foreshard::sql
