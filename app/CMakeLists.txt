@@ -7,6 +7,8 @@ if(NOT FORESHARD_SANITIZE)
     target_link_libraries(fs_app_allocator INTERFACE PkgConfig::JEMALLOC)
 endif()
 
+add_subdirectory(views)
+add_subdirectory(pgwire)
 fs_compile_quickly()
 add_subdirectory(sql)
 add_subdirectory(host)

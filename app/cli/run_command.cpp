@@ -2,6 +2,7 @@
 // `foreshard explain`: the plan of such a run.
 #include "app/cli/commands.h"
 #include "app/cli/error_lines.h"
+#include "app/cli/pg_listen.h"
 #include "app/cli/predictor_watch.h"
 #include "app/cli/reprocess.h"
 #include "app/cli/run_progress.h"
@@ -52,6 +53,7 @@ struct RunFlags {
     std::string maxLate;
     RowLimit lateLimit;
     std::string metrics;
+    pg::ServerOptions serving;
     std::vector<std::string> drills;
     std::vector<std::string> dialects;  // of all sources
     bool summary = false;
@@ -320,11 +322,13 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
 }
 
 // Returns the exit code, which is `code` unless closing fails.
-int closeEngine(EngineHost& host, int code)
+int closeEngine(ServedEngine& engine, int code)
 {
+    EngineHost& host = *engine.host;
     // The engine is stuck, and closing it would hang, too. Nothing is lost by leaving.
     const Status outcome = host.outcome();
     if (!outcome.ok() && outcome.error().code == Errc::kTimeout) leaveAtOnce(code);
+    engine.server.reset();
     // Everything durable is closed now; a model that never ends must not keep the process.
     const bool isIdle = host.close();
     if (outcome.ok() && !host.outcome().ok()) code = reportError(host.outcome().error());
@@ -441,9 +445,9 @@ int run(RunFlags& flags)
     options->compressOn = [leisure] { return *leisure && waitForSignal(20) == 0; };
     const auto metrics = MetricsServer::listen(flags.metrics);
     if (!metrics.ok()) return reportError(metrics.error());
-    Result<std::unique_ptr<EngineHost>> engine = EngineHost::start(std::move(*options));
+    Result<ServedEngine> engine = startServedEngine(std::move(*options), flags.serving);
     if (!engine.ok()) return reportError(engine.error());
-    EngineHost& host = **engine;
+    EngineHost& host = *engine->host;
     auto monitor = EngineMonitor::start(host, metrics->get());
     std::optional<ScenarioPlayer> scenario;
     if (!flags.words.scenario.empty()) scenario.emplace(host, flags.words.source);
@@ -456,7 +460,7 @@ int run(RunFlags& flags)
     errors->conclude();
     int code = conclude(host, flags, predictor);
     if (code == failureExitCode() && flags.rejectLimit.wasExceeded()) code = kExitRowLimit;
-    return closeEngine(host, code);
+    return closeEngine(*engine, code);
 }
 
 // How many of them may not count.
@@ -495,6 +499,7 @@ void addDoorOptions(CLI::App& command, RunFlags& flags)
     addOption(command, "--metrics ADDRESS:PORT", flags.metrics,
               "serve Prometheus /metrics on this address, e.g. 127.0.0.1:9464");
     addListenOptions(command, flags.words.security);
+    addPgOptions(command, flags.serving);
 }
 
 // A partitioned cluster's directory sets `partitions`, unless the user has.

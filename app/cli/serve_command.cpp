@@ -1,5 +1,6 @@
 // `foreshard serve`: one machine of a cluster, until somebody stops it.
 #include "app/cli/commands.h"
+#include "app/cli/pg_listen.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/elastic_machine.h"
 #include "app/partition/partitioned_host.h"
@@ -19,6 +20,7 @@ namespace {
 struct ServeFlags {
     MachineOptions machine;
     std::string metrics;
+    pg::ServerOptions serving;
     std::string token;
     Machine joining;
     std::uint32_t drainSeconds = 20;
@@ -98,6 +100,8 @@ Status serve(ServeFlags& flags)
     const bool namesWorker = here.ok() && here->roster.partitions != 0;
     options.log = logFor(options.verbose, namesWorker ? flags.worker : std::nullopt);
     if (flags.worker) return runWorker(options, *flags.worker);
+    FS_TRY(std::unique_ptr<pg::Server> server, pg::Server::listen(flags.serving));
+    options.pgServer = server.release();
     options.stopAsked = [asked = std::make_shared<bool>(false)] {
         return *asked = *asked || waitForSignal(0) != 0;
     };
@@ -134,6 +138,7 @@ void addServeCommand(CLI::App& app, int&)
     addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
               "serve /healthz and /readyz on this address, and Prometheus /metrics while this "
               "machine is the leader");
+    addPgOptions(*command, flags->serving);
     addElasticOptions(*command, *flags);
     command
         ->add_option("--protocol", machine.protocol, "for tests: advertise this protocol version")

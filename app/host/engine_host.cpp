@@ -367,6 +367,8 @@ Status EngineHost::startParts()
         members_.push_back({std::move(strand), std::move(env)});
     }
     edgeEnv_ = envOn(*edgeStrand_);
+    if (const auto& wrap = options_.wrapEdgeNetwork)
+        edgeEnv_.reset(new Env{*edgeStrand_, *disk_, wrap(edgeEnv_->network), random_});
     queryEnv_ = envOn(*queryStrand_);
     if (options_.partition == nullptr) {
         FS_TRY_STATUS(startWitness());

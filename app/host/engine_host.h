@@ -62,6 +62,7 @@ struct EngineHostOptions {
     PartitionHooks* partition = nullptr;        // set: the engine runs one partition
     std::vector<std::string> tableNotes;  // SqlJob::notes, for a new data directory
     std::uint64_t stateMemory = 0;              // --state-memory; 0: no limit
+    std::function<Network&(Network&)> wrapEdgeNetwork;  // see ViewFeed::tap(); may be empty
 };
 
 inline SinkSettings sinkSettingsOf(const EngineHostOptions& options)
@@ -110,6 +111,7 @@ public:
                 control.note(severity, code, text);
             });
     }
+    Disk& disk() const { return *disk_; }
     ZmqNetwork& network() { return *network_; }
 
     // For the worker of a cluster.

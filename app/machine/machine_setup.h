@@ -11,12 +11,17 @@
 
 namespace foreshard {
 
+namespace pg {
+class Server;
+}
+
 struct MachineOptions {
     MachineFolder folder;
     std::string bind;       // where it listens for machines; empty: the address in the roster
     std::string listen;     // for clients on other machines; may be empty
     std::string producers;  // where it listens for them; empty: where the source says
     MetricsServer* metrics = nullptr;
+    pg::Server* pgServer = nullptr;
     std::uint32_t protocol = kProtocol;
     bool elastic = false;  // see elastic_machine.h
     Nanos drainTimeout{0};

@@ -42,6 +42,9 @@ std::vector<HelpGroup> jobOptionGroups()
          "--autoscale --autoscale-mode --max-wait --late-share --provisioner --provision-timeout"},
         {"Forecasting", "--predictor --model --capacity-model --model-key"},
         {"Access and monitoring", "--listen --keys --insecure --metrics"},
+        {"PostgreSQL clients",
+         "--pg-listen --pg-users --pg-cert --pg-key --pg-connections --pg-timeout "
+         "--pg-query-memory --pg-view-memory"},
         {"Output", "--summary --report --json --verbose --help"},
         {"Demos and test aids", "--scenario --drill --capacity-clock --provision-delay"},
     };

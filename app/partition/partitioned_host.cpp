@@ -14,6 +14,7 @@
 #include "app/partition/undivided/edge_folder.h"
 #include "app/partition/undivided/undivided_lead.h"
 #include "app/partition/undivided/upgrade_node.h"
+#include "app/partition/view_service.h"
 #include "app/partition/worker_processes.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/membership/succession.h"
@@ -261,6 +262,7 @@ private:
         repairs_->driver.start();
         workers_.reportTo(*machine_, repairs_->driver);
         FS_TRY_STATUS(machine_->start());
+        services_.views = serveViews(options_, now_.roster, machine_->services(), strand_);
         sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !undivided_.is);
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
     }
@@ -370,6 +372,7 @@ private:
     struct {
         std::optional<MachineForecasts> forecasts;
         std::shared_ptr<void> producers;
+        std::shared_ptr<void> views;
         std::optional<LeaderAdmin> admin;
     } services_;
     struct {

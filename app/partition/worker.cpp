@@ -11,6 +11,7 @@
 #include "app/partition/savepoint_service.h"
 #include "app/partition/undivided/cluster_news.h"
 #include "app/partition/undivided/local_log.h"
+#include "app/partition/view_service.h"
 #include "app/partition/worker_advice.h"
 #include "app/partition/worker_forecasts.h"
 #include "app/partition/worker_node.h"
@@ -63,6 +64,7 @@ WorkerServices makeWorkerServices(const WorkerPort& port, WorkerNodes& nodes)
 {
     WorkerServices services;
     services.push_back(makeDetailService(port));
+    services.push_back(makeViewService(port));
     services.push_back(std::make_unique<WorkerForecasts>(port));
     services.push_back(makePredecessorService(port));
     services.push_back(makeJobChangeService(port, copyPartitionHistory));

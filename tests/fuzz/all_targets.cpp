@@ -5,7 +5,8 @@ namespace foreshard::fuzz {
 std::vector<FuzzTarget> allTargets()
 {
     std::vector<FuzzTarget> all = wireTargets();
-    for (const auto& more : {textTargets(), storeTargets(), messageTargets(), stageTargets()})
+    for (const auto& more :
+         {textTargets(), storeTargets(), messageTargets(), stageTargets(), pgwireTargets()})
         all.insert(all.end(), more.begin(), more.end());
     all.push_back(pgoutputTarget());
     return all;

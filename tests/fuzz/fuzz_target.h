@@ -19,6 +19,7 @@ struct FuzzTarget {
     std::vector<Bytes> regressions = {};
 };
 
+std::vector<FuzzTarget> pgwireTargets();  // the messages of PostgreSQL clients
 std::vector<FuzzTarget> wireTargets();   // what comes over the network, and single disk records
 std::vector<FuzzTarget> textTargets();   // what people and their systems write
 std::vector<FuzzTarget> storeTargets();  // whole files of a data directory

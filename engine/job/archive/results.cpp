@@ -318,6 +318,13 @@ public:
                                                          archive_.end())};
     }
 
+    Result<std::unique_ptr<KeyedState>> unitedState()
+    {
+        FS_TRY(ShardStates states, latestStates());
+        unite(states);
+        return std::move(states.front());
+    }
+
 private:
     std::uint32_t stage() const { return stage_; }
     bool closesWindows() const { return stage_ > 0 && request_.query.withOpenWindows; }
@@ -340,12 +347,8 @@ private:
     Status closeOpenWindows(ShardStates& states) const
     {
         unite(states);
-        const auto stateOfStage =
-            [this](std::uint32_t earlier) -> Result<std::unique_ptr<KeyedState>> {
-            FS_TRY(ShardStates own,
-                   QueryRun(request_, archive_, known_, {}, earlier).latestStates());
-            unite(own);
-            return std::move(own.front());
+        const auto stateOfStage = [this](std::uint32_t earlier) {
+            return QueryRun(request_, archive_, known_, {}, earlier).unitedState();
         };
         return request_.job.closeOpenWindows(*states.front(), stage_, stateOfStage);
     }
@@ -522,6 +525,21 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
                                      + ": use --as-of with that offset or an earlier one"};
     }
     return tableOf(disk, dataDirectory, job, archive, known, query, watch);
+}
+
+Result<StageState> readStageState(Disk& disk, const DataDirectory& data, const CompiledJob& job,
+                                  std::uint32_t stage)
+{
+    // A later checkpoint could be ahead of the last batch.
+    FS_TRY(const ControlState known, SingleControlLog::readHistory(disk, data));
+    FS_TRY(const Archive archive, Archive::open(disk, data));
+    FS_TRY(const ControlState later, SingleControlLog::read(disk, data));
+    if (shardsOfStage(known.assignment, stage) != shardsOfStage(later.assignment, stage))
+        return Error{Errc::kStale, "a shard was split while its state was read: try again"};
+    FS_TRY_STATUS(archive.endHolds());
+    FS_TRY(auto state, QueryRun({disk, data, job, {}}, archive, known, {}, stage).unitedState());
+    FS_TRY_STATUS(finishStage(job, *state, stage, archive, known));
+    return StageState{std::move(state), archive.catalog().lastBatch()};
 }
 
 Result<ResultTable> readMergedResults(const std::vector<ResultSource>& sources,

@@ -104,6 +104,15 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
                                 const CompiledJob& job, const ResultQuery& query = {},
                                 const WorkWatch& watch = {});
 
+// The shards of a stage as one state, without its row files. kStale: a running engine has split
+// one of them meanwhile.
+struct StageState {
+    std::unique_ptr<KeyedState> state;
+    std::uint64_t batch = 0;  // the state has exactly the write batches up to this one
+};
+Result<StageState> readStageState(Disk& disk, const DataDirectory& dataDirectory,
+                                  const CompiledJob& job, std::uint32_t stage);
+
 struct ResultSource {
     Disk& disk;
     DataDirectory directory;

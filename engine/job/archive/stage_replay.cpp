@@ -36,4 +36,27 @@ Status replayStage(const CompiledJob& job, KeyedState& state, std::uint32_t stag
     return {};
 }
 
+Status finishStage(const CompiledJob& job, KeyedState& state, std::uint32_t stage,
+                   const Archive& archive, const ControlState& known)
+{
+    const std::set<ShardId> shards = shardsOfStage(known.assignment, stage);
+    const auto floor = [&](ShardId shard) -> FrameNo {
+        if (!shards.contains(shard)) return UINT64_MAX;
+        const CheckpointInfo* const newest = known.checkpoints.newest(shard);
+        return newest == nullptr || newest->n == 0 ? 0 : newest->n - 1;
+    };
+    FrameEntry last;
+    const auto keepLast = [&](const FrameEntry& one) {
+        if (shards.contains(one.shard)
+            && std::pair(one.batch, one.n) > std::pair(last.batch, last.n))
+            last = one;
+    };
+    FS_TRY_STATUS(archive.catalog().forEachFrame(BoxCatalog::withFramesAfter(floor), keepLast));
+    // Retention may have left only an earlier batch, whose mode no longer applies.
+    if (last.n == 0 || last.batch < archive.firstBatch()) return {};
+    FS_TRY(const Frame frame, archive.read(last));
+    job.finishBatch(state, stage, frame.header);
+    return {};
+}
+
 }  // namespace foreshard

@@ -1,6 +1,7 @@
 #pragma once
 // Replays the frames of a pipeline's stage to read its view.
 #include "engine/job/archive/shard_replay.h"
+#include "engine/storage/control_log/control_state.h"
 
 #include <set>
 
@@ -14,5 +15,10 @@ std::set<ShardId> shardsOfStage(const AssignmentState& assignment, std::uint32_t
 Status replayStage(const CompiledJob& job, KeyedState& state, std::uint32_t stage,
                    std::span<const ShardReplay::Pending> frames, const Archive& archive,
                    WorkCount& work);
+
+// Completes the stage's last batch, which a checkpoint may contain with queued rows or due timers.
+// REQUIRES: `state` has all shards and frames of the stage.
+Status finishStage(const CompiledJob& job, KeyedState& state, std::uint32_t stage,
+                   const Archive& archive, const ControlState& known);
 
 }  // namespace foreshard

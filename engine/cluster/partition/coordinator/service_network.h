@@ -3,7 +3,8 @@
 // cluster. Every process has one. A message may be lost, late or doubled. Any thread may call.
 //
 // The sender's machine is proven. Only machines with the role control or predictor can send without
-// a partition; a receiver that expects a partition's owner compares the machine with the table.
+// a partition, except to read views; a receiver that expects a partition's owner compares the
+// machine with the table.
 #include "engine/common/env/env.h"
 #include "engine/common/model/scaling/partition_table.h"
 
@@ -40,6 +41,8 @@ private:
 
 // Between a guest's node and the owner: MachineMessage.
 inline constexpr char kNodeService[] = "node";
+// ViewMessage, between any machine and the owners.
+inline constexpr char kViewService[] = "views";
 // GuestReport to the coordinator, and GuestWishes back.
 inline constexpr char kGuestService[] = "guests";
 // HandOver, from the owner to the target and from there to the coordinator.

@@ -1,0 +1,41 @@
+#pragma once
+// Selects plans and runs the statements of one connection that read views: SELECT, EXPLAIN and
+// SUBSCRIBE. It caches their plans.
+#include "app/pgwire/cursor.h"
+#include "app/pgwire/settings.h"
+#include "app/pgwire/words.h"
+#include "engine/query/adhoc/batch_query.h"
+
+namespace foreshard::pg {
+
+class Selects {
+public:
+    struct Context {
+        ViewStore& store;
+        const Settings& settings;
+        MayWait mayContinue;  // fails after a cancellation or the timeout
+        std::size_t lagBytesMax = 0;
+    };
+
+    explicit Selects(Context context) : context_(std::move(context)) {}
+
+    static bool handles(const Tokens& statement);
+    // Without `withRows`, the cursor gets only its columns.
+    Status open(const Tokens& statement, Cursor& cursor, bool withRows);
+
+private:
+    struct Planned {
+        std::shared_ptr<const sql::BatchQuery> query = {};
+        sql::WantedKeys keys = {};  // of the only source, if its filter is not in the plan
+    };
+
+    Result<Planned> plan(const Tokens& statement);
+    Status explain(const Tokens& statement, Cursor& cursor);
+    Status subscribe(const Tokens& statement, Cursor& cursor, bool withRows);
+
+    Context context_;
+    ViewList views_;
+    std::map<std::string, std::shared_ptr<const sql::BatchQuery>> plans_;
+};
+
+}  // namespace foreshard::pg

@@ -1,0 +1,37 @@
+#pragma once
+// The server of --pg-listen. Each connection has a thread, and reads copies of the views, so that
+// no client can delay the job.
+#include "engine/common/base/result.h"
+#include "engine/common/base/shared_bytes.h"
+
+#include <functional>
+
+namespace foreshard::pg {
+
+struct ServerOptions {
+    std::string address;  // empty: no server
+    std::string usersFile;
+    std::string certificate;
+    std::string key;
+    std::uint32_t connections = 100;
+    std::uint32_t timeoutSeconds = 60;
+    std::uint64_t queryBytes = 512U << 20U;
+    std::uint64_t viewBytes = 0;  // 0: an eighth of the machine's memory
+};
+
+class Server {
+public:
+    using Send = std::function<void(std::uint32_t partition, SharedBytes)>;
+
+    // Null without an address. Clients wait until start(). kInvalid; kBusy: the port is taken.
+    static Result<std::unique_ptr<Server>> listen(const ServerOptions& options);
+    // Closes all connections.
+    virtual ~Server() = default;
+
+    // `send` and receive() connect the server to the ViewFeed of each partition, on any thread.
+    virtual void start(std::uint32_t partitions, Send send) = 0;
+    // REQUIRES: start() has been called.
+    virtual void receive(std::uint32_t partition, const SharedBytes& message) = 0;
+};
+
+}  // namespace foreshard::pg

@@ -1,0 +1,241 @@
+#include "app/pgwire/values.h"
+
+#include "app/pgwire/wire.h"
+#include "engine/common/base/hex.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/value_text.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace foreshard::pg {
+namespace {
+
+using sql::TypeForm;
+using sql::TypeKind;
+
+// A column gets the first type of its kind and form.
+constexpr auto kPgTypes = std::to_array<PgType>({
+    {25, 1009, "text", "text"},
+    {16, 1000, "bool", "boolean", 1, TypeKind::kBoolean},
+    {20, 1016, "int8", "bigint", 8, TypeKind::kBigint},
+    {701, 1022, "float8", "double precision", 8, TypeKind::kDouble},
+    {1700, 1231, "numeric", "numeric", -1, TypeKind::kNumeric},
+    {1184, 1185, "timestamptz", "timestamp with time zone", 8, TypeKind::kTimestamp},
+    {1114, 1115, "timestamp", "timestamp without time zone", 8, TypeKind::kTimestamp,
+     TypeForm::kLocal},
+    {1082, 1182, "date", "date", 4, TypeKind::kDate},
+    {1083, 1183, "time", "time without time zone", 8, TypeKind::kTime},
+    {1186, 1187, "interval", "interval", 16, TypeKind::kInterval},
+    {17, 1001, "bytea", "bytea", -1, TypeKind::kBytes},
+    {114, 199, "json", "json", -1, TypeKind::kJson},
+    {3802, 3807, "jsonb", "jsonb", -1, TypeKind::kJson, TypeForm::kJsonb},
+    {2950, 2951, "uuid", "uuid", 16, TypeKind::kText, TypeForm::kUuid},
+    {21, 1005, "int2", "smallint", 2, TypeKind::kBigint},
+    {23, 1007, "int4", "integer", 4, TypeKind::kBigint},
+    {26, 1028, "oid", "oid", 4, TypeKind::kBigint},
+    {700, 1021, "float4", "real", 4, TypeKind::kDouble},
+    {1043, 1015, "varchar", "character varying"},
+    {1042, 1014, "bpchar", "character"},
+    {19, 1003, "name", "name"},
+});
+
+constexpr std::int64_t kDayMicros = 86'400'000'000;
+constexpr std::int64_t kDaysTo2000 = 10'957;  // PostgreSQL's epoch
+constexpr std::int64_t kNegativeNumeric = 0x4000;
+
+std::string zeroPadded(std::int64_t number, std::size_t width)
+{
+    const std::string digits = std::to_string(number);
+    return std::string(width - std::min(width, digits.size()), '0') + digits;
+}
+
+// Groups of four decimal digits, with the position of the first.
+void appendBinaryNumeric(Bytes& out, Bytes text)
+{
+    const bool isNegative = std::erase(text, '-') > 0;
+    const std::size_t whole = std::min(text.find('.'), text.size());
+    std::erase(text, '.');
+    const std::size_t scale = text.size() - whole;
+    text.insert(0, (4 - whole % 4) % 4, '0').append((4 - scale % 4) % 4, '0');
+    auto weight = static_cast<std::int64_t>((whole + 3) / 4) - 1;
+    for (; text.starts_with("0000"); --weight)
+        text.erase(0, 4);
+    while (text.ends_with("0000"))
+        text.resize(text.size() - 4);
+    putNumber(out, 2, text.size() / 4);
+    putNumber(out, 2, text.empty() ? 0 : weight);
+    putNumber(out, 2, isNegative ? kNegativeNumeric : 0);
+    putNumber(out, 2, scale);
+    for (std::size_t i = 0; i < text.size(); i += 4)
+        putNumber(out, 2, sql::parseCell(text.substr(i, 4), {TypeKind::kBigint}).value_or(0));
+}
+
+std::string numericText(BodyReader& value)
+{
+    std::size_t groups = value.count();
+    const std::int64_t exponent = 4 * (value.number(2) + 1 - static_cast<std::int64_t>(groups));
+    const std::int64_t sign = value.number(2);
+    value.number(2);
+    std::string text = sign == 0 ? "0" : "-0";
+    for (; groups > 0 && value.ok(); --groups)
+        text += zeroPadded(value.number(2), 4);
+    return sign == 0 || sign == kNegativeNumeric ? text + 'e' + std::to_string(exponent) : "NaN";
+}
+
+std::string floatText(std::int64_t bits, std::size_t bytes)
+{
+    std::array<char, 32> text{};
+    const auto print = [&](auto value) { std::to_chars(text.data(), &text.back(), value); };
+    bytes == 4 ? print(std::bit_cast<float>(static_cast<std::int32_t>(bits)))
+               : print(std::bit_cast<double>(bits));
+    return text.data();
+}
+
+std::string momentText(std::int64_t value, const PgType& type)
+{
+    constexpr std::int64_t kFirstDay = -730'119;  // of the years 1 to 9999
+    constexpr std::int64_t kLastDay = 2'921'939;
+    const bool isDate = type.kind == TypeKind::kDate;
+    const std::int64_t day = isDate ? value : value / kDayMicros;
+    if (day < kFirstDay || day > kLastDay) return "infinity";
+    if (isDate) value *= kDayMicros;
+    if (type.kind != TypeKind::kTime) value += kDaysTo2000 * kDayMicros;
+    std::string text;
+    sql::appendCellText(text, isDate ? value / 1000 : value, sql::preciseType(type.kind));
+    return type.kind == TypeKind::kTimestamp && type.form == TypeForm::kPlain ? text + 'Z' : text;
+}
+
+std::string scalarText(BodyReader& value, const PgType& type)
+{
+    const auto bytes = static_cast<std::size_t>(type.bytes);
+    switch (type.kind) {
+        case TypeKind::kBoolean:
+            return value.number(1) != 0 ? "true" : "false";
+        case TypeKind::kBigint:
+            return std::to_string(value.number(bytes));
+        case TypeKind::kDouble:
+            return floatText(value.number(bytes), bytes);
+        case TypeKind::kDecimal:
+        case TypeKind::kNumeric:
+            return numericText(value);
+        case TypeKind::kTimestamp:
+        case TypeKind::kDate:
+        case TypeKind::kTime:
+            return momentText(value.number(bytes), type);
+        case TypeKind::kInterval: {
+            std::string text = std::to_string(value.number(8)) + " microseconds ";
+            text += std::to_string(value.number(4)) + " days ";
+            return text + std::to_string(value.number(4)) + " months";
+        }
+        case TypeKind::kBytes:
+            return "\\x" + toHex(value.rest());
+        case TypeKind::kNull:
+        case TypeKind::kText:
+        case TypeKind::kJson:
+            break;
+    }
+    if (type.form == TypeForm::kJsonb) value.bytes(1);
+    return type.form == TypeForm::kUuid ? toHex(value.bytes(bytes)) : std::string(value.rest());
+}
+
+Result<std::string> arrayText(BodyReader& array, const PgType& type)
+{
+    const std::int64_t dimensions = array.number(4);
+    array.bytes(8);
+    if (dimensions == 0) return std::string("{}");
+    if (dimensions != 1)
+        return Error{Errc::kUnsupported, "an array has several dimensions: pass it as JSON"};
+    std::int64_t left = array.number(4);
+    array.bytes(4);
+    std::string text = "{";
+    for (; left > 0 && array.ok(); --left) {
+        const std::optional<BytesView> element = array.value();
+        FS_TRY(const std::string one, element ? textOfBinary(*element, type.oid) : Bytes("NULL"));
+        const char* const quote = element && !sql::DataType{type.kind}.isNumber() ? "\"" : "";
+        text += quote;
+        for (const char c : one)
+            text.append(c == '"' || c == '\\' ? "\\" : "") += c;
+        text.append(quote).append(left > 1 ? "," : "");
+    }
+    return text + '}';
+}
+
+}  // namespace
+
+std::span<const PgType> allTypes() { return kPgTypes; }
+
+const PgType& pgTypeOf(sql::DataType type)
+{
+    if (type.kind == TypeKind::kDecimal) type.kind = TypeKind::kNumeric;
+    for (const TypeForm form : {type.form, TypeForm::kPlain})
+        for (const PgType& one : kPgTypes)
+            if (one.kind == type.kind && one.form == form) return one;
+    return kPgTypes[0];
+}
+
+const PgType& pgTypeWithOid(std::int64_t oid)
+{
+    const auto* const found = std::ranges::find(kPgTypes, oid, &PgType::oid);
+    return found == kPgTypes.end() ? kPgTypes[0] : *found;
+}
+
+void appendTextValue(Bytes& out, const sql::Column& column, const TimeZone& zone)
+{
+    const sql::DataType type = column.type;
+    if (type.kind == TypeKind::kBoolean) return out.push_back(column.cells[0] != 0 ? 't' : 'f');
+    if (type.kind != TypeKind::kTimestamp || type.form == TypeForm::kLocal) {
+        if (!type.isString()) return sql::appendValueText(out, sql::Operand::of(column), 0);
+        out += column.texts[0];
+        return;
+    }
+    const std::int64_t offsetMs = zone.localOf(column.millisAt(0)) - column.millisAt(0);
+    sql::appendCellText(out, column.cells[0] + offsetMs * (type.scale == 0 ? 1 : 1000), type);
+    const std::int64_t seconds = std::abs(offsetMs / 1000);
+    out += (offsetMs < 0 ? '-' : '+') + zeroPadded(seconds / 3600, 2);
+    if (seconds % 3600 != 0) out += ':' + zeroPadded(seconds / 60 % 60, 2);
+    if (seconds % 60 != 0) out += ':' + zeroPadded(seconds % 60, 2);
+}
+
+void appendBinaryValue(Bytes& out, const sql::Column& column)
+{
+    const PgType& type = pgTypeOf(column.type);
+    if (type.kind == TypeKind::kNumeric) {
+        Bytes text;
+        sql::appendValueText(text, sql::Operand::of(column), 0);
+        return appendBinaryNumeric(out, std::move(text));
+    }
+    if (column.type.isText()) {
+        Bytes text(column.texts[0]);
+        if (type.form == TypeForm::kJsonb) out += '\1';
+        out += type.form == TypeForm::kUuid && std::erase(text, '-') > 0 ? fromHex(text) : text;
+        return;
+    }
+    std::int64_t cell = column.cells[0];
+    if (column.type.isTemporal() && column.type.scale == 0)
+        cell = std::clamp(cell, INT64_MIN / 1000, INT64_MAX / 1000) * 1000;
+    if (type.kind == TypeKind::kTimestamp) cell -= kDaysTo2000 * kDayMicros;
+    if (type.kind == TypeKind::kDate) cell = cell / kDayMicros - kDaysTo2000;
+    if (type.kind != TypeKind::kInterval)
+        return putNumber(out, static_cast<std::size_t>(type.bytes), cell);
+    putNumber(out, 8, cell % kDayMicros);
+    putNumber(out, 4, cell / kDayMicros);
+    putNumber(out, 4, 0);
+}
+
+Result<std::string> textOfBinary(BytesView value, std::int64_t oid)
+{
+    BodyReader reader(value);
+    for (const PgType& type : kPgTypes) {
+        if (oid != type.oid && oid != type.arrayOid) continue;
+        FS_TRY(std::string text,
+               oid == type.oid ? scalarText(reader, type) : arrayText(reader, type));
+        FS_TRY_STATUS(reader.finish());
+        return text;
+    }
+    return Error{Errc::kUnsupported, "a binary parameter has the unknown type "
+                                         + std::to_string(oid) + ": send it as text"};
+}
+
+}  // namespace foreshard::pg

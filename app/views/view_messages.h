@@ -1,0 +1,34 @@
+#pragma once
+// The messages between ViewReplicas and ViewFeed; see FORMAT.md. Pure.
+#include "engine/common/base/bytes.h"
+#include "engine/query/pipeline/plan.h"
+
+namespace foreshard {
+
+struct ViewMessage {
+    // A reply has the kind of its request, or for kRows one of the later kinds.
+    enum class Kind : std::uint8_t {
+        kViews,
+        kStatus,
+        kRows,
+        kIdle,
+        kFailed
+    };
+    Kind kind = Kind::kViews;
+    std::uint64_t reader = 0;   // chosen by the sender of the request
+    std::uint64_t session = 0;  // chosen by the feed; a session begins with all rows of the view
+    std::uint64_t number = 0;   // of a reply in its session; a request names the next one
+    Bytes body = {};
+    std::uint64_t bytesMax = 0;  // of the state that the feed may load
+    bool commits = false;        // the rows so far are a state of the view
+};
+
+Bytes encodeViewMessage(const ViewMessage& message);
+std::optional<ViewMessage> decodeViewMessage(BytesView bytes);
+
+// The name, columns, key and order. Equal bytes identify a view.
+Bytes encodeView(const sql::Output& view);
+// Reads concatenated views, up to the first invalid one.
+std::vector<sql::Output> decodeViews(BytesView bytes);
+
+}  // namespace foreshard

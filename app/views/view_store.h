@@ -1,0 +1,33 @@
+#pragma once
+// ViewStore is what a client can read of a job. Any thread may call. A call blocks while a view is
+// loading or a partition is silent, and meanwhile asks `mayWait` whether to give up.
+#include "engine/common/base/result.h"
+#include "engine/common/model/snapshot.h"
+#include "engine/query/adhoc/row_pages.h"
+#include "engine/query/adhoc/wanted_keys.h"
+
+#include <functional>
+
+namespace foreshard {
+
+using MayWait = std::function<Status()>;
+// Replaced when the job changes.
+using ViewList = std::shared_ptr<const std::vector<sql::Output>>;
+// Gives all rows of a view, and with each later call the next changes.
+using ViewChanges = std::function<Result<sql::RowPages>(const MayWait&)>;
+
+class ViewStore {
+public:
+    virtual ~ViewStore() = default;
+
+    virtual Result<ViewList> views(const MayWait& mayWait) = 0;
+    virtual Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
+                                       const MayWait& mayWait) = 0;
+    // The subscription fails with kBusy once more than `lagBytesMax` of changes wait.
+    virtual Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
+                                          const MayWait& mayWait) = 0;
+    // By partition.
+    virtual Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) = 0;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,171 @@
+// What a client of --pg-listen sends, before and after its login.
+#include "app/pgwire/login.h"
+#include "app/pgwire/session.h"
+#include "app/pgwire/system_tables.h"
+#include "app/pgwire/values.h"
+#include "app/views/view_messages.h"
+#include "tests/fuzz/fuzz_target.h"
+
+namespace foreshard::fuzz {
+namespace {
+
+using namespace std::string_literals;
+
+class ScriptedClient final : public pg::Channel {
+public:
+    explicit ScriptedClient(std::vector<Bytes> script) : script_(std::move(script)) {}
+
+    Status read(Bytes& to) override
+    {
+        if (next_ == script_.size()) return Error{Errc::kIo, "closed"};
+        to += script_[next_++];
+        return {};
+    }
+    Status write(BytesView /*bytes*/) override { return {}; }
+    Status checkOpen() override { return {}; }
+    Status startTls() override { return {}; }
+
+private:
+    std::vector<Bytes> script_;
+    std::size_t next_ = 0;
+};
+
+sql::Output sampleView()
+{
+    using enum sql::TypeKind;
+    return {
+        "v", {{"k", {kBigint}}, {"s", {kText}}, {"d", {kDecimal, 2}}, {"t", {kTimestamp}}}, {0}};
+}
+
+class SampleStore final : public ViewStore {
+public:
+    Result<ViewList> views(const MayWait& /*mayWait*/) override { return views_; }
+    Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& /*keys*/,
+                               const MayWait& /*mayWait*/) override
+    {
+        return pg::pagesOfTexts(view.columns,
+                                {{"1", "a,\"", "-0.05", "2026-01-01 10:00:00"}, {"2", "", "", ""}});
+    }
+    Result<ViewChanges> subscribe(const sql::Output& view, std::size_t /*lagBytesMax*/,
+                                  const MayWait& mayWait) override
+    {
+        return ViewChanges([rows = read(view, {}, mayWait)](const MayWait&) mutable {
+            return std::exchange(rows, Error{Errc::kBusy, "ended"});
+        });
+    }
+    Result<std::vector<ClusterSnapshot>> status(const MayWait& /*mayWait*/) override
+    {
+        return std::vector<ClusterSnapshot>(1);
+    }
+
+private:
+    ViewList views_ = std::make_shared<std::vector<sql::Output>>(1, sampleView());
+};
+
+Bytes withLength(BytesView body, std::size_t counted = 4)
+{
+    Bytes packet;
+    pg::putNumber(packet, 4, body.size() + counted);
+    return packet.append(body);
+}
+
+void runPgLogin(BytesView input)
+{
+    const std::vector<BytesView> packets = pieces(input);
+    ScriptedClient client({packets.begin(), packets.end()});
+    pg::Wire wire(client);
+    Result<pg::Startup> startup = pg::readStartup(wire, true);
+    if (!startup.ok()) return;
+    static_cast<void>(pg::Settings::of(startup->parameters));
+    pg::Users users;
+    const Bytes key = Bytes(43, 'A') + '=';
+    FS_CHECK(users.add("u", "SCRAM-SHA-256$4096:c2FsdA==$" + key + ':' + key).ok());
+    FS_CHECK(!users.authenticate(wire, startup->parameters["user"]).ok());
+}
+
+std::vector<Bytes> pgLoginSeeds()
+{
+    return {joined({withLength("\x04\xd2\x16\x2f"),
+                    withLength("\0\3\0\0user\0u\0options\0-c statement_timeout=5s\0_pq_.a\0b\0\0"s),
+                    'p' + withLength("SCRAM-SHA-256\0"s + withLength("n,,n=,r=abc", 0)),
+                    'p' + withLength("c=biws,r=abc,p=" + Bytes(43, 'A') + '=')}),
+            joined({withLength("\x04\xd2\x16\x2e........")})};
+}
+
+// Each line is a message without its length, so that a mutation rarely breaks the framing.
+void runPgSession(BytesView input)
+{
+    std::vector<Bytes> script;
+    while (!input.empty()) {
+        const BytesView line = input.substr(0, input.find('\n', 1));
+        script.push_back(line[0] + withLength(line.substr(1)));
+        input.remove_prefix(std::min(input.size(), line.size() + 1));
+    }
+    ScriptedClient client(std::move(script));
+    pg::Wire wire(client);
+    SampleStore store;
+    pg::QueryMemory memory{4U << 20U};
+    std::atomic<bool> isCancelled{false};
+    static_cast<void>(pg::runSession({client, wire, store, memory, isCancelled, 1s},
+                                     pg::Settings::of({}).value()));
+    FS_CHECK(memory.bytes == 0);
+}
+
+std::vector<Bytes> pgSessionSeeds()
+{
+    std::vector<Bytes> seeds = {
+        "Ps\0select * from v where k = $1 limit $2\0\0\1\0\0\0\x15\nDSs\0\n"
+        "B\0s\0\0\2\0\1\0\0\0\2\0\0\0\2\0\1\0\0\0\0019\0\1\0\1\n"
+        "DP\0\nE\0\0\0\0\1\nH\nCSs\0\nS\nX"s};
+    for (const char* query :
+         {"select a.s, sum(b.d) from public.v a left join v b using (k) group by 1 order by "
+          "min(a.t)",
+          "select rank() over (order by d), (select max(k) from v) from v where k in (1, 2) offset "
+          "1",
+          "begin; declare c cursor for subscribe to v; fetch 1 from c; close all; rollback",
+          "set local time zone 'UTC'; set a.b to 1, 2; reset a.b; show all; discard all",
+          "copy (select now(), current_user) to stdout (format csv, header); copy v to stdout",
+          "select 'v'::regclass, col_description(1, 2), (select x from pg_catalog.pg_index)",
+          "explain select name::name collate \"C\" from pg_settings, foreshard.shards"})
+        seeds.push_back('Q' + pg::terminated(query));
+    return seeds;
+}
+
+void runPgValue(BytesView input)
+{
+    for (const pg::PgType& type : pg::allTypes())
+        for (const std::int64_t oid : {type.oid, type.arrayOid})
+            static_cast<void>(pg::textOfBinary(input, oid));
+}
+
+std::vector<Bytes> pgValueSeeds()
+{
+    return {"\0\2\0\0\x40\0\0\2\0\1\x13\x88"s, "\0\2\1\1\1\1\1\1"s,
+            "\0\0\0\1\0\0\0\0\0\0\0\x17\0\0\0\1\0\0\0\1\0\0\0\4\0\0\0\7"s};
+}
+
+void runViewMessage(BytesView input)
+{
+    const std::optional<ViewMessage> message = decodeViewMessage(input);
+    if (!message) return;
+    for (const sql::Output& view : decodeViews(message->body))
+        FS_CHECK(encodeView(decodeViews(encodeView(view)).at(0)) == encodeView(view));
+    FS_CHECK(sizeOf(sql::pagesOfRows(sql::rowsOfPages({message->body}))) <= message->body.size());
+}
+
+std::vector<Bytes> viewMessageSeeds()
+{
+    return {encodeViewMessage({.body = encodeView(sampleView())})};
+}
+
+}  // namespace
+
+std::vector<FuzzTarget> pgwireTargets()
+{
+    return {{"pg-login", runPgLogin, pgLoginSeeds},
+            {"pg-session", runPgSession, pgSessionSeeds},
+            {"pg-value", runPgValue, pgValueSeeds},
+            {"view-message", runViewMessage, viewMessageSeeds}};
+}
+
+}  // namespace foreshard::fuzz

@@ -1,0 +1,65 @@
+"""Every machine of a cluster serves whole views, also after a partition has changed its owner."""
+import collections
+import json
+import unittest
+import unittest.mock
+
+from machines import Machine
+from partitioned import NatsOrders, PartitionedTest
+from serving import Subscription, connect
+
+
+class Cluster(PartitionedTest):
+    def setUp(self):
+        super().setUp()
+        start = Machine.start
+        self.enterContext(unittest.mock.patch.object(
+            Machine, "start", lambda one: start(one, "--pg-listen", one.host.at("pg"))))
+        self.orders = NatsOrders(self, keyed=False)
+        self.orders.send(200)
+        self.query = f"""CREATE TABLE o (customer TEXT, total BIGINT)
+            WITH (uri = '{self.orders.uri}');
+            CREATE MATERIALIZED VIEW spent AS SELECT customer, sum(total) FROM o GROUP BY 1"""
+
+    def client(self, machine):
+        return connect(self, machine.host.port("pg"))
+
+    def check_all_machines(self, partitions, changes):
+        self.orders.send(200)
+        spent = collections.Counter()
+        for order in map(json.loads, self.orders.lines):
+            spent[order["customer"]] += order["total"]
+        expected = sorted(spent.items())
+        for run in [self.client(one).execute for one in self.machines if one.runs()]:
+            self.wait_for(lambda on=run: on("TABLE spent ORDER BY 1").fetchall() == expected)
+            for row in expected:
+                self.assertEqual(run("SELECT * FROM spent WHERE customer = %s", row[:1]).fetchall(),
+                                 [row])
+            self.assertEqual(run("SELECT count(DISTINCT partition) FROM shards").fetchall(),
+                             [(partitions,)])
+        while changes.next_commit() != expected:
+            pass
+
+    def test_partitions_through_a_move_and_the_loss_of_a_machine(self):
+        self.start_cluster(roles=("edge", "node", "node"), partitions=2, query=self.query)
+        changes = Subscription(self.client(self.machines[0]), "spent")
+        self.check_all_machines(2, changes)
+        self.move(0)
+        self.check_all_machines(2, changes)
+        if self.owner(0) is self.machines[0]:
+            self.move(0)
+        self.owner(0).end()
+        self.check_all_machines(2, changes)
+
+    def test_an_undivided_job_through_a_restart_of_its_edge(self):
+        self.found(self.hosts(2), ("edge", "node"), source=None, key=None, value=None, shards=2,
+                   query=self.query)
+        changes = Subscription(self.client(self.machines[1]), "spent")
+        self.check_all_machines(1, changes)
+        self.machines[0].end()
+        self.machines[0].start()
+        self.check_all_machines(1, changes)
+
+
+if __name__ == "__main__":
+    unittest.main()
