@@ -40,12 +40,19 @@ class PartitionPostgres(PartitionedTest):
         self.wait_for_view(BANK_TOTALS, self.machines[0].data)
         self.assertEqual(self.db.slot("count(*)"), "1")
 
-    def test_cluster_up_brings_its_own_broker(self):
+    def test_cluster_up_brings_its_own_broker_and_reprocessing_takes_a_new_snapshot(self):
         self.db.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2)")
         query = "SELECT sum(id) AS n FROM t"
         self.append("job.sql", self.db.tables("t") + query)
         self.addCleanup(self.call, "cluster", "down", "--data", "up")
         self.call("cluster", "up", "--data", "up", "--sql", "job.sql", "--machines", 1)
+        self.wait_for_view(query, "up/m0")
+        query = "SELECT max(id) AS n FROM t"
+        self.append("next.sql", self.db.tables("t") + query)
+        done = self.call("cluster", "settings", "--data", "up/m0", "--sql", "next.sql",
+                         "--reprocess")
+        self.assertIn("pg-slots drop", done.stdout + done.stderr)
+        self.db.sql("INSERT INTO t VALUES (7)")
         self.wait_for_view(query, "up/m0")
 
     def test_local_acknowledgement_is_refused(self):

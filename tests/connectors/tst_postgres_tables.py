@@ -103,6 +103,17 @@ class Rows(PostgresSourceTest):
         self.finish(*self.job, "--reprocess")
         self.assertEqual(self.results()[1:], [["a", "10"], ["b", "40"]])
 
+    def test_metadata_describes_the_commit(self):
+        self.define("SELECT at, lsn FROM t WHERE id = 3", """t (id INT PRIMARY KEY,
+            at TIMESTAMP METADATA FROM 'source.timestamp', lsn BIGINT METADATA FROM 'source.lsn')""")
+        self.finish(*self.job)
+        start, first = self.sql("INSERT INTO t VALUES (3) RETURNING "
+                                "date_trunc('second', now()), pg_current_wal_lsn()").split("|")
+        self.assertNotIn("--where", self.finish(*self.job).stderr)
+        at, lsn = self.results()[1]
+        self.assertEqual(self.sql(f"""SELECT '{at}'::timestamptz BETWEEN '{start}' AND now()
+            AND '0/0'::pg_lsn + {lsn} BETWEEN '{first}' AND pg_current_wal_lsn()"""), "t")
+
     def test_a_temporal_join_sees_the_versions_of_a_row(self):
         self.sql("ALTER TABLE t ADD at timestamptz DEFAULT '2020-01-01'")
         self.append("f.csv", "id,at")

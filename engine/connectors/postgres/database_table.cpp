@@ -94,8 +94,8 @@ Status DatabaseTable::use(const TableUse& wanted)
 {
     for (const std::string& used : wanted.columns) {
         const auto refuse = [&](const std::string& cause) {
-            return Error{Errc::kInvalid,
-                         printable("column " + used + " of " + name + " cannot be read: ") + cause};
+            return Error{Errc::kInvalid, cause}.during(
+                printable("column " + used + " of " + name + " cannot be read"));
         };
         const auto isIt = [&](const TableColumn& one) { return isSameColumnName(one.name, used); };
         const auto column = std::ranges::find_if(columns, isIt);

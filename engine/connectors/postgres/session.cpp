@@ -25,7 +25,7 @@ Error errorOfSession(PGconn* connection, const PGresult* result = nullptr)
                                                  : printable(text.substr(0, text.find('\n')))};
     }
     std::string words = field(PG_DIAG_MESSAGE_PRIMARY);
-    for (const int code : {PG_DIAG_MESSAGE_DETAIL, PG_DIAG_MESSAGE_HINT})
+    for (const char code : {PG_DIAG_MESSAGE_DETAIL, PG_DIAG_MESSAGE_HINT})
         if (!field(code).empty()) words.append(" (").append(field(code)) += ')';
     // Connection, deadlock, resources, a slot in use, locks, shutdown, the server's files; a slot
     // or publication that another session has created or dropped since it was checked.

@@ -10,7 +10,7 @@ class Owner(unittest.TestCase):
 
 
 try:
-    print(Postgres(Owner).conninfo, flush=True)
+    print(Postgres(Owner, "wal_level=logical").conninfo, flush=True)
     sys.stdin.read()
 finally:
     Owner.doClassCleanups()

@@ -171,6 +171,11 @@ private Q_SLOTS:
         const auto user = postgresConnection(*parsePostgres(conninfo, ""));
         QVERIFY(user->connect().ok());
         QCOMPARE(*user->run({"SELECT count(*) FROM pg_tables WHERE schemaname='public'"}), "0");
+        const std::string source = "postgres-cdc:" + conninfo + "?table=s";
+        QVERIFY(!testSource(source).ok());
+        QVERIFY(user->run({"CREATE TABLE s (id int PRIMARY KEY)"}).ok() && testSource(source).ok());
+        QCOMPARE(*user->run({"TABLE pg_replication_slots"}) + *user->run({"TABLE pg_publication"}),
+                 "");
         QVERIFY(claimSink(sink).ok());
         QCOMPARE(*probeSink(sink), 77U);
     }
