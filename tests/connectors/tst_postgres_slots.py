@@ -1,4 +1,5 @@
 """A job reads PostgreSQL exactly once through failures, and looks after its replication slot."""
+import json
 import os
 import shutil
 import signal
@@ -44,6 +45,24 @@ class Failures(PostgresSourceTest):
         self.assertEqual(self.db.slot("count(*)"), "1")
         self.assertEqual(self.db.rows("SELECT tablename FROM pg_publication_tables"),
                          sorted([name] for name in BANK_TABLES))
+
+    def test_no_output_splits_a_snapshot_or_a_transaction_even_beside_a_file(self):
+        self.use_log()
+        self.sql("DELETE FROM t", FILL.format(800) + "; INSERT INTO t VALUES (1, -800)")
+        self.append("f.csv", "v", "0")
+        self.define("""SELECT sum(v) AS difference FROM (SELECT 1 AS v FROM log
+            UNION ALL SELECT v FROM t UNION ALL SELECT v FROM f) x""", "log", "t",
+                    more="CREATE TABLE f (v INT) WITH (path = 'f.csv');")
+        self.job += ("--sink", "jsonl:out.jsonl")
+        for _ in "snapshot", "transaction":
+            self.kill_after(100, "--rate", "10")
+            self.append("f.csv", "0")
+            self.finish(*self.job, "--rate", "1000")
+            self.sql(FILL.format(800) + "; UPDATE t SET v = v - 800")
+        self.sql("UPDATE t SET v = v + 1")
+        self.finish(*self.job)
+        written = {json.loads(line)["difference"] for line in self.read("out.jsonl").splitlines()}
+        self.assertEqual(written, {0, 1})
 
     def test_an_interrupted_snapshot_starts_again_and_a_transaction_resumes(self):
         self.use_log()

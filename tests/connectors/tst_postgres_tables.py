@@ -58,8 +58,8 @@ class Rows(PostgresSourceTest):
                 "INSERT INTO {0} SELECT n, n % 3 FROM generate_series(3, 40) n",
                 "UPDATE {0} SET v = NULL WHERE v = 1; DELETE FROM {0} WHERE v = 2;"
                 "UPDATE {0} SET id = id + 100; INSERT INTO u TABLE u",
-                "INSERT INTO {0} VALUES (7, 7), (8, 8); TRUNCATE {0}; INSERT INTO {0} VALUES (7, 1);"
-                "DELETE FROM {0}; INSERT INTO {0} VALUES (7, 2)"):
+                "INSERT INTO {0} VALUES (7, 7), (8, 8); TRUNCATE {0};"
+                "INSERT INTO {0} VALUES (7, 1); DELETE FROM {0}; INSERT INTO {0} VALUES (7, 2)"):
             self.sql(changes.format("t"), changes.format("u"), "BEGIN; TRUNCATE t; ROLLBACK")
             self.assert_caught_up()
         self.assertEqual(self.db.slot("count(*)"), "1")
@@ -105,7 +105,8 @@ class Rows(PostgresSourceTest):
 
     def test_metadata_describes_the_commit(self):
         self.define("SELECT at, lsn FROM t WHERE id = 3", """t (id INT PRIMARY KEY,
-            at TIMESTAMP METADATA FROM 'source.timestamp', lsn BIGINT METADATA FROM 'source.lsn')""")
+            at TIMESTAMP METADATA FROM 'source.timestamp',
+            lsn BIGINT METADATA FROM 'source.lsn')""")
         self.finish(*self.job)
         start, first = self.sql("INSERT INTO t VALUES (3) RETURNING "
                                 "date_trunc('second', now()), pg_current_wal_lsn()").split("|")

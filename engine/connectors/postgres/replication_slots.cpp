@@ -49,7 +49,13 @@ Result<std::optional<ReplicationSlot>> findSlot(Session& session, const std::str
 
 Status dropSlot(Session& session, const std::string& name)
 {
-    FS_TRY(const auto slot, findSlot(session, name));
+    constexpr int kAttemptsMax = 30;
+    FS_TRY(auto slot, findSlot(session, name));
+    // The server takes a moment to notice that a job has ended.
+    for (int attempt = 0; attempt < kAttemptsMax && slot && !slot->reader.empty(); ++attempt) {
+        FS_TRY_STATUS(session.rows("SELECT pg_sleep(0.1)"));
+        FS_TRY(slot, findSlot(session, name));
+    }
     FS_TRY(const std::string isOwn, isOwnPublication(session, name));
     const std::string failure = "slot " + printable(name) + " was not dropped: ";
     if (!slot && isOwn != "t")
