@@ -14,6 +14,7 @@ from handbook import run_page
 from parquet_peers import (Lake, assert_folder, duck, needs_parquet, order_rows, orders, pq,
                            read_folder, write_file)
 from program import ROOT, THOROUGH, ProgramTest
+from s3_servers import SeaweedFs
 
 KILLS = int(os.environ.get("FORESHARD_KILLS", 50 if THOROUGH else 5))
 # Version 1 of a staging entry, with the row (1, 's1', 1) of copy_job().
@@ -90,6 +91,21 @@ class ParquetSink(ProgramTest):
         self.call("resink", "--data", "data")
         shutil.rmtree(self.out)
         lake.download(self.folder)
+        assert_folder(self, self.out, order_rows(self.sent))
+
+    @unittest.skipUnless(shutil.which("weed"), "SeaweedFS is not on PATH")
+    def test_rows_pass_through_a_real_s3_server(self):
+        server = f", endpoint = 'http://127.0.0.1:{SeaweedFs(self).port}', region = 'us-east-1'"
+        job = copy_job(server + ", rotate = '2MB', compress = 'none'", path="s3://bucket/a b")
+        self.send(100_000)
+        engine = self.start(*job)
+        self.await_staged()
+        engine.kill()
+        engine.wait()
+        self.send(100)
+        self.finish(*job)
+        self.call("run", "--data", "back", "--until-end", "--sink", "parquet:out", "--query",
+                  f"CREATE TABLE t WITH (path = 's3://bucket/a b' {server}); SELECT * FROM t")
         assert_folder(self, self.out, order_rows(self.sent))
 
     def test_rows_are_confirmed_while_the_files_wait_to_roll(self):
