@@ -16,7 +16,9 @@ constexpr Nanos kStaleAfter = 3s;
 constexpr Nanos kUnusedViewLasts = 1h;
 constexpr Nanos kAskWaiterEvery = 50ms;
 
-struct Subscriber {
+}  // namespace
+
+struct ViewReplicas::Subscriber {
     std::size_t bytesMax = 0;
     std::deque<sql::RowPages> commits = {};
     std::size_t bytes = 0;  // of the commits after the first
@@ -42,8 +44,6 @@ struct Subscriber {
         return changes;
     }
 };
-
-}  // namespace
 
 struct ViewReplicas::Replica {
     struct Partition {

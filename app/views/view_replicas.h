@@ -31,6 +31,7 @@ public:
 
 private:
     struct Replica;
+    struct Subscriber;
     using Lock = std::unique_lock<std::mutex>;
 
     Status await(Lock& lock, const MayWait& mayWait, const std::function<bool()>& isReady);
