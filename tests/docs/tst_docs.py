@@ -16,6 +16,8 @@ import time
 import unittest
 import urllib.parse
 
+from postgres_source import logical_server
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("FORESHARD", ROOT / "build/bin/foreshard")).absolute()
 README = ROOT / "README.md"
@@ -24,8 +26,8 @@ PATIENCE = 120  # seconds; only a failing test waits this long
 
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\]\(([^)\s]+)[^)]*\)|^\[[^\]]+\]: +(\S+)", re.MULTILINE)
-QUERY = re.compile(r"foreshard (results .*|ctl .* nodes)")
-ADDRESS = re.compile(r"127\.0\.0\.1:\d+")
+QUERY = re.compile(r"foreshard (results .*|ctl .* nodes)|.*psql .* -U foreshard .*")
+ADDRESS = re.compile(r"127\.0\.0\.1(:| -p )(\d+)")
 DEMO = re.compile(r"foreshard run --scenario .*")
 
 
@@ -157,12 +159,12 @@ class Commands(FolderTest):
     def setUp(self):
         super().setUp()
         self.log = self.folder / "stderr"
-        self.addresses = {}
+        self.ports = {}
 
     def start(self, *command):
         """Starts a process group, which is killed when the test ends."""
         environment = dict(os.environ, PATH=f"{PROGRAM.parent}:{os.environ['PATH']}",
-                           TMPDIR=str(self.folder))
+                           TMPDIR=str(self.folder), PGUSER="test", PSQLRC=os.devnull)
         with open(self.log, "ab") as log:
             process = self.enterContext(subprocess.Popen(
                 command, cwd=self.folder, env=environment, stdin=subprocess.PIPE,
@@ -182,12 +184,12 @@ class Commands(FolderTest):
 
     def free_address(self, match):
         """Replaces a page's port. The socket stays bound, so no parallel test gets the port."""
-        if match[0] not in self.addresses:
+        if match[2] not in self.ports:
             holder = self.enterContext(socket.socket())
             holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             holder.bind(("127.0.0.1", 0))
-            self.addresses[match[0]] = f"127.0.0.1:{holder.getsockname()[1]}"
-        return self.addresses[match[0]]
+            self.ports[match[2]] = holder.getsockname()[1]
+        return f"127.0.0.1{match[1]}{self.ports[match[2]]}"
 
     def execute(self, shell, script):
         """Runs a block in the shell. Returns whether all commands succeeded, and the output."""
@@ -221,6 +223,7 @@ class Commands(FolderTest):
         self.follow(README)
 
     def test_tutorial_runs_as_printed(self):
+        self.ports["5432"] = logical_server(type(self)).port
         self.follow(TUTORIAL)
 
     def test_only_the_endless_demo_is_outside_the_executed_blocks(self):
