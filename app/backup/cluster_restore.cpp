@@ -21,6 +21,7 @@
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/directory/stream_words.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/storage/box/stored_frame.h"
 #include "engine/storage/control_log/savepoints.h"
@@ -195,6 +196,9 @@ Error withDivisionAdvice(const Error& error, const SavedJob& job)
 Result<Generation> divideOnAllProcessors(const std::vector<SavedPartition>& old,
                                          GenerationOptions options)
 {
+    FS_TRY(const StreamSchema stored, schemaOf(old.front().disk(), old.front().data()));
+    FS_TRY(const auto plan, sql::planOf(stored));
+    if (plan) options.savedSlots = sql::slotsOfStages(*plan);
     // One more thread fills the time in which the others wait for the repository.
     options.threads = WorkerPool::defaultCount() + 1;
     options.runThreads = runInParallel;
@@ -223,13 +227,14 @@ Status awaitSinks(const std::function<Result<SinkMismatch>()>& compare, Nanos pa
 
 }  // namespace
 
-Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& compiled)
+Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& compiled,
+                                   std::uint32_t partitions)
 {
     FS_TRY(const StreamSchema stored, schemaOf(*job.disks.front(), job.folders.front()));
     FS_TRY(const auto saved, sql::planOf(stored));
     FS_TRY(const auto wanted, sql::planOf(compiled));
     if (!saved || !wanted || !sql::isSameQuery(*saved, *wanted)) return std::string();
-    return sql::encodePlan(sql::withoutShuffles(*saved));
+    return sql::encodePlan(partitions == job.partitions ? *saved : sql::withoutShuffles(*saved));
 }
 
 Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,

@@ -6,8 +6,10 @@
 
 namespace foreshard {
 
-// The encoded plan of the saved job, without shuffles. Empty unless that has the compiled query.
-Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& compiled);
+// The encoded plan of the saved job, without its shuffles and slots if the state is to be divided
+// among other `partitions`. Empty unless that job has the compiled query.
+Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& compiled,
+                                   std::uint32_t partitions);
 
 // Writes the logs and checkpoints of the cluster's partitions, which nothing uses until the roster
 // is stored. A refusal writes nothing. kInvalid: the job differs. kUnsupported names what cannot be

@@ -318,6 +318,8 @@ Status settings(ClusterFlags& flags)
                      "only an edge can validate settings against the stream: run this on a machine "
                      "with the role edge"};
     const Nanos patience = std::chrono::seconds(flags.timeout);
+    FS_TRY(const bool isEdited, editClusterJob(flags, flags, here, patience));
+    if (isEdited) return {};
     if (flags.roster.partitions != 0 || flags.reprocess || flags.acceptPartial)
         return startGeneration(flags, flags, here, patience);
     FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
@@ -325,11 +327,7 @@ Status settings(ClusterFlags& flags)
     FS_TRY(here.roster.settings, readJobSettings(flags));
     if (before.currentRules) here.roster.settings += kCurrentRulesLine;
     FS_TRY(const RunWords now, runWordsOf(here.roster.settings).during(flags.configFile()));
-    if ((now.shards != 0 && now.shards != before.shards) || now.routing != before.routing
-        || now.policy != before.policy || now.balance != before.balance)
-        return Error{Errc::kInvalid,
-                     "shards, routing, policy and balance are stored in the control log: leave "
-                     "them unchanged, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
+    FS_TRY_STATUS(checkControlSettings(before, now));
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
     FS_TRY(const std::vector<std::string> changes,
            checkSettingsChange(flags.folder, here, before, options));
@@ -422,7 +420,7 @@ void addChangeOptions(CLI::App& command, ClusterFlags& flags)
               "divide the job's state among this many partitions")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     command.add_flag("--reprocess", flags.reprocess,
-                     "run the job over the retained input, and then replace the running one");
+                     "recompute what has changed, or an unchanged job as a whole");
     command.add_flag("--accept-partial", flags.acceptPartial,
                      "reprocess although the sources may have deleted input");
 }
@@ -509,7 +507,8 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY(const auto plan,
-           flags.saved ? planToContinue(*flags.saved, engine.edge.schema) : Bytes());
+           flags.saved ? planToContinue(*flags.saved, engine.edge.schema, blank.partitions)
+                       : Bytes());
     if (!plan.empty()) {
         addStoredPlan(blank.settings, plan);
         FS_TRY(engine, checkSettings(flags, blank));

@@ -59,6 +59,11 @@ Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& ro
 // Changes the number of partitions to that of `flags.roster`, or reprocesses, or both.
 Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
                        Nanos patience);
+// Changes a SQL job and keeps its unchanged outputs. False: the command asks for something else.
+Result<bool> editClusterJob(const InitFlags& flags, const GenerationFlags& asked,
+                            const Membership& here, Nanos patience);
+// kInvalid: the settings differ in what the control log stores.
+Status checkControlSettings(const RunWords& before, const RunWords& now);
 // kStale: the cluster has switched while this machine was down.
 Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience);
 // Sends a command through the running machine. A refusal is an error.

@@ -22,7 +22,10 @@ std::string dryRunJson(const DryRunOutcome& outcome)
                          {"action", outcome.action},
                          {"message", printable(outcome.message)},
                          {"partial", outcome.partial},
-                         {"releases_savepoints", outcome.releasesSavepoints}});
+                         {"releases_savepoints", outcome.releasesSavepoints},
+                         {"kept", outcome.kept},
+                         {"computed", outcome.computed},
+                         {"removed", outcome.removed}});
 }
 
 int reportErrorWithJson(const Error& error)

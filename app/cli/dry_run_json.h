@@ -3,6 +3,7 @@
 #include "engine/common/base/error.h"
 
 #include <string>
+#include <vector>
 
 namespace foreshard {
 
@@ -11,6 +12,10 @@ struct DryRunOutcome {
     std::string message;
     bool partial = false;  // retention has deleted records that reprocessing would read
     bool releasesSavepoints = false;
+    // The outputs of a SQL job that keeps stages.
+    std::vector<std::string> kept = {};
+    std::vector<std::string> computed = {};
+    std::vector<std::string> removed = {};
 };
 
 std::string dryRunJson(const DryRunOutcome& outcome);

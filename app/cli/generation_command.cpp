@@ -1,29 +1,41 @@
-// `foreshard cluster settings` with --partitions or --reprocess.
+// `foreshard cluster settings` with --partitions, --reprocess or an edited SQL job.
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/cli/source_verdict.h"
+#include "app/generation/generation_note.h"
 #include "app/generation/generation_switch.h"
 #include "app/machine/cluster_client.h"
 #include "app/partition/partition_options.h"
+#include "engine/common/model/job.h"
+#include "engine/connectors/drivers/sources.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/job/directory/stream_words.h"
+#include "engine/job/edit/job_edit.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
 namespace foreshard {
 namespace {
 
-Status checkGenerationFlags(const InitFlags& flags, const GenerationFlags& asked,
-                            const Roster& roster)
+Status checkHasGenerations(const InitFlags& flags, const Roster& roster)
 {
     if (roster.replica.empty())
-        return Error{Errc::kUnsupported, "--partitions and --reprocess need a broker"}.withAdvice(
-            "take a backup, and create a cluster with `cluster init --from` and --replica");
+        return Error{Errc::kUnsupported,
+                     "--partitions, --reprocess and changes of the query need a broker"}
+            .withAdvice(
+                "take a backup, and create a cluster with `cluster init --from` and --replica");
     if (isUndivided(roster) && flags.roster.partitions == 0)
         return Error{Errc::kInvalid, "a new generation has partitions, which every node may run"}
             .withAdvice("add --partitions, which may be 1");
     if (roster.dataFormat < kFirstFormatWithGenerations)
         return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
             .withAdvice("upgrade every machine first");
+    return {};
+}
+
+Status checkGenerationFlags(const InitFlags& flags, const GenerationFlags& asked)
+{
     if (!asked.reprocess && asked.acceptPartial)
         return Error{Errc::kInvalid, "--accept-partial needs --reprocess"};
     if (!asked.reprocess && (!flags.sql.empty() || !flags.configFile().empty()))
@@ -83,6 +95,73 @@ Status printPlannedChange(std::string text, const std::vector<std::string>& note
     return Error{Errc::kIo, "write the result: standard output is closed or full"};
 }
 
+Result<NextGeneration> beginGeneration(const InitFlags& flags, const GenerationFlags& asked,
+                                       const Membership& here, Nanos patience)
+{
+    FS_TRY_STATUS(checkHasGenerations(flags, here.roster));
+    NextGeneration next;
+    next.cluster.folder = flags.folder;
+    next.cluster.here = here;
+    // So that sinkClusterOf() leads to the stream of an undivided job too.
+    next.cluster.here.roster.runStream = outputStreamOf(here.roster, 0);
+    FS_TRY(next.cluster.words, runWordsOf(here.roster.settings));
+    next.cluster.patience = patience;
+    next.cluster.ask = std::bind_front(askLeaderThrough, flags.folder);
+    next.cluster.say = [](const std::string& text) { say(text); };
+    next.acceptsPartial = asked.acceptPartial;
+    next.checkRejects = checkFewRejects;
+    return next;
+}
+
+Result<StreamSchema> schemaOfSettings(const Bytes& settings, const Roster& roster)
+{
+    FS_TRY(const RunWords words, runWordsOf(settings));
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster));
+    return job.edge.schema;
+}
+
+bool readsSameInputs(const JobEdit& edit)
+{
+    for (std::size_t i = 0; i < edit.tables.size(); ++i) {
+        if (!edit.tables[i]) continue;
+        const std::string& stored = sourceText(edit.storedSchema, *edit.tables[i]);
+        const std::string& wanted = sourceText(edit.schema, i);
+        if (stored != wanted && !isSameInput(stored, wanted)) return false;
+    }
+    return true;
+}
+
+// Repeating a command that was killed at its switch must not recompute what it has kept.
+Result<bool> finishKilledEdit(const MachineFolder& folder, const Roster& roster, bool isDryRun)
+{
+    const std::optional<GenerationNote> note = GenerationNote::read(folder);
+    if (!note || note->generation != roster.generation) return false;
+    FS_TRY_STATUS(printPlannedChange("resume: an interrupted command has made this change", {}));
+    if (!isDryRun) FS_TRY_STATUS(GenerationNote::remove(folder));
+    return true;
+}
+
+Status applyClusterEdit(const InitFlags& flags, const GenerationFlags& asked, const JobEdit& edit,
+                        NextGeneration next)
+{
+    FS_TRY_STATUS(planGeneration(flags, {}, next));
+    addStoredPlan(next.roster.settings, edit.schema.operators.front().code);
+    FS_TRY(next.words, runWordsOf(next.roster.settings));
+    FS_TRY_STATUS(checkControlSettings(next.cluster.words, next.words));
+    next.acceptsPartial = next.acceptsPartial || asked.dryRun;
+    FS_TRY(const EditPreview preview, checkEditing(next, edit));
+    std::string text;
+    for (const std::string& note : preview.notes)
+        text.append(text.empty() ? "" : "; ").append(note);
+    if (asked.dryRun)
+        return printPlannedChange((preview.discards ? "reprocess: " : "apply: ") + text, {});
+    if (preview.discards && !asked.reprocess)
+        return Error{Errc::kInvalid, "these settings describe a different job: " + text}.withAdvice(
+            "add --reprocess to confirm that");
+    say(text);
+    return editJob(next, edit);
+}
+
 }  // namespace
 
 Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience)
@@ -100,18 +179,8 @@ Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roste
 Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
                        Nanos patience)
 {
-    FS_TRY_STATUS(checkGenerationFlags(flags, asked, here.roster));
-    NextGeneration next;
-    next.cluster.folder = flags.folder;
-    next.cluster.here = here;
-    // So that sinkClusterOf() leads to the stream of an undivided job too.
-    next.cluster.here.roster.runStream = outputStreamOf(here.roster, 0);
-    FS_TRY(next.cluster.words, runWordsOf(here.roster.settings));
-    next.cluster.patience = patience;
-    next.cluster.ask = std::bind_front(askLeaderThrough, flags.folder);
-    next.cluster.say = [](const std::string& text) { say(text); };
-    next.acceptsPartial = asked.acceptPartial;
-    next.checkRejects = checkFewRejects;
+    FS_TRY(NextGeneration next, beginGeneration(flags, asked, here, patience));
+    FS_TRY_STATUS(checkGenerationFlags(flags, asked));
     FS_TRY_STATUS(planGeneration(flags, asked, next));
     const std::string count = std::to_string(next.roster.partitions) + " partitions";
     if (asked.reprocess) {
@@ -129,6 +198,45 @@ Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, con
     FS_TRY_STATUS(checkGenerationIsCurrent(flags.folder, here.roster, patience));
     say("the cluster already has " + count);
     return {};
+}
+
+Status checkControlSettings(const RunWords& before, const RunWords& now)
+{
+    if ((now.shards == 0 || now.shards == before.shards) && now.routing == before.routing
+        && now.policy == before.policy && now.balance == before.balance)
+        return {};
+    return Error{Errc::kInvalid,
+                 "shards, routing, policy and balance are stored in the control log: leave "
+                 "them unchanged, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
+}
+
+Result<bool> editClusterJob(const InitFlags& flags, const GenerationFlags& asked,
+                            const Membership& here, Nanos patience)
+{
+    const Roster& roster = here.roster;
+    const std::uint32_t partitions = partitionCountOf(roster);
+    if ((flags.sql.empty() && flags.configFile().empty())
+        || (flags.roster.partitions != 0 && flags.roster.partitions != partitions))
+        return false;
+    FS_TRY(const Bytes settings, nextSettings(flags, roster, true));
+    const Result<StreamSchema> stored = schemaOfSettings(roster.settings, roster);
+    const Result<StreamSchema> wanted = schemaOfSettings(settings, roster);
+    // The other forms of the command report these errors with their context.
+    if (!stored.ok() || !wanted.ok()) return false;
+    const auto found = JobEdit::between(*stored, *wanted, partitions);
+    if (isSameStream(*stored, *wanted)) {
+        const bool wasEdited = found.ok() && *found && sql::hasPinnedSlots((*found)->storedPlan);
+        if (!asked.reprocess || !wasEdited) return false;
+        return finishKilledEdit(flags.folder, roster, asked.dryRun);
+    }
+    if (!found.ok()) return found.error();
+    const std::optional<JobEdit>& edit = *found;
+    if (!edit || !edit->keepsAnOutput() || !readsSameInputs(*edit)
+        || (asked.reprocess && !edit->changesOutputs()))
+        return false;
+    FS_TRY(NextGeneration next, beginGeneration(flags, asked, here, patience));
+    FS_TRY_STATUS(applyClusterEdit(flags, asked, *edit, std::move(next)));
+    return true;
 }
 
 }  // namespace foreshard

@@ -1,12 +1,12 @@
 #include "app/cli/reprocess.h"
 
 #include "app/cli/commands.h"
+#include "app/cli/run_edit.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_rules.h"
 #include "engine/common/model/job_traits.h"
-#include "engine/connectors/broker/message_rows.h"
 #include "engine/connectors/format/dialect.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/file_set_source.h"
@@ -50,6 +50,56 @@ bool hasEntry(const DataDirectory& data, const std::string& name)
     return std::filesystem::exists(data.at(name), unknown);
 }
 
+Result<sql::Plan> storedPlanOf(const StreamSchema& schema)
+{
+    FS_TRY(const JobDescription job, describeJob(schema));
+    return sql::decodePlan(job.storedPlan);
+}
+
+// The stored job with the wanted addresses. The tables of SQL jobs are matched by name.
+Result<StreamSchema> readdressedJob(StreamSchema stored, const StreamSchema& wanted)
+{
+    const Result<sql::Plan> before = storedPlanOf(stored);
+    const Result<sql::Plan> now = storedPlanOf(wanted);
+    bool sharesTable = false;
+    for (std::size_t i = 0; before.ok() && now.ok() && i < now->sources.size(); ++i) {
+        const auto old = sql::indexOfName(before->sources, now->sources[i].name);
+        if (!old) continue;
+        sharesTable = true;
+        if (*old == 0) stored.source = sourceText(wanted, i);
+        if (!stored.sources.empty()) stored.sources[*old].uri = sourceText(wanted, i);
+    }
+    if (sharesTable) return stored;
+    const auto name = &NamedSource::name;
+    if (traitsOf(wanted).declaresTables
+        && !std::ranges::equal(wanted.sources, stored.sources, {}, name, name))
+        return Error{Errc::kInvalid,
+                     "the query reads other tables than the stored job: only stored rows can be "
+                     "reprocessed: keep the tables' names, or use another --data"};
+    stored.source = wanted.source;
+    stored.sources.resize(wanted.sources.size());
+    for (std::size_t i = 0; i < wanted.sources.size(); ++i) {
+        stored.sources[i].name = wanted.sources[i].name;
+        stored.sources[i].uri = wanted.sources[i].uri;
+    }
+    return stored;
+}
+
+// Nothing: the job is reprocessed as a whole.
+Result<std::optional<JobEdit>> chooseEdit(Disk& disk, const EngineHostOptions& options,
+                                          const JobChange& change, bool reprocess)
+{
+    if (!change.ofJob) return std::optional<JobEdit>();
+    FS_TRY(std::optional<JobEdit> edit, JobEdit::between(change.stored, options.edge.schema, 1));
+    if (!edit || edit->changesTables()) return edit;
+    if (reprocess && !edit->changesOutputs()) return std::optional<JobEdit>();
+    if (edit->keepsAnOutput()) return edit;
+    // The state of a stage may have rows that retention has deleted.
+    FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
+    if (archive.begin() == 0 || edit->readsStoredRows()) edit.reset();
+    return edit;
+}
+
 // Nothing: the directory holds no records.
 Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions& options)
 {
@@ -61,35 +111,13 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
     FS_TRY(change.stored, schemaOf(disk, data));
     // Whether the source is the same, the directory decides as it does for any run.
     const StreamSchema& wanted = options.edge.schema;
-    const auto name = &NamedSource::name;
-    if (traitsOf(wanted).declaresTables
-        && !std::ranges::equal(wanted.sources, change.stored.sources, {}, name, name))
-        return Error{Errc::kInvalid,
-                     "the query reads other tables than the stored job: only stored rows can be "
-                     "reprocessed: read the same tables and declare them in the same order, or use "
-                     "another --data"};
-    StreamSchema readdressed = change.stored;
-    readdressed.source = wanted.source;
-    readdressed.sources.resize(wanted.sources.size());
-    for (std::size_t i = 0; i < wanted.sources.size(); ++i) {
-        readdressed.sources[i].name = wanted.sources[i].name;
-        readdressed.sources[i].uri = wanted.sources[i].uri;
-    }
+    FS_TRY(const StreamSchema readdressed, readdressedJob(change.stored, wanted));
     FS_TRY(change.stored, bindSource(disk, data.path(), readdressed, options.adoptSource));
     const StreamSchema comparable = underStoredRules(wanted, change.stored);
     change.ofLimits = differsInLimitsOnly(change.stored, comparable);
     change.ofJob = !change.ofLimits && !hasSameMeaning(change.stored, comparable);
     FS_TRY(change.sinks, compareSinks(disk, sinkSettingsOf(options)));
     return std::optional(std::move(change));
-}
-
-// Nothing: the source is not a broker.
-Result<std::optional<MessageRows>> messageRowsOf(const StreamSchema& schema, std::size_t source)
-{
-    if (!isBrokerUri(sourceText(schema, source))) return std::optional<MessageRows>();
-    FS_TRY(const FeedOptions feed, parseFeedOptions(sourceText(schema, source)));
-    FS_TRY(MessageRows rows, MessageRows::make(feed, schema, source));
-    return std::optional(std::move(rows));
 }
 
 // With a new one for the reprocessed job.
@@ -100,33 +128,32 @@ Result<std::vector<std::uint64_t>> nextStreamNumbers(Disk& disk, const DataDirec
     return numbers;
 }
 
+Error notReprocessable(const std::string& cause, const char* next = "use another --data")
+{
+    return {Errc::kUnsupported, "the job cannot be reprocessed: " + cause + ": " + next};
+}
+
+Status checkSwitchable(const DataDirectory& data, const StreamSchema& stored)
+{
+    const DataDirectory names = DataDirectory::names();
+    FS_TRY(const SourceUri uri, parseSourceUri(stored.source));
+    if (uri.kind == SourceKind::kSynth) return notReprocessable("its source is a generator");
+    if (hasEntry(data, names.members()) || hasEntry(data, names.membersElsewhere())
+        || hasEntry(data, kRepositoryNote) || hasEntry(data, "roster"))
+        return notReprocessable("it has several control log members, or a checkpoint repository");
+    return {};
+}
+
 // Returns what reprocessing deletes in the sinks, each part after "; ".
 Result<std::string> checkReprocessable(Disk& disk, const JobChange& change,
                                        const EngineHostOptions& options)
 {
-    const auto refuse = [](const std::string& cause, const char* next = "use another --data") {
-        return Error{Errc::kUnsupported, "the job cannot be reprocessed: " + cause + ": " + next};
-    };
     const DataDirectory data = options.control.dataDirectory;
-    const DataDirectory names = DataDirectory::names();
-    FS_TRY(const SourceUri uri, parseSourceUri(change.stored.source));
-    if (uri.kind == SourceKind::kSynth) return refuse("its source is a generator");
-    if (hasEntry(data, names.members()) || hasEntry(data, names.membersElsewhere())
-        || hasEntry(data, kRepositoryNote) || hasEntry(data, "roster"))
-        return refuse("it has several control log members, or a checkpoint repository");
-    for (std::size_t i = 0; i < std::max<std::size_t>(1, change.stored.sources.size()); ++i) {
-        FS_TRY(const auto storedRows, messageRowsOf(change.stored, i));
-        FS_TRY(const auto wantedRows, messageRowsOf(options.edge.schema, i));
-        if (storedRows && wantedRows && !wantedRows->canReadRowsOf(*storedRows))
-            return refuse("it uses other message fields than the buffer boxes have",
-                          "read the source again into another --data");
-        FS_TRY(const Dialect before, dialectOf(change.stored, i));
-        FS_TRY(const Dialect now, dialectOf(options.edge.schema, i));
-        if (before.encoding != now.encoding)
-            return refuse("--encoding has changed, and the buffer boxes hold decoded text");
-    }
+    FS_TRY_STATUS(checkSwitchable(data, change.stored));
+    for (std::size_t i = 0; i < std::max<std::size_t>(1, change.stored.sources.size()); ++i)
+        FS_TRY_STATUS(checkStoredRows(change.stored, i, options.edge.schema, i));
     if (options.sink.kind == SinkUri::Kind::kZmq)
-        return refuse("a zmq: sink cannot be rewritten", "use another --sink");
+        return notReprocessable("a zmq: sink cannot be rewritten", "use another --sink");
     FS_TRY(const std::vector<std::uint64_t> numbers, nextStreamNumbers(disk, data));
     const SinkSettings settings = sinkSettingsOf(options);
     std::string deletions;
@@ -191,8 +218,7 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
     replay.files = options.edge.doors->files.get();
     // Event time must not follow the clock during the replay.
     replay.holdMs = TimeRules{std::exchange(options.edge.idleMs, {})}.holdMs(0);
-    FS_TRY(const auto messages, messageRowsOf(replay.wanted, 0));
-    if (messages) replay.messageHeader = messages->headerLine();
+    FS_TRY(replay.messageHeader, messageHeaderOf(replay.wanted));
     options.edge.doors->openInstead = [&replay](const SourceRequest& request) {
         replay.nowMs = request.help.wallNow();
         return openReplay(replay);
@@ -211,11 +237,7 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
     if (!progress.complete || source.nextOffset != progress.records)
         return Error{Errc::kIo, "the engine stopped before the last record: try again"};
     sayOfValues(source, {"time-format="}, traitsOf(replay.wanted).declaresTables);
-    if (!rejects.check(source, true).ok())
-        return Error{Errc::kIo, "the new job rejects " + std::to_string(source.recordsRejected)
-                                    + " rows, the first because: "
-                                    + rejectReasonText(source.firstReject.reason)
-                                    + ": correct the job, or raise --max-rejects"};
+    FS_TRY_STATUS(checkReprocessedRows(source, rejects));
     say("reprocessed the stored rows: " + std::to_string(source.recordsIn) + " applied, "
         + std::to_string(source.recordsRejected) + " rejected");
     if (progress.retried > 0 && source.recordsRejected > 0)
@@ -281,12 +303,6 @@ constexpr char kLimitsNote[] =
     "the new lateness or keep applies from now on; --reprocess also applies it to earlier rows, "
     "and replaces the sinks' rows";
 
-Result<sql::Plan> storedPlanOf(const StreamSchema& schema)
-{
-    FS_TRY(const JobDescription job, describeJob(schema));
-    return sql::decodePlan(job.storedPlan);
-}
-
 // A job without a plan has none.
 void sayOutdatedResults(const StreamSchema& stored, const StreamSchema& compiled)
 {
@@ -317,6 +333,58 @@ Result<DryRunOutcome> describeImmediate(Disk& disk, const JobChange& change,
     return DryRunOutcome{"apply", text.substr(2)};
 }
 
+Status editStoredJob(Disk& disk, const JobEdit& edit, const EngineHostOptions& options,
+                     const ReprocessWords& asked, RejectLimit& rejects)
+{
+    const DataDirectory data = options.control.dataDirectory;
+    FS_TRY_STATUS(checkSwitchable(data, edit.storedSchema));
+    FS_TRY(const DryRunOutcome outcome, describeEdit(disk, edit, options));
+    if (outcome.action != "apply" && !asked.reprocess)
+        return Error{Errc::kInvalid,
+                     data.path() + " was created with a different query: " + outcome.message}
+            .withAdvice("add --reprocess to confirm that, or use another --data");
+    if (outcome.partial && !asked.acceptPartial)
+        return Error{Errc::kGap, "the job was not changed: " + outcome.message}.withAdvice(
+            "confirm that with --accept-partial");
+    say(outcome.message, Tone::kNote);
+    const Status switched = switchToEdit(disk, edit, options, rejects);
+    FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
+    return switched.during("change the job of " + data.path());
+}
+
+// Repeating a command that was killed must not recompute what it has kept.
+bool continuesEdit(Disk& disk, const DataDirectory& data, const JobChange& change)
+{
+    const Result<Bytes> marker = disk.readWhole(data.at(kEditMarker));
+    return !change.needsReprocessing() && marker.ok() && (marker->empty() || !isSealed(disk, data));
+}
+
+Status changeSinksAloud(Disk& disk, const EngineHostOptions& options)
+{
+    SystemRandom random;
+    return changeSinks(disk, random, sinkSettingsOf(options), [](LogLevel level, auto text) {
+        say(std::string(text), level == LogLevel::kWarning ? Tone::kWarning : Tone::kNote);
+    });
+}
+
+// The new stages catch up before their sinks are filled, so that a table changes in one
+// transaction.
+Status finishEdit(Disk& disk, const EngineHostOptions& options, const ReprocessWords& asked,
+                  std::shared_ptr<void> lock)
+{
+    const DataDirectory data = options.control.dataDirectory;
+    FS_TRY(const SinkDifference sinks, compareSinks(disk, sinkSettingsOf(options)));
+    if (sinks.omitted.empty() && (asked.prepare || !sinks.added.empty())) {
+        lock.reset();
+        FS_TRY_STATUS(applyBacklog(disk, options, data));
+        FS_TRY(lock, disk.lock(data.lock()).during("use data directory " + data.path()));
+    }
+    FS_TRY_STATUS(changeSinksAloud(disk, options));
+    if (asked.prepare || !asked.reprocess) return disk.remove(data.at(kEditMarker));
+    FS_TRY_STATUS(breakSeal(disk, data));
+    return disk.writeWhole(data.at(kEditMarker), "running\n");
+}
+
 }  // namespace
 
 Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool reprocess)
@@ -326,7 +394,15 @@ Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool r
     unchanging.adoptSource = false;
     FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, unchanging));
     if (!change) return DryRunOutcome{"new", "the data directory holds no records"};
-    if (!change->needsReprocessing() && !reprocess)
+    const DataDirectory data = options.control.dataDirectory;
+    FS_TRY(const std::optional<JobEdit> edit, chooseEdit(disk, options, *change, reprocess));
+    if (edit) {
+        FS_TRY_STATUS(checkSwitchable(data, change->stored));
+        FS_TRY(DryRunOutcome edited, describeEdit(disk, *edit, options));
+        if (edited.action != "apply" && !reprocess) edited.message += "; this needs --reprocess";
+        return edited;
+    }
+    if (!change->needsReprocessing() && (!reprocess || continuesEdit(disk, data, *change)))
         return describeImmediate(disk, *change, sinkSettingsOf(options));
     FS_TRY(const std::string deletions, checkReprocessable(disk, *change, options));
     FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
@@ -352,12 +428,23 @@ Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
     if (!hasEntry(data, DataDirectory::names().schema())) return {};
     FS_TRY_STATUS(refusePartitioned(disk, data));
     disk.keepPrivate(words.data);
-    FS_TRY(const auto lock, disk.lock(data.lock()).during("use data directory " + words.data));
+    FS_TRY(auto lock, disk.lock(data.lock()).during("use data directory " + words.data));
     FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
     const Result<std::optional<JobChange>> found = jobChangeOf(disk, options);
     if (!found.ok() && asked.reprocess) return found.error();
     if (!found.ok() || !*found) return {};
     const JobChange& change = **found;
+    FS_TRY(const std::optional<JobEdit> edit, chooseEdit(disk, options, change, asked.reprocess));
+    if (edit) FS_TRY_STATUS(editStoredJob(disk, *edit, options, asked, rejects));
+    if (edit || continuesEdit(disk, data, change)) {
+        if (!edit && asked.reprocess)
+            say("an interrupted run has made this change: to recompute all outputs, stop this run "
+                "and repeat it",
+                Tone::kNote);
+        return finishEdit(disk, options, asked, std::move(lock));
+    }
+    if (!change.needsReprocessing() && hasEntry(data, kEditMarker))
+        FS_TRY_STATUS(disk.remove(data.at(kEditMarker)));
     if (asked.reprocess) {
         FS_TRY_STATUS(reprocessJob(disk, words, options, change, asked.acceptPartial, rejects));
     } else {
@@ -368,10 +455,7 @@ Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
         FS_TRY_STATUS(checkSeal(disk, data));
         FS_TRY_STATUS(attachRepository(disk, words.data));
     }
-    SystemRandom random;
-    return changeSinks(disk, random, sinkSettingsOf(options), [](LogLevel level, auto text) {
-        say(std::string(text), level == LogLevel::kWarning ? Tone::kWarning : Tone::kNote);
-    });
+    return changeSinksAloud(disk, options);
 }
 
 }  // namespace foreshard

@@ -6,6 +6,8 @@
 
 namespace foreshard {
 
+struct JobEdit;
+
 struct NextGeneration {
     ClusterBackup cluster;  // the running generation; without `to`
     Roster roster;          // after the switch
@@ -39,5 +41,15 @@ Status repartition(const NextGeneration& next);
 Result<std::vector<std::string>> checkReprocessing(const NextGeneration& next);
 // Runs the new job over the retained input while the old one serves. REQUIRES: checkReprocessing().
 Status reprocess(const NextGeneration& next);
+
+struct EditPreview {
+    std::vector<std::string> notes;
+    bool discards = false;  // state, or all previous sinks
+};
+// As checkReprocessing(), for editJob().
+Result<EditPreview> checkEditing(const NextGeneration& next, const JobEdit& edit);
+// Seeds the partitions with their kept stages, and with the earlier input of the new ones
+// (docs/internals/edits.md). REQUIRES: checkEditing().
+Status editJob(const NextGeneration& next, const JobEdit& edit);
 
 }  // namespace foreshard

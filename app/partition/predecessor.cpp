@@ -6,6 +6,7 @@
 #include "engine/cluster/partition/repair/repair_driver.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/connectors/sink/sink_file.h"
 #include "engine/job/directory/resink.h"
@@ -35,6 +36,14 @@ Result<std::uint64_t> streamInSink(Disk& disk, const StreamSchema& schema, const
     return progress.stream;
 }
 
+// Empty if there are none. A worker's repository takes a missing object for a loss.
+Result<Bytes> readReplacedSinks(Repository& repository)
+{
+    FS_TRY(const std::vector<std::string> objects, repository.list());
+    if (std::ranges::count(objects, kReplacedSinksObject) == 0) return Bytes();
+    return repository.get(kReplacedSinksObject);
+}
+
 class PredecessorService final : public WorkerService {
 public:
     explicit PredecessorService(const WorkerPort& port) : port_(port), roster_(port.here.roster) {}
@@ -43,17 +52,45 @@ public:
     {
         if (roster_.change.step != GenerationStep::kSwitched) return {};
         FS_TRY_STATUS(retireLogs().during("fence the previous generation"));
-        if (sinkClusterOf(roster_.change.sinkStream) == sinkClusterOf(roster_)) return {};
+        const bool replacesAll = sinkClusterOf(roster_.change.sinkStream) != sinkClusterOf(roster_);
+        Repository& repository = *port_.disk.repository();
+        Bytes replaced;
+        FS_TRY_STATUS(whileBusy([&]() -> Status {
+            FS_TRY(replaced, readReplacedSinks(repository));
+            return {};
+        }));
+        if (!replacesAll && replaced.empty()) return {};
+        if (!replacesAll) FS_TRY_STATUS(whileBusy([this] { return awaitSharedSinks(); }));
         FS_TRY(const RunWords words, port_.machine.readSettings(roster_.settings));
         FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster_));
-        for (const SinkUri& sink : sinkSettingsOf(job).sinks)
+        for (const SinkUri& sink : sinkSettingsOf(job).sinks) {
+            if (!replacesAll && ('\n' + replaced).find('\n' + sink.uri + '\n') == Bytes::npos)
+                continue;
             FS_TRY_STATUS(whileBusy([&] {
                               return clear(options, sink);
                           }).during("delete the previous job's rows from sink " + sink.uri));
-        return {};
+        }
+        return replacesAll ? Status{} : repository.remove(kReplacedSinksObject);
     }
 
 private:
+    // An edit keeps the stream ids, so a table's progress does not show that it has been emptied.
+    Status awaitSharedSinks() const
+    {
+        if (port_.partition == 0) return {};
+        FS_TRY(const auto first,
+               openRepository(roster_.checkpoints, repositoryStreamOf(roster_, 0)));
+        const Result<Bytes> replaced = first->get(kReplacedSinksObject);
+        if (replaced.ok()) return Error{Errc::kBusy, "partition 0 has not emptied the sinks yet"};
+        return replaced.error().code == Errc::kNotFound ? Status{} : replaced.error();
+    }
+
+    Status checkOwnership() const
+    {
+        FS_TRY(const bool owns, port_.isOwner());
+        return owns ? Status{} : Error{Errc::kStale, "another worker owns the partition"};
+    }
+
     Status retireLogs() const
     {
         FS_TRY(const auto logs, openBrokerLogs(roster_.replica, roster_.change.generation));
@@ -103,7 +140,10 @@ private:
                                   .content = SinkFilling::Content::kNothing,
                                   .lastStep = SinkFilling::Step::kClear,
                                   .rewrite = &rewrite};
+        FS_TRY_STATUS(checkOwnership());
         FS_TRY_STATUS(fillSink(port_.disk, {options.control.dataDirectory, {}}, own, filling));
+        // After an edit, the successor writes the same stream. The transaction has locked it out.
+        FS_TRY_STATUS(checkOwnership());
         return rewrite ? rewrite->endRewrite(true) : Status{};
     }
 

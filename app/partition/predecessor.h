@@ -5,6 +5,9 @@
 
 namespace foreshard {
 
+// In a partition's repository: the sinks whose rows an edit of the job replaces, one per line.
+inline constexpr char kReplacedSinksObject[] = "replaced-sinks";
+
 // Until all partitions have run, a starting worker fences the previous generation's logs, and
 // deletes the rows of a replaced job from its sinks. Must precede the service that fills sinks.
 std::unique_ptr<WorkerService> makePredecessorService(const WorkerPort& port);

@@ -56,7 +56,9 @@ class SqlJobs(JobTest):
         tables = TABLE + """CREATE TABLE u WITH (path = 'u.jsonl');
             CREATE TABLE l WITH (path = 'l.csv');"""
         self.sql(tables + "SELECT v FROM t JOIN u ON t.k = u.k")
-        self.assertIn("other tables", self.sql(tables + SUMS, "--reprocess", code=2).stderr)
+        self.assertIn("stored input of u is deleted", self.sql(tables + SUMS, code=2).stderr)
+        self.assertIn("other tables",
+                      self.sql(tables + "SELECT k FROM l", "--reprocess", code=2).stderr)
         self.append("t.csv", "a,5")
         self.sql(tables + """SELECT name, v * w FROM u
             JOIN l FOR SYSTEM_TIME AS OF proctime() ON l.k = u.k JOIN t ON t.k = u.k""",

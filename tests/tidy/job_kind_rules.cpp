@@ -24,7 +24,7 @@ const std::map<std::string_view, std::vector<std::string_view>> kJobKindHomes = 
       // These files rewrite, compare and print the plan itself.
       "engine/dataflow/shuffle/partitioned_job.cpp", "engine/job/directory/job_meaning.cpp",
       "app/backup/cluster_restore.cpp", "engine/job/generation/generation.cpp",
-      "app/sql/job_explanation.cpp"}},
+      "engine/job/edit/job_edit.cpp", "app/sql/job_explanation.cpp"}},
     {"makeFlagJob", {"engine/query/compiled/"}},
     {"makeSqlJob", {"engine/query/compiled/"}},
     {"makeOperator", {"engine/query/compiled/", "engine/query/operator/"}},

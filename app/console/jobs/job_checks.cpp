@@ -55,7 +55,7 @@ Result<ui::JobPlan> dryRun(const QString& program, const QString& file, bool rep
         return Error{Errc::kInvalid, lastMessageIn(process.readAllStandardError())};
     if (!answer[u"ok"].toBool()) return dryRunError(answer, file);
     const QString action = answer[u"action"].toString();
-    if (action == u"reprocess")
+    if (action == u"reprocess" || answer[u"partial"].toBool())
         return ui::JobPlan{ui::JobNeed::kReprocess, answer[u"partial"].toBool()};
     if (action == u"apply") return ui::JobPlan{ui::JobNeed::kApply};
     return ui::JobPlan{action == u"resume" ? ui::JobNeed::kResume : ui::JobNeed::kStart};

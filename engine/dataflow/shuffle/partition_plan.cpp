@@ -3,6 +3,7 @@
 #include "engine/common/model/key_hash.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 
@@ -312,6 +313,7 @@ Result<Plan> partitionPlan(Plan plan, std::span<const TablePartitioning> tables)
 
 Plan withoutShuffles(Plan plan)
 {
+    pinSlots(plan, {});
     const std::vector<Stage> partitioned = std::exchange(plan.stages, {});
     std::vector<std::size_t> places;  // of those in the result
     for (Stage stage : partitioned) {

@@ -159,7 +159,7 @@ Status MergedReplay::index()
             tracks_[number].batches.push_back(frames);
         bytesLeft_ += sorted.rawBytes;
     }
-    if (tracks_.empty())
+    if (tracks_.empty() && !request.mayBeEmpty)
         return Error{Errc::kGap, "retention has deleted all rows: use another --data"};
     for (auto track = tracks_.rbegin(); track != tracks_.rend(); ++track) {
         const std::size_t source =

@@ -32,14 +32,23 @@ FrameNo OutputReplay::lastOf(ShardId shard) const
 
 Status OutputReplay::checkFrames(const Archive& archive) const
 {
-    bool whole = archive.replaysFromStart() && archive.endHolds().ok();
+    // A later stage needs only its own frames, but nothing says where those of a merged shard end.
+    const auto isOfStage = [this](const auto& one) { return one.second.stage == stage_; };
+    const bool needsAll = stage_ == 0 || std::ranges::any_of(known_.assignment.ended, isOfStage);
+    const std::set<ShardId> ofStage = shardsOfStage(known_.assignment, stage_);
+    const auto counts = [&](ShardId id) { return stage_ == 0 || ofStage.contains(id); };
+    bool whole = (!needsAll || archive.replaysFromStart()) && archive.endHolds().ok();
+    for (const CatalogSegment& segment : archive.catalog().segments())
+        if (segment.isExpired
+            && std::ranges::any_of(segment.summary.runs, counts, &FrameRun::shard))
+            whole = false;
     std::map<ShardId, FrameNo> last;
     FS_TRY_STATUS(archive.catalog().forEachInOrder({}, [&](const FrameEntry& frame) {
-        whole = whole && frame.n == ++last[frame.shard];
+        whole = whole && (!counts(frame.shard) || frame.n == ++last[frame.shard]);
         return Status{};
     }));
     for (const auto& [id, shard] : known_.assignment.shards)
-        whole = whole && last[id] >= lastOf(id);
+        whole = whole && (!counts(id) || last[id] >= lastOf(id));
     if (whole) return {};
     if (archive.begin() == 0 && !archive.replaysFromStart())
         return Error{Errc::kGap,

@@ -31,6 +31,7 @@ struct ReplayRequest {
     Bytes messageHeader = {};   // of a broker's CSV rows
     FileTree* files = nullptr;  // finds the files of the set that are still unread
     std::int64_t holdMs = 0;    // see TimeRules
+    bool mayBeEmpty = false;    // a replay without rows is no error
 };
 
 // The source never ends, because an end would close all windows. Offsets start at 0. REQUIRES: the

@@ -1,13 +1,13 @@
 #include "engine/job/archive/stage_search.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/common/model/stage_slots.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/format/csv_syntax.h"
 #include "engine/job/archive/stage_replay.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/table/output_rows.h"
 
@@ -276,7 +276,7 @@ std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uin
 
 std::string StageSearch::takerOf(std::uint32_t stage, sql::RowBatch key) const
 {
-    const SlotRange slots = slotsOfStage(stage, static_cast<std::uint32_t>(plan_.stages.size()));
+    const SlotRange slots = sql::slotsOfPlanStage(plan_, stage);
     sql::assignSlots(key, sql::allColumns(key.columns.size()), slots.first, slots.last);
     Bytes stateKey;
     sql::beginKey(stateKey, key.slots[0], 0);

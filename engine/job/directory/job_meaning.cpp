@@ -152,4 +152,14 @@ std::uint32_t shardsPerStage(const StreamSchema& schema, std::size_t total)
     return stages == 0 || shards == 0 ? shards : std::max(1U, (shards - 1) / stages);
 }
 
+bool declaresSameFormat(const StreamSchema& one, const StreamSchema& other)
+{
+    const auto format = [](StreamSchema own) {
+        std::erase_if(own.dialect, isImplicitWord);
+        std::erase_if(own.dialect, mayChangeBetweenRuns);
+        return std::tuple(own.dialect, own.pattern, own.recordBytesMax);
+    };
+    return format(one) == format(other);
+}
+
 }  // namespace foreshard

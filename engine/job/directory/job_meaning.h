@@ -21,4 +21,8 @@ StreamSchema resumedJob(StreamSchema stored, const StreamSchema& wanted);
 // The value of --shards that corresponds to a total. A pipeline's stage 0 does not count.
 std::uint32_t shardsPerStage(const StreamSchema& schema, std::size_t total);
 
+// Of two results of schemaOfSource() for SQL tables: the options that the user has written parse
+// the rows alike.
+bool declaresSameFormat(const StreamSchema& one, const StreamSchema& other);
+
 }  // namespace foreshard

@@ -30,7 +30,22 @@ std::vector<std::string> jobEntries()
     const DataDirectory names = DataDirectory::names();
     return {names.controlLog(),  names.replication(), names.boxes(),         names.checkpoints(),
             names.deadLetters(), names.schema(),      names.streamNumbers(), kResinkMarker,
-            "stream.migrated",   kRowFolder,          kStateFolder};
+            "stream.migrated",   kRowFolder,          kStateFolder,          kEditMarker};
+}
+
+// With the source files and sink bindings of `folder` if `built` is an edited job. Its marker stays
+// the last name.
+Result<std::vector<std::string>> replacedEntries(Disk& disk, const DataDirectory& built,
+                                                 const DataDirectory& folder)
+{
+    std::vector<std::string> names = jobEntries();
+    if (!isPresent(built.at(kEditMarker))) return names;
+    FS_TRY(const std::vector<std::string> all, disk.list(folder.path()));
+    for (const std::string& name : all)
+        for (const char* stem : {"source.prefix", "source.fingerprint", "source.skipped",
+                                 "source.files.", "source.places", "stream.sink"})
+            if (name.starts_with(stem)) names.insert(names.begin(), name);
+    return names;
 }
 
 // May be repeated after any step.
@@ -42,7 +57,8 @@ Status installBuiltJob(Disk& disk, const DataDirectory& data)
         // The new job starts without sinks: see sink_change.h.
         for (std::size_t slot = 0; slot < kSinksMax; ++slot)
             FS_TRY_STATUS(disk.remove(data.sinkBinding(slot)));
-        for (const std::string& name : jobEntries()) {
+        FS_TRY(const auto replaced, replacedEntries(disk, data.at(kCommittedFolder), data));
+        for (const std::string& name : replaced) {
             FS_TRY_STATUS(removeTree(data.at(name)));
             crashPoint("change.old.removed");
         }
@@ -50,9 +66,10 @@ Status installBuiltJob(Disk& disk, const DataDirectory& data)
         FS_TRY_STATUS(disk.rename(data.at(kCommittedFolder), installing.path()));
         FS_TRY_STATUS(disk.syncDirectory(data.path()));
     }
-    std::vector<std::string> names = jobEntries();
+    FS_TRY(std::vector<std::string> names, replacedEntries(disk, installing, installing));
     names.push_back(DataDirectory::names().formatStamp());
     for (const std::string& name : names) {
+        if (name == kEditMarker) FS_TRY_STATUS(disk.syncDirectory(data.path()));
         if (isPresent(installing.at(name)))
             FS_TRY_STATUS(disk.rename(installing.at(name), data.at(name)));
         crashPoint("change.new.moved");
@@ -96,6 +113,23 @@ Status finishJobSwitch(Disk& disk, const DataDirectory& data)
     FS_TRY_STATUS(checkDirectoryOwner(data.path()).during(step));
     FS_TRY(const std::shared_ptr<void> lock, disk.lock(data.lock()).during(step));
     return installBuiltJob(disk, data).during(step);
+}
+
+Status linkTree(Disk& disk, const std::string& from, const std::string& to)
+{
+    std::error_code error;
+    if (!isPresent(from)) return {};
+    if (!std::filesystem::is_directory(std::filesystem::symlink_status(from, error))) {
+        std::filesystem::create_hard_link(from, to, error);
+        if (!error) return {};
+        FS_TRY(const Bytes content, disk.readWhole(from));
+        return disk.writeWhole(to, content);
+    }
+    FS_TRY_STATUS(disk.createDirectories(to));
+    FS_TRY(const std::vector<std::string> names, disk.list(from));
+    for (const std::string& name : names)
+        FS_TRY_STATUS(linkTree(disk, DataDirectory(from).at(name), DataDirectory(to).at(name)));
+    return disk.syncDirectory(to);
 }
 
 }  // namespace foreshard

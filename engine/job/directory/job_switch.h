@@ -6,6 +6,9 @@
 
 namespace foreshard {
 
+// Marks a job that has kept stages of the old one. It brings its own sinks and source files.
+inline constexpr char kEditMarker[] = "stream.edited";
+
 // The data directory of the new job while it is being built.
 DataDirectory buildFolderOf(const DataDirectory& data);
 
@@ -18,5 +21,9 @@ Status switchToBuiltJob(Disk& disk, const DataDirectory& data);
 
 // Completes a switch that was interrupted, if there is one. Takes the lock for that.
 Status finishJobSwitch(Disk& disk, const DataDirectory& data);
+
+// Gives the files below `from`, which may be missing, durable second names below `to`. Copies them
+// where the file system has no hard links.
+Status linkTree(Disk& disk, const std::string& from, const std::string& to);
 
 }  // namespace foreshard

@@ -343,7 +343,9 @@ Status checkContinuable(const ShardFrames& held, const ControlState& known, std:
         const bool lives = shard != known.assignment.shards.end();
         if (n == 0 || (lives && !hasHistory && newest != nullptr && newest->n == n)) continue;
         if (!hasHistory) return lacksDeletedOutputs();
-        if (lives && shard->second.stage != stage) return hasOtherOutputs();
+        // An edit of the job may have removed the shard's stage.
+        if (lives ? shard->second.stage != stage : !known.assignment.ended.contains(id))
+            return hasOtherOutputs();
     }
     return {};
 }
@@ -357,34 +359,13 @@ Result<bool> hasCheckpointedFrames(Disk& disk, const DataDirectory& data, const 
     return !known.assignment.ended.empty() && !boxes.empty();
 }
 
-// A later stage needs only its own frames. Nothing says where those of a merged shard must end.
-Result<bool> hasFramesOfStage(const Archive& archive, const ControlState& known,
-                              std::uint32_t stage)
-{
-    const auto isOfStage = [stage](const auto& one) { return one.second.stage == stage; };
-    if (stage == 0 || !archive.endHolds().ok()
-        || std::ranges::any_of(known.assignment.ended, isOfStage))
-        return false;
-    const std::set<ShardId> shards = shardsOfStage(known.assignment, stage);
-    ShardFrames last;
-    bool whole = true;
-    FS_TRY_STATUS(archive.catalog().forEachInOrder({}, [&](const FrameEntry& frame) {
-        if (shards.contains(frame.shard)) whole = whole && frame.n == ++last[frame.shard];
-        return Status{};
-    }));
-    return whole && std::ranges::all_of(shards, [&](ShardId id) {
-               const CheckpointInfo* const newest = known.checkpoints.newest(id);
-               return newest == nullptr || frameOf(last, id) >= newest->n;
-           });
-}
-
 Result<bool> canReplay(const CompiledJob& job, const Archive& archive, const ControlState& known,
                        std::uint32_t stage)
 {
     const Status whole = OutputReplay(job, known, stage).checkFrames(archive);
     if (whole.ok()) return true;
     if (whole.error().code != Errc::kGap) return whole.error();
-    return hasFramesOfStage(archive, known, stage);
+    return false;
 }
 
 }  // namespace
@@ -439,6 +420,10 @@ Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const 
     }
     FS_TRY(ContinuedSink sink,
            openToContinue(uri, {stream, layout, {}}, known.assignment, options.log));
+    if (const auto progress =
+            uri.kind == SinkKind::kFile ? ownProgress(disk, uri.target, stream) : std::nullopt)
+        for (const SinkShard& shard : progress->shards)
+            sink.held.emplace(shard.shard, shard.n);
     FS_TRY_STATUS(checkContinuable(sink.held, known, rows.stage, whole));
     if (!whole && !holdsResults(uri)) {
         if (std::ranges::all_of(sink.held, [](const auto& one) { return one.second == 0; }))
@@ -482,7 +467,7 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
     // The sink may be the last good copy: read everything once before emptying it.
     if (filling.inUse && filling.content != SinkFilling::Content::kNothing) {
         const auto discard = [](const auto&) { return Status{}; };
-        FS_TRY_STATUS(archive ? archive->rebuild(0, archive->end(), discard)
+        FS_TRY_STATUS(archive ? archive->rebuild(archive->begin(), archive->end(), discard)
                               : replay.results(disk, data, layout, discard));
     }
     if (filling.announces) FS_TRY_STATUS(announceDeletions(disk, uri, layout, options, filling));

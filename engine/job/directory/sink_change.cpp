@@ -37,12 +37,13 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
     FS_TRY(const std::uint64_t owner, checkAddable(disk, options, sink, numbers));
     SinkFilling filling{numbers.back(), owner == 0 ? numbers.back() : owner};
     filling.resumes = sink.kind == SinkKind::kBroker;
-    FS_TRY(const Archive archive, Archive::open(disk, options.dataDirectory));
-    if (!archive.replaysFromStart())
-        filling.content = holdsResults(sink) ? Content::kResults : Content::kNothing;
+    FS_TRY(const bool isWhole, hasAllOutputs(disk, options.dataDirectory, {sink}));
+    if (!isWhole) filling.content = holdsResults(sink) ? Content::kResults : Content::kNothing;
     if (filling.content == Content::kNothing && owner == filling.stream)
         return Error{Errc::kGap, "sink " + sink.uri + " cannot be added again: retention has "
 "deleted records that it may lack: use another --sink"};
+    if (filling.resumes && owner == filling.stream)
+        return catchUpAddedSink(disk, options.dataDirectory, sink, owner, log);
     FS_TRY(const std::uint64_t rows,
            fillSink(disk, {.data = options.dataDirectory, .sink = {}, .log = log}, sink, filling)
                .during("add sink " + sink.uri));

@@ -21,12 +21,6 @@ Result<std::string> previewForJob(Disk& disk, const SinkSettings& settings, cons
     return previewSink(disk, sink, rows.layout, claim).during("sink " + sink.uri);
 }
 
-bool isNewSinkFile(const SinkUri& sink)
-{
-    std::error_code unknown;
-    return isOnDisk(sink) && !std::filesystem::exists(sink.target, unknown);
-}
-
 Status checkSinkIsWritable(const SinkUri& sink)
 {
     if (!isOnDisk(sink)) return {};
@@ -123,6 +117,12 @@ Status rehearseFilling(Disk& disk, const SinkSettings& settings, const DataDirec
         FS_TRY_STATUS(rewrite->endRewrite(false).during("sink " + sink.uri));
     }
     return {};
+}
+
+bool isNewSinkFile(const SinkUri& sink)
+{
+    std::error_code unknown;
+    return isOnDisk(sink) && !std::filesystem::exists(sink.target, unknown);
 }
 
 }  // namespace foreshard

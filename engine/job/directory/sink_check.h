@@ -25,4 +25,7 @@ Status rehearseFilling(Disk& disk, const SinkSettings& settings, const DataDirec
 // publishSink() for each sink of a job that has stopped.
 Status publishSinks(const SinkSettings& settings);
 
+// Whether the sink is in a file that does not exist yet.
+bool isNewSinkFile(const SinkUri& sink);
+
 }  // namespace foreshard

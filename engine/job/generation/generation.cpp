@@ -11,6 +11,7 @@
 #include "engine/job/generation/source_division.h"
 #include "engine/job/generation/state_division.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/assignment_core.h"
@@ -38,9 +39,8 @@ struct DividedJob {
         DividedJob made{std::move(job.schema), std::move(plan), {}};
         if (!made.plan) return made;
         FS_TRY(const PlanPointer original, sql::planOf(whole));
-        made.stages = {sql::placementsOf(*original),
-                       static_cast<std::uint32_t>(made.plan->stages.size())};
-        for (std::size_t i = 0; partitions == 1 && i < made.stages.count; ++i)
+        made.stages = {sql::placementsOf(*original), sql::slotsOfStages(*made.plan)};
+        for (std::size_t i = 0; partitions == 1 && i < made.stages.count(); ++i)
             made.stages.placements[i].stage = i;
         return made;
     }
@@ -114,7 +114,7 @@ public:
     {
         for (const SavedPartition& saved : old_) {
             FS_TRY(progress_.emplace_back(),
-                   decodeProgress(saved.position().stageProgress, before_.stages.count));
+                   decodeProgress(saved.position().stageProgress, before_.stages.count()));
         }
         const AssignmentEntry bootstrap = firstShards();
         Generation made;
@@ -135,7 +135,7 @@ private:
     AssignmentEntry firstShards() const
     {
         AssignmentEntry entry = makeBootstrap(1, options_.shards, RoutingMode::kKeyed,
-                                              options_.policy, after_.stages.count);
+                                              options_.policy, after_.stages.count());
         std::uint32_t unused = 0;
         for (const SavedPartition& saved : old_)
             unused = std::max(unused, nextShard(saved.control().assignment).value);
@@ -317,6 +317,7 @@ Result<Generation> divideJob(const std::vector<SavedPartition>& old,
     for (const SavedPartition& saved : old)
         FS_TRY_STATUS(checkShards(saved));
     FS_TRY(DividedJob before, DividedJob::of(options.schema, old.size()));
+    if (!options.savedSlots.empty()) before.stages.slots = options.savedSlots;
     FS_TRY(DividedJob after, DividedJob::of(options.schema, options.partitions));
     if (before.plan && isDivided) FS_TRY_STATUS(checkPlan(*before.plan));
     return JobDivider(old, options, std::move(before), std::move(after)).run();

@@ -14,6 +14,7 @@ struct GenerationOptions {
     IntervalPolicySetting policy = {};
     FileTree* files = nullptr;  // for the sources
     WallMillis wallMs = 0;
+    std::vector<SlotRange> savedSlots = {};  // of the old stages; empty: the job was never edited
     // Each thread has one old shard in memory at a time.
     std::size_t threads = 1;
     // Calls the function with each number below the count, possibly at the same time. Required.

@@ -1,7 +1,6 @@
 #include "engine/job/generation/state_division.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/common/model/stage_slots.h"
 #include "engine/query/pipeline/operators/idle_keys.h"
 #include "engine/query/pipeline/stage/expiry_queues.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
@@ -13,7 +12,7 @@ namespace {
 
 SlotRange slotsOf(const StateDivision::Stages& stages, std::size_t stage)
 {
-    return slotsOfStage(stages.numberOf(stage), stages.count);
+    return stages.slots.at(stages.placements[stage].stage);
 }
 
 Bytes withSlot(BytesView key, std::uint32_t slot)
@@ -162,6 +161,16 @@ Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
         const SlotRange slots = slotsOf(after_, original);
         const std::uint32_t old = slotOfPrefix(row.key);
         addRow({old % shards_.size(), slots.first + old % (slots.last - slots.first)}, row);
+    });
+    return status;
+}
+
+Status StateDivision::addOperatorState(std::size_t stage, const KeyedState& state)
+{
+    Status status;
+    state.forEach([&](BytesView key, const KeyStateView& value) {
+        if (status.ok() && !state.keyed().isSpent(value) && sql::tagOfKey(key) != sql::kViewTag)
+            status = addEntry(stage, key, value);
     });
     return status;
 }

@@ -20,13 +20,9 @@ public:
     // How the stages of the unpartitioned plan map to those of a partitioned one.
     struct Stages {
         std::vector<sql::StagePlacement> placements;
-        std::uint32_t count = 0;
+        std::vector<SlotRange> slots;  // of the partitioned plan's stages
 
-        // 1 and above count as in stage_slots.h.
-        std::uint32_t numberOf(std::size_t stage) const
-        {
-            return static_cast<std::uint32_t>(placements[stage].stage + 1);
-        }
+        std::uint32_t count() const { return static_cast<std::uint32_t>(slots.size()); }
     };
 
     // `plan` is the unpartitioned one, or null for a job made of flags; it outlives this object.
@@ -36,6 +32,8 @@ public:
 
     // `stage` counts in the old plan. kUnsupported names what cannot be divided.
     Status add(std::uint32_t stage, const KeyedState& state);
+    // The same without the rows of a view. `stage` is an index into the unpartitioned plan.
+    Status addOperatorState(std::size_t stage, const KeyedState& state);
     // REQUIRES: `other` was constructed with the same arguments.
     void merge(StateDivision other);
     // By partition, and in the order of `shards`.

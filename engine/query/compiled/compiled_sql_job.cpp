@@ -182,8 +182,7 @@ public:
             return Error{
                 Errc::kInvalid,
                 "the job keeps no results: INSERT INTO only writes to its sink: read the sink, "
-                "or add a CREATE MATERIALIZED VIEW and run with --reprocess "
-                "(replaces the sinks' rows)"};
+                "or add a CREATE MATERIALIZED VIEW"};
         for (std::size_t i = 0; i < results_.size(); ++i)
             if (name.empty() || sql::lowerCaseWord(results_[i].name) == sql::lowerCaseWord(name))
                 return i;

@@ -4,6 +4,7 @@
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/time_zone.h"
 #include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/row_batch.h"
 
 #include <algorithm>
@@ -281,6 +282,8 @@ bool canBeUnited(const StageInput& a, const StageInput& b)
 const char* problemOfStage(const Plan& plan, std::size_t index)
 {
     const Stage& stage = plan.stages[index];
+    const SlotRange slots = slotsOfPlanStage(plan, index + 1);
+    if (slots.first >= slots.last || slots.last > kSlotCount) return "the slots are out of range";
     std::array<const StageInput*, 2> sides{};
     for (const StageInput& input : stage.inputs) {
         if (input.from >= (input.fromSource ? plan.sources.size() : index) || input.side > 1

@@ -2,7 +2,6 @@
 
 #include "engine/common/base/split_mix.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/common/model/stage_slots.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/change_rows.h"
@@ -10,6 +9,7 @@
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/plan_layout.h"
 
 #include <algorithm>
 #include <utility>
@@ -209,7 +209,7 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
                 setStreamTimes(batch, *records,
                                leastLimitMs(limitsMs, tables_[index] & ~(1U << input.from)));
             sql::preaggregate(stage, input, batch, values);
-            routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
+            routeInput(batch, stage, input, sql::slotsOfPlanStage(*plan_, index + 1));
             nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
         }
         if (!batches.empty()) addStageFrames(batches, records, routing, out);

@@ -1,11 +1,11 @@
 #include "engine/dataflow/edge/stages/stage_driver.h"
 
 #include "engine/common/model/addresses.h"
-#include "engine/common/model/stage_slots.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/stage_mark.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/plan_layout.h"
 
 #include <algorithm>
 #include <iterator>
@@ -42,13 +42,14 @@ std::int64_t resumedClockMs(const sql::Plan& plan, const StageProgress& progress
     return ms;
 }
 
-bool fitsStages(const RouteTable& routes, std::size_t stages)
+bool fitsStages(const RouteTable& routes, const sql::Plan& plan)
 {
-    const auto fits = [stages](const ShardAssignment& owner) {
-        const SlotRange own = slotsOfStage(owner.stage, static_cast<std::uint32_t>(stages));
-        return owner.stage <= stages && std::ranges::all_of(owner.slots, [own](SlotRange range) {
-                   return range.first >= own.first && range.last <= own.last;
-               });
+    const auto fits = [&plan](const ShardAssignment& owner) {
+        if (owner.stage > plan.stages.size()) return false;
+        const SlotRange own = sql::slotsOfPlanStage(plan, owner.stage);
+        return std::ranges::all_of(owner.slots, [own](SlotRange range) {
+            return range.first >= own.first && range.last <= own.last;
+        });
     };
     return routes.routing == RoutingMode::kKeyed && std::ranges::all_of(routes.shards, fits);
 }
@@ -124,7 +125,7 @@ Result<std::unique_ptr<StageDriver>> StageDriver::open(Context context,
 
 Status StageDriver::assign(const RouteTable& routes)
 {
-    if (!fitsStages(routes, pipelines_.size())) {
+    if (!fitsStages(routes, cutter_.plan())) {
         return Error{Errc::kCorrupt,
                      "the shards do not match the job's stages: the control log belongs to another "
                      "job: restore the data directory from a backup"};
@@ -388,7 +389,10 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
     std::ranges::copy(watermarks_.waiting(), std::inserter(waiting, waiting.end()));
     // The steps have dropped every row, but the progress needs a frame.
     if (waiting.empty() && batch.frames.empty())
-        waiting.insert(context_.batches.routing(false).sharder->owners().back());
+        waiting.insert(
+            context_.batches.routing(false)
+                .sharder
+                ->owners()[sql::slotsOfPlanStage(cutter_.plan(), pipelines_.size()).last - 1]);
     BatchCore::Cut times = context_.batches.cutTime({waiting.begin(), waiting.end()}, position);
     for (BoxFrame& frame : times.frames)
         frame.unsealed = emptyStageFrame();

@@ -1,8 +1,8 @@
 #include "engine/query/pipeline/stage/open_windows.h"
 
-#include "engine/common/model/stage_slots.h"
 #include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/state/keyed_state.h"
 
 #include <algorithm>
@@ -76,7 +76,7 @@ private:
     Result<StageFrame> lastFrameOf(std::uint32_t number)
     {
         const std::vector<Stage>& stages = plan_.plan().stages;
-        const SlotRange slots = slotsOfStage(number, static_cast<std::uint32_t>(stages.size()));
+        const SlotRange slots = slotsOfPlanStage(plan_.plan(), number);
         StageFrame frame;
         for (const StageInput& input : stages[number - 1].inputs) {
             RowBatch& rows = frame.inputs.emplace_back(input.columns);

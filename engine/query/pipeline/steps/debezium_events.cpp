@@ -7,6 +7,7 @@
 #include "engine/connectors/format/table_fields.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/debezium_source.h"
 #include "engine/query/pipeline/steps/debezium_values.h"
@@ -528,8 +529,8 @@ void readDebeziumEvents(const SourceTable& table, const ChangeRules& rules, cons
 void addChangeColumns(const SourceTable& table, const ChangeRules& rules, const TableTexts& texts,
                       RowBatch& rows)
 {
-    const std::vector<std::uint64_t> hashes = hashRows(
-        rows, table.primaryKey.empty() ? allColumns(rows.columns.size()) : table.primaryKey);
+    const std::vector<std::uint64_t> hashes =
+        hashRows(rows, bucketColumnsOf(table, rows.columns.size()));
     for (const Field& field : changeFields())
         rows.columns.push_back({field.type});
     // Tables with one bucket would otherwise all be in the same partition.

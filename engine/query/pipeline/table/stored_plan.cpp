@@ -133,16 +133,6 @@ std::string encodedStages(Plan plan)
     return encodePlan(plan);
 }
 
-bool readsSameChanges(const SourceTable& one, const SourceTable& other)
-{
-    const ChangeRules a = one.rules.value_or(ChangeRules{});
-    const ChangeRules b = other.rules.value_or(ChangeRules{});
-    if (one.envelope != other.envelope || a.tables != b.tables) return false;
-    return !one.rules || !other.rules
-           || (a.buckets == b.buckets && a.placeholders == b.placeholders
-               && ignoresOffsetGaps(one) == ignoresOffsetGaps(other));
-}
-
 std::vector<std::string_view> comparableWords(std::string_view text)
 {
     std::vector<std::string_view> words = splitOptions(text).words;
@@ -152,16 +142,6 @@ std::vector<std::string_view> comparableWords(std::string_view text)
         if (words[i] == R"("$avg")") words[i] = "avg";
     }
     return words;
-}
-
-bool setsConsistency(const Plan& plan)
-{
-    const std::vector<std::string_view> words = wordsOfSql(plan.text);
-    const auto isSetting = [](std::string_view first, std::string_view second) {
-        return lowerCaseWord(first) == "set"
-               && lowerCaseWord(unquotedWord(second)) == "consistency";
-    };
-    return std::ranges::adjacent_find(words, isSetting) != words.end();
 }
 
 // Only sources and outputs can be matched between two plans.
@@ -201,6 +181,46 @@ std::set<std::pair<std::int64_t, std::string>> windowsOfPlan(const Plan& plan)
             alignments.emplace(group->window->offsetMs, group->window->zone);
     }
     return alignments;
+}
+
+// Of the table, view or function that a statement creates or inserts into. The parts of a qualified
+// name count separately.
+std::vector<std::string> definedNames(const std::vector<std::string>& words)
+{
+    const bool creates = words.front() == "create";
+    auto at = std::ranges::find_if(words, [creates](const std::string& word) {
+        return creates ? word == "table" || word == "view" || word == "function" : word == "into";
+    });
+    if (words.end() - at > 3 && at[1] == "if" && at[2] == "not") at += 3;
+    std::vector<std::string> names;
+    for (; words.end() - at > 1 && (names.empty() || *at == "."); at += 2)
+        names.push_back(unquotedWord(at[1]));
+    return names;
+}
+
+// The words of all statements on which an output may depend. Empty: none has its name.
+std::vector<std::string_view> definitionOf(std::string_view text, const std::string& output)
+{
+    std::vector<const char*> ends = {text.begin()};
+    for (const std::string_view word : wordsOfSql(text))
+        if (word == ";") ends.push_back(word.end());
+    std::set<std::string> used = {lowerCaseWord(output)};
+    std::vector<std::string_view> all;
+    bool isFound = false;
+    for (ends.push_back(text.end()); ends.size() > 1; ends.pop_back()) {
+        const auto words = comparableWords({ends[ends.size() - 2], ends.back()});
+        std::vector<std::string> lower(words.size());
+        std::ranges::transform(words, lower.begin(), lowerCaseWord);
+        if (words.size() < 2) continue;
+        const std::vector<std::string> names = definedNames(lower);
+        const auto isUsed = [&used](const std::string& name) { return used.contains(name); };
+        if (!names.empty() && std::ranges::none_of(names, isUsed)) continue;
+        isFound = isFound || !names.empty();
+        all.insert(all.end(), words.begin(), words.end());
+        std::ranges::transform(lower, std::inserter(used, used.end()), unquotedWord);
+    }
+    if (!isFound) all.clear();
+    return all;
 }
 
 }  // namespace
@@ -298,6 +318,38 @@ std::string outdatedResultsOf(const Plan& stored, const Plan& compiled)
         break;
     }
     return text;
+}
+
+bool readsSameChanges(const SourceTable& one, const SourceTable& other)
+{
+    const ChangeRules a = one.rules.value_or(ChangeRules{});
+    const ChangeRules b = other.rules.value_or(ChangeRules{});
+    if (one.envelope != other.envelope || a.tables != b.tables) return false;
+    // An edit keeps the number of buckets, whose default depends on the columns that are used.
+    const auto state = [](const SourceTable& table) {
+        return table.options.contains("state") ? table.options.at("state") : "";
+    };
+    const bool hasSameState =
+        a.buckets == b.buckets || (a.buckets > 0 && b.buckets > 0 && state(one) == state(other));
+    return !one.rules || !other.rules
+           || (hasSameState && a.placeholders == b.placeholders
+               && ignoresOffsetGaps(one) == ignoresOffsetGaps(other));
+}
+
+bool definesAlike(const Plan& one, const Plan& other, const std::string& output)
+{
+    const std::vector<std::string_view> words = definitionOf(one.text, output);
+    return !words.empty() && words == definitionOf(other.text, output);
+}
+
+bool setsConsistency(const Plan& plan)
+{
+    const std::vector<std::string_view> words = wordsOfSql(plan.text);
+    const auto isSetting = [](std::string_view first, std::string_view second) {
+        return lowerCaseWord(first) == "set"
+               && lowerCaseWord(unquotedWord(second)) == "consistency";
+    };
+    return std::ranges::adjacent_find(words, isSetting) != words.end();
 }
 
 }  // namespace foreshard::sql

@@ -20,6 +20,10 @@ std::string optionWithPassword(const std::string& text);
 // are read and written does not count. Neither does the `$` of standardAggregate(), so that flags
 // resume a plan that was stored without it.
 bool isSameQuery(const Plan& one, const Plan& other);
+// The statements on which this output depends are the same, apart from the options of tables.
+bool definesAlike(const Plan& one, const Plan& other, const std::string& output);
+bool setsConsistency(const Plan& plan);
+bool readsSameChanges(const SourceTable& one, const SourceTable& other);
 // For plans of the same query: the wrong results that only `stored` has. Empty: none are known.
 std::string outdatedResultsOf(const Plan& stored, const Plan& compiled);
 

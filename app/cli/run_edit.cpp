@@ -1,0 +1,201 @@
+#include "app/cli/run_edit.h"
+
+#include "app/cli/commands.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/job/directory/job_switch.h"
+#include "engine/job/directory/resink.h"
+#include "engine/job/directory/sink_change.h"
+#include "engine/job/directory/sink_check.h"
+#include "engine/job/directory/sink_name.h"
+#include "engine/job/edit/edited_directory.h"
+#include "engine/job/edit/sink_edit.h"
+#include "engine/job/migration/migration.h"
+#include "engine/storage/journal/clean_seal.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+class EndedSource final : public Source {
+public:
+    Result<Batch> read(std::size_t /*bytesMax*/, Instant now) override
+    {
+        Batch batch;
+        batch.due = {now};
+        batch.end = true;
+        return batch;
+    }
+    std::string describe() const override { return "the buffer boxes"; }
+    std::uint64_t openRowLine() const override { return 0; }
+    bool replayable() const override { return true; }
+    bool comparable() const override { return false; }
+    bool continues() const override { return false; }
+};
+
+bool isAddedSink(const SinkDifference& difference, const SinkUri& sink)
+{
+    return std::ranges::count(difference.added, sink.uri, &SinkUri::uri) > 0;
+}
+
+struct EditedSinks {
+    SinkDifference difference;
+    std::vector<std::uint64_t> numbers;  // see streamNumbersOf()
+    std::vector<SinkUri> continued;
+    std::vector<SinkUri> filled;
+
+    static Result<EditedSinks> of(Disk& disk, const JobEdit& edit, const SinkSettings& settings)
+    {
+        EditedSinks sinks;
+        FS_TRY(sinks.difference, compareSinks(disk, settings));
+        FS_TRY(sinks.numbers, streamNumbersOf(disk, settings.dataDirectory));
+        if (sinks.numbers.empty()) sinks.numbers = {SystemRandom().next() | 1U};
+        for (const SinkUri& sink : settings.sinks) {
+            const bool continues =
+                continuesSink(edit, sink) && !isAddedSink(sinks.difference, sink);
+            (continues ? sinks.continued : sinks.filled).push_back(sink);
+        }
+        return sinks;
+    }
+};
+
+Status buildEdit(const JobEdit& edit, const SavedPartition& saved, const EngineHostOptions& options,
+                 RejectLimit& rejects)
+{
+    SourceSnapshot counts;
+    EditRequest request{edit, saved, buildFolderOf(saved.data()), options.edge, false, counts};
+    request.nowMs = StrandThread("fs-clock").wallNow();
+    std::uint64_t noted = UINT64_MAX;
+    request.onProgress = [&](std::uint64_t percent) {
+        if (std::exchange(noted, percent) != percent) noteBuildProgress(saved.data(), percent);
+    };
+    FS_TRY_STATUS(removeTree(request.to.path()));
+    FS_TRY_STATUS(writeEditedDirectory(request));
+    if (counts.recordsRejected > 0)
+        say("the new stages skip " + std::to_string(counts.recordsRejected)
+                + " stored rows, the first because: " + rejectReasonText(counts.firstReject.reason),
+            Tone::kWarning);
+    return checkReprocessedRows(counts, rejects);
+}
+
+Status bindContinuedSinks(Disk& disk, const DataDirectory& data, const EditedSinks& sinks)
+{
+    const DataDirectory folder = buildFolderOf(data);
+    std::size_t slot = 0;
+    for (const SinkUri& sink : sinks.continued) {
+        const SinkBinding binding{storedSinkName(sink.uri), sink.mode, sinks.numbers.back()};
+        FS_TRY_STATUS(disk.writeWhole(folder.sinkBinding(slot++), encodeSinkBinding(binding)));
+    }
+    if (const Result<Bytes> marker = disk.readWhole(data.at(kResinkMarker));
+        marker.ok() && slot > 0)
+        FS_TRY_STATUS(disk.writeWhole(folder.at(kResinkMarker), *marker));
+    return storeStreamNumbers(disk, folder, sinks.numbers);
+}
+
+}  // namespace
+
+Status checkReprocessedRows(const SourceSnapshot& source, RejectLimit& rejects)
+{
+    if (rejects.check(source, true).ok()) return {};
+    return Error{Errc::kIo,
+                 "the new job rejects " + std::to_string(source.recordsRejected)
+                     + " rows, the first because: " + rejectReasonText(source.firstReject.reason)
+                     + ": correct the job, or raise --max-rejects"};
+}
+
+Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit,
+                                   const EngineHostOptions& options)
+{
+    const DataDirectory data = options.control.dataDirectory;
+    FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors));
+    FS_TRY(const SavedPartition saved, SavedPartition::open(disk, data));
+    FS_TRY(const EditedSinks sinks, EditedSinks::of(disk, edit, sinkSettingsOf(options)));
+    const bool discards = edit.discards() || !appliesAtOnce(sinks.difference);
+    const bool isPartial = lacksStoredRows(edit, saved);
+    DryRunOutcome outcome{discards ? "reprocess" : "apply", {}, isPartial};
+    const auto add = [&text = outcome.message](const std::string& phrase) {
+        if (!phrase.empty()) text.append(text.empty() ? "" : "; ").append(phrase);
+    };
+    std::ranges::for_each(edit.describe(), add);
+    for (const sql::OutputEdit& output : edit.outputs)
+        (output.keptFrom ? outcome.kept : outcome.computed).push_back(output.name);
+    outcome.removed = edit.removed;
+    for (const SinkUri& sink : sinks.filled) {
+        FS_TRY(const std::string deletions, previewEditedSink(disk, edit, sink, sinks.numbers));
+        FS_TRY_STATUS(checkSinkHistory(disk, edit, data, sink));
+        add(deletions);
+    }
+    for (const auto& [slot, sink] : sinks.difference.omitted)
+        add("sink " + sink.uri + " is detached");
+    const auto& shards = saved.control().assignment.shards;
+    for (const Savepoint& savepoint : saved.control().savepoints) {
+        const auto shard = shards.find(savepoint.checkpoint.shard);
+        if (shard == shards.end() || edit.numberOfStage(shard->second.stage)) continue;
+        outcome.releasesSavepoints = true;
+        add("savepoint '" + savepoint.name + "' is released");
+    }
+    if (outcome.partial)
+        add("retention has deleted records, so the stored input begins at offset "
+            + std::to_string(saved.archive()->begin()));
+    return outcome;
+}
+
+Status switchToEdit(Disk& disk, const JobEdit& edit, const EngineHostOptions& options,
+                    RejectLimit& rejects)
+{
+    const DataDirectory data = options.control.dataDirectory;
+    const DataDirectory folder = buildFolderOf(data);
+    FS_TRY_STATUS(checkSeal(disk, data));
+    FS_TRY(const SavedPartition saved, SavedPartition::open(disk, data));
+    SinkSettings tables = sinkSettingsOf(options);
+    FS_TRY(const EditedSinks sinks, EditedSinks::of(disk, edit, tables));
+    std::erase_if(tables.sinks, [&edit](const SinkUri& sink) {
+        return sink.kind != SinkKind::kDatabase || isNewSinkFile(sink)
+               || storedOutputOf(edit, sink);
+    });
+    // A run without sinks drops the pending outputs of kept stages, so this build is only a trial.
+    if (!tables.sinks.empty()) {
+        FS_TRY_STATUS(buildEdit(edit, saved, options, rejects));
+        FS_TRY_STATUS(applyBacklog(disk, options, folder));
+        FS_TRY_STATUS(rehearseFilling(disk, tables, folder, sinks.numbers));
+    }
+    FS_TRY_STATUS(buildEdit(edit, saved, options, rejects));
+    FS_TRY_STATUS(bindContinuedSinks(disk, data, sinks));
+    FS_TRY_STATUS(disk.writeWhole(folder.at(kEditMarker), {}));
+    return switchToBuiltJob(disk, data);
+}
+
+Status applyBacklog(Disk& disk, EngineHostOptions options, const DataDirectory& data)
+{
+    options.control.dataDirectory = options.edge.dataDirectory = data.path();
+    SinkSettings bound = sinkSettingsOf(options);
+    FS_TRY(const SinkDifference difference, compareSinks(disk, bound));
+    std::erase_if(bound.sinks, std::bind_front(isAddedSink, difference));
+    options.sink = bound.sinks.empty() ? SinkUri{} : bound.sinks.front();
+    options.moreSinks.assign(bound.sinks.begin() + (bound.sinks.empty() ? 0 : 1),
+                             bound.sinks.end());
+    options.predictor = false;
+    options.predictorEndpoint = options.listenEndpoint = "";
+    options.historyBytes = 0;
+    options.control.autoscale = {};
+    options.control.log = [](LogLevel level, LogLine line) {
+        if (level == LogLevel::kWarning && line.topic == LogTopic::kSink)
+            say(std::string(line.text), Tone::kWarning);
+    };
+    EdgeOptions& edge = options.edge;
+    edge.finishAtEnd = edge.keepOpen = true;
+    edge.idleMs.clear();
+    // The other sinks are filled from the new frames afterwards.
+    edge.boxes.retainBytes = 0;
+    edge.boxes.retainAge = edge.boxes.derivedAge = {};
+    edge.doors = std::make_shared<SourceDoors>(*edge.doors);
+    edge.doors->openInstead = [](const SourceRequest&) -> Result<std::unique_ptr<Source>> {
+        return {std::make_unique<EndedSource>()};
+    };
+    FS_TRY(const auto host, EngineHost::start(std::move(options)));
+    while (!host->waitUntilOver(std::chrono::seconds(1))) {
+    }
+    return host->outcome();
+}
+
+}  // namespace foreshard

@@ -1,0 +1,25 @@
+#pragma once
+// Edits the SQL job of a data directory before its engine starts (docs/internals/edits.md). Blocks.
+#include "app/cli/reprocess.h"
+#include "engine/job/edit/job_edit.h"
+
+namespace foreshard {
+
+// Checks the new tables and the sinks, and changes nothing. The action is `reprocess` if the edit
+// discards something.
+Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit,
+                                   const EngineHostOptions& options);
+
+// Builds the edited job and switches to it. Only the sinks that continue stay bound.
+// REQUIRES: the directory is locked, and describeEdit() has succeeded.
+Status switchToEdit(Disk& disk, const JobEdit& edit, const EngineHostOptions& options,
+                    RejectLimit& rejects);
+
+// Runs the job of `data` with the sinks that are bound, and without reading its sources, until all
+// stages have applied their frames. REQUIRES: the directory is not locked.
+Status applyBacklog(Disk& disk, EngineHostOptions options, const DataDirectory& data);
+
+// kIo: the job rejects too many of the stored rows.
+Status checkReprocessedRows(const SourceSnapshot& source, RejectLimit& rejects);
+
+}  // namespace foreshard

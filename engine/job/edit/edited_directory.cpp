@@ -1,0 +1,330 @@
+#include "engine/job/edit/edited_directory.h"
+
+#include "engine/common/env/real/system_random.h"
+#include "engine/common/model/job.h"
+#include "engine/common/wire/codec.h"
+#include "engine/connectors/source/file_set_source.h"
+#include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/job/directory/job_meaning.h"
+#include "engine/job/directory/job_switch.h"
+#include "engine/job/directory/source_binding.h"
+#include "engine/job/edit/backlog.h"
+#include "engine/job/edit/stage_rows.h"
+#include "engine/job/edit/table_order.h"
+#include "engine/job/generation/generation.h"
+#include "engine/job/generation/state_division.h"
+#include "engine/query/compiled/compiled_job.h"
+#include "engine/query/pipeline/plan_layout.h"
+#include "engine/query/pipeline/stage/stage_tags.h"
+#include "engine/storage/checkpoint/checkpoint_object.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
+#include "engine/storage/control_log/assignment_core.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/storage/control_log/slot_ranges.h"
+#include "engine/storage/spill/spill_store.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace foreshard {
+namespace {
+
+// A sink may still list a removed shard, so its number is not given to a new stage.
+constexpr char kNextShardBlob[] = "next-shard";
+// As after a division, a copied state stands for a frame that no buffer box has.
+constexpr FrameNo kCopiedStateFrame = 1;
+
+StateDivision::Stages soleStage(const sql::Plan& plan, std::size_t stage)
+{
+    return {{sql::StagePlacement{}}, {sql::slotsOfPlanStage(plan, stage + 1)}};
+}
+
+RoundProgress editedRounds(const JobEdit& edit, RoundProgress rounds)
+{
+    for (const auto& [stage, layout] : std::exchange(rounds.layouts, {}))
+        if (const auto number = edit.numberOfStage(stage)) rounds.layouts[*number] = layout;
+    for (OutputRound& boundary : rounds.boundaries)
+        boundary.stage = edit.numberOfStage(boundary.stage).value_or(0);
+    std::erase_if(rounds.boundaries, [](const OutputRound& one) { return one.stage == 0; });
+    return rounds;
+}
+
+class DirectoryEditor {
+public:
+    explicit DirectoryEditor(const EditRequest& request)
+        : request_(request), edit_(request.edit), saved_(request.saved), disk_(saved_.disk())
+    {
+    }
+
+    Result<std::map<std::string, Pieces>> run() &&
+    {
+        if (const Status complete = saved_.checkComplete(); !complete.ok())
+            return complete.error().withAdvice("run the old job once more");
+        FS_TRY(stored_,
+               decodeProgress(saved_.position().stageProgress, edit_.storedPlan.stages.size()));
+        FS_TRY_STATUS(writeFiles());
+        keepShards();
+        addShards();
+        FS_TRY_STATUS(writeBoxes());
+        FS_TRY_STATUS(writeControlLog());
+        return std::move(objects_);
+    }
+
+private:
+    Status writeFiles()
+    {
+        const DataDirectory& to = request_.to;
+        FS_TRY_STATUS(disk_.createDirectories(to.path()));
+        FS_TRY_STATUS(stampDataFormat(disk_, to));
+        FS_TRY_STATUS(bindSource(disk_, to.path(), edit_.schema, false));
+        FS_TRY(const std::vector<SourceAid> aids, readSourceAids(disk_, saved_.data()));
+        for (const SourceAid& aid : aids)
+            if (const std::string name = TableOrder(edit_).nameOfAid(aid.name); !name.empty())
+                FS_TRY_STATUS(disk_.writeWhole(to.at(name), aid.bytes));
+        for (const char* folder : {kRowFolder, kStateFolder})
+            FS_TRY_STATUS(linkTree(disk_, saved_.data().at(folder), to.at(folder)));
+        return linkTree(disk_, saved_.data().checkpoints(), to.checkpoints());
+    }
+
+    void keepShards()
+    {
+        head_ = headOf(saved_.control());
+        for (std::vector<ShardAssignment>* const shards : {&head_.shards, &head_.ended}) {
+            std::erase_if(*shards, [this](auto& one) { return !edit_.numberOfStage(one.stage); });
+            for (ShardAssignment& shard : *shards) {
+                shard.stage = edit_.numberOfStage(shard.stage).value_or(0);
+                kept_.insert(shard.shard);
+            }
+        }
+        const auto isRemoved = [this](const auto& one) { return !kept_.contains(one.shard); };
+        checkpoints_ = saved_.control().checkpoints.all();
+        std::erase_if(checkpoints_, isRemoved);
+        std::erase_if(head_.fences, isRemoved);
+        std::erase_if(head_.savepoints, [&](const auto& one) { return isRemoved(one.checkpoint); });
+        head_.plans.clear();
+        head_.open.clear();
+        if (!request_.isPartition) return;
+        head_.nodes = 1;
+        head_.cordoned.clear();
+        head_.balance = BalanceMode::kOff;
+        spreadOver(1, {}, head_.shards);
+    }
+
+    void addShards()
+    {
+        const ControlState& old = saved_.control();
+        std::uint32_t next = 0;
+        if (const auto blob = old.blobs.find(kNextShardBlob); blob != old.blobs.end())
+            std::from_chars(blob->second.data(), blob->second.data() + blob->second.size(), next);
+        next = std::max(next, nextShard(old.assignment).value);
+        const std::uint32_t each = shardsPerStage(edit_.storedSchema, old.assignment.shards.size());
+        std::vector<ShardAssignment> added;
+        std::vector<SlotRange> used;
+        for (std::uint32_t stage = 1; stage <= edit_.stages.size(); ++stage) {
+            const SlotRange slots = used.emplace_back(sql::slotsOfPlanStage(edit_.plan, stage));
+            const std::uint32_t width = slots.last - slots.first;
+            const std::uint32_t count = edit_.stages[stage - 1].kept ? 0 : std::min(each, width);
+            for (std::uint32_t i = 0; i < count; ++i) {
+                ShardAssignment& shard = added.emplace_back();
+                shard.shard.value = next++;
+                shard.slots = {
+                    {slots.first + i * width / count, slots.first + (i + 1) * width / count}};
+                shard.node.value = shard.box.value = shard.shard.value % head_.nodes;
+                shard.epoch = Epoch{1};
+                shard.stage = stage;
+            }
+        }
+        spreadOver(head_.nodes, {head_.cordoned.begin(), head_.cordoned.end()}, added);
+        head_.shards.insert(head_.shards.end(), added.begin(), added.end());
+        for (ShardAssignment& shard : head_.shards)
+            if (shard.stage == 0) shard.slots = slotDifference({{0, kSlotCount}}, slotUnion(used));
+        std::erase_if(head_.blobs, [](const auto& one) { return one.key == kNextShardBlob; });
+        head_.blobs.push_back({kNextShardBlob, std::to_string(next)});
+    }
+
+    StageProgress editedProgress() const
+    {
+        StageProgress progress = stored_;
+        progress.stages.assign(edit_.stages.size(), {});
+        progress.shuffles.clear();
+        progress.rounds = editedRounds(edit_, stored_.rounds);
+        for (std::size_t i = 0; i < edit_.stages.size(); ++i) {
+            const StageEdit& stage = edit_.stages[i];
+            if (const auto old = stage.kept ? stage.kept : stage.copied)
+                progress.stages[i] = stored_.stages[*old];
+            if (!edit_.plan.stages[i].shuffle) continue;
+            if (stage.kept && stored_.shuffles.contains(*stage.kept))
+                progress.shuffles[i] = stored_.shuffles.at(*stage.kept);
+            progress.shuffles[i].senders.resize(edit_.partitions);
+            // Rounds may no longer cross this shuffle.
+            for (SenderProgress& sender : progress.shuffles[i].senders)
+                sender.mark.round = {};
+        }
+        progress.planHash =
+            progress.shuffles.empty() ? 0 : sql::hashOfPlan(edit_.plan, edit_.partitions);
+        std::erase_if(progress.shards, [this](auto& one) { return !kept_.contains(one.first); });
+        for (const ShardAssignment& shard : head_.shards)
+            if (shard.stage > 0 && edit_.stages[shard.stage - 1].copied)
+                progress.shards[shard.shard].lastN = kCopiedStateFrame;
+        return progress;
+    }
+
+    Status writeBoxes()
+    {
+        const std::optional<Archive>& archive = saved_.archive();
+        const bool catchesUp = std::ranges::any_of(edit_.stages, &StageEdit::catchesUp);
+        const bool hasSameFrames = !catchesUp && !edit_.changesTables() && !request_.isPartition
+                                   && edit_.stages.size() == edit_.storedPlan.stages.size();
+        if (!archive || !archive->lastFrame() || hasSameFrames)
+            return linkTree(disk_, saved_.data().boxes(), request_.to.boxes());
+        BoxCopy box(disk_, random_, *archive, request_.to);
+        const StageProgress progress = editedProgress();
+        FS_TRY(const SourcePosition position, box.copy(edit_, kept_, encodeProgress(progress)));
+        FS_TRY_STATUS(box.sync());
+        if (!catchesUp) return {};
+        Backlog backlog(
+            {edit_, request_.options, box, head_.shards, position, progress, request_.nowMs});
+        FS_TRY_STATUS(backlog.open());
+        std::set<std::size_t> read;
+        for (std::size_t i = 0; i < edit_.stages.size(); ++i)
+            for (const sql::StageInput& input : edit_.plan.stages[i].inputs)
+                if (edit_.stages[i].catchesUp && !input.fromSource) read.insert(input.from);
+        for (const std::size_t stage : read)
+            if (!edit_.stages[stage].catchesUp) FS_TRY_STATUS(passOnState(stage, backlog));
+        if (edit_.readsStoredRows())
+            FS_TRY_STATUS(
+                backlog.addRecords(disk_, request_.to, request_.counts, request_.onProgress));
+        return backlog.finish();
+    }
+
+    // The new readers would get the rows that are still on their way a second time.
+    Status loadAtRest(const CompiledJob& job, ShardId id, KeyedState& state)
+    {
+        FS_TRY(const SavedShard shard, saved_.load(job, id, state));
+        const sql::Stage& stage = edit_.storedPlan.stages[shard.stage - 1];
+        bool isBusy = !stage.output && shard.outputN > stored_.shards[id].outputN;
+        state.forEach([&](BytesView key, const KeyStateView& value) {
+            if (sql::tagOfKey(key) > sql::kViewTag && !state.keyed().isSpent(value)) isBusy = true;
+        });
+        if (!isBusy) return {};
+        return Error{Errc::kBusy, "stage " + stage.name + " has rows that it has not passed on"}
+            .withAdvice("run the old job once more, and stop it with SIGTERM");
+    }
+
+    // Gives the rows of a kept or copied stage to its new readers.
+    Status passOnState(std::size_t index, Backlog& backlog)
+    {
+        const StageEdit& stage = edit_.stages[index];
+        const std::size_t old = stage.kept.value_or(stage.copied.value_or(0));
+        std::vector<ShardAssignment> shards = head_.shards;
+        std::erase_if(shards, [index](const auto& one) { return one.stage != index + 1; });
+        sql::Plan alone;
+        alone.stages = {edit_.plan.stages[index]};
+        StateDivision copy(&alone, soleStage(edit_.storedPlan, old), soleStage(edit_.plan, index),
+                           1, shards);
+        FS_TRY(const std::unique_ptr<CompiledJob> job, compileJob(edit_.storedSchema));
+        for (const auto& [id, owner] : saved_.control().assignment.shards) {
+            if (owner.stage != old + 1) continue;
+            KeyedState state(job->keyed());
+            FS_TRY_STATUS(loadAtRest(*job, id, state));
+            FS_TRY_STATUS(sql::readStageRows(
+                edit_.storedPlan, edit_.storedPlan.stages[old], saved_, state,
+                [&](const sql::RowBatch& rows) { return backlog.addOutputs(index, rows); }));
+            if (stage.copied) FS_TRY_STATUS(copy.addOperatorState(0, state));
+        }
+        if (!stage.copied) return {};
+        return storeCheckpoints(shards, std::move(copy).finish().front());
+    }
+
+    Status storeCheckpoints(const std::vector<ShardAssignment>& shards,
+                            const std::vector<StateDivision::Shard>& states)
+    {
+        const std::string folder = request_.to.checkpoints(NodeId{0});
+        FS_TRY(const std::vector<SegmentFile> files, listSegments(disk_, folder));
+        SegmentWriter journal(disk_, random_, folder, files.empty() ? 1 : files.back().number + 1);
+        for (std::size_t i = 0; i < shards.size(); ++i) {
+            CheckpointInfo& info = checkpoints_.emplace_back();
+            info.id.value = ++head_.lastCheckpoint.value;
+            info.shard = shards[i].shard;
+            info.epoch = shards[i].epoch;
+            info.n = kCopiedStateFrame;
+            info.offset = saved_.position().nextOffset;
+            info.keys = states[i].keys;
+            info.wallMs = request_.nowMs;
+            info.reason = CheckpointReason::kReshard;
+            Bytes sealed;
+            for (const SharedBytes& piece : sealCheckpoint(info, states[i].state))
+                sealed += BytesView(piece);
+            FS_TRY(const JournalPosition at, journal.append(sealed));
+            info.file = segmentPath(DataDirectory::names().checkpoints(info.node), at.segment);
+            info.position = at.position;
+            objects_[objectName({storedAt(info), info.epoch})].emplace_back(std::move(sealed));
+        }
+        return journal.finish();
+    }
+
+    Status writeControlLog()
+    {
+        FS_TRY(auto letters, SingleControlLog::readLetters(disk_, saved_.data()));
+        std::erase_if(letters, [this](auto& one) { return !kept_.contains(one.place.shard); });
+        head_.parts = static_cast<std::uint32_t>(checkpoints_.size() + letters.size());
+        head_.wallMs = request_.nowMs;
+        Bytes snapshot = encodeControlSnapshot(head_);
+        for (const CheckpointInfo& info : checkpoints_)
+            snapshot += encodeCheckpointInfo(info);
+        for (const DeadLetter& letter : letters)
+            snapshot += encodeDeadLetter(letter);
+        SegmentWriter journal(disk_, random_, request_.to.controlLog());
+        FS_TRY_STATUS(journal.append(snapshot));
+        return journal.finish();
+    }
+
+    const EditRequest& request_;
+    const JobEdit& edit_;
+    const SavedPartition& saved_;
+    Disk& disk_;
+    SystemRandom random_;
+    StageProgress stored_;
+    ControlSnapshot head_;
+    std::set<ShardId> kept_;
+    std::vector<CheckpointInfo> checkpoints_;
+    std::map<std::string, Pieces> objects_;
+};
+
+}  // namespace
+
+Result<std::map<std::string, Pieces>> writeEditedDirectory(const EditRequest& request)
+{
+    return DirectoryEditor(request).run();
+}
+
+bool lacksStoredRows(const JobEdit& edit, const SavedPartition& saved)
+{
+    return edit.readsStoredRows() && saved.position().nextOffset > 0 && saved.archive()
+           && saved.archive()->begin() > 0;
+}
+
+Status checkEditedTables(Disk& disk, const JobEdit& edit, const SourceDoors& doors)
+{
+    constexpr std::size_t kTriedBytes = 64U << 10U;
+    for (std::size_t i = 0; i < edit.tables.size(); ++i) {
+        if (const std::optional<std::size_t> old = edit.tables[i]) {
+            FS_TRY_STATUS(checkStoredRows(edit.storedSchema, *old, edit.schema, i));
+            continue;
+        }
+        FS_TRY(const SourceUri uri, parseSourceUri(sourceText(edit.schema, i)));
+        if (uri.kind != SourceKind::kFile || uri.path == "-"
+            || doors.files->kindOf(uri.path) == FileTree::Kind::kOther
+            || isFileSet({edit.schema, {}, 0, false, {.doors = &doors}}, uri))
+            continue;
+        const std::string step = "read the new table " + edit.plan.sources[i].name;
+        StoredStream stored;
+        FS_TRY(const std::unique_ptr<Source> source,
+               openSource(edit.schema, disk, {}, 0, &stored, false, {.only = i}).during(step));
+        FS_TRY_STATUS(source->read(kTriedBytes, {}).during(step));
+    }
+    return {};
+}
+
+}  // namespace foreshard

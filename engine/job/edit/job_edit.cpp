@@ -1,0 +1,243 @@
+#include "engine/job/edit/job_edit.h"
+
+#include "engine/common/model/job.h"
+#include "engine/common/model/job_rules.h"
+#include "engine/common/model/key_hash.h"
+#include "engine/connectors/broker/message_rows.h"
+#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/job/directory/job_meaning.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/plan_layout.h"
+#include "engine/query/pipeline/table/plan_schema.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+// Stage 0 needs only one of its slots, and the rest suffices for the highest number of stages.
+constexpr std::uint32_t kAddedStageSlots = 1024;
+
+// Nothing: the source is not a broker.
+Result<std::optional<MessageRows>> messageRowsOf(const StreamSchema& schema, std::size_t source)
+{
+    if (!isBrokerUri(sourceText(schema, source))) return std::optional<MessageRows>();
+    FS_TRY(const FeedOptions feed, parseFeedOptions(sourceText(schema, source)));
+    FS_TRY(MessageRows rows, MessageRows::make(feed, schema, source));
+    return std::optional(std::move(rows));
+}
+
+// A new column may need a detected option that the stored columns did not.
+void keepDetectedFormat(std::vector<std::string>& words, const std::vector<std::string>& stored)
+{
+    std::erase_if(words, [&stored](const std::string& word) {
+        if (!isDetectedWord(word)) return false;
+        const std::string option = word.substr(0, word.find('=', kDetectedPrefix.size()) + 1);
+        return std::ranges::any_of(stored, [&](auto& one) { return one.starts_with(option); });
+    });
+    std::ranges::copy_if(stored, std::back_inserter(words), isDetectedWord);
+}
+
+// Fills `edit.tables`, and returns the tables that are parsed as before.
+Result<std::set<std::string>> matchTables(JobEdit& edit, const sql::Plan& wanted)
+{
+    std::set<std::string> same;
+    StreamSchema& schema = edit.schema;
+    for (std::size_t i = 0; i < wanted.sources.size(); ++i) {
+        const auto old = sql::indexOfName(edit.storedPlan.sources, wanted.sources[i].name);
+        edit.tables.push_back(old);
+        if (!old) continue;
+        FS_TRY(const StreamSchema before, schemaOfSource(edit.storedSchema, *old));
+        FS_TRY(const StreamSchema now, schemaOfSource(schema, i));
+        if (!declaresSameFormat(before, now)) continue;
+        same.insert(wanted.sources[i].name);
+        keepDetectedFormat(schema.sources.empty() ? schema.dialect : schema.sources[i].options,
+                           before.dialect);
+    }
+    return same;
+}
+
+Status usePlan(StreamSchema& schema, const sql::Plan& plan)
+{
+    FS_TRY(const Job job, jobOf(schema));
+    const std::vector<NamedSource> unnamed(plan.sources.size());
+    schema.operators = sql::schemaOfPlan(plan, unnamed, job.idleMs).operators;
+    return {};
+}
+
+std::vector<std::optional<sql::ColumnList>> shufflesInto(const sql::Plan& plan, std::size_t stage)
+{
+    std::vector<std::optional<sql::ColumnList>> keys;
+    for (const sql::StageInput& input : plan.stages[stage].inputs)
+        keys.push_back(input.fromSource ? std::nullopt : plan.stages[input.from].shuffle);
+    return keys;
+}
+
+// False: the keys of a kept stage would move to other partitions. A stage that partitionPlan() adds
+// has the name of its receiver, and a suffix.
+bool matchStages(JobEdit& edit, const sql::PlanEdit& whole)
+{
+    for (std::size_t i = 0; i < edit.plan.stages.size(); ++i) {
+        const std::string& name = edit.plan.stages[i].name;
+        StageEdit& stage = edit.stages.emplace_back();
+        stage.kept = sql::indexOfName(edit.storedPlan.stages, name);
+        if (whole.copies.contains(name))
+            stage.copied = sql::indexOfName(edit.storedPlan.stages, whole.copies.at(name));
+        stage.catchesUp =
+            whole.fresh.contains(name) || whole.fresh.contains(name.substr(0, name.rfind('-')));
+        const auto old = stage.kept ? stage.kept : stage.copied;
+        if (old && shufflesInto(edit.storedPlan, *old) != shufflesInto(edit.plan, i)) return false;
+    }
+    return true;
+}
+
+Result<std::vector<SlotRange>> chooseSlots(const JobEdit& edit)
+{
+    std::vector<SlotRange> slots(edit.stages.size());
+    for (std::size_t i = 0; i < slots.size(); ++i)
+        if (const auto old = edit.stages[i].kept)
+            slots[i] = sql::slotsOfPlanStage(edit.storedPlan, *old + 1);
+    const std::uint32_t ofRecords = slotOfHash(keyHash({}));
+    SlotRange next{0, kAddedStageSlots};
+    const auto overlaps = [&next](SlotRange one) {
+        return one.first < next.last && next.first < one.last;
+    };
+    for (std::size_t i = 0; i < slots.size(); ++i) {
+        if (edit.stages[i].kept) continue;
+        while (overlaps({ofRecords, ofRecords + 1}) || std::ranges::any_of(slots, overlaps))
+            next = {next.last, next.last + kAddedStageSlots};
+        if (next.last > kSlotCount)
+            return Error{Errc::kCorrupt, "the stored plan leaves no slots for another stage"};
+        slots[i] = next;
+    }
+    return slots;
+}
+
+std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& stored)
+{
+    if (output.keptFrom && output.keptFrom != output.name)
+        return *output.keptFrom + " is kept as " + output.name;
+    if (output.keptFrom)
+        return output.name + (output.isRenamed ? " is kept with new column names" : " is kept");
+    std::string text = output.name + (output.replaces ? " is recomputed" : " is computed");
+    const char* before = " from ";
+    const auto add = [&](const char* what, const std::string& name) {
+        text.append(std::exchange(before, " and ")).append(what).append(name);
+    };
+    for (const std::string& state : output.states)
+        add("the current rows of ", state);
+    for (const std::string& table : output.tables)
+        add(sql::indexOfName(stored.sources, table) ? "the stored input of " : "the new table ",
+            table);
+    return text;
+}
+
+}  // namespace
+
+Result<std::optional<JobEdit>> JobEdit::between(const StreamSchema& stored,
+                                                const StreamSchema& wanted,
+                                                std::uint32_t partitions)
+{
+    FS_TRY(const auto before, sql::planOf(stored));
+    FS_TRY(const auto compiled, sql::planOf(wanted));
+    if (!before || !compiled) return std::optional<JobEdit>();
+    JobEdit edit{stored, wanted, *before, {}, partitions, {}, {}, {}, {}};
+    FS_TRY(const std::set<std::string> sameTables, matchTables(edit, *compiled));
+    if (std::ranges::none_of(edit.tables, [](auto old) { return old.has_value(); }))
+        return std::optional<JobEdit>();
+    FS_TRY(sql::PlanEdit whole, sql::editPlan(sql::withoutShuffles(*before),
+                                              sql::withoutShuffles(*compiled), sameTables));
+    FS_TRY_STATUS(usePlan(edit.schema, whole.plan));
+    FS_TRY(const PartitionedJob divided, partitionJob(edit.schema, partitions));
+    FS_TRY(edit.plan, sql::decodePlan(divided.schema.operators.front().code));
+    if (!matchStages(edit, whole)) return std::optional<JobEdit>();
+    FS_TRY(const std::vector<SlotRange> slots, chooseSlots(edit));
+    sql::pinSlots(edit.plan, slots);
+    FS_TRY_STATUS(usePlan(edit.schema, edit.plan));
+    edit.outputs = std::move(whole.outputs);
+    edit.removed = std::move(whole.removed);
+    return std::optional(std::move(edit));
+}
+
+bool JobEdit::keepsAnOutput() const
+{
+    return std::ranges::any_of(outputs, [](const auto& one) { return one.keptFrom.has_value(); });
+}
+
+bool JobEdit::changesOutputs() const
+{
+    return !removed.empty() || std::ranges::any_of(outputs, [](const auto& one) {
+        return !one.keptFrom || one.isRenamed;
+    });
+}
+
+bool JobEdit::changesTables() const
+{
+    const auto name = &sql::SourceTable::name;
+    return !std::ranges::equal(storedPlan.sources, plan.sources, {}, name, name);
+}
+
+bool JobEdit::discards() const
+{
+    return !removed.empty() || std::ranges::any_of(outputs, &sql::OutputEdit::replaces);
+}
+
+bool JobEdit::readsStoredRows() const
+{
+    for (const sql::OutputEdit& output : outputs)
+        for (const std::string& table : output.tables)
+            if (sql::indexOfName(storedPlan.sources, table)) return true;
+    return false;
+}
+
+std::optional<std::uint32_t> JobEdit::numberOfStage(std::uint32_t stored) const
+{
+    if (stored == 0) return 0;
+    for (std::uint32_t i = 0; i < stages.size(); ++i)
+        if (stages[i].kept == std::size_t{stored} - 1) return i + 1;
+    return std::nullopt;
+}
+
+std::vector<std::string> JobEdit::describe() const
+{
+    std::vector<std::string> phrases;
+    phrases.reserve(outputs.size() + removed.size());
+    for (const sql::OutputEdit& output : outputs)
+        phrases.push_back(describeOutput(output, storedPlan));
+    for (const std::string& name : removed)
+        phrases.push_back(name + " is removed");
+    for (const sql::SourceTable& table : storedPlan.sources)
+        if (!sql::indexOfName(plan.sources, table.name))
+            phrases.push_back("the stored input of " + table.name + " is deleted");
+    return phrases;
+}
+
+Status checkStoredRows(const StreamSchema& stored, std::size_t before, const StreamSchema& wanted,
+                       std::size_t now)
+{
+    const auto refuse = [](const std::string& cause) {
+        return Error{Errc::kUnsupported, "the job cannot be reprocessed: " + cause};
+    };
+    FS_TRY(const auto storedRows, messageRowsOf(stored, before));
+    FS_TRY(const auto wantedRows, messageRowsOf(wanted, now));
+    if (storedRows && wantedRows && !wantedRows->canReadRowsOf(*storedRows))
+        return refuse(
+            "it uses other message fields than the buffer boxes have: read the source again into "
+            "another --data");
+    FS_TRY(const Dialect storedDialect, dialectOf(stored, before));
+    FS_TRY(const Dialect wantedDialect, dialectOf(wanted, now));
+    if (storedDialect.encoding == wantedDialect.encoding) return {};
+    return refuse(
+        "--encoding has changed, and the buffer boxes hold decoded text: use another --data");
+}
+
+Result<Bytes> messageHeaderOf(const StreamSchema& schema)
+{
+    FS_TRY(const auto messages, messageRowsOf(schema, 0));
+    return messages ? Bytes(messages->headerLine()) : Bytes();
+}
+
+}  // namespace foreshard

@@ -1,0 +1,274 @@
+#include "engine/job/edit/plan_edit.h"
+
+#include "engine/common/base/overloaded.h"
+#include "engine/job/edit/row_meaning.h"
+#include "engine/job/edit/stage_rows.h"
+#include "engine/job/edit/table_merge.h"
+#include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/pipeline/table/stored_plan.h"
+
+#include <algorithm>
+
+namespace foreshard::sql {
+namespace {
+
+std::size_t stageWriting(const Plan& plan, std::size_t output)
+{
+    return static_cast<std::size_t>(
+        std::ranges::find(plan.stages, std::optional(output), &Stage::output)
+        - plan.stages.begin());
+}
+
+bool hasSameForm(const Output& stored, const Output& wanted)
+{
+    return std::ranges::equal(stored.columns, wanted.columns, {}, &Field::type, &Field::type)
+           && stored.primaryKey == wanted.primaryKey && stored.retracts == wanted.retracts
+           && stored.materialized == wanted.materialized
+           && goesToSink(stored) == goesToSink(wanted);
+}
+
+// A stage's state does not tell in which order its rows were emitted.
+bool needsArrivalOrder(const Operator& operation)
+{
+    const auto isOrdered = [](const Aggregation& call) {
+        return call.collects || call.function == "first_value" || call.function == "last_value";
+    };
+    return std::visit(
+        Overloaded{
+            [&](const GroupOperator& group) { return std::ranges::any_of(group.calls, isOrdered); },
+            [](const TopOperator& top) { return top.order.empty(); },
+            [](const OverOperator& over) { return over.order.empty(); },
+            [](const UpsertOperator&) { return true; }, [](const auto&) { return false; }},
+        operation);
+}
+
+// The candidates are the stored stages, a copy of each without its output, and the wanted stages.
+// The edited plan has those that lead to an output.
+class PlanEditor {
+public:
+    PlanEditor(const Plan& stored, const Plan& wanted, const std::set<std::string>& sameTables)
+        : stored_(stored),
+          wanted_(wanted),
+          storedRows_(meanings_.ofStages(stored)),
+          wantedRows_(meanings_.ofStages(wanted)),
+          firstWanted_(2 * stored.stages.size())
+    {
+        const auto isValid = [&](const StageInput& input) -> bool {
+            if (!input.fromSource) return isValid_[input.from];
+            const SourceTable& table = stored.sources[input.from];
+            const auto now = indexOfName(wanted.sources, table.name);
+            return input.isSeed
+                   || (now && sameTables.contains(table.name)
+                       && canStillRead(input, table, wanted.sources[*now]));
+        };
+        for (const Stage& stage : stored.stages)
+            isValid_.push_back(std::ranges::all_of(stage.inputs, isValid));
+        for (const Plan* const plan : {&stored, &stored, &wanted})
+            candidates_.insert(candidates_.end(), plan->stages.begin(), plan->stages.end());
+        for (std::size_t i = 0; i < firstWanted_; ++i)
+            candidates_[i].output.reset();
+        edit_.plan = wanted;
+        edit_.plan.stages.clear();
+    }
+
+    Result<PlanEdit> run() &&
+    {
+        matchOutputs();
+        for (Stage& stage : std::span(candidates_).subspan(firstWanted_))
+            for (StageInput& input : stage.inputs)
+                if (!readStoredStage(stage, input) && !input.fromSource) input.from += firstWanted_;
+        std::set<std::size_t> used;
+        for (std::size_t i = 0; i < candidates_.size(); ++i)
+            if (candidates_[i].output) used.merge(traceOutput(i));
+        if (used.size() > Plan::kStagesMax)
+            return Error{Errc::kUnsupported, "the kept and the new stages exceed the limit of "
+                                                 + std::to_string(Plan::kStagesMax)}
+                .withAdvice("run the old job with --reprocess, which merges repeated stages");
+        mergeSources(used);
+        for (const std::size_t candidate : used)
+            FS_TRY_STATUS(addStage(candidate));
+        return std::move(edit_);
+    }
+
+private:
+    void matchOutputs()
+    {
+        for (std::size_t i = 0; i < wanted_.outputs.size(); ++i) {
+            edit_.outputs.push_back({wanted_.outputs[i].name});
+            if (const auto old = indexOfName(stored_.outputs, wanted_.outputs[i].name))
+                edit_.outputs[i].replaces = !keep(*old, i);
+        }
+        for (std::size_t old = 0; old < stored_.outputs.size(); ++old) {
+            bool stays = indexOfName(wanted_.outputs, stored_.outputs[old].name).has_value();
+            for (std::size_t i = 0; i < wanted_.outputs.size() && !stays; ++i)
+                stays = !edit_.outputs[i].keptFrom && !edit_.outputs[i].replaces && keep(old, i);
+            if (!stays) edit_.removed.push_back(stored_.outputs[old].name);
+        }
+    }
+
+    bool keep(std::size_t old, std::size_t output)
+    {
+        const Output& before = stored_.outputs[old];
+        Output& now = edit_.plan.outputs[output];
+        const std::size_t stage = stageWriting(stored_, old);
+        const std::size_t replaced = stageWriting(wanted_, output);
+        const bool hasSameNames =
+            before.name == now.name
+            && std::ranges::equal(before.columns, now.columns, {}, &Field::name, &Field::name);
+        if (!isValid_[stage] || !hasSameForm(before, now)) return false;
+        // A plan from before version 8 is eventually consistent without saying so.
+        if (before.isConsistent != now.isConsistent
+            && (setsConsistency(stored_) || setsConsistency(wanted_)))
+            return false;
+        if (storedRows_[stage] != wantedRows_[replaced]
+            && !(hasSameNames && definesAlike(stored_, wanted_, now.name)))
+            return false;
+        // A replay of the kept frames must repeat their outputs.
+        now.isConsistent = before.isConsistent;
+        candidates_[stage].output = output;
+        candidates_[stage].columns = now.columns;
+        candidates_[firstWanted_ + replaced].output.reset();
+        edit_.outputs[output].keptFrom = before.name;
+        edit_.outputs[output].isRenamed = !hasSameNames;
+        return true;
+    }
+
+    bool mayFeed(std::size_t index, const StageInput& input) const
+    {
+        const Stage& stage = stored_.stages[index];
+        if (!isValid_[index] || stage.retracts != input.retracts || !holdsItsRows(stored_, stage))
+            return false;
+        if (!stage.output) return true;
+        // Such a view is shuffled by its key, and its copy would not be.
+        const bool isPlacedByKey = std::holds_alternative<PassOperator>(stage.operation)
+                                   && !stored_.outputs[*stage.output].primaryKey.empty();
+        return candidates_[index].output && !isPlacedByKey;
+    }
+
+    // Connects the input to a stored stage that holds its rows, if there is one.
+    bool readStoredStage(const Stage& reader, StageInput& input)
+    {
+        if (input.isSeed || input.timeColumn || needsArrivalOrder(reader.operation)) return false;
+        const RowMeaning start = meanings_.ofInput(wanted_, wantedRows_, input);
+        const std::span<const Step> all = input.steps;
+        for (std::size_t done = all.size() + 1; done-- > 0;) {
+            const RowMeaning rows = meanings_.after(start, all.first(done));
+            if (input.fromSource && rows.rows == start.rows) break;
+            for (std::size_t i = 0; i < stored_.stages.size(); ++i) {
+                if (!mayFeed(i, input)) continue;
+                auto steps = meanings_.derive(rows, storedRows_[i], stored_.stages[i].columns);
+                if (!steps) continue;
+                std::ranges::copy(all.subspan(done), std::back_inserter(*steps));
+                input.steps = std::move(*steps);
+                input.fromSource = false;
+                // A stage with an output cannot feed other stages.
+                input.from = stored_.stages[i].output ? stored_.stages.size() + i : i;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    std::string describeState(std::size_t candidate) const
+    {
+        const Stage& stage = candidates_[candidate % stored_.stages.size()];
+        if (stage.output) return wanted_.outputs[*stage.output].name;
+        const ChangeTable* const table = changeTableOf(stage);
+        return table != nullptr ? table->name : "stage " + stage.name;
+    }
+
+    // Returns the candidates that lead to this one, and notes what its output starts from.
+    std::set<std::size_t> traceOutput(std::size_t last)
+    {
+        OutputEdit& output = edit_.outputs[*candidates_[last].output];
+        std::set<std::size_t> used = {last};
+        for (std::size_t i = last + 1; i-- > 0;) {
+            if (!used.contains(i)) continue;
+            for (const StageInput& input : candidates_[i].inputs) {
+                if (!input.fromSource) used.insert(input.from);
+                if (i < firstWanted_ || input.isSeed) continue;
+                if (input.fromSource)
+                    output.tables.insert(wanted_.sources[input.from].name);
+                else if (input.from < firstWanted_)
+                    output.states.insert(describeState(input.from));
+            }
+        }
+        return used;
+    }
+
+    void mergeSources(const std::set<std::size_t>& used)
+    {
+        std::map<std::size_t, std::vector<const StageInput*>> readers;
+        for (const std::size_t candidate : used)
+            for (const StageInput& input : candidates_[candidate].inputs)
+                if (candidate < firstWanted_ && input.fromSource && !input.isSeed)
+                    readers[input.from].push_back(&input);
+        for (SourceTable& table : edit_.plan.sources) {
+            const auto old = indexOfName(stored_.sources, table.name);
+            if (old && readers.contains(*old))
+                table = mergeTables(stored_.sources[*old], readers[*old], table);
+        }
+    }
+
+    std::string unusedName(const std::string& like) const
+    {
+        for (std::size_t number = edit_.plan.stages.size() + 1;; ++number) {
+            std::string name = like.substr(0, like.rfind('-') + 1) + std::to_string(number);
+            if (!indexOfName(stored_.stages, name) && !indexOfName(edit_.plan.stages, name))
+                return name;
+        }
+    }
+
+    Status addStage(std::size_t candidate)
+    {
+        Stage stage = candidates_[candidate];
+        const bool isFresh = candidate >= firstWanted_;
+        auto* const upsert = std::get_if<UpsertOperator>(&stage.operation);
+        for (StageInput& input : stage.inputs) {
+            if (!input.fromSource) input.from = places_.at(input.from);
+            if (!input.fromSource || input.isSeed) continue;
+            const SourceTable& own = (isFresh ? wanted_ : stored_).sources[input.from];
+            input.from = indexOfName(wanted_.sources, own.name).value_or(0);
+            const SourceTable& merged = edit_.plan.sources[input.from];
+            FS_TRY_STATUS(readMergedTable(input, own, merged));
+            if (upsert == nullptr || !upsert->changes || !own.rules || own.rules->buckets == 0)
+                continue;
+            ChangeTable& changes = *upsert->changes;
+            changes.isSharded = merged.rules->buckets > 1;
+            changes.deletedKeysMax =
+                changes.deletedKeysMax * own.rules->buckets / merged.rules->buckets;
+        }
+        if (candidate >= stored_.stages.size()) {
+            stage.name = unusedName(stage.name);
+            if (isFresh)
+                edit_.fresh.insert(stage.name);
+            else
+                edit_.copies[stage.name] = candidates_[candidate].name;
+        }
+        places_[candidate] = edit_.plan.stages.size();
+        edit_.plan.stages.push_back(std::move(stage));
+        return {};
+    }
+
+    const Plan& stored_;
+    const Plan& wanted_;
+    RowMeanings meanings_;
+    std::vector<RowMeaning> storedRows_;
+    std::vector<RowMeaning> wantedRows_;
+    std::vector<bool> isValid_;  // by stored stage: its tables still give it the same rows
+    std::vector<Stage> candidates_;
+    std::size_t firstWanted_;
+    std::map<std::size_t, std::size_t> places_;  // of the candidates in the edited plan
+    PlanEdit edit_;
+};
+
+}  // namespace
+
+Result<PlanEdit> editPlan(const Plan& stored, const Plan& wanted,
+                          const std::set<std::string>& sameTables)
+{
+    return PlanEditor(stored, wanted, sameTables).run();
+}
+
+}  // namespace foreshard::sql

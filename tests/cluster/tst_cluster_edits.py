@@ -1,0 +1,117 @@
+"""`cluster settings` changes a SQL job while input arrives, and keeps its unchanged views."""
+import collections
+import contextlib
+import csv
+import sqlite3
+import unittest
+
+from changing import BY_SHOP, GenerationTest
+from machines import Machine
+from partitioned import NatsOrders
+
+
+class Edits(GenerationTest):
+    def setUp(self):
+        super().setUp()
+        self.orders = NatsOrders(self, inputs=2, keyed=False)
+        self.views = {"spent": self.QUERY, "rated": """SELECT n, rate FROM t
+            JOIN rates FOR SYSTEM_TIME AS OF proctime() AS r ON r.shop = t.shop"""}
+        self.sinks = [f"sqlite:{self.folder}/out.db?view=spent&table=results",
+                      f"csv:{self.folder}/rated.csv?view=rated"]
+        self.append("towns.csv", "shop,town", *(f"s{i},t{i % 2}" for i in range(7)))
+        self.rate(1)
+        self.orders.send(50)
+
+    def rate(self, rate):
+        self.append("next.csv", "shop,rate", *(f"s{i},{rate}" for i in range(7)))
+        (self.folder / "next.csv").rename(self.folder / "rates.csv")
+
+    def current(self):
+        return self.settings(
+            f"""CREATE TABLE rates (shop TEXT, rate BIGINT) WITH (path = '{self.folder}/rates.csv');
+            CREATE TABLE towns (shop TEXT, town TEXT) WITH (path = '{self.folder}/towns.csv');"""
+            + "".join(f"CREATE MATERIALIZED VIEW {name} AS {query};"
+                      for name, query in self.views.items()),
+            "n BIGINT, customer TEXT, shop TEXT, total BIGINT", sink=self.sinks)
+
+    def edit(self, *flags, check=True):
+        return self.change("--config", self.write_job(**self.current()), *flags, check=check)
+
+    def rated(self, files="rated.p*.csv"):
+        return sorted((int(row["n"]), row["rate"]) for path in self.folder.glob(files)
+                      for row in csv.DictReader(path.read_text().split("\n")[:-1]))
+
+    def change_rates(self):
+        self.wait_for(lambda: len(self.rated("rated*.csv")) == 50)
+        self.rate(2)
+        self.start_input()
+
+    def shops(self, columns):
+        with contextlib.closing(sqlite3.connect(self.folder / "shops.db", timeout=60)) as sink:
+            with contextlib.suppress(sqlite3.OperationalError):
+                return dict(sink.execute(f"SELECT {columns} FROM shops"))
+        return {}
+
+    def assert_kept(self):
+        self.assert_all_counted()
+        self.assert_soon(lambda: [n for n, _ in self.rated()], list(range(len(self.orders.lines))))
+        self.assertEqual({rate for _, rate in self.rated()[:50]}, {"1"})
+
+    def test_views_and_tables_change_through_a_kill_and_another_number_of_partitions(self):
+        self.start_cluster(partitions=2, **self.current())
+        self.change_rates()
+        self.views |= {"shops": BY_SHOP, "total": "SELECT sum(orders) AS n FROM spent"}
+        self.sinks.append(f"sqlite:{self.folder}/shops.db?view=shops&table=shops")
+        self.assertEqual(self.edit("--dry-run").stdout,
+                         "apply: spent is kept; rated is kept; shops is computed from the stored "
+                         "input of t; total is computed from the current rows of spent\n")
+        self.edit()
+        self.wait_for(lambda: len(self.shops("shop, orders")) == 7)
+        self.views["shops"] = "SELECT town, count(*) AS n FROM t JOIN towns USING (shop) GROUP BY 1"
+        self.assertRegex(self.edit(check=False).stderr, "shops is recomputed.*add --reprocess")
+        self.killed_change("change.committed", "--config", self.write_job(**self.current()),
+                           "--reprocess")
+        self.wait_for(lambda: len(self.shops("town, n")) == 2)
+        self.assertIn("an interrupted command", self.edit("--reprocess").stdout)
+        self.runs_with(2)
+        self.change("--partitions", 1)
+        self.runs_with(1)
+        self.assert_kept()
+        rows = self.stop_input()
+        self.assert_soon(lambda: self.shops("town, n"),
+                         collections.Counter(f"t{int(row['shop'][1]) % 2}" for row in rows))
+        self.assert_results(f"n\n{len(rows)}\n", "--view", "total")
+
+    def test_an_undivided_job_whose_source_has_deleted_input_keeps_its_views(self):
+        machine = Machine(self.hosts(1)[0], "m0", "edge,node", self.program)
+        machine.call("cluster", "init", "--config", self.write_job(**self.current()), "--replica",
+                     f"jetstream:{self.orders.server.address}", *machine.identity())
+        self.machines.append(machine)
+        machine.start()
+        self.change_rates()
+        self.orders.client.api("STREAM.PURGE.ORDERS", seq=20)
+        self.views["total"] = "SELECT count(*) AS n FROM t"
+        self.assertIn("add --partitions", self.edit(check=False).stderr)
+        self.edit("--partitions", 1)
+        self.runs_with(1)
+        self.assert_kept()
+        self.assert_results(f"n\n{len(self.orders.lines)}\n", "--view", "total")
+
+    def test_input_that_the_logs_lack_must_be_accepted_and_a_backup_has_the_edited_job(self):
+        self.start_cluster(roles=("edge",), partitions=1, **self.current())
+        self.wait_for(lambda: len(self.rated()) == 50)
+        self.change("--partitions", 2)
+        self.change_rates()
+        self.views["total"] = "SELECT count(*) AS n FROM t"
+        self.assertIn("--accept-partial", self.edit(check=False).stderr)
+        self.edit("--accept-partial")
+        self.machines[0].call("cluster", "backup", "--to", self.folder / "backup", "--stop")
+        self.lose_cluster()
+        self.start_cluster("--from", self.folder / "backup", roles=("edge",), partitions=2,
+                           **self.current())
+        self.assert_kept()
+        self.assert_results(f"n\n{len(self.orders.lines) - 50}\n", "--view", "total")
+
+
+if __name__ == "__main__":
+    unittest.main()
