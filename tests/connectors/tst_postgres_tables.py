@@ -140,6 +140,20 @@ class Definitions(PostgresSourceTest):
         self.define("SELECT id, x FROM t")
         self.assert_caught_up("--reprocess")
 
+    def test_tables_join_and_leave_the_slot_when_the_job_changes(self):
+        self.sql("CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u TABLE t")
+        for names, *flags in ["t"], ["ut"], ["u", "--reprocess"], ["ut"]:
+            self.sql("UPDATE t SET v = v + 1; UPDATE u SET v = v + 2")
+            self.define("".join(f"CREATE MATERIALIZED VIEW of_{name} AS SELECT * FROM {name};"
+                                for name in names), *names)
+            self.finish(*self.job, *flags)
+            for name in names:
+                self.assertEqual(self.results("--view", f"of_{name}")[1:],
+                                 self.db.rows(f"TABLE {name}"))
+            self.assertEqual(self.db.slot("count(*)"), "1")
+            self.assertCountEqual(
+                self.sql("SELECT tablename FROM pg_publication_tables").split(), names)
+
     def test_a_silent_rewrite_copies_only_that_table_again(self):
         self.sql("CREATE TABLE u AS SELECT 1 AS id; ALTER TABLE u REPLICA IDENTITY FULL")
         self.define("SELECT id, v FROM t JOIN u USING (id)", "t", "u")
