@@ -9,6 +9,7 @@
 #include "app/partition/partition_options.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/job/directory/stream_words.h"
 #include "engine/job/edit/job_edit.h"

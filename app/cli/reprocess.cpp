@@ -333,12 +333,13 @@ Result<DryRunOutcome> describeImmediate(Disk& disk, const JobChange& change,
     return DryRunOutcome{"apply", text.substr(2)};
 }
 
-Status editStoredJob(Disk& disk, const JobEdit& edit, const EngineHostOptions& options,
-                     const ReprocessWords& asked, RejectLimit& rejects)
+Status editStoredJob(Disk& disk, const JobEdit& edit, const RunWords& words,
+                     const EngineHostOptions& options, const ReprocessWords& asked,
+                     RejectLimit& rejects)
 {
     const DataDirectory data = options.control.dataDirectory;
     FS_TRY_STATUS(checkSwitchable(data, edit.storedSchema));
-    FS_TRY(const DryRunOutcome outcome, describeEdit(disk, edit, options));
+    FS_TRY(const DryRunOutcome outcome, describeEdit(disk, edit, words, options));
     if (outcome.action != "apply" && !asked.reprocess)
         return Error{Errc::kInvalid,
                      data.path() + " was created with a different query: " + outcome.message}
@@ -387,7 +388,8 @@ Status finishEdit(Disk& disk, const EngineHostOptions& options, const ReprocessW
 
 }  // namespace
 
-Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool reprocess)
+Result<DryRunOutcome> describeJobChange(const RunWords& words, const EngineHostOptions& options,
+                                        bool reprocess)
 {
     PosixDisk disk;
     EngineHostOptions unchanging = options;
@@ -398,7 +400,7 @@ Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool r
     FS_TRY(const std::optional<JobEdit> edit, chooseEdit(disk, options, *change, reprocess));
     if (edit) {
         FS_TRY_STATUS(checkSwitchable(data, change->stored));
-        FS_TRY(DryRunOutcome edited, describeEdit(disk, *edit, options));
+        FS_TRY(DryRunOutcome edited, describeEdit(disk, *edit, words, options));
         if (edited.action != "apply" && !reprocess) edited.message += "; this needs --reprocess";
         return edited;
     }
@@ -435,7 +437,7 @@ Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
     if (!found.ok() || !*found) return {};
     const JobChange& change = **found;
     FS_TRY(const std::optional<JobEdit> edit, chooseEdit(disk, options, change, asked.reprocess));
-    if (edit) FS_TRY_STATUS(editStoredJob(disk, *edit, options, asked, rejects));
+    if (edit) FS_TRY_STATUS(editStoredJob(disk, *edit, words, options, asked, rejects));
     if (edit || continuesEdit(disk, data, change)) {
         if (!edit && asked.reprocess)
             say("an interrupted run has made this change: to recompute all outputs, stop this run "

@@ -18,7 +18,8 @@ struct ReprocessWords {
 };
 
 // For --dry-run: what a run with these options needs. Changes nothing.
-Result<DryRunOutcome> describeJobChange(const EngineHostOptions& options, bool reprocess);
+Result<DryRunOutcome> describeJobChange(const RunWords& words, const EngineHostOptions& options,
+                                        bool reprocess);
 
 // Does nothing where the directory is new, and leaves refusals of a changed job to the engine. The
 // old job stays if a reprocessed one exceeds `rejects`.

@@ -410,7 +410,7 @@ int run(RunFlags& flags)
     if (const Status format = prepareDataFormatAloud(flags.words.data); !format.ok())
         return fail(format.error());
     if (flags.change.dryRun) {
-        const auto needs = describeJobChange(*options, flags.change.reprocess);
+        const auto needs = describeJobChange(flags.words, *options, flags.change.reprocess);
         return needs.ok() ? printDryRun(*needs, flags.change.json) : fail(needs.error());
     }
     const Status changed = applyJobChange(flags.words, *options, flags.change, flags.rejectLimit);

@@ -1,6 +1,7 @@
 #include "app/cli/run_edit.h"
 
 #include "app/cli/commands.h"
+#include "app/host/pipeline_options.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/resink.h"
@@ -103,11 +104,12 @@ Status checkReprocessedRows(const SourceSnapshot& source, RejectLimit& rejects)
                      + ": correct the job, or raise --max-rejects"};
 }
 
-Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit,
+Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit, const RunWords& words,
                                    const EngineHostOptions& options)
 {
     const DataDirectory data = options.control.dataDirectory;
-    FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors));
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(words));
+    FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
     FS_TRY(const SavedPartition saved, SavedPartition::open(disk, data));
     FS_TRY(const EditedSinks sinks, EditedSinks::of(disk, edit, sinkSettingsOf(options)));
     const bool discards = edit.discards() || !appliesAtOnce(sinks.difference);

@@ -7,7 +7,7 @@ namespace foreshard {
 
 // Checks the new tables and the sinks, and changes nothing. The action is `reprocess` if the edit
 // discards something.
-Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit,
+Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit, const RunWords& words,
                                    const EngineHostOptions& options);
 
 // Builds the edited job and switches to it. Only the sinks that continue stay bound.

@@ -1,5 +1,6 @@
 #include "app/backup/cluster_restore.h"
 #include "app/generation/generation_switch.h"
+#include "app/host/pipeline_options.h"
 #include "app/machine/checkpoint_upload.h"
 #include "app/partition/blocking_calls.h"
 #include "app/partition/connectors/job_record.h"
@@ -125,7 +126,8 @@ Result<EditPreview> checkEditing(const NextGeneration& next, const JobEdit& edit
     FS_TRY(const EngineHostOptions options, partitionedJobOptions(next.words, next.roster));
     FS_TRY(const ClusterSinks sinks, ClusterSinks::of(next, edit));
     PosixDisk disk;
-    FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors));
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
     EditPreview preview{edit.describe(),
                         edit.discards() || (!sinks.omitted.empty() && sinks.continued.empty())};
     bool isPartial = false;

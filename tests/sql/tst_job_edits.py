@@ -9,7 +9,8 @@ import sqlite3
 import unittest
 from unittest import mock
 
-from brokers import Kafka
+from brokers import Kafka, NatsServer
+from parquet_peers import needs_parquet, read_folder, write_file
 from postgres_source import PostgresSourceTest
 from program import ProgramTest
 
@@ -164,6 +165,20 @@ class Views(EditTest):
         self.finish(*self.job(**views)[4:])
         self.assert_views(sums="103,52")
 
+    def test_a_long_history_gives_the_results_of_a_new_job(self):
+        for minute in range(30):
+            self.sell(*(f"tea,{i % 50:060},{i % 7}" for i in range(2000)), minute=minute)
+        old = {"lines": f"SELECT shop, n * price AS due FROM {PRICED}"}
+        new = {"dues": "SELECT shop, sum(due) FROM lines GROUP BY shop",
+               "minutes": MINUTES.format("sales", 7),
+               "pairs": f"SELECT sum(p.n) FROM sales JOIN ({PIECES}) p USING (shop)"}
+        self.sql(**old)
+        self.sql(**old, **new)
+        edited = [self.results("--view", name) for name in new]
+        shutil.rmtree(self.folder / "data")
+        self.sql(**old, **new)
+        self.assertEqual(edited, [self.results("--view", name) for name in new])
+
     def test_retention_does_not_affect_kept_views(self):
         self.expire(lambda: self.sell("tea,a,0"), revenue=REVENUE)
         self.price(9)
@@ -226,6 +241,41 @@ class Tables(EditTest):
         sell("tea,a,2")
         sell("jam,b,1")
         self.add_and_remove_a_table(sell)
+
+    @needs_parquet
+    def test_beside_parquet_files(self):
+        self.tables = SALES.replace("'sales.csv'", "'in', format = 'parquet'")
+
+        def sell(row):
+            item, shop, n = row.split(",")
+            write_file(self.folder / f"in/{item}-{shop}.parquet",
+                       {"item": [item], "shop": [shop], "n": [int(n)]})
+        sell("tea,a,2")
+        sell("jam,b,1")
+        self.add_and_remove_a_table(sell)
+
+    @needs_parquet
+    def test_a_parquet_file_is_added_and_a_parquet_sink_is_replaced(self):
+        sink = "--sink", "parquet:out?view=lines"
+        self.sql(*sink, pieces=PIECES, lines="SELECT item FROM sales")
+        write_file(self.folder / "shops.parquet", {"shop": ["a", "b"], "town": ["Bern", "Chur"]})
+        self.tables += SHOPS.replace("csv", "parquet")
+        self.sql(*sink, "--reprocess", pieces=PIECES,
+                 lines="SELECT town, n FROM sales JOIN shops USING (shop)")
+        self.assertEqual(read_folder(self.folder / "out", "town, n"), [("Bern", 2), ("Chur", 1)])
+
+    def test_a_table_on_a_server_is_checked_before_it_is_added(self):
+        server = NatsServer(self)
+        self.sql(pieces=PIECES)
+        self.tables += SHOPS.replace("path = 'shops.csv'", f"uri = 'nats:{server.address}/SHOPS'")
+        self.assertIn("read the new table shops",
+                      self.sql(code=None, pieces=PIECES, towns=TOWNS).stderr)
+        client = server.client()
+        client.stream("SHOPS", "shops")
+        client.publish("shops", '{"shop": "a", "town": "Bern"}')
+        self.sell("tea,a,1")
+        self.sql(pieces=PIECES, towns=TOWNS)
+        self.assert_views(pieces="a,3 b,1", towns="Bern,3")
 
     def test_the_old_rows_of_a_new_table_are_not_late(self):
         self.sell("tea,a,10", minute=30)

@@ -3,6 +3,8 @@
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/model/job.h"
 #include "engine/common/wire/codec.h"
+#include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/file_set_source.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/job/directory/data_format.h"
@@ -209,7 +211,9 @@ private:
         });
         if (!isBusy) return {};
         return Error{Errc::kBusy, "stage " + stage.name + " has rows that it has not passed on"}
-            .withAdvice("run the old job once more, and stop it with SIGTERM");
+            .withAdvice(request_.isPartition
+                            ? "repeat the command"
+                            : "run the old job once more, and stop it with SIGTERM");
     }
 
     // Gives the rows of a kept or copied stage to its new readers.
@@ -305,7 +309,8 @@ bool lacksStoredRows(const JobEdit& edit, const SavedPartition& saved)
            && saved.archive()->begin() > 0;
 }
 
-Status checkEditedTables(Disk& disk, const JobEdit& edit, const SourceDoors& doors)
+Status checkEditedTables(Disk& disk, const JobEdit& edit, const SourceDoors& doors,
+                         const std::vector<std::string>& uris)
 {
     constexpr std::size_t kTriedBytes = 64U << 10U;
     for (std::size_t i = 0; i < edit.tables.size(); ++i) {
@@ -314,11 +319,13 @@ Status checkEditedTables(Disk& disk, const JobEdit& edit, const SourceDoors& doo
             continue;
         }
         FS_TRY(const SourceUri uri, parseSourceUri(sourceText(edit.schema, i)));
-        if (uri.kind != SourceKind::kFile || uri.path == "-"
+        const std::string step = "read the new table " + edit.plan.sources[i].name;
+        if (uri.kind == SourceKind::kServer || uri.isColumnar())
+            FS_TRY_STATUS(testSource(uris.at(i)).during(step));
+        if (uri.kind != SourceKind::kFile || uri.isColumnar() || uri.path == "-"
             || doors.files->kindOf(uri.path) == FileTree::Kind::kOther
             || isFileSet({edit.schema, {}, 0, false, {.doors = &doors}}, uri))
             continue;
-        const std::string step = "read the new table " + edit.plan.sources[i].name;
         StoredStream stored;
         FS_TRY(const std::unique_ptr<Source> source,
                openSource(edit.schema, disk, {}, 0, &stored, false, {.only = i}).during(step));

@@ -25,8 +25,9 @@ Result<std::map<std::string, Pieces>> writeEditedDirectory(const EditRequest& re
 // Whether retention has deleted records that the new stages would read.
 bool lacksStoredRows(const JobEdit& edit, const SavedPartition& saved);
 
-// Whether the stored rows suit the tables that remain, and the single files of new ones can be
-// read.
-Status checkEditedTables(Disk& disk, const JobEdit& edit, const SourceDoors& doors);
+// Whether the stored rows suit the tables that remain, and the new tables can be read. `uris` are
+// those of all tables, with their secrets.
+Status checkEditedTables(Disk& disk, const JobEdit& edit, const SourceDoors& doors,
+                         const std::vector<std::string>& uris);
 
 }  // namespace foreshard
