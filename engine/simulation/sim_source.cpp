@@ -11,15 +11,16 @@ namespace {
 
 class TransactionSource final : public Source {
 public:
-    TransactionSource(std::unique_ptr<Source> source, Offset records)
-        : source_(std::move(source)), records_(records)
+    TransactionSource(std::unique_ptr<Source> source, Offset records, Offset end)
+        : source_(std::move(source)), records_(records), end_(end)
     {
     }
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override
     {
         FS_TRY(Batch batch, source_->read(bytesMax, now));
-        batch.endsInTransaction = batch.after.nextOffset % records_ != 0;
+        batch.endsInTransaction =
+            batch.after.nextOffset % records_ != 0 && batch.after.nextOffset < end_;
         return batch;
     }
     void durable(const SourcePosition& position) override { source_->durable(position); }
@@ -32,6 +33,7 @@ public:
 private:
     std::unique_ptr<Source> source_;
     Offset records_;
+    Offset end_;
 };
 
 }  // namespace
@@ -39,9 +41,10 @@ private:
 void addTransactions(SimEngine::Options& options, const RandomStream& stream)
 {
     const Offset records = stream.pipeline ? stream.pipeline->transactionRecords : 1;
-    if (records == 1) return;
-    options.wrapSource = [records](std::unique_ptr<Source> source) {
-        return std::make_unique<TransactionSource>(std::move(source), records);
+    if (records == 1 || stream.pipeline->rows.empty()) return;
+    const Offset end = stream.pipeline->rows.rbegin()->first + 1;
+    options.wrapSource = [records, end](std::unique_ptr<Source> source) {
+        return std::make_unique<TransactionSource>(std::move(source), records, end);
     };
 }
 

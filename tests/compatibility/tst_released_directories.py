@@ -24,7 +24,8 @@ class ReleasedDirectories(ReleasedTest):
                               "format-3-pipeline/pipeline-killed", "cc1581b7/sql-spilled-killed",
                               "plan-3/decimal-sums-killed", "format-4/sql-changes-killed",
                               "plan-4/sql-overall-killed", "plan-5/sql-subqueries-killed",
-                              "plan-6/sql-types-killed", "plan-7/sql-revised-killed"},
+                              "plan-6/sql-types-killed", "plan-7/sql-revised-killed",
+                              "plan-8/pipeline-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):

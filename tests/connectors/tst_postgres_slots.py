@@ -64,6 +64,17 @@ class Failures(PostgresSourceTest):
         written = {json.loads(line)["difference"] for line in self.read("out.jsonl").splitlines()}
         self.assertEqual(written, {0, 1})
 
+    def test_a_change_of_the_job_does_not_end_an_open_transaction(self):
+        self.use_log()
+        self.define("SELECT count(*) AS n FROM log", "log")
+        self.finish(*self.job, "--sink", "jsonl:out.jsonl")
+        self.sql(FILL.format(2000))
+        self.job += ("--sink", "jsonl:out.jsonl")
+        self.kill_after(100, "--rate", "10")
+        self.finish(*self.job, "--reprocess")
+        written = {json.loads(line)["n"] for line in self.read("out.jsonl").splitlines()}
+        self.assertEqual(written - {0}, {2000})
+
     def test_an_interrupted_snapshot_starts_again_and_a_transaction_resumes(self):
         self.use_log()
         self.sql(FILL.format(2000))

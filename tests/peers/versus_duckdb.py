@@ -123,7 +123,7 @@ class Bench:
             seconds = cost_of(*self.psql(rf"\copy loaded FROM '{file}' CSV HEADER")).seconds
         return seconds, rows
 
-    def run_job(self, target, query):
+    def run_job(self, target, query, settings=""):
         """Returns the cost and the number of rows."""
         watermark = ", WATERMARK FOR ts AS ts - INTERVAL '1' SECOND" * ("tumble" in query)
         sql = "".join(
@@ -134,7 +134,7 @@ class Bench:
                  "postgres": f"connector = 'postgres', url = '{self.postgres}'"}
         if target != "view":
             sql += f"CREATE TABLE kept WITH ({sinks[target]});\nINSERT INTO kept "
-        cost = self.run("--query", sql + query)
+        cost = self.run("--query", settings + sql + query)
         count = "SELECT count(*) FROM kept"
         if target in ("sqlite", "postgres"):
             ask = self.psql(count) if target == "postgres" else ("sqlite3", self.out / "db", count)

@@ -371,13 +371,12 @@ Status Ingest::append(BlockPipeline::Block& block)
     advanceClocks(reading_.clocks, time_, stages_.get(), position_, env_.strand.wallNow());
     notes_.ended(batch.end);
     if (batch.end && !options_.keepOpen) time_.end();
-    if (stages_ && (hasRecords || batch.end))
-        stages_->transactions().noteBlock(batch.endsInTransaction && !batch.end);
     if (!hasRecords) return {};
     reading_.lastBatch = boxes_.span().last + 1;
     if (stages_) {
         stages_->sourceRetry().succeeded();
         stages_->noteBlock(block.cut);
+        stages_->transactions().noteBlock(batch.endsInTransaction);
     }
     if (block.recipe && heard_.recipe) heard_.recipe(std::move(block.recipe));
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);

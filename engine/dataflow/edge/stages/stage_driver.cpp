@@ -198,7 +198,9 @@ void StageDriver::noteBlock(const CutBlock& block)
     std::uint64_t bytes = 0;
     for (const FrameLoad& load : block.loads)
         bytes += load.bytes[0];
-    if (bytes >= context_.options.batchBytes / 2)
+    // Long rounds save work only where changes are held, and make a sink's writes uneven.
+    if (bytes >= context_.options.batchBytes / 2
+        && std::ranges::any_of(rounds_.rules().stages, &RoundRules::Stage::holds))
         rounds_.pace().noteFullBlock(context_.env.strand.now());
     for (std::size_t i = 0; i < block.valueErrors.size(); ++i) {
         EdgeStageReport& stage = progress_.stages[i];

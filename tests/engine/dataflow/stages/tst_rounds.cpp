@@ -5,6 +5,7 @@
 #include "engine/dataflow/edge/rounds/round_rules.h"
 #include "engine/dataflow/edge/shuffle/round_alignment.h"
 #include "engine/dataflow/node/output_core.h"
+#include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/pipeline/stage/held_changes.h"
 #include "engine/query/pipeline/stage/net_changes.h"
@@ -191,6 +192,25 @@ private slots:
         QCOMPARE(rows.size(), net.size());
         for (std::size_t row = 0; row < rows.size(); ++row)
             QCOMPARE(net.at(rows.columns[0].cells[row]) < 0, rows.retracts[row] != 0);
+    }
+
+    void heldChange_hasTheStoredFormOfPlanVersion8()
+    {
+        const sql::EntryLayout layout;
+        KeyedState state(layout);
+        sql::RowBatch rows(sql::Fields{{"n", {sql::TypeKind::kBigint}}});
+        rows.columns[0].cells.push_back(7);
+        rows.endRow(true, 3, 5);
+        EntryStore entries(state);
+        sql::HeldChanges(entries, true).add(rows);
+        Bytes key;
+        sql::beginKey(key, 5, 248);
+
+        const KeyEntry& head = entries.open(key, keyHash(key));
+
+        QCOMPARE(EntryStore::word(head), std::int64_t{8} << 32U);
+        QCOMPARE(QByteArray::fromStdString(Bytes(EntryStore::bytes(head))).toHex(),
+                 "080000000300000000000000010700000000000000");
     }
 
     void parcel_ofALaterRound_waits_andIsReadAgainAfterARestart()
