@@ -23,6 +23,7 @@ struct UpFlags {
     std::string data = "foreshard-cluster";
     std::uint32_t machines = 0;  // 0: not given
     std::string natsServer;
+    std::string pgListen;
     std::uint32_t timeout = 60;
 };
 
@@ -39,7 +40,7 @@ LocalControls localControlsOf(const UpFlags& flags)
 {
     return {std::chrono::seconds(flags.timeout),
             [](const std::string& text) { say(text, Tone::kWarning); },
-            [] { return waitForSignal(0) != 0; }};
+            [] { return waitForSignal(0) != 0; }, flags.pgListen};
 }
 
 // Leaves the replica empty if the job needs a private broker.
@@ -95,8 +96,7 @@ Status checkResumable(const UpFlags& flags, const LocalFolder& folder,
     const auto refusal = [&folder](const std::string& has, const std::string& given) {
         return Error{Errc::kInvalid, "the cluster in " + folder.path + " has " + has}.withAdvice(
             "omit " + given
-            + " to resume it; for a new cluster, pass another --data, or run `foreshard cluster "
-              "down` and delete the folder");
+            + " to resume it, and change its job with `foreshard cluster settings`; for a new cluster, pass another --data, or run `foreshard cluster down` and delete the folder");
     };
     const Roster& wanted = flags.job.roster;
     const Roster& roster = stored.roster;
@@ -196,6 +196,8 @@ void addUpOptions(CLI::App& command, UpFlags& flags)
               "checkpoint storage (default: JetStream, or with Kafka a folder in --data)");
     addOption(command, "--nats-server FILE", flags.natsServer,
               "program of the private broker (default: nats-server on the PATH or in /usr/sbin)");
+    addOption(command, "--pg-listen ADDRESS:PORT", flags.pgListen,
+              "serve the views to PostgreSQL clients on this loopback address");
     command.add_flag("--ignore-refusals", flags.job.ignoreRefusals,
                      "only warn if the broker or a sink refuses what the cluster needs");
 }

@@ -83,7 +83,9 @@ Result<std::string> findMissingInput(const NextGeneration& next, const StreamSch
     if (uris[source].starts_with(kDatabaseLogPrefix)) {
         FS_TRY(const cdc::TableAddress table, cdc::TableAddress::parse(uris[source]));
         if (table.options.slot.empty()) return std::string();
-        return cannotReprocess("both jobs would read the slot " + table.options.slot);
+        return Error{Errc::kUnsupported,
+                     "the job cannot be reprocessed: the new job needs its own replication slot"}
+            .withAdvice("remove the option slot, and drop the old slot afterwards");
     }
     FS_TRY(const FeedOptions feed, parseFeedOptions(uris[source]));
     if (feed.address.traits().dividedByRanges && !feed.group.empty())

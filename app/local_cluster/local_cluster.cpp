@@ -70,9 +70,15 @@ private:
         members_.push_back(member);
         const LocalService service = folder_.machineService(index);
         FS_TRY(const std::optional<pid_t> running, service.runningProcess());
+        const bool servesViews = indexes_.size() == 1 && !controls_.pgListen.empty();
+        if (running && servesViews)
+            controls_.warn("--pg-listen is not applied: " + service.name
+                           + " is already running: run `foreshard cluster down` first");
         if (running) return {};
-        return launcher_.startMachine(
-            service, {commandLineProgram(), "serve", "--data", folder_.machine(index).path});
+        std::vector<std::string> command{commandLineProgram(), "serve", "--data",
+                                         folder_.machine(index).path};
+        if (servesViews) command.insert(command.end(), {"--pg-listen", controls_.pgListen});
+        return launcher_.startMachine(service, std::move(command));
     }
 
     // Asks the leader until it answers.

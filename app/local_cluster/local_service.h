@@ -16,6 +16,7 @@ struct LocalControls {
     Nanos timeout{0};
     std::function<void(const std::string&)> warn;
     std::function<bool()> stopAsked;  // does not wait
+    std::string pgListen = {};        // for the first machine
 };
 
 struct LocalService {

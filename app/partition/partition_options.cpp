@@ -109,6 +109,7 @@ std::string withoutTarget(const std::string& uri)
 std::string readingNote(const std::string& uri, const Partitioning& declared, FileTree* files,
                         std::uint32_t partitions)
 {
+    if (uri.starts_with(kDatabaseLogPrefix)) return {};  // a log cannot be divided
     const BrokerTraits* broker = brokerTraitsOf(uri);
     const bool byRanges = broker != nullptr && broker->dividedByRanges;
     if (byRanges ? uri.find('{') == std::string::npos : !isDivisible(uri, files))

@@ -87,6 +87,10 @@ Status Settings::set(const std::string& name, const std::string& value)
     if (name.size() + value.size() > kSettingBytesMax || !isUtf8(name + value)
         || (values_.size() >= kSettingsMax && !values_.contains(name)))
         return Error{Errc::kBusy, "the settings are too many, too long or not UTF-8: remove some"};
+    if (name == "consistency")
+        return Error{
+            Errc::kUnsupported,
+            "consistency cannot be set here: it belongs to the job: set it in the job's SQL"};
     if (name == "timezone") {
         std::string zone = sameName(value, "UTC") || value == "Etc/UTC" ? "" : value;
         // JDBC sends POSIX names, whose offsets count westwards.

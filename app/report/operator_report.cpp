@@ -154,7 +154,7 @@ std::vector<std::string> operatorWarnings(const ClusterSnapshot& snapshot)
 {
     std::vector<std::string> warnings = stageWarnings(snapshot);
     const SourceSnapshot& source = snapshot.source;
-    if (source.recordsFiltered > 0 && source.recordsIn == 0)
+    if (source.recordsFiltered > 0 && source.recordsIn == 0 && snapshot.stages.empty())
         warnings.push_back("--where filtered out all " + std::to_string(source.recordsFiltered)
                            + " rows: check the condition; text values need single quotes");
     std::string advice;

@@ -1,5 +1,6 @@
 #include "app/views/view_follower.h"
 
+#include "engine/connectors/format/database_changes.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/stage_replay.h"
 #include "engine/query/pipeline/output_mode.h"
@@ -60,7 +61,7 @@ void ViewFollower::start()
 void ViewFollower::requestCopy()
 {
     strand_.post([this] {
-        if (state_ && !ended_) publishAll(Update::Kind::kCopy);
+        if (state_ && !ended_ && !awaitsSnapshot_) publishAll(Update::Kind::kCopy);
     });
 }
 
@@ -117,14 +118,29 @@ Status ViewFollower::load()
         FS_TRY_STATUS(state_->load(packed, inSlots(rows.slots)));
     }
     if (bytes > context_.bytesMax) return viewTooLarge(context_.bytesMax);
-    publishAll(Update::Kind::kLoaded);
+    FS_TRY(awaitsSnapshot_, awaitsSnapshot(loaded.batch, known));
+    if (!awaitsSnapshot_) publishAll(Update::Kind::kLoaded);
     const std::lock_guard lock(mutex_);
     applied_ = loaded.batch;
     return {};
 }
 
+// An empty view would claim that the database's tables are empty.
+Result<bool> ViewFollower::awaitsSnapshot(std::uint64_t batch, const ControlState& known) const
+{
+    if (state_->finalRows().stageCounts().rowsOut > 0
+        || std::ranges::none_of(context_.plan.sources, readsDatabaseLog,
+                                &sql::SourceTable::options))
+        return false;
+    if (batch == 0) return true;
+    FS_TRY(const Archive archive, Archive::open(context_.disk, context_.directory));
+    FS_TRY(const auto last, lastFrameOfStage(context_.view.stage, archive, known));
+    return last && sql::outputModeOf(*last) == sql::OutputMode::kHoldBack;
+}
+
 Status ViewFollower::catchUp()
 {
+    const bool awaited = awaitsSnapshot_;
     sql::PageWriter changes;
     std::size_t bytes = 0;
     while (const std::optional<Batch> batch = takeBatch()) {
@@ -134,7 +150,9 @@ Status ViewFollower::catchUp()
         start();
         break;
     }
-    if (changes.bytes() > 0) context_.publish(Update{Update::Kind::kChanges, changes.take()});
+    if (awaited && !awaitsSnapshot_) publishAll(Update::Kind::kLoaded);
+    if (!awaited && changes.bytes() > 0)
+        context_.publish(Update{Update::Kind::kChanges, changes.take()});
     // The state lists its changed and deleted keys until a checkpoint takes them.
     if (state_->changedKeys() / 2 > state_->keys()) static_cast<void>(state_->packChanges());
     return {};
@@ -191,6 +209,7 @@ Status ViewFollower::apply(const Batch& batch, sql::PageWriter& changes)
         const sql::OutputMode mode = sql::outputModeOf(header);
         last.eventTimeMs = std::max(last.eventTimeMs, header.eventTimeMs);
         sql::setOutputMode(last, std::max(sql::outputModeOf(last), mode));
+        if (mode != kHoldBack) awaitsSnapshot_ = false;
         header.timers = 0;
         sql::setOutputMode(header, mode == kDirect ? kDirect : kHoldBack);
         run(std::move(input), header);

@@ -52,6 +52,7 @@ private:
 
     void work();
     Status load();
+    Result<bool> awaitsSnapshot(std::uint64_t batch, const ControlState& known) const;
     Status catchUp();
     std::optional<Batch> takeBatch();
     Result<bool> isOwn(ShardId shard);
@@ -61,6 +62,7 @@ private:
     Context context_;
     sql::CompiledStage stage_;
     std::unique_ptr<KeyedState> state_;
+    bool awaitsSnapshot_ = false;  // readers get nothing before the next release
     int failures_ = 0;
     std::atomic<bool> ended_{false};
 

@@ -179,6 +179,21 @@ class Definitions(PostgresSourceTest):
         self.assert_refused("its type has changed")
         self.assert_caught_up("--reprocess")
 
+    def test_a_dropped_key_stops_the_job_instead_of_merging_rows(self):
+        self.sql("ALTER TABLE t REPLICA IDENTITY FULL")
+        self.assert_caught_up()
+        self.sql("ALTER TABLE t DROP CONSTRAINT t_pkey; INSERT INTO t VALUES (1, 9)")
+        self.assert_refused("its key has changed")
+        self.assert_caught_up("--reprocess")
+
+    def test_the_advice_helps_if_the_stored_rows_lack_the_new_key(self):
+        self.assert_caught_up()
+        self.sql("ALTER TABLE t ADD z int DEFAULT 4, DROP CONSTRAINT t_pkey",
+                 "ALTER TABLE t ADD PRIMARY KEY (id, z)")
+        advice = "--on-bad-change skip --max-rejects 100%"
+        self.assert_refused(advice)
+        self.assert_caught_up("--reprocess", *advice.split())
+
     def test_a_replaced_or_unpublished_table_is_copied_again(self):
         self.assert_caught_up()
         for change in ("DROP TABLE t; CREATE TABLE t (v int, id int PRIMARY KEY)",

@@ -1,5 +1,6 @@
 """Under pgbench, the totals of accounts, tellers and branches agree in every read and commit."""
 import random
+import subprocess
 import sys
 import time
 import unittest
@@ -35,7 +36,8 @@ class Bank:
 
     def __init__(self, test):
         self.test, self.db = test, Database(test, test.server)
-        test.assertEqual(self.db.spawn("pgbench", "-iq", self.db.url).wait(120), 0)
+        test.assertEqual(self.db.spawn("pgbench", "-i", self.db.url,
+                                       stderr=subprocess.DEVNULL).wait(120), 0)
         self.bench = self.db.spawn("pgbench", "-nc3", "-R200", "-T1500", self.db.url)
 
     def close(self):
@@ -52,7 +54,7 @@ class OneProcess(ServingTest):
 
     def serve_bank(self):
         self.serve(self.job, "--shards", 2)
-        self.wait_for(lambda: self.rows("TABLE gaps") and self.rows("TABLE ledger"))
+        self.assertEqual(len(self.rows("TABLE ledger")), 31)  # waits for the snapshot
 
     def read_until_changed(self, count):
         known, end = len(self.totals), time.monotonic() + 120

@@ -6,6 +6,7 @@ import unittest.mock
 
 from machines import Machine
 from partitioned import NatsOrders, PartitionedTest
+from program import reserve_port
 from serving import Subscription, connect
 
 
@@ -50,6 +51,16 @@ class Cluster(PartitionedTest):
             self.move(0)
         self.owner(0).end()
         self.check_all_machines(2, changes)
+
+    def test_cluster_up_passes_the_address_to_its_first_machine(self):
+        port = reserve_port()
+        self.append("job.sql", self.query)
+        self.addCleanup(self.call, "cluster", "down", "--data", "up")
+        self.call("cluster", "up", "--data", "up", "--sql", "job.sql", "--machines", 1,
+                  "--pg-listen", f"127.0.0.1:{port}")
+        client = connect(self, port)
+        total = sum(json.loads(line)["total"] for line in self.orders.lines)
+        self.wait_for(lambda: sum(row[1] for row in client.execute("TABLE spent")) == total)
 
     def test_an_undivided_job_through_a_restart_of_its_edge(self):
         self.found(self.hosts(2), ("edge", "node"), source=None, key=None, value=None, shards=2,

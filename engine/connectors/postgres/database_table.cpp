@@ -10,6 +10,10 @@
 namespace foreshard::cdc {
 namespace {
 
+constexpr char kChangedTableAdvice[] =
+    "change it back, or run the job with --reprocess; if the stored rows no longer fit, add "
+    "--on-bad-change skip --max-rejects 100% for that run";
+
 std::string sqlTypeOf(const TableColumn& column)
 {
     static const std::map<std::string, std::string> kTypes = {
@@ -52,6 +56,14 @@ bool hasInferredType(const TableColumn& column, const std::string& definition)
     };
     const std::string type = sqlTypeOf(column);
     return definition.empty() || declares(type) || (type == "BIGINT" && declares("INTEGER"));
+}
+
+bool usesInferredKey(const TableUse& use)
+{
+    std::string list;
+    for (const std::string& column : use.key)
+        list.append(list.empty() ? "" : ", ") += sqlQuoted(column, '"');
+    return use.definition.ends_with(", PRIMARY KEY (" + list + ')');
 }
 
 std::string keyListOf(const DatabaseTable& table)
@@ -106,13 +118,18 @@ Status DatabaseTable::use(const TableUse& wanted)
         if (column->isGenerated)
             return refuse("PostgreSQL does not send generated columns: compute it in the query");
         if (!hasInferredType(*column, wanted.definition))
-            return refuse("its type has changed: change it back, or run the job with --reprocess");
+            return refuse("its type has changed").withAdvice(kChangedTableAdvice);
         column->isUsed = true;
     }
     const auto agrees = [&wanted](const TableColumn& column) {
         return column.isKey == hasColumnName(wanted.key, column.name);
     };
-    if (hasFullIdentity || std::ranges::all_of(columns, agrees)) return {};
+    if (std::ranges::all_of(columns, agrees)) return {};
+    // The old key may no longer be unique.
+    if (usesInferredKey(wanted))
+        return Error{Errc::kInvalid, printable(name) + " cannot be read: its key has changed"}
+            .withAdvice(kChangedTableAdvice);
+    if (hasFullIdentity) return {};
     return Error{Errc::kInvalid,
                  printable(name + " cannot be read: the job's key is not its replica identity: "
                            + "declare PRIMARY KEY (" + keyListOf(*this)

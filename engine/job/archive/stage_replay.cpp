@@ -36,8 +36,8 @@ Status replayStage(const CompiledJob& job, KeyedState& state, std::uint32_t stag
     return {};
 }
 
-Status finishStage(const CompiledJob& job, KeyedState& state, std::uint32_t stage,
-                   const Archive& archive, const ControlState& known)
+Result<std::optional<FrameHeader>> lastFrameOfStage(std::uint32_t stage, const Archive& archive,
+                                                    const ControlState& known)
 {
     const std::set<ShardId> shards = shardsOfStage(known.assignment, stage);
     const auto floor = [&](ShardId shard) -> FrameNo {
@@ -53,9 +53,16 @@ Status finishStage(const CompiledJob& job, KeyedState& state, std::uint32_t stag
     };
     FS_TRY_STATUS(archive.catalog().forEachFrame(BoxCatalog::withFramesAfter(floor), keepLast));
     // Retention may have left only an earlier batch, whose mode no longer applies.
-    if (last.n == 0 || last.batch < archive.firstBatch()) return {};
+    if (last.n == 0 || last.batch < archive.firstBatch()) return std::optional<FrameHeader>();
     FS_TRY(const Frame frame, archive.read(last));
-    job.finishBatch(state, stage, frame.header);
+    return std::optional(frame.header);
+}
+
+Status finishStage(const CompiledJob& job, KeyedState& state, std::uint32_t stage,
+                   const Archive& archive, const ControlState& known)
+{
+    FS_TRY(const std::optional<FrameHeader> last, lastFrameOfStage(stage, archive, known));
+    if (last) job.finishBatch(state, stage, *last);
     return {};
 }
 

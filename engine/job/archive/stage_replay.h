@@ -20,5 +20,8 @@ Status replayStage(const CompiledJob& job, KeyedState& state, std::uint32_t stag
 // REQUIRES: `state` has all shards and frames of the stage.
 Status finishStage(const CompiledJob& job, KeyedState& state, std::uint32_t stage,
                    const Archive& archive, const ControlState& known);
+// Nothing if the stage has no frame, or retention has deleted it.
+Result<std::optional<FrameHeader>> lastFrameOfStage(std::uint32_t stage, const Archive& archive,
+                                                    const ControlState& known);
 
 }  // namespace foreshard

@@ -75,7 +75,7 @@ Parcel parcelAt(std::uint64_t position, std::uint32_t sender, std::uint64_t ende
 
 class RoundsTest : public QObject {
     Q_OBJECT
-private slots:
+private Q_SLOTS:
     void output_holdsChanges_onlyIfAFrameCouldShowAFalseRow()
     {
         const std::string nested = "SELECT max(n) FROM (SELECT count(*) n FROM t GROUP BY k) s";
