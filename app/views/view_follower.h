@@ -8,6 +8,7 @@
 #include "engine/query/adhoc/row_pages.h"
 #include "engine/query/compiled/compiled_job.h"
 #include "engine/query/pipeline/stage/compiled_stage.h"
+#include "engine/storage/control_log/control_state.h"
 
 namespace foreshard {
 

@@ -42,6 +42,11 @@ class ParquetSource(ProgramTest):
         shutil.rmtree(self.folder / "data", ignore_errors=True)
         return self.query(sql, *flags)
 
+    def test_names_that_differ_only_in_case_are_not_merged(self):
+        self.write("a.parquet", {"a": [1], "A": [2]})
+        refused = self.finish("--query", TABLE + "SELECT * FROM t", code=2)
+        self.assertIn("has two columns named A", refused.stderr)
+
     def applied(self):
         return (self.status() or {}).get("records_applied")
 

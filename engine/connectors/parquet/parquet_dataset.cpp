@@ -127,8 +127,14 @@ Result<ParquetColumns> ParquetDataset::schema()
             if (failure.code != Errc::kCorrupt) return failure;
             continue;  // it may still be being written
         }
-        for (const ParquetColumn& column : (*file)->schema())
-            uniteColumn(columns, column);
+        ParquetColumns own;
+        for (const ParquetColumn& column : (*file)->schema()) {
+            if (findColumn(own, column.name) != own.end())
+                return Error{Errc::kInvalid,
+                             printable(files[i].path + " has two columns named " + column.name)
+                                 + ", ignoring case: declare the columns that the job needs"};
+            uniteColumn(columns, own.emplace_back(column));
+        }
     }
     if (columns.empty()) return failure;
     for (const ParquetColumn& column : partitions)
