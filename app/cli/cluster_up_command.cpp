@@ -96,7 +96,9 @@ Status checkResumable(const UpFlags& flags, const LocalFolder& folder,
     const auto refusal = [&folder](const std::string& has, const std::string& given) {
         return Error{Errc::kInvalid, "the cluster in " + folder.path + " has " + has}.withAdvice(
             "omit " + given
-            + " to resume it, and change its job with `foreshard cluster settings`; for a new cluster, pass another --data, or run `foreshard cluster down` and delete the folder");
+            + " to resume it, and change its job with `foreshard cluster settings`; for a new "
+"cluster, pass another --data, or run `foreshard cluster down` and delete the "
+"folder");
     };
     const Roster& wanted = flags.job.roster;
     const Roster& roster = stored.roster;

@@ -3,6 +3,7 @@
 #include "app/cli/commands.h"
 #include "app/host/pipeline_options.h"
 #include "engine/common/env/real/system_random.h"
+#include "engine/common/wire/codec.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_change.h"
@@ -180,6 +181,7 @@ Status applyBacklog(Disk& disk, EngineHostOptions options, const DataDirectory& 
     options.predictorEndpoint = options.listenEndpoint = "";
     options.historyBytes = 0;
     options.control.autoscale = {};
+    options.control.untilEnd = true;
     options.control.log = [](LogLevel level, LogLine line) {
         if (level == LogLevel::kWarning && line.topic == LogTopic::kSink)
             say(std::string(line.text), Tone::kWarning);

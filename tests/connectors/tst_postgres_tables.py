@@ -1,7 +1,9 @@
 """What a job reads of PostgreSQL's tables: types, kinds of change, and changed definitions."""
 import unittest
 
+from handbook import run_page
 from postgres_source import Database, PostgresSourceTest
+from program import ROOT
 
 # The type, a value, and how `results` prints that value.
 VALUES = [
@@ -178,6 +180,9 @@ class Definitions(PostgresSourceTest):
         self.sql("ALTER TABLE t ALTER v TYPE numeric(9, 2) USING v / 2.0")
         self.assert_refused("its type has changed")
         self.assert_caught_up("--reprocess")
+
+    def test_the_manual_runs_as_printed(self):
+        run_page(self, ROOT / "docs/reference/connectors/postgres_source.md", PG=self.db.url)
 
     def test_a_dropped_key_stops_the_job_instead_of_merging_rows(self):
         self.sql("ALTER TABLE t REPLICA IDENTITY FULL")

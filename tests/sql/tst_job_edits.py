@@ -358,6 +358,15 @@ class Sinks(EditTest):
     def dues(self, column="due"):
         return sorted(int(row[column]) for row in csv.DictReader(self.read("lines.csv").split()))
 
+    def test_a_run_without_an_end_fills_an_added_sink_and_continues(self):
+        first = f"{SALES} CREATE MATERIALIZED VIEW pieces AS {PIECES};"
+        self.finish("--query", first)
+        self.start("--query", first + "CREATE TABLE lines WITH (path = 'lines.csv');"
+                   f"INSERT INTO lines {self.LINES}")
+        self.wait_for(self.status)
+        self.sell("tea,a,3")
+        self.wait_for(lambda: self.read("lines.csv").count("\n") == 4)
+
     def test_a_topic_continues_without_a_duplicate_unless_its_output_changes(self):
         kafka = Kafka(self)
         topic = kafka.topic(1)

@@ -67,12 +67,12 @@ QString jobPlanText(JobPlan plan)
         case JobNeed::kApply:
             return QObject::tr(
                 "No reprocessing is needed. A new lateness applies to later rows only, and an "
-                "added sink receives the earlier results.");
+                "added view or sink receives the earlier results.");
         case JobNeed::kReprocess:
             return QObject::tr(
-                "Reprocessing is needed: the results are rebuilt from the stored rows, the rows "
-                "in the sinks are deleted and rewritten, and older checkpoints and savepoints are "
-                "dropped.");
+                "Reprocessing is needed: the affected results are rebuilt from the stored rows, "
+                "the rows in their sinks are deleted and rewritten, and their checkpoints and "
+                "savepoints are dropped.");
     }
     return {};
 }

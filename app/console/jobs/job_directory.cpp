@@ -27,7 +27,8 @@ bool isEngineEntry(const QString& name)
         "|reprocess\\.(building|committed|installing)"
         "|history\\.sqlite(\\.set-aside-\\d)?(-wal|-shm)?"
         "|source\\.(prefix|fingerprint|places|skipped|files\\.\\d+)"
-        "|stream\\.(schema|sink(\\.\\d)?|numbers|secret|paired|members|migrated|repository|resink)"
+        "|stream\\.(schema|sink(\\.\\d)?|numbers|secret|paired|members|migrated|repository|resink"
+        "|edited)"
         ")(\\.tmp)?")));
     return kNames.match(name).hasMatch();
 }

@@ -192,7 +192,9 @@ private Q_SLOTS:
         desk.draft.sinks[0] += "?view=sums";
         desk.draft.query +=
             "CREATE MATERIALIZED VIEW ties AS SELECT total, count(*) FROM sums GROUP BY total;";
-        QVERIFY(desk.starts(JobNeed::kReprocess) && desk.shows({.name = "ties"}, {{"3", "2"}}));
+        QVERIFY(desk.starts(JobNeed::kApply) && desk.shows({.name = "ties"}, {{"3", "2"}}));
+        desk.draft.query.insert(desk.draft.query.find("count(*)"), "2 * ");
+        QVERIFY(desk.starts(JobNeed::kReprocess) && desk.shows({.name = "ties"}, {{"3", "4"}}));
         QVERIFY(desk.stops() && desk.shows({.words = "=b"}, {{"b", "3"}}));
         QCOMPARE(draftOfDirectory(desk.draft.data)->query, desk.draft.query);
         desk.draft.background = false;

@@ -2,6 +2,7 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/connectors/broker/kafka_client.h"
 #include "engine/connectors/drivers/driver.h"
+#include "engine/connectors/parquet/parquet_library.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 #include "engine/connectors/sink/real/sqlite_connection.h"
 #include "tests/engine/cluster/replica/nats_rig.h"
@@ -36,6 +37,40 @@ Status claimSink(const std::string& text)
     return store->commit({}, progress);
 }
 
+// A server that runs until its standard input is closed.
+class ScriptedService {
+public:
+    explicit ScriptedService(const char* script)
+    {
+        const QString tests = QStringLiteral(FORESHARD_SOURCE_DIR "/tests");
+        process_.setProcessChannelMode(QProcess::ForwardedErrorChannel);
+        process_.start(
+            QStringLiteral("env"),
+            {QStringLiteral("PYTHONPATH=%1/connectors:%1/operators:%1/interop").arg(tests),
+             QStringLiteral("FORESHARD=" FORESHARD_BIN_DIR "/foreshard"), QStringLiteral("python3"),
+             QStringLiteral("-B"),
+             tests + QStringLiteral("/engine/connectors/drivers/") + QLatin1String(script)});
+    }
+    ~ScriptedService() { stop(); }
+
+    // Empty if the server did not start.
+    QByteArray firstLine()
+    {
+        while (!process_.canReadLine())
+            if (!process_.waitForReadyRead(120'000)) return {};
+        return process_.readLine().trimmed();
+    }
+    int stop()
+    {
+        process_.closeWriteChannel();
+        process_.waitForFinished();
+        return process_.exitCode();
+    }
+
+private:
+    QProcess process_;
+};
+
 class ProbedFolder {
 public:
     std::string at(const std::string& name) const
@@ -66,7 +101,8 @@ private Q_SLOTS:
         for (int i = 0; i < metaObject()->methodCount(); ++i)
             cases.append(' ').append(metaObject()->method(i).name());
         for (const Connector& connector : allConnectors()) {
-            const std::string prefix = ' ' + std::string(connector.name) + '_';
+            std::string prefix = ' ' + std::string(connector.name) + '_';
+            std::erase_if(prefix, [](char c) { return c == '+' || c == '-'; });
             QVERIFY2(cases.contains(prefix.c_str()), prefix.c_str());
         }
     }
@@ -147,22 +183,9 @@ private Q_SLOTS:
 
     void postgres_checksTheLoginAndCreatesNoTable()
     {
-        QProcess server;
-        const auto stop = qScopeGuard([&server] {
-            server.closeWriteChannel();
-            server.waitForFinished();
-        });
-        server.setProcessChannelMode(QProcess::ForwardedErrorChannel);
-        server.start(QStringLiteral("env"),
-                     {QStringLiteral("PYTHONPATH=" FORESHARD_SOURCE_DIR
-                                     "/tests/connectors:" FORESHARD_SOURCE_DIR "/tests/operators"),
-                      QStringLiteral("FORESHARD=" FORESHARD_BIN_DIR "/foreshard"),
-                      QStringLiteral("python3"), QStringLiteral("-B"),
-                      QStringLiteral(FORESHARD_SOURCE_DIR
-                                     "/tests/engine/connectors/drivers/postgres_service.py")});
-        while (!server.canReadLine())
-            QVERIFY2(server.waitForReadyRead(120'000), "PostgreSQL did not start");
-        const std::string conninfo = server.readLine().trimmed().toStdString();
+        ScriptedService server("postgres_service.py");
+        const std::string conninfo = server.firstLine().toStdString();
+        QVERIFY2(!conninfo.empty(), "PostgreSQL did not start");
         const std::string sink = "postgres:" + conninfo + "?table=t";
 
         QCOMPARE(*probeSink(sink), 0U);
@@ -171,13 +194,52 @@ private Q_SLOTS:
         const auto user = postgresConnection(*parsePostgres(conninfo, ""));
         QVERIFY(user->connect().ok());
         QCOMPARE(*user->run({"SELECT count(*) FROM pg_tables WHERE schemaname='public'"}), "0");
+        QVERIFY(claimSink(sink).ok());
+        QCOMPARE(*probeSink(sink), 77U);
+    }
+
+    void postgrescdc_createsNoSlotAndNoPublication()
+    {
+        ScriptedService server("postgres_service.py");
+        const std::string conninfo = server.firstLine().toStdString();
+        QVERIFY2(!conninfo.empty(), "PostgreSQL did not start");
+        const auto user = postgresConnection(*parsePostgres(conninfo, ""));
+        QVERIFY(user->connect().ok());
         const std::string source = "postgres-cdc:" + conninfo + "?table=s";
         QVERIFY(!testSource(source).ok());
         QVERIFY(user->run({"CREATE TABLE s (id int PRIMARY KEY)"}).ok() && testSource(source).ok());
         QCOMPARE(*user->run({"TABLE pg_replication_slots"}) + *user->run({"TABLE pg_publication"}),
                  "");
-        QVERIFY(claimSink(sink).ok());
-        QCOMPARE(*probeSink(sink), 77U);
+    }
+
+    void parquet_createsNoFolder()
+    {
+        const ProbedFolder folder;
+        const std::string uri = "parquet:" + folder.at("lake");
+        if (!parquetLibrary().ok()) QSKIP("needs Apache Arrow: ./dev parquet installs it");
+
+        QCOMPARE(testSource(uri).error().code, Errc::kNotFound);
+        QCOMPARE(*probeSink(uri), 0U);
+        QVERIFY(!QFile::exists(QString::fromStdString(folder.at("lake"))));
+    }
+
+    void parquets3_createsNoObject()
+    {
+        if (!parquetLibrary().ok()) QSKIP("needs Apache Arrow: ./dev parquet installs it");
+        ScriptedService server("s3_service.py");
+        const QByteArrayList words = server.firstLine().split(' ');
+        QCOMPARE(words.size(), 4);
+        qputenv("AWS_ACCESS_KEY_ID", words[1]);
+        qputenv("AWS_SECRET_ACCESS_KEY", words[2]);
+        qputenv("AWS_SESSION_TOKEN", words[3]);
+        qputenv("no_proxy", "127.0.0.1");
+        const std::string uri =
+            "parquet+s3://bucket/lake?region=eu-north-1&endpoint=http://127.0.0.1:"
+            + words[0].toStdString();
+
+        QCOMPARE(testSource(uri).error().code, Errc::kNotFound);
+        QCOMPARE(*probeSink(uri), 0U);
+        QCOMPARE(server.stop(), 0);
     }
 
     void nats_createsNoStreamAndNoDurableConsumer()

@@ -33,14 +33,15 @@ Bytes storedMessage()
 }
 
 // The first column of table p decides the partition.
-sql::Plan partitionedPlan(const std::string& query, bool isRevised = true)
+sql::Plan partitionedPlan(const std::string& query, int version = 8)
 {
     sql::Plan plan =
         sql::compileSql("CREATE TABLE p (k BIGINT, v BIGINT); CREATE TABLE u (k BIGINT, v BIGINT);"
                         + query)
             .value();
     for (sql::Stage& stage : plan.stages)
-        stage.isRevised = stage.isRevised && isRevised;
+        stage.isRevised = stage.isRevised && version >= 7;
+    plan.outputs[0].isConsistent = version >= 8;
     std::vector<sql::TablePartitioning> tables;
     if (plan.sources[0].name == "p") tables.push_back({{0}, "murmur2"});
     return sql::partitionPlan(plan, tables).value();
@@ -147,13 +148,17 @@ private Q_SLOTS:
     {
         QStringList hashes;
         QStringList revised;
+        QStringList consistent;
         for (const char* query :
              {"SELECT v, avg(k) FROM p WHERE k > 0 GROUP BY v",
               "SELECT p.k, count(DISTINCT u.v) FROM p JOIN u USING (k) GROUP BY p.k",
               "SELECT n, max(k) FROM (SELECT k, count(*) AS n FROM u GROUP BY k) x GROUP BY n"}) {
-            hashes << QString::number(sql::hashOfPlan(partitionedPlan(query, false), 4), 16);
-            revised << QString::number(sql::hashOfPlan(partitionedPlan(query), 4), 16);
+            hashes << QString::number(sql::hashOfPlan(partitionedPlan(query, 6), 4), 16);
+            revised << QString::number(sql::hashOfPlan(partitionedPlan(query, 7), 4), 16);
+            consistent << QString::number(sql::hashOfPlan(partitionedPlan(query), 4), 16);
         }
+        QCOMPARE(consistent.join(u' '),
+                 QStringLiteral("fee73fce06a79285 66ace73f8a9a9c61 c6181ef66b45187d"));
         QCOMPARE(revised.join(u' '),
                  QStringLiteral("3d5c146760b98481 34a132d5148b97ad 45e465b1b06830d5"));
         QCOMPARE(hashes.join(u' '),
