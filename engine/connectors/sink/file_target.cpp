@@ -92,16 +92,12 @@ bool FileTarget::writeRound()
         std::ranges::find_if(held_, [](const Held& one) { return !one.text || one.endsRound; });
     if (last == held_.end() || !last->text) return false;
     std::vector<OutputBatch> heads;
-    std::size_t bytes = 0;
-    for (auto one = held_.begin(); one <= last; ++one)
-        bytes += one->text->size();
-    Bytes text = std::exchange(*held_.front().text, {});
-    text.reserve(bytes);
+    Pieces text;
     for (auto left = last - held_.begin(); left >= 0; --left, held_.pop_front()) {
         Held& held = held_.front();
         heldBytes_ -= held.bytes;
         heads.push_back(std::move(held.head));
-        text += *held.text;
+        text.emplace_back(std::move(*held.text));
     }
     file_->append(std::move(heads), std::move(text));
     return true;

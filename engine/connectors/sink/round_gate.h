@@ -10,7 +10,7 @@ namespace foreshard {
 class RoundGate {
 public:
     // Beyond this, only the shards that the next round waits for may send more.
-    static constexpr std::uint64_t kAheadBytesMax = 16U << 20U;
+    static constexpr std::uint64_t kAheadBytesMax = 8U << 20U;
     // A larger round is committed in parts.
     static constexpr std::uint64_t kRoundBytesMax = 256U << 20U;
 

@@ -244,7 +244,7 @@ Status SinkFile::redo(Bytes tail)
     // is written behind it.
     if (!noted) writer_.run([this] { return note(progress_); }, failed);
     writer_.run([this] { return cutBack(); }, failed);
-    write(std::move(tail), [this] {
+    write({std::move(tail)}, [this] {
         // The first sync after a start covers everything that was found.
         for (auto& [id, shard] : shards_)
             shard.durable = std::max(shard.durable, shard.found);
@@ -279,7 +279,7 @@ Status SinkFile::bind(std::uint64_t stream, const std::string& columns)
         progress_.columns.clear();
         unbound_ = true;
     }
-    if (noted.ok()) write(sinkHeader(options_.format, columns), [] {});
+    if (noted.ok()) write({sinkHeader(options_.format, columns)}, [] {});
     return noted.during("sink " + path());
 }
 
@@ -303,7 +303,7 @@ bool SinkFile::admits(ShardId shard, Epoch epoch)
     return true;
 }
 
-void SinkFile::append(std::vector<OutputBatch> batches, Bytes text)
+void SinkFile::append(std::vector<OutputBatch> batches, Pieces text)
 {
     for (const OutputBatch& batch : batches) {
         FS_CHECK(batch.n > has(batch.shard));
@@ -348,21 +348,22 @@ void SinkFile::rotate(std::function<void()> done)
         return {};
     });
     step([this] { return cutBack(); });
-    write(sinkHeader(options_.format, progress_.columns), std::move(done));
+    write({sinkHeader(options_.format, progress_.columns)}, std::move(done));
 }
 
-void SinkFile::write(Bytes text, std::function<void()> durable)
+void SinkFile::write(Pieces text, std::function<void()> durable)
 {
-    underWayBytes_ += text.size();
-    writer_.append({std::move(text)}, [this, durable = std::move(durable)](const Status& status,
-                                                                           const Pieces& pieces) {
+    underWayBytes_ += sizeOf(text);
+    writer_.append(std::move(text), [this, durable = std::move(durable)](const Status& status,
+                                                                         const Pieces& pieces) {
         if (failed_) return;
         if (!status.ok()) return fail(status.error());
         durable();
-        const Bytes& written = pieces.front();
-        underWayBytes_ -= written.size();
-        durableBytes_ += written.size();
-        newCrc_ = durableBytes_ > progress_.bytes ? crc32c(written, newCrc_) : 0;
+        for (const Bytes& written : pieces) {
+            underWayBytes_ -= written.size();
+            durableBytes_ += written.size();
+            newCrc_ = durableBytes_ > progress_.bytes ? crc32c(written, newCrc_) : 0;
+        }
         unbound_ = false;
         if (isPlain(format())) {
             commitSoon();

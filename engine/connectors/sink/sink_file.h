@@ -59,7 +59,7 @@ public:
 
     // What waits is held in memory: callers bound bytesUnderWay().
     // REQUIRES: each batch.n > has(batch.shard); `text` is their rowsText().
-    void append(std::vector<OutputBatch> batches, Bytes text);
+    void append(std::vector<OutputBatch> batches, Pieces text);
     // Writes the progress file when there is news; a write that fails leaves the old one, which
     // holds too. The error is one of stillThere().
     Status noteProgress();
@@ -113,7 +113,7 @@ private:
     Status writeProgress(std::uint64_t bytes, bool cut);
     Status note(const SinkProgress& progress);
     // `durable` says what that means for the rows in it.
-    void write(Bytes text, std::function<void()> durable);
+    void write(Pieces text, std::function<void()> durable);
     // One progress file commits all rows of a plain file that were synced meanwhile.
     void commitSoon();
     void fail(const Error& error);
