@@ -51,7 +51,7 @@ Status Backlog::open()
     at_.position.cursor = Bytes(withoutRowOrigins(at_.position.cursor));
     at_.progress.arrivalMs = std::max(at_.progress.arrivalMs, at_.nowMs);
     advanceWatermarks({});
-    // The stored rows are cut anew, and so anywhere within a transaction.
+    // The stored rows form new batches, which may end inside a transaction.
     bool& inTransactions = at_.progress.rounds.hasTransactions;
     inTransactions = inTransactions || hasTransactions(at_.position.cursor, plan->sources.size());
     for (const RoundRules::Stage& stage : RoundRules::of(at_.edit.plan).stages)

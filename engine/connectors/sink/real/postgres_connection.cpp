@@ -305,7 +305,7 @@ std::string publicConninfo(const PostgresSettings& settings)
 
 Result<std::shared_ptr<pg_conn>> logInToPostgres(PostgresSettings settings)
 {
-    // A host that vanishes without a word is given up within half a minute.
+    // The connection to an unresponsive host times out within 30 seconds.
     settings.insert({{"connect_timeout", "5"},
                      {"keepalives_idle", "10"},
                      {"keepalives_interval", "5"},
