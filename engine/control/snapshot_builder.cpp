@@ -149,7 +149,9 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
     shard.recordsPerSecond = load.rate.records;
     shard.bytesPerSecond = load.rate.bytes;
     shard.nanosPerRecord = load.nanosPerRecord;
-    shard.intervalMs = load.interval.ms;
+    // A new control instance decides no interval before the edge's first report.
+    const bool showsOverride = load.interval.reason.empty() && owner.intervalOverrideMs > 0;
+    shard.intervalMs = showsOverride ? owner.intervalOverrideMs : load.interval.ms;
     shard.intervalReason = load.interval.reason;
     shard.intervalCode = load.interval.code;
     shard.bufferedBytes = edge.bufferedBytes;
