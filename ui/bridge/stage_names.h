@@ -1,6 +1,6 @@
 #pragma once
 // What the console calls the stages of a SQL job. Pure.
-#include "ui/theme/formatting.h"
+#include "ui/bridge/stage_title.h"
 
 #include <QObject>
 
@@ -10,10 +10,7 @@ namespace foreshard::ui {
 inline QStringList stageNamesOf(const ClusterSnapshot& snapshot)
 {
     if (snapshot.stages.empty()) return {};
-    QStringList names{QObject::tr("source")};
-    for (const StageSnapshot& stage : snapshot.stages)
-        names << plainText(stage.name, 40);
-    return names;
+    return QStringList{QObject::tr("source")} + stageTitles(snapshot.stages);
 }
 
 inline QString stageInputsText(const StageSnapshot& stage)
