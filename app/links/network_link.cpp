@@ -19,9 +19,7 @@ constexpr Nanos kLostAfter = 2s;
 constexpr Nanos kAskAnewEvery = 300ms;
 constexpr std::size_t kRepliesMax = 1024;
 constexpr Nanos kRecent = 1s;
-constexpr Nanos kHistoryPatience = 10s;
-// Marks the ids of history requests, so that a late reply is not taken for a command's.
-constexpr std::uint64_t kHistoryIdBit = std::uint64_t{1} << 62U;
+constexpr auto kHistoryPatience = 10s;
 
 // A member of a cluster that was held up passes on what others have passed on long before.
 bool isBehind(const ClusterSnapshot& snapshot, const ClusterSnapshot& latest)
@@ -42,6 +40,8 @@ NetworkLink::NetworkLink(std::string description, std::string to, bool readOnly)
     : description_(std::move(description)),
       to_(std::move(to)),
       readOnly_(readOnly),
+      awaited_(std::make_shared<AwaitedReplies>(
+          [this](const Command& command) { network_->send(kName, to_, encode(command)); })),
       strand_(std::make_unique<StrandThread>("fs-console-link"))
 {
 }
@@ -65,11 +65,7 @@ Result<std::unique_ptr<NetworkLink>> NetworkLink::remote(const std::string& endp
 
 NetworkLink::~NetworkLink()
 {
-    {
-        const std::lock_guard<std::mutex> lock(mutex_);
-        fetch_.closing = true;
-    }
-    fetch_.changed.notify_all();
+    awaited_->close();
     history_.stop();
     strand_->stop();
     network_->close(kName);
@@ -166,12 +162,8 @@ void NetworkLink::onMessage(const Bytes& message)
         } else if (auto* change = std::get_if<SnapshotChange>(&*decoded)) {
             takeChange(std::move(*change));
         } else if (auto* reply = std::get_if<CommandReply>(&*decoded)) {
-            if ((reply->id & kHistoryIdBit) == 0) {
-                if (replies_.size() < kRepliesMax) replies_.push_back(std::move(*reply));
-            } else if (reply->id == fetch_.id) {
-                fetch_.reply = std::move(*reply);
-                fetch_.changed.notify_all();
-            }
+            if (!awaited_->take(*reply) && replies_.size() < kRepliesMax)
+                replies_.push_back(std::move(*reply));
         } else {
             return;
         }
@@ -210,23 +202,17 @@ bool NetworkLink::requestHistory(const HistoryCommand& request)
 
 Result<HistoryPeriod> NetworkLink::fetchHistory(const HistoryCommand& request)
 {
-    std::unique_lock lock(mutex_);
     Command command;
-    command.partition = latest_->partition;
+    command.partition = latest()->partition;
     command.body = request;
-    command.id = fetch_.id = (fetch_.id + 1) | kHistoryIdBit;
-    fetch_.reply.reset();
-    network_->send(kName, to_, encode(command));
-    fetch_.changed.wait_for(lock, kHistoryPatience,
-                            [this] { return fetch_.reply || fetch_.closing; });
-    const std::optional<CommandReply> reply = std::exchange(fetch_.reply, std::nullopt);
-    lock.unlock();
-    if (!reply)
-        return Error{Errc::kTimeout,
-                     "read the history: the engine did not reply: the console keeps retrying"};
-    if (!reply->ok) return Error{reply->code, reply->message};
-    return decodePeriod(reply->history);
+    const Result<CommandReply> reply = awaited_->ask(std::move(command), kHistoryPatience);
+    if (reply.ok()) return decodePeriod(reply->history);
+    if (reply.error().code != Errc::kTimeout) return reply.error();
+    return Error{Errc::kTimeout,
+                 "read the history: the engine did not reply: the console keeps retrying"};
 }
+
+ui::AskEngine NetworkLink::asker() { return std::bind_front(&AwaitedReplies::ask, awaited_); }
 
 void NetworkLink::wake()
 {

@@ -1,13 +1,13 @@
 #pragma once
 // The console's link to an engine over the engine's own messages: the same code for the engine in
 // this process and for one at an endpoint, so a widget cannot tell them apart.
+#include "app/links/awaited_replies.h"
 #include "app/links/history_fetcher.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/zmq/zmq_network.h"
 #include "engine/common/model/message.h"
 #include "ui/bridge/engine_link.h"
 
-#include <condition_variable>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -31,6 +31,7 @@ public:
     std::shared_ptr<const ClusterSnapshot> latest() const override;
     std::uint64_t send(Command command) override;
     std::vector<CommandReply> takeReplies() override;
+    ui::AskEngine asker() override;
     ui::LinkState state() const override;
     std::string description() const override { return description_; }
     bool readOnly() const override { return readOnly_; }
@@ -69,12 +70,7 @@ private:
     Instant lastHeard_;
     bool heard_ = false;
     ui::LinkState told_ = ui::LinkState::kConnecting;
-    struct {
-        std::uint64_t id = 0;
-        std::optional<CommandReply> reply;
-        bool closing = false;
-        std::condition_variable changed;
-    } fetch_;
+    std::shared_ptr<AwaitedReplies> awaited_;
     struct {
         std::uint32_t partition = kNoPartition;
         Instant since;

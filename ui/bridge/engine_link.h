@@ -20,6 +20,10 @@ enum class LinkState : std::uint8_t {
     kLost
 };
 
+// Sends a command that only reads, and waits for the reply; a refusal is an error. Not for the Qt
+// thread. May outlive its link.
+using AskEngine = std::function<Result<CommandReply>(Command, std::chrono::milliseconds patience)>;
+
 class EngineLink {
 public:
     virtual ~EngineLink() = default;
@@ -34,6 +38,8 @@ public:
     virtual std::uint64_t send(Command command) = 0;
     // Replies that came since the last call, oldest first.
     virtual std::vector<CommandReply> takeReplies() = 0;
+    // Empty: the link has no running engine.
+    virtual AskEngine asker() { return {}; }
     virtual LinkState state() const = 0;
     // "embedded engine", or the endpoint; and why the link is lost.
     virtual std::string description() const = 0;
