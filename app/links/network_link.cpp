@@ -86,10 +86,6 @@ void NetworkLink::keepAlive()
     bool changed = false;
     {
         const std::lock_guard<std::mutex> lock(mutex_);
-        // A partition that stopped while it was being opened must not strand the console.
-        if (latest_ && latest_->partition != watched_.partition
-            && strand_->now() - watched_.since > kLostAfter)
-            watched_.partition = kNoPartition;
         // Repeated: it keeps snapshots coming, also after the engine was started again.
         ask(latest_ ? latest_->seq : 0);
         changed = now != told_;
@@ -99,18 +95,10 @@ void NetworkLink::keepAlive()
     strand_->postAfter(kKeepAlive, [this] { keepAlive(); });
 }
 
-void NetworkLink::watchPartition(std::uint32_t partition)
-{
-    const std::lock_guard<std::mutex> lock(mutex_);
-    watched_ = {partition, strand_->now()};
-    ask(0);
-}
-
 void NetworkLink::ask(std::uint64_t has)
 {
     Command follow;
-    follow.partition = watched_.partition;
-    follow.body = FollowCommand{latest_ && latest_->partition == watched_.partition ? has : 0};
+    follow.body = FollowCommand{has};
     network_->send(kName, to_, encode(follow));
 }
 
@@ -118,7 +106,6 @@ bool NetworkLink::isRecent() const { return latest_ && strand_->now() - latestAt
 
 void NetworkLink::takeWhole(ClusterSnapshot snapshot)
 {
-    if (snapshot.partition != watched_.partition) return;
     if (!hasSoundTimes(snapshot) || (isRecent() && isBehind(snapshot, *latest_))) return;
     if (!latest_ || snapshot.seq < latest_->seq
         || snapshot.dataDirectory != latest_->dataDirectory) {
@@ -132,7 +119,6 @@ void NetworkLink::takeWhole(ClusterSnapshot snapshot)
 
 void NetworkLink::takeChange(SnapshotChange change)
 {
-    if (latest_ && change.now.partition != latest_->partition) return;
     // Late, or twice. When only such ones come, they are of another leader, which counts anew.
     if (isRecent() && change.now.seq <= latest_->seq) return;
     auto next = latest_ ? changed(*latest_, std::move(change)) : std::nullopt;
@@ -203,7 +189,6 @@ bool NetworkLink::requestHistory(const HistoryCommand& request)
 Result<HistoryPeriod> NetworkLink::fetchHistory(const HistoryCommand& request)
 {
     Command command;
-    command.partition = latest()->partition;
     command.body = request;
     const Result<CommandReply> reply = awaited_->ask(std::move(command), kHistoryPatience);
     if (reply.ok()) return decodePeriod(reply->history);

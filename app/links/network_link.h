@@ -39,7 +39,6 @@ public:
     bool requestHistory(const HistoryCommand& request) override;
     std::optional<Result<HistoryPeriod>> takeHistory() override { return history_.take(); }
     std::string directoryHere() const override;
-    void watchPartition(std::uint32_t partition) override;
 
 private:
     NetworkLink(std::string description, std::string to, bool readOnly);
@@ -71,10 +70,6 @@ private:
     bool heard_ = false;
     ui::LinkState told_ = ui::LinkState::kConnecting;
     std::shared_ptr<AwaitedReplies> awaited_;
-    struct {
-        std::uint32_t partition = kNoPartition;
-        Instant since;
-    } watched_;
     std::string directoryHere_;
     std::unique_ptr<StrandThread> strand_;
     HistoryFetcher history_{[this] { wake(); }};

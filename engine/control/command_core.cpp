@@ -38,6 +38,9 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
     const auto answered = [&](const Result<std::string>& outcome) {
         answer(from, command, outcome, effects);
     };
+    const auto needsCluster = [&](const std::string& what) {
+        answered(needsRunning(life_, what, "cluster"));
+    };
     std::visit(
         Overloaded{
             [&](const StatusCommand&) { effects.add(SendSnapshot{from}); },
@@ -65,15 +68,16 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
             [&](const TransferLeaderCommand&) {
                 answered(needsRunning(life_, "transfer leadership", "replicated control log"));
             },
-            [&](const InviteMachineCommand&) {
-                answered(needsRunning(life_, "add a machine", "cluster"));
-            },
-            [&](const RemoveMachineCommand&) {
-                answered(needsRunning(life_, "remove a machine", "cluster"));
-            },
+            [&](const InviteMachineCommand&) { needsCluster("add a machine"); },
+            [&](const RemoveMachineCommand&) { needsCluster("remove a machine"); },
             [&](const MovePartitionCommand&) {
                 answered(needsRunning(life_, "move a partition", "cluster with --partitions"));
             },
+            [&](const ClusterPlanCommand&) { needsCluster("move a partition"); },
+            [&](const ManageJobCommand&) { needsCluster("manage the job"); },
+            [&](const JobVersionsCommand&) { needsCluster("list the versions"); },
+            [&](const MachineLogCommand&) { needsCluster("read a log"); },
+            [&](const InvitationCommand&) { needsCluster("invite a client"); },
             [&](const BalanceCommand& m) { balance(from, command, m.mode, effects); },
             [&](const auto&) { plan(now, from, command, effects); },
         },

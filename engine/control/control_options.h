@@ -2,6 +2,7 @@
 // What an engine is started with, apart from the doors to the world.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/log.h"
+#include "engine/common/model/machine_snapshot.h"
 #include "engine/control/history_rings.h"
 #include "engine/control/history_watch.h"
 #include "engine/control/view/silence.h"
@@ -126,6 +127,9 @@ struct ControlOptions {
     // Of a partition: the node in this process. It takes the shards of all nodes that are not
     // members of `provider` at the start, and its failure ends the engine.
     std::optional<NodeId> homeNode = {};
+    // Of an engine in one process. Neither may block.
+    std::function<MachineUsage()> usage = {};
+    std::function<Bytes(const MachineLogCommand&)> readLog = {};
 };
 
 // In the first shard map, at most.

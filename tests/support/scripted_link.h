@@ -59,7 +59,6 @@ public:
     LinkState state() const override { return state_; }
     std::string description() const override { return description_; }
     bool readOnly() const override { return readOnly_; }
-    void watchPartition(std::uint32_t partition) override { watched_ = partition; }
     std::uint32_t watched() const { return watched_; }
 
 private:

@@ -170,6 +170,24 @@ Change changeFor(const TransferLeaderCommand& transfer, const ClusterSnapshot& s
             true};
 }
 
+Change changeFor(const ClusterPlanCommand& /*plan*/, const ClusterSnapshot& /*snapshot*/)
+{
+    const QString title = QObject::tr("Apply");
+    return {title, title, {}, {}, true};
+}
+
+Change changeFor(const ManageJobCommand& /*manage*/, const ClusterSnapshot& /*snapshot*/)
+{
+    const QString title = QObject::tr("Change the job");
+    return {title, title, {}, {}, true};
+}
+
+Change changeFor(const InvitationCommand& /*invitation*/, const ClusterSnapshot& /*snapshot*/)
+{
+    const QString title = QObject::tr("Change an invitation");
+    return {title, title, {}, {}, true};
+}
+
 Change changeFor(const InviteMachineCommand& /*invite*/, const ClusterSnapshot& /*snapshot*/)
 {
     const QString title = QObject::tr("Create a join token");

@@ -23,6 +23,8 @@ std::optional<Change> describeChange(const CommandBody& body, const ClusterSnaps
                           [](const FollowCommand&) { return Described(); },
                           [](const LoadHistoryCommand&) { return Described(); },
                           [](const HistoryCommand&) { return Described(); },
+                          [](const JobVersionsCommand&) { return Described(); },
+                          [](const MachineLogCommand&) { return Described(); },
                           // Every other command needs its own overload of changeFor().
                           [&](const auto& one) { return Described(changeFor(one, snapshot)); },
                       },

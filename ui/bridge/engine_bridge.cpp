@@ -2,7 +2,6 @@
 
 #include "ui/bridge/command_change.h"
 #include "ui/bridge/future_picture.h"
-#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/past_picture.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/theme/formatting.h"
@@ -24,6 +23,19 @@ namespace {
 constexpr std::chrono::milliseconds kLookForAnswers{250};
 
 qint64 nowMs() { return QDeadlineTimer::current().deadline(); }
+
+SnapshotPtr narrowedTo(std::uint32_t partition, const ClusterSnapshot& whole)
+{
+    auto part = std::make_shared<ClusterSnapshot>(whole);
+    const auto isOther = [=](ShardId shard) { return partitionOfShard(shard) != partition; };
+    const auto isOfOther = [&](const auto& row) { return isOther(row.shard); };
+    std::erase_if(part->shards, [&](const ShardSnapshot& shard) { return isOther(shard.id); });
+    std::erase_if(part->checkpoints, isOfOther);
+    std::erase_if(part->moves, isOfOther);
+    std::erase_if(part->recoveries, isOfOther);
+    std::erase_if(part->savepoints, [&](const auto& one) { return isOfOther(one.checkpoint); });
+    return part;
+}
 
 }  // namespace
 
@@ -47,7 +59,7 @@ EngineBridge::EngineBridge(EngineLink& link, QObject* parent)
         if (!shown_) return;
         const SnapshotPtr then = rewound_ ? pictureAt(history_, *newest_, shown_->wallMs) : nullptr;
         moment_.figuresMs = 0;
-        showNow(then ? then : shown_);
+        showNow(then ? then : wholeSnapshot());
     });
     connect(&time_, &TimeRange::futureWanted, this, [this](WallMillis at) {
         constexpr WallMillis kLeadMs = 3000;
@@ -104,6 +116,8 @@ void EngineBridge::takeSnapshot()
     time_.advance(*newest_);
     if (moment_.future && forecastEnd(*newest_) <= newest_->wallMs) setPaused(false);
     if (!moment_.paused || moment_.future) showNow(newest_);
+    if (replaced || filter_.partition >= newest_->partitions.size())
+        setPartitionFilter(kNoPartition);
     if (isSkewed(newest_->protocol) != wasSkewed) Q_EMIT linkChanged();
     if (!replaced) return;
     clearSelection();
@@ -121,10 +135,22 @@ void EngineBridge::showNow(SnapshotPtr snapshot)
         shown_ = std::make_shared<const ClusterSnapshot>(
             futurePicture(*newest_, std::min(at, forecastEnd(*newest_))));
     }
+    filter_.whole = filter_.partition == kNoPartition ? nullptr : shown_;
+    if (filter_.whole) shown_ = narrowedTo(filter_.partition, *filter_.whole);
     Q_EMIT snapshotChanged(shown_);
     if (!news && std::abs(newest_->wallMs - moment_.figuresMs) < kReadableMs) return;
     moment_.figuresMs = newest_->wallMs;
     Q_EMIT figuresChanged();
+}
+
+void EngineBridge::setPartitionFilter(std::uint32_t partition)
+{
+    if (std::exchange(filter_.partition, partition) == partition) return;
+    if (!std::ranges::all_of(selected_.shards, [this](ShardId one) { return showsShard(one); }))
+        clearSelection();
+    Q_EMIT partitionFilterChanged();
+    moment_.figuresMs = 0;
+    if (shown_) showNow(wholeSnapshot());
 }
 
 void EngineBridge::takeLink()
@@ -161,7 +187,7 @@ void EngineBridge::setPaused(bool paused)
     rewound_ = moment_.future = false;
     shownSight_ = sight_;
     Q_EMIT pausedChanged(moment_.paused);
-    if (moment_.paused || shown_ == newest_) return;
+    if (moment_.paused || wholeSnapshot() == newest_) return;
     moment_.figuresMs = 0;
     showNow(newest_);
 }
@@ -190,6 +216,8 @@ void EngineBridge::selectShards(std::vector<ShardId> shards, ShardId lead)
     if (shards.empty()) return clearSelection();
     std::sort(shards.begin(), shards.end());
     if (selected_.shard == lead && selected_.shards == shards) return;
+    if (!showsShard(lead)) setPartitionFilter(kNoPartition);
+    selected_.partition.reset();
     selected_.shard = lead;
     selected_.shards = std::move(shards);
     selected_.node.reset();
@@ -198,20 +226,24 @@ void EngineBridge::selectShards(std::vector<ShardId> shards, ShardId lead)
 
 void EngineBridge::selectNode(NodeId node)
 {
-    // The inspector describes a node by its shards.
-    if (selected_.node == node || lacksShards(newest_.get())) return;
+    if (selected_.node == node) return;
+    selected_ = {};
     selected_.node = node;
-    selected_.shard.reset();
-    selected_.shards.clear();
+    Q_EMIT selectionChanged();
+}
+
+void EngineBridge::selectPartition(std::uint32_t partition)
+{
+    if (selected_.partition == partition) return;
+    selected_ = {};
+    selected_.partition = partition;
     Q_EMIT selectionChanged();
 }
 
 void EngineBridge::clearSelection()
 {
-    if (!selected_.shard && !selected_.node) return;
-    selected_.shard.reset();
-    selected_.shards.clear();
-    selected_.node.reset();
+    if (!selected_.shard && !selected_.node && !selected_.partition) return;
+    selected_ = {};
     Q_EMIT selectionChanged();
 }
 
@@ -256,7 +288,6 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
         setPaused(false);
     }
     Command command;
-    command.partition = now->partition;
     command.dryRun = how.preview;
     command.expectVersion = how.expectVersion;
     command.body = std::move(body);

@@ -27,6 +27,8 @@ namespace foreshard::ui {
 
 using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;
 
+struct ConsoleHooks;
+
 struct Sending {
     bool preview = false;        // only asks what it would do; the answer carries the forecast
     LogIndex expectVersion = 0;  // only if the shard map is still at this version; 0: any
@@ -49,6 +51,16 @@ public:
     // the first.
     const SnapshotPtr& newest() const { return newest_; }
     EngineSight newestSight() const { return sight_; }
+    // With a partition filter, snapshot() lists only that partition's shards, checkpoints, moves,
+    // recoveries and savepoints. wholeSnapshot(), newest() and history() are never narrowed.
+    const SnapshotPtr& wholeSnapshot() const { return filter_.whole ? filter_.whole : shown_; }
+    std::uint32_t partitionFilter() const { return filter_.partition; }  // kNoPartition: all
+    bool showsShard(ShardId shard) const
+    {
+        return filter_.partition == kNoPartition || partitionOfShard(shard) == filter_.partition;
+    }
+    // Emits partitionFilterChanged(), and then snapshotChanged() and figuresChanged().
+    void setPartitionFilter(std::uint32_t partition);
     // The period that all pages show.
     TimeRange& time() { return time_; }
     const TimeRange& time() const { return time_; }
@@ -57,8 +69,10 @@ public:
 
     // What others work out for the widgets; filled in by whoever builds the bridge.
     Insight& insight() { return insight_; }
+    // Set by the console before it builds the widgets; may be null. See console_hooks.h.
+    std::shared_ptr<const ConsoleHooks>& hooks() { return hooks_; }
 
-    // For watchPartition(). Commands must go through send().
+    // Changes must go through send().
     EngineLink& link() const { return link_; }
     LinkState linkState() const { return linkState_; }
     QString linkDescription() const { return linkDescription_; }
@@ -94,6 +108,8 @@ public:
 
     std::optional<ShardId> selectedShard() const { return selected_.shard; }
     std::optional<NodeId> selectedNode() const { return selected_.node; }
+    std::optional<std::uint32_t> selectedPartition() const { return selected_.partition; }
+    void selectPartition(std::uint32_t partition);
     // All that are selected, selectedShard() among them; by id.
     const std::vector<ShardId>& selectedShards() const { return selected_.shards; }
     void selectShard(ShardId shard) { selectShards({shard}, shard); }
@@ -126,6 +142,7 @@ Q_SIGNALS:
     // An engine with another data directory has answered: nothing that was asked or found holds.
     void clusterReplaced();
     void selectionChanged();
+    void partitionFilterChanged();
     void pausedChanged(bool paused);
 
 private:
@@ -163,7 +180,13 @@ private:
         std::optional<ShardId> shard;
         std::vector<ShardId> shards;
         std::optional<NodeId> node;
+        std::optional<std::uint32_t> partition;
     } selected_;
+    struct {
+        std::uint32_t partition = kNoPartition;
+        SnapshotPtr whole;  // null unless shown_ is narrowed
+    } filter_;
+    std::shared_ptr<const ConsoleHooks> hooks_;
     std::unique_ptr<CommandLedger> commands_ = std::make_unique<CommandLedger>();
     QTimer patience_;
 };

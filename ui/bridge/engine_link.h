@@ -58,9 +58,6 @@ public:
     // The data directory of an engine that speaks, if it is on this machine; empty: not, or not
     // known yet.
     virtual std::string directoryHere() const { return {}; }
-    // Asks for the snapshots of one partition's engine, or with kNoPartition for those of the whole
-    // cluster. latest() changes when the first one arrives.
-    virtual void watchPartition(std::uint32_t /*partition*/) {}
 };
 
 }  // namespace foreshard::ui

@@ -5,6 +5,7 @@
 #include "engine/common/base/work_count.h"
 #include "engine/common/model/command.h"
 #include "engine/common/model/snapshot.h"
+#include "ui/bridge/engine_link.h"
 #include "ui/bridge/result_rows.h"
 #include "ui/bridge/snapshot_history.h"
 
@@ -14,6 +15,11 @@
 #include <stop_token>
 #include <string>
 #include <vector>
+
+namespace foreshard {
+struct Findings;
+struct Inquiry;
+}  // namespace foreshard
 
 namespace foreshard::ui {
 
@@ -70,6 +76,8 @@ struct Insight {
     // Writes the stream as it came into a file, and its proof beside it: a sentence on both.
     std::function<Work<std::string>(const std::string& path)> rebuild;
     std::function<Work<KeptHistory>(WallRange range)> kept;
+    // Traces rows, or lists rejected ones, in all partitions.
+    std::function<Work<Findings>(const Inquiry& inquiry)> inquire;
 };
 
 }  // namespace foreshard::ui

@@ -2,6 +2,7 @@
 // What an operator has made of the stream, as the console asks for it and is told.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/ids.h"
+#include "engine/common/model/event_time.h"
 #include "engine/common/model/operator_figures.h"
 
 #include <cstdint>
@@ -18,6 +19,9 @@ struct ResultQuestion {
     std::optional<std::size_t> by = {};
     std::size_t most = 1000;  // rows
     std::string name = {};    // of the operator; empty or unknown: the first one
+    std::string where = {};        // a SQL condition
+    bool withOpenWindows = false;  // as if the input ended now
+    std::int64_t streamTimeMs = kNoTime;  // of a whole cluster
 };
 
 enum class ColumnKind : std::uint8_t {
@@ -62,6 +66,9 @@ struct ResultRows {
     ResultBars overTime;                      // of all that fit
     std::vector<OperatorSnapshot> operators;  // all of the stream
     std::size_t member = 0;                   // whose rows these are
+    std::vector<Bytes> cellsOfRow = {};  // packed; they identify a view's row for a trace
+    bool isView = false;
+    std::uint64_t charted = 0;  // rows in `overTime`
 };
 
 }  // namespace foreshard::ui

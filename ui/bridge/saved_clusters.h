@@ -15,7 +15,8 @@ enum class ClusterKind : std::uint8_t {
     kConnect = 1,  // an engine at an endpoint
     kOpen = 2,     // a data directory, read only
     kStream = 3,   // a file that an earlier console read; opening it creates a job
-    kJob = 4       // a job file
+    kJob = 4,      // a job file
+    kLocalCluster = 5  // the folder of `foreshard cluster up`
 };
 enum class ClusterMode : std::uint8_t {
     kFree = 0,     // a dropped card moves at once
@@ -35,6 +36,7 @@ struct SavedCluster {
     QString name = {};   // empty: `where` says it
     ClusterMode mode = ClusterMode::kFree;
     ClusterColour colour = ClusterColour::kNone;
+    QString keys = {};  // the key folder of kConnect; empty: that of --keys
     friend bool operator==(const SavedCluster&, const SavedCluster&) = default;
 };
 inline constexpr std::size_t kSavedClustersMax = 20;

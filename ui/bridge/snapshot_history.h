@@ -58,7 +58,7 @@ public:
     const std::map<ShardId, std::deque<LoadSample>>& shardSamples() const { return shards_; }
     const std::map<NodeId, std::deque<NodeSample>>& nodeSamples() const { return nodes_; }
     const std::deque<ClusterSample>& cluster() const { return cluster_; }
-    const std::deque<CheckpointInfo>& checkpoints() const { return checkpoints_; }  // ids grow
+    const std::deque<CheckpointInfo>& checkpoints() const { return checkpoints_; }
     const std::deque<EventSnapshot>& events() const { return events_; }
     // Of intervals; the first one of a shard is how it was found.
     const std::deque<IntervalChange>& decisions() const { return decisions_; }
@@ -89,6 +89,8 @@ private:
     void thin();
     bool mergeSamples(const HistoryPeriod& period);
     bool mergeHappened(const HistoryPeriod& period);
+    void addCheckpoints(const ClusterSnapshot& snapshot);
+    void addRecoveries(const ClusterSnapshot& snapshot);
     void addMoves(const ClusterSnapshot& snapshot);
     void addPlans(const ClusterSnapshot& snapshot);
     void addDecisions(const ClusterSnapshot& snapshot);
@@ -97,6 +99,8 @@ private:
         std::uint64_t snapshot = 0;
         std::uint64_t event = 0;
         std::uint64_t recovery = 0;
+        // The highest id and time of each shard's checkpoints. Ids repeat between partitions.
+        std::map<ShardId, std::pair<CheckpointId, WallMillis>> checkpoints = {};
     } lastSeq_;
     WallRange retained_;
     std::vector<Outage> outages_;

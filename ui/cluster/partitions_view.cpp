@@ -21,7 +21,7 @@ PartitionsView::PartitionsView(EngineBridge& bridge, const Theme& theme, QWidget
     details_->setProperty("role", QVariant());
     hint_ = panel_->addNote();
     open_ = panel_->addButton(tr("Open partition"), [this] {
-        if (const auto* chosen = board_->selected()) bridge_.link().watchPartition(chosen->id);
+        if (const auto* chosen = board_->selected()) bridge_.setPartitionFilter(chosen->id);
     });
     move_ = panel_->addButton(tr("Move\u2026"), [this] { board_->beginMove(); });
     rebalance_ =

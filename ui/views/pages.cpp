@@ -41,38 +41,38 @@ std::vector<Page> pages()
         {QStringLiteral("shards"),
          QObject::tr("Shards"),
          {
-             {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>, true},
-             {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>, true},
-             {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>, true},
+             {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>},
+             {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>},
+             {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>},
              {QStringLiteral("partitions"), QObject::tr("Partitions"), make<PartitionsView>},
          }},
         {QStringLiteral("forecast"),
          QObject::tr("Forecast"),
          {
-             {QStringLiteral("forecast"), QObject::tr("Forecast"), make<ForecastView>, true},
+             {QStringLiteral("forecast"), QObject::tr("Forecast"), make<ForecastView>},
          }},
         {QStringLiteral("checkpoints"),
          QObject::tr("Checkpoints"),
          {
-             {QStringLiteral("timeline"), QObject::tr("Timeline"), make<TimelineView>, true},
+             {QStringLiteral("timeline"), QObject::tr("Timeline"), make<TimelineView>},
          }},
         {QStringLiteral("correlation"),
          QObject::tr("Correlation"),
          {
-             {QStringLiteral("correlation"), QObject::tr("Correlation"), make<CorrelationView>,
-              true},
+             {QStringLiteral("correlation"), QObject::tr("Correlation"), make<CorrelationView>},
          }},
         {QStringLiteral("results"),
          QObject::tr("Results"),
          {
              {QStringLiteral("results"), QObject::tr("Results"), make<ResultsView>},
-         }},
+         },
+         false},
         {QStringLiteral("cluster"),
          QObject::tr("Cluster"),
          {
              {QStringLiteral("raft"), QObject::tr("Raft"), make<RaftView>},
              {QStringLiteral("machines"), QObject::tr("Machines"), make<MachinesView>},
-             {QStringLiteral("drills"), QObject::tr("Drills"), make<DrillsView>, true},
+             {QStringLiteral("drills"), QObject::tr("Drills"), make<DrillsView>},
          }},
     };
 }

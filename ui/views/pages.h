@@ -17,13 +17,13 @@ struct PageView {
     QString name;  // for --view
     QString title;
     QWidget* (*make)(EngineBridge& bridge, const Theme& theme, QWidget* parent) = nullptr;
-    bool perPartition = false;  // has nothing to show for a whole partitioned cluster
 };
 
 struct Page {
     QString name;  // for --view, which then opens the first tab
     QString title;
     std::vector<PageView> views;  // shown as tabs if there are several
+    bool listsShards = true;      // so the partition filter applies
 
     const QString& iconName() const { return views.front().name; }
 };

@@ -16,7 +16,6 @@
 #include "ui/window/navigation_bar.h"
 #include "ui/window/page_links.h"
 #include "ui/window/page_stack.h"
-#include "ui/window/partition_scope.h"
 #include "ui/window/places.h"
 #include "ui/window/popup_keys.h"
 #include "ui/window/shortcut_sheet.h"
@@ -114,7 +113,6 @@ void MainWindow::buildCentre()
     column->setSpacing(0);
     auto* bars = new QHBoxLayout;
     column->addLayout(bars);
-    bars->addWidget(makePartitionBar(bridge_, centre));
     parts_.messages = new StatusMessageBar(theme_, centre);
     bars->addWidget(parts_.messages, 1);
     parts_.tour = new Tour(bridge_, theme_, centre);

@@ -1,15 +1,12 @@
 #include "ui/window/page_stack.h"
 
-#include "ui/bridge/partition_texts.h"
 #include "ui/widgets/dim_layer.h"
-#include "ui/window/partition_scope.h"
+#include "ui/window/partition_filter.h"
 
 #include <QGridLayout>
 #include <QStackedWidget>
 #include <QTabBar>
 #include <QVBoxLayout>
-
-#include <algorithm>
 
 namespace foreshard::ui {
 
@@ -29,48 +26,12 @@ PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     };
     connect(&bridge, &EngineBridge::linkChanged, dim, dimWhileLost);
     dimWhileLost();
-    const auto followScope = [this, &bridge] {
-        const bool lacked = std::exchange(lacksShards_, lacksShards(bridge.newest().get()));
-        setWholeCluster(isWholeCluster(bridge.newest().get()));
-        for (std::size_t page = 0; page < pages_.size() && lacked != lacksShards_; ++page)
-            showContent(page);
-    };
-    connect(&bridge, &EngineBridge::snapshotChanged, this, followScope);
-}
-
-void PageStack::setWholeCluster(bool whole)
-{
-    if (std::exchange(wholeCluster_, whole) == whole) return;
-    for (std::size_t page = 0; page < pages_.size(); ++page) {
-        // The partitions take the place of shards that are not listed.
-        const std::vector<PageView>& views = pages_[page].views;
-        const auto found = std::ranges::find(views, QStringLiteral("partitions"), &PageView::name);
-        const auto tab = static_cast<int>(found - views.begin());
-        QTabBar& bar = *tabs_[page].bar;
-        if (found != views.end() && (whole ? lacksShards_ : bar.currentIndex() == tab))
-            bar.setCurrentIndex(whole ? tab : 0);
-        showContent(page);
-    }
-    showContent(place())->setFocus();
-}
-
-QWidget* PageStack::showContent(std::size_t page)
-{
-    const Tabs& tabs = tabs_[page];
-    const auto tab = static_cast<std::size_t>(tabs.views->currentIndex());
-    const bool needsOnlyShards = pages_[page].name == QStringLiteral("shards");
-    const bool prompts =
-        pages_[page].views[tab].perPartition && (needsOnlyShards ? lacksShards_ : wholeCluster_);
-    tabs.views->setVisible(!prompts);
-    tabs.prompt->setVisible(prompts);
-    return prompts ? tabs.prompt : tabs.views->currentWidget();
 }
 
 void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& theme)
 {
     auto* frame = new QWidget(stack_);
-    const Tabs tabs{new QTabBar(frame), new QStackedWidget(frame),
-                    makePartitionPrompt(bridge, frame)};
+    const Tabs tabs{new QTabBar(frame), new QStackedWidget(frame)};
     tabs.bar->setObjectName(page.name + QStringLiteral("Tabs"));
     tabs.bar->setAccessibleName(page.title);
     tabs.bar->setProperty("role", QStringLiteral("page"));
@@ -81,18 +42,18 @@ void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& the
         tabs.views->addWidget(one.make(bridge, theme, tabs.views));
     }
     tabs.bar->setVisible(page.views.size() > 1);
-    connect(tabs.bar, &QTabBar::currentChanged, tabs.views,
-            [this, tabs, at = tabs_.size()](int tab) {
-                tabs.views->setCurrentIndex(tab);
-                QWidget* const content = showContent(at);
-                if (!tabs.bar->hasFocus()) content->setFocus();
-            });
+    connect(tabs.bar, &QTabBar::currentChanged, tabs.views, [tabs](int tab) {
+        tabs.views->setCurrentIndex(tab);
+        if (!tabs.bar->hasFocus()) tabs.views->currentWidget()->setFocus();
+    });
+    auto* head = new QHBoxLayout;
+    head->addWidget(tabs.bar, 1);
+    if (page.listsShards) head->addWidget(makePartitionFilter(bridge, frame), 0, Qt::AlignRight);
     auto* column = new QVBoxLayout(frame);
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);
-    column->addWidget(tabs.bar);
+    column->addLayout(head);
     column->addWidget(tabs.views, 1);
-    column->addWidget(tabs.prompt, 1);
     stack_->addWidget(frame);
     tabs_.push_back(tabs);
 }
@@ -114,7 +75,7 @@ bool PageStack::showView(const QString& name)
 void PageStack::showPage(int page)
 {
     stack_->setCurrentIndex(page);
-    showContent(place())->setFocus();
+    currentWidget()->setFocus();
     Q_EMIT pageChanged(page);
 }
 

@@ -43,20 +43,14 @@ private:
     struct Tabs {
         QTabBar* bar = nullptr;
         QStackedWidget* views = nullptr;
-        QWidget* prompt = nullptr;  // in place of a view that needs a partition
     };
 
     void addPage(const Page& page, EngineBridge& bridge, const Theme& theme);
     std::size_t place() const;
-    void setWholeCluster(bool whole);
-    // Shows the page's current view or its prompt, and returns the one that it shows.
-    QWidget* showContent(std::size_t page);
 
     const std::vector<Page> pages_ = pages();
     std::vector<Tabs> tabs_;  // one for each page
     QStackedWidget* stack_ = nullptr;
-    bool lacksShards_ = false;
-    bool wholeCluster_ = false;  // of a partitioned cluster
 };
 
 }  // namespace foreshard::ui

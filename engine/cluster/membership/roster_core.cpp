@@ -174,6 +174,13 @@ Status setSettings(Roster& roster, const Bytes& settings)
     return {};
 }
 
+Status setClient(Roster& roster, const ClientInvitation& client)
+{
+    std::erase_if(roster.clients, [&](const auto& one) { return one.name == client.name; });
+    if (!client.key.empty()) roster.clients.push_back(client);
+    return {};
+}
+
 Status checkAllowed(const Roster& roster, const std::string& asker, const RosterWish& wish)
 {
     if (std::holds_alternative<JoinAsked>(wish)) return {};
@@ -263,6 +270,7 @@ Result<Roster> changed(Roster roster, const std::string& asker, const RosterWish
                    [&](const LeaveAsked& m) { return leave(roster, m.name); },
                    [&](const InviteAsked& m) { return invite(roster, m, now); },
                    [&](const SettingsAsked& m) { return setSettings(roster, m.settings); },
+                   [&](const ClientAsked& m) { return setClient(roster, m.client); },
                    [&](const GenerationAsked& m) { return changeGeneration(roster, m); }},
         wish));
     if (roster != before) ++roster.version;

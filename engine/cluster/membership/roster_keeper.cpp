@@ -45,6 +45,9 @@ std::string wordsOf(const RosterWish& wish)
                                  [](const SettingsAsked&) {
                                      return std::string("the engine's settings change");
                                  },
+                                 [](const ClientAsked& m) {
+                                     return "the invitation of " + m.client.name + " changes";
+                                 },
                                  [](const GenerationAsked& m) {
                                      return describeGenerationStep(m.change);
                                  }},

@@ -23,6 +23,7 @@ struct MinuteLoad {
     Ppm cpu = 0;          // mean over the live nodes
     std::uint32_t nanosPerRecord = 0;
     std::uint32_t bytesPerRecord = 0;
+    float recordsPerSecond = 0;  // offered, in real time
     friend bool operator==(const MinuteLoad&, const MinuteLoad&) = default;
 };
 
@@ -73,6 +74,32 @@ constexpr bool informsIntervals(CapacityGate gate)
     return gate == CapacityGate::kOpen || gate == CapacityGate::kNoSaving;
 }
 
+// Records per second in one past step. A negative value is unknown.
+struct BacktestStep {
+    float arrived = -1;
+    float forecast = -1;  // made one horizon earlier, from the steps until then
+    friend bool operator==(const BacktestStep&, const BacktestStep&) = default;
+};
+
+// Quantiles of the records per second in the step that starts at `minute`.
+struct RatePoint {
+    Minute minute = 0;
+    float p10 = 0;
+    float p50 = 0;
+    float p90 = 0;
+    friend bool operator==(const RatePoint&, const RatePoint&) = default;
+};
+
+// The forecast of the job's input rate, and its backtest on the load history.
+struct RateOutlook {
+    Minute first = 0;  // of `past`
+    std::uint32_t stepMinutes = 1;
+    std::uint32_t horizonSteps = 1;
+    std::vector<BacktestStep> past = {};
+    std::vector<RatePoint> future = {};
+    friend bool operator==(const RateOutlook&, const RateOutlook&) = default;
+};
+
 struct CapacityAdvice {
     Minute at = 0;  // the end of the history that the advice is based on
     CapacityGate gate = CapacityGate::kNoPredictor;
@@ -83,6 +110,7 @@ struct CapacityAdvice {
     Ppm peak = 0;                      // an upper quantile of the highest load within the lead
     Ppm capacity = 0;                  // to order now by the forecast rule, including headroom
     std::vector<ForecastPoint> curve;  // from one minute to a day ahead
+    RateOutlook rates = {};
     friend bool operator==(const CapacityAdvice&, const CapacityAdvice&) = default;
 };
 

@@ -101,6 +101,8 @@ struct Roster {
     bool runMigrated = false;     // from data format 1
     std::uint64_t generation = 0;  // drawn for each; 0: the first
     GenerationChange change = {};
+    bool awaitsJob = false;  // the settings have no job yet, so no partition runs
+    std::vector<ClientInvitation> clients = {};  // from data format 4 on
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 
@@ -154,6 +156,7 @@ struct Hello {
     std::vector<OperatorMark> marks = {};  // that earlier processes there have left
     std::uint32_t dataFormat = 0;          // the newest that it reads; 0 stands for format 2
     bool leaving = false;                  // about to stop: its node is to be drained
+    MachineUsage usage = {};
 };
 // The answer.
 struct Welcome {
@@ -194,7 +197,11 @@ struct GenerationAsked {
     GenerationChange change = {};
     Bytes settings = {};  // with kPreparing those in effect, with kSwitched the new ones
 };
-using RosterWish = std::variant<JoinAsked, LeaveAsked, InviteAsked, SettingsAsked, GenerationAsked>;
+struct ClientAsked {
+    ClientInvitation client = {};  // without a key: the invitation of that name is revoked
+};
+using RosterWish =
+    std::variant<JoinAsked, LeaveAsked, InviteAsked, SettingsAsked, GenerationAsked, ClientAsked>;
 // Repeated until the leader answers; the others say nothing.
 struct RosterAsked {
     std::uint64_t id = 0;

@@ -12,6 +12,7 @@
 #include "engine/common/model/protocol.h"
 #include "engine/common/model/savepoint.h"
 #include "engine/common/model/scaling/autoscale.h"
+#include "engine/common/model/scaling/job_management.h"
 #include "engine/common/model/scaling/partition_snapshot.h"
 
 #include <cstdint>
@@ -62,6 +63,11 @@ struct RescaleCommand {
 struct PlanCommand {
     std::vector<PlanStep> steps;
 };
+// The same for a coordinator, with moves of whole partitions after the steps.
+struct ClusterPlanCommand {
+    std::vector<PlanStep> steps = {};
+    std::vector<PartitionStep> partitions = {};
+};
 // A plan ends where it is; `plan` is its index, 0 the newest that is under way. Or the move of one
 // shard, which has changed nothing yet.
 struct CancelCommand {
@@ -103,6 +109,7 @@ struct DrillCommand {
     DrillKind kind = DrillKind::kKillNode;
     NodeId node;  // or the number of the member, box or shard, as the kind says
     ModelFault fault = ModelFault::kConstant;  // of break-model
+    bool worker = false;  // with kKillNode: `node` is a partition, whose worker process is killed
 };
 // What becomes of a proposal of the planner; 0: of the newest open one.
 struct DecideCommand {
@@ -138,6 +145,7 @@ struct LocateCommand {
     std::string key;
     std::uint32_t partition = kNoPartition;  // whose offset it is; for the coordinator
     Bytes trails = {};                       // from a reply: look for these shuffled rows instead
+    Bytes inquiry = {};  // replaces the other members; see engine/job/archive/inquiry.h
 };
 // Asks for the rows of a view or an operator; the answer is CommandReply::results.
 struct ResultsCommand {
@@ -156,6 +164,18 @@ struct ResultsCommand {
     std::uint64_t bytesMax = kBytesMax;
     bool withOpenWindows = false;
 };
+// Asks for the end of a machine's log; the answer is CommandReply::log. For operators only.
+struct MachineLogCommand {
+    std::string machine = {};  // ignored by an engine in one process
+    std::string filter = {};   // only lines that contain it, in any case
+    std::uint32_t lines = 500;
+};
+// Creates an invitation, which is returned in CommandReply::joinToken, or revokes one.
+struct InvitationCommand {
+    std::string name = {};
+    bool isOperator = false;
+    bool revoke = false;
+};
 // Asks for the newest input records and output rows; the answer is CommandReply::tail.
 struct TailCommand {};
 // Snapshots to this peer from now on; ends when the peer is silent for 5 s.
@@ -170,6 +190,7 @@ struct HistoryCommand {
     WallMillis fromMs = 0;
     WallMillis toMs = 0;
     std::uint32_t moments = 600;
+    std::uint32_t version = 2;  // the newest encoding that the client reads; 0 stands for 1
 };
 struct BalanceCommand {
     BalanceMode mode = BalanceMode::kPropose;
@@ -184,7 +205,9 @@ using CommandAlternatives =
                  PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
                  AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
                  HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand,
-                 TailCommand, SavepointCommand, MovePartitionCommand, ResultsCommand>;
+                 TailCommand, SavepointCommand, MovePartitionCommand, ResultsCommand,
+                 ClusterPlanCommand, ManageJobCommand, JobVersionsCommand, MachineLogCommand,
+                 InvitationCommand>;
 using CommandBody = LargeVariant<CommandAlternatives>;
 
 struct Command {
@@ -254,6 +277,10 @@ struct CommandReply {
     // The values of several partitions may be concatenated; see engine/job/archive/FORMAT.md.
     Bytes results = {};
     Bytes trails = {};  // for locate: the rows that have entered a shuffle
+    std::vector<PartitionStep> partitions = {};  // that a dry run would move
+    LogIndex plan = 0;                           // that the command has started; 0: not reported
+    Bytes job = {};  // may contain passwords: never log or record it
+    Bytes log = {};  // for MachineLogCommand
 };
 
 }  // namespace foreshard

@@ -61,6 +61,8 @@ struct DrillSnapshot {
     std::uint64_t recordsReplayed = 0;  // by all of them
     std::uint64_t framesLost = 0;       // applied before it, and not behind it
     std::string outcome = {};           // what else there is to say
+    std::uint32_t partitions = 0;  // that were interrupted
+    bool worker = false;           // as in DrillCommand
     friend bool operator==(const DrillSnapshot&, const DrillSnapshot&) = default;
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 // A period of an engine's history as plain values. Every list is ordered by time.
+#include "engine/common/model/interval_change.h"
 #include "engine/common/model/snapshot.h"
 
 #include <map>
@@ -35,6 +36,7 @@ struct LoadSample {
     float bytesPerSecond = 0;
     std::int32_t recoveryEstimateMs = 0;
     Ppm closing = 0;
+    std::uint32_t stage = 0;
 };
 
 struct NodeSample {
@@ -50,6 +52,28 @@ struct OperatorSample {
     std::int64_t watermarkMs = kNoTime;
     std::int64_t lagMs = 0;
     OperatorFigures figures;
+};
+
+// The changing part of a PartitionSnapshot.
+struct PartitionSample {
+    std::int32_t node = -1;  // of its owner; -1: none
+    PartitionState state = PartitionState::kUnassigned;
+    Ppm load = 0;
+    float recordsPerSecond = 0;
+    std::uint64_t lagRecords = 0;
+    std::int64_t lagMs = 0;
+};
+
+// The running totals of a ClusterSnapshot.
+struct CounterSample {
+    std::uint64_t recordsIn = 0;
+    std::uint64_t recordsApplied = 0;
+    std::uint64_t recordsRejected = 0;
+    std::uint64_t sinkRows = 0;
+    std::uint64_t checkpoints = 0;
+    std::uint64_t checkpointBytes = 0;
+    std::uint64_t recoveries = 0;
+    std::uint64_t moves = 0;
 };
 
 struct ClusterSample {
@@ -75,6 +99,9 @@ struct ClusterSample {
     Ppm load = 0;  // of all shards
     std::uint32_t nodesUp = 0;
     std::vector<StageSample> stages = {};
+    std::vector<PartitionSample> partitions = {};
+    std::vector<std::uint32_t> silentMembers = {};  // of the control log
+    std::optional<CounterSample> counters = {};     // not stored by earlier releases
 };
 
 enum class OutageKind : std::uint8_t {
@@ -104,6 +131,7 @@ struct HistoryPeriod {
     std::vector<CheckpointInfo> checkpoints;
     std::vector<RecoverySnapshot> recoveries;
     std::vector<MoveSnapshot> moves;
+    std::vector<IntervalChange> decisions = {};
 };
 
 LoadSample sampleOf(WallMillis wallMs, const ShardSnapshot& shard);

@@ -11,6 +11,11 @@ struct IntervalGain {
     // With the longest single interval whose worst recovery within the last hour is no longer.
     double singleBytesPerSecond = 0;
     std::uint32_t singleIntervalMs = 0;  // 0: there is no estimate
+    double checkpointsPerSecond = 0;
+    double singleCheckpointsPerSecond = 0;
+    // The most work that any node has between two checkpoints of its shards.
+    double replayMs = 0;
+    double singleReplayMs = 0;
 
     bool isKnown() const { return singleIntervalMs > 0 && singleBytesPerSecond > 0; }
     // Negative if the single interval would write less. REQUIRES: isKnown().

@@ -12,6 +12,23 @@ struct NodePlace {
     friend bool operator==(const NodePlace&, const NodePlace&) = default;
 };
 
+// What a machine's processes use. All 0: not reported.
+struct MachineUsage {
+    std::uint32_t cpuMillicores = 0;
+    std::uint32_t cores = 0;        // of its host
+    std::uint64_t memoryBytes = 0;  // resident
+    std::uint64_t memoryTotalBytes = 0;
+    std::uint64_t diskFreeBytes = 0;  // on the file system of its data directory
+    std::uint64_t diskTotalBytes = 0;
+};
+// The holder of the secret half of `key` may connect to every control machine as a client.
+struct ClientInvitation {
+    std::string name = {};
+    std::string key = {};  // public, in hex
+    bool isOperator = false;
+    friend bool operator==(const ClientInvitation&, const ClientInvitation&) = default;
+};
+
 struct MachineSnapshot {
     std::string name;
     std::string address;  // where the others reach it; empty: it only dials
@@ -25,6 +42,8 @@ struct MachineSnapshot {
     std::int64_t member = -1;       // of the control log; -1: none, or not reported
     std::int64_t node = -1;         // likewise
     bool leaving = false;           // a RemoveMachineCommand is in progress
+    std::string key = {};  // public, in hex; empty: not reported
+    MachineUsage usage = {};
 };
 
 }  // namespace foreshard

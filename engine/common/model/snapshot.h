@@ -20,6 +20,8 @@
 #include "engine/common/model/record.h"
 #include "engine/common/model/savepoint.h"
 #include "engine/common/model/scaling/autoscale.h"
+#include "engine/common/model/scaling/job_management.h"
+#include "engine/common/model/scaling/milestone.h"
 #include "engine/common/model/scaling/partition_snapshot.h"
 #include "engine/common/model/source_snapshot.h"
 #include "engine/common/model/stage_snapshot.h"
@@ -276,6 +278,12 @@ struct ClusterSnapshotFields {
     std::uint32_t partition = kNoPartition;          // set: the engine of this partition
     bool servesResults = false;                      // the engine answers ResultsCommand
     IntervalGain intervalGain = {};
+    std::uint32_t movePauseMs = 0;  // the estimated pause of a shard that moves; 0: unknown
+    JobSnapshot job = {};
+    std::vector<Milestone> milestones = {};  // of a cluster, oldest first
+    MachineUsage usage = {};                 // of an engine in one process
+    std::vector<ClientInvitation> invitations = {};
+    bool servesLogs = false;  // answers MachineLogCommand, and in a cluster InvitationCommand
 };
 
 // Its special members are compiled once, in message.cpp.

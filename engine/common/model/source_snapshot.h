@@ -64,6 +64,20 @@ struct ReplicaNews {
     std::string text;
 };
 
+// One source table of a SQL job. Its counts survive a restart.
+struct TableSnapshot {
+    std::string name = {};
+    std::string address = {};  // without secrets
+    std::uint64_t accepted = 0;
+    std::uint64_t filtered = 0;  // records that are not rows of this table
+    std::uint64_t rejected = 0;
+    double recordsPerSecond = 0;
+    std::string timeColumn = {};
+    std::int64_t delayMs = 0;  // of its watermark
+    std::int64_t idleMs = 0;   // 0: event time stands still while the input is quiet
+    friend bool operator==(const TableSnapshot&, const TableSnapshot&) = default;
+};
+
 // All counts are since this start.
 struct SourceSnapshot {
     std::string uri;
@@ -94,6 +108,7 @@ struct SourceSnapshot {
     std::string instructionSet;            // of the vector scan: "AVX2"
     std::uint64_t slowRows = 0;            // parsed one at a time, outside the vector path
     std::int64_t blockedNanos = 0;         // for which backpressure has paused reading
+    std::vector<TableSnapshot> tables = {};
 };
 
 }  // namespace foreshard

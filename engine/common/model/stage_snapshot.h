@@ -4,12 +4,28 @@
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/load.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
 
 namespace foreshard {
+
+// What the steps before a stage's operator have done with its input. The edge counts them.
+struct StepCounts {
+    std::uint64_t offered = 0;  // by the sources and the earlier stages
+    std::uint64_t added = 0;    // further copies, for windows, array elements or lookup matches
+    std::uint64_t dropped = 0;
+
+    void add(const StepCounts& other)
+    {
+        offered += other.offered;
+        added += other.added;
+        dropped += other.dropped;
+    }
+    friend bool operator==(const StepCounts&, const StepCounts&) = default;
+};
 
 // Of one shard or of a whole stage. A shard's counts are in its checkpoints; a split leaves them
 // with the old shard, and a merge adds them up.
@@ -26,6 +42,15 @@ struct StageFigures {
     // on, and that row's key.
     std::uint64_t fanOutRows = 0;
     std::string fanOutKey = {};
+    // See row_account.h. A row may be released by another shard than the one that has held it.
+    StepCounts steps = {};
+    std::uint64_t skipped = 0;         // input rows that the operator has no use for
+    std::uint64_t held = 0;            // input rows that have begun to wait for the watermark
+    std::uint64_t released = 0;        // those of them that wait no longer
+    std::uint64_t outputsDropped = 0;  // by the steps after the operator
+    std::uint64_t deferred = 0;        // input rows that have entered the shard's queue
+    std::uint64_t applied = 0;         // input rows; a deferred one counts again when it resumes
+    std::int64_t nextTimerMs = kNeverMs;
 
     bool multipliesRows() const
     {
@@ -42,6 +67,14 @@ struct StageFigures {
         if (firstError.empty()) firstError = other.firstError;
         stateEntries += other.stateEntries;
         stateBytes += other.stateBytes;
+        steps.add(other.steps);
+        skipped += other.skipped;
+        held += other.held;
+        released += other.released;
+        outputsDropped += other.outputsDropped;
+        deferred += other.deferred;
+        applied += other.applied;
+        nextTimerMs = std::min(nextTimerMs, other.nextTimerMs);
         if (other.fanOutRows <= fanOutRows) return;
         fanOutRows = other.fanOutRows;
         fanOutKey = other.fanOutKey;
@@ -54,6 +87,7 @@ struct EdgeStageReport {
     std::int64_t watermarkMs = kNoTime;
     std::uint64_t valueErrors = 0;  // in the inputs' steps
     std::string firstError = {};
+    StepCounts steps = {};
 };
 
 struct StageInputSnapshot {
@@ -85,6 +119,9 @@ struct StageSnapshot : StageSample {
     std::string output = {};    // a view or sink table; empty: the stage feeds later stages
     bool materialized = false;  // the output is a view
     bool timed = false;         // the stage has a watermark
+    bool joins = false;
+    bool holdsOutput = false;    // results appear only when the watermark passes them
+    bool countsWaiting = false;  // false for plans of earlier releases
     friend bool operator==(const StageSnapshot&, const StageSnapshot&) = default;
 };
 

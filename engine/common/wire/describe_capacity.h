@@ -12,6 +12,7 @@ FS_DESCRIBE(MinuteLoad)
     FS_DETAIL(cpu, Cpu);
     FS_DETAIL(nanosPerRecord, NanosPerRecord);
     FS_DETAIL(bytesPerRecord, BytesPerRecord);
+    FS_DETAIL(recordsPerSecond, RecordsPerSecond);
 }
 
 FS_DESCRIBE(LoadSeries)
@@ -38,6 +39,29 @@ FS_DESCRIBE(ForecastPoint)
     FS_DETAIL(capacity, Capacity);
 }
 
+FS_DESCRIBE(BacktestStep)
+{
+    FS_DETAIL(arrived, Arrived);
+    FS_DETAIL(forecast, Forecast);
+}
+
+FS_DESCRIBE(RatePoint)
+{
+    FS_DETAIL(minute, Minute);
+    FS_DETAIL(p10, P10);
+    FS_DETAIL(p50, P50);
+    FS_DETAIL(p90, P90);
+}
+
+FS_DESCRIBE(RateOutlook)
+{
+    FS_DETAIL(first, First);
+    FS_DETAIL(stepMinutes, StepMinutes);
+    FS_DETAIL(horizonSteps, HorizonSteps);
+    FS_DETAIL(past, Past);
+    FS_DETAIL(future, Future);
+}
+
 FS_DESCRIBE(CapacityAdvice)
 {
     FS_DETAIL(at, At);
@@ -49,6 +73,7 @@ FS_DESCRIBE(CapacityAdvice)
     FS_DETAIL(peak, Peak);
     FS_DETAIL(capacity, Capacity);
     FS_DETAIL(curve, Curve);
+    FS_DETAIL(rates, Rates);
 }
 
 FS_MESSAGE(CapacityRequest)
@@ -85,6 +110,8 @@ FS_DESCRIBE(AutoscaleCommand)
     FS_FIELD(lateAfterMs, LateAfterMs);
     FS_DETAIL(lateShare, LateShare);
     FS_FIELD(accept, Accept);
+    FS_DETAIL(pausesClock, PausesClock);
+    FS_DETAIL(resumesClock, ResumesClock);
 }
 
 FS_DESCRIBE(ExpectCommand)
@@ -151,6 +178,14 @@ FS_DESCRIBE(CapacitySample)
     FS_DETAIL(forecast, Forecast);
     FS_DETAIL(nodes, Nodes);
     FS_DETAIL(reactiveNodes, ReactiveNodes);
+    FS_DETAIL(recordsPerSecond, RecordsPerSecond);
+    FS_DETAIL(comparedMinutes, ComparedMinutes);
+    FS_DETAIL(nodeMinutes, NodeMinutes);
+    FS_DETAIL(reactiveNodeMinutes, ReactiveNodeMinutes);
+    FS_DETAIL(records, Records);
+    FS_DETAIL(lateRecords, LateRecords);
+    FS_DETAIL(work, Work);
+    FS_DETAIL(reactiveLateWork, ReactiveLateWork);
 }
 
 FS_DESCRIBE(IncidentOutcome)
@@ -235,6 +270,7 @@ FS_DESCRIBE(CapacitySnapshot)
     FS_DETAIL(shares, Shares);
     FS_DETAIL(incidents, Incidents);
     FS_DETAIL(correction, Correction);
+    FS_DETAIL(clockPaused, ClockPaused);
 }
 
 FS_MESSAGE(CapacityState)

@@ -1,6 +1,7 @@
 #pragma once
 // The roster of a cluster and what its machines say, described: describe.h.
 #include "engine/common/model/cluster.h"
+#include "engine/common/wire/describe_management.h"
 #include "engine/common/wire/describe_message.h"
 
 namespace foreshard {
@@ -54,6 +55,8 @@ FS_MESSAGE(Roster)
     FS_DETAIL(runMigrated, RunMigrated);
     FS_DETAIL(generation, Generation);
     FS_DETAIL(change, Change);
+    FS_DETAIL(awaitsJob, AwaitsJob);
+    FS_DETAIL(clients, Clients);
 }
 
 FS_DESCRIBE(NodeLife)
@@ -121,6 +124,7 @@ FS_DESCRIBE(Hello)
     FS_DETAIL(marks, Marks);
     FS_DETAIL(dataFormat, DataFormat);
     FS_DETAIL(leaving, Leaving);
+    FS_DETAIL(usage, Usage);
 }
 
 FS_DESCRIBE(Welcome)
@@ -165,6 +169,7 @@ FS_DESCRIBE(RosterWish)
     FS_CHOICE(InviteAsked, Invite, one);
     FS_CHOICE(SettingsAsked, Settings, one.settings);
     FS_CHOICE(GenerationAsked, Generation, one);
+    FS_CHOICE(ClientAsked, Client, one.client);
 }
 
 FS_DESCRIBE(RosterAsked)

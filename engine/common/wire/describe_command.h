@@ -2,6 +2,7 @@
 // Commands and their answers, described: describe.h.
 #include "engine/common/model/command.h"
 #include "engine/common/wire/describe_capacity.h"
+#include "engine/common/wire/describe_management.h"
 #include "engine/common/wire/describe_model.h"
 #include "engine/common/wire/describe_partition.h"
 
@@ -53,6 +54,7 @@ FS_DESCRIBE(LocateCommand)
     FS_DETAIL(key, Key);
     FS_DETAIL(partition, Partition);
     FS_DETAIL(trails, Trails);
+    FS_DETAIL(inquiry, Inquiry);
 }
 
 FS_DESCRIBE(ResultsCommand)
@@ -75,6 +77,7 @@ FS_DESCRIBE(DrillCommand)
     FS_FIELD(kind, Kind);
     FS_FIELD(node, Node);
     FS_DETAIL(fault, Fault);
+    FS_DETAIL(worker, Worker);
 }
 
 FS_DESCRIBE(DecideCommand)
@@ -112,6 +115,7 @@ FS_DESCRIBE(HistoryCommand)
     FS_FIELD(fromMs, FromMs);
     FS_FIELD(toMs, ToMs);
     FS_FIELD(moments, Moments);
+    FS_DETAIL(version, Version);
 }
 
 FS_DESCRIBE(BalanceCommand) { FS_FIELD(mode, Mode); }
@@ -129,6 +133,12 @@ FS_DESCRIBE(InviteMachineCommand) {}
 FS_DESCRIBE(RemoveMachineCommand) { FS_FIELD(name, Name); }
 
 FS_DESCRIBE(RebalanceCommand) {}
+
+FS_DESCRIBE(ClusterPlanCommand)
+{
+    FS_DETAIL(steps, Steps);
+    FS_DETAIL(partitions, Partitions);
+}
 
 FS_DESCRIBE(CommandBody)
 {
@@ -169,6 +179,11 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(SavepointCommand, Savepoint, one);
     FS_CHOICE(MovePartitionCommand, MovePartition, one);
     FS_CHOICE(ResultsCommand, Results, one);
+    FS_CHOICE(ClusterPlanCommand, ClusterPlan, one);
+    FS_CHOICE(ManageJobCommand, ManageJob, one);
+    FS_CHOICE(JobVersionsCommand, JobVersions, one);
+    FS_CHOICE(MachineLogCommand, MachineLog, one);
+    FS_CHOICE(InvitationCommand, Invitation, one);
 }
 
 FS_MESSAGE(Command)
@@ -232,6 +247,10 @@ FS_MESSAGE(CommandReply)
     FS_DETAIL(tail, Tail);
     FS_DETAIL(results, Results);
     FS_DETAIL(trails, Trails);
+    FS_DETAIL(partitions, Partitions);
+    FS_DETAIL(plan, Plan);
+    FS_DETAIL(job, Job);
+    FS_DETAIL(log, Log);
 }
 
 FS_MESSAGE(LocateRequest)

@@ -29,6 +29,7 @@ FS_DESCRIBE(PartitionSnapshot)
     FS_DETAIL(problem, Problem);
     FS_DETAIL(logReplicas, LogReplicas);
     FS_DETAIL(recoveryEstimateMs, RecoveryEstimateMs);
+    FS_DETAIL(movePauseMs, MovePauseMs);
 }
 
 FS_DESCRIBE(MovePartitionCommand)

@@ -2,6 +2,7 @@
 // The cluster snapshot and its parts, described: describe.h.
 #include "engine/common/model/snapshot_change.h"
 #include "engine/common/wire/describe_capacity.h"
+#include "engine/common/wire/describe_management.h"
 #include "engine/common/wire/describe_model.h"
 #include "engine/common/wire/describe_partition.h"
 #include "engine/common/wire/describe_raft_status.h"
@@ -50,28 +51,6 @@ FS_DESCRIBE(ShardSnapshot)
     FS_DETAIL(restorable, Restorable);
     FS_DETAIL(delivered, Delivered);
     FS_DETAIL(stage, Stage);
-}
-
-FS_DESCRIBE(NodePlace)
-{
-    FS_DETAIL(host, Host);
-    FS_DETAIL(zone, Zone);
-}
-
-FS_DESCRIBE(MachineSnapshot)
-{
-    FS_DETAIL(name, Name);
-    FS_DETAIL(address, Address);
-    FS_DETAIL(place, Place);
-    FS_DETAIL(roles, Roles);
-    FS_DETAIL(version, Version);
-    FS_DETAIL(protocol, Protocol);
-    FS_DETAIL(lastHeardMs, LastHeardMs);
-    FS_DETAIL(leads, Leads);
-    FS_DETAIL(dataFormat, DataFormat);
-    FS_DETAIL(member, Member);
-    FS_DETAIL(node, Node);
-    FS_DETAIL(leaving, Leaving);
 }
 
 FS_DESCRIBE(NodeSnapshot)
@@ -205,6 +184,8 @@ FS_DESCRIBE(DrillSnapshot)
     FS_DETAIL(recordsReplayed, RecordsReplayed);
     FS_DETAIL(framesLost, FramesLost);
     FS_DETAIL(outcome, Outcome);
+    FS_DETAIL(partitions, Partitions);
+    FS_DETAIL(worker, Worker);
 }
 
 FS_DESCRIBE(OperatorSnapshot)
@@ -223,6 +204,10 @@ FS_DESCRIBE(IntervalGain)
     FS_DETAIL(bytesPerSecond, BytesPerSecond);
     FS_DETAIL(singleBytesPerSecond, SingleBytesPerSecond);
     FS_DETAIL(singleIntervalMs, SingleIntervalMs);
+    FS_DETAIL(checkpointsPerSecond, CheckpointsPerSecond);
+    FS_DETAIL(singleCheckpointsPerSecond, SingleCheckpointsPerSecond);
+    FS_DETAIL(replayMs, ReplayMs);
+    FS_DETAIL(singleReplayMs, SingleReplayMs);
 }
 
 FS_MESSAGE(ClusterSnapshot)
@@ -280,6 +265,12 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(partition, Partition);
     FS_DETAIL(servesResults, ServesResults);
     FS_DETAIL(intervalGain, IntervalGain);
+    FS_DETAIL(movePauseMs, MovePauseMs);
+    FS_DETAIL(job, Job);
+    FS_DETAIL(milestones, Milestones);
+    FS_DETAIL(usage, Usage);
+    FS_DETAIL(invitations, Invitations);
+    FS_DETAIL(servesLogs, ServesLogs);
 }
 
 FS_DESCRIBE(ListChange)

@@ -64,6 +64,19 @@ FS_DESCRIBE(ReplicaNews)
     FS_DETAIL(text, Text);
 }
 
+FS_DESCRIBE(TableSnapshot)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(address, Address);
+    FS_DETAIL(accepted, Accepted);
+    FS_DETAIL(filtered, Filtered);
+    FS_DETAIL(rejected, Rejected);
+    FS_DETAIL(recordsPerSecond, RecordsPerSecond);
+    FS_DETAIL(timeColumn, TimeColumn);
+    FS_DETAIL(delayMs, DelayMs);
+    FS_DETAIL(idleMs, IdleMs);
+}
+
 FS_DESCRIBE(SourceSnapshot)
 {
     FS_DETAIL(uri, Uri);
@@ -95,6 +108,7 @@ FS_DESCRIBE(SourceSnapshot)
     FS_DETAIL(slowRows, SlowRows);
     FS_DETAIL(problemCode, ProblemCode);
     FS_DETAIL(blockedNanos, BlockedNanos);
+    FS_DETAIL(tables, Tables);
 }
 
 FS_DESCRIBE(FlowSnapshot)

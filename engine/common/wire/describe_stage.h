@@ -16,6 +16,13 @@ FS_DESCRIBE(TimerReport)
     FS_DETAIL(firedNanos, FiredNanos);
 }
 
+FS_DESCRIBE(StepCounts)
+{
+    FS_DETAIL(offered, Offered);
+    FS_DETAIL(added, Added);
+    FS_DETAIL(dropped, Dropped);
+}
+
 FS_DESCRIBE(StageFigures)
 {
     FS_DETAIL(rowsIn, RowsIn);
@@ -28,6 +35,14 @@ FS_DESCRIBE(StageFigures)
     FS_DETAIL(stateBytes, StateBytes);
     FS_DETAIL(fanOutRows, FanOutRows);
     FS_DETAIL(fanOutKey, FanOutKey);
+    FS_DETAIL(steps, Steps);
+    FS_DETAIL(skipped, Skipped);
+    FS_DETAIL(held, Held);
+    FS_DETAIL(released, Released);
+    FS_DETAIL(outputsDropped, OutputsDropped);
+    FS_DETAIL(deferred, Deferred);
+    FS_DETAIL(applied, Applied);
+    FS_DETAIL(nextTimerMs, NextTimerMs);
 }
 
 FS_DESCRIBE(EdgeStageReport)
@@ -35,6 +50,7 @@ FS_DESCRIBE(EdgeStageReport)
     FS_DETAIL(watermarkMs, WatermarkMs);
     FS_DETAIL(valueErrors, ValueErrors);
     FS_DETAIL(firstError, FirstError);
+    FS_DETAIL(steps, Steps);
 }
 
 FS_DESCRIBE(StageInputSnapshot)
@@ -60,6 +76,9 @@ FS_DESCRIBE(StageSnapshot)
     FS_DETAIL(backpressure, Backpressure);
     FS_DETAIL(load, Load);
     FS_DETAIL(shards, Shards);
+    FS_DETAIL(joins, Joins);
+    FS_DETAIL(holdsOutput, HoldsOutput);
+    FS_DETAIL(countsWaiting, CountsWaiting);
 }
 
 }  // namespace foreshard

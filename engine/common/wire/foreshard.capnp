@@ -146,12 +146,21 @@ struct StageFigures {
   stateBytes @7 :UInt64;
   fanOutRows @8 :UInt64;
   fanOutKey @9 :Text;
+  steps @10 :StepCounts;
+  skipped @11 :UInt64;
+  held @12 :UInt64;
+  released @13 :UInt64;
+  outputsDropped @14 :UInt64;
+  deferred @15 :UInt64;
+  applied @16 :UInt64;
+  nextTimerMs @17 :Int64 = 9223372036854775807;
 }
 
 struct EdgeStageReport {
   watermarkMs @0 :Int64;
   valueErrors @1 :UInt64;
   firstError @2 :Text;
+  steps @3 :StepCounts;
 }
 
 struct StageInputSnapshot {
@@ -175,6 +184,9 @@ struct StageSnapshot {
   backpressure @12 :Int32;
   load @13 :Int32;
   shards @14 :UInt32;
+  joins @15 :Bool;
+  holdsOutput @16 :Bool;
+  countsWaiting @17 :Bool;
 }
 
 struct ShardTick {
@@ -243,6 +255,7 @@ struct LocateCommand {
   key @2 :Data;
   partition @3 :UInt32 = 4294967295;
   trails @4 :Data;
+  inquiry @5 :Data;
 }
 
 struct ResultsCommand {
@@ -268,6 +281,7 @@ struct DrillCommand {
   kind @0 :Text;
   node @1 :UInt32;
   fault @2 :Text = "constant";
+  worker @3 :Bool;
 }
 
 struct DecideCommand {
@@ -321,6 +335,10 @@ struct CommandReply {
   tail @13 :Tail;
   results @14 :Data;
   trails @15 :Data;
+  partitions @16 :List(PartitionStep);
+  plan @17 :UInt64;
+  job @18 :Data;
+  log @19 :Data;
 }
 
 struct NodeForecast {
@@ -383,6 +401,11 @@ struct Command {
     savepoint @39 :SavepointCommand;
     movePartition @40 :MovePartitionCommand;
     results @42 :ResultsCommand;
+    clusterPlan @43 :ClusterPlanCommand;
+    manageJob @44 :ManageJobCommand;
+    jobVersions @45 :Void;
+    machineLog @46 :MachineLogCommand;
+    invitation @47 :InvitationCommand;
   }
   protocol @29 :UInt32 = 1;
   partition @41 :UInt32 = 4294967295;
@@ -392,6 +415,7 @@ struct HistoryCommand {
   fromMs @0 :Int64;
   toMs @1 :Int64;
   moments @2 :UInt32;
+  version @3 :UInt32;
 }
 
 struct CordonCommand {
@@ -1153,6 +1177,7 @@ struct SourceSnapshot {
   slowRows @26 :UInt64;
   problemCode @27 :Text;
   blockedNanos @28 :Int64;
+  tables @29 :List(TableSnapshot);
 }
 
 struct SinkSnapshot {
@@ -1219,6 +1244,8 @@ struct DrillSnapshot {
   recordsReplayed @12 :UInt64;
   framesLost @13 :UInt64;
   outcome @14 :Text;
+  partitions @15 :UInt32;
+  worker @16 :Bool;
 }
 
 struct OperatorSnapshot {
@@ -1237,6 +1264,7 @@ struct MinuteLoad {
   cpu @2 :Int32;
   nanosPerRecord @3 :UInt32;
   bytesPerRecord @4 :UInt32;
+  recordsPerSecond @5 :Float32;
 }
 
 struct LoadSeries {
@@ -1270,6 +1298,7 @@ struct CapacityAdvice {
   peak @6 :Int32;
   capacity @7 :Int32;
   curve @8 :List(ForecastPoint);
+  rates @9 :RateOutlook;
 }
 
 struct CapacityRequest {
@@ -1302,6 +1331,8 @@ struct AutoscaleCommand {
   lateAfterMs @4 :Int64;
   lateShare @5 :Float64;
   accept @6 :Bool;
+  pausesClock @7 :Bool;
+  resumesClock @8 :Bool;
 }
 
 struct ExpectCommand {
@@ -1364,6 +1395,14 @@ struct CapacitySample {
   forecast @2 :Int32;
   nodes @3 :UInt32;
   reactiveNodes @4 :UInt32;
+  recordsPerSecond @5 :Float32;
+  comparedMinutes @6 :UInt32;
+  nodeMinutes @7 :UInt32;
+  reactiveNodeMinutes @8 :UInt32;
+  records @9 :Float32;
+  lateRecords @10 :Float32;
+  work @11 :Float32;
+  reactiveLateWork @12 :Float32;
 }
 
 struct IncidentOutcome {
@@ -1443,6 +1482,7 @@ struct CapacitySnapshot {
   shares @23 :List(ShardShares);
   incidents @24 :List(CapacityIncident);
   correction @25 :Float64;
+  clockPaused @26 :Bool;
 }
 
 struct CapacityState {
@@ -1474,6 +1514,10 @@ struct IntervalGain {
   bytesPerSecond @0 :Float64;
   singleBytesPerSecond @1 :Float64;
   singleIntervalMs @2 :UInt32;
+  checkpointsPerSecond @3 :Float64;
+  singleCheckpointsPerSecond @4 :Float64;
+  replayMs @5 :Float64;
+  singleReplayMs @6 :Float64;
 }
 
 struct ClusterSnapshot {
@@ -1530,6 +1574,12 @@ struct ClusterSnapshot {
   partition @50 :UInt32 = 4294967295;
   servesResults @51 :Bool;
   intervalGain @52 :IntervalGain;
+  movePauseMs @53 :UInt32;
+  job @54 :JobSnapshot;
+  milestones @55 :List(Milestone);
+  usage @56 :MachineUsage;
+  invitations @57 :List(ClientInvitation);
+  servesLogs @58 :Bool;
 }
 
 # model/snapshot_change.h
@@ -1728,6 +1778,8 @@ struct MachineSnapshot {
   member @9 :Int64 = -1;
   node @10 :Int64 = -1;
   leaving @11 :Bool;
+  key @12 :Text;
+  usage @13 :MachineUsage;
 }
 
 struct Machine {
@@ -1772,6 +1824,8 @@ struct Roster {
   runMigrated @15 :Bool;
   generation @16 :UInt64;
   change @17 :GenerationChange;
+  awaitsJob @18 :Bool;
+  clients @19 :List(ClientInvitation);
 }
 
 struct NodeLife {
@@ -1832,6 +1886,7 @@ struct Hello {
   marks @8 :List(OperatorMark);
   dataFormat @9 :UInt32;
   leaving @10 :Bool;
+  usage @11 :MachineUsage;
 }
 
 struct Welcome {
@@ -1873,6 +1928,7 @@ struct RosterAsked {
     invite @3 :InviteAsked;
     settings @4 :Data;
     generation @7 :GenerationAsked;
+    client @8 :ClientInvitation;
   }
   dataFormat @5 :UInt32;
   supportsPartitions @6 :Bool;
@@ -1910,6 +1966,7 @@ struct PartitionSnapshot {
   problem @19 :Text;
   logReplicas @20 :UInt32;
   recoveryEstimateMs @21 :Int64;
+  movePauseMs @22 :Int64;
 }
 
 struct MovePartitionCommand {
@@ -2062,4 +2119,122 @@ struct MachineMessage {
     asked @5 :RosterAsked;
     answered @6 :RosterAnswered;
   }
+}
+
+struct PartitionStep {
+  partition @0 :UInt32;
+  to @1 :UInt32;
+}
+
+struct ClusterPlanCommand {
+  steps @0 :List(PlanStep);
+  partitions @1 :List(PartitionStep);
+}
+
+struct ManageJobCommand {
+  action @0 :UInt8;
+  task @1 :UInt64;
+  sql @2 :Text;
+  version @3 :UInt32;
+  partitions @4 :UInt32;
+  fromVersion @5 :UInt32;
+  reprocess @6 :Bool;
+  acceptPartial @7 :Bool;
+  method @8 :UInt32;
+}
+
+struct MachineLogCommand {
+  machine @0 :Text;
+  filter @1 :Text;
+  lines @2 :UInt32;
+}
+
+struct InvitationCommand {
+  name @0 :Text;
+  isOperator @1 :Bool;
+  revoke @2 :Bool;
+}
+
+struct JobTask {
+  id @0 :UInt64;
+  action @1 :UInt8;
+  state @2 :UInt8;
+  actor @3 :Text;
+  machine @4 :Text;
+  text @5 :Text;
+  startedMs @6 :Int64;
+  endedMs @7 :Int64;
+}
+
+struct JobSnapshot {
+  phase @0 :UInt8;
+  version @1 :UInt32;
+  partitions @2 :UInt32;
+  generation @3 :UInt64;
+  task @4 :JobTask;
+}
+
+struct Milestone {
+  kind @0 :UInt8;
+  wallMs @1 :Int64;
+  detectedMs @2 :Int64;
+  endedMs @3 :Int64;
+  machine @4 :Text;
+  partitions @5 :List(UInt32);
+  targets @6 :List(Text);
+  detail @7 :Text;
+  version @8 :UInt64;
+}
+
+struct MachineUsage {
+  cpuMillicores @0 :UInt32;
+  cores @1 :UInt32;
+  memoryBytes @2 :UInt64;
+  memoryTotalBytes @3 :UInt64;
+  diskFreeBytes @4 :UInt64;
+  diskTotalBytes @5 :UInt64;
+}
+
+struct ClientInvitation {
+  name @0 :Text;
+  key @1 :Text;
+  isOperator @2 :Bool;
+}
+
+struct StepCounts {
+  offered @0 :UInt64;
+  added @1 :UInt64;
+  dropped @2 :UInt64;
+}
+
+struct TableSnapshot {
+  name @0 :Text;
+  address @1 :Text;
+  accepted @2 :UInt64;
+  filtered @3 :UInt64;
+  rejected @4 :UInt64;
+  recordsPerSecond @5 :Float64;
+  timeColumn @6 :Text;
+  delayMs @7 :Int64;
+  idleMs @8 :Int64;
+}
+
+struct BacktestStep {
+  arrived @0 :Float32;
+  forecast @1 :Float32;
+}
+
+struct RatePoint {
+  minute @0 :Int64;
+  p10 @1 :Float32;
+  p50 @2 :Float32;
+  p90 @3 :Float32;
+}
+
+struct RateOutlook {
+  first @0 :Int64;
+  stepMinutes @1 :UInt32;
+  horizonSteps @2 :UInt32;
+  past @3 :List(BacktestStep);
+  future @4 :List(RatePoint);
 }

@@ -21,10 +21,19 @@ public:
     CapacityClock(CapacityClockSetting setting, WallMillis wall, std::optional<Minute> historyEnd,
                   BlobStore& blobs);
 
-    std::int64_t at(WallMillis wall) const { return anchorMs_ + (wall - anchorWall_) * speed_; }
+    void setPaused(bool paused, WallMillis wall, BlobStore& blobs);
+
+    bool isPaused() const { return setting_.paused; }
+    std::int64_t at(WallMillis wall) const
+    {
+        return isPaused() ? anchorMs_ : anchorMs_ + (wall - anchorWall_) * speed_;
+    }
     WallMillis wallAt(std::int64_t ms) const { return anchorWall_ + (ms - anchorMs_) / speed_; }
 
 private:
+    void store(BlobStore& blobs) const;
+
+    CapacityClockSetting setting_;
     std::int64_t speed_;
     WallMillis anchorWall_;
     std::int64_t anchorMs_;

@@ -30,6 +30,8 @@ public:
     // The sample covers the time since the previous one.
     void record(Instant now, const MinuteLoad& sample, const std::vector<BusyRange>& busy);
     void advance(Instant now);
+    // kInvalid: the capacity clock is the wall clock.
+    Status pauseClock(bool paused, bool dryRun);
     // The minutes of `loads` are event times.
     void seedBackfill(LoadSeries loads, Effects& effects);
     // Flushes the blob store and sends due replies. `ending`: nothing may be left for later.
@@ -73,6 +75,7 @@ private:
     LoadHistory history_;
     CapacityClock clock_;
     std::int64_t nowMs_;
+    Instant now_;
     MinuteRecorder recorder_;
     std::optional<std::uint64_t> lastWrite_;
     std::deque<DeferredReply> replies_;

@@ -17,10 +17,13 @@ public:
 
     // In nodes. The mean of the last second, or of the last minute of a clock that is faster.
     double offeredLoad() const { return meter_.load(); }
+    double offeredRate() const { return meter_.recordsPerSecond(); }
     // In node-seconds of real time. Includes the windows that close `within` (real time).
     KnownWork knownWork(Nanos within) const { return meter_.knownWork(within); }
     // Of the newest report.
     const MinuteLoad& sample() const { return sample_; }
+    // Returns the load of each backfill once. Its minutes are event times.
+    LoadSeries takeBackfillLoad();
 
 private:
     void seedFromBackfill(bool ending, Effects& effects);
@@ -30,6 +33,7 @@ private:
     MinuteLoad sample_;
     std::vector<BusyRange> busy_;
     EventCounts backfill_;  // waits for the cost of a record
+    LoadSeries backfillLoad_;
     bool backfillReported_ = false;
 };
 

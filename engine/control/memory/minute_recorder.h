@@ -25,6 +25,7 @@ private:
         double cpu = 0;
         double nanosPerRecord = 0;
         double bytesPerRecord = 0;
+        double recordsPerSecond = 0;
         SlotProfile profile;
     };
 

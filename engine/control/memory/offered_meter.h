@@ -33,6 +33,7 @@ public:
     MinuteLoad take(Instant now, const EdgeReport& report);
 
     double load() const;  // in nodes
+    double recordsPerSecond() const;
     KnownWork knownWork(Nanos within) const;
     double nanosPerRecord() const { return nanosPerRecord_; }  // 0: unknown
 
@@ -40,6 +41,7 @@ private:
     struct Span {
         double seconds = 0;
         double work = 0;  // node-seconds
+        double records = 0;
     };
 
     void measureRecords(const EdgeReport& report);

@@ -17,6 +17,8 @@ struct PartitionDemand {
     std::uint32_t bytesPerRecord = 0;
     std::uint64_t records = 0;  // applied since the previous report
     std::uint64_t lateRecords = 0;
+    float recordsPerSecond = 0;  // offered
+    LoadSeries backfill = {};    // once after a backfill; its minutes are event times
     friend bool operator==(const PartitionDemand&, const PartitionDemand&) = default;
 };
 

@@ -16,6 +16,9 @@ public:
         minutes_[minute].reactiveNodes = live;
     }
     void noteForecast(const CapacityAdvice& advice, std::int64_t leadMs);
+    // The two sides of the comparison with the reactive rule.
+    void noteMeasured(const CapacityInputs& inputs);
+    void noteSimulated(Minute minute, const IncidentOutcome& reactive);
 
     // `actions` supply the node counts from before this control started.
     std::vector<CapacitySample> lastDay(const LoadSeries& series,

@@ -24,6 +24,7 @@ public:
         IncidentOutcome reactive;
         std::uint32_t reactiveNodes = 0;  // live
         double avoidableLateShare = 0;    // without the forecast, but with declared events
+        IncidentOutcome declared = {};    // likewise
     };
 
     SavingsEstimate(const CapacityTerms& terms, std::uint32_t nodes, double clockSpeed);

@@ -18,6 +18,8 @@ inline bool onlyAsks(const Command& command)
            || std::holds_alternative<LoadHistoryCommand>(command.body)
            || std::holds_alternative<TailCommand>(command.body)
            || std::holds_alternative<ResultsCommand>(command.body)
+           || std::holds_alternative<JobVersionsCommand>(command.body)
+           || std::holds_alternative<MachineLogCommand>(command.body)
            || std::holds_alternative<LocateCommand>(command.body);
 }
 

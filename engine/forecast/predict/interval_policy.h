@@ -15,6 +15,7 @@ struct IntervalDecision {
     // False when the promised recovery time would not be kept now: ask for a re-shard.
     bool reachable = true;
     IntervalCode code = IntervalCode::kUnknown;
+    double quotedLoad = 0;  // of the node, in `reason`
 };
 
 struct IntervalInputs {

@@ -7,11 +7,16 @@
 #include "engine/query/state/keyed_operator.h"
 
 #include <atomic>
+#include <functional>
 #include <string>
 
 namespace foreshard {
 
 class StateFileChecker;
+
+// Restores what a partition's log has of the time before a move or failover. Returns a data
+// directory that is valid until the next call. Blocks.
+using RestorePast = std::function<Result<std::string>()>;
 
 class QueryDriver {
 public:
@@ -24,6 +29,7 @@ public:
     QueryDriver(const QueryDriver&) = delete;
     QueryDriver& operator=(const QueryDriver&) = delete;
 
+    void setPast(RestorePast past) { past_ = std::move(past); }
     Status start();
     // Any thread: what is still to be answered is dropped, as the process ends.
     void end() { ended_ = true; }
@@ -39,6 +45,7 @@ private:
     DataDirectory dataDirectory_;
     std::atomic<bool> ended_ = false;
     std::shared_ptr<StateFileChecker> stateFiles_;
+    RestorePast past_;
 };
 
 }  // namespace foreshard

@@ -29,6 +29,7 @@ struct EngineOptions {
     OperatorSpec operatorSpec;    // of the nodes
     Nanos operatorTimeout = 10s;  // for one record; beyond that it counts as hung
     std::size_t frameOutputBytes = 0;  // see compileJob(); small in simulations; 0: as usual
+    RestorePast restorePast = {};  // may be empty
 };
 
 // Where the parts live, and what only the owner can do for them. All of it outlives the parts.

@@ -22,6 +22,7 @@ struct ValueErrors {
 struct ValueContext {
     ByteArena texts = {};
     ValueErrors errors = {};
+    std::uint64_t addedRows = 0;  // further copies of rows that steps have made
 
     // Unlike ByteArena::store(), this keeps an empty text apart from NULL.
     BytesView keep(BytesView text) { return text.empty() ? kZeroLengthText : texts.store(text); }

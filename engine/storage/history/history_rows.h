@@ -2,6 +2,7 @@
 // What happened as rows of the history file, and back. Pure.
 #include "engine/common/base/result.h"
 #include "engine/common/model/history.h"
+#include "engine/common/model/interval_change.h"
 
 #include <cstdint>
 #include <string>
@@ -20,5 +21,6 @@ HistoryEvent eventOf(const HistoryEntry& entry);
 Result<CheckpointInfo> checkpointOf(const HistoryRow& row);
 Result<RecoverySnapshot> recoveryOf(const HistoryRow& row);
 Result<MoveSnapshot> moveOf(const HistoryRow& row);
+Result<IntervalChange> decisionOf(const HistoryRow& row);
 
 }  // namespace foreshard

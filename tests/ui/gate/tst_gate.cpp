@@ -30,7 +30,8 @@ bool holdsOneOf(const CommandBody& body)
 bool onlyReads(const CommandBody& body)
 {
     return holdsOneOf<StatusCommand, LocateCommand, SubscribeCommand, FollowCommand,
-                      LoadHistoryCommand, HistoryCommand, TailCommand, ResultsCommand>(body);
+                      LoadHistoryCommand, HistoryCommand, TailCommand, ResultsCommand,
+                      JobVersionsCommand, MachineLogCommand>(body);
 }
 
 }  // namespace

@@ -1,13 +1,11 @@
 #pragma once
 // The numbers by which clients know the shards, plans and proposals of all partitions. Pure.
 #include "engine/common/base/ids.h"
+#include "engine/common/model/scaling/partition_snapshot.h"
 
 #include <string_view>
 
 namespace foreshard {
-
-// Sinks number shards in the same way.
-inline constexpr std::uint32_t kNumbersPerPartition = 1'000'000;
 
 // 0 stays 0, which stands for no plan or proposal.
 constexpr std::uint64_t numberInCluster(std::uint32_t partition, std::uint64_t number)

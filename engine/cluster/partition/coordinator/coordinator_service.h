@@ -25,6 +25,7 @@ struct CoordinatorPort {
     std::function<void(const Machine&)> drain = {};
     // Whether overloaded partitions receive guests, whatever the balance mode is.
     std::function<void(bool)> lendMachines = {};
+    std::function<void(const std::string& text, const std::string& actor)> audit = {};
 };
 
 class CoordinatorService {

@@ -38,6 +38,9 @@ struct AutoscaleCommand {
     std::int64_t lateAfterMs = 0;
     double lateShare = 0;
     bool accept = false;  // applies the proposed node count
+    // For a replay's capacity clock. With either, the other fields are ignored.
+    bool pausesClock = false;
+    bool resumesClock = false;
 };
 
 // Declares a period of higher load, or cancels one.
@@ -126,6 +129,15 @@ struct CapacitySample {
     Ppm forecast = 0;                 // the median that was forecast one lead earlier; 0: none
     std::uint32_t nodes = 0;          // live
     std::uint32_t reactiveNodes = 0;  // live in the queue model of the reactive rule
+    float recordsPerSecond = 0;
+    // Sums over the minutes in which the reactive rule was simulated. Starting nodes count.
+    std::uint32_t comparedMinutes = 0;
+    std::uint32_t nodeMinutes = 0;
+    std::uint32_t reactiveNodeMinutes = 0;
+    float records = 0;
+    float lateRecords = 0;
+    float work = 0;  // node-minutes
+    float reactiveLateWork = 0;
     friend bool operator==(const CapacitySample&, const CapacitySample&) = default;
 };
 
@@ -213,6 +225,7 @@ struct CapacitySnapshot {
     std::vector<ShardShares> shares;          // by time
     std::vector<CapacityIncident> incidents;  // newest last
     double correction = 0;                    // the share of capacity that measured lateness adds
+    bool clockPaused = false;
 };
 
 // What capacity control stores in the control log.

@@ -33,6 +33,7 @@ struct SourceOffer {
 struct CapacityClockSetting {
     std::uint32_t speed = 1;
     std::int64_t startMs = 0;  // 0: the wall time of the first start
+    bool paused = false;       // until a command resumes it
     friend bool operator==(const CapacityClockSetting&, const CapacityClockSetting&) = default;
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 // The partitions of a partitioned cluster, as clients see and address them.
+#include "engine/common/base/ids.h"
 #include "engine/common/model/load.h"
 
 namespace foreshard {
@@ -43,7 +44,21 @@ struct PartitionSnapshot {
     // In a worker's summary: the longest estimate of its shards. In the cluster's status: how long
     // the partition would pause if its machine were lost now.
     std::int64_t recoveryEstimateMs = 0;
+    std::int64_t movePauseMs = 0;  // the estimated pause if the partition moved now; 0: unknown
     friend bool operator==(const PartitionSnapshot&, const PartitionSnapshot&) = default;
+};
+
+// Clients and sinks know shard s of partition p by the number p * kNumbersPerPartition + s.
+inline constexpr std::uint32_t kNumbersPerPartition = 1'000'000;
+constexpr std::uint32_t partitionOfShard(ShardId shard)
+{
+    return shard.value / kNumbersPerPartition;
+}
+// A step of a plan: the partition moves, with the shards that are on its owner.
+struct PartitionStep {
+    std::uint32_t partition = 0;
+    NodeId to;
+    friend bool operator==(const PartitionStep&, const PartitionStep&) = default;
 };
 
 struct MovePartitionCommand {

@@ -46,6 +46,15 @@ struct WorkBudget {
     std::vector<Row> deferred = {};  // the rows of a key in their order
 };
 
+// What has become of input rows; see StageFigures.
+struct RowFates {
+    std::uint64_t skipped = 0;
+    std::uint64_t held = 0;
+    std::uint64_t released = 0;
+    std::uint64_t deferred = 0;
+    std::uint64_t applied = 0;
+};
+
 // One frame's work.
 struct StageWork {
     EntryStore& state;  // keys begin as packed_row.h says
@@ -65,6 +74,7 @@ struct StageWork {
     Bytes fanOutKey = {};
     bool feedsView = false;  // so the planner, and not the user, has chosen the key of `out`
     std::any scratch = {};   // the operator's, for all its calls in this frame
+    RowFates fates = {};
 
     // The watermark that decides whether this row is late.
     std::int64_t watermarkAt(const RowBatch& batch, std::size_t row) const
