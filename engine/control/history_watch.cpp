@@ -24,6 +24,8 @@ std::string planOf(LogIndex plan)
 std::string autoscaleText(const AutoscaleCommand& command)
 {
     if (command.accept) return "autoscale accept";
+    if (command.pausesClock) return "autoscale pause-clock";
+    if (command.resumesClock) return "autoscale resume-clock";
     return std::string("autoscale ") + (command.setsMode ? nameOf(command.mode) : "settings");
 }
 

@@ -72,7 +72,8 @@ const FolderTable& allowedProgramFolders()
           "monitor", "forecast", "machine", "partition", "partition/undivided", "backup",
           "generation", "local_cluster", "sql", "backtest", "views", "pgwire"}},
         {"console/jobs", {"host", "sql", "settings", "links"}},
-        {"console", {"host", "console/jobs", "manual", "report", "links"}},
+        {"console/demo", {"host", "settings", "links", "local_cluster", "provision"}},
+        {"console", {"host", "console/demo", "console/jobs", "manual", "report", "links"}},
     };
     return kTable;
 }

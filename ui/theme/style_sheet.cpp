@@ -109,6 +109,7 @@ QLabel[role="faint"] { color: @textFaint; }
 QLabel[role="failed"] { color: @failed; }
 QLabel[role="high"] { color: @loadMedium; }
 QLabel[role="accent"] { color: @accent; }
+QLabel[role="estimate"] { color: @predicted; }
 QLabel[role="mark"], QLabel[role="mark-production"], QLabel[role="mark-staging"],
 QLabel[role="mark-test"] { border: 2px solid @lineStrong; border-radius: 4px; padding: 2px 8px;
     margin-right: 8px; font-weight: 600; }
@@ -147,6 +148,7 @@ QString styleSheetOf(const Tokens& t)
         {QStringLiteral("@onAccent"), t.onAccent.name()},
         {QStringLiteral("@accent"), t.accent.name()},
         {QStringLiteral("@failed"), t.failed.name()},
+        {QStringLiteral("@predicted"), t.predicted.name()},
         {QStringLiteral("@loadMedium"), t.loadMedium.name()},
     };
     QString sheet = QString::fromLatin1(kSheet);
