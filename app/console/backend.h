@@ -1,5 +1,5 @@
 #pragma once
-// What stands behind one tab of the console.
+// What stands behind one open entry of the console.
 #include "app/host/engine_host.h"
 #include "app/host/scenario_player.h"
 #include "ui/bridge/engine_bridge.h"
@@ -11,11 +11,12 @@
 
 namespace foreshard {
 
-// Each member may use those above it. The first three belong to the demo.
+// Each member may use those above it. The first four belong to the demo.
 struct Backend {
     std::unique_ptr<QTemporaryDir> folder;
     std::unique_ptr<EngineHost> engine;
     std::unique_ptr<ScenarioPlayer> scenario;
+    std::shared_ptr<QObject> story;
     std::unique_ptr<ui::EngineLink> link;
     std::unique_ptr<ui::EngineBridge> bridge;
     bool modelWaits = false;  // the console starts the predictor after the window has painted

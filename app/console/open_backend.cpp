@@ -8,6 +8,8 @@
 #include "app/links/recording.h"
 #include "engine/common/model/endpoint_list.h"
 
+#include <QVariant>
+
 #include <filesystem>
 
 namespace foreshard {
@@ -55,6 +57,8 @@ Result<std::unique_ptr<Backend>> openBackend(const ui::SavedCluster& cluster, co
     auto backend = std::make_unique<Backend>();
     FS_TRY_STATUS(openLink(cluster, keys, *backend));
     buildBridge(*backend, cluster.kind);
+    if (backend->story)
+        backend->bridge->setProperty("demoStory", QVariant::fromValue(backend->story.get()));
     return backend;
 }
 
@@ -62,6 +66,7 @@ bool closeBackend(Backend& backend)
 {
     backend.bridge.reset();
     backend.link.reset();
+    backend.story.reset();
     backend.scenario.reset();
     const bool closed = !backend.engine || backend.engine->close();
     backend.folder.reset();
