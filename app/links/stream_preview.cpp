@@ -124,13 +124,6 @@ Row groupsOf(BytesView pattern)
     return names;
 }
 
-// Any number could be one: it is taken for a time from 2001 to 2100.
-bool looksLikeATime(const std::string& text)
-{
-    const std::optional<std::int64_t> ms = parseEventTime(text);
-    return ms && (!parseNumber(text) || (*ms >= 978'307'200'000 && *ms < 4'102'444'800'000));
-}
-
 std::string timeFieldOf(const ui::StreamPreview& preview)
 {
     std::string found;  // a broker's timestamp gives way to a time in the message
@@ -243,6 +236,12 @@ std::optional<Row> guessCsv(const std::string& path, BytesView body, const Row& 
 }
 
 }  // namespace
+
+bool looksLikeATime(const std::string& text)
+{
+    const std::optional<std::int64_t> ms = parseEventTime(text);
+    return ms && (!parseNumber(text) || (*ms >= 978'307'200'000 && *ms < 4'102'444'800'000));
+}
 
 Result<ui::StreamPreview> previewStream(const std::string& path, const ui::FileForm& form)
 {

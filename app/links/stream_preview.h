@@ -12,4 +12,7 @@ Result<ui::StreamPreview> previewStream(const std::string& path, const ui::FileF
 // The same for whole rows that another kind of source has delivered.
 Result<ui::StreamPreview> previewSample(const Bytes& rows, const ui::FileForm& form);
 
+// A number counts if it is a Unix time from 2001 to 2100.
+bool looksLikeATime(const std::string& text);
+
 }  // namespace foreshard

@@ -130,7 +130,7 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
 
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
                              const std::string& folder, bool keepsEventTime,
-                             const sql::Plan* stored)
+                             const sql::Plan* stored, const TablePermit& permit)
 {
     sql::CompileOptions compile{.origin = origin, .keepsEventTime = keepsEventTime};
     compile.checkTable = [&folder](const sql::Options& written, sql::TableUse use) -> Status {
@@ -140,17 +140,19 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
     InferredTables inferred;
     compile.inferColumns = [&](const sql::Options& written) -> Result<sql::Fields> {
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
+        if (permit) FS_TRY_STATUS(permit(options));
         FS_TRY(inferred[options], inferTable(options));
         return inferred[options].inferred.columns;
     };
     compile.describeTable = [&](const std::string& name,
                                 const sql::Options& written) -> Result<std::string> {
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
+        if (permit) FS_TRY_STATUS(permit(options));
         return describeDatabaseTable(name, options, stored);
     };
     Result<sql::Plan> compiled = sql::compileSql(text, compile);
     if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))
-        return compileSqlJob(text, origin, folder, keepsEventTime);
+        return compileSqlJob(text, origin, folder, keepsEventTime, nullptr, permit);
     if (!compiled.ok()) return withInferenceDoubts(compiled.error(), inferred);
     sql::Plan plan = std::move(compiled).value();
     for (sql::Options* options : sql::tableOptionsOf(plan)) {

@@ -15,11 +15,14 @@ struct SqlJob {
     std::vector<std::string> notes;    // for the user, on what was inferred and detected
 };
 
+// Asked before a table is read to find its columns. An error refuses that.
+using TablePermit = std::function<Status(const sql::Options&)>;
+
 // Reads samples of the file tables. Relative paths start at `folder`, or
 // at the working directory. `keepsEventTime` and errors: see sql::compileSql().
 // While the query is that of `stored`, database tables keep the columns that they have there.
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
                              const std::string& folder = {}, bool keepsEventTime = false,
-                             const sql::Plan* stored = nullptr);
+                             const sql::Plan* stored = nullptr, const TablePermit& permit = {});
 
 }  // namespace foreshard

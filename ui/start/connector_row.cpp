@@ -130,7 +130,10 @@ void ConnectorRow::requireName(const QString& suggestion)
 void ConnectorRow::commit()
 {
     if (address() == committed_) return;
-    if (address().place != committed_.place) committed_.format.clear();
+    const QString suffix = QFileInfo(address().place).suffix().toLower();
+    if (role_ == ConnectorRole::kSource && suffix != QFileInfo(committed_.place).suffix().toLower()
+        && (suffix == u"csv" || suffix == u"json" || suffix == u"jsonl"))
+        committed_.format = suffix;
     committed_ = address();
     place_->setText(committed_.place);
     // The line keeps its height, so that no button moves during the click that left the field.

@@ -1,8 +1,13 @@
 #include "ui/start/form_parts.h"
 
 #include <QAction>
+#include <QBoxLayout>
+#include <QComboBox>
+#include <QDialog>
+#include <QDialogButtonBox>
 #include <QDir>
 #include <QStyle>
+#include <QTabWidget>
 
 namespace foreshard::ui {
 
@@ -11,6 +16,15 @@ QLineEdit* makeField(const QString& name, QWidget* parent)
     auto* field = new QLineEdit(parent);
     field->setAccessibleName(name);
     return field;
+}
+
+QComboBox* makeOptions(const QString& name, const QStringList& items, QWidget* parent)
+{
+    auto* box = new QComboBox(parent);
+    box->setAccessibleName(name);
+    box->setSizeAdjustPolicy(QComboBox::AdjustToContents);
+    box->addItems(items);
+    return box;
 }
 
 QPushButton* makeFormButton(const QString& text, QWidget* parent)
@@ -32,6 +46,30 @@ QPushButton* makeActionButton(QAction* action, QWidget* parent)
     QObject::connect(action, &QAction::changed, button, follow);
     QObject::connect(button, &QPushButton::clicked, action, &QAction::trigger);
     return button;
+}
+
+QPushButton* addDialogButtons(QDialog& dialog, const QString& verb, std::function<void()> submit)
+{
+    auto* buttons = new QDialogButtonBox(&dialog);
+    buttons->addButton(QObject::tr("Cancel"), QDialogButtonBox::RejectRole)->setAutoDefault(false);
+    QPushButton* primary = buttons->addButton(verb, QDialogButtonBox::AcceptRole);
+    primary->setProperty("role", QStringLiteral("primary"));
+    primary->setDefault(true);
+    QObject::connect(buttons, &QDialogButtonBox::accepted, &dialog, std::move(submit));
+    QObject::connect(buttons, &QDialogButtonBox::rejected, &dialog, &QDialog::reject);
+    dialog.layout()->addWidget(buttons);
+    return primary;
+}
+
+void setCornerWidgets(QTabWidget& tabs, const QWidgetList& widgets)
+{
+    auto* row = new QHBoxLayout(new QWidget(&tabs));
+    row->setContentsMargins(0, 0, 0, 2);
+    for (QWidget* widget : widgets)
+        row->addWidget(widget);
+    tabs.setCornerWidget(row->parentWidget());
+    // The corner is only as high as the tabs.
+    tabs.setStyleSheet(QStringLiteral("QTabBar::tab { padding: 8px 12px; }"));
 }
 
 QLabel* makeNote(const QString& name, QWidget* parent)

@@ -50,14 +50,6 @@ AtEnd atEndOf(const JobDraft& job)
     return job.untilEnd ? kFinishes : job.follow ? kFollows : kWaits;
 }
 
-QComboBox* makeOptions(const QString& name, const QStringList& items, QWidget* parent)
-{
-    auto* box = new QComboBox(parent);
-    box->setAccessibleName(name);
-    box->addItems(items);
-    return box;
-}
-
 // Parts of the form are rebuilt for each source, which would put them last.
 void collectTabStops(const QLayout& layout, QWidgetList& stops)
 {

@@ -72,6 +72,21 @@ void SqlEditor::goToError()
     setFocus();
 }
 
+void SqlEditor::replaceText(const QString& text)
+{
+    const QString old = sql();
+    const auto [oldFirst, first] = std::mismatch(old.begin(), old.end(), text.begin(), text.end());
+    const auto [oldLast, last] = std::mismatch(old.rbegin(), std::reverse_iterator(oldFirst),
+                                               text.rbegin(), std::reverse_iterator(first));
+    QTextCursor place(document());
+    place.setPosition(static_cast<int>(oldFirst - old.begin()));
+    place.setPosition(static_cast<int>(oldLast.base() - old.begin()), QTextCursor::KeepAnchor);
+    place.beginEditBlock();
+    place.insertText(QString(first, last.base() - first));
+    place.endEditBlock();
+    setTextCursor(place);
+}
+
 // Enter accepts only a word that was chosen with the arrows, so that it can still end a line.
 bool SqlEditor::handleCompletionKey(const QKeyEvent& event)
 {
@@ -88,12 +103,25 @@ bool SqlEditor::handleCompletionKey(const QKeyEvent& event)
     return true;
 }
 
+// F1 would otherwise go to the window's Help menu.
+bool SqlEditor::event(QEvent* event)
+{
+    if (event->type() != QEvent::ShortcutOverride
+        || static_cast<QKeyEvent*>(event)->key() != Qt::Key_F1)
+        return QPlainTextEdit::event(event);
+    event->accept();
+    return true;
+}
+
 void SqlEditor::keyPressEvent(QKeyEvent* event)
 {
-    // Esc must not reach the dialog, which would discard the statements.
-    if (handleCompletionKey(*event) || event->key() == Qt::Key_Escape) return event->accept();
+    if (isReadOnly()) return QPlainTextEdit::keyPressEvent(event);
+    if (handleCompletionKey(*event)) return event->accept();
+    const bool enter = event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter;
+    if (enter && event->modifiers().testFlag(Qt::ControlModifier)) return Q_EMIT runRequested();
+    if (event->key() == Qt::Key_F1) return Q_EMIT referenceRequested();
     if (event->keyCombination() == (Qt::CTRL | Qt::Key_Space)) return offerCompletions(true);
-    if (event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter) {
+    if (enter) {
         const QString line = textCursor().block().text().left(textCursor().positionInBlock());
         const auto* const end =
             std::find_if(line.begin(), line.end(), [](QChar c) { return !c.isSpace(); });

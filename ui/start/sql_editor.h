@@ -25,8 +25,15 @@ public:
     // Both count from 1. Line 0 removes the mark.
     void markError(int line, int column);
     void goToError();
+    // Changes only the part that differs, as one step for Undo, and puts the cursor after it.
+    void replaceText(const QString& text);
+
+Q_SIGNALS:
+    void runRequested();        // Ctrl+Enter
+    void referenceRequested();  // F1
 
 protected:
+    bool event(QEvent* event) override;
     void keyPressEvent(QKeyEvent* event) override;
     bool focusNextPrevChild(bool next) override;
     void resizeEvent(QResizeEvent* event) override;

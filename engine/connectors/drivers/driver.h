@@ -2,6 +2,7 @@
 // ConnectorDriver is the part of a connector that needs client libraries, real files or a clock.
 // Code outside this folder calls it through sources.h, sinks.h and secrets.h, which state the
 // contract of each function. Pure code and the simulator use only the Connector descriptor.
+#include "engine/connectors/drivers/catalogs.h"
 #include "engine/connectors/drivers/secrets.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
@@ -52,6 +53,7 @@ struct ConnectorDriver {
     SinkFunctions sink = {};
     // For a connector that declares secrets.
     Result<std::string> (*storeSecrets)(const std::string& uri, const StoreSecret& store) = nullptr;
+    CatalogFunctions catalog = {};
 };
 
 const ConnectorDriver& driverOf(const Connector& connector);

@@ -31,6 +31,7 @@ ConnectorDriver kafkaDriver()
         return openBrokerReplay(uri, request, std::move(traces), {makeKafkaFeed});
     };
     driver.sink.makeStore = makeKafkaStore;
+    driver.catalog = kafkaCatalog();
     return driver;
 }
 

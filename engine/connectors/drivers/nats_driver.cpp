@@ -28,6 +28,7 @@ ConnectorDriver natsDriver()
         return openBrokerReplay(uri, request, std::move(traces), {makeNatsFeed});
     };
     driver.sink.makeStore = makeNatsStore;
+    driver.catalog = natsCatalog();
     return driver;
 }
 

@@ -105,6 +105,7 @@ ConnectorDriver postgresDriver()
     driver.sink.test = testStore;
     driver.sink.resolve = resolvePostgres;
     driver.sink.makeStore = makePostgresStore;
+    driver.catalog = postgresCatalog();
     driver.storeSecrets = storePostgresSecrets;
     return driver;
 }

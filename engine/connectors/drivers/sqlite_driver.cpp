@@ -36,6 +36,7 @@ ConnectorDriver sqliteDriver()
 {
     ConnectorDriver driver;
     driver.sink.test = testSqlite;
+    driver.catalog = sqliteCatalog();
     driver.sink.makeReadOnlyStore = readOnlySqlite;
     driver.sink.resolve = [](const SinkUri& uri) -> Result<std::string> {
         FS_TRY(const std::string table, resolveTable(uri, sqliteTableOf(uri)));

@@ -92,14 +92,23 @@ std::string sqlQuoted(BytesView text, char quote)
     return out + quote;
 }
 
+std::vector<std::string> DatabaseTable::elements() const
+{
+    std::vector<std::string> list;
+    list.reserve(columns.size() + 1);
+    for (const TableColumn& column : columns)
+        list.push_back(sqlQuoted(column.name, '"') + ' ' + sqlTypeOf(column));
+    const std::string key = keyListOf(*this);
+    if (!key.empty()) list.push_back("PRIMARY KEY (" + key + ')');
+    return list;
+}
+
 std::string DatabaseTable::definition() const
 {
     std::string list;
-    for (const TableColumn& column : columns)
-        list.append(list.empty() ? "" : ", ").append(sqlQuoted(column.name, '"')).append(" ") +=
-            sqlTypeOf(column);
-    const std::string key = keyListOf(*this);
-    return key.empty() ? list : list + ", PRIMARY KEY (" + key + ')';
+    for (const std::string& element : elements())
+        list.append(list.empty() ? "" : ", ") += element;
+    return list;
 }
 
 Status DatabaseTable::use(const TableUse& wanted)

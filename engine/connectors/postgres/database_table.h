@@ -27,7 +27,8 @@ struct TableColumn {
 
 struct DatabaseTable {
     // The columns and the key, as in Foreshard's CREATE TABLE.
-    std::string definition() const;
+    std::vector<std::string> elements() const;
+    std::string definition() const;  // the same as one list
     // Marks the used columns. kInvalid: the changes that the server sends would not suffice.
     Status use(const TableUse& wanted);
     // Whether rows in this form have the used columns and the replica identity.

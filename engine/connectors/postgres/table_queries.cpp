@@ -79,7 +79,40 @@ Status addPartitions(Session& session, const std::string& identity, DatabaseTabl
     return {};
 }
 
+Status addTableColumns(Session& session, DatabaseTable& table)
+{
+    FS_TRY(const auto columns, askAbout(session, table, kColumnsQuery));
+    for (const Session::Row& row : columns)
+        table.columns.push_back({row.at(0), oidOfText(row.at(1)), row.at(2),
+                                 wholeInteger(row.at(3)).value_or(-1), row.at(4), row.at(5) == "t",
+                                 row.at(6) == "t", row.at(7) == "t"});
+    return {};
+}
+
 }  // namespace
+
+Result<std::vector<std::string>> listTables(Session& session)
+{
+    FS_TRY(const auto rows, session.rows(R"(
+        SELECT oid::regclass FROM pg_class
+        WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND NOT relispartition
+            AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'
+            AND has_table_privilege(oid, 'SELECT, INSERT'))"));
+    std::vector<std::string> names;
+    names.reserve(rows.size());
+    for (const Session::Row& row : rows)
+        names.push_back(row.at(0));
+    return names;
+}
+
+Result<DatabaseTable> describeColumns(Session& session, const std::string& name)
+{
+    FS_TRY(const std::string oid,
+           session.value("SELECT " + sqlQuoted(name, '\'') + "::regclass::oid"));
+    DatabaseTable table{oidOfText(oid), name};
+    FS_TRY_STATUS(addTableColumns(session, table));
+    return table;
+}
 
 Result<DatabaseTable> describeTable(Session& session, const std::string& name,
                                     const std::string& publication)
@@ -100,11 +133,7 @@ Result<DatabaseTable> describeTable(Session& session, const std::string& name,
     const Session::Row& own = found.front();
     if (own.at(5) != "t") return unloggedTable(own[1]);
     DatabaseTable table{oidOfText(own[0]), own[1], own[2] == "p", own[3] == "f", own[4]};
-    FS_TRY(const auto columns, askAbout(session, table, kColumnsQuery));
-    for (const Session::Row& row : columns)
-        table.columns.push_back({row.at(0), oidOfText(row.at(1)), row.at(2),
-                                 wholeInteger(row.at(3)).value_or(-1), row.at(4), row.at(5) == "t",
-                                 row.at(6) == "t", row.at(7) == "t"});
+    FS_TRY_STATUS(addTableColumns(session, table));
     if (!table.hasFullIdentity && std::ranges::none_of(table.columns, &TableColumn::isKey))
         return withoutIdentity(table.name);
     if (table.isPartitioned) FS_TRY_STATUS(addPartitions(session, own[3], table));

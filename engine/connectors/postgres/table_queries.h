@@ -5,6 +5,11 @@
 
 namespace foreshard::cdc {
 
+// The tables and views that the user may read or write, as SQL names.
+Result<std::vector<std::string>> listTables(Session& session);
+// Only the columns, also of a view or of a table whose changes cannot be read.
+Result<DatabaseTable> describeColumns(Session& session, const std::string& name);
+
 // Takes no lock. kInvalid: there is no such table, or its changes cannot be published.
 Result<DatabaseTable> describeTable(Session& session, const std::string& name,
                                     const std::string& publication = {});

@@ -52,7 +52,7 @@ struct LocalShard {
 
 class LocalPipeline final : public LocalRun {
 public:
-    LocalPipeline(std::unique_ptr<CompiledPlan> pipeline, const LocalOptions& options)
+    LocalPipeline(std::shared_ptr<CompiledPlan> pipeline, const LocalOptions& options)
         : pipeline_(std::move(pipeline)), plan_(pipeline_->plan()), options_(options)
     {
     }
@@ -87,9 +87,34 @@ public:
 
     Status finish() override
     {
+        streamTimeMs_ = std::max(streamTimeMs_, latestMs_);
         if (streamTimeMs_ != kNoTime) streamTimeMs_ += plan_.reachMs;
         arrivalMs_ += plan_.reachMs;
         return feed({}, wallMs_);
+    }
+
+    Result<std::unique_ptr<LocalRun>> copy(const OpenLookup& open) override
+    {
+        FS_CHECK(!options_.restores);
+        auto other = std::make_unique<LocalPipeline>(pipeline_, options_);
+        FS_TRY_STATUS(other->prepare(open));
+        for (std::size_t i = 0; i < shards_.size(); ++i) {
+            FS_TRY_STATUS(other->shards_[i].state->load(shards_[i].state->packFull()));
+            other->shards_[i].watermarkMs = shards_[i].watermarkMs;
+        }
+        other->streamTimeMs_ = streamTimeMs_;
+        other->latestMs_ = latestMs_;
+        other->arrivalMs_ = arrivalMs_;
+        other->wallMs_ = wallMs_;
+        other->lastOrigin_ = lastOrigin_;
+        other->ofInputs_ = ofInputs_;
+        return {std::move(other)};
+    }
+
+    void forgetChanges() override
+    {
+        for (std::size_t i = 0; i < shards_.size(); ++i)
+            shards_[i].out = {RowBatch(plan_.stages[i / options_.partitions].columns)};
     }
 
     const RowBatch& changes(std::size_t output) const override
@@ -164,7 +189,10 @@ private:
             FS_TRY(const Column times, timesOf(plan_.sources[i], tables[i]));
             for (std::size_t row = 0; row < tables[i].size(); ++row) {
                 auto& ms = byOrigin.try_emplace(tables[i].origins[row], kNoTime).first->second;
-                if (!times.cells.empty()) ms = std::max(ms, times.millisAt(row));
+                if (times.cells.empty()) continue;
+                const std::int64_t ownMs = times.millisAt(row);
+                latestMs_ = std::max(latestMs_, ownMs);
+                ms = std::max(ms, options_.hasStreamTimes ? tables[i].watermarks[row] : ownMs);
             }
         }
         firstOrigin_ = byOrigin.empty() ? lastOrigin_ : byOrigin.begin()->first;
@@ -252,12 +280,13 @@ private:
         return options_.restores ? shard.restore() : Status{};
     }
 
-    std::unique_ptr<CompiledPlan> pipeline_;
+    std::shared_ptr<CompiledPlan> pipeline_;
     const Plan& plan_;
     LocalOptions options_;
     std::vector<LocalShard> shards_;  // by stage, then by partition
     std::size_t reader_ = 0;
     std::int64_t streamTimeMs_ = kNoTime;
+    std::int64_t latestMs_ = kNoTime;
     std::int64_t arrivalMs_ = 0;
     std::int64_t wallMs_ = 0;
     std::uint64_t firstOrigin_ = 0;  // of the current block

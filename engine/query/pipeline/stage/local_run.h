@@ -11,6 +11,8 @@ struct LocalOptions {
     std::uint32_t timersPerFrame = UINT32_MAX;
     std::size_t frameOutputBytes = SIZE_MAX;
     std::size_t partitions = 1;  // more need a plan with shuffles
+    // The rows' watermarks have the stream times of their source, which waits for slow partitions.
+    bool hasStreamTimes = false;
 };
 
 class LocalRun {
@@ -26,6 +28,9 @@ public:
     virtual void choosePartition(std::size_t partition) = 0;
     // Closes all windows.
     virtual Status finish() = 0;
+    // A run with the same state and no changes, which can be finished while this one continues.
+    virtual Result<std::unique_ptr<LocalRun>> copy(const OpenLookup& open) = 0;
+    virtual void forgetChanges() = 0;
     // All changes of an output so far, and the rows that remain of them.
     virtual const RowBatch& changes(std::size_t output) const = 0;
     virtual RowBatch rows(std::size_t output) const = 0;

@@ -1,0 +1,7 @@
+if(TARGET fs_scripted_link)
+    fs_add_test(tst_workbench SOURCES tst_workbench.cpp TIMEOUT 600
+        DEPENDS fs_app_console_workbench fs_ui fs_engine_broker fs_engine_sink_real PkgConfig::NATS)
+    fs_add_test(tst_sql_service SOURCES tst_sql_service.cpp TIMEOUT 600
+        DEPENDS fs_app_console_workbench fs_ui fs_engine_broker fs_engine_sink_real PkgConfig::NATS
+            PkgConfig::RDKAFKA)
+endif()
