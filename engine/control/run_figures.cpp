@@ -31,6 +31,11 @@ std::uint64_t RunFigures::mostApplied(ShardId shard) const
 
 void RunFigures::sample(Instant now, std::uint64_t bytesRead)
 {
+    // The first report includes all that was read before this control started.
+    if (!rates_.empty() && rates_.back().bytes == 0) {
+        for (Rate& earlier : rates_)
+            earlier.bytes = bytesRead;
+    }
     rates_.push_back({now, recent_, bytesRead});
     while (rates_.size() > 2 && now - rates_[1].at >= kRateWindow)
         rates_.pop_front();

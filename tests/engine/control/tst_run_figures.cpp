@@ -18,19 +18,29 @@ private Q_SLOTS:
     void rate_whenARestoredShardCountsAgain_neitherFallsBelowZeroNorJumps();
     void rate_whenAShardIsReplayedAtTheStart_countsForTheRunAlone();
     void rate_whenNothingComes_fallsToZeroAfterASecond();
+    void byteRate_ofAResumedSource_omitsWhatWasReadBefore();
     void mostApplied_whenAShardIsRestored_doesNotFall();
 };
 
 void RunFiguresTest::rate_ofAFreshShard_countsFromItsFirstRecord()
 {
     RunFigures figures;
-    figures.sample(Instant{0}, 0);
+    figures.sample(Instant{0}, 1000);
     figures.begin(kShard, 0, 0);
     figures.applied(kShard, 500);
-    figures.sample(Instant{} + 500ms, 5000);
+    figures.sample(Instant{} + 500ms, 6000);
     QCOMPARE(figures.recordsPerSecond(), 1000.0);
     QCOMPARE(figures.bytesPerSecond(), 10'000.0);
     QCOMPARE(figures.recordsOfRun(), std::uint64_t{500});
+}
+
+void RunFiguresTest::byteRate_ofAResumedSource_omitsWhatWasReadBefore()
+{
+    RunFigures figures;
+    figures.sample(Instant{0}, 0);
+    figures.sample(Instant{} + 100ms, 69'500'000);
+    figures.sample(Instant{} + 1s, 69'590'000);
+    QCOMPARE(figures.bytesPerSecond(), 90'000.0);
 }
 
 void RunFiguresTest::rate_whenARestoredShardCountsAgain_neitherFallsBelowZeroNorJumps()
