@@ -16,7 +16,8 @@ set(FORESHARD_ENGINE_FOLDERS
         forecast/predict/capacity forecast/predict/torch forecast/predict/training
     dataflow/delivery dataflow/edge dataflow/node dataflow/sharding dataflow/shuffle
     control
-    cluster/etcd cluster/membership cluster/nodes cluster/overview cluster/partition/capacity
+    cluster/etcd cluster/history
+    cluster/membership cluster/nodes cluster/overview cluster/partition/capacity
         cluster/partition/coordinator cluster/partition/cuts cluster/partition/log
         cluster/partition/producers cluster/partition/repair cluster/partition/savepoint
         cluster/replica

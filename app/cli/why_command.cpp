@@ -62,7 +62,17 @@ int whyShard(const WhyFlags& flags, const PastMoment& past, std::uint32_t partit
     return printOut(jsonOf(*answer));
 }
 
-// A control machine has the cluster's history. A shard's is on the machine that ran its partition.
+// The time of the sample from which the history in `data` would answer; 0 if it has none.
+WallMillis answeredAt(const std::string& data, const WhyFlags& flags, ShardId shard)
+{
+    const Result<PastMoment> past = openPast(data, flags.at, data == flags.data);
+    if (!past.ok()) return 0;
+    const auto answer = lookAt(
+        [&past](const HistoryQuery& query) { return past->history->read(query); }, shard, past->at);
+    return answer.ok() ? answer->sample->event.wallMs : 0;
+}
+
+// A control machine has the cluster's history. A worker's has more detail, but ends with a move.
 int whyOnMachine(const WhyFlags& flags, const Membership& machine)
 {
     const std::uint32_t partition = flags.shard / kNumbersPerPartition;
@@ -71,17 +81,26 @@ int whyOnMachine(const WhyFlags& flags, const Membership& machine)
                                  "no autoscaling history in " + flags.data
                                      + ": the machine does not have the role control: use the "
                                        "directory of one that has"});
-    const std::string data =
-        flags.capacity ? flags.data : partitionFolder(flags.data, machine.roster, partition);
+    constexpr WallMillis kSampleGapMs = 2000;
+    const std::string folder = partitionFolder(flags.data, machine.roster, partition);
+    const bool ofCluster =
+        flags.capacity
+        || answeredAt(flags.data, flags, {flags.shard})
+               > answeredAt(folder, flags, {flags.shard % kNumbersPerPartition}) + kSampleGapMs;
+    const std::string data = ofCluster ? flags.data : folder;
     if (std::error_code unknown; !std::filesystem::exists(data, unknown))
         return reportError(Error{Errc::kNotFound,
                                  "no data for " + nameOf(ShardId{flags.shard}) + ": partition "
                                      + std::to_string(partition)
                                      + " does not run on this machine: `foreshard ctl partitions` "
                                        "names its machine"});
-    const Result<PastMoment> past = openPast(data, flags.at, flags.capacity);
+    const Result<PastMoment> past = openPast(data, flags.at, ofCluster);
     if (!past.ok()) return reportError(past.error());
-    return flags.capacity ? whyCapacity(flags, *past, false) : whyShard(flags, *past, partition);
+    if (flags.capacity) return whyCapacity(flags, *past, false);
+    if (!machine.self.is(MachineRole::kControl))
+        say("this machine knows only the time in which it ran the partition: a control machine has "
+            "the whole history");
+    return whyShard(flags, *past, ofCluster ? 0 : partition);
 }
 
 int why(const WhyFlags& flags)

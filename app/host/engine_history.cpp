@@ -29,7 +29,10 @@ std::unique_ptr<EngineHistory> EngineHistory::open(Options options,
     if (const Status status = self.reader_->start(self.readStrand_); !status.ok() && control.log)
         control.log(LogLevel::kError, "history: not served: " + status.error().message);
     self.writer_ = std::make_unique<HistoryDriver>(self.writeStrand_, std::move(history));
-    control.onHistory = [&self](HistoryEntry entry) { self.writer_->record(std::move(entry)); };
+    control.onHistory = [&self, other = std::move(control.onHistory)](HistoryEntry entry) {
+        if (other) other(entry);
+        self.writer_->record(std::move(entry));
+    };
     return made;
 }
 

@@ -1,6 +1,6 @@
 fs_add_module(app_partition
     SOURCES blocking_calls.cpp broker_watch.cpp predecessor.cpp server_trials.cpp settings_change.cpp
-        detail_service.cpp history_mirror.cpp view_service.cpp
+        detail_service.cpp machine_history.cpp view_service.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
         worker_losses.cpp worker_node.cpp worker_restore.cpp
@@ -8,4 +8,4 @@ fs_add_module(app_partition
     DEPENDS fs_app_forecast fs_app_pgwire
         fs_app_partition_connectors fs_app_conversion fs_engine_generation
         fs_app_machine fs_engine_broker_logs fs_engine_partition_coordinator
-        fs_engine_cluster_overview fs_partition_log fs_partition_repair fs_partition_savepoint fs_engine_partition_shuffle)
+        fs_engine_cluster_history fs_engine_cluster_overview fs_partition_log fs_partition_repair fs_partition_savepoint fs_engine_partition_shuffle)

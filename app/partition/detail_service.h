@@ -1,5 +1,6 @@
 #pragma once
-// Answers the coordinator's requests for the details of a partition (partition_details.h).
+// Answers the coordinator's requests for the details of a partition (partition_details.h), and
+// feeds the cluster's history (history_feed.h).
 #include "app/partition/worker_service.h"
 
 namespace foreshard {

@@ -1,14 +1,13 @@
 #include "app/partition/partitioned_host.h"
 
 #include "app/forecast/machine_forecasts.h"
-#include "app/host/history_file.h"
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
 #include "app/machine/leader_admin.h"
 #include "app/monitor/metrics_page.h"
 #include "app/partition/connectors/producer_relay.h"
 #include "app/partition/folder_cleaner.h"
-#include "app/partition/history_mirror.h"
+#include "app/partition/machine_history.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/predecessor.h"
 #include "app/partition/undivided/edge_folder.h"
@@ -125,14 +124,6 @@ public:
     }
 
 private:
-    struct History {
-        StrandThread strand{"fs-history"};
-        StrandThread readStrand{"fs-history-read"};
-        std::optional<HistoryDriver> writer;
-        std::optional<HistoryService> reader;
-        std::optional<HistoryMirror> mirror;
-    };
-
     Status open()
     {
         const MachineFolder& folder = options_.folder;
@@ -158,8 +149,8 @@ private:
         };
         wires_.emplace(WireSecurity{folder.keys().path, false, refused});
         env_.emplace(Env{strand_, disk_, *wires_, random_});
-        if (now_.self.is(MachineRole::kControl) && !undivided_.is)
-            FS_TRY_STATUS(openHistory(words.historyBytes));
+        if (now_.self.is(MachineRole::kControl))
+            FS_TRY_STATUS(history_.open(options_, now_.roster, *wires_, words.historyBytes));
         services_.forecasts.emplace(options_, now_.self, strand_).configure(now_.roster.settings);
         FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
@@ -212,20 +203,6 @@ private:
         if (!undivided_.is || ownsUndividedJob()) machine_->agent().restartWorkers();
     }
 
-    Status openHistory(std::uint64_t bytesMax)
-    {
-        const std::string path = DataDirectory(options_.folder.path).history();
-        if (bytesMax == 0 || !createHistoryFile(path, options_.log)) return {};
-        const auto trouble = std::bind_front(options_.log, LogLevel::kWarning);
-        const auto restarted = std::bind_front(options_.log, LogLevel::kDebug);
-        history_ = std::make_unique<History>();
-        history_->writer.emplace(
-            history_->strand,
-            HistoryDriver::Options{options_.folder.path, bytesMax, trouble, restarted, true});
-        history_->strand.post([this] { history_->writer->start(); });
-        return history_->reader.emplace(*wires_, path).start(history_->readStrand);
-    }
-
     Status startMachine(const RunWords& words)
     {
         PartitionMachine::Options machine{now_.self, now_.roster, programVersion(),
@@ -241,9 +218,6 @@ private:
         };
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
-        if (history_)
-            machine.onHistory = std::bind_front(&HistoryMirror::record,
-                                                &history_->mirror.emplace(*history_->writer));
         if (undivided_.is)
             addUndivided(machine);
         else
@@ -255,8 +229,9 @@ private:
         machine.services.emplace_back([](const CoordinatorPort& port) {
             return std::make_unique<GenerationCoordinator>(port);
         });
+        history_.addTo(machine);
         machine_.emplace(*env_, std::move(machine), workers_);
-        if (history_) history_->mirror->connect(machine_->services(), strand_);
+        history_.connect(machine_->services());
         services_.forecasts->listen(machine_->services());
         repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
         repairs_->driver.start();
@@ -299,7 +274,7 @@ private:
         } else if (options_.metrics != nullptr) {
             options_.metrics->publish("# The leader reports the cluster's metrics.\n");
         }
-        if (history_ && snapshot) history_->mirror->sample(std::move(*snapshot));
+        if (keeper_ != nullptr) history_.tick(machine_->door().roster(), *keeper_, leads_);
     }
 
     // Starts `work` on the strand and returns what it reports; nothing after `timeout`.
@@ -364,7 +339,7 @@ private:
     RosterFollower follower_;
     StrandThread strand_{"fs-machine"};
     std::optional<Env> env_;
-    std::unique_ptr<History> history_;
+    MachineHistory history_;
     WorkerProcesses workers_{options_, strand_, follower_};
     std::optional<PartitionMachine> machine_;
     std::unique_ptr<Repairs> repairs_;

@@ -11,6 +11,23 @@
 
 namespace foreshard {
 
+nlohmann::ordered_json milestonesJson(const ClusterSnapshot& snapshot)
+{
+    auto all = nlohmann::ordered_json::array();
+    for (const Milestone& one : snapshot.milestones) {
+        all.push_back({{"kind", nameOf(one.kind)},
+                       {"wall_ms", one.wallMs},
+                       {"detected_ms", one.detectedMs},
+                       {"ended_ms", one.endedMs},
+                       {"machine", one.machine},
+                       {"partitions", one.partitions},
+                       {"targets", one.targets},
+                       {"detail", one.detail},
+                       {"version", one.version}});
+    }
+    return all;
+}
+
 nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot)
 {
     auto all = nlohmann::ordered_json::array();

@@ -7,6 +7,7 @@
 namespace foreshard {
 
 nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot);
+nlohmann::ordered_json milestonesJson(const ClusterSnapshot& snapshot);
 // A table, followed by each partition's problem; escaped.
 std::string partitionLines(const ClusterSnapshot& snapshot);
 // The summary, the machines and the partitions.

@@ -264,6 +264,7 @@ Json fullJson(const ClusterSnapshot& s)
         json["nodes"].push_back(nodeJson(node));
     json["machines"] = machinesJson(s);
     json["partitions"] = partitionsJson(s);
+    if (!s.machines.empty()) json["milestones"] = milestonesJson(s);
     json["protocol"] = protocolMeant(s.protocol);
     json["raft"] = raftJson(s.raft);
     json["plans"] = plansJson(s);

@@ -9,6 +9,7 @@ std::vector<FuzzTarget> allTargets()
          {textTargets(), storeTargets(), messageTargets(), stageTargets(), pgwireTargets()})
         all.insert(all.end(), more.begin(), more.end());
     all.push_back(pgoutputTarget());
+    all.push_back(historyTarget());
     return all;
 }
 

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/cluster/partition/coordinator/coordinator_view.h"
+#include "engine/common/model/scaling/failover_times.h"
 
 #include <algorithm>
 
@@ -9,9 +10,6 @@ namespace foreshard {
 namespace {
 
 constexpr std::int64_t kDetectionMs = CoordinatorView::kLostAfter / 1ms;
-constexpr std::int64_t kElectionMs = 900;  // the detection starts again with the new leader
-constexpr std::int64_t kWorkerStartMs = 400;
-constexpr std::uint64_t kFetchedBytesPerMs = 40'000;
 
 // The time that one processor needs to resume the partition on a machine without its state.
 std::int64_t resumeMs(const PartitionSnapshot& row)
@@ -29,13 +27,21 @@ void estimateMachineLoss(ClusterSnapshot& status)
         workMs[row.owner] += resumeMs(row);
     const std::int64_t survivors = std::max<std::int64_t>(
         1, std::ranges::count(status.nodes, NodeState::kUp, &NodeSnapshot::state) - 1);
-    std::vector<std::int64_t> homes;  // the owners' nodes
     for (PartitionSnapshot& row : status.partitions) {
         const auto owner = std::ranges::find(status.machines, row.owner, &MachineSnapshot::name);
         const bool isKnown = owner != status.machines.end();
-        homes.push_back(isKnown ? owner->node : -1);
-        row.recoveryEstimateMs = kDetectionMs + (isKnown && owner->leads ? kElectionMs : 0)
+        row.recoveryEstimateMs = kDetectionMs + (isKnown && owner->leads ? kLeaderElectionMs : 0)
                                  + std::max(resumeMs(row), workMs[row.owner] / survivors);
+    }
+    estimateShardLoss(status);
+}
+
+void estimateShardLoss(ClusterSnapshot& status)
+{
+    std::vector<std::int64_t> homes;  // the owners' nodes
+    for (const PartitionSnapshot& row : status.partitions) {
+        const auto owner = std::ranges::find(status.machines, row.owner, &MachineSnapshot::name);
+        homes.push_back(owner != status.machines.end() ? owner->node : -1);
     }
     for (ShardSnapshot& shard : status.shards) {
         const std::size_t partition = shard.id.value / kNumbersPerPartition;

@@ -64,6 +64,17 @@ ClusterSnapshot detailsOf(ClusterSnapshot engine, std::uint32_t partition, std::
     details.moves = newestRows(std::move(engine.moves), kChangesListed, partitions);
     details.plans = newestRows(std::move(engine.plans), kChangesListed, partitions);
     details.proposals = newestRows(std::move(engine.proposals), kChangesListed, partitions);
+    details.drills = newestRows(std::move(engine.drills), kChangesListed, partitions);
+    details.savepoints = std::move(engine.savepoints);
+    details.listsRestorable = engine.listsRestorable;
+    details.movePauseMs = engine.movePauseMs;
+    for (SavepointSnapshot& savepoint : details.savepoints)
+        savepoint.checkpoint.shard = shardInCluster(partition, savepoint.checkpoint.shard);
+    for (DrillSnapshot& drill : details.drills) {
+        drill.partitions = 1;
+        if (drill.kind == DrillKind::kLoseCheckpoint)
+            drill.target = shardInCluster(partition, ShardId{drill.target}).value;
+    }
     for (ShardSnapshot& shard : details.shards) {
         shard.id = shardInCluster(partition, shard.id);
         if (shard.hasCheckpoint) shard.lastCheckpoint.shard = shard.id;
@@ -97,11 +108,16 @@ void addDetails(ClusterSnapshot& status, const std::vector<const ClusterSnapshot
         append(status.moves, one->moves);
         append(status.plans, one->plans);
         append(status.proposals, one->proposals);
+        append(status.drills, one->drills);
+        append(status.savepoints, one->savepoints);
+        status.listsRestorable = status.listsRestorable || one->listsRestorable;
+        status.movePauseMs = std::max(status.movePauseMs, one->movePauseMs);
     }
     if (!details.empty()) status.policy = details.front()->policy;
     std::ranges::stable_sort(status.checkpoints, {}, &CheckpointInfo::wallMs);
     std::ranges::stable_sort(status.moves, {}, &MoveSnapshot::startedWallMs);
     std::ranges::stable_sort(status.plans, {}, &PlanSnapshot::wallMs);
+    std::ranges::stable_sort(status.savepoints, {}, &SavepointSnapshot::createdMs);
     // Clients expect an open proposal at the end.
     std::ranges::stable_sort(status.proposals, {}, [](const ProposalSnapshot& one) {
         return std::pair(one.state == ProposalState::kOpen, one.wallMs);

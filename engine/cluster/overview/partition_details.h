@@ -1,6 +1,7 @@
 #pragma once
 // The details of a partition are the lists that its summary omits: shards, checkpoints, moves,
-// plans and proposals. They travel as a snapshot, and only while a client wants them. Pure.
+// plans, proposals, drills and savepoints. They travel as a snapshot, and only while a client wants
+// them. Pure.
 #include "engine/common/model/snapshot.h"
 
 namespace foreshard {

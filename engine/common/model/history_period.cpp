@@ -1,6 +1,7 @@
 #include "engine/common/model/history_period.h"
 
 #include "engine/common/model/job.h"
+#include "engine/common/model/machine_silence.h"
 
 #include <algorithm>
 #include <limits>
@@ -11,6 +12,23 @@ namespace {
 std::uint64_t recordsBehind(const ShardSnapshot& shard)
 {
     return shard.recordsIn - std::min(shard.recordsIn, shard.recordsApplied);
+}
+
+void addClusterState(const ClusterSnapshot& snapshot, ClusterSample& total)
+{
+    for (const PartitionSnapshot& row : snapshot.partitions) {
+        const auto owner = std::ranges::find(snapshot.machines, row.owner, &MachineSnapshot::name);
+        total.partitions.push_back(
+            {owner == snapshot.machines.end() ? -1 : static_cast<std::int32_t>(owner->node),
+             row.state, row.load, static_cast<float>(row.recordsPerSecond), row.lagRecords,
+             row.lagMs});
+    }
+    for (const RaftMemberSnapshot& member : snapshot.raft.members)
+        if (member.lastHeardMs > kMachineSilentAfterMs) total.silentMembers.push_back(member.id);
+    total.counters = {snapshot.source.recordsIn,       snapshot.recordsApplied,
+                      snapshot.source.recordsRejected, snapshot.sink.rows,
+                      snapshot.checkpointCount,        snapshot.checkpointBytes,
+                      snapshot.recoveriesDone,         snapshot.movesDone};
 }
 
 }  // namespace
@@ -34,7 +52,8 @@ LoadSample sampleOf(WallMillis wallMs, const ShardSnapshot& shard)
             .recordsPerSecond = static_cast<float>(shard.recordsPerSecond),
             .bytesPerSecond = static_cast<float>(shard.bytesPerSecond),
             .recoveryEstimateMs = recoveryMs,
-            .closing = shard.closing};
+            .closing = shard.closing,
+            .stage = shard.stage};
 }
 
 NodeSample sampleOf(WallMillis wallMs, const NodeSnapshot& node)
@@ -74,6 +93,7 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
     // The shards of a pipeline count rows.
     if (!total.stages.empty() || !snapshot.partitions.empty())
         total.behind = snapshot.flow.unappliedRecords;
+    addClusterState(snapshot, total);
     return total;
 }
 

@@ -29,7 +29,7 @@ HistoryDriver::HistoryDriver(Strand& strand, Options options)
 void HistoryDriver::start()
 {
     open();
-    if (store_) noteDowntime();
+    if (store_ && !options_.inCluster) noteDowntime();
     tick();
 }
 
@@ -37,18 +37,22 @@ void HistoryDriver::noteDowntime()
 {
     const Result<WallMillis> last = store_->lastWrittenMs();
     if (!last.ok()) return say(last.error());
-    const Outage outage{*last, strand_.wallNow(),
-                        options_.inCluster ? OutageKind::kNotRecorded : OutageKind::kEngineDown};
+    const Outage outage{*last, strand_.wallNow(), OutageKind::kEngineDown};
     if (outage.fromMs <= 0 || outage.fromMs >= outage.toMs) return;
     if (const Status status = store_->addOutage(outage); !status.ok()) say(status.error());
-    if (options_.inCluster || !options_.restarted) return;
+    if (!options_.restarted) return;
     options_.restarted("the engine restarted after about "
                        + downtimeText(outage.toMs - outage.fromMs) + " of downtime");
 }
 
 void HistoryDriver::noteSilence(WallMillis sampleMs)
 {
-    const WallMillis lastMs = std::exchange(lastSampleMs_, sampleMs);
+    WallMillis lastMs = std::exchange(lastSampleMs_, sampleMs);
+    // The samples of another leader may have been copied in the meantime.
+    if (options_.inCluster && sampleMs - lastMs >= Outage::kSilenceMs) {
+        if (const Result<WallMillis> stored = store_->sampleBefore(sampleMs); stored.ok())
+            lastMs = *stored;
+    }
     if (lastMs == 0 || sampleMs - lastMs < Outage::kSilenceMs) return;
     const Status status = store_->addOutage({lastMs, sampleMs, OutageKind::kNotRecorded});
     if (!status.ok()) say(status.error());
@@ -133,6 +137,7 @@ void HistoryDriver::flush()
                      + " samples were not recorded: the disk was too slow or failed";
         batch.emplace_back(std::move(event));
     }
+    if (options_.inCluster) store_->numberRowsFrom(strand_.wallNow());
     const Status status = store_->write(batch, samples_);
     if (!status.ok()) {
         say(status.error());

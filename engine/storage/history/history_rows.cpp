@@ -2,6 +2,7 @@
 
 #include "engine/common/base/overloaded.h"
 
+#include <cmath>
 #include <nlohmann/json.hpp>
 
 namespace foreshard {
@@ -174,6 +175,27 @@ Result<RecoverySnapshot> recoveryOf(const HistoryRow& row)
         take(json, "replay_ms", recovery.replayMs);
         take(json, "total_ms", recovery.totalMs);
         take(json, "records_replayed", recovery.recordsReplayed);
+    });
+}
+
+Result<IntervalChange> decisionOf(const HistoryRow& row)
+{
+    return parsed<IntervalChange>(row, [&row](const Json& json, IntervalChange& decision) {
+        const auto load = [&json](const char* key) {
+            return clampPpm(std::round(json.at(key).get<double>() * 1000));
+        };
+        decision.wallMs = row.event.wallMs;
+        decision.shard = row.event.shard.value_or(ShardId{});
+        take(json, "interval_ms", decision.intervalMs);
+        take(json, "was_ms", decision.wasMs);
+        take(json, "class", decision.loadClass);
+        take(json, "reason_code", decision.code);
+        decision.forecast = {decision.shard, load("p10"), load("p50"), load("p90")};
+        decision.actual = load("actual");
+        decision.waiting = load("backlog");
+        // The reason is stored only as the end of the text.
+        const std::string lead = eventOf(decision).text;
+        decision.reason = row.event.text.substr(row.event.text.starts_with(lead) ? lead.size() : 0);
     });
 }
 

@@ -27,7 +27,7 @@ void HistoryService::answer(const std::string& from, const Bytes& message)
     found.id = command->id;
     found.reply.ok = period.ok();
     if (period.ok()) {
-        found.reply.history = encodePeriod(*period);
+        found.reply.history = encodePeriod(*period, request->version);
     } else {
         found.reply.code = period.error().code;
         found.reply.message = period.error().message;

@@ -45,6 +45,13 @@ Status dropOldest(Sqlite& database, const std::string& table, std::int64_t rows)
                             + " ORDER BY id LIMIT " + std::to_string(rows / 10 + 1) + ")");
 }
 
+Status dropOldOutages(Sqlite& database)
+{
+    return database.execute(
+        "DELETE FROM outage WHERE id <= (SELECT id FROM outage ORDER BY id DESC LIMIT 1 OFFSET "
+        + std::to_string(kOutagesMax) + ")");
+}
+
 }  // namespace
 
 // Files that are older than these columns get them.
@@ -169,19 +176,44 @@ Result<WallMillis> HistoryStore::lastWrittenMs()
     return last;
 }
 
+Result<WallMillis> HistoryStore::sampleBefore(WallMillis at)
+{
+    return database_->number("SELECT wall_ms FROM sample_total WHERE wall_ms < "
+                             + std::to_string(at) + " ORDER BY id DESC LIMIT 1");
+}
+
 Status HistoryStore::addOutage(const Outage& outage)
 {
     FS_TRY(SqliteStatement row,
-           database_->prepare("INSERT INTO outage(from_ms,to_ms,kind) VALUES(?,?,?)"));
+           database_->prepare("INSERT INTO outage(id,from_ms,to_ms,kind) VALUES(?,?,?,?)"));
+    FS_TRY(const std::int64_t newest, newestId());
+    idFloor_ > 0 ? row.bind(newest + 1) : row.bindNull();
     row.bind(outage.fromMs).bind(outage.toMs).bind(std::string_view(nameOf(outage.kind)));
     FS_TRY_STATUS(row.run());
-    return database_->execute("DELETE FROM outage WHERE id <= last_insert_rowid() - "
-                              + std::to_string(kOutagesMax));
+    return dropOldOutages(*database_);
+}
+
+Result<HistoryPage> HistoryStore::page(HistoryIds wanted)
+{
+    FS_TRY_STATUS(checkPresent());
+    FS_TRY_STATUS(database_->execute("BEGIN"));
+    Result<HistoryPage> found = readHistoryPage(*database_, wanted);
+    FS_TRY_STATUS(database_->execute("COMMIT"));
+    return found;
+}
+
+Status HistoryStore::add(const HistoryPage& page)
+{
+    return inTransaction([&]() -> Status {
+        FS_TRY_STATUS(insertHistoryPage(*database_, page));
+        return dropOldOutages(*database_);
+    });
 }
 
 Status HistoryStore::writeAll(const std::vector<HistoryEntry>& entries,
                               const std::vector<ClusterSnapshot>& samples)
 {
+    if (idFloor_ > 0) FS_TRY_STATUS(raiseHistoryIds(*database_, idFloor_));
     for (const HistoryEntry& entry : entries)
         FS_TRY_STATUS(addEvent(eventOf(entry)));
     for (const ClusterSnapshot& sample : samples)
@@ -192,12 +224,21 @@ Status HistoryStore::writeAll(const std::vector<HistoryEntry>& entries,
 Status HistoryStore::write(const std::vector<HistoryEntry>& entries,
                            const std::vector<ClusterSnapshot>& samples)
 {
-    if (database_->hasMoved())
-        return Error{Errc::kNotFound,
-                     "the history file was deleted while in use: a new one begins"};
+    return inTransaction([&] { return writeAll(entries, samples); });
+}
+
+Status HistoryStore::checkPresent() const
+{
+    if (!database_->hasMoved()) return {};
+    return Error{Errc::kNotFound, "the history file was deleted while in use: a new one begins"};
+}
+
+Status HistoryStore::inTransaction(const std::function<Status()>& work)
+{
+    FS_TRY_STATUS(checkPresent());
     FS_TRY_STATUS(makeRoom());
     FS_TRY_STATUS(database_->execute("BEGIN IMMEDIATE"));
-    Status status = writeAll(entries, samples);
+    Status status = work();
     if (status.ok()) status = database_->execute("COMMIT");
     // Some failures have ended the transaction already; then there is nothing to take back.
     if (!status.ok()) static_cast<void>(database_->execute("ROLLBACK"));

@@ -1,6 +1,7 @@
 #pragma once
 // HistoryStore is the writing end of the history file (FORMAT.md): what happened and once-a-second
 // samples, in one SQLite database of bounded size. For one strand.
+#include "engine/storage/history/history_copy.h"
 #include "engine/storage/history/history_file.h"
 #include "engine/storage/history/history_rows.h"
 #include "engine/common/model/history_period.h"
@@ -30,6 +31,14 @@ public:
     Status addOutage(const Outage& outage);
     // The time of the newest row; 0 in a new file.
     Result<WallMillis> lastWrittenMs();
+    // The time of the last sample before `at`; 0 if there is none.
+    Result<WallMillis> sampleBefore(WallMillis at);
+
+    // Later rows get ids that other machines can copy them by; see history_copy.h.
+    void numberRowsFrom(WallMillis now) { idFloor_ = historyIdAt(now); }
+    Result<std::int64_t> newestId() { return newestHistoryId(*database_); }
+    Result<HistoryPage> page(HistoryIds wanted);
+    Status add(const HistoryPage& page);
 
 private:
     HistoryStore(std::unique_ptr<Sqlite> database, std::uint64_t bytesMax)
@@ -39,6 +48,8 @@ private:
     static Status check(Sqlite& database);
     static Status addLateColumns(Sqlite& database);
     Status prepare();
+    Status checkPresent() const;
+    Status inTransaction(const std::function<Status()>& work);
     Status writeAll(const std::vector<HistoryEntry>& entries,
                     const std::vector<ClusterSnapshot>& samples);
     Status addEvent(const HistoryEvent& event);
@@ -47,6 +58,7 @@ private:
 
     std::unique_ptr<Sqlite> database_;  // goes after the statements
     std::uint64_t bytesMax_;
+    std::int64_t idFloor_ = 0;
     std::optional<SqliteStatement> event_, checkpoint_, shard_, node_, total_;
 };
 

@@ -1,26 +1,23 @@
 #include "engine/storage/history/period_codec.h"
 
 #include "engine/common/wire/codec.h"
-#include "engine/common/wire/varint.h"
+#include "engine/common/wire/compact_codec.h"
 
 #include <algorithm>
-#include <cmath>
 
 namespace foreshard {
 namespace {
 
-constexpr std::uint64_t kPeriodVersion = 1;
-constexpr std::uint64_t kPeriodElementsMax = 500'000;
 constexpr WallMillis kPeriodTimeMaxMs = 32'503'680'000'000;  // the year 3000
 
-template <class T, class Plain>
-constexpr bool kIsA = std::is_same_v<std::remove_const_t<T>, Plain>;
+struct PeriodLayout {
+    template <class Codec, class T>
+    static void eachMember(Codec& all, T& m);
+};
 
-// Passes the members of `m` to a writer or reader, in the order of the encoding.
 template <class Codec, class T>
-void eachMember(Codec& codec, T& m)
+void PeriodLayout::eachMember(Codec& all, T& m)
 {
-    const auto all = [&codec](auto&... members) { (codec.value(members), ...); };
     if constexpr (kIsA<T, LoadSample>) {
         all(m.wallMs, m.predicted, m.p10, m.p90, m.actual, m.intervalMs, m.bufferedBytes,
             m.bufferedRecords, m.behind, m.node, m.loadClass, m.state, m.recordsPerSecond,
@@ -43,6 +40,14 @@ void eachMember(Codec& codec, T& m)
     } else if constexpr (kIsA<T, FlowSnapshot>) {
         all(m.measured, m.readPerSecond, m.writtenPerSecond, m.lagMs, m.unreadRecords,
             m.unappliedRecords, m.sourceBlocked, m.shardsBlocked);
+    } else if constexpr (kIsA<T, PartitionSample>) {
+        all(m.node, m.state, m.load, m.recordsPerSecond, m.lagRecords, m.lagMs);
+    } else if constexpr (kIsA<T, CounterSample>) {
+        all(m.recordsIn, m.recordsApplied, m.recordsRejected, m.sinkRows, m.checkpoints,
+            m.checkpointBytes, m.recoveries, m.moves);
+    } else if constexpr (kIsA<T, IntervalChange>) {
+        all(m.wallMs, m.shard, m.intervalMs, m.wasMs, m.loadClass, m.reason, m.forecast.p10,
+            m.forecast.p50, m.forecast.p90, m.actual, m.waiting, m.code);
     } else if constexpr (kIsA<T, Outage>) {
         all(m.fromMs, m.toMs, m.kind);
     } else if constexpr (kIsA<T, HistoryPeriod>) {
@@ -52,91 +57,17 @@ void eachMember(Codec& codec, T& m)
     }
 }
 
-struct PeriodWriter {
-    Bytes out;
-
-    template <class T>
-    void value(const T& one)
-    {
-        if constexpr (std::is_floating_point_v<T>)
-            appendNumber(out, one);
-        else if constexpr (std::is_scalar_v<T>)
-            appendVarint(out, static_cast<std::uint64_t>(one));
-        else
-            eachMember(*this, one);
-    }
-    template <class T>
-    void value(const std::optional<T>& one)
-    {
-        value(one.has_value());
-        if (one) value(*one);
-    }
-    template <class T>
-    void value(const std::vector<T>& all)
-    {
-        value(all.size());
-        for (const T& one : all)
-            value(one);
-    }
-    template <class Key, class T>
-    void value(const std::map<Key, T>& all)
-    {
-        value(all.size());
-        for (const auto& [key, one] : all) {
-            value(key);
-            value(one);
-        }
-    }
-};
-
-struct PeriodReader {
-    NumberReader in;
-    bool valid = true;
-    std::uint64_t elementsLeft = kPeriodElementsMax;
-
-    std::uint64_t count()
-    {
-        const std::uint64_t size = takeVarint(in);
-        valid = valid && size <= elementsLeft && size <= in.rest().size();
-        if (valid) elementsLeft -= size;
-        return valid ? size : 0;
-    }
-    template <class T>
-    void value(T& one)
-    {
-        if constexpr (std::is_floating_point_v<T>) {
-            one = in.take<T>();
-            valid = valid && std::isfinite(one);
-        } else if constexpr (std::is_scalar_v<T>) {
-            const std::uint64_t number = takeVarint(in);
-            if constexpr (std::is_enum_v<T>) valid = valid && number < kNames<T>.size();
-            one = static_cast<T>(number);
-        } else {
-            eachMember(*this, one);
-        }
-    }
-    template <class T>
-    void value(std::optional<T>& one)
-    {
-        if (takeVarint(in) != 0) value(one.emplace());
-    }
-    template <class T>
-    void value(std::vector<T>& all)
-    {
-        all.resize(count());
-        for (T& one : all)
-            value(one);
-    }
-    template <class Key, class T>
-    void value(std::map<Key, T>& all)
-    {
-        for (std::uint64_t left = count(); left > 0; --left) {
-            Key key;
-            value(key);
-            value(all[key]);
-        }
-    }
-};
+// What version 2 appends to version 1. A reader has the samples by then.
+template <class Codec, class Period>
+void eachAddition(Codec& all, Period& period)
+{
+    for (auto& sample : period.cluster)
+        all(sample.partitions, sample.silentMembers, sample.counters, sample.checkpoints);
+    for (auto& [id, samples] : period.shards)
+        for (auto& sample : samples)
+            all(sample.stage);
+    all(period.decisions);
+}
 
 template <class T>
 bool hasPlausibleTimes(const std::vector<T>& all, WallMillis T::*time = &T::wallMs)
@@ -153,11 +84,11 @@ bool isSeries(const std::vector<T>& all)
 
 }  // namespace
 
-Bytes encodePeriod(const HistoryPeriod& period)
+Bytes encodePeriod(const HistoryPeriod& period, std::uint32_t version)
 {
-    PeriodWriter writer;
-    writer.value(kPeriodVersion);
-    writer.value(period);
+    CompactWriter<PeriodLayout> writer;
+    writer(std::clamp(version, 1U, kPeriodVersion), period);
+    if (version > 1) eachAddition(writer, period);
     ClusterSnapshot lists;
     lists.events = period.events;
     lists.checkpoints = period.checkpoints;
@@ -169,15 +100,17 @@ Bytes encodePeriod(const HistoryPeriod& period)
 Result<HistoryPeriod> decodePeriod(BytesView bytes)
 {
     const Error damaged{Errc::kCorrupt, "read the history: the reply is damaged: try again"};
-    PeriodReader reader{NumberReader(bytes)};
-    if (takeVarint(reader.in) != kPeriodVersion) {
+    CompactReader<PeriodLayout> reader{NumberReader(bytes)};
+    const std::uint64_t version = takeVarint(reader.in);
+    if (version < 1 || version > kPeriodVersion) {
         return Error{
             Errc::kUnsupported,
             "read the history: the engine has another version: use a client of that version"};
     }
     HistoryPeriod period;
     reader.value(period);
-    if (!reader.valid || !reader.in.ok()) return damaged;
+    if (version > 1) eachAddition(reader, period);
+    if (!reader.ok()) return damaged;
     Result<Message> message = decode(reader.in.rest());
     auto* lists = message.ok() ? std::get_if<ClusterSnapshot>(&*message) : nullptr;
     if (lists == nullptr) return damaged;
@@ -195,6 +128,7 @@ bool isWellFormed(const HistoryPeriod& period)
     return isSeries(period.cluster) && std::ranges::all_of(period.nodes, hasSeries)
            && std::ranges::all_of(period.shards, hasSeries) && hasPlausibleTimes(period.events)
            && hasPlausibleTimes(period.checkpoints) && hasPlausibleTimes(period.recoveries)
+           && hasPlausibleTimes(period.decisions)
            && hasPlausibleTimes(period.moves, &MoveSnapshot::startedWallMs)
            && hasPlausibleTimes(period.outages, &Outage::fromMs)
            && hasPlausibleTimes(period.outages, &Outage::toMs);

@@ -1,11 +1,15 @@
 #pragma once
 // The encoding of a HistoryPeriod in a command reply; see FORMAT.md. Pure.
 #include "engine/common/base/result.h"
+#include "engine/common/model/command.h"
 #include "engine/common/model/history_period.h"
 
 namespace foreshard {
 
-Bytes encodePeriod(const HistoryPeriod& period);
+inline constexpr std::uint32_t kPeriodVersion = HistoryCommand{}.version;
+
+// `version` is the newest one that the client reads.
+Bytes encodePeriod(const HistoryPeriod& period, std::uint32_t version = kPeriodVersion);
 // kUnsupported for another version, kCorrupt for damaged bytes.
 Result<HistoryPeriod> decodePeriod(BytesView bytes);
 

@@ -48,7 +48,8 @@ Status readLists(HistoryReader& reader, const HistoryQuery& query, std::size_t c
     for (const HistoryRow& row : rows) {
         const HistoryEvent& event = row.event;
         if (event.kind == EventKind::kCheckpoint && !event.detail.empty()) continue;
-        const std::string by = event.actor.empty() ? "" : ", by " + event.actor;
+        // As in a cluster's status, so that a console recognizes the events that it has.
+        const std::string by = event.actor.empty() ? "" : ", requested by " + event.actor;
         lists.events.push_back({static_cast<std::uint64_t>(row.id), event.wallMs, event.severity,
                                 event.kind, event.text + by, event.code});
     }
@@ -72,11 +73,12 @@ std::vector<SampleMoment> momentsAround(const std::vector<SampleMoment>& all, Wa
     return chosen;
 }
 
-// How many moments fit into a reply. The highest id limits the number of shards or nodes.
+// How many moments fit into a reply.
 Result<std::size_t> momentsThatFit(Sqlite& database, const std::string& id)
 {
-    FS_TRY(const std::int64_t highest, database.number("SELECT max(" + id + ") FROM sample_" + id));
-    return kPeriodSamplesMax / (std::size_t{static_cast<std::uint32_t>(highest)} + 1);
+    FS_TRY(const std::int64_t count,
+           database.number("SELECT count(DISTINCT " + id + ") FROM sample_" + id));
+    return kPeriodSamplesMax / static_cast<std::size_t>(std::max<std::int64_t>(1, count));
 }
 
 // Earlier releases recorded no outages. Thinning widens the gaps between samples gradually, so a
@@ -167,6 +169,9 @@ Result<HistoryPeriod> readHistoryPeriod(const std::string& path, const HistoryCo
     FS_TRY_STATUS(reader->database().execute("COMMIT"));
     const HistoryQuery notable{"", request.fromMs, kPeriodRowsMax, request.toMs, {}, true};
     FS_TRY_STATUS(readLists(*reader, notable, kPeriodCheckpointsMax, period));
+    // An earlier decision may still be in force.
+    FS_TRY_STATUS(readEntries(*reader, {"decision", 0, kPeriodRowsMax, request.toMs}, decisionOf,
+                              period.decisions));
     if (isWellFormed(period)) return period;
     return Error{Errc::kCorrupt, path + " contains invalid times: the file was modified: "
 "restore it from a backup, or delete it"};

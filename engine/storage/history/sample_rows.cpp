@@ -82,7 +82,16 @@ SampleLayout layoutOf(SampleTable table)
                      {"unread_records"},
                      {"source_blocked_ppm"},
                      {"shards_blocked"},
-                     {"stages", "TEXT"}}};
+                     {"stages", "TEXT"},
+                     {"partitions", "TEXT"},
+                     {"silent_members", "TEXT"},
+                     {"records_in"},
+                     {"records_rejected"},
+                     {"sink_rows"},
+                     {"checkpoints"},
+                     {"checkpoint_bytes"},
+                     {"recoveries"},
+                     {"moves"}}};
     }
     return {};
 }
@@ -189,6 +198,48 @@ std::vector<StageSample> stagesOfJson(const std::string& text)
     return stages;
 }
 
+std::string partitionsJson(const std::vector<PartitionSample>& partitions)
+{
+    if (partitions.empty()) return {};
+    auto json = nlohmann::json::array();
+    for (const PartitionSample& one : partitions)
+        json.push_back({one.node, static_cast<int>(one.state), one.load,
+                        std::llround(one.recordsPerSecond), one.lagRecords, one.lagMs});
+    return json.dump();
+}
+
+bool isListOfIntegers(const nlohmann::json& json)
+{
+    return json.is_array() && std::all_of(json.begin(), json.end(), [](const nlohmann::json& one) {
+               return one.is_number_integer();
+           });
+}
+
+std::vector<PartitionSample> partitionsOfJson(const std::string& text)
+{
+    if (text.empty()) return {};
+    std::vector<PartitionSample> partitions;
+    const auto json = nlohmann::json::parse(text, nullptr, false);
+    if (!json.is_array()) return {};
+    for (const auto& cells : json) {
+        if (!isListOfIntegers(cells) || cells.size() < 6
+            || cells[1].get<std::size_t>() >= kNames<PartitionState>.size())
+            return {};
+        partitions.push_back({cells[0].get<std::int32_t>(), cells[1].get<PartitionState>(),
+                              cells[2].get<Ppm>(), cells[3].get<float>(),
+                              cells[4].get<std::uint64_t>(), cells[5].get<std::int64_t>()});
+    }
+    return partitions;
+}
+
+std::vector<std::uint32_t> membersOfJson(const std::string& text)
+{
+    if (text.empty()) return {};
+    const auto json = nlohmann::json::parse(text, nullptr, false);
+    if (!isListOfIntegers(json)) return {};
+    return json.get<std::vector<std::uint32_t>>();
+}
+
 Status eachSampleRow(Sqlite& database, SampleTable table, const std::vector<SampleMoment>& moments,
                      const std::function<void(ColumnCursor)>& take)
 {
@@ -213,8 +264,8 @@ void readTotal(HistoryPeriod& period, ColumnCursor row)
 {
     ClusterSample& one = period.cluster.emplace_back();
     std::string operators;
-    row.read(one.wallMs);
-    row.skip(1);
+    CounterSample counters;
+    row.read(one.wallMs, counters.recordsApplied);
     row.read(one.recordsPerSecond, one.bytesPerSecond);
     row.skip(2);
     row.read(one.latency.p99, one.latency.p50, one.behind, one.sourceLag, one.bufferedBytes,
@@ -229,6 +280,15 @@ void readTotal(HistoryPeriod& period, ColumnCursor row)
     one.stages = stagesOfJson(stages);
     flow.unappliedRecords = one.behind;
     flow.measured = !operators.empty();  // both are missing in the rows of earlier releases
+    std::optional<std::string> partitions;
+    std::string silent;
+    row.read(partitions, silent, counters.recordsIn, counters.recordsRejected, counters.sinkRows,
+             counters.checkpoints, counters.checkpointBytes, counters.recoveries, counters.moves);
+    if (!partitions) return;
+    one.partitions = partitionsOfJson(*partitions);
+    one.silentMembers = membersOfJson(silent);
+    one.counters = counters;
+    one.checkpoints = counters.checkpoints;
 }
 
 void readNode(HistoryPeriod& period, ColumnCursor row)
@@ -252,7 +312,7 @@ void readShard(HistoryPeriod& period, ColumnCursor row)
     row.read(one.intervalMs, one.behind, one.bufferedBytes, one.bufferedRecords);
     row.skip(2);
     row.read(one.p10, one.p90, one.loadClass, one.state, one.recordsPerSecond, one.bytesPerSecond,
-             one.recoveryEstimateMs);
+             one.recoveryEstimateMs, one.stage);
     period.shards[id].push_back(one);
 }
 
@@ -362,7 +422,13 @@ Status insertSample(SqliteStatement& insert, const ClusterSnapshot& snapshot)
     bindIntegers(insert, std::llround(flow.readPerSecond), std::llround(flow.writtenPerSecond),
                  flow.lagMs, flow.unreadRecords, flow.sourceBlocked, flow.shardsBlocked);
     const std::string stages = stagesJson(one.stages);
-    insert.bind(stages);
+    const std::string partitions = partitionsJson(one.partitions);
+    const std::string silent =
+        one.silentMembers.empty() ? std::string() : nlohmann::json(one.silentMembers).dump();
+    insert.bind(stages).bind(partitions).bind(silent);
+    const CounterSample sums = one.counters.value_or(CounterSample{});
+    bindIntegers(insert, sums.recordsIn, sums.recordsRejected, sums.sinkRows, sums.checkpoints,
+                 sums.checkpointBytes, sums.recoveries, sums.moves);
     return insert.run();
 }
 

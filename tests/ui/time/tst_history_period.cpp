@@ -104,7 +104,7 @@ private Q_SLOTS:
         QCOMPARE(decodePeriod(bytes)->outages, period.outages);
         for (std::size_t size = 0; size < bytes.size(); ++size)
             QVERIFY(!decodePeriod(bytes.substr(0, size)).ok());
-        QCOMPARE(decodePeriod('\2' + bytes.substr(1)).error().code, Errc::kUnsupported);
+        QCOMPARE(decodePeriod('\3' + bytes.substr(1)).error().code, Errc::kUnsupported);
         QVERIFY(!decodePeriod("\x01\xff\xff\xff\xff\x7f").ok());
         period.nodes[NodeId{2}].push_back({299});
         QVERIFY(!decodePeriod(encodePeriod(period)).ok());

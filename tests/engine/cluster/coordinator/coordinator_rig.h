@@ -52,6 +52,8 @@ struct WorkerScript {
     std::set<std::uint32_t> restoring;
     std::uint64_t stateBytes = 0;
     std::int64_t lagMs = 0;
+    std::uint64_t sinkRows = 0;
+    std::vector<MakeCoordinatorService> services;
     int starts = 0;
 };
 
@@ -63,7 +65,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
           script(shared),
           process(world.startProcess(self.name, {&disk})),
           outer(world.env(world.strand(process, self.name))),
-          machine(env, {self, roster}, *this)
+          machine(env, {.self = self, .roster = roster, .services = shared.services}, *this)
     {
         FS_CHECK(machine.start().ok());
         report();
@@ -162,6 +164,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         made.uptimeSeconds = 1;
         made.recordsApplied = 100;
         made.source.recordsIn = 10;
+        made.sink.rows = script.sinkRows;
         made.recoveriesDone = 1;
         made.latency.p99 = partition;
         made.flow.lagMs = script.lagMs;

@@ -94,7 +94,8 @@ private Q_SLOTS:
         const HistoryPicture picture =
             readBack(folder, {checkpoint, askedBy("operator"), askedBy("")});
         QCOMPARE(picture.events.size(), std::size_t{2});
-        QCOMPARE(picture.events[0].text, std::string("move shard 3 to node 1, by operator"));
+        QCOMPARE(picture.events[0].text,
+                 std::string("move shard 3 to node 1, requested by operator"));
         QCOMPARE(picture.events[1].text, std::string("move shard 3 to node 1"));
         QVERIFY(picture.events[0].seq < picture.events[1].seq);
     }

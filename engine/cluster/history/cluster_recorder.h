@@ -1,0 +1,18 @@
+#pragma once
+// The coordinator's service that records the cluster's past: milestones and counters in the control
+// log, and the entries and samples of all partitions in the leader's history file.
+#include "engine/cluster/partition/coordinator/coordinator_service.h"
+
+namespace foreshard {
+
+// Both are empty if no history is kept, or if the engine of an undivided cluster keeps it.
+struct HistoryOutlet {
+    std::function<void(HistoryEntry)> record = {};
+    std::function<void(ClusterSnapshot)> sample = {};
+};
+
+// Must be the last service, because it reads what the others add to the status.
+std::unique_ptr<CoordinatorService> makeClusterRecorder(HistoryOutlet outlet,
+                                                        const CoordinatorPort& port);
+
+}  // namespace foreshard

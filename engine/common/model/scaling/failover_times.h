@@ -1,0 +1,11 @@
+#pragma once
+// The typical durations of a failover's steps, for recovery estimates.
+#include <cstdint>
+
+namespace foreshard {
+
+inline constexpr std::int64_t kLeaderElectionMs = 900;
+inline constexpr std::int64_t kWorkerStartMs = 400;
+inline constexpr std::uint64_t kFetchedBytesPerMs = 40'000;
+
+}  // namespace foreshard
