@@ -1,6 +1,8 @@
 #include "app/links/kept_history.h"
 
 #include "engine/storage/history/history_reader.h"
+#include "engine/storage/history/period_codec.h"
+#include "engine/storage/history/read_picture.h"
 
 #include <functional>
 
@@ -38,6 +40,18 @@ Status checkHistory(const std::string& path)
     return Error{Errc::kCorrupt,
                  "history.sqlite is unreadable: past events and charts are missing, but no "
                  "records: restore the file from a backup, or delete it"};
+}
+
+Result<ui::KeptHistory> fetchKeptHistory(const ui::AskEngine& ask, ui::WallRange range)
+{
+    Command command;
+    command.body = HistoryCommand{range.fromMs, range.toMs, kPeriodMomentsMax};
+    FS_TRY(const CommandReply reply, ask(std::move(command), 30s));
+    FS_TRY(HistoryPeriod period, decodePeriod(reply.history));
+    std::erase_if(period.events,
+                  [](const EventSnapshot& one) { return one.severity == EventSeverity::kInfo; });
+    return ui::KeptHistory{std::move(period.events), std::move(period.recoveries),
+                           std::move(period.cluster)};
 }
 
 Result<ui::KeptHistory> readKeptHistory(const std::string& path, ui::WallRange range)

@@ -11,5 +11,7 @@ Status checkHistory(const std::string& path);
 
 // Errors as HistoryReader::open().
 Result<ui::KeptHistory> readKeptHistory(const std::string& path, ui::WallRange range);
+// The same from a running engine, with fewer samples. Blocks.
+Result<ui::KeptHistory> fetchKeptHistory(const ui::AskEngine& ask, ui::WallRange range);
 
 }  // namespace foreshard

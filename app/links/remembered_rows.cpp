@@ -44,9 +44,12 @@ std::vector<HistoryRow> rememberedRows(const ui::SnapshotHistory& history, Shard
     const auto& samples = history.samples(shard);
     if (samples.empty()) return rows;
     const WallMillis then = at.value_or(samples.back().wallMs);
-    for (const ui::LoadSample& sample : samples)
-        if (sample.wallMs >= then - kBeforeMs && sample.wallMs <= then + kAfterMs)
-            rows.push_back(rowOf(sample, shard));
+    // Old samples are far apart: lookAt() then needs the previous one and the newest.
+    auto sample = std::ranges::lower_bound(samples, then - kBeforeMs, {}, &LoadSample::wallMs);
+    if (sample != samples.begin()) --sample;
+    for (; sample != samples.end() && sample->wallMs <= then + kAfterMs; ++sample)
+        rows.push_back(rowOf(*sample, shard));
+    if (sample != samples.end()) rows.push_back(rowOf(samples.back(), shard));
     const auto take = [&rows, shard](const auto& all) {
         for (const auto& one : all)
             if (one.shard == shard) rows.push_back(rowOf(eventOf(one)));

@@ -225,7 +225,6 @@
     <message><source>by class</source><translation>nach Klasse</translation></message>
     <message><source>By filter</source><translation>Laut Filter</translation></message>
     <message><source>By node</source><translation>Nach Knoten</translation></message>
-    <message><source>By node: click a node's name to collapse its shards. Slowest first: sorted by the longest of the last 20 checkpoints.</source><translation>Nach Knoten: ein Klick auf den Namen eines Knotens klappt seine Shards zu. Langsamste zuerst: nach dem längsten der letzten 20 Checkpoints.</translation></message>
     <message><source>By number</source><translation>Nach Nummer</translation></message>
     <message><source>by recovery target: %1</source><translation>nach Wiederherstellungsziel: %1</translation></message>
     <message><source>By shard</source><translation>Nach Shard</translation></message>
@@ -311,6 +310,56 @@
     <message><source>unusable: split or merged</source><translation>unbrauchbar: geteilt oder zusammengelegt</translation></message>
     <message><source>yes</source><translation>ja</translation></message>
     <message><source>Checkpoint timeline</source><translation>Zeitachse der Checkpoints</translation></message>
+    <message><source>all operators</source><translation>alle Operatoren</translation></message>
+    <message><source>earlier stage %1</source><translation>frühere Stufe %1</translation></message>
+    <message><source>Machine</source><translation>Maschine</translation></message>
+    <message><source>Failures, elections, moves, savepoints and versions</source><translation>Ausfälle, Wahlen, Umzüge, Savepoints und Versionen</translation></message>
+    <message><source>Events on the timeline</source><translation>Ereignisse auf der Zeitachse</translation></message>
+    <message><source>None in this time range</source><translation>Keine in diesem Zeitraum</translation></message>
+    <message><source>By stage</source><translation>Nach Stufe</translation></message>
+    <message><source>Click a group's name to fold or unfold it. Slowest first: sorted by the longest of the last 20 checkpoints.</source><translation>Ein Klick auf den Namen klappt eine Gruppe ein oder aus. Langsamste zuerst: sortiert nach dem längsten der letzten 20 Checkpoints.</translation></message>
+    <message><source>By machine</source><translation>Nach Maschine</translation></message>
+    <message><source>%1 and %2 more</source><translation>%1 und %2 weitere</translation></message>
+    <message><source>A worker on %1 failed</source><translation>Worker auf %1 ausgefallen</translation></message>
+    <message><source>Detected after</source><translation>Erkannt nach</translation></message>
+    <message><source>Effect</source><translation>Wirkung</translation></message>
+    <message><source>It ran no part of the job.</source><translation>Sie führte keinen Teil des Jobs aus.</translation></message>
+    <message><source>%1, recovering</source><translation>%1, Wiederherstellung läuft</translation></message>
+    <message><source>%1, recovered in %2</source><translation>%1, behoben in %2</translation></message>
+    <message><source>Recovered after</source><translation>Behoben nach</translation></message>
+    <message><source>Resumed on</source><translation>Fortgesetzt auf</translation></message>
+    <message><source>%1 partitions</source><translation>%1 Partitionen</translation></message>
+    <message><source>%1: move cancelled</source><translation>%1: Umzug abgebrochen</translation></message>
+    <message><source>%1 is back</source><translation>%1 ist zurück</translation></message>
+    <message><source>Job savepoint</source><translation>Savepoint des Jobs</translation></message>
+    <message><source>All state was saved, and the sources stopped.</source><translation>Der gesamte Zustand wurde gesichert, und die Quellen hielten an.</translation></message>
+    <message><source>Backup</source><translation>Sicherung</translation></message>
+    <message><source>All state was saved for a backup. The job continued.</source><translation>Der gesamte Zustand wurde für eine Sicherung festgehalten. Der Job lief weiter.</translation></message>
+    <message><source>Job changed</source><translation>Job geändert</translation></message>
+    <message><source>Version %1 deployed</source><translation>Version %1 bereitgestellt</translation></message>
+    <message><source>Running after</source><translation>Lief nach</translation></message>
+    <message><source>%1 elected leader</source><translation>%1 zum Leader gewählt</translation></message>
+    <message><source>Previous leader</source><translation>Vorheriger Leader</translation></message>
+    <message><source>Without a leader</source><translation>Ohne Leader</translation></message>
+    <message><source>Shard %1</source><translation>Shard %1</translation></message>
+    <message><source>Longest pause</source><translation>Längste Pause</translation></message>
+    <message><source>Savepoint %1</source><translation>Savepoint %1</translation></message>
+    <message><source>%1 lost</source><translation>%1 verloren</translation></message>
+    <message><source>○ no job yet</source><translation>○ noch kein Job</translation></message>
+    <message><source>The load covers all threads of the worker, and 100 % is one processor. If the lag grows, look for a hot key among its shards.</source><translation>Die Last umfasst alle Threads des Workers; 100 % sind ein Prozessor. Wächst der Rückstand, suchen Sie in seinen Shards nach einem heißen Schlüssel.</translation></message>
+    <message><source>recovery: %1 estimated, %2 last time</source><translation>Wiederherstellung: %1 geschätzt, zuletzt %2</translation></message>
+    <message><source>no spare control machine</source><translation>keine Control-Maschine in Reserve</translation></message>
+    <message><source>If a control machine fails now, the others have no majority, and its work waits until a machine returns.</source><translation>Fällt jetzt eine Control-Maschine aus, fehlt den übrigen die Mehrheit, und ihre Arbeit wartet, bis eine Maschine zurückkehrt.</translation></message>
+    <message><source>%1 more may fail.</source><translation>Weitere verkraftbare Ausfälle: %1.</translation></message>
+    <message><source>One more failure stops failovers and changes.</source><translation>Ein weiterer Ausfall verhindert Failover und Änderungen.</translation></message>
+    <message><source>Nothing can be committed.</source><translation>Kein Commit ist möglich.</translation></message>
+    <message><source>Only %1 of %2 voting members are reachable, and a commit needs %3.</source><translation>Nur %1 von %2 stimmberechtigten Mitgliedern sind erreichbar; ein Commit braucht %3.</translation></message>
+    <message><source>This member is unreachable.</source><translation>Dieses Mitglied ist nicht erreichbar.</translation></message>
+    <message><source>Changes in the control log</source><translation>Änderungen im Control-Log</translation></message>
+    <message><source>Change</source><translation>Änderung</translation></message>
+    <message><source>Cluster changes, newest first</source><translation>Änderungen am Cluster, neueste zuerst</translation></message>
+    <message><source>Term %1 began</source><translation>Term %1 begann</translation></message>
+    <message><source>%1 → %2</source><translation>%1 → %2</translation></message>
     <message><source>Checkpoints</source><translation>Checkpoints</translation></message>
     <message><source>Checkpoints, newest first</source><translation>Checkpoints, neueste zuerst</translation></message>
     <message><source>Select a cell; rewind all pages to its time</source><translation>Zelle wählen und alles in ihrem Moment sehen</translation></message>
@@ -823,7 +872,6 @@
     <message><source>&amp;Node</source><translation>&amp;Knoten</translation></message>
     <message><source>Node</source><translation>Knoten</translation></message>
     <message><source>node %1</source><translation>Knoten %1</translation></message>
-    <message><source>✖ node %1 lost</source><translation>✖ Knoten %1 weg</translation></message>
     <message><source>node %1 → %2</source><translation>Knoten %1 → %2</translation></message>
     <message><source>None</source><translation>Keine</translation></message>
     <message><source>none</source><translation>keine</translation></message>
@@ -1728,7 +1776,6 @@
     <message><source>The machine keeps its partitions and gets no new ones.</source><translation>Die Maschine behält ihre Partitionen und erhält keine neuen.</translation></message>
     <message><source>All partitions keep running.</source><translation>Alle Partitionen laufen weiter.</translation></message>
     <message><source>That machine's partitions fail over; the others keep running.</source><translation>Die Partitionen dieser Maschine ziehen um; die anderen laufen weiter.</translation></message>
-    <message><source>The load covers all threads of the worker, and 100 % is one processor. If the lag grows, open the partition and look for a hot key.</source><translation>Die Last umfasst alle Threads des Workers; 100 % ist ein Prozessor. Wenn der Rückstand wächst, die Partition öffnen und nach einem heißen Schlüssel suchen.</translation></message>
     <message><source>%1, %2 finished</source><translation>%1, %2 fertig</translation></message>
     <message><source>Not measured</source><translation>Nicht gemessen</translation></message>
     <message><source>A single partition has no autoscaling.</source><translation>Eine einzelne Partition skaliert nicht automatisch.</translation></message>
@@ -1741,7 +1788,6 @@
     <message><source>%1 in memory, %2 spilled to disk</source><translation>%1 im Speicher, %2 ausgelagert</translation></message>
     <message><source>Total state</source><translation>Gesamter Zustand</translation></message>
     <message><source>To check a partition's data, run “foreshard verify”.</source><translation>„foreshard verify“ prüft die Daten einer Partition.</translation></message>
-    <message><source>Failovers of partitions are listed under All events. Open a partition to see the recoveries of its shards.</source><translation>Failover von Partitionen stehen unter „Alle Ereignisse“. Eine geöffnete Partition zeigt die Wiederherstellungen ihrer Shards.</translation></message>
     <message><source>1 event</source><translation>1 Ereignis</translation></message>
     <message><source>S: split   J: merge   I: interval   C: checkpoint   T: table</source><translation>S: teilen   J: zusammenlegen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
     <message><source>In memory</source><translation>Im Speicher</translation></message>
@@ -1777,7 +1823,6 @@
     <message><source>This partition's engine is not reachable.</source><translation>Die Engine dieser Partition ist nicht erreichbar.</translation></message>
     <message><source>Turn auto-balance off</source><translation>Automatik ausschalten</translation></message>
     <message><source>Drag a card or press M to move a partition. Double-click or press Enter to open it. A load of 100 % is one processor.</source><translation>Ziehen oder M verschiebt eine Partition, Doppelklick oder Enter öffnet sie. 100 % Last entsprechen einem Prozessor.</translation></message>
-    <message><source>This is the partition's own control log, which the broker replicates.</source><translation>Dies ist das eigene Control-Log der Partition; der Broker repliziert es.</translation></message>
     <message><source>Open a partition on the Shards page to see its records.</source><translation>Auf der Seite „Shards“ eine Partition öffnen, um ihre Records zu sehen.</translation></message>
     <message><source>← All partitions</source><translation>← Alle Partitionen</translation></message>
     <message><source>All pages, figures and commands apply to partition %1.</source><translation>Alle Seiten, Zahlen und Befehle gelten für Partition %1.</translation></message>

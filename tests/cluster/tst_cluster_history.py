@@ -90,7 +90,7 @@ class ClusterHistory(PartitionedTest):
         self.wait_for(lambda: all(rows(one, "checkpoint") and rows(one, "sample")
                                   for one in self.machines))
         former, failure = self.kill_leader()
-        self.assertIn(failure, self.deploy(policy="fixed:700")["milestones"])
+        self.assertIn(failure, self.deploy(**{"history-bytes": 32 << 20})["milestones"])
         samples = json.loads(former.ctl("samples", "--json").stdout)["samples"]
         self.assertLess(samples[0]["wall_ms"], failure["wall_ms"])
 

@@ -13,6 +13,7 @@ struct PaintCounts {
     std::size_t shapes = 0;  // rectangles, lines
     std::size_t texts = 0;
     std::size_t costly = 0;  // paths, polygons, pictures, and shapes with smooth edges
+    QStringList words;
 };
 
 class PaintCounter final : public QPaintDevice {
@@ -57,7 +58,11 @@ private:
         void drawRects(const QRectF*, int count) override { add(count); }
         void drawLines(const QLine*, int count) override { add(count); }
         void drawLines(const QLineF*, int count) override { add(count); }
-        void drawTextItem(const QPointF&, const QTextItem&) override { ++counts.texts; }
+        void drawTextItem(const QPointF&, const QTextItem& item) override
+        {
+            ++counts.texts;
+            counts.words << item.text();
+        }
         void drawPath(const QPainterPath&) override { ++counts.costly; }
         void drawPolygon(const QPointF*, int, PolygonDrawMode) override { ++counts.costly; }
         void drawPolygon(const QPoint*, int, PolygonDrawMode) override { ++counts.costly; }

@@ -1,5 +1,6 @@
 #include "ui/bridge/checkpoint_changes.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -87,14 +88,15 @@ QString savepointWarning(const std::vector<ShardId>& shards, const ClusterSnapsh
 Change changeFor(const RestoreCommand& restore, const ClusterSnapshot& snapshot)
 {
     const ShardSnapshot* shard = firstWith(snapshot.shards, &ShardSnapshot::id, restore.shard);
-    const CheckpointInfo* checkpoint =
-        shard != nullptr && shard->lastCheckpoint.id == restore.checkpoint
-            ? &shard->lastCheckpoint
-            : firstWith(snapshot.checkpoints, &CheckpointInfo::id, restore.checkpoint);
-    Change change =
-        restoreChange(QObject::tr("Restore %1 to checkpoint %2")
-                          .arg(shardName(restore.shard), QString::number(restore.checkpoint.value)),
-                      checkpoint, snapshot);
+    const CheckpointInfo* checkpoint = nullptr;
+    for (const CheckpointInfo& one : snapshot.checkpoints)
+        if (one.shard == restore.shard && one.id == restore.checkpoint) checkpoint = &one;
+    if (shard != nullptr && shard->lastCheckpoint.id == restore.checkpoint)
+        checkpoint = &shard->lastCheckpoint;
+    Change change = restoreChange(
+        QObject::tr("Restore %1 to checkpoint %2")
+            .arg(shardName(snapshot, restore.shard), QString::number(restore.checkpoint.value)),
+        checkpoint, snapshot);
     if (snapshot.listsRestorable && shard != nullptr
         && std::ranges::count(shard->restorable, restore.checkpoint) == 0) {
         change.warning = QObject::tr(
@@ -107,7 +109,8 @@ Change changeFor(const RestoreCommand& restore, const ClusterSnapshot& snapshot)
 Change changeFor(const SavepointCommand& command, const ClusterSnapshot& snapshot)
 {
     if (command.action == SavepointAction::kCreate) {
-        return {.title = QObject::tr("Create a savepoint of %1").arg(shardName(command.shard)),
+        return {.title =
+                    QObject::tr("Create a savepoint of %1").arg(shardName(snapshot, command.shard)),
                 .verb = QObject::tr("Create savepoint"),
                 .cost = QObject::tr("The checkpoint and all later records stay on disk until the "
                                     "savepoint is released, even beyond the retention limits.")};
@@ -119,7 +122,8 @@ Change changeFor(const SavepointCommand& command, const ClusterSnapshot& snapsho
     const CheckpointInfo* checkpoint = savepoint == nullptr ? nullptr : &savepoint->checkpoint;
     return restoreChange(
         QObject::tr("Restore %1 to savepoint “%2”")
-            .arg(checkpoint == nullptr ? unknownText() : shardName(checkpoint->shard), name),
+            .arg(checkpoint == nullptr ? unknownText() : shardName(snapshot, checkpoint->shard),
+                 name),
         checkpoint, snapshot);
 }
 

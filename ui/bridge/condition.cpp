@@ -21,6 +21,13 @@ bool worksOff(const ClusterSnapshot& snapshot)
 bool isIdle(const ClusterSnapshot& newest, const SnapshotHistory& history)
 {
     if (newest.recordsPerSecond > 0 || worksOff(newest)) return false;
+    // Nobody knows what waits in an input that cannot be read.
+    const auto isStuck = [](const PartitionSnapshot& one) {
+        return one.state != PartitionState::kRunning && one.state != PartitionState::kDone;
+    };
+    if (!newest.source.problem.empty() || !newest.sink.problem.empty()
+        || std::ranges::any_of(newest.partitions, isStuck))
+        return false;
     const auto& samples = history.cluster();
     for (auto one = samples.rbegin(); one != samples.rend(); ++one) {
         if (one->recordsPerSecond > 0 || one->bytesPerSecond > 0) return false;
@@ -57,6 +64,8 @@ Condition conditionOf(const Sighting& seen, const ClusterSnapshot* newest,
     if (newest->state == EngineState::kDone)
         return newest->source.end ? Condition::kFinished : Condition::kStopped;
     if (seen.ageMs > kLateAfterMs) return Condition::kLate;
+    if (newest->job.phase == JobPhase::kNoJob) return Condition::kNoJob;
+    if (newest->job.phase == JobPhase::kStopped) return Condition::kJobStopped;
     if (newest->state == EngineState::kStarting) return Condition::kStarting;
     if (newest->source.end) return Condition::kSourceEnded;
     if (newest->state == EngineState::kDraining) return Condition::kStopping;
@@ -93,6 +102,9 @@ QString conditionText(Condition condition)
             return tr("\u25CC delayed");
         case Condition::kLost:
             return tr("\u2715 disconnected");
+        case Condition::kNoJob:
+            return tr("\u25CB no job yet");
+        case Condition::kJobStopped:
         case Condition::kStopped:
             return tr("\u25A0 stopped");
         case Condition::kRecorded:
@@ -116,6 +128,7 @@ QString conditionHint(Condition condition)
             return tr("all records are applied");
         case Condition::kLate:
             return tr("an update from the engine is overdue");
+        case Condition::kJobStopped:
         case Condition::kStopped:
             return tr("can be resumed");
         case Condition::kDead:
@@ -129,6 +142,7 @@ QString conditionHint(Condition condition)
         case Condition::kRunning:
         case Condition::kFailed:
         case Condition::kLost:
+        case Condition::kNoJob:
             return {};
     }
     return {};

@@ -1,5 +1,5 @@
 #pragma once
-// How it stands with what the console looks at, as one word of thirteen. Pure: the state that an
+// How it stands with what the console looks at, as one word. Pure: the state that an
 // engine reports says little alone; link, age, source and files tell the rest.
 #include "engine/common/model/engine_sight.h"
 #include "engine/common/model/snapshot.h"
@@ -26,7 +26,9 @@ enum class Condition : std::uint8_t {
     kStopped,      // files of an engine that was stopped, and may go on
     kDead,         // files of one that was killed or has crashed
     kRecorded,     // a recording of one
-    kElsewhere     // files of one that runs, and is not asked
+    kElsewhere,    // files of one that runs, and is not asked
+    kNoJob,        // a cluster to which nothing has been deployed
+    kJobStopped    // a cluster whose sources an operator has stopped
 };
 
 // Milliseconds without news until a live engine is called late.

@@ -1,6 +1,8 @@
 #include "ui/bridge/happenings.h"
 
+#include "ui/bridge/cluster_marks.h"
 #include "ui/bridge/outages.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -40,7 +42,8 @@ void addPlans(const SnapshotHistory& history, const ClusterSnapshot& newest,
         all.push_back({move.startedWallMs,
                        HappeningKind::kPlan,
                        tr("%1 moves from %2 to %3")
-                           .arg(shardName(move.shard), nodeName(move.from), nodeName(move.to)),
+                           .arg(shardName(newest, move.shard), nodeName(newest, move.from),
+                                nodeName(newest, move.to)),
                        {.shard = move.shard}});
     }
 }
@@ -141,6 +144,26 @@ void addElections(const SnapshotHistory& history, std::vector<Happening>& all)
     }
 }
 
+// What the cluster reports replaces the failures that were inferred for the same time.
+void addMachineMarks(const ClusterSnapshot& newest, std::vector<Happening>& all)
+{
+    const std::vector<ClusterMark> marks = machineMarks(newest, {0, INT64_MAX});
+    std::erase_if(all, [&marks](const Happening& one) {
+        return one.kind == HappeningKind::kFailure
+               && std::ranges::any_of(marks, [&one](const ClusterMark& mark) {
+                      return mark.kind <= MarkKind::kDeployment
+                             && one.wallMs > mark.time.fromMs - kOneFailureMs
+                             && one.wallMs < mark.time.toMs + kOneFailureMs;
+                  });
+    });
+    for (const ClusterMark& mark : marks) {
+        const HappeningKind kind = mark.kind == MarkKind::kFailure    ? HappeningKind::kFailure
+                                   : mark.kind == MarkKind::kElection ? HappeningKind::kElection
+                                                                      : HappeningKind::kPlan;
+        all.push_back({mark.time.fromMs, kind, mark.label, {.atMs = mark.time.toMs}});
+    }
+}
+
 }  // namespace
 
 std::vector<Happening> happeningsOf(const SnapshotHistory& history, const ClusterSnapshot& newest,
@@ -151,12 +174,14 @@ std::vector<Happening> happeningsOf(const SnapshotHistory& history, const Cluste
         all.push_back({note.wallMs, HappeningKind::kNote, note.text, targetOf(note.text)});
     addAlerts(history, all);
     addPlans(history, newest, all);
-    addFailures(history, newest, all);
+    // A machine that was stopped has not failed.
+    if (newest.partitions.empty()) addFailures(history, newest, all);
     addRecoveries(history, all);
     for (Happening& one : all)
         if (one.kind == HappeningKind::kFailure) addOutcome(history, newest, one);
     addOutages(history, all);
-    addElections(history, all);
+    if (newest.machines.empty()) addElections(history, all);
+    addMachineMarks(newest, all);
     std::stable_sort(all.begin(), all.end(),
                      [](const Happening& a, const Happening& b) { return a.wallMs < b.wallMs; });
     return all;
@@ -172,7 +197,7 @@ QString glyphOf(HappeningKind kind)
         case HappeningKind::kFailure:
             return QStringLiteral("\u2715");
         case HappeningKind::kElection:
-            return QStringLiteral("\u2691");
+            return QStringLiteral("\u2605");
         case HappeningKind::kNote:
             return QStringLiteral("\u270E");
     }

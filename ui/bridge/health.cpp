@@ -1,7 +1,10 @@
 #include "ui/bridge/health.h"
 
 #include "engine/common/model/machine_silence.h"
+#include "engine/common/model/scaling/failover_times.h"
 #include "ui/bridge/partition_texts.h"
+#include "ui/bridge/quorum.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -41,7 +44,8 @@ void addFailures(const ClusterSnapshot& snapshot, const HealthLimits& limits,
         parts.push_back(failure(engineText(snapshot.failure, 60), {.page = eventsPage()},
                                 {"engine", tr("The engine has stopped. All ingested records are "
                                               "safe, and the next start resumes from there.")}));
-    if (!snapshot.source.problem.empty() && !snapshot.source.end)
+    if (!snapshot.source.problem.empty() && !snapshot.source.end
+        && snapshot.job.phase != JobPhase::kStopped)
         parts.push_back(failure(tr("the source cannot be read"), {.page = streamsPage()},
                                 {"source", engineText(snapshot.source.problem)}));
     if (!snapshot.sink.problem.empty())
@@ -114,17 +118,17 @@ void addNodes(const ClusterSnapshot& snapshot, const HealthLimits& limits,
 void addPartitions(const ClusterSnapshot& snapshot, const HealthLimits& limits,
                    std::vector<HealthPart>& parts)
 {
-    // A past moment has no machines, and the history does not record the partitions' states.
+    // Earlier releases recorded neither machines nor partitions.
     if (snapshot.machines.empty()) return;
     const std::vector<PartitionSnapshot>& all = snapshot.partitions;
-    const Target target{.page = QStringLiteral("partitions")};
+    const Target target{.page = boardPage()};
     const PartitionSnapshot& busiest = *std::ranges::max_element(all, {}, &PartitionSnapshot::load);
     if (busiest.load >= limits.nodeLoad)
         parts.push_back(
             {tr("%1 is at %2 load").arg(partitionTitle(busiest.id), formatPercent(busiest.load)),
              HealthTone::kHigh, true, target, QStringLiteral("full"),
              tr("The load covers all threads of the worker, and 100 % is one processor. If the lag "
-                "grows, open the partition and look for a hot key.")});
+                "grows, look for a hot key among its shards.")});
     const auto count = [&all](PartitionState state) {
         return std::ranges::count(all, state, &PartitionSnapshot::state);
     };
@@ -156,8 +160,9 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
     }
     if (down != nullptr)
         parts.push_back(failure(
-            downs == 1 ? tr("%1 is %2").arg(shardName(down->id), shardStateText(down->state))
-                       : tr("%1 shards are not live").arg(downs),
+            downs == 1
+                ? tr("%1 is %2").arg(shardName(snapshot, down->id), shardStateText(down->state))
+                : tr("%1 shards are not live").arg(downs),
             {.shard = down->id, .page = boardPage()},
             {"shards", tr("Their records wait in the buffer boxes until they are "
                           "restored. Nothing is lost.")}));
@@ -165,7 +170,8 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
         parts.push_back(failure(
             brokens == 1
                 ? tr("%1 would miss the %2 recovery target")
-                      .arg(shardName(broken->id), formatInterval(snapshot.policy.backWithinMs))
+                      .arg(shardName(snapshot, broken->id),
+                           formatInterval(snapshot.policy.backWithinMs))
                 : tr("%1 shards would miss the %2 recovery target")
                       .arg(brokens)
                       .arg(formatInterval(snapshot.policy.backWithinMs)),
@@ -232,6 +238,29 @@ void addRejected(const SourceSnapshot& source, std::vector<HealthPart>& parts)
                         "Streams tab shows the reasons.")});
 }
 
+// The engine of an undivided cluster estimates only the restore by a running worker. The loss of
+// the leader also takes an election and a new worker, which fetches the state.
+std::int64_t leaderLossMs(const ClusterSnapshot& snapshot)
+{
+    if (snapshot.machines.empty() || !snapshot.partitions.empty()) return 0;
+    std::uint64_t bytes = 0;
+    for (const NodeSnapshot& node : snapshot.nodes)
+        bytes = std::max(bytes, node.residentBytes + node.spilledBytes);
+    return kLeaderElectionMs + kWorkerStartMs
+           + static_cast<std::int64_t>(bytes / kFetchedBytesPerMs);
+}
+
+// Of the newest machine failure that interrupted the job; 0 if there was none.
+std::int64_t measuredRecoveryMs(const ClusterSnapshot& snapshot)
+{
+    std::int64_t tookMs = 0;
+    for (const Milestone& one : snapshot.milestones)
+        if (one.kind == MilestoneKind::kMachineFailure && !one.partitions.empty()
+            && one.endedMs != 0 && one.endedMs <= snapshot.wallMs)
+            tookMs = one.endedMs - one.wallMs;
+    return tookMs;
+}
+
 // Its shards restore beside each other: the slowest one counts.
 void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
                    std::vector<HealthPart>& parts)
@@ -242,10 +271,25 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
             slowest = &shard;
     }
     if (slowest == nullptr || slowest->recoveryEstimateMs <= 0) return;
-    parts.push_back({tr("worst-case recovery: %1")
-                         .arg(formatMillis(static_cast<double>(slowest->recoveryEstimateMs))),
+    const std::int64_t estimateMs = slowest->recoveryEstimateMs + leaderLossMs(snapshot);
+    QString text = tr("worst-case recovery: %1").arg(formatMillis(static_cast<double>(estimateMs)));
+    if (const std::int64_t tookMs = measuredRecoveryMs(snapshot); tookMs > estimateMs)
+        text = tr("recovery: %1 estimated, %2 last time")
+                   .arg(formatMillis(static_cast<double>(estimateMs)),
+                        formatMillis(static_cast<double>(tookMs)));
+    if (!snapshot.machines.empty() && !snapshot.raft.etcd && !snapshot.raft.members.empty()
+        && quorumOf(snapshot.raft).spare() < 1) {
+        parts.push_back({tr("no spare control machine"),
+                         HealthTone::kPlain,
+                         false,
+                         {.page = QStringLiteral("raft")},
+                         {},
+                         tr("If a control machine fails now, the others have no majority, "
+                            "and its work waits until a machine returns.")});
+    }
+    parts.push_back({text,
                      HealthTone::kPlain,
-                     limits.recoveryMs > 0 && slowest->recoveryEstimateMs > limits.recoveryMs,
+                     limits.recoveryMs > 0 && estimateMs > limits.recoveryMs,
                      {.node = slowest->node, .page = boardPage()},
                      QStringLiteral("recovery"),
                      tr("Shorter checkpoint intervals or a standby reduce this time.")});

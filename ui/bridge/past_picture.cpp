@@ -1,5 +1,6 @@
 #include "ui/bridge/past_picture.h"
 
+#include "engine/common/model/machine_silence.h"
 #include "ui/bridge/outages.h"
 
 #include <algorithm>
@@ -52,6 +53,7 @@ std::vector<T> until(const std::deque<T>& all, WallMillis at, std::size_t max)
 ShardSnapshot shardAt(ShardSnapshot shard, const LoadSample& sample)
 {
     shard.node = sample.node;
+    if (sample.stage != 0) shard.stage = sample.stage;
     shard.state = sample.state.value_or(ShardState::kLive);
     shard.loadClass = sample.loadClass.value_or(LoadClass::kLow);
     shard.predicted = sample.predicted;
@@ -164,6 +166,76 @@ void addPlans(const SnapshotHistory& history, ClusterSnapshot& then)
     std::erase_if(then.drills, [at](const DrillSnapshot& one) { return one.wallMs > at; });
 }
 
+// The history records only whether a machine was reachable.
+std::int64_t silenceOf(bool silent) { return silent ? kMachineSilentAfterMs + 1 : 0; }
+
+// REQUIRES: `then` has the nodes of that time.
+void addMachines(const ClusterSample& total, ClusterSnapshot& then)
+{
+    std::erase_if(then.machines, [&](const MachineSnapshot& one) {
+        const NodeId id{static_cast<std::uint32_t>(one.node)};
+        return !total.counters
+               || (one.node >= 0 && std::ranges::count(then.nodes, id, &NodeSnapshot::id) == 0);
+    });
+    for (MachineSnapshot& machine : then.machines) {
+        const bool dead = std::ranges::any_of(then.nodes, [&](const NodeSnapshot& node) {
+            return node.id.value == machine.node && node.state == NodeState::kDead;
+        });
+        const bool silent = std::ranges::count(total.silentMembers, machine.member) > 0;
+        machine = {machine.name,
+                   machine.address,
+                   machine.place,
+                   machine.roles,
+                   machine.version,
+                   machine.protocol,
+                   silenceOf(dead || silent),
+                   machine.member == total.leader,
+                   machine.dataFormat,
+                   machine.member,
+                   machine.node};
+    }
+}
+
+// REQUIRES: `then` has the shards and machines of that time.
+void addPartitions(const ClusterSample& total, ClusterSnapshot& then)
+{
+    if (!total.counters) return;
+    then.partitions.resize(total.partitions.size());
+    for (std::uint32_t id = 0; id < total.partitions.size(); ++id) {
+        const PartitionSample& sample = total.partitions[id];
+        const auto owner = std::ranges::find(then.machines, sample.node, &MachineSnapshot::node);
+        PartitionSnapshot& row = then.partitions[id];
+        row = {.id = id,
+               .owner = sample.node < 0 || owner == then.machines.end() ? "" : owner->name,
+               .state = sample.state,
+               .inputs = row.inputs,
+               .inputCount = row.inputCount,
+               .recordsPerSecond = sample.recordsPerSecond,
+               .lagRecords = sample.lagRecords,
+               .lagMs = sample.lagMs,
+               .load = sample.load,
+               .forecast = sample.load};
+    }
+    for (const ShardSnapshot& shard : then.shards) {
+        if (partitionOfShard(shard.id) >= then.partitions.size()) continue;
+        PartitionSnapshot& row = then.partitions[partitionOfShard(shard.id)];
+        ++row.shards;
+        row.recoveryEstimateMs = std::max(row.recoveryEstimateMs, shard.recoveryEstimateMs);
+    }
+}
+
+void addCounters(const CounterSample& counters, ClusterSnapshot& then)
+{
+    then.source.recordsIn = counters.recordsIn;
+    then.source.recordsRejected = counters.recordsRejected;
+    then.recordsApplied = counters.recordsApplied;
+    then.sink.rows = counters.sinkRows;
+    then.checkpointCount = counters.checkpoints;
+    then.checkpointBytes = counters.checkpointBytes;
+    then.recoveriesDone = counters.recoveries;
+    then.movesDone = counters.moves;
+}
+
 void addRaft(const ClusterSample& total, ClusterSnapshot& then)
 {
     then.raft.term = total.term;
@@ -174,6 +246,7 @@ void addRaft(const ClusterSample& total, ClusterSnapshot& then)
         then.raft.commit = then.raft.applied = then.raft.recent.back().index;
     }
     for (RaftMemberSnapshot& member : then.raft.members) {
+        member.lastHeardMs = silenceOf(std::ranges::count(total.silentMembers, member.id) > 0);
         member.match = std::min(member.match, total.commit);
         if (member.role == RaftRole::kLeader) member.role = RaftRole::kFollower;
         if (member.id == total.leader) member.role = RaftRole::kLeader;
@@ -232,13 +305,15 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     };
     const auto moved = std::count_if(history.moves().begin(), history.moves().end(), later);
     then->movesDone -= std::min(then->movesDone, static_cast<std::uint64_t>(moved));
-    then->machines.clear();  // who led and who was heard is not remembered
+    if (total->counters) addCounters(*total->counters, *then);
     addPlans(history, *then);
     addRaft(*total, *then);
     addOperators(*total, *then);
     addShards(history, newest, *then);
     if (outage != nullptr) then->shards.clear();
     addNodes(history, total->wallMs, *then);
+    addMachines(*total, *then);
+    addPartitions(*total, *then);
     return then;
 }
 

@@ -45,8 +45,12 @@ std::uint64_t keepNewer(std::deque<T>& all, const Source& fresh, Key key, std::s
 
 auto identityOf(const EventSnapshot& one) { return std::tuple(one.wallMs, one.text); }
 auto identityOf(const RecoverySnapshot& one) { return std::tuple(one.wallMs, one.shard); }
-auto identityOf(const CheckpointInfo& one) { return one.id; }
-auto identityOf(const MoveSnapshot& one) { return std::tuple(one.plan, one.shard); }
+auto identityOf(const CheckpointInfo& one) { return std::tuple(one.wallMs, one.id, one.shard); }
+auto identityOf(const IntervalChange& one) { return std::tuple(one.wallMs, one.shard); }
+auto identityOf(const MoveSnapshot& one)
+{
+    return std::tuple(one.plan, one.shard, one.startedWallMs);
+}
 
 // Appends the entries numbered after `lastSeq`, unless the stored history has supplied them.
 template <class T>
@@ -57,9 +61,10 @@ std::uint64_t keepNumbered(std::deque<T>& all, const std::vector<T>& fresh, std:
     for (const T& one : fresh) {
         if (one.seq != 0 && one.seq <= lastSeq) continue;
         lastSeq = std::max(lastSeq, one.seq);
-        bool known = false;
-        for (auto old = all.rbegin(); old != all.rend() && old->wallMs >= one.wallMs; ++old)
-            known = known || (old->seq == 0 && identityOf(*old) == identityOf(one));
+        // The entries of several machines are not quite ordered by time.
+        const bool known = std::any_of(all.rbegin(), all.rend(), [&one](const T& old) {
+            return old.wallMs == one.wallMs && old.seq == 0 && identityOf(old) == identityOf(one);
+        });
         if (!known) dropped += keep(all, one, max);
     }
     return dropped;
@@ -161,6 +166,24 @@ void keepOnlyInEach(Series& series, const std::vector<WallMillis>& moments)
     std::erase_if(series, [](const auto& one) { return one.second.empty(); });
 }
 
+// A restore lists an old time under a new id, and a deployment an old id at a new time.
+bool advances(std::pair<CheckpointId, WallMillis>& highest, const CheckpointInfo& one)
+{
+    const std::pair next(std::max(highest.first, one.id), std::max(highest.second, one.wallMs));
+    return std::exchange(highest, next) != next;
+}
+
+// The console notices a decision a moment after the engine has stored it.
+void mergeDecisions(std::deque<IntervalChange>& all, const std::vector<IntervalChange>& stored)
+{
+    if (!mergeEntries(all, stored, &IntervalChange::wallMs, SnapshotHistory::kDecisions)) return;
+    std::map<ShardId, std::pair<std::uint32_t, LoadClass>> inForce;
+    std::erase_if(all, [&inForce](const IntervalChange& one) {
+        const std::pair now(one.intervalMs, one.loadClass);
+        return std::exchange(inForce[one.shard], now) == now;
+    });
+}
+
 bool sameProposals(const std::vector<ProposalSnapshot>& a, const std::vector<ProposalSnapshot>& b)
 {
     return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
@@ -182,18 +205,15 @@ bool SnapshotHistory::isNew(const ClusterSnapshot& snapshot)
     return std::exchange(lastSeq_.snapshot, snapshot.seq) != snapshot.seq;
 }
 
-// The directory may have been emptied, so ids may repeat. The engine's history restores the lists.
+// The next engine or leader has its own sequence numbers.
 void SnapshotHistory::restart()
 {
     ++generation_;
-    lastSeq_ = {};
+    lastSeq_.snapshot = lastSeq_.event = lastSeq_.recovery = 0;
     for (EventSnapshot& event : events_)
         event.seq = 0;
     for (RecoverySnapshot& recovery : recoveries_)
         recovery.seq = 0;
-    checkpoints_.clear();
-    logEntries_.clear();
-    moves_.clear();
 }
 
 void SnapshotHistory::add(const ClusterSnapshot& snapshot)
@@ -204,7 +224,16 @@ void SnapshotHistory::add(const ClusterSnapshot& snapshot)
     const bool younger =
         snapshot.uptimeSeconds > 0 && snapshot.uptimeSeconds * 1000 < static_cast<double>(silentMs);
     const bool restarted = snapshot.seq < lastSeq_.snapshot || (silent && younger);
-    if (restarted) restart();
+    const bool elected = !snapshot.machines.empty() && !cluster_.empty()
+                         && cluster_.back().term != snapshot.raft.term;
+    if (restarted || elected) restart();
+    if (restarted) logEntries_.clear();
+    // The directory may have been emptied. Otherwise, the engine's history restores the lists.
+    if (restarted && snapshot.machines.empty()) {
+        lastSeq_.checkpoints.clear();
+        checkpoints_.clear();
+        moves_.clear();
+    }
     if (!isNew(snapshot)) return;
     if (silent || (restarted && silentMs > 0)) {
         if (outages_.size() >= kOutages) outages_.erase(outages_.begin());
@@ -233,17 +262,25 @@ void SnapshotHistory::addWithoutSamples(const ClusterSnapshot& snapshot)
 void SnapshotHistory::addHappened(const ClusterSnapshot& snapshot)
 {
     addMoves(snapshot);
-    // Each partition numbers its own checkpoints.
-    if (snapshot.partitions.empty())
-        checkpointsDropped_ += keepNewer(
-            checkpoints_, snapshot.checkpoints, [](const CheckpointInfo& one) { return one.id; },
-            kCheckpoints);
+    addCheckpoints(snapshot);
     eventsDropped_ += keepNumbered(events_, snapshot.events, lastSeq_.event, kEvents);
-    recoveriesDropped_ +=
-        keepNumbered(recoveries_, snapshot.recoveries, lastSeq_.recovery, kRecoveries);
+    addRecoveries(snapshot);
     logEntriesDropped_ += keepNewer(
         logEntries_, snapshot.raft.recent, [](const AssignmentEntry& one) { return one.index; },
         kLogEntries);
+}
+
+void SnapshotHistory::addRecoveries(const ClusterSnapshot& snapshot)
+{
+    recoveriesDropped_ +=
+        keepNumbered(recoveries_, snapshot.recoveries, lastSeq_.recovery, kRecoveries);
+}
+
+void SnapshotHistory::addCheckpoints(const ClusterSnapshot& snapshot)
+{
+    for (const CheckpointInfo& one : snapshot.checkpoints)
+        if (advances(lastSeq_.checkpoints[one.shard], one))
+            checkpointsDropped_ += keep(checkpoints_, one, kCheckpoints);
 }
 
 void SnapshotHistory::addSamples(const ClusterSnapshot& snapshot)
@@ -329,7 +366,10 @@ bool SnapshotHistory::mergeHappened(const HistoryPeriod& period)
     const bool recoveries =
         mergeEntries(recoveries_, period.recoveries, &RecoverySnapshot::wallMs, kRecoveries);
     const bool checkpoints =
-        mergeEntries(checkpoints_, period.checkpoints, &CheckpointInfo::id, kCheckpoints);
+        mergeEntries(checkpoints_, period.checkpoints, &CheckpointInfo::wallMs, kCheckpoints);
+    for (const CheckpointInfo& one : period.checkpoints)
+        advances(lastSeq_.checkpoints[one.shard], one);
+    mergeDecisions(decisions_, period.decisions);
     const bool moves = mergeEntries(moves_, period.moves, &MoveSnapshot::startedWallMs, kMoves);
     return events || recoveries || checkpoints || moves;
 }
@@ -376,7 +416,7 @@ void SnapshotHistory::addMoves(const ClusterSnapshot& snapshot)
     for (const auto& move : snapshot.moves) {
         // A running move is near the end: search from there.
         const auto known = std::find_if(moves_.rbegin(), moves_.rend(), [&](const auto& one) {
-            return one.plan == move.plan && one.shard == move.shard;
+            return identityOf(one) == identityOf(move);
         });
         if (known != moves_.rend()) {
             *known = move;

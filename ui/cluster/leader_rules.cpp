@@ -1,5 +1,6 @@
 #include "ui/cluster/leader_rules.h"
 
+#include "ui/bridge/quorum.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -40,16 +41,25 @@ QString membershipText(const RaftSnapshot& raft)
         return QObject::tr("This is the log of member 0. Other members' logs are not read.");
     if (raft.etcd) return QObject::tr("etcd stores the control log and elects the leader.");
     if (members == 1) return QObject::tr("1 member: commits are durable on this machine only.");
-    const auto voters =
-        members - std::ranges::count(raft.members, RaftRole::kLearner, &RaftMemberSnapshot::role);
-    const auto majority = voters / 2 + 1;
+    const Quorum quorum = quorumOf(raft);
+    if (quorum.unreachable > 0) {
+        const QString reserve =
+            quorum.spare() > 0    ? QObject::tr("%1 more may fail.").arg(quorum.spare())
+            : quorum.spare() == 0 ? QObject::tr("One more failure stops failovers and changes.")
+                                  : QObject::tr("Nothing can be committed.");
+        return QObject::tr("Only %1 of %2 voting members are reachable, and a commit needs %3.")
+                   .arg(quorum.voters - quorum.unreachable)
+                   .arg(quorum.voters)
+                   .arg(quorum.majority())
+               + u' ' + reserve;
+    }
     return QObject::tr(
                "%1 members, %2 voting: an entry is committed when %3 of them have stored it, so %4 "
                "may fail.")
         .arg(members)
-        .arg(voters)
-        .arg(majority)
-        .arg(voters - majority);
+        .arg(quorum.voters)
+        .arg(quorum.majority())
+        .arg(quorum.spare());
 }
 
 QString failoverObstacle(const ClusterSnapshot& snapshot)
@@ -71,6 +81,7 @@ QString transferObstacle(const ClusterSnapshot& snapshot, std::optional<std::uin
         std::ranges::find(raft.members, member.value_or(raft.leader), &RaftMemberSnapshot::id);
     if (target == raft.members.end() || target->role != RaftRole::kFollower)
         return QObject::tr("Select a follower to make it the leader.");
+    if (isUnreachable(*target)) return QObject::tr("This member is unreachable.");
     const MachineSnapshot* const machine = machineOfMember(snapshot, target->id);
     if (machine == nullptr || canLead(*machine) || !snapshot.partitions.empty()) return {};
     return QObject::tr("Only a machine with the role edge can take over.");

@@ -1,5 +1,6 @@
 #include "ui/cluster/raft_view.h"
 
+#include "ui/bridge/cluster_marks.h"
 #include "ui/cluster/drill_texts.h"
 #include "ui/cluster/leader_rules.h"
 #include "ui/cluster/member_panel.h"
@@ -25,7 +26,7 @@ constexpr int kMapFromWidth = 1280;
 constexpr int kOwnersFromHeight = 780;
 constexpr int kKindFromWidth = 1400;  // of the log
 
-// The log reaches further back than the load history, which each machine keeps for its own terms.
+// The log may reach further back than the samples.
 WallRange laneRange(const EngineBridge& bridge)
 {
     WallRange range = bridge.time().visible();
@@ -57,12 +58,12 @@ RaftView::RaftView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     owners_ = new ShardLanes{ShardLanes::Kind::kOwner, bridge_, theme_, this};
     auto* changes = new QVBoxLayout;
     changes->addWidget(buildLog(), 1);
+    changes->addWidget(buildChanges(), 1);
     changes->addWidget(owners_, 1);
     auto* below = new QHBoxLayout;
     below->addLayout(changes, 3);
     below->addWidget(buildMap(), 1);
     column->addLayout(below, 1);
-    changes->addStretch();  // fills the page while the shard panels are hidden
     pages_ = new QStackedWidget{this};
     pages_->addWidget(
         makeEmptyLabel(tr("No control log yet. The term, leader, members and ownership changes "
@@ -88,6 +89,7 @@ QWidget* RaftView::buildNumbers()
         name->setWordWrap(true);
         name->setProperty("role", QStringLiteral("soft"));
         numbers_[i] = new QLabel{panel};
+        numbers_[i]->setTextFormat(Qt::PlainText);
         numbers_[i]->setAccessibleName(names[i]);
         grid->addWidget(name, 0, static_cast<int>(i), Qt::AlignBottom);
         grid->addWidget(numbers_[i], 1, static_cast<int>(i));
@@ -124,6 +126,33 @@ QWidget* RaftView::buildLog()
     logTable_->viewport()->installEventFilter(this);
     logPanel_->addTable(logTable_);
     return logPanel_;
+}
+
+QWidget* RaftView::buildChanges()
+{
+    changes_.panel = new ClusterPanel{theme_, tr("Changes in the control log"), this};
+    changes_.rows = new TextRowsModel{{tr("Time (UTC)"), tr("Change"), tr("Details")}, this};
+    auto* table = makePlainTable(changes_.rows, tr("Cluster changes, newest first"), this);
+    table->setColumnWidth(0, 190);
+    table->setColumnWidth(1, 250);
+    table->horizontalHeader()->setStretchLastSection(true);
+    wrapRows(table, {1, 2});
+    changes_.panel->addTable(table);
+    return changes_.panel;
+}
+
+void RaftView::showChanges(WallMillis untilMs)
+{
+    if (changes_.panel->isHidden()) return;
+    std::vector<QStringList> rows;
+    const std::vector<LeaderTerm>& terms = bridge_.newest()->raft.terms;
+    if (!terms.empty() && terms.front().fromMs <= untilMs)
+        rows.push_back({utcCell(terms.front().fromMs), tr("Term %1 began").arg(terms.front().term),
+                        memberName(*bridge_.newest(), terms.front().leader)});
+    for (const ClusterMark& mark : machineMarks(*bridge_.newest(), {0, untilMs}))
+        rows.push_back({utcCell(mark.time.fromMs), mark.label, factsText(mark)});
+    std::ranges::reverse(rows);
+    changes_.rows->setRows(std::move(rows));
 }
 
 QWidget* RaftView::buildMap()
@@ -168,10 +197,10 @@ void RaftView::showNumbers(const ClusterSnapshot& snapshot)
     for (QLabel* number : numbers_)
         if (number->font().pointSize() != theme_.number().pointSize())
             number->setFont(theme_.number());
-    quorum_->setText(
-        snapshot.partition == kNoPartition
-            ? membershipText(raft)
-            : tr("This is the partition's own control log, which the broker replicates."));
+    const auto machine = std::ranges::find(snapshot.machines, true, &MachineSnapshot::leads);
+    if (machine != snapshot.machines.end())
+        numbers_[kLeader]->setText(plainText(machine->name, 16));
+    quorum_->setText(membershipText(raft));
     failover_->setText(lastFailoverText(snapshot.drills));
 }
 
@@ -195,11 +224,15 @@ void RaftView::refresh()
                             ? tr("Control log")
                             : tr("Control log, %1 new (paused while hovering)").arg(waiting));
     showMap(*snapshot);
+    showChanges(snapshot->wallMs);
 }
 
 void RaftView::showShardPanels()
 {
-    const bool hasShards = !bridge_.newest() || bridge_.newest()->partitions.empty();
+    const SnapshotPtr& newest = bridge_.newest();
+    const bool hasShards =
+        !newest || (newest->partitions.empty() && newest->job.phase != JobPhase::kNoJob);
+    changes_.panel->setVisible(!hasShards);
     logPanel_->setVisible(hasShards);
     mapPanel_->setVisible(hasShards && width() >= kMapFromWidth);
     owners_->setVisible(hasShards && height() >= kOwnersFromHeight);

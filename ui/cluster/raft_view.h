@@ -42,6 +42,8 @@ private:
     QWidget* buildNumbers();
     QWidget* buildLeaders();
     QWidget* buildLog();
+    QWidget* buildChanges();
+    void showChanges(WallMillis untilMs);
     QWidget* buildMap();
     void showShardPanels();
     void showNumbers(const ClusterSnapshot& snapshot);
@@ -63,6 +65,10 @@ private:
     ClusterPanel* mapPanel_ = nullptr;
     QTableView* logTable_ = nullptr;
     QStackedWidget* pages_ = nullptr;
+    struct {
+        ClusterPanel* panel = nullptr;
+        TextRowsModel* rows = nullptr;
+    } changes_;  // of a partitioned cluster, whose control log has no shard map
 };
 
 }  // namespace foreshard::ui

@@ -22,6 +22,8 @@ public:
         WallMillis stepMs = 1000;  // of a column; columns begin at whole steps
         std::vector<float> forecast = {};  // of each row, while a future moment is shown
         std::vector<NodeId> nodes = {};    // of each row
+        // Names the shards and nodes; never null.
+        std::shared_ptr<const ClusterSnapshot> cluster = std::make_shared<ClusterSnapshot>();
         friend bool operator==(const Shown&, const Shown&) = default;
     };
 

@@ -1,5 +1,6 @@
 #include "ui/heatmap/heatmap_painter.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/heatmap/heatmap_legend.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/time_scale.h"
@@ -75,10 +76,12 @@ void HeatmapPainter::paintRows(std::optional<std::size_t> chosen) const
         if (nearChosen) painter.fillRect(name, tokens.surface3);
         painter.setPen(row == chosen ? tokens.text : tokens.textSoft);
         painter.drawText(name.adjusted(space::kAroundPanel, 0, 0, 0), Qt::AlignVCenter,
-                         shardName(shown.rows[row]));
+                         shardName(*shown.cluster, shown.rows[row]));
         if (row < shown.nodes.size())
-            painter.drawText(name.adjusted(0, 0, -space::kInCard, 0),
-                             Qt::AlignRight | Qt::AlignVCenter, nodeName(shown.nodes[row]));
+            painter.drawText(
+                name.adjusted(0, 0, -space::kInCard, 0), Qt::AlignRight | Qt::AlignVCenter,
+                painter.fontMetrics().elidedText(nodeName(*shown.cluster, shown.nodes[row]),
+                                                 Qt::ElideLeft, qRound(name.width() * 0.4)));
     }
 }
 

@@ -1,5 +1,6 @@
 #include "ui/heatmap/heatmap_view.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/heatmap/heatmap_legend.h"
 #include "ui/heatmap/heatmap_widget.h"
 #include "ui/models/event_feed_model.h"
@@ -90,6 +91,10 @@ HeatmapView::HeatmapView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     connect(&bridge_.time(), &TimeRange::changed, this, [this] {
         order_->setProperty("sorted", 0);
         if (order_->currentIndex() == kHighestFirst) refresh();
+    });
+    connect(&bridge_, &EngineBridge::partitionFilterChanged, this, [this] {
+        order_->setProperty("sorted", 0);
+        zoomedRows_.clear();
     });
     connect(&bridge_, &EngineBridge::selectionChanged, this, &HeatmapView::followSelection);
     refresh();
@@ -187,6 +192,7 @@ std::vector<ShardId> HeatmapView::rowsInOrder(const ClusterSnapshot& snapshot) c
 HeatmapGrid::Shown HeatmapView::wanted(const ClusterSnapshot& snapshot) const
 {
     HeatmapGrid::Shown shown;
+    shown.cluster = bridge_.newest();
     shown.metric = kShardMetrics[static_cast<std::size_t>(metric_->currentIndex())];
     const WallRange range = bridge_.time().visible();
     shown.toMs = range.toMs;
@@ -252,8 +258,9 @@ void HeatmapView::fillTable()
         const auto text = [&](const std::optional<double>& value) {
             return value ? metricText(shown.metric, *value) : unknownText();
         };
-        rows.push_back({shardName(shown.rows[row]),
-                        samples.empty() ? unknownText() : nodeName(samples.back().node), text(most),
+        const QString node =
+            samples.empty() ? unknownText() : nodeName(*shown.cluster, samples.back().node);
+        rows.push_back({shardName(*shown.cluster, shown.rows[row]), node, text(most),
                         most ? utcCell(grid_.timeOf(when)) : unknownText(), text(last)});
     }
     model_->setRows(std::move(rows));

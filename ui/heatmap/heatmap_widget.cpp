@@ -1,5 +1,6 @@
 #include "ui/heatmap/heatmap_widget.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/time_axis.h"
 
@@ -111,7 +112,7 @@ QString HeatmapWidget::textOf(Cell cell) const
     const auto value = grid_->at(cell.row, cell.column);
     const Outage* outage = outageAt(grid_->outages(), grid_->timeOf(cell.column));
     return tr("%1 at %2 UTC: %3")
-        .arg(shardName(grid_->shown().rows[cell.row]),
+        .arg(shardName(*grid_->shown().cluster, grid_->shown().rows[cell.row]),
              momentText(grid_->timeOf(cell.column), grid_->shown().toMs),
              value               ? metricText(grid_->shown().metric, *value)
              : outage != nullptr ? outageText(*outage)

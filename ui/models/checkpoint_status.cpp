@@ -5,6 +5,20 @@
 #include <algorithm>
 
 namespace foreshard::ui {
+namespace {
+
+// The current generation uses the same ids again, and begins with checkpoints that are older.
+bool isOfEarlierGeneration(const CheckpointInfo& info, const ClusterSnapshot& newest)
+{
+    const auto shard = std::ranges::lower_bound(newest.shards, info.shard, {}, &ShardSnapshot::id);
+    if (shard != newest.shards.end() && shard->lastCheckpoint.wallMs == info.wallMs) return false;
+    return std::ranges::any_of(newest.milestones, [&info](const Milestone& one) {
+        return one.kind == MilestoneKind::kDeployment && !one.detail.empty()
+               && one.wallMs > info.wallMs;
+    });
+}
+
+}  // namespace
 
 const std::vector<CheckpointId>& restorableOf(ShardId shard, const ClusterSnapshot& newest)
 {
@@ -13,10 +27,11 @@ const std::vector<CheckpointId>& restorableOf(ShardId shard, const ClusterSnapsh
     return found != newest.shards.end() && found->id == shard ? found->restorable : none;
 }
 
-const SavepointSnapshot* savepointOf(CheckpointId checkpoint, const ClusterSnapshot& newest)
+const SavepointSnapshot* savepointOf(const CheckpointInfo& info, const ClusterSnapshot& newest)
 {
     for (const SavepointSnapshot& one : newest.savepoints)
-        if (one.checkpoint.id == checkpoint && one.state == SavepointState::kRestorable)
+        if (one.checkpoint.id == info.id && one.checkpoint.shard == info.shard
+            && one.checkpoint.wallMs == info.wallMs && one.state == SavepointState::kRestorable)
             return &one;
     return nullptr;
 }
@@ -24,8 +39,9 @@ const SavepointSnapshot* savepointOf(CheckpointId checkpoint, const ClusterSnaps
 CheckpointStatus checkpointStatus(const CheckpointInfo& info, const ClusterSnapshot& newest)
 {
     if (!newest.listsRestorable) return CheckpointStatus::kUnknown;
-    if (savepointOf(info.id, newest) != nullptr) return CheckpointStatus::kSavepoint;
+    if (savepointOf(info, newest) != nullptr) return CheckpointStatus::kSavepoint;
     return std::ranges::binary_search(restorableOf(info.shard, newest), info.id)
+                   && !isOfEarlierGeneration(info, newest)
                ? CheckpointStatus::kRestorable
                : CheckpointStatus::kDeleted;
 }

@@ -17,7 +17,7 @@ enum class CheckpointStatus : std::uint8_t {
 // Ascending; empty for an unknown shard.
 const std::vector<CheckpointId>& restorableOf(ShardId shard, const ClusterSnapshot& newest);
 // The restorable savepoint of this checkpoint; null if there is none.
-const SavepointSnapshot* savepointOf(CheckpointId checkpoint, const ClusterSnapshot& newest);
+const SavepointSnapshot* savepointOf(const CheckpointInfo& info, const ClusterSnapshot& newest);
 CheckpointStatus checkpointStatus(const CheckpointInfo& info, const ClusterSnapshot& newest);
 QString checkpointStatusText(CheckpointStatus status);
 

@@ -1,5 +1,7 @@
 #include "ui/models/checkpoint_table_model.h"
 
+#include "ui/bridge/shard_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/theme/formatting.h"
 
@@ -16,17 +18,20 @@ QString checkpointKindText(CheckpointKind kind)
     return {};
 }
 
-QVector<std::pair<QString, QString>> checkpointFacts(const CheckpointInfo& info)
+QVector<std::pair<QString, QString>> checkpointFacts(const CheckpointInfo& info,
+                                                     const ClusterSnapshot& newest)
 {
     const auto number = [](std::uint64_t value) { return QString::number(value); };
     const auto millis = [](std::int64_t micros) {
         return formatMillis(static_cast<double>(micros) / 1000.0);
     };
     const bool full = info.kind == CheckpointKind::kFull;
-    return {
+    const bool inCluster = !newest.machines.empty();
+    QVector<std::pair<QString, QString>> facts = {
         {QObject::tr("Time (UTC)"), utcCell(info.wallMs)},
-        {QObject::tr("Shard"), number(info.shard.value)},
-        {QObject::tr("Node"), number(info.node.value)},
+        {QObject::tr("Shard"), shardNumber(newest, info.shard)},
+        {inCluster ? QObject::tr("Machine") : QObject::tr("Node"),
+         inCluster ? nodeName(newest, info.node) : number(info.node.value)},
         {QObject::tr("Epoch"), number(info.epoch.value)},
         {QObject::tr("Last frame"), formatCount(info.n)},
         {QObject::tr("Stream offset"), formatCount(info.offset)},
@@ -41,6 +46,10 @@ QVector<std::pair<QString, QString>> checkpointFacts(const CheckpointInfo& info)
         {QObject::tr("Reason"), engineText(nameOf(info.reason))},
         {QObject::tr("File"), QStringLiteral("%1:%2").arg(plainText(info.file)).arg(info.position)},
     };
+    const auto shard = std::ranges::find(newest.shards, info.shard, &ShardSnapshot::id);
+    if (shard != newest.shards.end() && !newest.stages.empty())
+        facts.insert(2, {QObject::tr("Stage"), stageNamesOf(newest).value(shard->stage)});
+    return facts;
 }
 
 CheckpointTableModel::CheckpointTableModel(QObject* parent)
@@ -61,10 +70,15 @@ CheckpointTableModel::CheckpointTableModel(QObject* parent)
 {
 }
 
-void CheckpointTableModel::observe(const SnapshotHistory& history)
+void CheckpointTableModel::observe(const SnapshotHistory& history, std::uint32_t partition)
 {
-    takeNewer(history.checkpoints(), history.checkpointsDropped(), history.generation(),
-              [](const CheckpointInfo& info) { return info; });
+    if (std::exchange(partition_, partition) != partition) ++filters_;
+    takeNewerIf(
+        history.checkpoints(), history.checkpointsDropped(), history.generation() + filters_,
+        [partition](const CheckpointInfo& info) {
+            return partition == kNoPartition || partitionOfShard(info.shard) == partition;
+        },
+        [](const CheckpointInfo& info) { return info; });
 }
 
 void CheckpointTableModel::setNewest(std::shared_ptr<const ClusterSnapshot> newest)
@@ -81,7 +95,7 @@ QString CheckpointTableModel::cell(const CheckpointInfo& row, int column) const
         case kId:
             return QString::number(row.id.value);
         case kShard:
-            return QString::number(row.shard.value);
+            return newest_ ? shardNumber(*newest_, row.shard) : QString::number(row.shard.value);
         case kKind:
             return checkpointKindText(row.kind);
         case kStatus:

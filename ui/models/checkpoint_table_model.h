@@ -14,7 +14,8 @@ namespace foreshard::ui {
 QString checkpointKindText(CheckpointKind kind);  // glyph and word, as drawn: tall full, low delta
 
 // Name and value of everything known of one checkpoint, in reading order.
-QVector<std::pair<QString, QString>> checkpointFacts(const CheckpointInfo& info);
+QVector<std::pair<QString, QString>> checkpointFacts(const CheckpointInfo& info,
+                                                     const ClusterSnapshot& newest);
 
 class CheckpointTableModel final : public EventFeedModel<CheckpointInfo> {
     Q_OBJECT
@@ -38,7 +39,7 @@ public:
     };
 
     explicit CheckpointTableModel(QObject* parent = nullptr);
-    void observe(const SnapshotHistory& history);
+    void observe(const SnapshotHistory& history, std::uint32_t partition = kNoPartition);
     // For the status column.
     void setNewest(std::shared_ptr<const ClusterSnapshot> newest);
 
@@ -47,6 +48,8 @@ protected:
 
 private:
     std::shared_ptr<const ClusterSnapshot> newest_;
+    std::uint32_t partition_ = kNoPartition;
+    std::uint64_t filters_ = 0;  // so far; each one starts the rows over
 };
 
 }  // namespace foreshard::ui

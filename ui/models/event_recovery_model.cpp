@@ -1,5 +1,7 @@
 #include "ui/models/event_recovery_model.h"
 
+#include "engine/common/model/scaling/recovery_cause.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 namespace foreshard::ui {
@@ -17,12 +19,19 @@ EventRecoveryModel::EventRecoveryModel(QObject* parent)
 {
 }
 
-void EventRecoveryModel::observe(const SnapshotHistory& history)
+void EventRecoveryModel::observe(const SnapshotHistory& history,
+                                 std::shared_ptr<const ClusterSnapshot> newest,
+                                 std::uint32_t partition)
 {
+    if (newest) newest_ = std::move(newest);
+    if (std::exchange(partition_, partition) != partition) ++filters_;
     takeNewerIf(
-        history.recoveries(), history.recoveriesDropped(), history.generation(),
-        [](const RecoverySnapshot& recovery) { return recovery.cause != RestoreCause::kMove; },
-        [](const RecoverySnapshot& recovery) { return recovery; });
+        history.recoveries(), history.recoveriesDropped(), history.generation() + filters_,
+        [this](const RecoverySnapshot& one) {
+            return one.cause != RestoreCause::kMove && attributed(one, newest_->milestones)
+                   && (partition_ == kNoPartition || partitionOfShard(one.shard) == partition_);
+        },
+        [this](const RecoverySnapshot& one) { return *attributed(one, newest_->milestones); });
 }
 
 QString EventRecoveryModel::cell(const RecoverySnapshot& row, int column) const
@@ -31,7 +40,7 @@ QString EventRecoveryModel::cell(const RecoverySnapshot& row, int column) const
         case kTime:
             return utcCell(row.wallMs);
         case kShard:
-            return QString::number(row.shard.value);
+            return shardNumber(*newest_, row.shard);
         case kCause:
             return engineText(nameOf(row.cause));
         case kDetect:

@@ -24,10 +24,16 @@ public:
     };
 
     explicit EventRecoveryModel(QObject* parent = nullptr);
-    void observe(const SnapshotHistory& history);
+    void observe(const SnapshotHistory& history, std::shared_ptr<const ClusterSnapshot> newest = {},
+                 std::uint32_t partition = kNoPartition);
 
 protected:
     QString cell(const RecoverySnapshot& row, int column) const override;
+
+private:
+    std::shared_ptr<const ClusterSnapshot> newest_ = std::make_shared<ClusterSnapshot>();
+    std::uint32_t partition_ = kNoPartition;
+    std::uint64_t filters_ = 0;  // so far; each one starts the rows over
 };
 
 }  // namespace foreshard::ui

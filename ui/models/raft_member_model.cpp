@@ -1,5 +1,6 @@
 #include "ui/models/raft_member_model.h"
 
+#include "ui/bridge/quorum.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>
@@ -96,7 +97,7 @@ QString RaftMemberModel::cell(const RaftMemberSnapshot& member, int column) cons
             }
             return QString::number(member.id);
         case kRole:
-            return roleText(member.role);
+            return isUnreachable(member) ? tr("\u2715 unreachable") : roleText(member.role);
         case kMatch:
             return formatCount(member.match);
         case kHeard:

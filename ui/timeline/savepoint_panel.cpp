@@ -1,6 +1,7 @@
 #include "ui/timeline/savepoint_panel.h"
 
 #include "ui/bridge/checkpoint_changes.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -42,7 +43,7 @@ QStringList savepointRow(const SavepointSnapshot& one, const ClusterSnapshot& ne
                              ? recordsToReplay(one.checkpoint, newest)
                              : std::nullopt;
     return {plainText(one.name),
-            QString::number(one.checkpoint.shard.value),
+            shardNumber(newest, one.checkpoint.shard),
             momentText(one.createdMs, newest.wallMs),
             savepointStateText(one.state),
             records ? formatCount(*records) : unknownText(),
@@ -119,7 +120,7 @@ QLayout* SavepointPanel::buildControls()
 {
     shard_->setAccessibleName(tr("Shard of the new savepoint"));
     shard_->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
-    shard_->setMinimumContentsLength(7);
+    shard_->setMinimumContentsLength(9);
     name_->setAccessibleName(tr("Name of the new savepoint"));
     name_->setPlaceholderText(tr("Name (optional)"));
     name_->setMaxLength(static_cast<int>(Savepoint::kNameBytesMax));
@@ -158,7 +159,7 @@ void SavepointPanel::listShards(const ClusterSnapshot& newest)
         QStringList names;
         for (const ShardSnapshot& shard : newest.shards) {
             shards_.push_back(shard.id);
-            names << shardName(shard.id);
+            names << shardName(newest, shard.id);
         }
         shard_->addItems(names);
     }
@@ -171,6 +172,9 @@ void SavepointPanel::listSavepoints(const ClusterSnapshot& newest)
 {
     const auto before =
         std::exchange(savepoints_, {newest.savepoints.rbegin(), newest.savepoints.rend()});
+    std::erase_if(savepoints_, [this](const SavepointSnapshot& one) {
+        return !bridge_.showsShard(one.checkpoint.shard);
+    });
     std::vector<QStringList> rows;
     rows.reserve(savepoints_.size());
     for (const SavepointSnapshot& one : savepoints_)
@@ -228,7 +232,7 @@ void SavepointPanel::pin(ShardId shard, CheckpointId checkpoint)
 void SavepointPanel::sendForChosen(SavepointAction action)
 {
     if (const SavepointSnapshot* chosen = chosenSavepoint())
-        bridge_.send(SavepointCommand{action, chosen->name}, {});
+        bridge_.send(SavepointCommand{action, chosen->name, chosen->checkpoint.shard}, {});
 }
 
 }  // namespace foreshard::ui

@@ -1,5 +1,6 @@
 #include "ui/timeline/timeline_details.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/models/checkpoint_table_model.h"
 #include "ui/theme/formatting.h"
 
@@ -61,6 +62,8 @@ TimelineDetails::TimelineDetails(const Theme& theme, QWidget* parent)
     column->setContentsMargins(space::kAroundPanel, space::kInCard, space::kAroundPanel,
                                space::kAroundPanel);
     column->setSpacing(space::kInCard);
+    title_->setTextFormat(Qt::PlainText);
+    title_->setWordWrap(true);
     column->addWidget(title_);
     auto* acts = new QVBoxLayout{acts_};
     acts->setContentsMargins(0, 0, 0, 0);
@@ -119,9 +122,22 @@ void TimelineDetails::setStatus(CheckpointStatus status, bool takesCommands)
     restore_->setEnabled(takesCommands && status != CheckpointStatus::kDeleted);
 }
 
-void TimelineDetails::show(const CheckpointInfo& info, const CheckpointInfo* before)
+void TimelineDetails::show(const std::vector<ClusterMark>& marks)
 {
-    Facts facts = checkpointFacts(info);
+    constexpr std::size_t kListed = 20;
+    Facts facts{{QObject::tr("Time (UTC)"), utcCell(marks.front().time.fromMs)}};
+    facts += marks.front().facts;
+    for (std::size_t i = 1; i < std::min(marks.size(), kListed); ++i)
+        facts.append({formatTime(marks[i].time.fromMs), marks[i].label});
+    acts_->setVisible(false);
+    zoom_->setVisible(true);
+    showFacts(marks.front().label, facts);
+}
+
+void TimelineDetails::show(const CheckpointInfo& info, const CheckpointInfo* before,
+                           const ClusterSnapshot& newest)
+{
+    Facts facts = checkpointFacts(info, newest);
     if (before != nullptr) {
         const QString against = tr("Compared with %1").arg(before->id.value);
         facts.append({against, tr("%1 in size, %2 in time")
@@ -134,7 +150,8 @@ void TimelineDetails::show(const CheckpointInfo& info, const CheckpointInfo* bef
     showFacts(tr("Checkpoint %1").arg(info.id.value), facts);
 }
 
-void TimelineDetails::show(const TimelineArea& area, const AreaSummary& sum)
+void TimelineDetails::show(const TimelineArea& area, const AreaSummary& sum,
+                           const ClusterSnapshot& newest)
 {
     acts_->setVisible(false);
     zoom_->setVisible(true);
@@ -151,7 +168,7 @@ void TimelineDetails::show(const TimelineArea& area, const AreaSummary& sum)
                {tr("Duration, p50"), some ? formatMillis(sum.p50Ms) : unknownText()},
                {tr("Duration, p95"), some ? formatMillis(sum.p95Ms) : unknownText()},
                {tr("Duration, max"),
-                some ? tr("%1, %2").arg(formatMillis(sum.mostMs), shardName(sum.slowest))
+                some ? tr("%1, %2").arg(formatMillis(sum.mostMs), shardName(newest, sum.slowest))
                      : unknownText()}});
 }
 

@@ -2,6 +2,7 @@
 // Everything known of the chosen checkpoint, or of a marked area: names left, values right,
 // copyable as text, and what can be done with a checkpoint.
 #include "engine/common/model/checkpoint.h"
+#include "ui/bridge/cluster_marks.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/theme/theme.h"
 #include "ui/timeline/timeline_rows.h"
@@ -23,8 +24,11 @@ public:
     explicit TimelineDetails(const Theme& theme, QWidget* parent = nullptr);
 
     // `before`: the one of the same kind before it, which it is compared with, if there is one.
-    void show(const CheckpointInfo& info, const CheckpointInfo* before);
-    void show(const TimelineArea& area, const AreaSummary& sum);
+    void show(const CheckpointInfo& info, const CheckpointInfo* before,
+              const ClusterSnapshot& newest);
+    void show(const TimelineArea& area, const AreaSummary& sum, const ClusterSnapshot& newest);
+    // Explains the first mark, and lists the others.
+    void show(const std::vector<ClusterMark>& marks);
     // Offers only what the engine would accept for the checkpoint.
     void setStatus(CheckpointStatus status, bool takesCommands);
 
@@ -47,7 +51,7 @@ private:
     QWidget* facts_;
     QGridLayout* grid_;
     QWidget* acts_;      // with a checkpoint
-    QPushButton* zoom_;  // with an area
+    QPushButton* zoom_;  // with an area or a mark
     QPushButton* restore_ = nullptr;
     QPushButton* pin_ = nullptr;
     QLabel* status_ = nullptr;

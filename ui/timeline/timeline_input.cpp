@@ -1,5 +1,6 @@
 #include "ui/timeline/timeline_input.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/theme/formatting.h"
 
@@ -157,9 +158,9 @@ void TimelineInput::markTo(QPointF at)
 void TimelineInput::choose(QPointF at)
 {
     widget_.unmark();
+    widget_.markRow().clearChoice();
     if (const auto row = rowAt(at); row && !state_.rows[*row].lane) {
-        const NodeId node = state_.rows[*row].node;
-        if (!state_.folded.erase(node)) state_.folded.insert(node);
+        state_.arrangement.folded[state_.rows[*row].group] = !state_.rows[*row].folded;
         widget_.setOrder(widget_.order());
         return;
     }
@@ -216,6 +217,7 @@ void TimelineInput::zoom(double factor)
 {
     state_.followsRange = false;
     time_.zoomAt(state_.cursorX.value_or(time_.width() / 2), factor);
+    widget_.markRow().arrange();
     Q_EMIT widget_.leftLive();
     widget_.viewport()->update();
 }
@@ -224,6 +226,7 @@ void TimelineInput::pan(double pixels)
 {
     state_.followsRange = false;
     time_.panPixels(pixels);
+    widget_.markRow().arrange();
     Q_EMIT widget_.leftLive();
     widget_.viewport()->update();
 }
@@ -247,7 +250,8 @@ void TimelineInput::stepCheckpoint(int steps)
 {
     if (scene_.empty()) return;
     const std::size_t row = state_.lane ? scene_.laneOf(*state_.lane).value_or(0) : 0;
-    const CheckpointInfo* next = neighbour(scene_.lanes()[row], state_.selected, steps);
+    const CheckpointInfo* next =
+        neighbour(scene_.lanes()[row], state_.selected, steps, state_.selectedMs);
     if (next == nullptr) return;
     const CheckpointInfo chosen = *next;
     Q_EMIT widget_.leftLive();
@@ -286,8 +290,15 @@ bool TimelineInput::pressKey(int key)
             stepCheckpoint(1);
             return true;
         case Qt::Key_Escape:
-            if (!state_.area) return false;
+            if (!state_.area && widget_.markRow().chosen().empty()) return false;
+            widget_.markRow().clearChoice();
             widget_.unmark();
+            return true;
+        case Qt::Key_Left:
+        case Qt::Key_Right:
+            for (const TimelineRow& row : state_.rows)
+                if (!row.lane) state_.arrangement.folded[row.group] = key == Qt::Key_Left;
+            widget_.setOrder(widget_.order());
             return true;
         case Qt::Key_Up:
             stepLane(-1);
@@ -308,15 +319,16 @@ void TimelineInput::showTip(const QPoint& at, const QPoint& globalAt)
         return;
     }
     const bool full = bar->kind == CheckpointKind::kFull;
-    QToolTip::showText(globalAt,
-                       tr("%1, %2 checkpoint %3\n%4, %5 keys\nsnapshot %6, store %7\n%8")
-                               .arg(shardName(bar->shard), full ? tr("full") : tr("delta"))
-                               .arg(bar->id.value)
-                               .arg(formatBytes(bar->bytes), formatCount(bar->keys),
-                                    formatMicros(bar->snapshotMicros),
-                                    formatMicros(bar->storeMicros), formatDateTime(bar->wallMs))
-                           + u'\n' + checkpointStatusText(checkpointStatus(*bar, *state_.newest)),
-                       widget_.viewport());
+    QToolTip::showText(
+        globalAt,
+        tr("%1, %2 checkpoint %3\n%4, %5 keys\nsnapshot %6, store %7\n%8")
+                .arg(shardName(*state_.newest, bar->shard), full ? tr("full") : tr("delta"))
+                .arg(bar->id.value)
+                .arg(formatBytes(bar->bytes), formatCount(bar->keys),
+                     formatMicros(bar->snapshotMicros), formatMicros(bar->storeMicros),
+                     formatDateTime(bar->wallMs))
+            + u'\n' + checkpointStatusText(checkpointStatus(*bar, *state_.newest)),
+        widget_.viewport());
 }
 
 }  // namespace foreshard::ui

@@ -2,7 +2,7 @@
 // Turns pointer and key events into changes of a TimelineWidget.
 // Ctrl+wheel zooms at the pointer, wheel scrolls lanes, Shift+wheel and drag pan, Shift+drag marks
 // an area; W S zoom, A D pan, F fits (the marked area, if there is one), Esc unmarks it, comma and
-// dot step through a lane's checkpoints, Space pauses, L goes live.
+// dot step through a lane's checkpoints, Space pauses, L goes live, Left and Right fold and unfold.
 #include "ui/timeline/timeline_widget.h"
 
 namespace foreshard::ui {

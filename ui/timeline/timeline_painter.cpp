@@ -1,5 +1,7 @@
 #include "ui/timeline/timeline_painter.h"
 
+#include "ui/bridge/shard_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/theme/formatting.h"
 #include "ui/timeline/timeline_glyphs.h"
@@ -18,7 +20,7 @@ constexpr double kDeltaShare = 0.36;
 constexpr double kTickPixels = 110;
 constexpr double kIntervalBottomMs = 50;
 constexpr double kIntervalTopMs = 10'000;
-constexpr double kMarkRow = 14;  // lower part of the ruler
+constexpr double kMarkRow = timeline_size::kRuler - timeline_size::kTimes;
 constexpr double kLaneGap = 4;
 constexpr double kRecoveryPixels = 3;  // at least
 constexpr double kStepPixels = 3;      // shorter steps of the interval line are merged
@@ -47,6 +49,33 @@ std::vector<TimeTick> rulerTicks(const TimelineCoordinates& time)
     return ticks;
 }
 
+// What the labels say besides a shard's number and interval.
+enum class LaneNote : std::uint8_t {
+    kLoad,
+    kStage,
+    kMachine
+};
+
+LaneNote laneNoteOf(const TimelineState& state)
+{
+    const TimelineOrder order = state.arrangement.order;
+    if (!state.newest->stages.empty() && order != TimelineOrder::kStage) return LaneNote::kStage;
+    const bool names = !state.newest->machines.empty() && order != TimelineOrder::kNode;
+    return names ? LaneNote::kMachine : LaneNote::kLoad;
+}
+
+QString laneStageName(const QStringList& stages, std::uint32_t stage)
+{
+    if (stages.isEmpty()) return QObject::tr("all operators");
+    return stages.value(stage, QObject::tr("earlier stage %1").arg(stage));
+}
+
+void drawElided(QPainter& painter, const QRectF& box, const QString& text)
+{
+    painter.drawText(box, Qt::AlignLeft | Qt::AlignVCenter,
+                     painter.fontMetrics().elidedText(text, Qt::ElideMiddle, qRound(box.width())));
+}
+
 double barHeight(bool full, const QRectF& lane)
 {
     return std::round(lane.height() * (full ? kFullShare : kDeltaShare));
@@ -63,6 +92,7 @@ TimelinePainter::TimelinePainter(const Theme& theme, const TimelineScene& scene,
       state_(state),
       labelFont_(theme.label()),
       monoFont_(theme.mono()),
+      stages_(stageNamesOf(*state.newest)),
       ticks_(rulerTicks(time))
 {
 }
@@ -121,10 +151,9 @@ void TimelinePainter::paintLanes(QPainter& painter)
         }
     }
     // An outage hides the interval lines, but not the marks of moves and retained checkpoints.
-    const QRectF withLabels = area.adjusted(0, -kMarkRow, 0, 0);
     painter.save();
-    painter.setClipRect(withLabels);
-    paintOutages(painter, theme_, withLabels, shownRange(time_), state_.outages);
+    painter.setClipRect(area);
+    paintOutages(painter, theme_, area, shownRange(time_), state_.outages);
     painter.restore();
     for (const auto& [lane, box] : shown) {
         painter.save();
@@ -156,19 +185,46 @@ void TimelinePainter::paintLane(QPainter& painter, const TimelineLane& lane, con
     paintLabel(painter, lane, {0, row.top(), strip().left(), row.height() - 1});
 }
 
-void TimelinePainter::paintHeadline(QPainter& painter, const TimelineRow& node, const QRectF& row)
+void TimelinePainter::paintHeadline(QPainter& painter, const TimelineRow& head, const QRectF& row)
 {
     painter.fillRect(row, tokens_.surface2);
     painter.fillRect(QRectF{0, row.bottom() - 1, row.width(), 1}, tokens_.line);
     painter.setFont(labelFont_);
-    painter.setPen(tokens_.text);
-    const QString sign = node.folded ? QStringLiteral("\u25B8 ") : QStringLiteral("\u25BE ");
-    painter.drawText(QRectF{8, row.top(), strip().left() - 16, row.height()},
-                     Qt::AlignLeft | Qt::AlignVCenter, sign + nodeName(node.node));
+    const QRectF label{8, row.top(), strip().left() - 16, row.height()};
+    const QString count = head.members.size() == 1
+                              ? QObject::tr("1 shard")
+                              : QObject::tr("%1 shards").arg(head.members.size());
     painter.setPen(tokens_.textSoft);
-    painter.drawText(
-        QRectF{8, row.top(), strip().left() - 16, row.height()}, Qt::AlignRight | Qt::AlignVCenter,
-        node.shards == 1 ? QObject::tr("1 shard") : QObject::tr("%1 shards").arg(node.shards));
+    painter.drawText(label, Qt::AlignRight | Qt::AlignVCenter, count);
+    painter.setPen(tokens_.text);
+    const QString name = state_.arrangement.order == TimelineOrder::kStage
+                             ? laneStageName(stages_, head.group)
+                             : nodeName(*state_.newest, NodeId{head.group});
+    drawElided(painter,
+               label.adjusted(0, 0, -painter.fontMetrics().horizontalAdvance(count) - 6, 0),
+               (head.folded ? QStringLiteral("\u25B8 ") : QStringLiteral("\u25BE ")) + name);
+    if (head.folded) paintFolded(painter, head, row.adjusted(strip().left(), 0, 0, -1));
+}
+
+// The checkpoints of all its lanes, as at most one bar for each pixel.
+void TimelinePainter::paintFolded(QPainter& painter, const TimelineRow& head, const QRectF& box)
+{
+    std::vector<double> heights(static_cast<std::size_t>(time_.width()) + 1);
+    for (const std::size_t lane : head.members) {
+        boxes_.clear();
+        visibleBoxes(scene_.lanes()[lane], time_, boxes_);
+        for (const TimelineBox& bar : boxes_) {
+            double& most =
+                heights[static_cast<std::size_t>(std::clamp(bar.x0, 0.0, time_.width()))];
+            most = std::max(most, barHeight(bar.full, box));
+        }
+    }
+    for (std::size_t x = 0; x < heights.size(); ++x) {
+        if (heights[x] == 0) continue;
+        painter.fillRect(QRectF{box.left() + static_cast<double>(x),
+                                box.bottom() - kLaneGap - heights[x], 1, heights[x]},
+                         tokens_.textFaint);
+    }
 }
 
 void TimelinePainter::paintArea(QPainter& painter)
@@ -190,26 +246,26 @@ void TimelinePainter::paintLabel(QPainter& painter, const TimelineLane& lane, co
 {
     painter.setFont(monoFont_);
     painter.setPen(tokens_.text);
-    painter.drawText(QRectF{box.left() + 8, box.top(), 32, box.height()},
-                     Qt::AlignRight | Qt::AlignVCenter, QString::number(lane.shard.value));
+    painter.drawText(QRectF{0, box.top(), 48, box.height()}, Qt::AlignRight | Qt::AlignVCenter,
+                     shardNumber(*state_.newest, lane.shard));
     painter.setFont(labelFont_);
-    const QRectF state{box.left() + 58, box.top(), 74, box.height()};
-    if (state_.sight != EngineSight::kLive) {
-        painter.setPen(tokens_.textSoft);
-        painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter, sightShardText(state_.sight));
-    } else if (!lane.state) {
-        painter.setPen(tokens_.textSoft);
-        painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter, QObject::tr("no data"));
-        return;
-    } else {
-        const bool live = lane.state == ShardState::kLive;
-        painter.setPen(live ? tokens_.textSoft : tokens_.accent);
-        painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter,
-                         live ? loadClassText(lane.loadClass) : shardStateText(*lane.state));
-    }
     painter.setPen(tokens_.textSoft);
-    painter.drawText(QRectF{box.left() + 132, box.top(), box.width() - 140, box.height()},
-                     Qt::AlignRight | Qt::AlignVCenter, formatInterval(lane.intervalMs));
+    const bool known = state_.sight == EngineSight::kLive;
+    const QString interval = known && !lane.state ? QString() : formatInterval(lane.intervalMs);
+    QRectF room = box.adjusted(58, 0, -8, 0);
+    painter.drawText(room, Qt::AlignRight | Qt::AlignVCenter, interval);
+    room.setRight(room.right() - painter.fontMetrics().horizontalAdvance(interval) - 6);
+    const LaneNote note = laneNoteOf(state_);
+    if (known && lane.state != ShardState::kLive) {
+        if (lane.state) painter.setPen(tokens_.accent);
+        return drawElided(painter, room,
+                          lane.state ? shardStateText(*lane.state) : QObject::tr("no data"));
+    }
+    drawElided(painter, room,
+               note == LaneNote::kStage     ? laneStageName(stages_, lane.stage)
+               : note == LaneNote::kMachine ? nodeName(*state_.newest, lane.node)
+               : known                      ? loadClassText(lane.loadClass)
+                                            : sightShardText(state_.sight));
 }
 
 void TimelinePainter::paintSteps(QPainter& painter, const TimelineLane& lane, const QRectF& box)
@@ -278,7 +334,7 @@ void TimelinePainter::paintRestorable(QPainter& painter, const TimelineLane& lan
     for (auto bar = lane.bars.rbegin(); bar != lane.bars.rend() && left > 0; ++bar) {
         if (!std::ranges::binary_search(ids, bar->id)) continue;
         --left;
-        if (savepointOf(bar->id, *state_.newest) != nullptr) continue;
+        if (checkpointStatus(*bar, *state_.newest) != CheckpointStatus::kRestorable) continue;
         const double x = std::round(time_.toX(barStartMs(*bar)));
         if (x > freeUntil || x < -kMarkPixels) continue;
         freeUntil = x - kMarkPixels;
@@ -325,7 +381,8 @@ void TimelinePainter::paintIdleNote(QPainter& painter, const TimelineLane& lane,
                        QFontMetricsF{labelFont_}.horizontalAdvance(text) + 12, box.height() - 8};
     painter.fillRect(label, tokens_.surface2);
     painter.setFont(labelFont_);
-    painter.setPen(state_.selected == bar->id ? tokens_.accent : tokens_.textSoft);
+    const bool chosen = state_.lane == lane.shard && state_.selected == bar->id;
+    painter.setPen(chosen ? tokens_.accent : tokens_.textSoft);
     painter.drawText(label, Qt::AlignCenter, text);
 }
 
@@ -333,7 +390,7 @@ void TimelinePainter::paintSelection(QPainter& painter, const TimelineLane& lane
 {
     const double bottom = box.bottom() - kLaneGap;
     if (state_.selected.value == 0 || state_.lane != lane.shard) return;
-    const auto* chosen = neighbour(lane, state_.selected, 0);
+    const auto* chosen = neighbour(lane, state_.selected, 0, state_.selectedMs);
     if (chosen == nullptr || chosen->id != state_.selected) return;
     const double x0 = time_.toX(barStartMs(*chosen));
     const double width = std::max(3.0, time_.toX(barEndMs(*chosen)) - x0);
@@ -426,31 +483,19 @@ void TimelinePainter::paintMarks(QPainter& painter)
 {
     const QRectF area = strip();
     painter.save();
-    painter.setClipRect(QRectF{area.left(), 0, area.width(), area.bottom()});
-    painter.setFont(labelFont_);
-    const QFontMetricsF metrics{labelFont_};
-    double freeFrom = -1;  // words that would overlap the ones before are left out, the line stays
-    for (const TimelineMark& mark : scene_.marks()) {
-        const double x = time_.toX(mark.timeMs);
-        if (x < -80 || x > time_.width() + 1) continue;
-        const bool lost = mark.kind == TimelineMarkKind::kNodeLost;
-        const QColor& ink = lost ? tokens_.text : tokens_.accent;
+    painter.setClipRect(area);
+    const auto xOf = [&](WallMillis at) {
+        const double x = std::clamp(time_.toX(static_cast<double>(at)), -2.0, area.width() + 2);
+        return area.left() + std::round(x);
+    };
+    for (const ClusterMark& mark : state_.marks) {
+        if (mark.kind > MarkKind::kElection) continue;  // the others do not concern all lanes
+        const QColor ink = inkOf(mark.kind, tokens_);
+        const double x = xOf(mark.time.fromMs);
+        painter.fillRect(QRectF{x, area.top(), xOf(mark.time.toMs) - x, area.height()},
+                         faded(ink, 0.1F));
         painter.setPen(QPen{ink, 1, Qt::DashLine});
-        const double line = area.left() + std::round(x) + 0.5;
-        const auto hasLabelNear = [&](const Outage& one) {
-            constexpr double kLabelPixels = 160;
-            return x > time_.toX(static_cast<double>(one.fromMs)) - kLabelPixels
-                   && x < time_.toX(static_cast<double>(one.toMs)) + kLabelPixels;
-        };
-        const bool crowded = x < freeFrom || std::ranges::any_of(state_.outages, hasLabelNear);
-        painter.drawLine(QPointF{line, area.top() - (crowded ? 0 : kMarkRow)},
-                         QPointF{line, area.bottom()});
-        if (crowded) continue;
-        const QString word = lost ? QObject::tr("\u2716 node %1 lost").arg(mark.number)
-                                  : QObject::tr("term %1").arg(mark.number);
-        painter.setPen(ink);
-        painter.drawText(QPointF{line + 4, area.top() - 4}, word);
-        freeFrom = x + metrics.horizontalAdvance(word) + 12;
+        painter.drawLine(QPointF{x + 0.5, area.top()}, QPointF{x + 0.5, area.bottom()});
     }
     painter.restore();
 }
@@ -460,12 +505,17 @@ void TimelinePainter::paintRuler(QPainter& painter)
     const QRectF area = strip();
     painter.setFont(labelFont_);
     painter.setPen(tokens_.textSoft);
-    painter.drawText(QRectF{0, 0, 40, area.top() - kMarkRow}, Qt::AlignRight | Qt::AlignVCenter,
+    const QRectF titles{58, area.top() - 20, area.left() - 66, 20};
+    const LaneNote note = laneNoteOf(state_);
+    painter.drawText(QRectF{0, titles.top(), 48, 20}, Qt::AlignRight | Qt::AlignVCenter,
                      QObject::tr("Shard"));
-    painter.drawText(QRectF{58, 0, area.left() - 66, area.top() - kMarkRow},
-                     Qt::AlignLeft | Qt::AlignVCenter, QObject::tr("Load"));
-    painter.drawText(QRectF{58, 0, area.left() - 66, area.top() - kMarkRow},
-                     Qt::AlignRight | Qt::AlignVCenter, QObject::tr("Interval"));
+    drawElided(painter, titles,
+               note == LaneNote::kStage     ? QObject::tr("Stage")
+               : note == LaneNote::kMachine ? QObject::tr("Machine")
+                                            : QObject::tr("Load"));
+    painter.drawText(titles, Qt::AlignRight | Qt::AlignVCenter, QObject::tr("Interval"));
+    painter.drawText(QRectF{8, timeline_size::kTimes, area.left() - 16, 36}, Qt::TextWordWrap,
+                     QObject::tr("Failures, elections, moves, savepoints and versions"));
     painter.save();
     painter.setClipRect(QRectF{area.left(), 0, area.width(), area.top()});
     const QFontMetricsF metrics{labelFont_};

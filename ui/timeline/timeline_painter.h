@@ -3,6 +3,7 @@
 // geometry, nothing of events or widgets; the cost grows with pixels, not with checkpoints.
 #include "engine/common/model/engine_sight.h"
 #include "ui/theme/theme.h"
+#include "ui/timeline/mark_row.h"
 #include "ui/timeline/timeline_coordinates.h"
 #include "ui/timeline/timeline_rows.h"
 #include "ui/timeline/timeline_scene.h"
@@ -21,8 +22,9 @@ class QPainter;
 namespace foreshard::ui {
 
 namespace timeline_size {
-inline constexpr int kLabels = 200;
-inline constexpr int kRuler = 44;
+inline constexpr int kLabels = 230;
+inline constexpr int kTimes = 26;
+inline constexpr int kRuler = kTimes + PlacedMark::kLines * MarkRow::kLineHeight + 2;
 inline constexpr int kLaneMin = 26;
 inline constexpr int kLaneMax = 44;
 }  // namespace timeline_size
@@ -36,13 +38,15 @@ struct TimelineState {
     int scrollY = 0;  // pixels of lanes above the ruler's lower edge
     std::optional<ShardId> lane;
     CheckpointId selected;
+    WallMillis selectedMs = 0;
     std::optional<double> cursorX;  // from the left edge of the strip
     bool live = true;
     double shownMs = 0;  // the past moment that all views show; 0: none
     EngineSight sight = EngineSight::kLive;
     bool focused = false;
     bool followsRange = true;  // false after a zoom or pan of this page alone
-    std::set<NodeId> folded;
+    TimelineArrangement arrangement;
+    std::vector<ClusterMark> marks;
     std::vector<Outage> outages;
     // Decides which checkpoints are restorable; never null.
     std::shared_ptr<const ClusterSnapshot> newest = std::make_shared<ClusterSnapshot>();
@@ -60,7 +64,8 @@ private:
     double rowTop(std::size_t row) const;
     void paintLanes(QPainter& painter);
     void paintLane(QPainter& painter, const TimelineLane& lane, const QRectF& row);
-    void paintHeadline(QPainter& painter, const TimelineRow& node, const QRectF& row);
+    void paintHeadline(QPainter& painter, const TimelineRow& head, const QRectF& row);
+    void paintFolded(QPainter& painter, const TimelineRow& head, const QRectF& box);
     void paintArea(QPainter& painter);
     void paintLabel(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintSteps(QPainter& painter, const TimelineLane& lane, const QRectF& box);
@@ -85,6 +90,7 @@ private:
     const TimelineState& state_;
     QFont labelFont_;
     QFont monoFont_;
+    QStringList stages_;
     std::vector<TimeTick> ticks_;
     std::vector<TimelineBox> boxes_;  // kept between lanes to save allocations
 };

@@ -11,27 +11,34 @@ constexpr std::size_t kLately = 20;
 
 double tookMs(const CheckpointInfo& bar) { return barEndMs(bar) - barStartMs(bar); }
 
-std::vector<TimelineRow> byNumber(const TimelineScene& scene)
+std::vector<TimelineRow> byNumber(const TimelineScene& scene, std::uint32_t partition)
 {
     std::vector<TimelineRow> rows;
     rows.reserve(scene.lanes().size());
     for (std::size_t i = 0; i < scene.lanes().size(); ++i)
-        rows.push_back({.node = scene.lanes()[i].node, .lane = i});
+        if (partition == kNoPartition || partitionOfShard(scene.lanes()[i].shard) == partition)
+            rows.push_back({.lane = i});
     return rows;
 }
 
-std::vector<TimelineRow> underNodes(const TimelineScene& scene, const std::set<NodeId>& folded)
+std::vector<TimelineRow> underHeadlines(const TimelineScene& scene, const TimelineArrangement& how,
+                                        const std::vector<TimelineRow>& all)
 {
-    std::map<NodeId, std::vector<std::size_t>> nodes;
-    for (std::size_t i = 0; i < scene.lanes().size(); ++i)
-        nodes[scene.lanes()[i].node].push_back(i);
+    std::map<std::uint32_t, std::vector<std::size_t>> groups;
+    for (const TimelineRow& row : all) {
+        const TimelineLane& lane = scene.lanes()[*row.lane];
+        const bool byNode = how.order == TimelineOrder::kNode;
+        groups[byNode ? lane.node.value : lane.stage].push_back(*row.lane);
+    }
+    const bool many = all.size() > TimelineArrangement::kLanesUnfolded;
     std::vector<TimelineRow> rows;
-    for (const auto& [node, lanes] : nodes) {
-        const bool closed = folded.contains(node);
-        rows.push_back({.node = node, .shards = lanes.size(), .folded = closed});
+    for (const auto& [group, lanes] : groups) {
+        const bool closed = how.folded.contains(group) ? how.folded.at(group)
+                                                       : many && group != groups.rbegin()->first;
+        rows.push_back({.group = group, .members = lanes, .folded = closed});
         if (closed) continue;
         for (const std::size_t lane : lanes)
-            rows.push_back({.node = node, .lane = lane});
+            rows.push_back({.lane = lane});
     }
     return rows;
 }
@@ -52,12 +59,11 @@ double slowestLatelyMs(const TimelineLane& lane)
     return most;
 }
 
-std::vector<TimelineRow> timelineRows(const TimelineScene& scene, TimelineOrder order,
-                                      const std::set<NodeId>& folded)
+std::vector<TimelineRow> timelineRows(const TimelineScene& scene, const TimelineArrangement& how)
 {
-    if (order == TimelineOrder::kNode) return underNodes(scene, folded);
-    std::vector<TimelineRow> rows = byNumber(scene);
-    if (order == TimelineOrder::kShard) return rows;
+    std::vector<TimelineRow> rows = byNumber(scene, how.partition);
+    if (how.order == TimelineOrder::kShard) return rows;
+    if (how.order != TimelineOrder::kSlowest) return underHeadlines(scene, how, rows);
     std::vector<double> slowness;
     for (const TimelineLane& lane : scene.lanes())
         slowness.push_back(slowestLatelyMs(lane));
@@ -81,9 +87,13 @@ AreaSummary summaryOf(const TimelineScene& scene, const std::vector<TimelineRow>
 {
     AreaSummary sum;
     std::vector<double> took;
+    std::vector<std::size_t> lanes;
     for (std::size_t row = area.firstRow; row <= area.lastRow && row < rows.size(); ++row) {
-        if (!rows[row].lane) continue;
-        const TimelineLane& lane = scene.lanes()[*rows[row].lane];
+        if (rows[row].lane) lanes.push_back(*rows[row].lane);
+        if (rows[row].folded) std::ranges::copy(rows[row].members, std::back_inserter(lanes));
+    }
+    for (const std::size_t index : lanes) {
+        const TimelineLane& lane = scene.lanes()[index];
         ++sum.shards;
         const auto from = std::lower_bound(
             lane.bars.begin(), lane.bars.end(), area.fromMs,

@@ -1,12 +1,12 @@
 #pragma once
-// Which lane of the timeline stands on which row: by number, under the headlines of their nodes, or
-// the shards with the slowest checkpoints first. Pure.
+// Which lane of the timeline stands on which row: by number, under the headlines of their nodes
+// or stages, or the shards with the slowest checkpoints first. Pure.
 #include "ui/timeline/timeline_scene.h"
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace foreshard::ui {
@@ -14,18 +14,27 @@ namespace foreshard::ui {
 enum class TimelineOrder : std::uint8_t {
     kShard,
     kNode,
-    kSlowest
+    kSlowest,
+    kStage
 };
 
 struct TimelineRow {
-    NodeId node;
-    std::optional<std::size_t> lane = {};  // its place in the scene; nothing: the node's headline
-    std::size_t shards = 0;                // on a headline: how many the node has
-    bool folded = false;                   // on a headline: they are not shown
+    std::uint32_t group = 0;                // on a headline: the node or the stage
+    std::optional<std::size_t> lane = {};   // its place in the scene; nothing: a headline
+    std::vector<std::size_t> members = {};  // on a headline: its lanes
+    bool folded = false;                    // on a headline: they are drawn within it
 };
 
-std::vector<TimelineRow> timelineRows(const TimelineScene& scene, TimelineOrder order,
-                                      const std::set<NodeId>& folded);
+struct TimelineArrangement {
+    // With more lanes, only the last group begins unfolded.
+    static constexpr std::size_t kLanesUnfolded = 16;
+
+    TimelineOrder order = TimelineOrder::kShard;
+    std::uint32_t partition = kNoPartition;   // the only one that is shown
+    std::map<std::uint32_t, bool> folded = {};  // by group, as the user has chosen
+};
+
+std::vector<TimelineRow> timelineRows(const TimelineScene& scene, const TimelineArrangement& how);
 
 std::optional<std::size_t> rowOf(const TimelineScene& scene, const std::vector<TimelineRow>& rows,
                                  ShardId shard);

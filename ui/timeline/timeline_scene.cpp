@@ -1,5 +1,7 @@
 #include "ui/timeline/timeline_scene.h"
 
+#include "engine/common/model/scaling/recovery_cause.h"
+
 #include <algorithm>
 #include <cmath>
 
@@ -93,15 +95,23 @@ void TimelineScene::observe(const SnapshotHistory& history, const ClusterSnapsho
         generation_ = history.generation();
     }
     observeShards(history, snapshot);
-    const auto& checkpoints = history.checkpoints();  // ids grow
-    for (auto info = std::upper_bound(
-             checkpoints.begin(), checkpoints.end(), newest_,
-             [](CheckpointId id, const CheckpointInfo&known) { return id < known.id; });
-         info != checkpoints.end() && info->wallMs <= untilMs; ++info)
-        addCheckpoint(*info);
+    const auto& checkpoints = history.checkpoints();
+    const std::uint64_t dropped = history.checkpointsDropped();
+    checkpointsRead_ = std::max(checkpointsRead_, dropped);
+    for (; checkpointsRead_ < dropped + checkpoints.size(); ++checkpointsRead_) {
+        const CheckpointInfo& info = checkpoints[checkpointsRead_ - dropped];
+        if (info.wallMs > untilMs) break;
+        addCheckpoint(info);
+    }
     observeNodes(history, snapshot);
     observeLog(history);
     observeMoves(history);
+    observeRecoveries(history, snapshot);
+    for (TimelineLane& own : lanes_) {
+        if (own.state || history.samples(own.shard).empty()) continue;
+        own.node = history.samples(own.shard).back().node;
+        own.stage = history.samples(own.shard).back().stage;
+    }
     // All of them were looked at, also when an older moment is shown.
     samplesUntilMs_ = std::max(samplesUntilMs_, snapshot.wallMs);
     if (!history.cluster().empty())
@@ -116,6 +126,7 @@ void TimelineScene::observeShards(const SnapshotHistory& history, const ClusterS
     for (const ShardSnapshot& shard : snapshot.shards) {
         TimelineLane& own = lane(shard.id);
         own.node = shard.node;
+        own.stage = shard.stage;
         own.loadClass = shard.loadClass;
         own.state = shard.state;
         own.intervalMs = shard.intervalMs;
@@ -171,7 +182,7 @@ void TimelineScene::observeMoves(const SnapshotHistory& history)
     for (std::size_t i = from; i < moves.size(); ++i) {
         auto& known = lane(moves[i].shard).moves;
         const auto same = std::find_if(known.rbegin(), known.rend(), [&](const MoveSnapshot& one) {
-            return one.plan == moves[i].plan;
+            return one.plan == moves[i].plan && one.startedWallMs == moves[i].startedWallMs;
         });
         if (same != known.rend())
             *same = moves[i];
@@ -179,13 +190,17 @@ void TimelineScene::observeMoves(const SnapshotHistory& history)
             known.push_back(moves[i]);
         trimFront(known, kMovesPerLaneMax);
     }
-    const auto& recoveries = history.recoveries();  // seqs grow
-    const auto news =
-        std::ranges::upper_bound(recoveries, recoverySeq_, {}, &RecoverySnapshot::seq);
-    // Those of an earlier engine have no number, and are there from the beginning.
-    for (auto recovery = samplesUntilMs_ == 0 ? recoveries.begin() : news;
-         recovery != recoveries.end(); ++recovery) {
-        recoverySeq_ = recovery->seq;
+}
+
+void TimelineScene::observeRecoveries(const SnapshotHistory& history,
+                                      const ClusterSnapshot& snapshot)
+{
+    const auto& all = history.recoveries();
+    const std::uint64_t dropped = history.recoveriesDropped();
+    recoveriesRead_ = std::max(recoveriesRead_, dropped);
+    for (; recoveriesRead_ < dropped + all.size(); ++recoveriesRead_) {
+        const auto recovery = attributed(all[recoveriesRead_ - dropped], snapshot.milestones);
+        if (!recovery) continue;
         if (const auto mark = missingLossMark(history, *recovery, marks_)) addMark(*mark);
         auto& known = lane(recovery->shard).recoveries;
         known.push_back(*recovery);
@@ -212,25 +227,19 @@ void TimelineScene::addStep(TimelineLane& own, const IntervalStep& step)
     touch(step.timeMs);
 }
 
-void TimelineScene::addCheckpoint(const CheckpointInfo& info)
-{
-    if (info.id <= newest_) return;
-    newest_ = info.id;
-    insertBar(info);
-}
-
 void TimelineScene::addRetained(const ClusterSnapshot& newest)
 {
     for (const ShardSnapshot& shard : newest.shards)
-        if (shard.hasCheckpoint) insertBar(shard.lastCheckpoint);
+        if (shard.hasCheckpoint) addCheckpoint(shard.lastCheckpoint);
     for (const SavepointSnapshot& savepoint : newest.savepoints)
-        if (savepoint.state == SavepointState::kRestorable) insertBar(savepoint.checkpoint);
+        if (savepoint.state == SavepointState::kRestorable) addCheckpoint(savepoint.checkpoint);
 }
 
-void TimelineScene::insertBar(const CheckpointInfo& info)
+void TimelineScene::addCheckpoint(const CheckpointInfo& info)
 {
     TimelineLane& own = lane(info.shard);
-    if (!own.bars.empty() && own.bars.back().id == info.id) return;
+    if (!own.bars.empty() && own.bars.back().id == info.id && own.bars.back().wallMs == info.wallMs)
+        return;
     // Nodes have their own clocks: a bar may come out of order by a little.
     auto at = firstBarFrom(own, barStartMs(info));
     for (; at != own.bars.end() && at->wallMs == info.wallMs; ++at)
@@ -337,11 +346,13 @@ const CheckpointInfo* barAt(const TimelineLane& lane, const TimelineCoordinates&
     return best;
 }
 
-const CheckpointInfo* neighbour(const TimelineLane& lane, CheckpointId from, int steps)
+const CheckpointInfo* neighbour(const TimelineLane& lane, CheckpointId from, int steps,
+                                WallMillis fromMs)
 {
     if (lane.bars.empty()) return nullptr;
-    const auto at = std::find_if(lane.bars.begin(), lane.bars.end(),
-                                 [&](const CheckpointInfo& bar) { return bar.id == from; });
+    const auto at = std::ranges::find_if(lane.bars, [&](const CheckpointInfo& bar) {
+        return bar.id == from && (fromMs == 0 || bar.wallMs == fromMs);
+    });
     if (at == lane.bars.end()) return &lane.bars.back();
     const auto last = static_cast<std::ptrdiff_t>(lane.bars.size()) - 1;
     const auto index = std::clamp<std::ptrdiff_t>((at - lane.bars.begin()) + steps, 0, last);

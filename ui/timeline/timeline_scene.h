@@ -35,13 +35,14 @@ struct IntervalStep {
 struct TimelineLane {
     ShardId shard;
     NodeId node;
+    std::uint32_t stage = 0;
     LoadClass loadClass = LoadClass::kLow;
     std::optional<ShardState> state;           // nothing: there is no such shard at that moment
     std::uint32_t intervalMs = 0;              // in force now
     std::vector<CheckpointInfo> bars;          // by time
     std::vector<IntervalStep> steps;           // by time; only changes, of interval or class
     std::vector<MoveSnapshot> moves;           // by start; a plan appears once, in its newest phase
-    std::vector<RecoverySnapshot> recoveries;  // by seq; wallMs is when the shard was live again
+    std::vector<RecoverySnapshot> recoveries;  // wallMs is when the shard was live again
     double longestBarMs = 0;  // bound for the hit test and the left edge of the view
 };
 
@@ -78,7 +79,7 @@ public:
                  WallMillis untilMs = INT64_MAX);
     // Adds each shard's newest checkpoint and the savepoints, which may predate the history.
     void addRetained(const ClusterSnapshot& newest);
-    // One checkpoint; repeated and older ids are ignored.
+    // One checkpoint; a repeated one is ignored.
     void addCheckpoint(const CheckpointInfo& info);
 
     const std::vector<TimelineLane>& lanes() const { return lanes_; }  // by shard id
@@ -96,9 +97,9 @@ private:
     void observeNodes(const SnapshotHistory& history, const ClusterSnapshot& snapshot);
     void observeLog(const SnapshotHistory& history);
     void observeMoves(const SnapshotHistory& history);
+    void observeRecoveries(const SnapshotHistory& history, const ClusterSnapshot& snapshot);
     void addMark(TimelineMark mark);
     void addStep(TimelineLane& own, const IntervalStep& step);
-    void insertBar(const CheckpointInfo& info);
     void dropOldest();
     void touch(double timeMs);
 
@@ -108,8 +109,8 @@ private:
     std::uint64_t generation_ = 0;
     std::uint64_t term_ = 0;
     LogIndex logIndex_ = 0;
-    std::uint64_t recoverySeq_ = 0;
-    CheckpointId newest_;
+    std::uint64_t recoveriesRead_ = 0;  // including those that the history has dropped
+    std::uint64_t checkpointsRead_ = 0;
     WallMillis samplesUntilMs_ = 0;
     std::size_t barCount_ = 0;
     double firstMs_ = 0;
@@ -130,7 +131,9 @@ const CheckpointInfo* barBeforeView(const TimelineLane& lane, const TimelineCoor
 // The bar nearest to `x` and at most `reachPixels` away; null when there is none.
 const CheckpointInfo* barAt(const TimelineLane& lane, const TimelineCoordinates& time, double x,
                             double reachPixels);
-// The bar `steps` after (before, when negative) the one named; the ends hold.
-const CheckpointInfo* neighbour(const TimelineLane& lane, CheckpointId from, int steps);
+// The bar `steps` after (before, when negative) the one named; the ends hold. Each deployment
+// uses the same ids again, so `fromMs` gives the bar's time unless it is 0.
+const CheckpointInfo* neighbour(const TimelineLane& lane, CheckpointId from, int steps,
+                                WallMillis fromMs = 0);
 
 }  // namespace foreshard::ui

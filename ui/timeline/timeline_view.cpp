@@ -40,7 +40,7 @@ const CheckpointInfo* beforeOfSameKind(const TimelineScene& scene, const Checkpo
     if (!lane) return nullptr;
     const auto& bars = scene.lanes()[*lane].bars;
     const auto found = std::find_if(bars.rbegin(), bars.rend(), [&](const CheckpointInfo& bar) {
-        return bar.id < info.id && bar.kind == info.kind;
+        return bar.id < info.id && bar.wallMs <= info.wallMs && bar.kind == info.kind;
     });
     return found == bars.rend() ? nullptr : &*found;
 }
@@ -67,6 +67,15 @@ QString intervalGainText(const IntervalGain& gain)
         .arg(formatBytes(static_cast<std::uint64_t>(gain.bytesPerSecond)),
              formatMillis(gain.singleIntervalMs),
              formatBytes(static_cast<std::uint64_t>(gain.singleBytesPerSecond)));
+}
+
+WallRange rangeAround(const std::vector<ClusterMark>& marks)
+{
+    constexpr WallMillis kMarginMs = 5000;
+    WallRange range = marks.front().time;
+    for (const ClusterMark& one : marks)
+        range = {std::min(range.fromMs, one.time.fromMs), std::max(range.toMs, one.time.toMs)};
+    return {range.fromMs - kMarginMs, range.toMs + kMarginMs};
 }
 
 QToolButton* headerButton(const QString& text, const QString& tip, QWidget* parent)
@@ -115,7 +124,7 @@ QWidget* TimelineView::details() const { return details_; }
 
 const QAbstractItemModel& TimelineView::checkpointRows()
 {
-    model_->observe(bridge_.history());
+    model_->observe(bridge_.history(), bridge_.partitionFilter());
     model_->setNewest(bridge_.newest());
     return *model_;
 }
@@ -128,13 +137,15 @@ void TimelineView::buildHeader()
     legend_ = new TimelineLegend{theme_, header_};
     row->addWidget(legend_, 1);
     order_ = new QComboBox{header_};
-    order_->addItems({tr("By shard"), tr("By node"), tr("Slowest first")});
+    order_->addItems({tr("By shard"), tr("By node"), tr("Slowest first"), tr("By stage")});
     order_->setAccessibleName(tr("Order of the shards"));
     order_->setToolTip(
-        tr("By node: click a node's name to collapse its shards. Slowest first: sorted by the "
-           "longest of the last 20 checkpoints."));
-    connect(order_, &QComboBox::currentIndexChanged, timeline_,
-            [this](int order) { timeline_->setOrder(static_cast<TimelineOrder>(order)); });
+        tr("Click a group's name to fold or unfold it. Slowest first: sorted by the longest of the "
+           "last 20 checkpoints."));
+    connect(order_, &QComboBox::currentIndexChanged, timeline_, [this](int order) {
+        isOrderChosen_ = true;
+        timeline_->setOrder(static_cast<TimelineOrder>(order));
+    });
     row->addWidget(order_);
     auto* fit =
         headerButton(tr("Fit"),
@@ -209,10 +220,15 @@ void TimelineView::connectBridge()
 void TimelineView::connectDetails()
 {
     connect(timeline_, &TimelineWidget::areaMarked, this, [this] { showSelected(); });
+    connect(&timeline_->markRow(), &MarkRow::choiceChanged, this, [this] {
+        if (!timeline_->markRow().chosen().empty()) timeline_->unmark();
+        showSelected();
+    });
     connect(details_, &TimelineDetails::areaWanted, this, [this] {
-        const std::optional<TimelineArea> area = timeline_->area();
-        if (!area) return;
-        bridge_.time().zoom({std::llround(area->fromMs), std::llround(area->toMs)});
+        if (const std::optional<TimelineArea> area = timeline_->area())
+            bridge_.time().zoom({std::llround(area->fromMs), std::llround(area->toMs)});
+        else if (!timeline_->markRow().chosen().empty())
+            bridge_.time().zoom(rangeAround(timeline_->markRow().chosen()));
     });
     connect(details_, &TimelineDetails::momentWanted, this, [this] {
         if (const auto* info = timeline_->selected()) bridge_.rewind(info->wallMs);
@@ -232,10 +248,22 @@ void TimelineView::restoreSelected()
 {
     const CheckpointInfo* info = timeline_->selected();
     if (info == nullptr || !bridge_.newest()) return;
-    if (const SavepointSnapshot* savepoint = savepointOf(info->id, *bridge_.newest()))
-        bridge_.send(SavepointCommand{SavepointAction::kRestore, savepoint->name}, {});
+    if (const SavepointSnapshot* savepoint = savepointOf(*info, *bridge_.newest()))
+        bridge_.send(SavepointCommand{SavepointAction::kRestore, savepoint->name, info->shard}, {});
     else
         restoreShard(bridge_, info->shard, info->id);
+}
+
+void TimelineView::offerOrders(const ClusterSnapshot& newest)
+{
+    const int byNode = static_cast<int>(TimelineOrder::kNode);
+    const QString text = newest.machines.empty() ? tr("By node") : tr("By machine");
+    if (order_->itemText(byNode) != text) order_->setItemText(byNode, text);
+    if (isOrderChosen_ || newest.shards.empty()) return;
+    if (!newest.stages.empty())
+        order_->setCurrentIndex(static_cast<int>(TimelineOrder::kStage));
+    else if (!newest.machines.empty())
+        order_->setCurrentIndex(byNode);
 }
 
 void TimelineView::changeRange()
@@ -272,15 +300,18 @@ void TimelineView::refresh()
     if (!isVisible()) return;
     const SnapshotPtr& snapshot = bridge_.showsFuture() ? bridge_.newest() : bridge_.snapshot();
     if (snapshot != nullptr) {
+        offerOrders(*bridge_.newest());
+        timeline_->setPartition(bridge_.partitionFilter());
         timeline_->setSight(bridge_.sight());
         timeline_->setLive(!bridge_.paused());
         timeline_->setNewest(bridge_.newest());
         timeline_->observe(bridge_.history(), *snapshot, bridge_.time().visible());
         timeline_->setShownMoment(bridge_.rewound() ? std::optional(snapshot->wallMs)
                                                     : std::nullopt);
-        if (tableButton_->isChecked()) model_->observe(bridge_.history());
+        if (tableButton_->isChecked())
+            model_->observe(bridge_.history(), bridge_.partitionFilter());
     }
-    const bool empty = timeline_->scene().empty();
+    const bool empty = timeline_->scene().empty() && (!snapshot || snapshot->machines.empty());
     header_->setVisible(!empty);
     if (empty)
         pages_->setCurrentIndex(kEmptyPage);
@@ -317,12 +348,15 @@ void TimelineView::showSelected()
 {
     const CheckpointInfo* info = timeline_->selected();
     const auto sum = timeline_->areaSummary();
+    const std::vector<ClusterMark>& marks = timeline_->markRow().chosen();
     if (sum)
-        details_->show(*timeline_->area(), *sum);
+        details_->show(*timeline_->area(), *sum, *bridge_.newest());
+    else if (!marks.empty())
+        details_->show(marks);
     else if (info != nullptr)
-        details_->show(*info, beforeOfSameKind(timeline_->scene(), *info));
+        details_->show(*info, beforeOfSameKind(timeline_->scene(), *info), *bridge_.newest());
     refreshRetained();
-    Q_EMIT detailsShown(sum || info != nullptr);
+    Q_EMIT detailsShown(sum || !marks.empty() || info != nullptr);
 }
 
 void TimelineView::showTable(bool table)

@@ -48,6 +48,7 @@ private:
     void connectBridge();
     void refresh();
     void refreshRetained();
+    void offerOrders(const ClusterSnapshot& newest);
     void changeRange();
     void restoreSelected();
     void connectDetails();
@@ -69,6 +70,7 @@ private:
     QStackedWidget* pages_ = nullptr;
     QToolButton* tableButton_ = nullptr;
     QComboBox* order_ = nullptr;
+    bool isOrderChosen_ = false;
     WallRange chosen_;      // in the time picker; a sliding range begins at 0
     QTimer retainedTimer_;  // checkpoints also expire while the picture is paused
 };

@@ -17,10 +17,46 @@ constexpr WallMillis kAfterRangeMs = 1'000;  // checkpoints are not quite ordere
 constexpr double kDescribeEveryMs = 1'000;
 constexpr double kSortEveryMs = 5'000;  // rows that jump more often cannot be followed
 
+// A cluster reports its failures and elections. For one process, the scene has inferred them.
+std::vector<ClusterMark> marksOf(const TimelineScene& scene, const SnapshotHistory& history,
+                                 const ClusterSnapshot& newest, WallRange range)
+{
+    constexpr WallMillis kSameFailureMs = 3000;
+    std::vector<ClusterMark> marks = machineMarks(newest, range);
+    for (const TimelineMark& mark : scene.marks()) {
+        const WallMillis at = std::llround(mark.timeMs);
+        if (!range.has(at)) continue;
+        if (mark.kind == TimelineMarkKind::kTermChange) {
+            const QString label = QObject::tr("term %1").arg(mark.number);
+            if (newest.machines.empty()) marks.push_back({MarkKind::kElection, {at, at}, label});
+            continue;
+        }
+        const auto isReported = [at](const Milestone& one) {
+            return at > one.wallMs - kSameFailureMs
+                   && (one.endedMs == 0 || at < one.endedMs + kSameFailureMs);
+        };
+        if (!newest.partitions.empty() || std::ranges::any_of(newest.milestones, isReported))
+            continue;
+        marks.push_back(
+            nodeLossMark(newest, history, NodeId{static_cast<std::uint32_t>(mark.number)}, at));
+    }
+    std::ranges::move(shardMarks(newest, history, range), std::back_inserter(marks));
+    return marks;
+}
+
+QString sceneDescription(const TimelineScene& scene)
+{
+    return QObject::tr("%1 shards, %2 checkpoints from %3 to %4 UTC. Show as table lists them.")
+        .arg(scene.lanes().size())
+        .arg(scene.barCount())
+        .arg(formatTime(static_cast<WallMillis>(scene.firstMs())),
+             formatTime(static_cast<WallMillis>(scene.lastMs())));
+}
+
 }  // namespace
 
 TimelineWidget::TimelineWidget(const Theme& theme, QWidget* parent)
-    : QAbstractScrollArea(parent), theme_(theme)
+    : QAbstractScrollArea(parent), theme_(theme), markRow_(new MarkRow(theme, time_, viewport()))
 {
     setFocusPolicy(Qt::StrongFocus);
     setFrameShape(QFrame::NoFrame);
@@ -42,12 +78,18 @@ void TimelineWidget::observe(const SnapshotHistory& history, const ClusterSnapsh
     scene_.addRetained(*state_.newest);
     state_.outages = history.outages();
     followRange();
+    state_.marks =
+        marksOf(scene_, history, *state_.newest, range.value_or(WallRange{0, INT64_MAX}));
     // Rows never slide away under the pointer, and sorted ones stay where they are for a while.
-    const bool due = order_ != TimelineOrder::kSlowest
+    const bool due = order() != TimelineOrder::kSlowest
                      || (!underMouse() && std::abs(scene_.lastMs() - arrangedMs_) >= kSortEveryMs);
-    if (due || state_.rows.size() != scene_.lanes().size()) arrange();
+    if (due || arrangedLanes_ != scene_.lanes().size()) arrange();
     updateScrollBar();
-    if (std::abs(scene_.lastMs() - describedMs_) >= kDescribeEveryMs) describe();
+    if (std::abs(scene_.lastMs() - describedMs_) >= kDescribeEveryMs) {
+        describedMs_ = scene_.lastMs();
+        setAccessibleDescription(sceneDescription(scene_));
+    }
+    markRow_->setMarks(state_.marks);
     viewport()->update();
 }
 
@@ -64,6 +106,15 @@ void TimelineWidget::restart()
     scene_ = {};
     state_.followsRange = true;
     state_.rows.clear();
+    arrangedLanes_ = 0;
+}
+
+void TimelineWidget::setPartition(std::uint32_t partition)
+{
+    if (std::exchange(state_.arrangement.partition, partition) == partition) return;
+    unmark();
+    scene_ = {};  // which lacks the intervals of the other partitions
+    arrange();
 }
 
 void TimelineWidget::followRange()
@@ -78,27 +129,17 @@ void TimelineWidget::followRange()
 void TimelineWidget::arrange()
 {
     arrangedMs_ = scene_.lastMs();
-    state_.rows = timelineRows(scene_, order_, state_.folded);
+    state_.rows = timelineRows(scene_, state_.arrangement);
+    arrangedLanes_ = scene_.lanes().size();
 }
 
 void TimelineWidget::setOrder(TimelineOrder order)
 {
-    order_ = order;
+    if (std::exchange(state_.arrangement.order, order) != order) state_.arrangement.folded.clear();
     unmark();  // it was one of rows that now stand elsewhere
     arrange();
     updateScrollBar();
     viewport()->update();
-}
-
-void TimelineWidget::describe()
-{
-    describedMs_ = scene_.lastMs();
-    setAccessibleDescription(
-        tr("%1 shards, %2 checkpoints from %3 to %4 UTC. Show as table lists them.")
-            .arg(scene_.lanes().size())
-            .arg(scene_.barCount())
-            .arg(formatTime(static_cast<WallMillis>(scene_.firstMs())),
-                 formatTime(static_cast<WallMillis>(scene_.lastMs()))));
 }
 
 void TimelineWidget::setLive(bool live)
@@ -115,6 +156,7 @@ void TimelineWidget::setShownMoment(std::optional<WallMillis> at)
     const double span = time_.endMs() - time_.startMs();
     const bool hidden = state_.shownMs < time_.startMs() || state_.shownMs > time_.endMs();
     if (at && hidden) time_.show(state_.shownMs - span / 2, state_.shownMs + span / 2);
+    if (at && hidden) markRow_->arrange();
     viewport()->update();
 }
 
@@ -124,6 +166,14 @@ void TimelineWidget::selectLane(std::optional<ShardId> shard)
     state_.lane = shard;
     state_.selected = {};
     if (shard) {
+        markRow_->clearChoice();
+        const auto hides = [lane = scene_.laneOf(*shard)](const TimelineRow& row) {
+            return lane && row.folded && std::ranges::binary_search(row.members, *lane);
+        };
+        if (const auto head = std::ranges::find_if(state_.rows, hides); head != state_.rows.end()) {
+            state_.arrangement.folded[head->group] = false;
+            setOrder(order());
+        }
         if (const auto row = rowOf(scene_, state_.rows, *shard)) {
             const int top = static_cast<int>(*row) * state_.laneHeight;
             const int page = viewport()->height() - timeline_size::kRuler;
@@ -141,8 +191,11 @@ void TimelineWidget::selectCheckpoint(const CheckpointInfo& info)
 {
     selectLane(info.shard);
     state_.selected = info.id;
+    state_.selectedMs = info.wallMs;
     const bool hidden = barStartMs(info) < time_.startMs() || barEndMs(info) > time_.endMs();
     if (hidden && !state_.followsRange) time_.centerOn(barStartMs(info));
+    markRow_->clearChoice();
+    markRow_->arrange();
     viewport()->update();
     Q_EMIT checkpointChosen();
 }
@@ -152,7 +205,8 @@ const CheckpointInfo* TimelineWidget::selected() const
     if (!state_.lane || state_.selected.value == 0) return nullptr;
     const auto row = scene_.laneOf(*state_.lane);
     if (!row) return nullptr;
-    const CheckpointInfo* info = neighbour(scene_.lanes()[*row], state_.selected, 0);
+    const CheckpointInfo* info =
+        neighbour(scene_.lanes()[*row], state_.selected, 0, state_.selectedMs);
     return info != nullptr && info->id == state_.selected ? info : nullptr;
 }
 
@@ -165,6 +219,7 @@ void TimelineWidget::fit()
     else
         time_.fit();
     if (state_.area) Q_EMIT leftLive();
+    markRow_->arrange();
     viewport()->update();
 }
 
@@ -183,6 +238,9 @@ void TimelineWidget::resizeEvent(QResizeEvent*)
 {
     time_.setWidth(viewport()->width() - timeline_size::kLabels);
     followRange();
+    markRow_->setGeometry(timeline_size::kLabels, timeline_size::kTimes, qRound(time_.width()),
+                          timeline_size::kRuler - timeline_size::kTimes);
+    markRow_->arrange();
     updateScrollBar();
 }
 

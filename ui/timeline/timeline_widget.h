@@ -39,7 +39,10 @@ public:
     void fit();
     void unmark();
     void setOrder(TimelineOrder order);
-    TimelineOrder order() const { return order_; }
+    TimelineOrder order() const { return state_.arrangement.order; }
+    // Shown with the next snapshot observed. kNoPartition: all.
+    void setPartition(std::uint32_t partition);
+    MarkRow& markRow() const { return *markRow_; }
     const std::vector<TimelineRow>& rows() const { return state_.rows; }
     // Marked by hand; nothing when no area is.
     std::optional<AreaSummary> areaSummary() const;
@@ -64,13 +67,13 @@ private:
     void arrange();
     void followRange();
     void updateScrollBar();
-    void describe();
 
     const Theme& theme_;
     TimelineScene scene_;
     TimelineCoordinates time_;
     TimelineState state_;
-    TimelineOrder order_ = TimelineOrder::kShard;
+    MarkRow* markRow_;
+    std::size_t arrangedLanes_ = 0;
     std::optional<WallRange> range_;
     double arrangedMs_ = 0;  // the newest moment then
     double describedMs_ = 0;

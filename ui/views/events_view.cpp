@@ -1,6 +1,5 @@
 #include "ui/views/events_view.h"
 
-#include "ui/bridge/partition_texts.h"
 #include "ui/models/event_filter_model.h"
 #include "ui/models/event_recovery_model.h"
 #include "ui/models/event_table_model.h"
@@ -159,10 +158,6 @@ QWidget* EventsView::buildRecoveries()
         makeEmptyLabel(tr("No recoveries listed. After a node is lost, each recovery is "
                           "listed here with the time it took to detect, load and replay."),
                        page));
-    recoveryPages_->addWidget(
-        makeEmptyLabel(tr("Failovers of partitions are listed under All events. Open a partition "
-                          "to see the recoveries of its shards."),
-                       page));
     auto* column = new QVBoxLayout{page};
     column->setContentsMargins(0, space::kInCard, 0, 0);
     column->addWidget(recoveryPages_);
@@ -172,7 +167,7 @@ QWidget* EventsView::buildRecoveries()
 void EventsView::refresh()
 {
     events_->observe(bridge_.history());
-    recoveries_->observe(bridge_.history());
+    recoveries_->observe(bridge_.history(), bridge_.newest(), bridge_.partitionFilter());
     // In steps, so that a sliding range does not filter all rows again on every tick.
     constexpr WallMillis kStepMs = 10'000;
     if (isVisible()) filter_->setFrom(bridge_.time().chosen().fromMs / kStepMs * kStepMs);
@@ -242,8 +237,7 @@ void EventsView::showCounts()
             ? tr("No events in this time range. Choose a longer range to see earlier ones.")
             : tr("No event matches the filter. Clear it to see all %1.").arg(total));
     eventPages_->setCurrentIndex(shown == 0 ? 1 : 0);
-    const int emptyPage = isWholeCluster(bridge_.newest().get()) ? 2 : 1;
-    recoveryPages_->setCurrentIndex(recoveries_->rowCount() == 0 ? emptyPage : 0);
+    recoveryPages_->setCurrentIndex(recoveries_->rowCount() == 0 ? 1 : 0);
     // The engine's own count; it lists its newest ones only.
     const auto listed = static_cast<std::uint64_t>(recoveries_->rowCount());
     const SnapshotPtr& snapshot = bridge_.snapshot();

@@ -1,6 +1,7 @@
 #include "ui/views/load_charts.h"
 
 #include "ui/bridge/capacity_time.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_data.h"
 #include "ui/views/load_charts_panel.h"
@@ -204,11 +205,11 @@ void LoadChartsView::refreshChooser(const ClusterSnapshot& snapshot)
         choice_.shown->clear();
         for (const ShardSnapshot& shard : snapshot.shards) {
             shards_.push_back(shard.id);
-            choice_.shown->addItem(shardName(shard.id));
+            choice_.shown->addItem(shardName(snapshot, shard.id));
         }
         for (const NodeSnapshot& node : snapshot.nodes) {
             nodes_.push_back(node.id);
-            choice_.shown->addItem(tr("%1, all its shards").arg(nodeName(node.id)));
+            choice_.shown->addItem(tr("%1, all its shards").arg(nodeName(snapshot, node.id)));
         }
     }
     if (std::find(shards_.begin(), shards_.end(), shard_) == shards_.end() && !shards_.empty())
@@ -328,7 +329,8 @@ void LoadChartsView::drawShard()
     showOutlook(*panels_.load,
                 {shardFuture(*bridge_.newest(), shard_), oneNodeCapacity(*panels_.load), actions},
                 std::max(highestOf(actual), highestOf(p90)));
-    panels_.load->setTitle(tr("Load of %1, % of a node").arg(shardName(shard_)));
+    panels_.load->setTitle(
+        tr("Load of %1, % of a node").arg(shardName(*bridge_.newest(), shard_)));
     panels_.load->setLine(0, actual);
     panels_.load->setLine(1, line([](const LoadSample& one) { return percentOf(one.predicted); }));
     panels_.load->setLimit(0);
@@ -355,7 +357,7 @@ void LoadChartsView::drawNode()
     };
     const auto actual = line([](const NodeSample& one) { return percentOf(one.load); });
     const auto predicted = line([](const NodeSample& one) { return percentOf(one.predicted); });
-    panels_.load->setTitle(tr("Load of %1, %").arg(nodeName(*node_)));
+    panels_.load->setTitle(tr("Load of %1, %").arg(nodeName(*bridge_.newest(), *node_)));
     showOutlook(*panels_.load,
                 {nodeFuture(*bridge_.newest(), *node_), oneNodeCapacity(*panels_.load)},
                 std::max(highestOf(actual), highestOf(predicted)));
@@ -408,7 +410,8 @@ void LoadChartsView::drawMetric(ShardMetric metric)
                                                             : QString();
     const QString beside = line > 2 ? tr(", compared with %1 others").arg(line - 2) : QString();
     panels_.chosen->setTitle(
-        tr("%1 of %2%3").arg(metricTitle(metric), shardName(shard_), unit + beside));
+        tr("%1 of %2%3")
+            .arg(metricTitle(metric), shardName(*bridge_.newest(), shard_), unit + beside));
     const double least = percent ? kPercentLeast : metricLeast(metric);
     panels_.chosen->setHighest(axisEnd(highest, least));
     panels_.chosen->setLimit(0);

@@ -1,5 +1,6 @@
 #include "ui/window/drawer_rows.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -85,7 +86,8 @@ std::vector<DrawerRow> taskRows(const ClusterSnapshot& snapshot, const CommandLe
         rows.push_back(
             rowOf(move.startedWallMs,
                   tr("%1 moves from %2 to %3")
-                      .arg(shardName(move.shard), nodeName(move.from), nodeName(move.to)),
+                      .arg(shardName(snapshot, move.shard), nodeName(snapshot, move.from),
+                           nodeName(snapshot, move.to)),
                   tr(nameOf(move.phase))));
     }
     for (const DrillSnapshot& drill : snapshot.drills) {

@@ -1,5 +1,6 @@
 #include "ui/window/health_header.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/time_axis.h"
@@ -62,7 +63,7 @@ std::vector<HealthPart> forecastParts(const ClusterSnapshot& future, const Healt
     const NodeSnapshot& busiest = *std::ranges::max_element(future.nodes, {}, &NodeSnapshot::load);
     const bool full = busiest.load >= limits.nodeLoad;
     return {{QObject::tr("busiest: %1, forecast at %2 of capacity")
-                 .arg(nodeName(busiest.id), formatPercent(busiest.load)),
+                 .arg(nodeName(future, busiest.id), formatPercent(busiest.load)),
              full ? HealthTone::kHigh : HealthTone::kPlain,
              full,
              {.node = busiest.id, .page = QStringLiteral("board")}}};
@@ -156,7 +157,7 @@ void HealthHeader::refresh()
 // The sentence is about the moment that is shown; where nothing runs, about what that means.
 std::vector<HealthPart> HealthHeader::partsNow() const
 {
-    const SnapshotPtr& snapshot = bridge_.snapshot();
+    const SnapshotPtr& snapshot = bridge_.wholeSnapshot();
     if (!snapshot) return {};
     if (bridge_.rewound()) return healthOf(*snapshot, alerts_.limits());
     if (bridge_.showsFuture()) return forecastParts(*snapshot, alerts_.limits());
@@ -184,7 +185,8 @@ void HealthHeader::showState()
     const bool past = bridge_.rewound() && condition != Condition::kLost;
     const bool stood = past && bridge_.snapshot()->state == EngineState::kDone;
     const bool runs = !stood && (condition == Condition::kRunning || past);
-    const bool burns = runs && any(HealthTone::kFailed);
+    const bool burns =
+        (runs || (!past && condition == Condition::kIdle)) && any(HealthTone::kFailed);
     const bool full = runs && !burns && any(HealthTone::kHigh);
     // Late and rejected records come last of what is wrong, and say nothing of load.
     const bool late = full && parts_.front().id == QStringLiteral("late");

@@ -59,6 +59,8 @@ private Q_SLOTS:
             samples[i].wallMs = 1000 * static_cast<WallMillis>(i);
             samples[i].shards.emplace_back().id = ShardId{999};
         }
+        for (std::uint32_t id = 0; id < 999; ++id)
+            samples.back().shards.emplace_back().id = ShardId{id};
         QVERIFY(
             HistoryStore::open(path("large"), 64U << 20U).value()->write(entries, samples).ok());
         const HistoryPeriod period = read("large", UINT32_MAX);
@@ -100,7 +102,10 @@ private Q_SLOTS:
         period.nodes[NodeId{2}] = {{300, 4, 5, 6}};
         period.outages = {{7, 8, OutageKind::kNotRecorded}};
         const Bytes bytes = encodePeriod(period);
-        QCOMPARE(QByteArray(bytes.data(), 16).toHex(), "0100010201ac02040506010001070801");
+        QCOMPARE(QByteArray(bytes.data(), 17).toHex(), "0200010201ac0204050601000107080100");
+        const Bytes old = encodePeriod(period, 1);
+        QCOMPARE(QByteArray(old.data(), 16).toHex(), "0100010201ac02040506010001070801");
+        QCOMPARE(decodePeriod(old)->outages, period.outages);
         QCOMPARE(decodePeriod(bytes)->outages, period.outages);
         for (std::size_t size = 0; size < bytes.size(); ++size)
             QVERIFY(!decodePeriod(bytes.substr(0, size)).ok());

@@ -1,5 +1,6 @@
 // What the console offers for checkpoints and savepoints, and what it claims about a record.
 #include "tests/support/paint_counter.h"
+#include "tests/ui/timeline/edited_link.h"
 #include "ui/bridge/checkpoint_changes.h"
 #include "ui/timeline/savepoint_panel.h"
 #include "ui/timeline/timeline_view.h"
@@ -16,38 +17,6 @@ using namespace foreshard::ui;
 using namespace Qt::StringLiterals;
 
 namespace {
-
-class EditedLink final : public EngineLink {
-public:
-    void setListener(std::function<void()> wake) override { wake_ = std::move(wake); }
-    SnapshotPtr latest() const override { return latest_; }
-    std::uint64_t send(Command command) override
-    {
-        sent.push_back(std::move(command.body));
-        return sent.size();
-    }
-    std::vector<CommandReply> takeReplies() override { return {}; }
-    LinkState state() const override { return LinkState::kConnected; }
-    std::string description() const override { return "test"; }
-    bool readOnly() const override { return false; }
-
-    void publish(WallMillis laterMs = 1000)
-    {
-        ++now.seq;
-        now.wallMs += laterMs;
-        now.uptimeSeconds += static_cast<double>(laterMs) / 1000;
-        latest_ = std::make_shared<ClusterSnapshot>(now);
-        wake_();
-        QCoreApplication::processEvents();
-    }
-
-    ClusterSnapshot now;
-    std::vector<CommandBody> sent;
-
-private:
-    std::function<void()> wake_;
-    SnapshotPtr latest_;
-};
 
 // One shard with checkpoints 1 to 3, of which the first is deleted.
 struct CheckpointsPage {

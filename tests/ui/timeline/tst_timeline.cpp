@@ -505,10 +505,10 @@ void TimelineTest::rows_byNode_foldUnderTheirHeadline()
     QCOMPARE(timeline.rows().size(), lanes + 4);
     const TimelineRow first = timeline.rows().front();
     QVERIFY(!first.lane);
-    QVERIFY(first.shards > 0);
+    QVERIFY(!first.members.empty());
     const QPoint headline{20, timeline_size::kRuler + timeline.laneHeight() / 2};
     QTest::mouseClick(timeline.viewport(), Qt::LeftButton, Qt::NoModifier, headline);
-    QCOMPARE(timeline.rows().size(), lanes + 4 - first.shards);
+    QCOMPARE(timeline.rows().size(), lanes + 4 - first.members.size());
     QVERIFY(timeline.rows().front().folded);
     // The arrows pass over headlines.
     QTest::keyClick(&timeline, Qt::Key_Down);

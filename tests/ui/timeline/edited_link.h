@@ -1,0 +1,41 @@
+#pragma once
+// A link that publishes a snapshot which the test edits.
+#include "ui/bridge/engine_bridge.h"
+
+#include <QCoreApplication>
+
+namespace foreshard::ui {
+
+class EditedLink final : public EngineLink {
+public:
+    void setListener(std::function<void()> wake) override { wake_ = std::move(wake); }
+    SnapshotPtr latest() const override { return latest_; }
+    std::uint64_t send(Command command) override
+    {
+        sent.push_back(std::move(command.body));
+        return sent.size();
+    }
+    std::vector<CommandReply> takeReplies() override { return {}; }
+    LinkState state() const override { return LinkState::kConnected; }
+    std::string description() const override { return "test"; }
+    bool readOnly() const override { return false; }
+
+    void publish(WallMillis laterMs = 1000)
+    {
+        ++now.seq;
+        now.wallMs += laterMs;
+        now.uptimeSeconds += static_cast<double>(laterMs) / 1000;
+        latest_ = std::make_shared<ClusterSnapshot>(now);
+        wake_();
+        QCoreApplication::processEvents();
+    }
+
+    ClusterSnapshot now;
+    std::vector<CommandBody> sent;
+
+private:
+    std::function<void()> wake_;
+    SnapshotPtr latest_;
+};
+
+}  // namespace foreshard::ui
