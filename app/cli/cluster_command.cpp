@@ -9,7 +9,6 @@
 #include "app/machine/take_over.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/server_trials.h"
-#include "app/partition/settings_change.h"
 #include "app/report/machine_report.h"
 #include "app/report/partition_report.h"
 #include "app/report/report_json.h"
@@ -73,31 +72,6 @@ Result<Machine> machineOf(const InitFlags& flags, MachineRoles usual)
         FS_TRY(machine.roles, parseRoles(flags.roles));
     }
     return machine;
-}
-
-// A cluster keeps its key and columns for life, and a wrong one would end every leader.
-Status tryFirstRows(const StreamSchema& schema)
-{
-    constexpr std::size_t kBytes = 64U << 10U;
-    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
-    std::error_code unknown;
-    if (!columnarSources(schema).empty()) {
-        FS_TRY_STATUS(parquetLibrary());
-        return {};
-    }
-    if (sourceOfKind(schema, SourceKind::kServer) || sourceOfKind(schema, SourceKind::kPushed))
-        return {};
-    if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))
-        return {};
-    PosixDisk disk;
-    StoredStream stored;
-    const Status read = [&]() -> Status {
-        FS_TRY(const std::unique_ptr<Source> source,
-               openSource(schema, disk, {}, 0, &stored, false));
-        FS_TRY_STATUS(source->read(kBytes, {}));
-        return {};
-    }();
-    return !read.ok() && read.error().code == Errc::kInvalid ? read : Status{};
 }
 
 Status checkPlaces(const InitFlags& flags)
@@ -212,6 +186,18 @@ Status checkBroker(const Roster& roster)
                  "jetstream:URLS, or dir:PATH on a shared file system"};
 }
 
+Status checkClusterWithoutJob(const InitFlags& flags)
+{
+    FS_TRY(const RunWords words, runWordsOf(flags.roster.settings).during(flags.configFile()));
+    if (words.hasSql() || !words.source.empty() || !flags.from.empty() || holdsRun(flags.folder))
+        return Error{Errc::kInvalid, "--no-job conflicts with the given job: remove one of them"};
+    if (flags.roster.partitions == 0 || flags.roster.replica.empty() || flags.roster.localAck)
+        return Error{Errc::kInvalid,
+                     "--no-job creates a partitioned cluster: add --partitions and --replica, "
+                     "and omit --ack"};
+    return {};
+}
+
 Status init(ClusterFlags& flags)
 {
     FS_TRY(flags.roster.settings, readJobSettings(flags));
@@ -299,53 +285,28 @@ Status recoverEtcd(ClusterFlags& flags)
     return {};
 }
 
-Status printChanges(const std::vector<std::string>& changes)
-{
-    std::string text;
-    for (const std::string& change : changes)
-        text += (text.empty() ? "apply: " : "; ") + change;
-    if (writeOut((text.empty() ? "resume: the job is unchanged" : text) + '\n')) return {};
-    return Error{Errc::kIo, "write the result: standard output is closed or full"};
-}
-
 // Settings with which no edge could start would leave nobody to take them back.
 Status settings(ClusterFlags& flags)
 {
-    FS_TRY(Membership here, flags.folder.read());
+    FS_TRY(const Membership here, flags.folder.read());
     FS_TRY_STATUS(checkOwner(flags.folder));
     if (!here.self.is(MachineRole::kEdge))
         return Error{Errc::kReadOnly,
                      "only an edge can validate settings against the stream: run this on a machine "
                      "with the role edge"};
     const Nanos patience = std::chrono::seconds(flags.timeout);
+    if (here.roster.awaitsJob) return startFirstJob(flags, flags, here, patience);
     FS_TRY(const bool isEdited, editClusterJob(flags, flags, here, patience));
     if (isEdited) return {};
     if (flags.roster.partitions != 0 || flags.reprocess || flags.acceptPartial)
         return startGeneration(flags, flags, here, patience);
-    FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
-    const std::string inForce = here.roster.settings;
-    FS_TRY(here.roster.settings, readJobSettings(flags));
-    if (before.currentRules) here.roster.settings += kCurrentRulesLine;
-    FS_TRY(const RunWords now, runWordsOf(here.roster.settings).during(flags.configFile()));
-    FS_TRY_STATUS(checkControlSettings(before, now));
-    FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
-    FS_TRY(const std::vector<std::string> changes,
-           checkSettingsChange(flags.folder, here, before, options));
-    if (!before.storedPlan.empty()) addStoredPlan(here.roster.settings, before.storedPlan);
-    if (flags.dryRun) return printChanges(changes);
-    FS_TRY_STATUS(checkGenerationIsCurrent(flags.folder, here.roster, patience));
-    if (!changes.empty()) FS_TRY_STATUS(recordJobBeforeChange(here.roster, before));
-    FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
-    for (const std::string& change : changes)
-        say(change);
-    say(inForce == here.roster.settings ? "these settings are already in effect"
-                                        : "the engine restarts with these settings");
-    return {};
+    return replaceSettings(flags, flags, here, patience);
 }
 
 std::string healthOf(const ClusterSnapshot& snapshot)
 {
     std::string text = summaryLine(snapshot) + '\n';
+    if (snapshot.job.phase == JobPhase::kNoJob) return text;
     if (!snapshot.partitions.empty())
         return text + replicationLine(snapshot) + '\n' + partitionLines(snapshot);
     for (const std::string& problem : {snapshot.source.problem, snapshot.sink.problem})
@@ -430,6 +391,7 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
     addOption(command, "--partitions N", flags.roster.partitions,
               "divide the job into this many partitions, so that all machines read and process")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
+    command.add_flag("--no-job", flags.roster.awaitsJob, "deploy the job later");
     addOption(command, "--from DIR", flags.from,
               "continue the job of this backup or stopped run; --partitions may differ from its "
               "number");
@@ -454,6 +416,31 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 
 }  // namespace
 
+// A cluster keeps its key and columns for life, and a wrong one would end every leader.
+Status tryFirstRows(const StreamSchema& schema)
+{
+    constexpr std::size_t kBytes = 64U << 10U;
+    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
+    std::error_code unknown;
+    if (!columnarSources(schema).empty()) {
+        FS_TRY_STATUS(parquetLibrary());
+        return {};
+    }
+    if (sourceOfKind(schema, SourceKind::kServer) || sourceOfKind(schema, SourceKind::kPushed))
+        return {};
+    if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))
+        return {};
+    PosixDisk disk;
+    StoredStream stored;
+    const Status read = [&]() -> Status {
+        FS_TRY(const std::unique_ptr<Source> source,
+               openSource(schema, disk, {}, 0, &stored, false));
+        FS_TRY_STATUS(source->read(kBytes, {}));
+        return {};
+    }();
+    return !read.ok() && read.error().code == Errc::kInvalid ? read : Status{};
+}
+
 Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster)
 {
     std::vector<std::string> unused;
@@ -476,7 +463,9 @@ Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& ro
 // Lines of other sections stay, empty, so that messages name the right ones.
 Result<Bytes> readJobSettings(const InitFlags& flags)
 {
+    if (!flags.settings.empty()) return flags.settings;
     const std::string path = flags.configFile();
+    if (flags.roster.awaitsJob && !flags.hasSettings()) return Bytes("[run]\n");
     const Bytes sql =
         flags.sql.empty()
             ? ""
@@ -497,14 +486,16 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     blank.cluster = SystemRandom().next() | 1U;
     blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
+    if (blank.awaitsJob) FS_TRY_STATUS(checkClusterWithoutJob(flags));
     FS_TRY(flags.saved, openJobToContinue(flags));
     if (flags.saved) blank.runStream = flags.saved->sinkStream;
     if (flags.saved && blank.partitions == 0)
         blank.partitions = flags.saved->partitions;
-    if (blank.partitions != 0) FS_TRY_STATUS(choosePartitionBroker(flags));
+    if (blank.partitions != 0 && !blank.awaitsJob) FS_TRY_STATUS(choosePartitionBroker(flags));
     FS_TRY_STATUS(checkBroker(blank));
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
+    if (blank.awaitsJob) return EngineHostOptions();
     FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY(const auto plan,
            flags.saved ? planToContinue(*flags.saved, engine.edge.schema, blank.partitions)
@@ -549,6 +540,7 @@ void addClusterCommand(CLI::App& app, int& exitCode)
     cluster->require_subcommand(1);
     addLocalClusterCommands(*cluster, flags->configFile, exitCode);
     addClusterBackupCommands(*cluster, exitCode);
+    addJobTaskCommand(*cluster, exitCode);
     const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {
         CLI::App* command = cluster->add_subcommand(name, help);
         addOption(*command, "--data DIR", flags->folder.path, "data directory of this machine")

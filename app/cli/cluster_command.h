@@ -1,5 +1,6 @@
 #pragma once
 // The steps of `foreshard cluster init`, which `cluster up` takes too.
+#include "app/generation/generation_switch.h"
 #include "app/host/engine_host.h"
 #include "app/machine/machine_folder.h"
 
@@ -12,8 +13,6 @@ class App;
 
 namespace foreshard {
 
-struct SavedJob;
-
 struct InitFlags {
     MachineFolder folder;
     Machine machine;
@@ -21,10 +20,13 @@ struct InitFlags {
     Roster roster;  // where things are
     std::string ack = "replicated";
     std::string sql;
+    Bytes settings;                   // if set, replaces --sql and --config
     std::string from;                 // a backup
     std::shared_ptr<SavedJob> saved;  // set by planCluster() if the cluster continues a job
     bool ignoreRefusals = false;
     std::function<std::string()> configFile;
+
+    bool hasSettings() const { return !settings.empty() || !sql.empty() || !configFile().empty(); }
 };
 
 // Of `cluster settings`.
@@ -32,6 +34,8 @@ struct GenerationFlags {
     bool reprocess = false;
     bool acceptPartial = false;
     bool dryRun = false;
+    JobChangePlan* plan = nullptr;  // if set, a dry run stores its result instead of printing it
+    std::optional<GenerationTask> task;
 };
 
 struct FoundedCluster {
@@ -62,6 +66,17 @@ Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, con
 // Changes a SQL job and keeps its unchanged outputs. False: the command asks for something else.
 Result<bool> editClusterJob(const InitFlags& flags, const GenerationFlags& asked,
                             const Membership& here, Nanos patience);
+// Gives a cluster without a job its first one.
+Status startFirstJob(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
+                     Nanos patience);
+// Restarts the workers with other settings of the same job. ErrorReason::kDifferentJob.
+Status replaceSettings(const InitFlags& flags, const GenerationFlags& asked, Membership here,
+                       Nanos patience);
+// Continues the earlier generation `flags.roster` from the savepoint at which it ended.
+Status returnToSavepoint(const InitFlags& flags, const GenerationFlags& asked,
+                         const Membership& here, const SavepointCut& cut, Nanos patience);
+// kInvalid: the first rows of a file do not fit the job.
+Status tryFirstRows(const StreamSchema& schema);
 // kInvalid: the settings differ in what the control log stores.
 Status checkControlSettings(const RunWords& before, const RunWords& now);
 // kStale: the cluster has switched while this machine was down.
@@ -71,6 +86,7 @@ Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command
 
 // `backup` and `resume`.
 void addClusterBackupCommands(CLI::App& cluster, int& exitCode);
+void addJobTaskCommand(CLI::App& cluster, int& exitCode);
 // `up` and `down`.
 void addLocalClusterCommands(CLI::App& cluster, const std::function<std::string()>& configFile,
                              int& exitCode);

@@ -48,7 +48,7 @@ Status useBrokerOfSource(InitFlags& job, const LocalFolder& folder)
 {
     Roster& roster = job.roster;
     FS_TRY(const RunWords words, runWordsOf(roster.settings).during(job.configFile()));
-    FS_TRY_STATUS(partitionedJobOptions(words, roster));
+    if (!roster.awaitsJob) FS_TRY_STATUS(partitionedJobOptions(words, roster));
     FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
     if (roster.replica.empty() && std::ranges::any_of(sources, isBrokerUri)) {
         FS_TRY(roster.replica, replicaOfSource(words));
@@ -64,7 +64,7 @@ Result<NewLocalCluster> planLocalCluster(const UpFlags& flags, const LocalFolder
     InitFlags job = flags.job;
     if (job.roster.settings.empty())
         return Error{Errc::kInvalid, folder.path + " has no cluster to resume"}.withAdvice(
-            "pass the job with --sql FILE or --config FILE");
+            "pass the job with --sql FILE or --config FILE, or use --no-job");
     NewLocalCluster fresh;
     fresh.machines = flags.machines != 0 ? flags.machines : kUsualMachineCount;
     FS_TRY_STATUS(
@@ -110,7 +110,7 @@ Status checkResumable(const UpFlags& flags, const LocalFolder& folder,
         return refusal("another broker", "--replica");
     if (!wanted.checkpoints.empty() && wanted.checkpoints != roster.checkpoints)
         return refusal("other checkpoint storage", "--checkpoints");
-    if (wanted.settings.empty()) return {};
+    if (wanted.settings.empty() || wanted.awaitsJob) return {};
     FS_TRY(const RunWords words, runWordsOf(roster.settings));
     Bytes given = wanted.settings + kCurrentRulesLine;
     if (!words.storedPlan.empty()) addStoredPlan(given, words.storedPlan);
@@ -132,15 +132,21 @@ std::string quotedForShell(const std::string& word)
 std::string nextCommands(const LocalFolder& folder, const MachineFolder& machine)
 {
     const std::string data = " --data " + quotedForShell(machine.path) + '\n';
+    const Result<Membership> here = machine.read();
+    const std::string use = here.ok() && here->roster.awaitsJob
+                                ? "  Deploy:   foreshard ctl --connect "
+                                      + quotedForShell(machine.localEndpoint())
+                                      + " job deploy FILE\n"
+                                : "  Results:  foreshard results" + data;
     return "The cluster is running. Its logs are in " + folder.path + ".\n"
-           + "  Status:   foreshard cluster status" + data + "  Results:  foreshard results" + data
+           + "  Status:   foreshard cluster status" + data + use
            + "  Console:  foreshard-console --connect " + quotedForShell(machine.localEndpoint())
            + "\n  Stop:     foreshard cluster down --data " + quotedForShell(folder.path) + '\n';
 }
 
 Status clusterUp(UpFlags& flags)
 {
-    if (!flags.job.sql.empty() || !flags.job.configFile().empty()) {
+    if (flags.job.hasSettings() || flags.job.roster.awaitsJob) {
         FS_TRY(flags.job.roster.settings, readJobSettings(flags.job));
     }
     blockSignals();
@@ -186,6 +192,8 @@ void addUpOptions(CLI::App& command, UpFlags& flags)
 {
     addOption(command, "--sql FILE", flags.job.sql,
               "the job as SQL statements; not needed to resume");
+    command.add_flag("--no-job", flags.job.roster.awaitsJob, "deploy the job later")
+        ->excludes("--sql");
     addOption(command, "--machines N", flags.machines, "number of machines (default: 3)")
         ->check(CLI::Range(1U, LocalLayout::kMostMachines));
     addOption(command, "--partitions N", flags.job.roster.partitions,

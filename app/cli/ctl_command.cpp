@@ -1,6 +1,7 @@
 // `foreshard ctl`: asks and tells a running engine.
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
+#include "app/cli/ctl_job_command.h"
 #include "app/cli/moment.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/run_settings.h"
@@ -574,6 +575,11 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addMachines(*ctl, flags, exitCode);
     addSavepoints(*ctl, flags, exitCode);
     addLoadHistory(*ctl, flags, exitCode);
+    const auto connection = [flags] {
+        return CtlConnection{std::bind_front(askEngine, flags->endpoint, flags->security),
+                             flags->json, flags->dryRun};
+    };
+    addCtlJobCommands(*ctl, connection, exitCode);
     ctl->add_subcommand("tail", "show recent input records and output rows")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, TailCommand{}); });
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");

@@ -1,4 +1,4 @@
-// `foreshard cluster settings` with --partitions, --reprocess or an edited SQL job.
+// `foreshard cluster settings` in each of its forms.
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
@@ -7,6 +7,7 @@
 #include "app/generation/generation_switch.h"
 #include "app/machine/cluster_client.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/settings_change.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/source_kinds.h"
@@ -39,7 +40,7 @@ Status checkGenerationFlags(const InitFlags& flags, const GenerationFlags& asked
 {
     if (!asked.reprocess && asked.acceptPartial)
         return Error{Errc::kInvalid, "--accept-partial needs --reprocess"};
-    if (!asked.reprocess && (!flags.sql.empty() || !flags.configFile().empty()))
+    if (!asked.reprocess && flags.hasSettings())
         return Error{Errc::kInvalid, "--partitions keeps the job's settings"}.withAdvice(
             "change them with a separate command, or add --reprocess");
     return {};
@@ -48,7 +49,7 @@ Status checkGenerationFlags(const InitFlags& flags, const GenerationFlags& asked
 // The stored plan has the shuffles of the old generation. Only reprocessing compiles the job again.
 Result<Bytes> nextSettings(const InitFlags& flags, const Roster& roster, bool reprocesses)
 {
-    if (flags.sql.empty() && flags.configFile().empty()) {
+    if (!flags.hasSettings()) {
         FS_TRY(const RunWords words, runWordsOf(roster.settings));
         FS_TRY(const std::string plan, sql::withoutShuffles(words.storedPlan));
         Bytes settings = withoutStoredPlan(roster.settings);
@@ -72,6 +73,8 @@ Status planGeneration(const InitFlags& flags, const GenerationFlags& asked, Next
     FS_TRY(const EngineHostOptions job, checkSettings(flags, roster));
     FS_TRY(const JobDescription description, describeJob(job.edge.schema));
     if (!description.storedPlan.empty()) addStoredPlan(roster.settings, description.storedPlan);
+    if (roster.settings.size() > BlobWritten::kValueBytesMax)
+        return Error{Errc::kInvalid, "the job and its plan exceed 64 KiB: shorten the job"};
     FS_TRY(next.words, runWordsOf(roster.settings));
     FS_TRY(const auto notes, scalingNotes(job.edge, roster.partitions));
     for (const std::string& note : notes)
@@ -96,6 +99,13 @@ Status printPlannedChange(std::string text, const std::vector<std::string>& note
     return Error{Errc::kIo, "write the result: standard output is closed or full"};
 }
 
+// False: the plan is to be printed.
+bool storePlan(const GenerationFlags& asked, JobChangePlan plan)
+{
+    if (asked.plan != nullptr) *asked.plan = std::move(plan);
+    return asked.plan != nullptr;
+}
+
 Result<NextGeneration> beginGeneration(const InitFlags& flags, const GenerationFlags& asked,
                                        const Membership& here, Nanos patience)
 {
@@ -109,6 +119,8 @@ Result<NextGeneration> beginGeneration(const InitFlags& flags, const GenerationF
     next.cluster.patience = patience;
     next.cluster.ask = std::bind_front(askLeaderThrough, flags.folder);
     next.cluster.say = [](const std::string& text) { say(text); };
+    if (asked.task) next.cluster.say = asked.task->say;
+    next.task = asked.task;
     next.acceptsPartial = asked.acceptPartial;
     next.checkRejects = checkFewRejects;
     return next;
@@ -150,7 +162,10 @@ Status applyClusterEdit(const InitFlags& flags, const GenerationFlags& asked, co
     FS_TRY(next.words, runWordsOf(next.roster.settings));
     FS_TRY_STATUS(checkControlSettings(next.cluster.words, next.words));
     next.acceptsPartial = next.acceptsPartial || asked.dryRun;
-    FS_TRY(const EditPreview preview, checkEditing(next, edit));
+    FS_TRY(const JobChangePlan preview, checkEditing(next, edit));
+    // Confirming a change that leaves all outputs as they are reprocesses the whole job.
+    if (storePlan(asked, preview.discards && !edit.changesOutputs() ? JobChangePlan() : preview))
+        return {};
     std::string text;
     for (const std::string& note : preview.notes)
         text.append(text.empty() ? "" : "; ").append(note);
@@ -185,13 +200,16 @@ Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, con
     FS_TRY_STATUS(planGeneration(flags, asked, next));
     const std::string count = std::to_string(next.roster.partitions) + " partitions";
     if (asked.reprocess) {
-        FS_TRY(const std::vector<std::string> notes, checkReprocessing(next));
+        FS_TRY(const JobChangePlan plan, checkReprocessing(next));
+        if (storePlan(asked, plan)) return {};
+        const std::vector<std::string>& notes = plan.notes;
         if (asked.dryRun) return printPlannedChange("reprocess: with " + count, notes);
         for (const std::string& note : notes)
             say(note);
         return reprocess(next);
     }
     const bool isSame = next.roster.partitions == here.roster.partitions;
+    if (storePlan(asked, {isSame ? JobMethod::kNothing : JobMethod::kRepartition})) return {};
     if (asked.dryRun)
         return printPlannedChange(
             isSame ? "resume: the job is unchanged" : "repartition: to " + count, {});
@@ -199,6 +217,72 @@ Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, con
     FS_TRY_STATUS(checkGenerationIsCurrent(flags.folder, here.roster, patience));
     say("the cluster already has " + count);
     return {};
+}
+
+Status startFirstJob(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
+                     Nanos patience)
+{
+    FS_TRY_STATUS(readJobSettings(flags));
+    FS_TRY(NextGeneration next, beginGeneration(flags, asked, here, patience));
+    FS_TRY_STATUS(planGeneration(flags, asked, next));
+    FS_TRY(const std::vector<std::string> notes, checkFirstJob(next));
+    FS_TRY(const StreamSchema schema, schemaOfSettings(next.roster.settings, next.roster));
+    FS_TRY_STATUS(tryFirstRows(schema));
+    if (storePlan(asked, {JobMethod::kStart, false, false, notes})) return {};
+    if (asked.dryRun) return printPlannedChange("new: the cluster starts the job", notes);
+    for (const std::string& note : notes)
+        say(note);
+    return switchToFirstJob(next);
+}
+
+Status replaceSettings(const InitFlags& flags, const GenerationFlags& asked, Membership here,
+                       Nanos patience)
+{
+    FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
+    const std::string inForce = here.roster.settings;
+    FS_TRY(here.roster.settings, readJobSettings(flags));
+    if (before.currentRules) here.roster.settings += kCurrentRulesLine;
+    FS_TRY(const RunWords now, runWordsOf(here.roster.settings).during(flags.configFile()));
+    FS_TRY_STATUS(checkControlSettings(before, now));
+    FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
+    FS_TRY(const std::vector<std::string> changes,
+           checkSettingsChange(flags.folder, here, before, options));
+    if (!before.storedPlan.empty()) addStoredPlan(here.roster.settings, before.storedPlan);
+    if (asked.dryRun) {
+        const bool isSame = inForce == here.roster.settings;
+        if (storePlan(asked,
+                      {isSame ? JobMethod::kNothing : JobMethod::kSettings, false, false, changes}))
+            return {};
+        if (changes.empty()) return printPlannedChange("resume: the job is unchanged", {});
+        return printPlannedChange("apply: " + changes.front(),
+                                  {changes.begin() + 1, changes.end()});
+    }
+    FS_TRY_STATUS(checkGenerationIsCurrent(flags.folder, here.roster, patience));
+    if (!changes.empty()) FS_TRY_STATUS(recordJobBeforeChange(here.roster, before));
+    FS_TRY_STATUS(
+        askLeader(flags.folder.keys(), here.roster, SettingsAsked{here.roster.settings}, patience));
+    for (const std::string& change : changes)
+        say(change);
+    say(inForce == here.roster.settings ? "these settings are already in effect"
+                                        : "the engine restarts with these settings");
+    return {};
+}
+
+Status returnToSavepoint(const InitFlags& flags, const GenerationFlags& asked,
+                         const Membership& here, const SavepointCut& cut, Nanos patience)
+{
+    FS_TRY(NextGeneration next, beginGeneration(flags, asked, here, patience));
+    Roster& roster = next.roster = flags.roster;
+    roster.generation = SystemRandom().next() | 1U;
+    roster.runSchema.clear();
+    roster.runStream = partitionStream(roster.generation, 0);
+    FS_TRY(next.words, runWordsOf(roster.settings));
+    const EndedGeneration ended{flags.roster, cut};
+    FS_TRY(const JobChangePlan plan, checkSavepointReturn(next, ended));
+    if (storePlan(asked, plan)) return {};
+    if (plan.isPartial && !asked.acceptPartial)
+        return Error{Errc::kGap, "input has been deleted since the plan was made: try again"};
+    return reprocessFromSavepoint(next, ended);
 }
 
 Status checkControlSettings(const RunWords& before, const RunWords& now)
@@ -216,7 +300,7 @@ Result<bool> editClusterJob(const InitFlags& flags, const GenerationFlags& asked
 {
     const Roster& roster = here.roster;
     const std::uint32_t partitions = partitionCountOf(roster);
-    if ((flags.sql.empty() && flags.configFile().empty())
+    if (!flags.hasSettings()
         || (flags.roster.partitions != 0 && flags.roster.partitions != partitions))
         return false;
     FS_TRY(const Bytes settings, nextSettings(flags, roster, true));

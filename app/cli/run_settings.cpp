@@ -1,6 +1,7 @@
 #include "app/cli/run_settings.h"
 
 #include "app/cli/commands.h"
+#include "app/deploy/job_manager.h"
 #include "app/partition/undivided/edge_folder.h"
 #include "app/host/pipeline_options.h"
 #include "app/settings/add_option.h"
@@ -120,6 +121,7 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& data, Partit
         FS_TRY_STATUS(checkDataFolder(copy.path));
         return std::vector{copy};
     }
+    if (here->roster.awaitsJob) return noJobYet();
     const std::uint32_t count = here->roster.partitions;
     if (partition ? *partition >= count : !takesAll)
         return Error{Errc::kInvalid,

@@ -138,6 +138,8 @@ void addServeCommand(CLI::App& app, int&)
     addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
               "serve /healthz and /readyz on this address, and Prometheus /metrics while this "
               "machine is the leader");
+    command->add_flag("--no-deploy", machine.refusesTasks,
+                      "do not let consoles and ctl deploy, roll back, back up or stop the job");
     addPgOptions(*command, flags->serving);
     addElasticOptions(*command, *flags);
     command

@@ -120,7 +120,7 @@ Status seedEditedJob(const JobEdit& edit, const GenerationWork& preparation)
 
 }  // namespace
 
-Result<EditPreview> checkEditing(const NextGeneration& next, const JobEdit& edit)
+Result<JobChangePlan> checkEditing(const NextGeneration& next, const JobEdit& edit)
 {
     const ClusterBackup& cluster = next.cluster;
     FS_TRY(const EngineHostOptions options, partitionedJobOptions(next.words, next.roster));
@@ -128,9 +128,8 @@ Result<EditPreview> checkEditing(const NextGeneration& next, const JobEdit& edit
     PosixDisk disk;
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
     FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
-    EditPreview preview{edit.describe(),
-                        edit.discards() || (!sinks.omitted.empty() && sinks.continued.empty())};
-    bool isPartial = false;
+    const bool discards = edit.discards() || (!sinks.omitted.empty() && sinks.continued.empty());
+    JobChangePlan preview{JobMethod::kEdit, discards, false, edit.describe()};
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         for (const SinkUri& sink : sinks.filled) {
             const SinkUri own = sinkOfPartition(sink, next.roster, i);
@@ -144,11 +143,11 @@ Result<EditPreview> checkEditing(const NextGeneration& next, const JobEdit& edit
                                                      cluster.words, i, Reading::kRecords));
         FS_TRY(const SavedPartition saved, SavedPartition::open(disk, copy.path));
         FS_TRY(const bool lacksInput, checkPartitionHistory(next, edit, sinks, saved, i));
-        isPartial = isPartial || lacksInput;
+        preview.isPartial = preview.isPartial || lacksInput;
     }
     for (const std::string& sink : sinks.omitted)
         preview.notes.push_back("sink " + sink + " is detached");
-    if (isPartial) preview.notes.emplace_back(kPartialLogsNote);
+    if (preview.isPartial) preview.notes.emplace_back(kPartialLogsNote);
     return preview;
 }
 

@@ -3,9 +3,12 @@
 #include "app/generation/generation_note.h"
 #include "app/local_cluster/readiness.h"
 #include "app/machine/cluster_client.h"
+#include "app/partition/predecessor.h"
 #include "engine/cluster/membership/generation_change.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/base/crash_point.h"
+#include "engine/connectors/repository/open_repository.h"
 #include "engine/job/migration/migration.h"
 
 #include <future>
@@ -30,6 +33,7 @@ public:
     Status run(const std::string& folder,
                const std::function<Status(const GenerationWork&)>& prepare)
     {
+        if (next_.task && next_.task->replacesFailingJob) FS_TRY_STATUS(endStuckChange());
         FS_TRY_STATUS(begin());
         GenerationWork preparation{next_, cluster_, isAbandoned_, afterSwitch_};
         preparation.stop.to = folder;
@@ -37,6 +41,8 @@ public:
         Status status = renew();
         if (status.ok()) status = whileRenewing([this] { return replaceNote(); });
         if (status.ok()) status = whileRenewing([&] { return prepare(preparation); });
+        if (isCancelled())
+            status = Error{Errc::kStale, "cancelled: the previous job keeps running"};
         if (!status.ok()) return abandon(status.error());
         crashPoint("change.built");
         const Result<Roster> switched = ask(GenerationStep::kSwitched, next_.roster.settings);
@@ -48,6 +54,7 @@ public:
         static_cast<void>(GenerationNote::remove(cluster_.folder));
         cluster_.say("the cluster has switched to generation "
                      + generationName(next_.roster.generation));
+        if (next_.task) return {};
         FS_TRY_STATUS(awaitPartitions());
         sayUnused(storageOf(old_));
         return {};
@@ -60,6 +67,27 @@ private:
         const GenerationChange change{step, roster.generation, roster.partitions, roster.runStream};
         return askLeader(cluster_.folder.keys(), old_,
                          GenerationAsked{old_.generation, change, settings}, cluster_.patience);
+    }
+
+    bool isCancelled() const { return next_.task && next_.task->isCancelled(); }
+
+    // The previous change waits for partitions that will never run. It may end unless they have yet
+    // to empty the sinks of an edit, whose rows a worker would then take for its own.
+    Status endStuckChange() const
+    {
+        GenerationAsked asked{old_.generation, old_.change};
+        if (std::exchange(asked.change.step, GenerationStep::kNone) == GenerationStep::kNone)
+            return {};
+        for (std::uint32_t i = 0; i < partitionCountOf(old_); ++i) {
+            FS_TRY(const auto repository,
+                   openRepository(old_.checkpoints, repositoryStreamOf(old_, i)));
+            FS_TRY(const std::vector<std::string> objects, repository->list());
+            if (std::ranges::count(objects, kReplacedSinksObject) > 0)
+                return Error{Errc::kBusy, "the previous change has not emptied its sinks yet"}
+                    .withAdvice("make them reachable, and try again");
+        }
+        FS_TRY_STATUS(askLeader(cluster_.folder.keys(), old_, asked, cluster_.patience));
+        return {};
     }
 
     // The change of a killed command ends by itself.
@@ -106,6 +134,7 @@ private:
     {
         std::future<Status> outcome = std::async(std::launch::async, work);
         while (outcome.wait_for(kRenewChangeEvery) != std::future_status::ready) {
+            if (isCancelled()) isAbandoned_ = true;
             const Status renewed = renew();
             if (!renewed.ok() && renewed.error().code == Errc::kStale) isAbandoned_ = true;
         }

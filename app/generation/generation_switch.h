@@ -1,12 +1,20 @@
 #pragma once
 // The client's side of a change of generation (docs/internals/generations.md). Calls block.
 #include "app/backup/cluster_backup.h"
+#include "engine/common/model/scaling/job_reports.h"
 
 #include <atomic>
 
 namespace foreshard {
 
 struct JobEdit;
+
+// Of a change that the leader runs for a client. The leader then waits for the new partitions.
+struct GenerationTask {
+    std::function<void(const std::string&)> say;
+    std::function<bool()> isCancelled;
+    bool replacesFailingJob = false;  // which cannot take a savepoint
+};
 
 struct NextGeneration {
     ClusterBackup cluster;  // the running generation; without `to`
@@ -15,6 +23,7 @@ struct NextGeneration {
     bool acceptsPartial = false;
     // Keeps the running generation if the new one has rejected too many rows.
     std::function<Status(const SourceSnapshot&)> checkRejects;
+    std::optional<GenerationTask> task;
 };
 
 // What a preparation may use.
@@ -33,21 +42,36 @@ struct GenerationWork {
 Status switchToGeneration(const NextGeneration& next,
                           const std::function<Status(const GenerationWork&)>& prepare);
 
+// For a cluster without a job. The check tries the sources and sinks, and describes them.
+Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next);
+Status switchToFirstJob(const NextGeneration& next);
+
 // Divides the state of a savepoint among the new partitions. The sinks continue.
 Status repartition(const NextGeneration& next);
 
 // Says what reprocess() would delete from the sinks and miss of the input, or why it would refuse.
 // Changes nothing.
-Result<std::vector<std::string>> checkReprocessing(const NextGeneration& next);
+Result<JobChangePlan> checkReprocessing(const NextGeneration& next);
+// Its part that concerns the sinks.
+Status checkSinkRewrites(const NextGeneration& next, std::vector<std::string>& notes);
 // Runs the new job over the retained input while the old one serves. REQUIRES: checkReprocessing().
-Status reprocess(const NextGeneration& next);
+// `seed` may first give the new job a state.
+Status reprocess(const NextGeneration& next,
+                 const std::function<Status(const GenerationWork&)>& seed = {});
 
-struct EditPreview {
-    std::vector<std::string> notes;
-    bool discards = false;  // state, or all previous sinks
+// An earlier generation, whose logs and checkpoints are a savepoint of its job.
+struct EndedGeneration {
+    Roster roster;
+    SavepointCut cut;
 };
+// As checkReprocessing() and reprocess(), but the job reads only the input after the savepoint.
+// REQUIRES: `next` has the settings and the number of partitions of `ended`.
+Result<JobChangePlan> checkSavepointReturn(const NextGeneration& next,
+                                           const EndedGeneration& ended);
+Status reprocessFromSavepoint(const NextGeneration& next, const EndedGeneration& ended);
+
 // As checkReprocessing(), for editJob().
-Result<EditPreview> checkEditing(const NextGeneration& next, const JobEdit& edit);
+Result<JobChangePlan> checkEditing(const NextGeneration& next, const JobEdit& edit);
 // Seeds the partitions with their kept stages, and with the earlier input of the new ones
 // (docs/internals/edits.md). REQUIRES: checkEditing().
 Status editJob(const NextGeneration& next, const JobEdit& edit);

@@ -116,7 +116,8 @@ Status buildFromSources(const GenerationWork& preparation)
     FS_TRY_STATUS(next.checkRejects(caughtUp.source));
     FS_TRY_STATUS(checkOutputsAreRetained(next, built, sinks));
     next.cluster.say("the new job has caught up: stopping the old job's sources");
-    FS_TRY_STATUS(preparation.stopSources());
+    // The new job shares nothing with the old one, whose workers the switch fences.
+    if (!next.task || !next.task->replacesFailingJob) FS_TRY_STATUS(preparation.stopSources());
     FS_TRY_STATUS(built.catchUp(next.cluster.patience));
     FS_TRY_STATUS(built.stop());
     FS_TRY_STATUS(rewriteTables(preparation, built, sinks));
@@ -125,9 +126,14 @@ Status buildFromSources(const GenerationWork& preparation)
 
 }  // namespace
 
-Status reprocess(const NextGeneration& next)
+Status reprocess(const NextGeneration& next,
+                 const std::function<Status(const GenerationWork&)>& seed)
 {
-    return switchToGeneration(next, buildFromSources).during("reprocess");
+    const auto prepare = [&seed](const GenerationWork& preparation) -> Status {
+        if (seed) FS_TRY_STATUS(seed(preparation));
+        return buildFromSources(preparation);
+    };
+    return switchToGeneration(next, prepare).during("reprocess");
 }
 
 }  // namespace foreshard

@@ -99,9 +99,9 @@ Result<std::string> findMissingInput(const NextGeneration& next, const StreamSch
     return std::string(isWhole ? "" : "has deleted messages");
 }
 
-Status checkInput(const NextGeneration& next, const StreamSchema& schema,
-                  std::vector<std::string>& notes)
+Status checkInput(const NextGeneration& next, const StreamSchema& schema, JobChangePlan& plan)
 {
+    std::vector<std::string>& notes = plan.notes;
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
     for (std::size_t i = 0; i < uris.size(); ++i) {
         const std::string name = "source " + sourceText(schema, i);
@@ -116,6 +116,7 @@ Status checkInput(const NextGeneration& next, const StreamSchema& schema,
             return Error{Errc::kGap, "the job was not reprocessed: " + note}.withAdvice(
                 "confirm that with --accept-partial");
         notes.push_back(std::move(note));
+        plan.isPartial = true;
     }
     return {};
 }
@@ -140,13 +141,20 @@ Status checkRewritable(const NextGeneration& next, const SinkSettings& settings,
 
 }  // namespace
 
-Result<std::vector<std::string>> checkReprocessing(const NextGeneration& next)
+Result<JobChangePlan> checkReprocessing(const NextGeneration& next)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    JobChangePlan plan{JobMethod::kReprocess, true};
+    FS_TRY_STATUS(checkInput(next, job.edge.schema, plan));
+    FS_TRY_STATUS(checkSinkRewrites(next, plan.notes));
+    return plan;
+}
+
+Status checkSinkRewrites(const NextGeneration& next, std::vector<std::string>& notes)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
     FS_TRY(const EngineHostOptions old,
            partitionedJobOptions(next.cluster.words, next.cluster.here.roster));
-    std::vector<std::string> notes;
-    FS_TRY_STATUS(checkInput(next, job.edge.schema, notes));
     const SinkSettings settings = sinkSettingsOf(job);
     for (const SinkUri& sink : settings.sinks)
         FS_TRY_STATUS(checkRewritable(next, settings, sink, notes));
@@ -154,7 +162,7 @@ Result<std::vector<std::string>> checkReprocessing(const NextGeneration& next)
         compareSinkNames(namesOfSinks(sinkSettingsOf(old).sinks), settings.sinks);
     for (const std::string& sink : sinks.omitted)
         notes.push_back("sink " + sink + " is detached and keeps the old job's outputs");
-    return notes;
+    return {};
 }
 
 }  // namespace foreshard

@@ -136,7 +136,8 @@ private:
         const LocalService asked = folder_.machineService(index);
         const Result<ClusterSnapshot> snapshot = askStatus(folder_.machine(index), kRequestTimeout);
         if (!snapshot.ok() && snapshot.error().code != Errc::kTimeout) return snapshot.error();
-        if (!snapshot.ok() || snapshot->partitions.empty())
+        if (!snapshot.ok()
+            || (snapshot->partitions.empty() && snapshot->job.phase != JobPhase::kNoJob))
             return Launcher::waitingFor(asked, "no leader responds through " + asked.name);
         if (const auto obstacle = startObstacle(*snapshot, members_)) {
             spreadBy_.reset();

@@ -30,6 +30,7 @@ struct MachineOptions {
     std::function<bool()> stopAsked;  // does not wait
     LogSink log;                      // on any thread
     bool verbose = false;
+    bool refusesTasks = false;  // see app/deploy/task_runner.h
 };
 
 Status checkListen(const MachineOptions& options, const Machine& self);

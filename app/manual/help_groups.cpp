@@ -61,7 +61,7 @@ std::vector<HelpGroup> ctlGroups()
         {"Node and autoscaling commands",
          "nodes drain cordon capacity autoscale expect load-history"},
         {"Cluster commands",
-         "raft member transfer-leader join-token remove-machine partitions move-partition"},
+         "job raft member transfer-leader join-token remove-machine partitions move-partition"},
         {"Test commands", "drills drill"},
     };
 }

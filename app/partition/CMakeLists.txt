@@ -5,7 +5,7 @@ fs_add_module(app_partition
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
         worker_losses.cpp worker_node.cpp worker_restore.cpp
         undivided/cluster_news.cpp undivided/edge_folder.cpp undivided/undivided_lead.cpp
-    DEPENDS fs_app_forecast fs_app_pgwire
+    DEPENDS fs_app_deploy fs_app_forecast fs_app_pgwire
         fs_app_partition_connectors fs_app_conversion fs_engine_generation
         fs_app_machine fs_engine_broker_logs fs_engine_partition_coordinator
         fs_engine_cluster_history fs_engine_cluster_overview fs_partition_log fs_partition_repair fs_partition_savepoint fs_engine_partition_shuffle)

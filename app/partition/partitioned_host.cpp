@@ -1,5 +1,7 @@
 #include "app/partition/partitioned_host.h"
 
+#include "app/deploy/job_manager.h"
+#include "app/deploy/task_runner.h"
 #include "app/forecast/machine_forecasts.h"
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
@@ -218,6 +220,7 @@ private:
         };
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
+        if (now_.roster.awaitsJob) machine.services.emplace_back(makeNoJobGate);
         if (undivided_.is)
             addUndivided(machine);
         else
@@ -230,7 +233,11 @@ private:
             return std::make_unique<GenerationCoordinator>(port);
         });
         history_.addTo(machine);
+        machine.services.emplace_back(makeJobManager);
         machine_.emplace(*env_, std::move(machine), workers_);
+        if (now_.self.is(MachineRole::kEdge))
+            services_.tasks =
+                serveJobTasks(options_.folder, machine_->services(), !options_.refusesTasks);
         history_.connect(machine_->services());
         services_.forecasts->listen(machine_->services());
         repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
@@ -348,6 +355,7 @@ private:
         std::optional<MachineForecasts> forecasts;
         std::shared_ptr<void> producers;
         std::shared_ptr<void> views;
+        std::shared_ptr<void> tasks;
         std::optional<LeaderAdmin> admin;
     } services_;
     struct {

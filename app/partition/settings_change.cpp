@@ -2,6 +2,7 @@
 
 #include "app/partition/connectors/job_record.h"
 #include "app/partition/partition_options.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
@@ -20,7 +21,8 @@ namespace {
 
 Error needsNewJob(const std::string& cause, const std::string& advice)
 {
-    return {Errc::kInvalid, "these settings describe a different job: " + cause + ": " + advice};
+    return {Errc::kInvalid, "these settings describe a different job: " + cause + ": " + advice,
+            ErrorReason::kDifferentJob};
 }
 
 Status checkSameQuery(const StreamSchema& before, const StreamSchema& now)

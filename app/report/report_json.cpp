@@ -252,6 +252,16 @@ void addTotals(Json& json, const ClusterSnapshot& s)
     json["sink"] = sinkJson(s);
 }
 
+Json jobJson(const JobSnapshot& job)
+{
+    const JobTask& task = job.task;
+    Json json = {{"phase", nameOf(job.phase)}, {"version", job.version}};
+    if (task.state != JobTaskState::kNone)
+        json["task"] = {{"action", nameOf(task.action)}, {"state", nameOf(task.state)},
+                        {"actor", task.actor}, {"machine", task.machine}, {"text", task.text}};
+    return json;
+}
+
 Json fullJson(const ClusterSnapshot& s)
 {
     Json json;
@@ -301,6 +311,7 @@ Json fullJson(const ClusterSnapshot& s)
                          {"answered", s.predictor.answered},
                          {"missed", s.predictor.missed}};
     json["capacity"] = capacityJson(s.capacity);
+    if (s.job.phase != JobPhase::kUnmanaged) json["job"] = jobJson(s.job);
     json["events"] = eventsJson(s);
     return json;
 }
@@ -535,7 +546,8 @@ std::string summaryLine(const ClusterSnapshot& s)
     const std::string p99 = latency.max == 0
                                 ? "not measured"
                                 : line("%.1f ms", static_cast<double>(latency.p99) / 1000.0);
-    std::string state = nameOf(s.state);
+    if (s.job.phase == JobPhase::kNoJob) return "no job yet: use the console or `ctl job deploy`";
+    std::string state = s.job.phase == JobPhase::kStopped ? "stopped" : nameOf(s.state);
     const auto down = std::ranges::count_if(s.partitions, [](const PartitionSnapshot& one) {
         return one.state == PartitionState::kFailing || one.state == PartitionState::kUnassigned;
     });

@@ -1,5 +1,6 @@
 // What a partition reads from the broker and the repository: parcels, its log, and the manifests of
 // spilled state. Inputs carry no checksums; the targets add them.
+#include "app/deploy/task_messages.h"
 #include "engine/cluster/partition/cuts/cut_codec.h"
 #include "engine/cluster/partition/log/log_summary.h"
 #include "engine/cluster/partition/log/tail_records.h"
@@ -308,6 +309,24 @@ std::vector<Bytes> tailCopySeeds()
     return {joined(parcels), record.substr(kEnvelopeHeadBytes)};
 }
 
+template <class... Records>
+void runJobRecords(BytesView input)
+{
+    const auto check = [input]<class Record>(const Result<Record>& read) {
+        if (!read.ok()) return;
+        const Bytes again = encodeFields(*read);
+        FS_CHECK(again.size() <= input.size());
+        FS_CHECK(encodeFields(decodeFields<Record>(again).value()) == again);
+    };
+    (check(decodeFields<Records>(input)), ...);
+}
+
+std::vector<Bytes> jobRecordSeeds()
+{
+    return {encodeFields(TaskRequest{.target = {.cut = {1, 2}, .settings = "[run]"}}),
+            encodeFields(JobReport{.plan = {.notes = {"kept"}}}), encodeFields(JobVersions(2))};
+}
+
 std::vector<Bytes> spillManifestSeeds() { return {sampleManifest({{0, 5}, {9, kSlotCount}})}; }
 
 }  // namespace
@@ -316,6 +335,8 @@ std::vector<FuzzTarget> stageTargets()
 {
     std::vector<FuzzTarget> all = sqlTargets();
     all.push_back({"internal-address", runInternalAddress, internalAddressSeeds, {}});
+    all.push_back(
+        {"job-records", runJobRecords<TaskRequest, JobReport, JobVersions>, jobRecordSeeds, {}});
     all.push_back({"tail-copy", runTailCopy, tailCopySeeds, {}});
     all.push_back({"parcels", runParcels, parcelSeeds, {emptyParcel()}});
     all.push_back({"partition-log",

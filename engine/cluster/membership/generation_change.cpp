@@ -17,6 +17,12 @@ Error anotherChangeRuns()
         "see `foreshard cluster status`, and try again");
 }
 
+bool isValidGeneration(const Roster& roster, const GenerationChange& change)
+{
+    return change.generation != 0 && change.generation != storageOf(roster)
+           && change.partitions != 0 && change.partitions <= PartitionShare::kCountMax;
+}
+
 Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
 {
     const GenerationChange& change = asked.change;
@@ -25,8 +31,7 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
         || roster.dataFormat < kFirstFormatWithGenerations)
         return Error{Errc::kUnsupported,
                      "only a cluster with a broker and upgraded machines has generations"};
-    if (change.generation == 0 || change.generation == storageOf(roster) || change.partitions == 0
-        || change.partitions > PartitionShare::kCountMax)
+    if (!isValidGeneration(roster, change))
         return Error{Errc::kInvalid, "the new generation is invalid: upgrade foreshard"};
     if (asked.from != roster.generation || asked.settings != roster.settings)
         return Error{Errc::kStale, "the cluster's settings have changed meanwhile"}.withAdvice(
@@ -43,6 +48,21 @@ void grantNodeRole(const Roster& roster, Machine& machine)
     while (machineOfNode(roster, machine.node) != nullptr)
         ++machine.node.value;
     machine.roles |= bitOf(MachineRole::kNode);
+}
+
+// Nothing has to be stopped or fenced, so this is one step.
+Status takeFirstJob(Roster& roster, const GenerationAsked& asked)
+{
+    const GenerationChange& change = asked.change;
+    if (change.step == GenerationStep::kAbandoned) return {};
+    if (change.step != GenerationStep::kSwitched || !isValidGeneration(roster, change))
+        return Error{Errc::kInvalid, "the cluster has no job yet: deploy one first"};
+    roster.awaitsJob = false;
+    roster.generation = change.generation;
+    roster.partitions = change.partitions;
+    roster.runStream = change.sinkStream;
+    roster.settings = asked.settings;
+    return {};
 }
 
 Status switchGeneration(Roster& roster, const GenerationAsked& asked)
@@ -72,6 +92,7 @@ Status switchGeneration(Roster& roster, const GenerationAsked& asked)
 
 Status changeGeneration(Roster& roster, const GenerationAsked& asked)
 {
+    if (roster.awaitsJob) return takeFirstJob(roster, asked);
     GenerationChange& now = roster.change;
     const bool isSame = now.generation == asked.change.generation;
     const bool isPrepared = now.step == GenerationStep::kPreparing;

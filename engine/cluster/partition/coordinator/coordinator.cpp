@@ -129,7 +129,8 @@ void Coordinator::serve(ServiceNetwork& network,
                                [this](const Command& command) { return core_.execute(command); },
                                [this] { return *snapshot(); },
                                [this](const Machine& machine) { drain(machine); },
-                               [this](bool lends) { view_.setLends(lends); }};
+                               [this](bool lends) { view_.setLends(lends); },
+                               std::bind_front(&Coordinator::audit, this)};
     for (const MakeCoordinatorService& make : services)
         services_.all.push_back(make(port));
 }
@@ -151,7 +152,7 @@ void Coordinator::tick()
         settledAt_ = view_.now();
     for (const auto& service : services_.all)
         if (view_.isComplete()) service->tick();
-    core_.decide();
+    if (hasJob_) core_.decide();
     commit();
     if (shouldResign()) keeper_.handOver();
     if (++ticks_ % kTicksPerSnapshot == 0 && hasStatus())

@@ -4,12 +4,6 @@
 #include "engine/control/view/command_reply.h"
 
 namespace foreshard {
-namespace {
-
-constexpr std::string_view kSwitchSavepointPrefix = "stop-for-";
-static_assert(kSwitchSavepointPrefix.starts_with(kStoppingSavepoint));
-
-}  // namespace
 
 std::string switchSavepoint(std::uint64_t generation)
 {

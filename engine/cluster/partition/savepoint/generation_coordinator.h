@@ -6,6 +6,9 @@
 
 namespace foreshard {
 
+inline constexpr std::string_view kSwitchSavepointPrefix = "stop-for-";
+static_assert(kSwitchSavepointPrefix.starts_with(kStoppingSavepoint));
+
 // The stopping savepoint from which the cluster switches to `generation`. A dry run of its
 // creation renews the change.
 std::string switchSavepoint(std::uint64_t generation);

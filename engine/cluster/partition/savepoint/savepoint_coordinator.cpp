@@ -73,7 +73,7 @@ Result<bool> SavepointCoordinator::take(const std::string& client, const Command
 void SavepointCoordinator::complete(ClusterSnapshot& status)
 {
     if (!port_.log.state().blobs.contains(kStoppedJobKey)) return;
-    const char* const text = "`cluster backup --stop` has stopped the source: see `cluster resume`";
+    const char* const text = kStoppedByBackup;
     for (PartitionSnapshot& row : status.partitions)
         if (row.problem.empty()) row.problem = text;
     if (status.partitions.empty() && status.source.problem.empty()) status.source.problem = text;

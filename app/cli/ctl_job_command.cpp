@@ -1,0 +1,182 @@
+#include "app/cli/ctl_job_command.h"
+
+#include "app/cli/commands.h"
+#include "app/host/pipeline_options.h"
+#include "app/settings/add_option.h"
+#include "engine/common/model/event_time.h"
+#include "engine/common/model/scaling/job_reports.h"
+
+#include <nlohmann/json.hpp>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kAskForTaskEvery = 200ms;
+constexpr Nanos kClusterReturnsWithin = 120s;
+
+struct CtlJobFlags {
+    ManageJobCommand command;
+    std::string file;
+    bool skipsSavepoint = false;
+};
+
+std::string jobDocument(const nlohmann::ordered_json& json)
+{
+    return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
+}
+
+Result<JobSnapshot> askJobStatus(const CtlConnection& ctl)
+{
+    FS_TRY(const Message answer, ctl.ask({.body = StatusCommand{}}));
+    const auto* const status = std::get_if<ClusterSnapshot>(&answer);
+    if (status != nullptr && status->job.phase != JobPhase::kUnmanaged) return status->job;
+    return Error{Errc::kUnsupported, "job: this is one process, or a cluster that is not upgraded"}
+        .withAdvice("use `foreshard run` or `foreshard cluster settings`");
+}
+
+Result<CommandReply> askAboutJob(const CtlConnection& ctl, CommandBody body, bool isDryRun)
+{
+    FS_TRY(const Message answer, ctl.ask({1, isDryRun, 0, "ctl", std::move(body)}));
+    const auto& reply = std::get<CommandReply>(answer);
+    if (!reply.ok) return Error{reply.code, reply.message};
+    return reply;
+}
+
+Result<std::string> listJobVersions(const CtlConnection& ctl)
+{
+    FS_TRY_STATUS(askJobStatus(ctl));
+    FS_TRY(const CommandReply reply, askAboutJob(ctl, JobVersionsCommand{}, false));
+    FS_TRY(const JobVersions versions, decodeFields<JobVersions>(reply.job));
+    std::string text = versions.empty() ? "the cluster has no job yet\n" : "";
+    auto all = nlohmann::ordered_json::array();
+    for (const JobVersion& one : versions) {
+        const std::string time = isoMoment(one.createdMs);
+        text += std::to_string(one.number) + "  " + time + "  " + one.summary + ", by " + one.actor
+                + '\n';
+        all.push_back({{"version", one.number},
+                       {"time", time},
+                       {"actor", one.actor},
+                       {"change", one.summary},
+                       {"partitions", one.partitions},
+                       {"sql", one.sql}});
+    }
+    return ctl.json ? jobDocument({{"versions", all}}) : text;
+}
+
+Result<JobChangePlan> askForPlan(const CtlConnection& ctl, const ManageJobCommand& command)
+{
+    for (;; std::this_thread::sleep_for(kAskForTaskEvery)) {
+        FS_TRY(const CommandReply reply, askAboutJob(ctl, command, true));
+        FS_TRY(const JobReport report, decodeFields<JobReport>(reply.job));
+        if (report.state == JobTaskState::kFailed) return report.error();
+        if (report.state == JobTaskState::kDone) return report.plan;
+    }
+}
+
+std::string jobPlanLine(const JobChangePlan& plan)
+{
+    std::string notes;
+    for (const std::string& note : plan.notes)
+        notes.append(notes.empty() ? ": " : "; ").append(note);
+    return nameOf(plan.method) + notes;
+}
+
+// The machines restart at a switch, so the cluster may be silent for a while.
+Result<std::string> awaitJobTask(const CtlConnection& ctl, std::uint64_t id)
+{
+    auto heardAt = std::chrono::steady_clock::now();
+    for (std::string said;; std::this_thread::sleep_for(kAskForTaskEvery)) {
+        const Result<JobSnapshot> job = askJobStatus(ctl);
+        const auto now = std::chrono::steady_clock::now();
+        if (!job.ok() && now - heardAt > kClusterReturnsWithin) return job.error();
+        if (!job.ok()) continue;
+        heardAt = now;
+        const JobTask& task = job->task;
+        if (task.id != id)
+            return Error{Errc::kStale, "another task has followed this one: see `ctl events`"};
+        if (task.state == JobTaskState::kDone) return task.text;
+        if (task.state == JobTaskState::kFailed) return Error{Errc::kIo, task.text};
+        if (std::exchange(said, task.text) != task.text) say(said);
+    }
+}
+
+Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags)
+{
+    ManageJobCommand command = flags.command;
+    if (command.action == JobAction::kDeploy) {
+        RunWords words;
+        words.sqlFile = flags.file;
+        FS_TRY(command.sql, sqlTextOf(words));
+    }
+    FS_TRY(const JobSnapshot job, askJobStatus(ctl));
+    command.fromVersion = job.version;
+    if (flags.skipsSavepoint) command.method = static_cast<std::uint32_t>(JobMethod::kReprocess);
+    command.task = (SystemRandom().next() >> 1U) + 1;
+    if (createsVersion(command.action)) {
+        FS_TRY(const JobChangePlan plan, askForPlan(ctl, command));
+        if (ctl.dryRun && ctl.json)
+            return jobDocument({{"method", nameOf(plan.method)},
+                                {"discards", plan.discards},
+                                {"partial", plan.isPartial},
+                                {"notes", plan.notes}});
+        if (ctl.dryRun) return jobPlanLine(plan) + '\n';
+        const Error unconfirmed{Errc::kInvalid, "the job was not changed: " + jobPlanLine(plan)};
+        if (plan.isPartial && !command.acceptPartial)
+            return unconfirmed.withAdvice("confirm that with --accept-partial");
+        if (plan.discards && !command.reprocess)
+            return unconfirmed.withAdvice("confirm that with --reprocess");
+        say(jobPlanLine(plan));
+        command = withPlan(command, plan);
+    }
+    FS_TRY(const CommandReply reply, askAboutJob(ctl, command, ctl.dryRun));
+    std::string text = ctl.dryRun ? "dry run: the command would be accepted" : reply.message;
+    if (!ctl.dryRun && command.action != JobAction::kCancel) {
+        FS_TRY(text, awaitJobTask(ctl, command.task));
+    }
+    return ctl.json ? jobDocument({{"ok", true}, {"message", text}}) : text + '\n';
+}
+
+}  // namespace
+
+void addCtlJobCommands(CLI::App& ctl, const std::function<CtlConnection()>& connection,
+                       int& exitCode)
+{
+    const auto flags = std::make_shared<CtlJobFlags>();
+    const auto print = [&exitCode](const Result<std::string>& text) {
+        exitCode = text.ok() ? printOut(*text) : reportError(text.error());
+    };
+    CLI::App& job = *ctl.add_subcommand("job", "deploy, roll back or stop the job of a cluster");
+    job.require_subcommand(1);
+    job.add_subcommand("versions", "list the job's versions")->callback([=] {
+        print(listJobVersions(connection()));
+    });
+    const auto add = [&](JobAction action, const char* help) {
+        return job.add_subcommand(nameOf(action), help)->callback([=] {
+            flags->command.action = action;
+            print(manageJob(connection(), *flags));
+        });
+    };
+    ManageJobCommand& command = flags->command;
+    CLI::App* const deploy = add(JobAction::kDeploy, "replace the job's SQL");
+    addOption(*deploy, "file FILE", flags->file, "the SQL statements")->required();
+    CLI::App* const back = add(JobAction::kRollBack, "return to an earlier version");
+    back->add_option("version", command.version, "number from `job versions`")->required();
+    back->add_flag("--no-savepoint", flags->skipsSavepoint,
+                   "do not continue from the state in which that version ended");
+    for (CLI::App* const change : {deploy, back}) {
+        change->add_flag("--reprocess", command.reprocess,
+                         "confirm that results and the rows of sinks are replaced");
+        change->add_flag("--accept-partial", command.acceptPartial,
+                         "recompute although input may have been deleted");
+    }
+    add(JobAction::kRescale, "change the number of partitions")
+        ->add_option("partitions", command.partitions, "the new number")
+        ->required();
+    add(JobAction::kBackUp, "write a backup into the data directory of an edge");
+    add(JobAction::kStop, "stop reading the sources");
+    add(JobAction::kResume, "read the sources again");
+    add(JobAction::kCancel, "abandon the change that is being prepared");
+}
+
+}  // namespace foreshard

@@ -1,0 +1,201 @@
+#include "app/cli/job_deployment.h"
+
+#include "app/cli/run_settings.h"
+#include "app/deploy/version_log.h"
+#include "app/generation/generation_note.h"
+#include "app/settings/config_line.h"
+#include "engine/cluster/membership/partition_count.h"
+#include "engine/common/base/error_reason.h"
+#include "engine/query/pipeline/table/sql_words.h"
+
+#include <sstream>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kPlanPatience = 10s;
+constexpr Nanos kDeployPatience = 60s;
+
+Bytes settingsAsWritten(const Bytes& stored)
+{
+    Bytes settings = withoutStoredPlan(stored);
+    if (settings.ends_with(kCurrentRulesLine)) settings.erase(settings.rfind(kCurrentRulesLine));
+    return settings;
+}
+
+// Only the query comes from the client. Other settings could start programs on the machines.
+Result<Bytes> settingsWithQuery(const Roster& roster, const std::string& sql)
+{
+    const std::string query = formatConfigLine("query", {ConfigValue::Kind::kString, {sql}});
+    if (roster.awaitsJob)
+        return withSqlText(settingsAsWritten(roster.settings) + "[run]\n" + query);
+    if (queryOfSettings(roster.settings).empty())
+        return Error{Errc::kUnsupported, "the cluster's job is defined by flags"}.withAdvice(
+            "replace it with `foreshard cluster settings` on one of its machines");
+    std::istringstream lines(settingsAsWritten(roster.settings));
+    Bytes settings;
+    for (std::string line; std::getline(lines, line); settings += line + '\n')
+        if (const auto parsed = parseConfigLine(line, 0); parsed.ok() && parsed->key == "query")
+            line = query;
+    return withSqlText(settings);
+}
+
+Result<Bytes> wantedSettings(const JobDeployment& job)
+{
+    const TaskRequest& request = job.request;
+    if (request.command.action == JobAction::kRescale) return Bytes();
+    if (request.command.action == JobAction::kRollBack)
+        return settingsAsWritten(request.target.settings);
+    return settingsWithQuery(job.here.roster, request.command.sql);
+}
+
+Roster rosterOfVersion(Roster roster, const StoredVersion& version)
+{
+    roster.generation = version.generation;
+    roster.partitions = version.shown.partitions;
+    roster.runStream = version.runStream;
+    roster.settings = version.settings;
+    roster.change = {};
+    return roster;
+}
+
+bool hasSavepoint(const StoredVersion& version)
+{
+    return !version.cut.empty() && version.cut.size() == version.shown.partitions;
+}
+
+Status runMethod(const JobDeployment& job, JobMethod method, GenerationFlags asked)
+{
+    const TaskRequest& request = job.request;
+    const Nanos patience = request.isDryRun ? kPlanPatience : kDeployPatience;
+    const Error stale{Errc::kStale, "the plan does not fit the job: try again"};
+    InitFlags flags;
+    flags.folder = job.folder;
+    flags.configFile = [] { return std::string(); };
+    flags.roster.partitions = partitionCountOf(job.here.roster);
+    FS_TRY(flags.settings, wantedSettings(job));
+    if (job.here.roster.awaitsJob != (method == JobMethod::kStart)) return stale;
+    switch (method) {
+        case JobMethod::kNothing:
+            return {};
+        case JobMethod::kStart:
+            return startFirstJob(flags, asked, job.here, patience);
+        case JobMethod::kSettings:
+            return replaceSettings(flags, asked, job.here, patience);
+        case JobMethod::kEdit: {
+            FS_TRY(const bool isEdit, editClusterJob(flags, asked, job.here, patience));
+            return isEdit || asked.dryRun ? Status{} : stale;
+        }
+        case JobMethod::kReprocess:
+            asked.reprocess = true;
+            return startGeneration(flags, asked, job.here, patience);
+        case JobMethod::kSavepoint:
+            if (!hasSavepoint(request.target)) return stale;
+            flags.roster = rosterOfVersion(job.here.roster, request.target);
+            return returnToSavepoint(flags, asked, job.here, request.target.cut, patience);
+        case JobMethod::kRepartition:
+            flags.roster.partitions = request.command.partitions;
+            return startGeneration(flags, asked, job.here, patience);
+    }
+    return stale;
+}
+
+// The plan has kNothing if the method does not apply.
+Result<JobChangePlan> tryMethod(const JobDeployment& job, JobMethod method)
+{
+    JobChangePlan plan;
+    GenerationFlags asked;
+    asked.dryRun = true;
+    asked.acceptPartial = method != JobMethod::kRepartition;
+    asked.plan = &plan;
+    FS_TRY_STATUS(runMethod(job, method, asked));
+    return plan;
+}
+
+bool isExactPlan(const Result<JobChangePlan>& plan)
+{
+    return plan.ok() && plan->method != JobMethod::kNothing && !plan->isPartial;
+}
+
+Result<JobChangePlan> planReplacement(const JobDeployment& job)
+{
+    const TaskRequest& request = job.request;
+    Result<JobChangePlan> edit =
+        request.isFailing ? JobChangePlan() : tryMethod(job, JobMethod::kEdit);
+    if (isExactPlan(edit)) return edit;
+    if (edit.ok() && edit->method == JobMethod::kNothing) {
+        Result<JobChangePlan> settings = tryMethod(job, JobMethod::kSettings);
+        if (settings.ok() || settings.error().reason != ErrorReason::kDifferentJob) return settings;
+    }
+    Result<JobChangePlan> whole = tryMethod(job, JobMethod::kReprocess);
+    if (whole.ok() && !edit.ok())
+        whole->notes.push_back("no output is kept: " + edit.error().withoutAdvice().message);
+    if (isExactPlan(whole)) return whole;
+    std::string obstacle;
+    const bool skipsSavepoint =
+        static_cast<JobMethod>(request.command.method) == JobMethod::kReprocess;
+    if (hasSavepoint(request.target) && !skipsSavepoint) {
+        Result<JobChangePlan> saved = tryMethod(job, JobMethod::kSavepoint);
+        if (saved.ok()) return saved;
+        obstacle = saved.error().withoutAdvice().message;
+    }
+    const bool prefersEdit = edit.ok() ? edit->method != JobMethod::kNothing : !whole.ok();
+    Result<JobChangePlan>& best = prefersEdit ? edit : whole;
+    if (best.ok() && !obstacle.empty())
+        best->notes.push_back("the savepoint of that version cannot be used: " + obstacle);
+    return best;
+}
+
+Status deleteExpiredGeneration(const JobDeployment& job)
+{
+    const StoredVersion& version = job.request.expired;
+    // The names of an undivided job's streams differ.
+    if (version.shown.partitions == 0) return {};
+    NextGeneration old;
+    old.roster = rosterOfVersion(job.here.roster, version);
+    old.roster.generation = storageOf(old.roster);
+    FS_TRY(old.words, runWordsOf(version.settings));
+    FS_TRY(const GenerationNote note, GenerationNote::of(old));
+    return note.deleteGeneration(job.here.roster);
+}
+
+bool hasComments(const std::string& sql)
+{
+    const auto isVisible = [](char c) { return static_cast<unsigned char>(c) > ' '; };
+    return std::ranges::count_if(sql, isVisible)
+           != std::ranges::count_if(sql::withoutComments(sql), isVisible);
+}
+
+}  // namespace
+
+Result<JobChangePlan> JobDeployment::plan() const
+{
+    const bool rescales = request.command.action == JobAction::kRescale;
+    FS_TRY(JobChangePlan made, here.roster.awaitsJob ? tryMethod(*this, JobMethod::kStart)
+                               : rescales            ? tryMethod(*this, JobMethod::kRepartition)
+                                                     : planReplacement(*this));
+    if (isUndivided(here.roster) && made.method >= JobMethod::kEdit)
+        made.notes.emplace_back(
+            "the job becomes partitioned: every node receives its settings, and files and NATS "
+            "subjects get a name per partition");
+    if (hasComments(request.command.sql))
+        made.notes.emplace_back("the cluster stores the SQL without its comments");
+    return made;
+}
+
+Status JobDeployment::apply() const
+{
+    const ManageJobCommand& command = request.command;
+    const auto method = static_cast<JobMethod>(command.method);
+    GenerationFlags asked;
+    asked.reprocess = command.reprocess;
+    asked.acceptPartial = command.acceptPartial;
+    asked.task = {say, isCancelled, request.isFailing};
+    FS_TRY_STATUS(runMethod(*this, method, asked));
+    if (method < JobMethod::kEdit) return {};
+    if (const Status deleted = deleteExpiredGeneration(*this); !deleted.ok())
+        say("an old generation was not deleted: " + deleted.error().message);
+    return {};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,22 @@
+#pragma once
+// Chooses and runs the form of `cluster settings` that takes a cluster to the job of a task
+// (docs/operating/deploying.md). Calls block.
+#include "app/cli/cluster_command.h"
+#include "app/deploy/task_messages.h"
+
+namespace foreshard {
+
+struct JobDeployment {
+    MachineFolder folder;
+    Membership here;
+    TaskRequest request;
+    std::function<void(const std::string&)> say;
+    std::function<bool()> isCancelled;
+
+    // Prefers exact results, and then the least work. Changes nothing.
+    Result<JobChangePlan> plan() const;
+    // By the command's method. Returns at the switch.
+    Status apply() const;
+};
+
+}  // namespace foreshard

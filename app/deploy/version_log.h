@@ -1,0 +1,39 @@
+#pragma once
+// VersionLog keeps the newest versions of a cluster's job in blobs of the control log (FORMAT.md).
+// It derives them from the membership list, so it also sees the changes of `cluster settings`.
+// Pure.
+#include "app/deploy/task_messages.h"
+#include "engine/common/model/cluster.h"
+#include "engine/storage/control_log/control_state.h"
+
+namespace foreshard {
+
+class VersionLog {
+public:
+    static constexpr std::size_t kVersionsMax = 20;
+    // So many earlier generations are kept as savepoints.
+    static constexpr std::size_t kGenerationsKept = 3;
+
+    explicit VersionLog(const ControlState& state);
+
+    // Adds a version if the roster has another job, and returns the blobs to write, in order.
+    // `task`: the newest one.
+    std::vector<BlobWritten> follow(const Roster& roster, const ControlState& state,
+                                    const StoredTask& task, WallMillis now);
+
+    const StoredVersion& current() const { return versions_.empty() ? none_ : versions_.back(); }
+    JobVersions list(bool hidesConnections) const;
+    // The newest version with the same settings and a savepoint, or else that version itself.
+    Result<StoredVersion> rollbackTarget(std::uint32_t number) const;
+    // A version of the generation that the next switch pushes out of those kept.
+    StoredVersion expiring() const;
+
+private:
+    std::vector<StoredVersion> versions_;
+    StoredVersion none_;
+};
+
+// Empty for a job that is defined by flags.
+std::string queryOfSettings(const Bytes& settings);
+
+}  // namespace foreshard

@@ -1,0 +1,91 @@
+#include "app/backup/cluster_restore.h"
+#include "app/generation/generation_switch.h"
+#include "app/host/pipeline_options.h"
+#include "app/partition/partition_options.h"
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/format/database_changes.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/job/directory/resink.h"
+#include "engine/job/migration/migration.h"
+
+#include <unistd.h>
+
+namespace foreshard {
+namespace {
+
+// Tables of results can be filled from the state, but other sinks need the earlier records.
+Result<bool> sinksNeedHistory(const NextGeneration& next)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    return !std::ranges::all_of(sinkSettingsOf(job).sinks, holdsResults);
+}
+
+Result<SavedJob> copyEndedGeneration(const NextGeneration& next, const EndedGeneration& ended,
+                                     const std::string& folder)
+{
+    ClusterBackup copy = next.cluster;
+    copy.here.roster = ended.roster;
+    copy.words = next.words;
+    copy.to = folder;
+    FS_TRY(copy.withHistory, sinksNeedHistory(next));
+    Result<SavedJob> job = copyLogs(copy, ended.cut);
+    if (job.ok() || !std::exchange(copy.withHistory, false)) return job;
+    FS_TRY_STATUS(removeTree(folder));
+    return copyLogs(copy, ended.cut);
+}
+
+Result<bool> hasEarlierOutputs(const NextGeneration& next, const EndedGeneration& ended,
+                               const std::string& folder)
+{
+    FS_TRY(const SavedJob job, copyEndedGeneration(next, ended, folder));
+    FS_TRY(const bool needsHistory, sinksNeedHistory(next));
+    for (std::size_t i = 0; needsHistory && i < job.folders.size(); ++i) {
+        FS_TRY(const bool isWhole, hasAllOutputs(*job.disks[i], job.folders[i].path()));
+        if (!isWhole) return false;
+    }
+    return true;
+}
+
+}  // namespace
+
+Result<JobChangePlan> checkSavepointReturn(const NextGeneration& next, const EndedGeneration& ended)
+{
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    for (const std::string& uri : uris)
+        if (uri.starts_with(kDatabaseLogPrefix))
+            return Error{Errc::kUnsupported, "a replication slot cannot be read again"};
+    FS_TRY(const EngineHostOptions job, partitionOptions(next.words, next.roster, 0));
+    if (sourceOfKind(job.edge.schema, SourceKind::kPushed))
+        return Error{Errc::kUnsupported, "producers do not send their input again"};
+    JobChangePlan plan{JobMethod::kSavepoint, true};
+    if (job.edge.skipsLostInput || sourceOfKind(job.edge.schema, SourceKind::kFile)) {
+        plan.isPartial = true;
+        plan.notes.emplace_back("input that has arrived and been deleted since then is skipped");
+    }
+    const std::string folder =
+        DataDirectory(next.cluster.folder.path).at("tasks/copy." + std::to_string(::getpid()));
+    const Result<bool> isWhole = hasEarlierOutputs(next, ended, folder);
+    FS_TRY_STATUS(removeTree(folder));
+    if (!isWhole.ok()) return isWhole.error();
+    if (!*isWhole) {
+        plan.isPartial = true;
+        plan.notes.emplace_back("sinks other than tables of results receive only new outputs");
+    }
+    if (next.roster.partitions != next.cluster.here.roster.partitions)
+        plan.notes.push_back("the number of partitions returns to "
+                             + std::to_string(next.roster.partitions));
+    FS_TRY_STATUS(checkSinkRewrites(next, plan.notes));
+    return plan;
+}
+
+Status reprocessFromSavepoint(const NextGeneration& next, const EndedGeneration& ended)
+{
+    return reprocess(next, [&](const GenerationWork& preparation) -> Status {
+        next.cluster.say("restoring the savepoint");
+        FS_TRY(const SavedJob job, copyEndedGeneration(next, ended, preparation.stop.to));
+        FS_TRY_STATUS(seedCluster(job, next.words, next.roster, {}));
+        return removeTree(preparation.stop.to);
+    });
+}
+
+}  // namespace foreshard

@@ -1,0 +1,190 @@
+"""A client deploys, rolls back, rescales and stops a cluster's job over its connection."""
+import collections
+import contextlib
+import json
+import os
+import pathlib
+import signal
+import sqlite3
+import subprocess
+import unittest
+
+from partitioned import NatsOrders
+from program import PROGRAM, ProgramTest, reserve_port
+
+
+class Deploy(ProgramTest):
+    maxDiff = None
+
+    def setUp(self):
+        super().setUp()
+        self.orders = NatsOrders(self, inputs=2, keyed=False)
+        self.orders.send(60)
+        self.cluster = self.folder / "c"
+        self.machine = "m0"
+        self.addCleanup(self.call, "cluster", "down", "--data", self.cluster)
+
+    def up(self, machines=1, partitions=1):
+        self.append("settings.toml", "[run]", 'predictor = "off"')
+        self.call("cluster", "up", "--no-job", "--data", self.cluster, "--config", "settings.toml",
+                  "--machines", machines, "--partitions", partitions)
+
+    def ctl(self, *words, code=0):
+        return self.call("ctl", "--connect", f"ipc://{self.cluster}/{self.machine}/ctl.sock",
+                         *words, code=code)
+
+    def json(self, *words):
+        return json.loads(self.ctl("--json", *words, code=None).stdout or "{}")
+
+    def refusal(self, *words):
+        done = self.ctl("job", *words, code=None)
+        self.assertNotEqual(done.returncode, 0, done.stdout)
+        return done.stderr
+
+    def job(self, aggregate="sum", more="", options=""):
+        (self.folder / "job.sql").write_text(f"""
+            CREATE TABLE t (shop TEXT, total BIGINT) WITH (connector = 'nats', stream = 'ORDERS',
+                url = '{self.orders.server.address}', subject = '{self.orders.subjects}'{options});
+            CREATE TABLE shops (shop TEXT PRIMARY KEY, n BIGINT)
+                WITH (connector = 'sqlite', path = '{self.folder}/out.db');
+            INSERT INTO shops SELECT shop, {aggregate}(total) FROM t GROUP BY shop; {more}""")
+        return "job.sql"
+
+    def sink(self):
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
+            with contextlib.suppress(sqlite3.OperationalError):
+                return dict(sink.execute("SELECT shop, n FROM shops"))
+        return {}
+
+    def assert_sink(self, aggregate):
+        totals = collections.defaultdict(list)
+        for row in map(json.loads, self.orders.lines):
+            totals[row["shop"]].append(row["total"])
+        expected = {shop: aggregate(values) for shop, values in totals.items()}
+        try:
+            self.wait_for(lambda: self.sink() == expected)
+        finally:
+            self.assertEqual(self.sink(), expected)
+
+    def changes(self):
+        return [(one["change"], one["actor"]) for one in self.json("job", "versions")["versions"]]
+
+    def kill(self, machine):
+        os.kill(int((self.cluster / machine / "LOCK").read_text().split()[0]), signal.SIGKILL)
+
+    def await_partitions(self, condition):
+        self.wait_for(lambda: (rows := self.json("status").get("partitions"))
+                      and all(map(condition, rows)))
+
+    def test_a_job_is_deployed_changed_and_rolled_back_while_the_leader_stays_dead(self):
+        self.up(machines=3, partitions=2)
+        self.assertIn("no job yet", self.call("cluster", "status", "--data", "c/m0").stdout)
+        self.assertIn("no job yet", self.refusal("stop"))
+        self.assertIn("line 6", self.refusal("deploy", self.job("summ")))
+        self.assertEqual(self.ctl("job", "deploy", self.job()).stdout, "version 1 is running\n")
+        self.assert_sink(sum)
+        leader = next(one["name"] for one in self.json("status")["machines"] if one["leads"])
+        self.kill(leader)
+        self.machine = "m1" if leader == "m0" else "m0"
+        self.await_partitions(lambda row: row["state"] == "running" and row["machine"] != leader)
+
+        self.assertIn("--reprocess", self.refusal("deploy", self.job("count")))
+        self.ctl("job", "deploy", "job.sql", "--reprocess")
+        self.orders.send(40)
+        self.assert_sink(len)
+        self.ctl("job", "roll-back", 1, "--reprocess")
+        self.assert_sink(sum)
+        self.assertEqual(self.changes(), [("first version", "ctl"), ("change query", "ctl"),
+                                          ("roll back to version 1", "ctl")])
+        audit = self.call("history", "--data", self.cluster / self.machine, "--kind", "command")
+        self.assertIn("roll back to version 1", audit.stdout)
+
+    def test_a_savepoint_makes_a_rollback_exact_after_the_source_has_deleted_input(self):
+        self.up(partitions=2)
+        self.ctl("job", "deploy", self.job())
+        self.assert_sink(sum)
+        self.ctl("job", "deploy", self.job("count"), "--reprocess")
+        self.orders.client.api("STREAM.PURGE.ORDERS")
+        self.orders.send(40)
+        self.assert_sink(len)
+        self.assertIn("--accept-partial",
+                      self.refusal("roll-back", 1, "--reprocess", "--no-savepoint"))
+
+        self.assertIn("savepoint", self.ctl("job", "roll-back", 1, "--reprocess").stderr)
+
+        self.assert_sink(sum)
+        self.orders.send(20)
+        self.assert_sink(sum)
+
+    def test_a_job_is_stopped_backed_up_edited_and_rescaled(self):
+        self.up()
+        self.call("cluster", "settings", "--data", "c/m0", "--config", "settings.toml", "--sql",
+                  self.job())
+        self.assert_sink(sum)
+        self.ctl("job", "stop")
+        self.orders.send(10)
+        backup = pathlib.Path(self.ctl("job", "back-up").stdout.split()[-1])
+        self.assertTrue((backup / "BACKUP").exists())
+        status = self.json("status")
+        self.assertEqual((status["job"]["phase"], status["records_applied"]), ("stopped", 60))
+        self.assertIn("resume it first", self.refusal("rescale", 2))
+        self.ctl("job", "resume")
+
+        edited = self.job(more="CREATE MATERIALIZED VIEW everything AS SELECT count(*) FROM t;")
+        self.assertIn("shops is kept", self.ctl("job", "deploy", edited).stderr)
+        self.ctl("job", "rescale", 2)
+
+        self.orders.send(10)
+        self.assert_sink(sum)
+        self.assertEqual(len(self.json("status")["partitions"]), 2)
+        self.assertEqual(self.changes(), [("first version", "command line"),
+                                          ("change query", "ctl"), ("change partitions", "ctl")])
+
+    def test_a_failing_job_can_be_replaced(self):
+        self.up()
+        self.ctl("job", "deploy", self.job())
+        self.assert_sink(sum)
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
+            sink.execute("""CREATE TRIGGER bound BEFORE INSERT ON shops WHEN new.n > 100
+                BEGIN SELECT raise(ABORT, 'too large'); END""")
+        self.orders.send(100)
+        self.await_partitions(lambda row: row["state"] == "failing")
+
+        self.ctl("job", "deploy", self.job("count"), "--reprocess")
+
+        self.assert_sink(len)
+
+    def serve(self, *flags):
+        self.kill("m0")
+        machine = self.enterContext(subprocess.Popen([PROGRAM, "serve", "--data", "c/m0", *flags],
+                                                     cwd=self.folder, stderr=subprocess.DEVNULL))
+        self.addCleanup(machine.terminate)
+        self.wait_for(lambda: self.json("status").get("job"))
+
+    def test_only_an_operator_deploys_and_sees_the_connections(self):
+        self.up()
+        for role in "viewer", "operator":
+            self.call("keys", "new", role)
+            self.call("keys", "allow", "c/m0/keys", role, f"an-{role}", f"{role}/curve.pub")
+            self.call("keys", "allow", role, "control", "m0", "c/m0/keys/curve.pub")
+        address = f"tcp://127.0.0.1:{reserve_port()}"
+        self.serve("--listen", address)
+
+        def remote(role, *words, code=0):
+            return self.call("ctl", "--connect", address, "--keys", role, *words, code=code)
+        self.assertIn("contains a password", self.refusal(
+            "deploy", self.job(options=", user = 'reader', password = 'hunter2'")))
+        self.job(options=", user = 'reader', password = '${HOME}'")
+        self.assertIn("read-only", remote("viewer", "job", "deploy", "job.sql", code=None).stderr)
+        remote("operator", "job", "deploy", "job.sql")
+        self.assertIn("read-only", remote("viewer", "job", "stop", code=None).stderr)
+        self.assertIn("${HOME}", remote("operator", "--json", "job", "versions").stdout)
+        seen = remote("viewer", "--json", "job", "versions").stdout
+        self.assertNotIn("${HOME}", seen)
+        self.assertRegex(seen, "(?s)an-operator.*GROUP BY shop")
+        self.serve("--no-deploy")
+        self.assertIn("--no-deploy", self.refusal("stop"))
+
+
+if __name__ == "__main__":
+    unittest.main()
