@@ -20,6 +20,7 @@ struct FakeJobs final : JobService {
     std::shared_ptr<const ClusterSnapshot> live;
     StreamPreview sample;
     JobPlan need{JobNeed::kResume};
+    std::vector<LocalVersion> history;
     QStringList calls;
     bool damaged = false;
 
@@ -48,6 +49,7 @@ struct FakeJobs final : JobService {
     Work<SqlTrial> trySql(const std::string&, bool) override { return give(SqlTrial{}); }
     Work<std::string> declareTable(const std::string& path, bool) override { return give(path); }
     QStringList sqlWords(const std::string&) override { return {}; }
+    std::vector<LocalVersion> versions(const QString&) override { return history; }
     Result<SavedCluster> save(const JobDraft& draft) override
     {
         job = draft;

@@ -1,5 +1,5 @@
 #pragma once
-// The life cycle of one job as actions, for the start page and for a window's Job menu. Every
+// The life cycle of a local job or of a cluster's job as actions, for menus and buttons. Every
 // change passes the gate.
 #include "ui/bridge/change_gate.h"
 #include "ui/start/job_service.h"
@@ -14,12 +14,18 @@ class QMenu;
 namespace foreshard::ui {
 
 class EngineBridge;
+class JobButtons;
+class VersionsView;
 
 enum class JobAct : std::uint8_t {
     kNew,
     kStart,
     kStop,
     kEdit,
+    kVersions,
+    kRescale,
+    kBackUp,
+    kCancel,
     kDuplicate,
     kCopy,
     kDelete
@@ -36,24 +42,42 @@ class JobActions final : public QObject {
     Q_OBJECT
 
 public:
-    // Dialogs open over `owner`. `access` is that of its window, if it has one.
+    // Dialogs open over `owner`. `access` is that of its window, if it has one. The job's
+    // buttons and versions inside a main window follow these actions.
     JobActions(JobContext context, Access access, QWidget* owner);
 
     QAction* action(JobAct act) const { return actions_.at(static_cast<std::size_t>(act)); }
     // In read-only mode, the actions that change something are hidden.
     QMenu* makeMenu() const;
-    // For an engine that is known only by its address. `bridge` outlives this.
+    // For a cluster, or an engine that is known only by its address. `bridge` outlives this.
     void stopThrough(EngineBridge& bridge) { engine_ = &bridge; }
     void setTarget(const JobStatus& target);
+    // kUnmanaged unless the target is a cluster.
+    JobSnapshot clusterJob() const;
+    // By the cluster's clock. REQUIRES: clusterJob() has a task.
+    std::int64_t msSinceTaskEnded() const;
+    // Plans, confirms and follows the deployment of the draft's SQL on the cluster. False: the user
+    // has cancelled.
+    void deploy(const JobDraft& draft, QWidget* over,
+                const std::function<void(const Result<bool>&)>& done);
 
 Q_SIGNALS:
     void saved(const foreshard::ui::SavedCluster& job);
     void opened(const foreshard::ui::SavedCluster& job);  // started from a form or a directory
+    void editRequested(const foreshard::ui::JobDraft& draft,
+                       const std::optional<foreshard::ui::SavedCluster>& origin);
     void deleted();
     void noted(const QString& text, bool failed);
 
 private:
     Status perform(JobAct act);
+    void enableForLocalJob();
+    void enableForCluster(const JobSnapshot& job);
+    void followLocalVersions();
+    void performOnCluster(JobAct act);
+    void editVersion(const JobVersion& version);
+    void rollBack(std::uint32_t number);
+    Result<JobDraft> localVersion(std::uint32_t number) const;
     void openForm(const JobDraft& draft, bool ofTarget);
     void resume(const JobDraft& job);
     void remove();
@@ -66,7 +90,10 @@ private:
     EngineBridge* engine_ = nullptr;
     JobStatus target_;
     bool planning_ = false;
-    std::array<QAction*, 7> actions_{};
+    JobButtons* buttons_ = nullptr;
+    VersionsView* versions_ = nullptr;
+    std::uint32_t editedVersion_ = 0;  // of the cluster, when its SQL was opened
+    std::array<QAction*, 11> actions_{};
 };
 
 }  // namespace foreshard::ui

@@ -1,5 +1,6 @@
 #include "ui/start/job_bar.h"
 
+#include "ui/deploy/deploy_texts.h"
 #include "ui/start/form_parts.h"
 #include "ui/start/job_texts.h"
 
@@ -7,8 +8,22 @@
 #include <QProgressBar>
 
 namespace foreshard::ui {
+namespace {
 
-JobBar::JobBar(const JobActions& actions, QWidget* parent) : QToolBar(parent)
+// How long the outcome of a task is shown.
+constexpr std::int64_t kOutcomeMs = 5'000;
+constexpr std::int64_t kImportantOutcomeMs = 3'600'000;
+
+}  // namespace
+
+struct JobBar::Content {
+    QString text = {};  // empty: the bar is hidden
+    bool failed = false;
+    QList<JobAct> buttons = {};
+    std::uint64_t news = 0;  // not 0: the text can be dismissed
+};
+
+JobBar::JobBar(const JobActions& actions, QWidget* parent) : QToolBar(parent), actions_(actions)
 {
     setObjectName(QStringLiteral("jobBar"));
     setMovable(false);
@@ -21,28 +36,73 @@ JobBar::JobBar(const JobActions& actions, QWidget* parent) : QToolBar(parent)
     row->addWidget(progress_ = new QProgressBar(content), 1);
     progress_->setAccessibleName(tr("Progress of reprocessing"));
     progress_->setTextVisible(false);
-    QPushButton* resume = makeActionButton(actions.action(JobAct::kStart), content);
-    resume->setProperty("role", QStringLiteral("primary"));
-    row->addWidget(resume);
-    row->addWidget(makeActionButton(actions.action(JobAct::kEdit), content));
+    for (const JobAct act : {JobAct::kStart, JobAct::kEdit, JobAct::kCancel}) {
+        buttons_.emplace_back(act, makeActionButton(actions.action(act), content));
+        row->addWidget(buttons_.back().second);
+    }
+    buttons_.front().second->setProperty("role", QStringLiteral("primary"));
+    row->addWidget(dismiss_ = makeFormButton(tr("Dismiss"), content));
+    connect(dismiss_, &QPushButton::clicked, this, [this] { dismissedNews_ = shownNews_; });
     addWidget(content);
+}
+
+JobBar::Content JobBar::contentOf(const JobStatus& status) const
+{
+    const auto restarts = static_cast<std::uint64_t>(status.restarts);
+    if (restarts > 0 && status.state == JobState::kStarting)
+        return {tr("The engine was killed, and is being restarted."), true};
+    if (restarts > dismissedNews_ && status.state == JobState::kRunning)
+        return {.text = tr("The engine was killed, and was restarted automatically. Restarts: %1")
+                            .arg(restarts),
+                .news = restarts};
+    if (status.entry.kind == ClusterKind::kJob ? status.state == JobState::kRunning
+                                               : status.state != JobState::kStopped)
+        return {};
+    const bool failed = status.state == JobState::kFailed;
+    return {failed ? tr("The job failed: %1").arg(jobMessage(status.error))
+                   : tr("Job state: %1").arg(jobStateText(status)),
+            failed,
+            {JobAct::kStart, JobAct::kEdit}};
+}
+
+JobBar::Content JobBar::contentOf(const JobSnapshot& job) const
+{
+    const JobTask& task = job.task;
+    Content content{jobTaskText(task), task.state == JobTaskState::kFailed};
+    if (task.state == JobTaskState::kRunning) {
+        if (createsVersion(task.action)) content.buttons = {JobAct::kCancel};
+        return content;
+    }
+    const bool isStopped = job.phase == JobPhase::kStopped;
+    if (isStopped) content.buttons = {JobAct::kStart};
+    const bool isImportant = content.failed || task.action == JobAction::kBackUp;
+    if (task.id != dismissedNews_ && task.id != 0 && (isImportant || !isStopped)
+        && actions_.msSinceTaskEnded() < (isImportant ? kImportantOutcomeMs : kOutcomeMs))
+        content.news = task.id;
+    else
+        content.text = isStopped ? tr("The job is stopped, and reads no input.") : QString();
+    content.failed = content.failed && content.news != 0;
+    return content;
 }
 
 void JobBar::showStatus(const JobStatus& status)
 {
-    setVisible(status.entry.kind == ClusterKind::kJob ? status.state != JobState::kRunning
-                                                      : status.state == JobState::kStopped);
-    const bool failed = status.state == JobState::kFailed;
-    showNote(*text_,
-             failed ? tr("The job failed: %1").arg(jobMessage(status.error))
-                    : tr("Job state: %1").arg(jobStateText(status)),
-             failed);
+    const JobSnapshot job = actions_.clusterJob();
+    const Content content = job.phase == JobPhase::kUnmanaged ? contentOf(status) : contentOf(job);
+    setVisible(!content.text.isEmpty());
+    showNote(*text_, content.text, content.failed);
+    for (const auto& [act, button] : buttons_)
+        button->setVisible(content.buttons.contains(act) && actions_.action(act)->isVisible());
+    shownNews_ = content.news;
+    dismiss_->setVisible(shownNews_ != 0);
     // A tool bar does not ask for the height that wrapped text needs.
     text_->setFixedHeight(text_->fontMetrics()
                               .boundingRect(QRect(0, 0, std::max(text_->width(), 400), 0),
                                             Qt::TextWordWrap, text_->text())
                               .height());
-    progress_->setVisible(status.state == JobState::kReprocessing);
+    const bool isBusy = job.task.state == JobTaskState::kRunning;
+    progress_->setVisible(isBusy || status.state == JobState::kReprocessing);
+    progress_->setMaximum(isBusy ? 0 : 100);
     progress_->setValue(status.percent);
 }
 

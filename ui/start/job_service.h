@@ -1,6 +1,7 @@
 #pragma once
 // What the widgets ask of the program about jobs: they know no files and no processes. Qt thread
 // only, except for the Work that a call returns.
+#include "engine/common/model/scaling/job_reports.h"
 #include "ui/bridge/insight.h"
 #include "ui/bridge/saved_clusters.h"
 #include "ui/start/sql_trial.h"
@@ -55,6 +56,7 @@ struct JobStatus {
     std::string source = {};  // without passwords
     std::string data = {};
     std::string endpoint = {};  // of kRunning; empty: the engine does not listen
+    int restarts = 0;           // of a background engine that was killed, in this run
 
     bool active() const { return state >= JobState::kStarting; }
 };
@@ -70,6 +72,11 @@ enum class JobNeed : std::uint8_t {
 struct JobPlan {
     JobNeed need = JobNeed::kStart;
     bool partial = false;  // retention has deleted rows that reprocessing would read
+};
+
+struct LocalVersion {
+    JobVersion shown;
+    JobDraft draft;  // the saved job with the definition of this version
 };
 
 class JobService {
@@ -99,6 +106,8 @@ public:
     // For completion.
     virtual QStringList sqlWords(const std::string& text) = 0;
 
+    // Oldest first.
+    virtual std::vector<LocalVersion> versions(const QString& file) = 0;
     virtual Result<SavedCluster> save(const JobDraft& draft) = 0;
     // Stops the job first if it is active. Neither call waits.
     virtual Status start(const QString& file, JobPlan plan) = 0;

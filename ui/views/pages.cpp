@@ -5,6 +5,7 @@
 #include "ui/cluster/machines_view.h"
 #include "ui/cluster/partitions_view.h"
 #include "ui/cluster/raft_view.h"
+#include "ui/deploy/versions_view.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/heatmap/heatmap_view.h"
 #include "ui/timeline/timeline_view.h"
@@ -37,6 +38,7 @@ std::vector<Page> pages()
              {QStringLiteral("operators"), QObject::tr("Operators"), make<OperatorsView>},
              {QStringLiteral("streams"), QObject::tr("Streams"), make<StreamsView>},
              {QStringLiteral("events"), QObject::tr("Events"), make<EventsView>},
+             {QStringLiteral("versions"), QObject::tr("Versions"), make<VersionsView>},
          }},
         {QStringLiteral("shards"),
          QObject::tr("Shards"),

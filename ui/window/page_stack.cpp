@@ -1,5 +1,7 @@
 #include "ui/window/page_stack.h"
 
+#include "ui/deploy/job_panels.h"
+#include "ui/deploy/versions_view.h"
 #include "ui/widgets/dim_layer.h"
 #include "ui/window/partition_filter.h"
 
@@ -19,7 +21,20 @@ PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     auto* layers = new QGridLayout(this);
     layers->setContentsMargins(0, 0, 0, 0);
     layers->addWidget(stack_, 0, 0);
+    auto* noJob = new NoJobPanel(this);
+    layers->addWidget(noJob, 0, 0);
     layers->addWidget(dim, 0, 0);
+    const auto followJob = [this, noJob, &bridge] {
+        const bool lacksJob = clusterJobOf(bridge).phase == JobPhase::kNoJob
+                              && currentPage().name != QStringLiteral("cluster");
+        noJob->setVisible(lacksJob);
+        stack_->setVisible(!lacksJob);
+    };
+    connect(&bridge, &EngineBridge::snapshotChanged, this, followJob);
+    connect(this, &PageStack::pageChanged, this, followJob);
+    followJob();
+    connect(view<VersionsView>(), &VersionsView::wanted, this,
+            [this] { showView(QStringLiteral("versions")); });
     const auto dimWhileLost = [dim, &bridge] {
         dim->setVisible(bridge.linkState() == LinkState::kLost);
         dim->raise();
@@ -49,6 +64,7 @@ void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& the
     auto* head = new QHBoxLayout;
     head->addWidget(tabs.bar, 1);
     if (page.listsShards) head->addWidget(makePartitionFilter(bridge, frame), 0, Qt::AlignRight);
+    if (page.name == QStringLiteral("overview")) head->addWidget(new JobButtons(frame));
     auto* column = new QVBoxLayout(frame);
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);

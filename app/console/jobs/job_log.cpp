@@ -16,6 +16,7 @@ JobLog readJobLog(const QString& path)
     file.seek(std::max<qint64>(0, file.size() - kTailBytes));
     const QByteArray tail = file.read(kTailBytes);
     for (const QByteArray& line : tail.split('\n')) {
+        if (line.startsWith(kRestartLine)) log.restarts = line.split(' ').constLast().toInt();
         if (line == kStopLine) log.stopRequested = true;
         if (line.startsWith(kExitLine)) log.exitCode = line.split(' ').constLast().toInt();
     }

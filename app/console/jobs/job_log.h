@@ -10,12 +10,14 @@ namespace foreshard {
 
 inline constexpr char kExitLine[] = "exit code ";
 inline constexpr char kStopLine[] = "stop requested";
+inline constexpr char kRestartLine[] = "killed, restart ";
 
 struct JobLog {
     bool exists = false;
     qint64 shell = 0;  // the process that waits for a background engine
     std::optional<int> exitCode = {};
     bool stopRequested = false;
+    int restarts = 0;
     std::string lastMessage = {};
 };
 

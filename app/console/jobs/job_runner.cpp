@@ -22,6 +22,25 @@ namespace {
 
 constexpr int kExitBySignal = 128;
 
+// Runs the engine, and again if a signal other than SIGINT or SIGTERM ends it. The pause doubles
+// from 0.5 to 16 s, after which the job fails; a minute of running resets it. $0 is the log.
+constexpr char kSupervisorScript[] = R"(
+stopped() { [ -n "$term" ] || grep -qx '%1' "$0"; }
+supervise() {
+    restarts=0 tenths=5
+    while began=$(date +%s); "$@"; code=$?; [ $code -gt 128 ]; do
+        [ $(($(date +%s) - began)) -lt 60 ] || tenths=5
+        if [ $code = 130 ] || [ $code = 143 ] || [ $tenths -gt 160 ] || stopped; then break; fi
+        restarts=$((restarts + 1))
+        echo "%2$restarts" >&2
+        for step in $(seq $tenths); do sleep 0.1; stopped && return 143; done
+        tenths=$((tenths * 2))
+    done
+    return $code
+}
+term=; trap term=1 TERM; echo $$ >&2
+)";
+
 bool isSameFile(const QString& one, const std::string& other)
 {
     std::error_code unknown;
@@ -47,6 +66,9 @@ std::string failureOf(const JobLog& log)
 {
     if (log.exitCode == 0 || (log.stopRequested && log.exitCode == kExitBySignal + SIGTERM))
         return {};
+    if (log.restarts > 0 && !log.stopRequested && log.exitCode > kExitBySignal
+        && log.exitCode != kExitBySignal + SIGTERM)
+        return "the engine was killed after every restart: check the memory, and resume the job";
     if (!log.exitCode || *log.exitCode > kExitBySignal)
         return "the engine was killed, or the machine was shut down: resume the job to recover";
     if (!log.lastMessage.empty()) return log.lastMessage;
@@ -109,8 +131,9 @@ ui::JobStatus JobRunner::status(const ui::JobDraft& job) const
     if (alive && status.endpoint.empty() && status.state != JobState::kReprocessing)
         status.state = JobState::kStarting;
     if (stopping_) status.state = JobState::kStopping;
-    if (status.active()) return status;
     const JobLog log = readJobLog(logFileOf(job.file));
+    if (alive) status.restarts = log.restarts;
+    if (status.active()) return status;
     if (!log.exists || isOutdated(log, job)) return status;
     status.error = failureOf(log);
     if (!status.error.empty())
@@ -207,13 +230,14 @@ Status JobRunner::launch(ui::JobPlan plan)
     if (job_.listen.empty()) command << QString::fromStdString("--listen=" + endpoint);
     FS_TRY_STATUS(writePrivate(log.toStdString(), {}));
     // The shell records the exit code, because the console may be gone by then.
-    QString script = QStringLiteral("trap : TERM; echo $$ >&2; ");
+    QString script =
+        QLatin1String(kSupervisorScript).arg(QLatin1String(kStopLine), QLatin1String(kRestartLine));
     if (plan.need == ui::JobNeed::kReprocess)
         script += QStringLiteral("\"$@\" %1 && ").arg(prepare.join(u' '));
-    script += QStringLiteral("\"$@\"; echo \"%1$?\" >&2").arg(QLatin1String(kExitLine));
+    script += QStringLiteral("supervise \"$@\"; echo \"%1$?\" >&2").arg(QLatin1String(kExitLine));
     QProcess shell;
     shell.setProgram(QStringLiteral("/bin/sh"));
-    shell.setArguments(QStringList{QStringLiteral("-c"), script, QStringLiteral("sh")} + command);
+    shell.setArguments(QStringList{QStringLiteral("-c"), script, log} + command);
     shell.setStandardInputFile(QProcess::nullDevice());
     shell.setStandardOutputFile(QProcess::nullDevice());
     shell.setStandardErrorFile(log, QIODevice::Append);

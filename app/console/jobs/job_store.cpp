@@ -3,6 +3,7 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
+#include "app/console/jobs/job_versions.h"
 #include "engine/common/env/real/private_file.h"
 
 #include <QCryptographicHash>
@@ -148,6 +149,11 @@ Result<QString> JobStore::save(const ui::JobDraft& draft) const
         for (int attempt = 1; attempt == 1 || QFile::exists(job.file); ++attempt)
             job.file = folder() + u'/' + fileStemOf(job.name, attempt) + QStringLiteral(".toml");
         QFile::remove(logFileOf(job.file));
+        QDir(versionsFolderOf(job.file)).removeRecursively();
+    } else if (QFile::exists(logFileOf(job.file)) && !QFile::exists(versionsFolderOf(job.file))) {
+        // An earlier release has run the job.
+        FS_TRY(const ui::JobDraft before, readJobFile(job.file));
+        if (checkHasNoSecrets(before).ok()) FS_TRY_STATUS(recordJobVersion(before));
     }
     if (job.listen.empty()) job.listen = defaultEndpointOf(job.file);
     if (isMissingOrEmpty(job.data)) job.createdData = job.data;
@@ -156,6 +162,14 @@ Result<QString> JobStore::save(const ui::JobDraft& draft) const
     FS_TRY_STATUS(writePrivate((target.isEmpty() ? job.file : target).toStdString(), text));
     removeUnusedSecrets(draft.text);
     return job.file;
+}
+
+Status JobStore::addVersion(const ui::JobDraft& job) const
+{
+    const std::string before = textOfJobVersions(job.file);
+    FS_TRY_STATUS(recordJobVersion(job));
+    if (files().contains(job.file)) removeUnusedSecrets(before);
+    return {};
 }
 
 Status JobStore::remove(const QString& file) const
@@ -167,7 +181,9 @@ Status JobStore::remove(const QString& file) const
                      "the job file cannot be deleted: check the permissions of its folder"};
     QFile::remove(logFileOf(file));
     QFile::remove(socketFileOf(file));
-    if (job.ok()) removeUnusedSecrets(job->text);
+    const std::string versions = textOfJobVersions(file);
+    QDir(versionsFolderOf(file)).removeRecursively();
+    if (job.ok()) removeUnusedSecrets(job->text + versions);
     return {};
 }
 
@@ -176,7 +192,8 @@ void JobStore::removeUnusedSecrets(const std::string& formerText) const
 {
     std::string current;
     for (const QString& file : files())
-        if (const auto text = readJobText(file); text.ok()) current += *text;
+        if (const auto text = readJobText(file); text.ok())
+            current += *text + textOfJobVersions(file);
     static const QRegularExpression kSecret(QStringLiteral("/[0-9a-f]{32}\\.secret"));
     for (auto all = kSecret.globalMatch(QString::fromStdString(formerText)); all.hasNext();) {
         const QString name = all.next().captured();

@@ -25,6 +25,8 @@ public:
     Status check(const ui::JobDraft& draft) const;
     // Returns the job's file.
     Result<QString> save(const ui::JobDraft& draft) const;
+    // Records the definition with which the job starts.
+    Status addVersion(const ui::JobDraft& job) const;
     // With its data, if ownsData().
     Status remove(const QString& file) const;
 

@@ -4,6 +4,7 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
+#include "app/console/jobs/job_versions.h"
 #include "app/console/jobs/sql_checks.h"
 #include "app/links/network_link.h"
 #include "engine/common/env/zmq/endpoint_probe.h"
@@ -152,6 +153,12 @@ ui::Work<std::string> LocalJobs::declareTable(const std::string& path, bool with
 
 QStringList LocalJobs::sqlWords(const std::string& text) { return sqlCompletionsOf(text); }
 
+std::vector<ui::LocalVersion> LocalJobs::versions(const QString& file)
+{
+    const Result<ui::JobDraft> job = load({ui::ClusterKind::kJob, file});
+    return job.ok() ? readJobVersions(*job) : std::vector<ui::LocalVersion>();
+}
+
 Result<ui::SavedCluster> LocalJobs::save(const ui::JobDraft& draft)
 {
     const ui::JobStatus before = status({ui::ClusterKind::kJob, draft.file});
@@ -166,6 +173,7 @@ Status LocalJobs::start(const QString& file, ui::JobPlan plan)
 {
     FS_TRY(const ui::JobDraft job, readJobFile(file));
     FS_TRY_STATUS(checkSavedJobHasNoSecrets(job));  // the log repeats the settings
+    FS_TRY_STATUS(store_.addVersion(job));
     return runnerOf(file).start(job, plan);
 }
 

@@ -33,6 +33,7 @@ public:
     ui::Work<ui::SqlTrial> trySql(const std::string& text, bool readsServers) override;
     ui::Work<std::string> declareTable(const std::string& path, bool withQuery) override;
     QStringList sqlWords(const std::string& text) override;
+    std::vector<ui::LocalVersion> versions(const QString& file) override;
     Result<ui::SavedCluster> save(const ui::JobDraft& draft) override;
     Status start(const QString& file, ui::JobPlan plan) override;
     Status stop(const QString& file) override;

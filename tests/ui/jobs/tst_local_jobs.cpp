@@ -410,13 +410,34 @@ private Q_SLOTS:
         }
     }
 
-    void killedJob_hasFailed_andResumes()
+    void killedJob_isRestarted_untilItIsStopped()
     {
         Desk desk;
         QVERIFY(desk.starts(JobNeed::kStart) && desk.sinkGetsAllWindows("\"count\""));
         const int engine = desk.engine();
-        QVERIFY(engine > 0 && kill(engine, SIGKILL) == 0 && desk.becomes(JobState::kFailed));
+        QVERIFY(engine > 0 && kill(engine, SIGKILL) == 0);
+        QTRY_COMPARE_WITH_TIMEOUT(desk.jobs->status(desk.entry).restarts, 1, kPatienceMs);
+        QVERIFY(desk.becomes(JobState::kRunning));
+
+        const int next = desk.engine();
+        QVERIFY(next > 0 && next != engine && kill(next, SIGKILL) == 0);
+        QTRY_COMPARE_WITH_TIMEOUT(desk.jobs->status(desk.entry).restarts, 2, kPatienceMs);
+        QVERIFY(desk.jobs->stop(desk.entry.where).ok() && desk.becomes(JobState::kStopped));
         QVERIFY(desk.starts(JobNeed::kResume) && desk.becomes(JobState::kRunning));
+    }
+
+    void earlierVersion_givesItsResultsAgain()
+    {
+        Desk desk;
+        QVERIFY(desk.starts(JobNeed::kStart) && desk.sinkGetsAllWindows("\"count\":3"));
+        desk.draft.job.where = "n = 3";
+        QVERIFY(desk.starts(JobNeed::kReprocess) && desk.sinkGetsAllWindows("\"count\":2"));
+
+        desk.draft = desk.jobs->versions(desk.entry.where).at(0).draft;
+
+        QVERIFY(desk.starts(JobNeed::kReprocess) && desk.sinkGetsAllWindows("\"count\":3"));
+        QCOMPARE(desk.jobs->versions(desk.entry.where).at(2).shown.summary,
+                 "roll back to version 1");
     }
 
     void lockOfAnotherProgram_showsItsProgress_andIsNotSignalled()

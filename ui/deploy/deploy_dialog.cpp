@@ -1,0 +1,227 @@
+#include "ui/deploy/deploy_dialog.h"
+
+#include "engine/common/base/partition_share.h"
+#include "ui/bridge/work_aside.h"
+#include "ui/deploy/deploy_texts.h"
+#include "ui/theme/formatting.h"
+
+#include <QBoxLayout>
+#include <QFormLayout>
+#include <QLabel>
+#include <QPlainTextEdit>
+#include <QProgressBar>
+#include <QPushButton>
+#include <QSpinBox>
+#include <QStyle>
+
+namespace foreshard::ui {
+namespace {
+
+constexpr std::chrono::milliseconds kDeployPoll{200};
+constexpr std::chrono::seconds kClusterAnswersWithin{30};
+
+QLabel* addDialogText(const QString& name, QBoxLayout& column)
+{
+    auto* label = new QLabel(column.parentWidget());
+    label->setAccessibleName(name);
+    label->setTextFormat(Qt::PlainText);
+    label->setTextInteractionFlags(Qt::TextSelectableByMouse);
+    label->setWordWrap(true);
+    column.addWidget(label);
+    return label;
+}
+
+}  // namespace
+
+DeployDialog::DeployDialog(EngineBridge& bridge, ManageJobCommand command, Done done,
+                           QWidget* parent)
+    : QDialog(parent),
+      bridge_(bridge),
+      command_(std::move(command)),
+      editedVersion_(command_.fromVersion),
+      done_(std::move(done))
+{
+    setObjectName(QStringLiteral("deployDialog"));
+    setWindowTitle(describeJobCommand(command_).title);
+    resize(620, 340);
+    build();
+    connect(&bridge, &QObject::destroyed, this, [this] { end(false); });
+    connect(&bridge, &EngineBridge::replyArrived, this, [this](const CommandReply& reply) {
+        // Without a reply, the task may have started all the same.
+        if (step_ == Step::kRunning && sent_ == reply.id && !reply.ok
+            && reply.code != Errc::kTimeout)
+            fail({reply.code, reply.message});
+    });
+    connect(&timer_, &QTimer::timeout, this, [this] {
+        if (step_ == Step::kChecking) poll();
+        if (step_ == Step::kRunning) follow();
+    });
+    timer_.start(kDeployPoll);
+    check();
+}
+
+void DeployDialog::build()
+{
+    auto* column = new QVBoxLayout(this);
+    if (command_.action == JobAction::kRescale) {
+        auto* form = new QFormLayout;
+        form->setFieldGrowthPolicy(QFormLayout::FieldsStayAtSizeHint);
+        column->addLayout(form);
+        form->addRow(tr("Partitions"), partitions_ = new QSpinBox(this));
+        partitions_->setAccessibleName(tr("Partitions"));
+        partitions_->setRange(1, PartitionShare::kCountMax);
+        partitions_->setValue(static_cast<int>(clusterJobOf(bridge_).partitions));
+        connect(partitions_, &QSpinBox::valueChanged, this, &DeployDialog::check);
+        resize(width(), 200);
+    }
+    text_ = addDialogText(tr("State of the change"), *column);
+    warning_ = addDialogText(tr("Warning"), *column);
+    warning_->setProperty("role", QStringLiteral("failed"));
+    column->addWidget(progress_ = new QProgressBar(this));
+    progress_->setAccessibleName(tr("Progress of the change"));
+    progress_->setRange(0, 0);
+    column->addWidget(notes_ = new QPlainTextEdit(this), 1);
+    notes_->setAccessibleName(tr("Plan of the change"));
+    notes_->setReadOnly(true);
+    notes_->setTabChangesFocus(true);
+    column->addStretch();
+    auto* buttons = new QHBoxLayout;
+    column->addLayout(buttons);
+    buttons->addStretch(1);
+    for (QPushButton** button : {&other_, &confirm_, &close_})
+        buttons->addWidget(*button = new QPushButton(this));
+    confirm_->setText(describeJobCommand(command_).verb);
+    close_->setDefault(true);
+    connect(confirm_, &QPushButton::clicked, this, &DeployDialog::confirm);
+    connect(close_, &QPushButton::clicked, this, &DeployDialog::reject);
+    connect(other_, &QPushButton::clicked, this, [this] {
+        if (step_ == Step::kFailed) {
+            command_.method = static_cast<std::uint32_t>(JobMethod::kReprocess);
+            return check();
+        }
+        const ManageJobCommand cancel = newJobCommand(JobAction::kCancel);
+        bridge_.send(cancel, describeJobCommand(cancel).title, {.confirmed = true});
+    });
+}
+
+void DeployDialog::enter(Step step, const QString& text)
+{
+    step_ = step;
+    patience_.setRemainingTime(kClusterAnswersWithin);
+    const bool isOpen = step <= Step::kReviewing;
+    const bool runs = step == Step::kRunning;
+    text_->setText(text);
+    warning_->hide();
+    progress_->setVisible(step == Step::kChecking || runs);
+    notes_->setVisible(!plan_.notes.empty());
+    if (partitions_ != nullptr) partitions_->setEnabled(isOpen);
+    confirm_->setVisible(isOpen);
+    confirm_->setEnabled(step == Step::kReviewing && plan_.method != JobMethod::kNothing);
+    other_->setVisible(runs || (step == Step::kFailed && plan_.method == JobMethod::kSavepoint));
+    other_->setText(runs ? tr("Cancel the change") : tr("Try without the savepoint"));
+    close_->setText(isOpen ? tr("Cancel") : runs ? tr("Hide") : tr("Close"));
+}
+
+void DeployDialog::check()
+{
+    command_.task = newJobCommand(command_.action).task;
+    command_.fromVersion = clusterJobOf(bridge_).version;
+    if (partitions_ != nullptr)
+        command_.partitions = static_cast<std::uint32_t>(partitions_->value());
+    plan_ = {};
+    enter(Step::kChecking, tr("The cluster is checking the change\u2026"));
+}
+
+void DeployDialog::poll()
+{
+    if (isAsking_) return;
+    if (patience_.hasExpired())
+        return fail({Errc::kUnavailable, "the cluster is not responding: start it, and try again"});
+    if (!bridge_.newest()) return;
+    const JobSnapshot job = clusterJobOf(bridge_);
+    if (job.phase == JobPhase::kUnmanaged)
+        return fail(
+            {Errc::kUnsupported,
+             "this is one process, or a cluster that is not upgraded: choose another cluster"});
+    if (job.version != command_.fromVersion) check();
+    isAsking_ = true;
+    workAside(this, pollJobPlan(bridge_, command_),
+              [this, task = command_.task](const Result<JobReport>& report) {
+                  isAsking_ = false;
+                  if (step_ != Step::kChecking || task != command_.task) return;
+                  if (!report.ok()) {
+                      if (report.error().code != Errc::kTimeout) fail(report.error());
+                      return;
+                  }
+                  patience_.setRemainingTime(kClusterAnswersWithin);
+                  if (report->state == JobTaskState::kFailed) fail(report->error());
+                  if (report->state == JobTaskState::kDone) review(report->plan);
+              });
+}
+
+void DeployDialog::review(const JobChangePlan& plan)
+{
+    plan_ = plan;
+    const Change change = describeJobCommand(command_, plan);
+    enter(Step::kReviewing, change.cost);
+    QStringList lines;
+    for (const std::string& note : plan.notes)
+        lines << QStringLiteral("\u2022 ") + engineText(note);
+    notes_->setPlainText(lines.join(u'\n'));
+    QString warning = change.warning;
+    if (editedVersion_ != 0 && editedVersion_ != command_.fromVersion)
+        warning += u' '
+                   + tr("This replaces version %1, which is newer than the one that you opened.")
+                         .arg(command_.fromVersion);
+    warning_->setText(warning.trimmed());
+    warning_->setVisible(!warning.isEmpty());
+    confirm_->setProperty("role",
+                          warning.isEmpty() ? QStringLiteral("primary") : QStringLiteral("danger"));
+    confirm_->style()->polish(confirm_);
+}
+
+void DeployDialog::confirm()
+{
+    enter(Step::kRunning, tr("Waiting for the cluster\u2026"));
+    sent_ = 0;
+    sent_ = bridge_.send(withPlan(command_, plan_), windowTitle(), {.confirmed = true});
+}
+
+void DeployDialog::follow()
+{
+    const JobTask task = clusterJobOf(bridge_).task;
+    if (bridge_.linkState() == LinkState::kLost) {
+        patience_.setRemainingTime(kClusterAnswersWithin);
+        return text_->setText(
+            tr("Waiting for the cluster, whose machines restart at a switch\u2026"));
+    }
+    if (task.id != withPlan(command_, plan_).task) {
+        if (patience_.hasExpired())
+            fail({Errc::kTimeout, "the outcome is unknown: see the list of versions"});
+        return;
+    }
+    if (task.state == JobTaskState::kDone) return end(true);
+    if (task.state == JobTaskState::kFailed) return fail({Errc::kIo, task.text});
+    text_->setText(jobTaskText(task));
+}
+
+void DeployDialog::fail(const Error& error)
+{
+    if (done_ || isHidden()) return end(error);
+    plan_.notes.clear();
+    enter(Step::kFailed, tr("The change was not completed."));
+    warning_->setText(engineSentence(error.message));
+    warning_->show();
+}
+
+void DeployDialog::reject() { step_ == Step::kRunning ? hide() : end(false); }
+
+void DeployDialog::end(const Result<bool>& outcome)
+{
+    if (std::exchange(step_, Step::kEnded) == Step::kEnded) return;
+    hide();
+    deleteLater();
+    if (done_) done_(outcome);
+}
+
+}  // namespace foreshard::ui
