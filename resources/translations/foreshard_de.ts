@@ -10,6 +10,63 @@
     <message><source>%1&#xa;Check that the engine is running and reachable; the console keeps retrying.</source><translation>%1&#xa;Prüfen, ob die Engine läuft und erreichbar ist; die Konsole versucht es weiter.</translation></message>
     <message><source>%1 (read-only)</source><translation>%1 (nur lesen)</translation></message>
     <message><source>%1 - Foreshard</source><translation>%1 - Foreshard</translation></message>
+    <message><source>The cluster already runs this job, so nothing would change.</source><translation>Der Cluster führt diesen Job bereits aus; es würde sich nichts ändern.</translation></message>
+    <message><source>The cluster starts the job on all its partitions.</source><translation>Der Cluster startet den Job auf allen Partitionen.</translation></message>
+    <message><source>All results are kept. The workers restart with the new settings.</source><translation>Alle Ergebnisse bleiben erhalten. Die Worker starten mit den neuen Einstellungen neu.</translation></message>
+    <message><source>Unchanged outputs keep their state. The job pauses during the change.</source><translation>Unveränderte Ausgaben behalten ihren Zustand. Der Job pausiert während der Änderung.</translation></message>
+    <message><source>All results are computed again from the sources. The current job keeps running until the new one has caught up.</source><translation>Alle Ergebnisse werden aus den Quellen neu berechnet. Der aktuelle Job läuft weiter, bis der neue aufgeholt hat.</translation></message>
+    <message><source>That version continues from the savepoint at which it ended, and reads the input that has arrived since. The current job keeps running until it has caught up.</source><translation>Diese Version wird ab ihrem letzten Savepoint fortgesetzt und liest die seither eingetroffenen Eingaben. Der aktuelle Job läuft weiter, bis sie aufgeholt hat.</translation></message>
+    <message><source>The job pauses while its state is divided. All results are kept.</source><translation>Der Job pausiert, während sein Zustand aufgeteilt wird. Alle Ergebnisse bleiben erhalten.</translation></message>
+    <message><source>Some input may no longer be retained. The new results will not include it.</source><translation>Ein Teil der Eingaben ist womöglich nicht mehr vorhanden. Er fehlt dann in den neuen Ergebnissen.</translation></message>
+    <message><source>Deploy the job</source><translation>Job bereitstellen</translation></message>
+    <message><source>Deploy</source><translation>Bereitstellen</translation></message>
+    <message><source>Roll back to version %1</source><translation>Auf Version %1 zurückrollen</translation></message>
+    <message><source>Roll back</source><translation>Zurückrollen</translation></message>
+    <message><source>Roll back…</source><translation>Zurückrollen…</translation></message>
+    <message><source>Change the number of partitions</source><translation>Zahl der Partitionen ändern</translation></message>
+    <message><source>Rescale</source><translation>Skalieren</translation></message>
+    <message><source>Rescale…</source><translation>Skalieren…</translation></message>
+    <message><source>Back up the job</source><translation>Job sichern</translation></message>
+    <message><source>Back up</source><translation>Sichern</translation></message>
+    <message><source>The sources pause briefly. The backup is written to the data directory of one of the machines.</source><translation>Die Quellen pausieren kurz. Die Sicherung wird in das Datenverzeichnis einer der Maschinen geschrieben.</translation></message>
+    <message><source>The job stops reading until it is resumed. The machines keep running and serve its results.</source><translation>Der Job liest nicht weiter, bis er fortgesetzt wird. Die Maschinen laufen weiter und liefern seine Ergebnisse.</translation></message>
+    <message><source>Resume the job</source><translation>Job fortsetzen</translation></message>
+    <message><source>Cancel the change of the job</source><translation>Änderung des Jobs abbrechen</translation></message>
+    <message><source>Cancel the change</source><translation>Änderung abbrechen</translation></message>
+    <message><source>Change the job</source><translation>Job ändern</translation></message>
+    <message><source>In progress: %1</source><translation>Läuft: %1</translation></message>
+    <message><source>Not completed: %1</source><translation>Nicht abgeschlossen: %1</translation></message>
+    <message><source>State of the change</source><translation>Stand der Änderung</translation></message>
+    <message><source>Warning</source><translation>Warnung</translation></message>
+    <message><source>Progress of the change</source><translation>Fortschritt der Änderung</translation></message>
+    <message><source>Plan of the change</source><translation>Plan der Änderung</translation></message>
+    <message><source>Try without the savepoint</source><translation>Ohne den Savepoint versuchen</translation></message>
+    <message><source>Hide</source><translation>Ausblenden</translation></message>
+    <message><source>The cluster is checking the change…</source><translation>Der Cluster prüft die Änderung…</translation></message>
+    <message><source>This replaces version %1, which is newer than the one that you opened.</source><translation>Dies ersetzt Version %1, die neuer ist als die von Ihnen geöffnete.</translation></message>
+    <message><source>Waiting for the cluster…</source><translation>Warten auf den Cluster…</translation></message>
+    <message><source>Waiting for the cluster, whose machines restart at a switch…</source><translation>Warten auf den Cluster, dessen Maschinen beim Umschalten neu starten…</translation></message>
+    <message><source>The change was not completed.</source><translation>Die Änderung wurde nicht abgeschlossen.</translation></message>
+    <message><source>This cluster has no job yet. Its machines are on the Cluster page.</source><translation>Dieser Cluster hat noch keinen Job. Seine Maschinen stehen auf der Seite Cluster.</translation></message>
+    <message><source>Write a job</source><translation>Job schreiben</translation></message>
+    <message><source>Write a job…</source><translation>Job schreiben…</translation></message>
+    <message><source>Versions are kept for clusters, and for jobs that this console has started.</source><translation>Versionen gibt es für Cluster und für Jobs, die diese Konsole gestartet hat.</translation></message>
+    <message><source>Versions</source><translation>Versionen</translation></message>
+    <message><source>Edit this version…</source><translation>Diese Version bearbeiten…</translation></message>
+    <message><source>Definition of the version</source><translation>Definition der Version</translation></message>
+    <message><source>%1 (current)</source><translation>%1 (aktuell)</translation></message>
+    <message><source>Version %1</source><translation>Version %1</translation></message>
+    <message><source>Version %1, compared with version %2</source><translation>Version %1 im Vergleich zu Version %2</translation></message>
+    <message><source>Returns the job to the selected earlier version</source><translation>Setzt den Job auf die gewählte frühere Version zurück</translation></message>
+    <message><source>This version is defined by flags, which only the machines store.</source><translation>Diese Version ist durch Optionen definiert, die nur die Maschinen speichern.</translation></message>
+    <message><source>Versions and rollback</source><translation>Versionen und Zurückrollen</translation></message>
+    <message><source>Rescale the job: number of partitions…</source><translation>Job skalieren: Zahl der Partitionen…</translation></message>
+    <message><source>Edit and deploy the job…</source><translation>Job bearbeiten und bereitstellen…</translation></message>
+    <message><source>Write and deploy a job…</source><translation>Job schreiben und bereitstellen…</translation></message>
+    <message><source>This job is defined by flags. Change it with foreshard cluster settings.</source><translation>Dieser Job ist durch Optionen definiert. Ändern Sie ihn mit foreshard cluster settings.</translation></message>
+    <message><source>The engine was killed, and is being restarted.</source><translation>Die Engine wurde beendet und wird neu gestartet.</translation></message>
+    <message><source>The engine was killed, and was restarted automatically. Restarts: %1</source><translation>Die Engine wurde beendet und automatisch neu gestartet. Neustarts: %1</translation></message>
+    <message><source>The job is stopped, and reads no input.</source><translation>Der Job ist gestoppt und liest keine Eingaben.</translation></message>
     <message><source>%1 ago</source><translation>vor %1</translation></message>
     <message><source>%1 at %2 UTC: %3</source><translation>%1 um %2 UTC: %3</translation></message>
     <message><source>%1 is catching up</source><translation>%1 holt auf</translation></message>
@@ -1834,6 +1891,22 @@
     <message><source>division by zero</source><translation>Division durch null</translation></message>
     <message><source>engine</source><translation>Engine</translation></message>
     <message><source>live</source><translation>aktiv</translation></message>
+    <message><source>first version</source><translation>erste Version</translation></message>
+    <message><source>change query</source><translation>Abfrage geändert</translation></message>
+    <message><source>change settings</source><translation>Einstellungen geändert</translation></message>
+    <message><source>command line</source><translation>Kommandozeile</translation></message>
+    <message><source>deploy SQL</source><translation>SQL bereitstellen</translation></message>
+    <message><source>roll back to version %1</source><translation>auf Version %1 zurückrollen</translation></message>
+    <message><source>back up the job</source><translation>Job sichern</translation></message>
+    <message><source>stop the job</source><translation>Job stoppen</translation></message>
+    <message><source>resume the job</source><translation>Job fortsetzen</translation></message>
+    <message><source>version %1 is running</source><translation>Version %1 läuft</translation></message>
+    <message><source>the partitions are starting</source><translation>die Partitionen starten</translation></message>
+    <message><source>the job has stopped</source><translation>der Job wurde gestoppt</translation></message>
+    <message><source>the job has resumed</source><translation>der Job wurde fortgesetzt</translation></message>
+    <message><source>the backup is on machine %1 in %2</source><translation>die Sicherung liegt auf Maschine %1 in %2</translation></message>
+    <message><source>the cluster has no job yet</source><translation>der Cluster hat noch keinen Job</translation></message>
+    <message><source>the cluster stores the SQL without its comments</source><translation>der Cluster speichert das SQL ohne Kommentare</translation></message>
     <message><source>%1 (dry run)</source><translation>%1 (Vorschau)</translation></message>
     <message><source>%1 at %2 UTC, on %3</source><translation>%1 um %2 UTC, auf %3</translation></message>
     <message><source>%1 cannot be read: %2: retrying</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
