@@ -11,8 +11,11 @@ namespace {
 
 void keepHighestCounts(const StageFigures& before, StageFigures& now)
 {
-    for (const auto count : {&StageFigures::rowsIn, &StageFigures::rowsOut, &StageFigures::late,
-                             &StageFigures::unmatched, &StageFigures::valueErrors})
+    for (const auto count :
+         {&StageFigures::rowsIn, &StageFigures::rowsOut, &StageFigures::late,
+          &StageFigures::unmatched, &StageFigures::valueErrors, &StageFigures::skipped,
+          &StageFigures::held, &StageFigures::released, &StageFigures::outputsDropped,
+          &StageFigures::deferred, &StageFigures::applied})
         now.*count = std::max(now.*count, before.*count);
     if (!before.firstError.empty()) now.firstError = before.firstError;
 }
@@ -55,7 +58,8 @@ std::vector<StageMeter::Sum> StageMeter::sums() const
     for (std::size_t i = 0; i < std::min(all.size(), inputs.size()); ++i) {
         if (stages_[i].timed) all[i].sample.watermarkMs = inputs[i].watermarkMs;
         all[i].sample.figures = {.valueErrors = inputs[i].valueErrors,
-                                 .firstError = inputs[i].firstError};
+                                 .firstError = inputs[i].firstError,
+                                 .steps = inputs[i].steps};
     }
     for (const auto& [id, owner] : view_.assignment.shards) {
         // The survivor of a merge takes over the counts of the other shard.
@@ -68,6 +72,7 @@ std::vector<StageMeter::Sum> StageMeter::sums() const
         sum.complete = sum.complete && entry != nullptr && entry->state != ShardState::kRestoring;
         if (entry == nullptr) continue;
         sample.figures.add(entry->stage);
+        sample.figures.nextTimerMs = std::min(sample.figures.nextTimerMs, entry->timers.nextMs);
         sample.latencyMicros = std::max(sample.latencyMicros, entry->lagMicros);
         sum.blocked = sum.blocked || entry->outputsFull;
         if (entry->applied < view_.edge.of(id).lastN)

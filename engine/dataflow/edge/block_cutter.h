@@ -4,6 +4,8 @@
 // strand work per frame only. Pure.
 #include "engine/common/model/load.h"
 #include "engine/common/model/record_columns.h"
+#include "engine/common/model/stage_snapshot.h"
+#include "engine/dataflow/edge/table_counts.h"
 #include "engine/dataflow/sharding/sharder.h"
 #include "engine/query/pipeline/value_context.h"
 #include "engine/storage/box/box_frame.h"
@@ -75,7 +77,9 @@ struct CutBlock {
     Status status = {};
     std::vector<sql::ValueErrors> valueErrors = {};  // by stage
     std::int64_t arrivalMs = 0;
-    std::vector<KeyName> keys = {};  // of a few rows
+    std::vector<KeyName> keys = {};        // of a few rows
+    std::vector<StepCounts> steps = {};    // by stage
+    std::vector<TableCounts> tables = {};  // of a source block
 };
 
 // Turns the stream times that the source allows into their running maximum.

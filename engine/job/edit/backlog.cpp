@@ -7,6 +7,7 @@
 #include "engine/connectors/source/time_check.h"
 #include "engine/dataflow/edge/rounds/round_rules.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
+#include "engine/dataflow/edge/stages/table_meter.h"
 #include "engine/dataflow/edge/table_clocks.h"
 #include "engine/job/archive/replay_source.h"
 #include "engine/query/pipeline/batch_codec.h"
@@ -88,11 +89,8 @@ void Backlog::advanceWatermarks(std::span<const std::int64_t> tableMs)
 Status Backlog::append(CutBlock block, std::int64_t beforeMs)
 {
     FS_TRY_STATUS(block.status);
-    for (std::size_t i = 0; i < block.valueErrors.size(); ++i) {
-        EdgeStageReport& stage = at_.progress.stages[i];
-        if (stage.valueErrors == 0) stage.firstError = block.valueErrors[i].first;
-        stage.valueErrors += block.valueErrors[i].count;
-    }
+    block.tables.clear();  // the records were counted when they were read
+    addCounts(at_.edit.plan, block, at_.progress);
     std::vector<Frame> frames;
     BatchCore::Cut cut = batches_.take(std::move(block), beforeMs);
     for (BoxFrame& frame : cut.frames) {

@@ -150,11 +150,15 @@ private:
         StageProgress progress = stored_;
         progress.stages.assign(edit_.stages.size(), {});
         progress.shuffles.clear();
+        progress.tables.assign(stored_.tables.empty() ? 0 : edit_.tables.size(), {});
+        for (std::size_t i = 0; i < progress.tables.size(); ++i)
+            if (edit_.tables[i]) progress.tables[i] = stored_.tables.at(*edit_.tables[i]);
         progress.rounds = editedRounds(edit_, stored_.rounds);
         for (std::size_t i = 0; i < edit_.stages.size(); ++i) {
             const StageEdit& stage = edit_.stages[i];
             if (const auto old = stage.kept ? stage.kept : stage.copied)
                 progress.stages[i] = stored_.stages[*old];
+            if (!stage.kept) progress.stages[i].steps = {};
             if (!edit_.plan.stages[i].shuffle) continue;
             if (stage.kept && stored_.shuffles.contains(*stage.kept))
                 progress.shuffles[i] = stored_.shuffles.at(*stage.kept);

@@ -30,6 +30,15 @@ void addExpiryQueues(StateDivision::Shard& shard)
     shard.state.emplace_back(std::move(queues.state));
 }
 
+// A stage's account begins again, with the rows that wait as its input.
+void addAccount(StateDivision::Shard& shard)
+{
+    FinalRows rows(1);
+    StageFigures& counts = rows.stageCounts();
+    counts.steps.offered = counts.applied = counts.held = static_cast<std::uint64_t>(shard.waiting);
+    std::ranges::move(rows.pack(true), std::back_inserter(shard.state));
+}
+
 }  // namespace
 
 StateDivision::StateDivision(const sql::Plan* plan, Stages before, Stages after,
@@ -140,6 +149,14 @@ Status StateDivision::addEntry(std::size_t stage, BytesView key, const KeyStateV
     return {};
 }
 
+void StateDivision::addWaiting(std::size_t stage, const KeyedState& state)
+{
+    const StageFigures& counts = state.finalRows().stageCounts();
+    if (counts.held == counts.released) return;
+    shardAt({0, slotsOf(after_, stage).first}).waiting +=
+        static_cast<std::int64_t>(counts.held - counts.released);
+}
+
 Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
 {
     if (plan_ == nullptr) {
@@ -149,6 +166,7 @@ Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
     const auto found =
         std::ranges::find(before_.placements, std::size_t{stage} - 1, &sql::StagePlacement::stage);
     const auto original = static_cast<std::size_t>(found - before_.placements.begin());
+    addWaiting(original, state);
     Status status;
     state.forEach([&](BytesView key, const KeyStateView& value) {
         if (!status.ok() || state.keyed().isSpent(value)) return;
@@ -167,6 +185,7 @@ Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
 
 Status StateDivision::addOperatorState(std::size_t stage, const KeyedState& state)
 {
+    addWaiting(stage, state);
     Status status;
     state.forEach([&](BytesView key, const KeyStateView& value) {
         if (status.ok() && !state.keyed().isSpent(value) && sql::tagOfKey(key) != sql::kViewTag)
@@ -188,6 +207,7 @@ void StateDivision::merge(StateDivision other)
             shard.state.insert(shard.state.end(), added.state.begin(), added.state.end());
             if (!added.open.empty()) shard.state.emplace_back(std::move(added.open));
             shard.keys += added.keys;
+            shard.waiting += added.waiting;
             std::ranges::move(added.expiries, std::back_inserter(shard.expiries));
         }
     }
@@ -205,6 +225,7 @@ std::vector<std::vector<StateDivision::Shard>> StateDivision::finish() &&
         for (Shard& shard : shards_[partition]) {
             shard.state.emplace_back(std::exchange(shard.open, {}));
             if (!shard.expiries.empty()) addExpiryQueues(shard);
+            if (shard.waiting > 0) addAccount(shard);
         }
     }
     return std::move(shards_);

@@ -16,6 +16,7 @@ public:
         std::uint64_t keys = 0;
         Bytes open = {};                                            // the last piece
         std::vector<std::pair<Bytes, std::int64_t>> expiries = {};  // of keys with a time to live
+        std::int64_t waiting = 0;  // rows in the windows and buffers of the whole stage
     };
     // How the stages of the unpartitioned plan map to those of a partitioned one.
     struct Stages {
@@ -46,6 +47,7 @@ private:
     };
 
     void addRecords(const KeyedState& state);
+    void addWaiting(std::size_t stage, const KeyedState& state);
     Status addEntry(std::size_t stage, BytesView key, const KeyStateView& value);
     Result<Place> placeOf(std::size_t stage, BytesView key) const;
     void addRow(Place place, const FinalRows::Row& row);

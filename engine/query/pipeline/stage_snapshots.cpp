@@ -4,6 +4,40 @@
 
 namespace foreshard::sql {
 
+bool accountsForRows(const Plan& plan)
+{
+    return std::ranges::any_of(plan.stages, &Stage::isRevised)
+           || std::ranges::any_of(plan.outputs, &Output::isConsistent);
+}
+
+bool holdsRowsByTime(const Stage& stage)
+{
+    const auto* const group = std::get_if<GroupOperator>(&stage.operation);
+    if (group != nullptr) return group->window && !group->partial;
+    const auto* const join = std::get_if<JoinOperator>(&stage.operation);
+    if (join != nullptr)
+        return join->isTemporal
+               || (join->lowerMs && join->upperMs && join->kind != JoinKind::kInner);
+    return stage.inputs.front().timeColumn
+           && (std::holds_alternative<TopOperator>(stage.operation)
+               || std::holds_alternative<OverOperator>(stage.operation));
+}
+
+std::vector<TableSnapshot> tableSnapshots(const Plan& plan)
+{
+    std::vector<TableSnapshot> all;
+    for (const SourceTable& source : plan.sources) {
+        TableSnapshot& table = all.emplace_back();
+        table.name = source.name;
+        if (source.timeColumn) table.timeColumn = source.columns.at(*source.timeColumn).name;
+    }
+    for (const Stage& stage : plan.stages)
+        for (const StageInput& input : stage.inputs)
+            if (input.fromSource && input.timeColumn && input.clock == Clock::kEvent)
+                all.at(input.from).delayMs = std::max(all.at(input.from).delayMs, input.delayMs);
+    return all;
+}
+
 std::vector<StageSnapshot> stageSnapshots(const Plan& plan)
 {
     std::vector<StageSnapshot> all;
@@ -12,6 +46,9 @@ std::vector<StageSnapshot> stageSnapshots(const Plan& plan)
         shown.number = static_cast<std::uint32_t>(all.size());
         shown.name = stage.name;
         shown.summary = stage.summary;
+        shown.joins = std::holds_alternative<JoinOperator>(stage.operation);
+        shown.holdsOutput = holdsRowsByTime(stage);
+        shown.countsWaiting = accountsForRows(plan);
         for (const StageInput& input : stage.inputs) {
             if (input.isSeed) continue;
             const StageInputSnapshot from{

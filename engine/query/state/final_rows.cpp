@@ -15,10 +15,17 @@ constexpr std::uint8_t kCounts = 0xFF;  // in the place of a member
 constexpr std::uint8_t kRowFile = 0xFE;
 constexpr std::uint8_t kRowsReplaced = 0xFD;
 constexpr std::uint8_t kStageCounts = 0xFC;
+constexpr std::uint8_t kRowFates = 0xFB;
 
 std::array<std::uint64_t*, 5> storedCountsOf(StageFigures& counts)
 {
     return {&counts.rowsIn, &counts.rowsOut, &counts.late, &counts.unmatched, &counts.valueErrors};
+}
+
+std::array<std::uint64_t*, 7> storedFatesOf(StageFigures& counts)
+{
+    return {&counts.applied,  &counts.deferred,       &counts.skipped,      &counts.held,
+            &counts.released, &counts.outputsDropped, &counts.steps.offered};
 }
 
 // `write` appends the rest of the entry.
@@ -239,6 +246,14 @@ Pieces FinalRows::pack(bool all)
             last += stageCounts_.firstError;
         });
     }
+    const auto fates = storedFatesOf(stageCounts_);
+    if (std::ranges::any_of(fates, [](const std::uint64_t* count) { return *count > 0; })) {
+        appendEntry(last, {}, [&] {
+            appendNumber(last, kRowFates);
+            for (const std::uint64_t* count : fates)
+                appendNumber(last, *count);
+        });
+    }
     pieces.emplace_back(std::move(last));
     return pieces;
 }
@@ -260,6 +275,11 @@ Status FinalRows::load(BytesView key, BytesView rest)
         for (std::uint64_t* count : storedCountsOf(stageCounts_))
             *count = reader.take<std::uint64_t>();
         stageCounts_.firstError = reader.rest();
+        return reader.ok() ? Status{} : damaged();
+    }
+    if (member == kRowFates) {
+        for (std::uint64_t* count : storedFatesOf(stageCounts_))
+            *count = reader.take<std::uint64_t>();
         return reader.ok() ? Status{} : damaged();
     }
     if (member == kRowFile) {

@@ -167,10 +167,30 @@ std::string stagesJson(const std::vector<StageSample>& stages)
     auto json = nlohmann::json::array();
     for (const StageSample& one : stages) {
         const StageFigures& of = one.figures;
-        json.push_back({of.firstError, of.rowsIn, of.rowsOut, of.late, of.unmatched, of.valueErrors,
-                        of.stateEntries, of.stateBytes, std::llround(one.rowsInPerSecond),
-                        std::llround(one.rowsOutPerSecond), one.watermarkMs, one.latencyMicros,
-                        one.backpressure, one.load, one.shards});
+        json.push_back({of.firstError,
+                        of.rowsIn,
+                        of.rowsOut,
+                        of.late,
+                        of.unmatched,
+                        of.valueErrors,
+                        of.stateEntries,
+                        of.stateBytes,
+                        std::llround(one.rowsInPerSecond),
+                        std::llround(one.rowsOutPerSecond),
+                        one.watermarkMs,
+                        one.latencyMicros,
+                        one.backpressure,
+                        one.load,
+                        one.shards,
+                        of.steps.offered,
+                        of.steps.added,
+                        of.steps.dropped,
+                        of.applied,
+                        of.deferred,
+                        of.skipped,
+                        of.held,
+                        of.released,
+                        of.outputsDropped});
     }
     return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
@@ -194,6 +214,9 @@ std::vector<StageSample> stagesOfJson(const std::string& text)
         read(of.firstError, of.rowsIn, of.rowsOut, of.late, of.unmatched, of.valueErrors,
              of.stateEntries, of.stateBytes, one.rowsInPerSecond, one.rowsOutPerSecond,
              one.watermarkMs, one.latencyMicros, one.backpressure, one.load, one.shards);
+        if (cells.size() < 24) continue;
+        read(of.steps.offered, of.steps.added, of.steps.dropped, of.applied, of.deferred,
+             of.skipped, of.held, of.released, of.outputsDropped);
     }
     return stages;
 }

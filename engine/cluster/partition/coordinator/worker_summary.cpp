@@ -144,6 +144,14 @@ void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
         total.problem = one.problem;
         total.problemCode = one.problemCode;
     }
+    if (total.tables.empty()) {
+        total.tables = one.tables;
+    } else if (total.tables.size() == one.tables.size()) {
+        using T = TableSnapshot;
+        for (std::size_t i = 0; i < one.tables.size(); ++i)
+            addMembers(total.tables[i], one.tables[i], &T::accepted, &T::filtered, &T::rejected,
+                       &T::recordsPerSecond);
+    }
     SourceSight& sight = total.sight;
     addMembers(sight, one.sight, &SourceSight::partCount, &SourceSight::lag,
                &SourceSight::retainedBytes);
@@ -249,6 +257,8 @@ void markStopped(ClusterSnapshot& summary)
         if (!summary.partitions.empty() && summary.partitions.front().inputCount > 0)
             time.input = summary.partitions.front().inputs;
     }
+    for (TableSnapshot& table : summary.source.tables)
+        table.recordsPerSecond = 0;
     summary.sink.problem.clear();
     summary.nodes.clear();
     for (StageSnapshot& stage : summary.stages)

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/split_mix.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/connectors/format/row_reader.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/change_rows.h"
@@ -109,6 +110,43 @@ Status checkAppliedChanges(const sql::Stage& stage, const sql::RowBatch& rows)
     return {};
 }
 
+// A change event may yield two rows, or none. Headers, blank lines and bookmarks are no input.
+std::vector<TableCounts> countTables(const sql::Plan& plan, const RecordColumns& records,
+                                     std::span<const sql::RowBatch> rows)
+{
+    std::vector<TableCounts> counts(rows.size());
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        const std::vector<std::uint64_t>& origins = rows[i].origins;
+        counts[i].accepted = origins.size();
+        if (plan.sources[i].envelope == sql::Envelope::kNone) continue;
+        for (std::size_t row = 1; row < origins.size(); ++row)
+            if (origins[row] == origins[row - 1]) --counts[i].accepted;
+        std::uint64_t events = 0;
+        for (std::size_t row = 0; row < records.size(); ++row)
+            if (records.sources[row] == i && records.isData(row)) ++events;
+        counts[i].filtered = events - std::min(events, counts[i].accepted);
+    }
+    for (std::size_t row = 0; row < std::min(records.size(), records.reasons.stored()); ++row) {
+        RecordView record;
+        record.reason = records.reasons[row];
+        record.raw = records.raw[row];
+        TableCounts& table = counts[records.sources[row]];
+        if (isFault(record.reason) && !endsInsideLongLine(record)) ++table.rejected;
+        if (record.reason == RejectReason::kTombstone) ++table.filtered;
+    }
+    return counts;
+}
+
+// Partial rows from a shuffle pass no steps, so only their number changes here.
+StepCounts countSteps(const sql::Stage& stage, const sql::StageInput& input, std::size_t offered,
+                      const sql::RowBatch& rows, sql::ValueContext& values)
+{
+    const std::uint64_t added = std::exchange(values.addedRows, 0);
+    if (input.isSeed) return {};
+    const std::uint64_t dropped = offered + added - rows.size();
+    return {sql::representedRows(stage, input, rows) + dropped - added, added, dropped};
+}
+
 }  // namespace
 
 std::vector<std::uint32_t> tablesOfStages(const sql::Plan& plan)
@@ -155,6 +193,7 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
     if (routing.timed)
         out.times = plan_->sources.size() > 1 ? accumulateTableTimes(block.records)
                                               : accumulateStreamTimes(block.records);
+    out.tables = countTables(*plan_, block.records, tables);
     addSourceFrames(block.records, routing, out);
     out.status = feed(std::move(tables), &block.records, limitsMs, routing, out);
     return out;
@@ -183,6 +222,7 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
     FS_CHECK(rows.size() == (fromSource ? plan_->sources.size() : plan_->stages.size()));
     out.sharder = routing.sharder;
     out.arrivalMs = routing.arrivalMs;
+    out.steps.resize(stages);
     for (std::uint32_t index = 0; index < stages; ++index) {
         const sql::Stage& stage = plan_->stages[index];
         // A stage that only sends drops the rows that its receiver would drop.
@@ -202,8 +242,10 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
                 batch = sql::seedRow(records->firstOffset);
             else
                 batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
+            const std::size_t offered = batch.size();
             FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
             sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
+            out.steps[index].add(countSteps(stage, input, offered, batch, values));
             if (fromSource && routing.timed && input.timeColumn && !sends && !isPartial(stage)
                 && input.clock == sql::Clock::kEvent)
                 setStreamTimes(batch, *records,

@@ -4,6 +4,7 @@
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/stage_mark.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
+#include "engine/dataflow/edge/table_clocks.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/plan_layout.h"
 
@@ -98,7 +99,8 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
       exchange_(cutter_.plan(), context_.options.skipsLostInput),
       watermarks_(cutter_.plan(), progress_),
       rounds_(cutter_.plan(), progress_, watermarks_),
-      clockMs_(resumedClockMs(cutter_.plan(), progress_))
+      clockMs_(resumedClockMs(cutter_.plan(), progress_)),
+      tables_(cutter_.plan(), context_.options.schema, timeRulesOf(context_.options, nullptr))
 {
     FS_CHECK(progress_.stages.size() == cutter_.plan().stages.size());
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
@@ -193,7 +195,6 @@ std::int64_t StageDriver::arrivalMs()
 
 void StageDriver::noteBlock(const CutBlock& block)
 {
-    FS_CHECK(block.valueErrors.size() <= progress_.stages.size());
     progress_.arrivalMs = std::max(progress_.arrivalMs, block.arrivalMs);
     std::uint64_t bytes = 0;
     for (const FrameLoad& load : block.loads)
@@ -202,11 +203,7 @@ void StageDriver::noteBlock(const CutBlock& block)
     if (bytes >= context_.options.batchBytes / 2
         && std::ranges::any_of(rounds_.rules().stages, &RoundRules::Stage::holds))
         rounds_.pace().noteFullBlock(context_.env.strand.now());
-    for (std::size_t i = 0; i < block.valueErrors.size(); ++i) {
-        EdgeStageReport& stage = progress_.stages[i];
-        if (stage.valueErrors == 0) stage.firstError = block.valueErrors[i].first;
-        stage.valueErrors += block.valueErrors[i].count;
-    }
+    addCounts(cutter_.plan(), block, progress_);
 }
 
 void StageDriver::pollSoon()
@@ -432,6 +429,7 @@ void StageDriver::closeTick(EdgeReport& report)
     rounds_.commits().repeat(rounds_.pending());
     sendToSink(rounds_.commits(), context_.env.network);
     report.stages = progress_.stages;
+    report.source.tables = tables_.measure(context_.env.strand.now(), progress_.tables);
     if (shuffles_) shuffles_->describe(report.source, finished_);
     for (EdgeShardReport& shard : report.shards)
         if (const auto found = buffered_.find(shard.tick.shard); found != buffered_.end())

@@ -9,6 +9,7 @@
 #include "engine/dataflow/edge/shuffle/stage_shuffles.h"
 #include "engine/dataflow/edge/stages/buffered_rows.h"
 #include "engine/dataflow/edge/stages/output_pipeline.h"
+#include "engine/dataflow/edge/stages/table_meter.h"
 #include "engine/dataflow/edge/stages/watermark_core.h"
 
 namespace foreshard {
@@ -57,7 +58,7 @@ public:
     std::int64_t arrivalMs();
     // For the source's oldest block.
     LookupRetry& sourceRetry() { return sourceRetry_; }
-    // Notes the value errors and the arrival time of a block that is about to be appended.
+    // Notes the counts and the arrival time of a block that is about to be appended.
     void noteBlock(const CutBlock& block);
     RoundProgress& transactions() { return progress_.rounds; }
     const RoundCore& rounds() const { return rounds_; }
@@ -118,6 +119,7 @@ private:
     Lifetime lifetime_;
     std::unique_ptr<StageShuffles> shuffles_;
     std::int64_t clockMs_;
+    TableMeter tables_;
     bool pollPosted_ = false;
     bool gathering_ = false;
     bool finished_ = false;

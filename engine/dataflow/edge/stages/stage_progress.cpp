@@ -7,6 +7,26 @@ namespace {
 
 constexpr std::uint64_t kProgressVersion = 1;
 constexpr std::uint64_t kVersionWithRounds = 2;
+constexpr std::uint64_t kVersionWithCounts = 3;
+
+void appendCounts(Bytes& out, const StageProgress& progress)
+{
+    for (const EdgeStageReport& stage : progress.stages)
+        for (const auto count : {stage.steps.offered, stage.steps.added, stage.steps.dropped})
+            appendVarint(out, count);
+    appendVarint(out, progress.tables.size());
+    for (const TableCounts& table : progress.tables)
+        for (const auto count : {table.accepted, table.filtered, table.rejected})
+            appendVarint(out, count);
+}
+
+void takeCounts(NumberReader& in, StageProgress& progress)
+{
+    for (EdgeStageReport& stage : progress.stages)
+        stage.steps = {takeVarint(in), takeVarint(in), takeVarint(in)};
+    for (std::uint64_t left = takeVarint(in); left > 0 && in.ok(); --left)
+        progress.tables.push_back({takeVarint(in), takeVarint(in), takeVarint(in)});
+}
 
 void appendRounds(Bytes& out, const RoundProgress& rounds)
 {
@@ -51,8 +71,11 @@ Bytes encodeProgress(const StageProgress& progress)
 {
     Bytes out;
     const bool hasRounds = !progress.rounds.layouts.empty() || progress.rounds.hasTransactions;
-    appendVarint(out, hasRounds ? kVersionWithRounds : kProgressVersion);
-    if (hasRounds) appendRounds(out, progress.rounds);
+    const bool hasCounts = !progress.tables.empty();
+    appendVarint(out, hasCounts   ? kVersionWithCounts
+                      : hasRounds ? kVersionWithRounds
+                                  : kProgressVersion);
+    if (hasRounds || hasCounts) appendRounds(out, progress.rounds);
     appendNumber(out, progress.arrivalMs);
     appendVarint(out, progress.stages.size());
     for (const EdgeStageReport& stage : progress.stages) {
@@ -61,6 +84,7 @@ Bytes encodeProgress(const StageProgress& progress)
         appendVarint(out, stage.firstError.size());
         out += stage.firstError;
     }
+    if (hasCounts) appendCounts(out, progress);
     appendVarint(out, progress.shards.size());
     for (const auto& [id, shard] : progress.shards) {
         appendVarint(out, id.value);
@@ -83,12 +107,12 @@ Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages)
     if (bytes.empty()) return progress;
     NumberReader reader(bytes);
     const std::uint64_t version = takeVarint(reader);
-    if (version != kProgressVersion && version != kVersionWithRounds) {
+    if (version < kProgressVersion || version > kVersionWithCounts) {
         return Error{
             Errc::kUnsupported,
             "read the progress of the stages: a newer version wrote it: upgrade foreshard"};
     }
-    if (version == kVersionWithRounds) progress.rounds = takeRounds(reader);
+    if (version >= kVersionWithRounds) progress.rounds = takeRounds(reader);
     progress.arrivalMs = reader.take<std::int64_t>();
     const bool matches = takeVarint(reader) == stages;
     for (EdgeStageReport& stage : progress.stages) {
@@ -96,6 +120,7 @@ Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages)
         stage.valueErrors = takeVarint(reader);
         stage.firstError = reader.takeBytes(takeVarint(reader));
     }
+    if (version == kVersionWithCounts) takeCounts(reader, progress);
     for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
         const ShardId id{static_cast<std::uint32_t>(takeVarint(reader))};
         progress.shards[id] = {takeVarint(reader), takeVarint(reader)};

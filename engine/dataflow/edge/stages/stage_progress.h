@@ -6,6 +6,7 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/output.h"
 #include "engine/common/model/stage_snapshot.h"
+#include "engine/dataflow/edge/table_counts.h"
 #include "engine/dataflow/shuffle/shuffle_progress.h"
 
 #include <map>
@@ -42,6 +43,7 @@ struct StageProgress {
     std::uint64_t planHash = 0;
     std::map<std::size_t, ShuffleProgress> shuffles = {};  // by the stage that sends
     RoundProgress rounds = {};
+    std::vector<TableCounts> tables = {};  // empty: no counts are stored, nor those of the steps
 };
 
 Bytes encodeProgress(const StageProgress& progress);

@@ -78,9 +78,15 @@ public:
             const std::uint32_t group = groups.groupOfRow()[row];
             KeyEntry* entry = work.state.find(groups.key(group), groups.hash(group));
             // A retraction without an entry is of a row that has expired.
-            if (entry == nullptr && (rows.retracts[row] != 0 || begins[row] >= ends[row])) continue;
+            if (entry == nullptr && (rows.retracts[row] != 0 || begins[row] >= ends[row])) {
+                ++work.fates.skipped;
+                continue;
+            }
             const bool isShown = entry == nullptr ? begins[row] == nowMs : lifeOf(*entry).isShown;
-            if (isShown) work.out.append(rows, {&row, 1});
+            if (isShown)
+                work.out.append(rows, {&row, 1});
+            else
+                ++(rows.retracts[row] != 0 ? work.fates.released : work.fates.held);
             if (entry == nullptr) {
                 if (isShown && !needsEntry(ends[row])) continue;
                 entry = &work.state.open(groups.key(group), groups.hash(group));
@@ -99,6 +105,7 @@ public:
         const Life life = lifeOf(entry);
         const BytesView row = work.values.keep(entry.key().substr(kKeyHeadBytes));
         for (std::int64_t copy = 0; copy < EntryStore::word(entry); ++copy) {
+            if (!life.isShown) ++work.fates.released;
             BytesView packed = row;
             unpackRow(packed, work.out.columns);
             work.out.endRow(life.isShown, work.lastOrigin, slotOfPrefix(entry.key()));

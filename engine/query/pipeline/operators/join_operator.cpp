@@ -149,7 +149,10 @@ private:
             const JoinRow own =
                 JoinRow::begin(packed_.headOf(row), packed_[row].size(), timeOf(row), own_.layout);
             if (nullKey || timeOf(row) == kNullCell) {
-                if (own_.preserved && join_.kind != JoinKind::kSemi) emitOwn(own, row);
+                if (own_.preserved && join_.kind != JoinKind::kSemi)
+                    emitOwn(own, row);
+                else
+                    ++work_.fates.skipped;
             } else if (own_.layout.hashed) {
                 applyHashed(*stored, own, row);
             } else if (meetAsNew(own, row)) {
@@ -176,6 +179,7 @@ private:
     void noteStored(KeyEntry& entry, std::uint32_t row)
     {
         if (!join_.timed) return;
+        if (own_.lifeMs) ++work_.fates.held;
         const std::int64_t expiry = own_.expiry(timeOf(row));
         if (expiry < EntryStore::timer(entry)) work_.state.setTimer(entry, expiry);
         // Every partner that the row could have had is forgotten.
@@ -203,6 +207,7 @@ private:
                        : found->copies() + (own_.distinct && !own_.input.retracts ? 0 : 1);
         if ((!own_.distinct || copies == 0) && !meet(row).isComplete) return;
         found->setCopies(copies);
+        if (own_.lifeMs) ++(retraction ? work_.fates.released : work_.fates.held);
         if (own_.preserved && join_.showsAlone(found->matches())) emitOwn(own, row);
         if (copies > 0) return;
         rows.erase(static_cast<std::size_t>(found->all().data() - rows.data()),
@@ -376,6 +381,7 @@ public:
             const std::int64_t expiry = side.expiry(row.timeMs());
             if (expiry <= std::max(timerMs, work.watermarkMs)) {
                 if (emits && row.matches() == 0) emitAlone(side, row, false, cause, work);
+                work.fates.released += row.copies();
                 return;
             }
             nextMs = emits ? std::min(nextMs, expiry) : std::max(nextMs, expiry);
@@ -399,6 +405,9 @@ public:
         for (const JoinSide& side : join_.sides) {
             JoinRows(work.state, headKey, keyHash(headKey), side.layout).listEntries(entries);
             for (KeyEntry* const entry : entries) {
+                if (side.lifeMs)
+                    JoinRow::forEach(EntryStore::bytes(*entry), side.layout,
+                                     [&work](JoinRow row) { work.fates.released += row.copies(); });
                 work.state.open(*entry);
                 work.state.erase(*entry);
             }

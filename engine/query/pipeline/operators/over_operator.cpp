@@ -130,6 +130,7 @@ public:
         });
         for (const Bytes& key : changed_)
             waiting.erase(key);
+        work_.fates.released += changed_.size();
         if (waiting.root() != nullptr) work_.state.setTimer(*waiting.root(), nextMs + 1);
         recomputeChanged(map);
         emitInsertions();
@@ -196,6 +197,7 @@ private:
         Bytes key = sortableTime(times.cells[row]);
         appendSortKey(input, row, std::span(settings_.over.order).subspan(1), key);
         insert(waiting, key);
+        ++work_.fates.held;
         KeyEntry& root = *waiting.root();
         work_.state.setTimer(root, std::min(ms + 1, EntryStore::timer(root)));
     }

@@ -237,6 +237,17 @@ void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows, V
     rows = std::move(partials);
 }
 
+std::uint64_t representedRows(const Stage& stage, const StageInput& input, const RowBatch& rows)
+{
+    if (input.isSeed) return 0;
+    const auto* const group = std::get_if<GroupOperator>(&stage.operation);
+    if (group == nullptr || (!group->merges && !isPreaggregated(rows, input))) return rows.size();
+    std::uint64_t count = 0;
+    for (std::size_t row = 0; row < rows.size(); ++row)
+        count += static_cast<std::uint64_t>(std::abs(rowsOfPartial(rows, row)));
+    return count;
+}
+
 RowBatch membersOfPartials(const RowBatch& partials)
 {
     const std::size_t columns = partials.columns.size() - kPreaggregateTypes.size();

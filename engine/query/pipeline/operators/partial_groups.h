@@ -30,6 +30,8 @@ inline std::int64_t rowsOfPartial(const RowBatch& partials, std::size_t row)
 {
     return partials.columns[partials.columns.size() - 2].cells[row];
 }
+// The rows of the query that these input rows stand for, which may be partial rows or seeds.
+std::uint64_t representedRows(const Stage& stage, const StageInput& input, const RowBatch& rows);
 inline BytesView callsOfPartial(const RowBatch& partials, std::size_t row)
 {
     return partials.columns.back().texts[row];

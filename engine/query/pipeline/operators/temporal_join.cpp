@@ -71,6 +71,7 @@ public:
         Bytes packed;
         packRow(input, row, columns, packed);
         waiting_.put(place, packed);
+        ++work_.fates.held;
         KeyEntry& root = *waiting_.root();
         work_.state.setTimer(root, std::min(times.millisAt(row) + 1, EntryStore::timer(root)));
     }
@@ -88,6 +89,7 @@ public:
         });
         for (const Bytes& place : places)
             waiting_.erase(place);
+        work_.fates.released += places.size();
         if (waiting_.root() != nullptr) work_.state.setTimer(*waiting_.root(), nextMs + 1);
         prune(watermarkMs);
     }
@@ -130,7 +132,10 @@ private:
             unpackPair(row, version, pair);
             if (settings_.condition->matches(pair, work_.values).empty()) version = {};
         }
-        if (version.empty() && settings_.join.kind == JoinKind::kInner) return;
+        if (version.empty() && settings_.join.kind == JoinKind::kInner) {
+            ++work_.fates.skipped;
+            return;
+        }
         unpackPair(work_.values.keep(row), work_.values.keep(version), work_.out);
     }
 

@@ -71,6 +71,10 @@ public:
         read(map, after_);
         for (const RankedRow& row : after_)
             emit(row, false);
+        std::size_t stored = 0;
+        map.scan({}, [&stored](BytesView /*key*/, BytesView /*packed*/) { return ++stored > 0; });
+        work_.fates.released += stored;
+        work_.fates.skipped += stored - after_.size();
         map.clear();
     }
 
@@ -130,6 +134,7 @@ private:
         const std::uint64_t number = map.nextNumber();
         appendSortable(top_.newestFirst ? ~number : number, key_);
         map.put(key_, packed_);
+        if (top_.perWindow) ++work_.fates.held;
     }
 
     void retract(SortedMap& map, std::size_t row)
@@ -144,6 +149,7 @@ private:
             ++work_.unmatched;
         else
             map.erase(found);
+        if (top_.perWindow && !found.empty()) ++work_.fates.released;
     }
 
     void applyChanges(SortedMap& map, RowList rows)
@@ -180,7 +186,9 @@ private:
 
     void applyInserts(SortedMap& map, RowList rows)
     {
+        const std::uint64_t lateBefore = work_.late;
         findCandidates(rows);
+        work_.fates.skipped += rows.size() - (work_.late - lateBefore) - candidates_.size();
         if (candidates_.empty()) return;
         after_.clear();
         std::size_t kept = 0;
@@ -198,6 +206,9 @@ private:
         }
         emitDifference();
         const auto displaced = std::span(before_).subspan(kept);
+        const std::size_t neverEmitted = top_.perWindow ? displaced.size() : 0;
+        work_.fates.skipped += candidates_.size() - added + neverEmitted;
+        work_.fates.released += neverEmitted;
         for (RankedRow& row : displaced)
             row.key = work_.values.keep(row.key);
         for (std::size_t i = 0; i < added; ++i)

@@ -4,7 +4,7 @@
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
-#include <algorithm>
+#include <numeric>
 
 namespace foreshard::sql {
 namespace {
@@ -34,8 +34,10 @@ public:
         input.columns.pop_back();
 
         GroupEntries entries(groups, empty_, false, work.state);
-        merges ? entries.mergePartials(input) : addRows(input, groups, entries.calls);
-        std::ranges::fill(entries.words, 1);
+        const std::int64_t before = std::reduce(entries.words.begin(), entries.words.end());
+        merges ? entries.mergePartials(input) : addRows(input, groups, entries);
+        work.fates.held += static_cast<std::uint64_t>(
+            std::reduce(entries.words.begin(), entries.words.end()) - before);
         const std::vector<KeyEntry*>& stored = entries.store();
         WindowBounds::Pane window;
         for (std::size_t group = 0; group < stored.size(); ++group) {
@@ -56,6 +58,7 @@ public:
         calls.load(EntryStore::bytes(entry));
         calls.appendResults(out, work.values);
         out.endRow(false, work.lastOrigin, slotOfPrefix(entry.key()));
+        work.fates.released += static_cast<std::uint64_t>(EntryStore::word(entry));
         work.state.erase(entry);
     }
 
@@ -75,10 +78,11 @@ private:
         WindowBounds::Pane window;
         for (std::uint32_t row = 0; row < kept.size(); ++row) {
             const std::int64_t ms = times.millisAt(row);
-            if (!isEventTime(ms)) continue;
-            moveTo(ms, window);
-            if (window.endMs <= work.watermarkAt(input, row)) {
-                work.late += static_cast<std::uint64_t>(merges ? rowsOfPartial(input, row) : 1);
+            const bool hasTime = isEventTime(ms);
+            if (hasTime) moveTo(ms, window);
+            if (!hasTime || window.endMs <= work.watermarkAt(input, row)) {
+                (hasTime ? work.late : work.fates.skipped) +=
+                    static_cast<std::uint64_t>(merges ? rowsOfPartial(input, row) : 1);
                 continue;
             }
             starts.cells[count] = window.startMs;
@@ -89,8 +93,11 @@ private:
         return starts;
     }
 
-    void addRows(const RowBatch& input, const KeyGroups& groups, CallColumns& calls) const
+    void addRows(const RowBatch& input, const KeyGroups& groups, GroupEntries& entries) const
     {
+        for (const std::uint32_t group : groups.groupOfRow())
+            ++entries.words[group];
+        CallColumns& calls = entries.calls;
         const std::vector<std::uint32_t> rows = allRows(input.size());
         std::vector<std::uint32_t> accepted;
         for (std::size_t call = 0; call < calls.size(); ++call)

@@ -16,6 +16,8 @@ namespace foreshard::sql {
 namespace {
 
 constexpr char kWindowCollectedTag = 4;
+// Added to the end of a pane whose value ends with the number of its rows.
+constexpr std::int64_t kCountedPane = std::int64_t{1} << 61U;
 
 struct WindowSettings {
     WindowSettings(const Stage& stage, const GroupOperator& group)
@@ -25,7 +27,8 @@ struct WindowSettings {
           empty(calls, group.argumentsIn(input.columns)),
           bounds(window),
           isUnion(stage.inputs.size() > 1),
-          merges(group.merges.has_value())
+          merges(group.merges.has_value()),
+          countsRows(stage.isRevised)
     {
         constexpr std::int64_t kPanesScannedMax = 16;
         keepsTotals = stage.isRevised && window.overlap() > kPanesScannedMax && !calls.empty();
@@ -57,6 +60,7 @@ struct WindowSettings {
     bool keepsTotals = false;  // in PaneTotals
     bool isUnion;              // one input's watermark may not close the windows of the others
     bool merges;
+    bool countsRows;
 };
 
 struct WindowScratch {
@@ -120,11 +124,17 @@ private:
         std::int64_t startMs = 0;
         std::int64_t endMs = 0;
         BytesView calls = {};
+        std::uint64_t rows = 0;
 
         static Pane of(BytesView key, BytesView value)
         {
-            return {timeOfSortable(key), loadNumber<std::int64_t>(value.data()),
-                    value.substr(sizeof(endMs))};
+            Pane pane{timeOfSortable(key), loadNumber<std::int64_t>(value.data()),
+                      value.substr(sizeof(endMs))};
+            if (pane.endMs < kCountedPane / 2) return pane;
+            pane.endMs -= kCountedPane;
+            pane.calls.remove_suffix(sizeof(rows));
+            pane.rows = loadNumber<std::uint64_t>(pane.calls.end());
+            return pane;
         }
     };
 
@@ -140,7 +150,10 @@ private:
             return settings_.startAfter(afterMs) <= ms;
         };
         // Windows that are shorter than their step leave gaps.
-        if (!isEventTime(ms) || (!settings_.isSession() && !isInWindowAfter(ms))) return false;
+        if (!isEventTime(ms) || (!settings_.isSession() && !isInWindowAfter(ms))) {
+            work_.fates.skipped += static_cast<std::uint64_t>(rows);
+            return false;
+        }
         if (ms >= watermarkMs || (!settings_.isSession() && isInWindowAfter(watermarkMs)))
             return true;
         work_.late += static_cast<std::uint64_t>(rows);
@@ -161,8 +174,9 @@ private:
         const auto [startMs, endMs] = settings_.bounds.paneOf(ms);
         const Bytes key = sortableTime(startMs);
         const std::optional<BytesView> found = panes_.find(key);
-        calls_.load(found ? Pane::of(key, *found).calls : BytesView());
-        loaded_ = {startMs, endMs};
+        const Pane stored = found ? Pane::of(key, *found) : Pane{};
+        calls_.load(stored.calls);
+        loaded_ = {startMs, endMs, {}, stored.rows};
         if (settings_.keepsTotals) PaneTotals(work_.state, key_).noteChange(startMs);
         dueMs_ = std::min(dueMs_, settings_.bounds.endAfter(std::max(ms, closedMs)));
     }
@@ -186,6 +200,7 @@ private:
                 return false;
             }
             calls_.merge(pane.calls);
+            session.rows += pane.rows;
             session.endMs = std::max(session.endMs, pane.endMs);
             if (pane.startMs != session.startMs) absorbed.emplace_back(key);
             return true;
@@ -212,13 +227,22 @@ private:
         return settings_.merges || isPreaggregated(input, settings_.input);
     }
 
+    void hold(std::uint64_t rows)
+    {
+        loaded_->rows += rows;
+        if (settings_.countsRows) work_.fates.held += rows;
+    }
+
     void add(const RowBatch& input, RowList rows)
     {
         if (merges(input)) {
-            for (const std::uint32_t row : rows)
+            for (const std::uint32_t row : rows) {
                 calls_.merge(callsOfPartial(input, row));
+                hold(static_cast<std::uint64_t>(rowsOfPartial(input, row)));
+            }
             return;
         }
+        hold(rows.size());
         for (std::size_t call = 0; call < calls_.size(); ++call) {
             Accumulator& one = calls_[call];
             if (one.call().collects)
@@ -234,8 +258,9 @@ private:
     {
         if (!loaded_) return;
         value_.clear();
-        appendNumber(value_, loaded_->endMs);
+        appendNumber(value_, loaded_->endMs + (settings_.countsRows ? kCountedPane : 0));
         calls_.store(value_);
+        if (settings_.countsRows) appendNumber(value_, loaded_->rows);
         panes_.put(sortableTime(loaded_->startMs), value_);
         loaded_.reset();
     }
@@ -273,8 +298,10 @@ private:
         out.columns[keyColumns + 1].cells.push_back(window.endMs);
         calls_.appendResults(out, work_.values);
         out.endRow(false, origin_, slotOfPrefix(key_));
-        for (auto pane = firstPane(); pane && pane->startMs < keptFromMs; pane = firstPane())
+        for (auto pane = firstPane(); pane && pane->startMs < keptFromMs; pane = firstPane()) {
+            work_.fates.released += pane->rows;
             panes_.erase(sortableTime(pane->startMs));
+        }
     }
 
     void mergePanesBefore(std::int64_t endMs)

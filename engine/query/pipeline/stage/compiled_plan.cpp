@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/stage/compiled_plan.h"
 
 #include "engine/query/pipeline/operators/top_candidates.h"
+#include "engine/query/pipeline/stage_snapshots.h"
 
 namespace foreshard::sql {
 
@@ -14,8 +15,9 @@ Result<std::unique_ptr<CompiledPlan>> CompiledPlan::make(Plan plan, std::size_t 
         pipeline->stages_.push_back(
             std::make_unique<CompiledStage>(stage, output, frameOutputBytes));
         const Stage* const consumer = soleConsumer(pipeline->plan_, pipeline->stages_.size() - 1);
-        FS_TRY_STATUS(
-            pipeline->stages_.back()->compile(consumer).during("prepare stage " + stage.name));
+        FS_TRY_STATUS(pipeline->stages_.back()
+                          ->compile(consumer, accountsForRows(pipeline->plan_))
+                          .during("prepare stage " + stage.name));
     }
     return pipeline;
 }

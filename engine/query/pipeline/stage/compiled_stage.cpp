@@ -55,10 +55,31 @@ std::uint64_t countInputRows(const Stage& stage, const StageFrame& frame)
     return count;
 }
 
+// Each row that the stage's steps get or drop is one of its input rows.
+bool onlySelects(const Stage& stage)
+{
+    return std::holds_alternative<PassOperator>(stage.operation)
+           && std::ranges::all_of(stage.steps, [](const Step& step) {
+                  return std::holds_alternative<FilterStep>(step)
+                         || std::holds_alternative<ProjectStep>(step);
+              });
+}
+
+void addFates(const Stage& stage, const RowFates& fates, std::uint64_t dropped, StageFigures& to)
+{
+    to.skipped += fates.skipped;
+    to.held += fates.held;
+    to.released += fates.released;
+    to.deferred += fates.deferred;
+    to.applied += fates.applied;
+    (onlySelects(stage) ? to.skipped : to.outputsDropped) += dropped;
+}
+
 }  // namespace
 
-Status CompiledStage::compile(const Stage* consumer)
+Status CompiledStage::compile(const Stage* consumer, bool accounts)
 {
+    accounts_ = accounts;
     consumer_ = consumer;
     FS_TRY(operator_, makeStageOperator(stage_));
     FS_TRY(steps_, StepChain::compile(stage_.steps));
@@ -136,10 +157,10 @@ void CompiledStage::applyOutputMode(const FrameHeader& header, StageWork& work) 
     viewsItsState(stage_) ? dropUnchangedUpdates(rows) : keepNetChanges(rows);
 }
 
-// Runs the steps on the emitted rows, and applies them to the view.
-void CompiledStage::finishRows(KeyedState& state, const FrameHeader& header, StageWork& work) const
+std::uint64_t CompiledStage::runSteps(StageWork& work) const
 {
     RowBatch& rows = work.out;
+    const std::size_t emitted = rows.size();
     if (rows.size() == 0) {
         rows = RowBatch(stage_.columns);
     } else {
@@ -148,6 +169,13 @@ void CompiledStage::finishRows(KeyedState& state, const FrameHeader& header, Sta
     }
     FS_CHECK(rows.columns.size() == stage_.columns.size());
     if (consumer_ != nullptr) keepTopCandidates(*consumer_, consumer_->inputs.front(), rows);
+    return emitted + work.values.addedRows - rows.size();
+}
+
+// Applies the stage's rows to the view.
+void CompiledStage::finishRows(KeyedState& state, const FrameHeader& header, StageWork& work) const
+{
+    RowBatch& rows = work.out;
     if (output_ != nullptr && output_->isConsistent) applyOutputMode(header, work);
     if (output_ == nullptr || !output_->materialized || viewsItsState(stage_)) return;
     if (output_->retracts)
@@ -172,8 +200,10 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
                    frame.watermarkMs, lastOrigin, header.eventTimeMs,
                    header.wallMs};
     work.feedsView = output_ != nullptr && output_->materialized;
-    for (const RowBatch& input : frame.inputs)
-        outcome.rowsIn += input.size();
+    for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
+        outcome.rowsIn += frame.inputs[i].size();
+        work.fates.applied += representedRows(stage_, stage_.inputs[i], frame.inputs[i]);
+    }
     StageFigures figures{countInputRows(stage_, frame)};
     std::vector<RowBatch> sides = sidesOf(frame);
     const bool hadQueues = entries.nextDue(kNoTime) != nullptr;
@@ -194,7 +224,9 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     const bool exchanges = hadQueues && !defers && outputModeOf(header) == OutputMode::kDirect;
     if (hadQueues && !defers && !exchanges) olderBytes = overflow.popFrame(older, outcome.values);
     if (entries.nextDue(kNoTime) == nullptr) outcome.timersFired = fireTimers(header, work);
+    const std::uint64_t dropped = runSteps(work);
     finishRows(state, header, work);
+    if (accounts_) addFates(stage_, work.fates, dropped, figures);
     const ValueErrors& errors = outcome.values.errors;
     figures.add({0, rows.size(), work.late, work.unmatched, errors.count, errors.first});
     figures.fanOutRows = work.fanOutRows;

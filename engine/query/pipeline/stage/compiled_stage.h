@@ -25,8 +25,8 @@ public:
         : stage_(stage), output_(output), frameOutputBytes_(frameOutputBytes)
     {
     }
-    // `consumer`: see soleConsumer().
-    Status compile(const Stage* consumer);
+    // `consumer`: see soleConsumer(). `accounts`: see accountsForRows().
+    Status compile(const Stage* consumer, bool accounts = false);
 
     const Stage& stage() const { return stage_; }
     const Output* output() const { return output_; }
@@ -42,12 +42,15 @@ private:
     std::size_t continueWork(std::span<const RowBatch> sides, OverflowQueue& overflow,
                              StageWork& work, RowBatch& older) const;
     void applyOutputMode(const FrameHeader& header, StageWork& work) const;
+    // Returns how many rows the steps have dropped.
+    std::uint64_t runSteps(StageWork& work) const;
     void finishRows(KeyedState& state, const FrameHeader& header, StageWork& work) const;
     std::uint64_t fireTimers(const FrameHeader& header, StageWork& work) const;
 
     const Stage& stage_;
     const Output* output_;
     const Stage* consumer_ = nullptr;
+    bool accounts_ = false;
     std::size_t frameOutputBytes_;
     std::unique_ptr<StageOperator> operator_;
     StepChain steps_;

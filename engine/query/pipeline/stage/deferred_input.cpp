@@ -22,6 +22,7 @@ DeferredInput::DeferredInput(const Stage& stage, const StageOperator& operation,
 void DeferredInput::pack(std::span<const RowBatch> sides, WorkBudget::Row which, Bytes& page) const
 {
     const RowBatch& rows = sides[which.side];
+    ++work_.fates.deferred;
     appendNumber(page, which.side);
     appendNumber(page, rows.retracts[which.row]);
     appendNumber(page, rows.origins[which.row]);
@@ -96,6 +97,7 @@ void DeferredInput::resume(std::uint32_t slot)
             rows.endRow(retraction, origin, slot);
         }
         const std::size_t emitted = work_.out.size();
+        work_.fates.applied += rows.size();
         operator_.apply(sides, work_);
         noteFanOut(stage_, sides, emitted, work_);
         for (const WorkBudget::Row one : std::exchange(work_.budget.deferred, {}))

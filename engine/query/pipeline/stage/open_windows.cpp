@@ -3,6 +3,7 @@
 #include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_layout.h"
+#include "engine/query/pipeline/stage_snapshots.h"
 #include "engine/query/state/keyed_state.h"
 
 #include <algorithm>
@@ -11,20 +12,6 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::int64_t kAfterAllWindowsMs = std::int64_t{1} << 60U;
-
-// The stage itself keeps rows until its watermark passes them.
-bool holdsRowsByTime(const Stage& stage)
-{
-    const auto* const group = std::get_if<GroupOperator>(&stage.operation);
-    if (group != nullptr) return group->window && !group->partial;
-    const auto* const join = std::get_if<JoinOperator>(&stage.operation);
-    if (join != nullptr)
-        return join->isTemporal
-               || (join->lowerMs && join->upperMs && join->kind != JoinKind::kInner);
-    return stage.inputs.front().timeColumn
-           && (std::holds_alternative<TopOperator>(stage.operation)
-               || std::holds_alternative<OverOperator>(stage.operation));
-}
 
 class WindowCloser {
 public:

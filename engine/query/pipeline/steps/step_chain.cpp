@@ -13,11 +13,14 @@ namespace {
 using StepRunner = std::function<Status(RowBatch&, ValueContext&, std::int64_t)>;
 
 // Repeats or drops rows so that they are `rows`, which never descend, and appends columns.
-void expandRows(RowBatch& batch, RowList rows, std::span<Column> appended)
+void expandRows(RowBatch& batch, RowList rows, std::span<Column> appended, ValueContext& context)
 {
     FS_CHECK(rows.empty() || rows.back() < batch.size());
-    if (rows.size() != batch.size() || std::ranges::adjacent_find(rows) != rows.end())
-        batch = batch.select(rows);
+    std::size_t copies = 0;
+    for (std::size_t i = 1; i < rows.size(); ++i)
+        copies += rows[i] == rows[i - 1] ? 1U : 0U;
+    context.addedRows += copies;
+    if (rows.size() != batch.size() || copies > 0) batch = batch.select(rows);
     for (Column& column : appended)
         batch.columns.push_back(std::move(column));
 }
@@ -56,7 +59,7 @@ struct UnnestRunner {
                 add(items.value(), ++count);
             if (count == 0 && outer) add(kNullText, kNullCell);
         }
-        expandRows(batch, rows, std::span(added).first(ordinal ? 2 : 1));
+        expandRows(batch, rows, std::span(added).first(ordinal ? 2 : 1), context);
         return {};
     }
 };
@@ -66,7 +69,7 @@ struct WindowRunner {
     std::size_t timeColumn = 0;
     WindowBounds bounds;
 
-    Status operator()(RowBatch& batch, ValueContext& /*context*/, std::int64_t /*arrivalMs*/) const
+    Status operator()(RowBatch& batch, ValueContext& context, std::int64_t /*arrivalMs*/) const
     {
         FS_CHECK(timeColumn < batch.columns.size());
         const Column& times = batch.columns[timeColumn];
@@ -92,7 +95,7 @@ struct WindowRunner {
                 added[1].cells.push_back(end);
             }
         }
-        expandRows(batch, rows, added);
+        expandRows(batch, rows, added, context);
         return {};
     }
 };
@@ -137,7 +140,7 @@ public:
         if (numbers_) numberMatches(matches);
         if (outer_) addUnmatched(batch.size(), matches);
         if (numbers_) std::ranges::replace(matches.columns.back().cells, kNullCell, 0);
-        expandRows(batch, matches.rows, matches.columns);
+        expandRows(batch, matches.rows, matches.columns, context);
         return {};
     }
 

@@ -299,7 +299,7 @@ private Q_SLOTS:
         QVERIFY(!decodeProgress(bytes, 2).ok());
         for (std::size_t size = 1; size < bytes.size(); ++size)
             QVERIFY(!decodeProgress(bytes.substr(0, size), 1).ok());
-        bytes[0] = 3;
+        bytes[0] = 4;
         QCOMPARE(decodeProgress(bytes, 1).error().code, Errc::kUnsupported);
     }
 
