@@ -3,7 +3,7 @@ fs_add_module(app_partition
         detail_service.cpp machine_history.cpp view_service.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
-        worker_losses.cpp worker_node.cpp worker_restore.cpp
+        past_service.cpp worker_losses.cpp worker_node.cpp worker_restore.cpp
         undivided/cluster_news.cpp undivided/edge_folder.cpp undivided/undivided_lead.cpp
     DEPENDS fs_app_deploy fs_app_forecast fs_app_pgwire
         fs_app_partition_connectors fs_app_conversion fs_engine_generation

@@ -7,6 +7,7 @@
 #include "app/partition/connectors/remote_sink.h"
 #include "app/partition/detail_service.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/past_service.h"
 #include "app/partition/predecessor.h"
 #include "app/partition/savepoint_service.h"
 #include "app/partition/undivided/cluster_news.h"
@@ -68,6 +69,7 @@ WorkerServices makeWorkerServices(const WorkerPort& port, WorkerNodes& nodes)
     services.push_back(std::make_unique<WorkerForecasts>(port));
     services.push_back(makePredecessorService(port));
     services.push_back(makeJobChangeService(port, copyPartitionHistory));
+    services.push_back(makePastService(port));
     services.push_back(makeProducerService(port));
     services.push_back(makeRemoteSinkService(port));
     services.push_back(std::make_unique<SavepointService>(port));

@@ -1,6 +1,7 @@
 // Whole files: a segment of the control log and of a buffer box with any bytes in it, control logs
 // whose records are sound but say anything, segment indexes, packed state.
 #include "engine/common/base/check.h"
+#include "engine/job/archive/inquiry_codec.h"
 #include "engine/storage/box/box_store.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/storage/control_log/single_control_log.h"
@@ -367,6 +368,20 @@ std::vector<Bytes> stagingSeeds()
     return {Bytes(*openSourceFile(StagingEntry::kMagic, file, "the seed"))};
 }
 
+void runInquiry(BytesView input)
+{
+    if (const Result<Inquiry> inquiry = decodeInquiry(input); inquiry.ok())
+        FS_CHECK(decodeInquiry(encodeInquiry(*inquiry))->values == inquiry->values);
+    if (const Result<Findings> found = decodeFindings(input); found.ok())
+        FS_CHECK(decodeFindings(encodeFindings(*found))->notes == found->notes);
+}
+
+std::vector<Bytes> inquirySeeds()
+{
+    const Inquiry lead{InquiryKind::kCause, "view", 2, 1, {"7", ""}, {17}};
+    return {encodeInquiry(lead), encodeFindings({{TraceStep{}}, {lead}, 3, {{"row"}}})};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> storeTargets()
@@ -388,6 +403,7 @@ std::vector<FuzzTarget> storeTargets()
         {"segment-index", runIndex, indexSeeds},
         {"parquet-staging", runStaging, stagingSeeds},
         {"state", runState, stateSeeds},
+        {"inquiry", runInquiry, inquirySeeds},
     };
 }
 

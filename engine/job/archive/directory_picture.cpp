@@ -1,7 +1,11 @@
 #include "engine/job/archive/directory_picture.h"
 
+#include "engine/connectors/source/input_time.h"
+#include "engine/dataflow/edge/stages/table_meter.h"
 #include "engine/job/archive/archive.h"
+#include "engine/job/archive/locate.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/query/pipeline/table/table_options.h"
 #include "engine/storage/box/box_opening.h"
 #include "engine/storage/control_log/leader_history.h"
 #include "engine/storage/control_log/savepoints.h"
@@ -164,6 +168,22 @@ void addRestorePoints(const BoxCatalog& catalog, const ControlState& known,
     snapshot.listsRestorable = true;
 }
 
+std::vector<TableSnapshot> storedTables(const Archive& archive, const StreamSchema& schema)
+{
+    const auto plan = planToFollow(archive.disk(), archive.directory());
+    if (!plan.ok() || !*plan) return {};
+    const Result<Frame> last = archive.lastFrame() ? archive.read(*archive.lastFrame()) : Frame();
+    if (!last.ok()) return {};
+    const auto stored =
+        decodeProgress(last->header.sourceAfter.stageProgress, (*plan)->stages.size());
+    if (!stored.ok()) return {};
+    std::vector<TableSnapshot> tables = TableMeter(**plan, schema, {}).measure({}, stored->tables);
+    for (std::size_t i = 0; i < tables.size(); ++i)
+        if (const auto idleMs = sql::idleOfTable((*plan)->sources[i].options); idleMs.ok())
+            tables[i].idleMs = *idleMs;
+    return tables;
+}
+
 void addFromFiles(Disk& disk, const Archive& archive, const AssignmentState& assignment,
                   ClusterSnapshot& snapshot)
 {
@@ -174,6 +194,7 @@ void addFromFiles(Disk& disk, const Archive& archive, const AssignmentState& ass
         schema.ok()) {
         if (const Result<StreamSchema> known = decodeSchema(*schema); known.ok()) {
             snapshot.source.uri = known->source;
+            snapshot.source.tables = storedTables(archive, *known);
             if (const auto job = describeJob(*known); job.ok()) snapshot.stages = job->stages;
         }
     }

@@ -156,15 +156,14 @@ std::string takerOf(const AssignmentState& map, const std::string& key)
     return text.empty() ? text : text + (many == 1 ? " receives" : " receive") + " its records; ";
 }
 
-// Null for a job made of flags. Records can also be located without the schema.
+}  // namespace
+
 Result<std::shared_ptr<const sql::Plan>> planToFollow(Disk& disk, const DataDirectory& data)
 {
     const Result<StreamSchema> schema = schemaOf(disk, data);
     if (!schema.ok()) return std::shared_ptr<const sql::Plan>();
     return sql::planOf(*schema);
 }
-
-}  // namespace
 
 Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
                             const LocateCommand& what, std::size_t hitsMax, const WorkWatch& watch)

@@ -7,6 +7,19 @@
 
 namespace foreshard {
 
+namespace sql {
+struct Plan;
+}
+
+// Null for a job made of flags. Records can also be located without the schema.
+Result<std::shared_ptr<const sql::Plan>> planToFollow(Disk& disk, const DataDirectory& data);
+
+// After retention, or after a partition has come to this machine.
+inline bool lacksStart(const Archive& archive)
+{
+    return archive.begin() > 0 || (archive.lastFrame() && archive.catalog().firstBatch() > 1);
+}
+
 // The reply's hits are in stream order, at most `hitsMax`; its message says in words what was
 // found, and for a key its current result. `watch` is told in bytes, and never where the end is.
 // In a pipeline, the hits of the stages follow; see StageSearch.

@@ -1,5 +1,7 @@
 #include "engine/job/archive/query_driver.h"
 
+#include "engine/job/archive/inquiry.h"
+#include "engine/job/archive/inquiry_codec.h"
 #include "engine/job/archive/locate.h"
 #include "engine/job/archive/remote_results.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
@@ -14,6 +16,35 @@ namespace {
 
 // Control waits a little longer, and would then ask for the same again and again.
 constexpr Nanos kFetchingMax = 3s;
+
+Result<CommandReply> inquire(Disk& disk, const DataDirectory& data, const RestorePast& past,
+                             BytesView encoded)
+{
+    FS_TRY(const Inquiry inquiry, decodeInquiry(encoded));
+    FS_TRY(const std::string directory,
+           inquiry.usesLog && past ? past() : Result<std::string>(data.path()));
+    FS_TRY(Findings found, answerInquiry(disk, directory, inquiry));
+    found.hasLog = found.hasLog && past;
+    CommandReply reply;
+    reply.results = encodeFindings(std::move(found));
+    return reply;
+}
+
+Result<CommandReply> locateWithPast(Disk& disk, const DataDirectory& data, const RestorePast& past,
+                                    const LocateCommand& what)
+{
+    if (!what.inquiry.empty()) return inquire(disk, data, past, what.inquiry);
+    Result<CommandReply> found = locate(disk, data, what);
+    const bool isMissing = found.ok() ? found->hits.empty() : found.error().code == Errc::kGap;
+    if (!past || !isMissing) return found;
+    if (const auto archive = Archive::open(disk, data); !archive.ok() || !lacksStart(*archive))
+        return found;
+    const Result<std::string> directory = past();
+    if (directory.ok()) return locate(disk, *directory, what);
+    if (!found.ok()) return directory.error();
+    found->message += "; older records were not searched: " + directory.error().message;
+    return found;
+}
 
 }  // namespace
 
@@ -41,7 +72,8 @@ void QueryDriver::onLocate(const LocateRequest& request)
 {
     LocateReply answer;
     answer.id = request.id;
-    const Result<CommandReply> found = locate(env_.disk, dataDirectory_, request.what);
+    const Result<CommandReply> found =
+        locateWithPast(env_.disk, dataDirectory_, past_, request.what);
     if (found.ok()) {
         answer.reply = *found;
     } else {

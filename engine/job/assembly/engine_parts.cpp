@@ -79,6 +79,7 @@ Status EngineParts::start()
     FS_TRY_STATUS(seats_.run(*seats_.query, [this] {
         query_ = std::make_unique<QueryDriver>(*seats_.query, job_->keyed(),
                                                options_.control.dataDirectory);
+        query_->setPast(options_.restorePast);
         return query_->start();
     }));
     // NodePool starts the others when they are needed.

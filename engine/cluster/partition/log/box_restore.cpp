@@ -187,9 +187,9 @@ bool BoxRestore::isWanted(const LoggedBatch& batch) const
 // One shard with few records and an old checkpoint must not cause all later input to be read again.
 bool BoxRestore::rebuilds(const LoggedBatch& batch) const
 {
-    if (context_.copy == RestoreDepth::kLogged)
-        return !batch.cut.empty() && anyAbove(batch, batch.cutFrames(), floors_.restored);
     const Offset later = summary_.end.nextOffset - batch.headers.front().sourceAfter.nextOffset;
+    if (context_.copy == RestoreDepth::kLogged || later > context_.options.rereadRecordsMax)
+        return !batch.cut.empty() && anyAbove(batch, batch.cutFrames(), floors_.restored);
     const bool isForReaders = context_.copy && context_.copy != RestoreDepth::kBoxes;
     return !batch.cut.empty()
            && (isForReaders || later < kGaplessRecords

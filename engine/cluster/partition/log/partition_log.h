@@ -44,6 +44,9 @@ struct PartitionLogOptions {
     bool keepsHistory = false;
     // --ack local: a restore appends the batches that only this directory's buffer boxes have.
     bool keepsUnlogged = false;
+    // A copy reads only this many of the newest records from the source, unless recovery needs
+    // more.
+    Offset rereadRecordsMax = UINT64_MAX;
 };
 
 class PartitionLog {
