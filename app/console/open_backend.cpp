@@ -39,14 +39,14 @@ void buildBridge(Backend& backend, ui::ClusterKind kind)
 {
     backend.bridge = std::make_unique<ui::EngineBridge>(*backend.link);
     ui::EngineBridge* bridge = backend.bridge.get();
-    bridge->insight() = consoleInsight(backend.data);
+    bridge->insight() = consoleInsight(backend.data, backend.link->asker());
     if (kind != ui::ClusterKind::kConnect) return;
     // An engine elsewhere may turn out to have its files here.
     QObject::connect(bridge, &ui::EngineBridge::figuresChanged, bridge, [&backend] {
         const std::string here = backend.link->directoryHere();
         if (here == backend.data) return;
         backend.data = here;
-        backend.bridge->insight() = consoleInsight(here);
+        backend.bridge->insight() = consoleInsight(here, backend.link->asker());
     });
 }
 

@@ -5,6 +5,7 @@
 #include "app/links/recording.h"
 #include "app/links/remembered_rows.h"
 #include "app/links/result_rows.h"
+#include "app/links/row_tracer.h"
 #include "app/report/shard_moment.h"
 #include "engine/job/directory/rebuilt_stream.h"
 #include "engine/common/model/data_directory.h"
@@ -30,11 +31,31 @@ Result<std::string> answerFrom(const std::string& data, ShardId shard, std::opti
                       at);
 }
 
+void addRowReaders(const std::string& data, const ui::AskEngine& ask, ui::Insight& insight)
+{
+    insight.results = [=](const ui::ResultQuestion& question) -> ui::Work<ui::ResultRows> {
+        return [=](const WorkWatch&) {
+            return data.empty() ? fetchResultRows(ask, question) : readResultRows(data, question);
+        };
+    };
+    insight.exportResults = [=](const ui::ResultQuestion& question,
+                                const std::string& path) -> ui::Work<std::size_t> {
+        return [=](const WorkWatch&) {
+            return data.empty() ? exportFetchedRows(ask, question, path)
+                                : exportResultRows(data, question, path);
+        };
+    };
+    insight.inquire = [=](const Inquiry& inquiry) -> ui::Work<Findings> {
+        return [=](const WorkWatch&) { return inquireOfAll(partitionAsker(data, ask), inquiry); };
+    };
+}
+
 }  // namespace
 
-ui::Insight consoleInsight(const std::string& data)
+ui::Insight consoleInsight(const std::string& data, const ui::AskEngine& ask)
 {
     ui::Insight insight;
+    if (!data.empty() || ask) addRowReaders(data, ask, insight);
     insight.rehearse = consoleRehearsal;
     insight.record = [](const ClusterSnapshot& newest, const ui::SnapshotHistory& history,
                         const std::string& path) -> ui::Work<bool> {
@@ -44,13 +65,6 @@ ui::Insight consoleInsight(const std::string& data)
         };
     };
     if (!data.empty()) {
-        insight.results = [data](const ui::ResultQuestion& question) -> ui::Work<ui::ResultRows> {
-            return [data, question](const WorkWatch&) { return readResultRows(data, question); };
-        };
-        insight.exportResults = [data](const ui::ResultQuestion& question,
-                                       const std::string& path) -> ui::Work<std::size_t> {
-            return [=](const WorkWatch&) { return exportResultRows(data, question, path); };
-        };
         insight.verify = [data]() -> ui::Work<std::string> {
             return [data](const WorkWatch& watch) -> Result<std::string> {
                 FS_TRY(std::string sound, checkStored(data, watch));

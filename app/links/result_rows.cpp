@@ -1,12 +1,14 @@
 #include "app/links/result_rows.h"
 
 #include "engine/connectors/format/field_values.h"
+#include "engine/job/archive/remote_results.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/verify.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/whole_file.h"
 #include "engine/common/model/plain_text.h"
+#include "ui/bridge/result_bars.h"
 
 #include <algorithm>
 #include <cmath>
@@ -86,6 +88,9 @@ void addRows(const ResultTable& table, std::size_t most, ui::ResultRows& answer)
         line.cells.resize(answer.headers.size());
         addResultRow(line.cells, answer);
         if (!table.isView()) answer.keyOfRow.emplace_back(table.key(row));
+        Bytes& values = answer.cellsOfRow.emplace_back();
+        for (const Cell& cell : line.cells)
+            values.append(jsonCell(cell)) += '\0';
     }
 }
 
@@ -99,61 +104,6 @@ ui::Fold foldOf(const std::string& column, const OperatorPlan& plan)
             return ui::Fold::kSum;
     }
     return ui::Fold::kMean;
-}
-
-// The figures of one column in one bar.
-struct Tally {
-    double rows = 0;
-    double sum = 0;
-    double lowest = HUGE_VAL;
-    double highest = -HUGE_VAL;
-
-    void add(double figure)
-    {
-        *this = {rows + 1, sum + figure, std::min(lowest, figure), std::max(highest, figure)};
-    }
-    double folded(ui::Fold fold) const
-    {
-        switch (fold) {
-            case ui::Fold::kRows:
-                return rows;
-            case ui::Fold::kSum:
-                return sum;
-            case ui::Fold::kLowest:
-                return lowest;
-            case ui::Fold::kHighest:
-                return highest;
-            case ui::Fold::kMean:
-                return sum / rows;
-        }
-        return sum;
-    }
-};
-
-// Nothing of a column without numbers.
-void addSeries(ui::ResultBars& bars, ui::ResultSeries series, const std::vector<Tally>& tallies)
-{
-    bool any = false;
-    for (const Tally& tally : tallies) {
-        std::optional<double>& bar = series.bars.emplace_back();
-        if (tally.rows == 0 || !std::isfinite(tally.folded(series.fold))) continue;
-        bar = tally.folded(series.fold);
-        any = true;
-    }
-    if (any) bars.series.push_back(std::move(series));
-}
-
-// A multiple of `grainMs`, so that each bar has as many windows; a round one if there is such.
-std::int64_t stepFor(std::int64_t spanMs, std::int64_t grainMs)
-{
-    const std::int64_t least = spanMs / (ui::ResultBars::kBarsMax - 2) + 1;
-    if (grainMs >= least) return grainMs;
-    for (const std::int64_t seconds : {1, 5, 10, 30, 60, 300, 600, 1800, 3600, 10'800, 21'600,
-                                       86'400, 604'800, 1'209'600, 2'419'200}) {
-        const std::int64_t step = seconds * 1000;
-        if (step >= least && step <= 8 * least && step % grainMs == 0) return step;
-    }
-    return floorTo(least + grainMs - 1, grainMs);
 }
 
 // Calls visit(ms, cells) for each row that begins with a time.
@@ -186,14 +136,14 @@ ui::ResultBars barsOf(const ResultTable& table, const OperatorPlan& plan, std::i
     if (first > last) return bars;
     const std::int64_t months = plan.alignment.everyMonths;  // no bar may get two of them
     const std::int64_t everyMs = months > 0 ? months * 28 * kDayMs : plan.everyMs;
-    bars.stepMs = stepFor(last - first, windows ? everyMs : 1000);
+    bars.stepMs = ui::barStepFor(last - first, windows ? everyMs : 1000);
     bars.fromMs = floorTo(first, bars.stepMs);
     const auto barOf = [&bars](std::int64_t ms) {
         return static_cast<std::size_t>((ms - bars.fromMs) / bars.stepMs);
     };
     const std::vector<std::string>& columns = table.columns();
     // In the place of the time, the rows are counted.
-    std::vector tallies(columns.size(), std::vector<Tally>(barOf(last) + 1));
+    std::vector tallies(columns.size(), std::vector<ui::BarTally>(barOf(last) + 1));
     forTimedRows(table, [&](std::int64_t ms, const std::vector<Cell>& cells) {
         tallies.front()[barOf(ms)].add(1);
         for (std::size_t i = 1; i < columns.size(); ++i)
@@ -232,6 +182,8 @@ Result<StoredResults> readStored(const std::string& data, const ui::ResultQuesti
     ResultQuery query;
     query.name = plan.name;
     query.asOf = question.asOf;
+    query.rows.where = question.where;
+    query.withOpenWindows = question.withOpenWindows;
     // A running engine removes segments meanwhile that no longer count.
     Result<ResultTable> read = readResults(disk, data, *job, query);
     for (int again = 0; again < 3 && !read.ok() && read.error().code == Errc::kNotFound; ++again)
@@ -239,6 +191,62 @@ Result<StoredResults> readStored(const std::string& data, const ui::ResultQuesti
     if (!read.ok()) return read.error();
     return StoredResults{std::move(job), plan, std::move(*read)};
 }
+
+ui::ResultBars barsOfTexts(const ResultTable& table)
+{
+    constexpr std::size_t kChartedRowsMax = 500'000;
+    ui::ResultRows texts;
+    texts.headers = table.header();
+    texts.kinds.resize(texts.headers.size());
+    ResultTable::Line line;
+    for (std::size_t row = 0; table.size() <= kChartedRowsMax && row < table.size(); ++row) {
+        table.line(row, line);
+        addResultRow(line.cells, texts);
+    }
+    return ui::barsOverTime(texts);
+}
+
+void addViewNames(const std::vector<std::string>& names, const std::string& shown,
+                  ui::ResultRows& answer)
+{
+    for (const std::string& name : names) {
+        if (name == shown) answer.member = answer.operators.size();
+        OperatorSnapshot& view = answer.operators.emplace_back();
+        view.name = view.text = name;
+    }
+}
+
+Result<std::size_t> writeRows(ResultTable& table, const ui::ResultQuestion& question,
+                              const std::string& path)
+{
+    table.choose(fitting(table, question.words));
+    if (question.by && *question.by < table.header().size())
+        arrange(table, {*question.by, true}, table.size());
+    WholeFile file("results", path, "folder");
+    FS_TRY_STATUS(file.write(formatCsv(table, For::kSpreadsheet)));
+    FS_TRY_STATUS(file.finish());
+    return table.size();
+}
+
+// Owns what its table borrows.
+struct FetchedResults {
+    Bytes parts;
+    RemoteResults remote;
+
+    Result<ResultTable> fetch(const ui::AskEngine& ask, const ui::ResultQuestion& question,
+                              std::uint64_t limit, const std::string& orderBy = {})
+    {
+        ResultsCommand asked{.name = question.name, .where = question.where, .limit = limit};
+        asked.orderBy = orderBy;
+        asked.asOf = question.asOf.value_or(ResultsCommand::kAll);
+        asked.withOpenWindows = question.withOpenWindows;
+        FS_TRY(CommandReply reply, ask({.body = asked}, 2min));
+        parts = std::move(reply.results);
+        FS_TRY(ResultTable table, remote.merge(parts, asked));
+        FS_TRY_STATUS(selectRows(table, {asked.where, asked.orderBy, limit}));
+        return table;
+    }
+};
 
 }  // namespace
 
@@ -263,11 +271,14 @@ ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
         if (answer.operators[i].name == plan.name) answer.member = i;
     for (std::size_t i = 0; plan.top > 0 && i < answer.headers.size(); ++i)
         if (answer.headers[i] == plan.by) answer.rankedBy = i;
+    answer.isView = table.isView();
     answer.all = table.size();
     table.choose(fitting(table, question.words));
     answer.fitting = table.size();
     if (plan.timed())
         answer.overTime = barsOf(table, plan, answer.operators[answer.member].watermarkMs);
+    else if (table.isView() || std::ranges::count(answer.headers, "window_start") > 0)
+        answer.overTime = barsOfTexts(table);
     if (question.by && *question.by < answer.headers.size())
         arrange(table, {*question.by, true}, question.most);
     addRows(table, question.most, answer);
@@ -278,26 +289,47 @@ Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQ
 {
     FS_TRY(StoredResults stored, readStored(data, question));
     ui::ResultRows answer = resultRowsOf(stored.table, stored.plan, question);
-    for (const std::string& name : stored.job->description().viewNames()) {
-        if (name == stored.plan.name) answer.member = answer.operators.size();
-        OperatorSnapshot& view = answer.operators.emplace_back();
-        view.name = view.text = name;
-    }
+    addViewNames(stored.job->description().viewNames(), stored.plan.name, answer);
     return answer;
+}
+
+Result<ui::ResultRows> fetchResultRows(const ui::AskEngine& ask, const ui::ResultQuestion& question)
+{
+    constexpr std::uint64_t kFetchedRowsMax = 20'000;
+    FetchedResults fetched;
+    // The engine cannot search for words.
+    std::uint64_t limit = question.words.empty() ? kFetchedRowsMax + 1 : ResultsCommand::kAll;
+    Result<ResultTable> table = fetched.fetch(ask, question, limit);
+    // Wide rows or many partitions may exceed the size of a reply.
+    if (!table.ok() && table.error().code == Errc::kInvalid && question.words.empty())
+        table = fetched.fetch(ask, question, limit = question.most + 1);
+    if (!table.ok()) return table.error();
+    const bool hasMore = table->size() == limit;
+    if (hasMore && question.by && *question.by < table->header().size())
+        table = fetched.fetch(ask, question, limit, table->header()[*question.by] + " desc");
+    if (!table.ok()) return table.error();
+    FS_TRY_STATUS(selectRows(*table, {{}, {}, limit - 1}));
+    OperatorPlan plan;
+    plan.name = question.name;
+    ui::ResultRows answer = resultRowsOf(*table, plan, question);
+    if (hasMore) answer.all = ui::kMoreRows;
+    addViewNames(fetched.remote.viewNames(), question.name, answer);
+    return answer;
+}
+
+Result<std::size_t> exportFetchedRows(const ui::AskEngine& ask, const ui::ResultQuestion& question,
+                                      const std::string& path)
+{
+    FetchedResults fetched;
+    FS_TRY(ResultTable table, fetched.fetch(ask, question, ResultsCommand::kAll));
+    return writeRows(table, question, path);
 }
 
 Result<std::size_t> exportResultRows(const std::string& data, const ui::ResultQuestion& question,
                                      const std::string& path)
 {
     FS_TRY(StoredResults stored, readStored(data, question));
-    ResultTable& table = stored.table;
-    table.choose(fitting(table, question.words));
-    if (question.by && *question.by < table.header().size())
-        arrange(table, {*question.by, true}, table.size());
-    WholeFile file("results", path, "folder");
-    FS_TRY_STATUS(file.write(formatCsv(table, For::kSpreadsheet)));
-    FS_TRY_STATUS(file.finish());
-    return table.size();
+    return writeRows(stored.table, question, path);
 }
 
 Result<std::string> checkStored(const std::string& data, const WorkWatch& watch)

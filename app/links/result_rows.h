@@ -1,5 +1,5 @@
 #pragma once
-// The results of a data directory as the console asks for them.
+// The results of a data directory or a running engine as the console asks for them.
 #include "engine/common/model/cell.h"
 #include "ui/bridge/insight.h"
 
@@ -20,6 +20,12 @@ Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQ
 // See ui::Insight::exportResults.
 Result<std::size_t> exportResultRows(const std::string& data, const ui::ResultQuestion& question,
                                      const std::string& path);
+
+// The same two over a connection, for all partitions. A reply has a limited size.
+Result<ui::ResultRows> fetchResultRows(const ui::AskEngine& ask,
+                                       const ui::ResultQuestion& question);
+Result<std::size_t> exportFetchedRows(const ui::AskEngine& ask, const ui::ResultQuestion& question,
+                                      const std::string& path);
 
 // What `foreshard verify` finds: a sentence, or its first problem.
 Result<std::string> checkStored(const std::string& data, const WorkWatch& watch = {});

@@ -99,7 +99,6 @@
     <message><source>%1 nodes up</source><translation>%1 Knoten laufen</translation></message>
     <message><source>%1 of %2</source><translation>%1 von %2</translation></message>
     <message><source>%1 of %2 events</source><translation>%1 von %2 Ereignissen</translation></message>
-    <message><source>%1 of %2 rows, %3. The first %4 are shown. Click a column header to sort in descending order; press Enter on a row to find the key's records.</source><translation>%1 von %2 Zeilen, %3. Gezeigt sind die ersten %4. Ein Klick auf einen Spaltennamen ordnet nach dieser Spalte, Höchste zuerst; Enter auf einer Zeile findet die Records des Schlüssels.</translation></message>
     <message><source>%1 of %2 shards</source><translation>%1 von %2 Shards</translation></message>
     <message><source>%1 of %2 steps done</source><translation>%1 von %2 Schritten fertig</translation></message>
     <message><source>%1 of %2%3</source><translation>%1 von %2%3</translation></message>
@@ -956,6 +955,82 @@
     <message><source>Offset</source><translation>Offset</translation></message>
     <message><source>Offset %1</source><translation>Offset %1</translation></message>
     <message><source>offset %1</source><translation>Offset %1</translation></message>
+    <message><source>Table %1 is quiet, so its watermark stands still. Add idle = '5s' to its options to close windows without new input.</source><translation>Die Tabelle %1 ist still, daher steht ihre Watermark. Mit der Option idle = '5s' schließen Fenster auch ohne neue Eingaben.</translation></message>
+    <message><source>%1 rows wait in open windows</source><translation>%1 Zeilen warten in offenen Fenstern</translation></message>
+    <message><source>Rows wait in open windows</source><translation>Zeilen warten in offenen Fenstern</translation></message>
+    <message><source>A longer interval in WATERMARK includes such rows.</source><translation>Ein längeres Intervall in WATERMARK bezieht solche Zeilen ein.</translation></message>
+    <message><source>They were up to %1 behind the watermark. This includes them, and delays results by as much:</source><translation>Sie lagen bis zu %1 hinter der Watermark. Dies bezieht sie ein und verzögert die Ergebnisse entsprechend:</translation></message>
+    <message><source>Records that the job has read, without headers and blank lines.</source><translation>Vom Job gelesene Records, ohne Kopf- und Leerzeilen.</translation></message>
+    <message><source>Records that the job has read since start-up.</source><translation>Seit dem Start gelesene Records.</translation></message>
+    <message><source>Records that are not rows of the job, such as tombstones, changes of other tables, or those that the source's filter excludes.</source><translation>Records, die keine Zeilen des Jobs sind, etwa Tombstones, Änderungen anderer Tabellen oder vom Filter der Quelle ausgeschlossene.</translation></message>
+    <message><source>Records that could not be parsed, or whose values do not fit their columns. They are missing from the results.</source><translation>Records, die nicht lesbar waren oder deren Werte nicht zu ihren Spalten passen. Sie fehlen in den Ergebnissen.</translation></message>
+    <message><source>Change the column's type or the table's format, and reprocess the job.</source><translation>Den Typ der Spalte oder das Format der Tabelle ändern und den Job neu verarbeiten.</translation></message>
+    <message><source>A source passes its rows on at once. The Streams tab shows what is still unread.</source><translation>Eine Quelle gibt ihre Zeilen sofort weiter. Der Reiter Streams zeigt, was noch ungelesen ist.</translation></message>
+    <message><source>Records that were parsed and passed on.</source><translation>Gelesene und weitergegebene Records.</translation></message>
+    <message><source>Rows that arrived after the watermark had closed their window. They are missing from the results.</source><translation>Zeilen, die eintrafen, nachdem die Watermark ihr Fenster geschlossen hatte. Sie fehlen in den Ergebnissen.</translation></message>
+    <message><source>A longer lateness includes such rows.</source><translation>Eine längere erlaubte Verspätung bezieht solche Zeilen ein.</translation></message>
+    <message><source>Duplicates that the operator has dropped.</source><translation>Vom Operator verworfene Duplikate.</translation></message>
+    <message><source>Only SQL jobs count this. The results of an operator include its open windows.</source><translation>Nur SQL-Jobs zählen dies. Die Ergebnisse eines Operators enthalten seine offenen Fenster.</translation></message>
+    <message><source>In the join's buffer, where further partners can find them: %1. Queued for a shard: %2.</source><translation>Im Puffer des Joins, wo weitere Partner sie finden können: %1. In der Warteschlange eines Shards: %2.</translation></message>
+    <message><source>In open windows: %1. Queued for a shard: %2.</source><translation>In offenen Fenstern: %1. In der Warteschlange eines Shards: %2.</translation></message>
+    <message><source>The watermark (UTC) is %1; the next rows leave at %2.</source><translation>Die Watermark (UTC) steht bei %1; die nächsten Zeilen folgen bei %2.</translation></message>
+    <message><source>Rows from %1. A pre-aggregated row counts as the rows that it stands for. Copies for further windows, array elements or lookup matches: %2.</source><translation>Zeilen aus %1. Eine voraggregierte Zeile zählt wie die Zeilen, für die sie steht. Kopien für weitere Fenster, Array-Elemente oder Lookup-Treffer: %2.</translation></message>
+    <message><source>Rows that have been joined with all their partners so far, including rows that had none. The join has produced %1 rows.</source><translation>Zeilen, die mit allen bisherigen Partnern verbunden wurden, auch solche ohne Partner. Der Join hat %1 Zeilen erzeugt.</translation></message>
+    <message><source>Rows that the stage's output reflects.</source><translation>Zeilen, die in der Ausgabe der Stufe berücksichtigt sind.</translation></message>
+    <message><source>Rows that a condition or a top-N excludes, or that have no time or join key.</source><translation>Zeilen, die eine Bedingung oder ein Top-N ausschließt oder denen die Zeit oder der Join-Schlüssel fehlt.</translation></message>
+    <message><source>If these rows should count, check the WHERE and ON clauses. A comparison with NULL is never true.</source><translation>Falls diese Zeilen zählen sollen, die WHERE- und ON-Klauseln prüfen. Ein Vergleich mit NULL ist nie wahr.</translation></message>
+    <message><source>Only sources reject rows. Values that this stage could not compute and made NULL: %1.</source><translation>Nur Quellen weisen Zeilen ab. Werte, die diese Stufe nicht berechnen konnte und durch NULL ersetzt hat: %1.</translation></message>
+    <message><source>Rows that the stage has produced; an update counts twice. Further result rows that a condition such as HAVING has removed: %1.</source><translation>Von der Stufe erzeugte Zeilen; eine Änderung zählt doppelt. Weitere Ergebniszeilen, die eine Bedingung wie HAVING entfernt hat: %1.</translation></message>
+    <message><source>Emitted</source><translation>Ausgegeben</translation></message>
+    <message><source>Filtered</source><translation>Gefiltert</translation></message>
+    <message><source>This was not counted at the displayed moment. A job that an earlier release has planned counts it after it is reprocessed.</source><translation>Dies wurde im gezeigten Moment nicht gezählt. Ein von einer früheren Version geplanter Job zählt es nach einer Neuverarbeitung.</translation></message>
+    <message><source>lag unknown</source><translation>Rückstand unbekannt</translation></message>
+    <message><source>Highest values</source><translation>Höchste Werte</translation></message>
+    <message><source>Source or stage</source><translation>Quelle oder Stufe</translation></message>
+    <message><source>Where are my rows?</source><translation>Wo sind meine Zeilen?</translation></message>
+    <message><source>Row</source><translation>Zeile</translation></message>
+    <message><source>Rows of the chosen number</source><translation>Zeilen der gewählten Zahl</translation></message>
+    <message><source>Each input row is emitted, filtered, late, rejected or waiting. Select a number for its rows and its remedy.</source><translation>Jede Eingabezeile ist ausgegeben, gefiltert, verspätet, abgewiesen oder wartend. Die Auswahl einer Zahl zeigt ihre Zeilen und die Abhilfe.</translation></message>
+    <message><source>Refresh rows</source><translation>Zeilen aktualisieren</translation></message>
+    <message><source>Edit the query…</source><translation>Abfrage bearbeiten…</translation></message>
+    <message><source>Searching the buffer boxes…</source><translation>Die Pufferboxen werden durchsucht…</translation></message>
+    <message><source>Watermark on arrival</source><translation>Watermark bei Ankunft</translation></message>
+    <message><source>Waits for watermark</source><translation>Wartet auf Watermark</translation></message>
+    <message><source>The buffer boxes retain none of these rows.</source><translation>Die Pufferboxen enthalten keine dieser Zeilen mehr.</translation></message>
+    <message><source>Newest retained rows: %1</source><translation>Neueste aufbewahrte Zeilen: %1</translation></message>
+    <message><source>Partition</source><translation>Partition</translation></message>
+    <message><source>Waits until the watermark reaches %1 UTC.</source><translation>Wartet, bis die Watermark %1 UTC erreicht.</translation></message>
+    <message><source>Dropped: the row arrived after its window had closed.</source><translation>Verworfen: Die Zeile traf nach dem Abschluss ihres Fensters ein.</translation></message>
+    <message><source>Filtered out.</source><translation>Herausgefiltert.</translation></message>
+    <message><source>No retained row of the other side matches.</source><translation>Keine aufbewahrte Zeile der anderen Seite passt.</translation></message>
+    <message><source>The row has not reached this stage: it was filtered out, changed no result, or is on its way.</source><translation>Die Zeile hat diese Stufe nicht erreicht: Sie wurde herausgefiltert, hat kein Ergebnis geändert oder ist unterwegs.</translation></message>
+    <message><source>The earlier row was not found. Retention or a rescale may have removed it.</source><translation>Die frühere Zeile wurde nicht gefunden. Die Aufbewahrungsgrenze oder eine Umskalierung kann sie entfernt haben.</translation></message>
+    <message><source>partition log, frame %1</source><translation>Partitionslog, Frame %1</translation></message>
+    <message><source>buffer box %1, frame %2</source><translation>Pufferbox %1, Frame %2</translation></message>
+    <message><source>%1 on %2</source><translation>%1 auf %2</translation></message>
+    <message><source>checkpoint %1</source><translation>Checkpoint %1</translation></message>
+    <message><source>no checkpoint yet</source><translation>noch kein Checkpoint</translation></message>
+    <message><source>record %1</source><translation>Record %1</translation></message>
+    <message><source>one of %1 retained rows</source><translation>eine von %1 aufbewahrten Zeilen</translation></message>
+    <message><source>View %1</source><translation>View %1</translation></message>
+    <message><source>Table %1</source><translation>Tabelle %1</translation></message>
+    <message><source>not reached</source><translation>nicht erreicht</translation></message>
+    <message><source>Path of the row</source><translation>Weg der Zeile</translation></message>
+    <message><source>from partition %1 to %2</source><translation>von Partition %1 zu %2</translation></message>
+    <message><source>Show waiting rows</source><translation>Wartende Zeilen zeigen</translation></message>
+    <message><source>Trace a row from its source through each stage to the view. Enter a key or a stream offset above, select a hot key, or double-click a row on the Results page.</source><translation>Eine Zeile von ihrer Quelle durch jede Stufe bis zur View verfolgen: oben einen Schlüssel oder Offset eingeben, einen häufigen Schlüssel wählen oder auf der Seite Ergebnisse eine Zeile doppelklicken.</translation></message>
+    <message><source>Row of %1</source><translation>Zeile von %1</translation></message>
+    <message><source>%1 was not found. It may have been filtered out or rejected, or be older than the retained records.</source><translation>%1 wurde nicht gefunden. Die Zeile kann herausgefiltert, abgewiesen oder älter als die aufbewahrten Records sein.</translation></message>
+    <message><source>Highest by %1</source><translation>Höchste Werte nach %1</translation></message>
+    <message><source>%1, first %2 rows</source><translation>%1, erste %2 Zeilen</translation></message>
+    <message><source>Matching rows: %1</source><translation>Passende Zeilen: %1</translation></message>
+    <message><source>More than %1 rows</source><translation>Mehr als %1 Zeilen</translation></message>
+    <message><source>The first %1 are shown.</source><translation>Die ersten %1 werden gezeigt.</translation></message>
+    <message><source>Rows of open windows may still change.</source><translation>Zeilen offener Fenster können sich noch ändern.</translation></message>
+    <message><source>Condition</source><translation>Bedingung</translation></message>
+    <message><source>Condition, such as n &gt; 100</source><translation>Bedingung, etwa n &gt; 100</translation></message>
+    <message><source>Include open windows</source><translation>Mit offenen Fenstern</translation></message>
+    <message><source>Trace row</source><translation>Zeile verfolgen</translation></message>
     <message><source>Offsets</source><translation>Offsets</translation></message>
     <message><source>On nodes</source><translation>Auf Knoten</translation></message>
     <message><source>On the board</source><translation>Auf dem Board</translation></message>
@@ -1407,7 +1482,6 @@
     <message><source>Silences the selected alert, or all alerts, even if they recur</source><translation>Schaltet den gewählten Alarm oder alle stumm, auch wenn sie wiederkehren</translation></message>
     <message><source>Stops counting the selected alert, or all alerts</source><translation>Der gewählte Alarm oder alle werden nicht mehr gezählt</translation></message>
     <message><source>The data directory cannot be written. Check its permissions.</source><translation>Das Datenverzeichnis ist nicht beschreibbar. Die Rechte prüfen.</translation></message>
-    <message><source>The data directory is not on this machine.</source><translation>Das Datenverzeichnis liegt nicht auf dieser Maschine.</translation></message>
     <message><source>Open the demo or another cluster…</source><translation>Demo oder anderen Cluster öffnen…</translation></message>
     <message><source>Free disk space is below</source><translation>Der freie Plattenplatz liegt unter</translation></message>
     <message><source>The disk is full. Free some space; the engine resumes automatically.</source><translation>Die Platte ist voll. Platz schaffen; die Engine macht von selbst weiter.</translation></message>
@@ -1742,7 +1816,6 @@
     <message><source>Job file: %1</source><translation>Job-Datei: %1</translation></message>
     <message><source>Data directory: %1</source><translation>Datenverzeichnis: %1</translation></message>
     <message><source>Quit, and stop the jobs that run in the console (%1)? They keep their results and can be resumed.</source><translation>Beenden und die Jobs in der Konsole stoppen (%1)? Ihre Ergebnisse bleiben, und sie lassen sich fortsetzen.</translation></message>
-    <message><source>Results are read from the data directory, which is not on this machine. Open the console on the engine's machine to see them.</source><translation>Ergebnisse werden aus dem Datenverzeichnis gelesen, das nicht auf dieser Maschine liegt. Dafür die Konsole auf der Maschine der Engine öffnen.</translation></message>
     <message><source>Export all rows…</source><translation>Alle Zeilen exportieren…</translation></message>
     <message><source>Export all rows</source><translation>Alle Zeilen exportieren</translation></message>
     <message><source>Table (*.csv)</source><translation>Tabelle (*.csv)</translation></message>
@@ -1767,9 +1840,7 @@
     <message><source>%1 of stage %2</source><translation>%1 der Stufe %2</translation></message>
     <message><source>Rescale each stage to %1 shards</source><translation>Jede Stufe auf %1 Shards skalieren</translation></message>
     <message><source>Stage: %1</source><translation>Stufe: %1</translation></message>
-    <message><source>Input of the stage</source><translation>Eingabe der Stufe</translation></message>
     <message><source>In/s</source><translation>Ein/s</translation></message>
-    <message><source>Out/s</source><translation>Aus/s</translation></message>
     <message><source>Rows in</source><translation>Zeilen ein</translation></message>
     <message><source>Rows out</source><translation>Zeilen aus</translation></message>
     <message><source>Errors</source><translation>Fehler</translation></message>
@@ -1801,11 +1872,7 @@
     <message><source>%1 is unreadable or larger than 256 KiB. Choose another file.</source><translation>%1 ist nicht lesbar oder größer als 256 KiB. Eine andere Datei wählen.</translation></message>
     <message><source>Line %1, column %2: %3</source><translation>Zeile %1, Spalte %2: %3</translation></message>
     <message><source>The preview and the plan are from before the error.</source><translation>Vorschau und Plan zeigen den Stand vor dem Fehler.</translation></message>
-    <message><source>Enter a stream offset above to follow that record through the stages.</source><translation>Oben einen Offset eingeben, um diesen Datensatz durch die Stufen zu verfolgen.</translation></message>
-    <message><source>Stages reached: %1</source><translation>Erreichte Stufen: %1</translation></message>
-    <message><source>routed to stage %1</source><translation>an Stufe %1 weitergeleitet</translation></message>
     <message><source>Words in the row, or =value</source><translation>Wörter in der Zeile, oder =Wert</translation></message>
-    <message><source>%1 of %2 current rows, %3. The first %4 are shown. Click a column header to sort in descending order.</source><translation>%1 von %2 aktuellen Zeilen, %3. Die ersten %4 werden gezeigt. Ein Klick auf einen Spaltenkopf sortiert absteigend.</translation></message>
     <message><source>Rows in/s</source><translation>Zeilen ein/s</translation></message>
     <message><source>Rows out/s</source><translation>Zeilen aus/s</translation></message>
     <message><source>State size, MB</source><translation>Zustandsgröße, MB</translation></message>
@@ -1837,14 +1904,12 @@
     <message><source>Not measured</source><translation>Nicht gemessen</translation></message>
     <message><source>A single partition has no autoscaling.</source><translation>Eine einzelne Partition skaliert nicht automatisch.</translation></message>
     <message><source>Partition %1 has the highest load forecast: %2.</source><translation>Partition %1 hat die höchste Lastprognose: %2.</translation></message>
-    <message><source>This job has no sink. Read its results with “foreshard results”.</source><translation>Dieser Job hat keine Senke. „foreshard results“ gibt seine Ergebnisse aus.</translation></message>
     <message><source>In the partitions' state</source><translation>Im Zustand der Partitionen</translation></message>
     <message><source>Sum of offsets</source><translation>Offset-Summe</translation></message>
     <message><source>%1 rows sent, %2 received</source><translation>%1 Zeilen gesendet, %2 empfangen</translation></message>
     <message><source>Shuffle</source><translation>Shuffle</translation></message>
     <message><source>%1 in memory, %2 spilled to disk</source><translation>%1 im Speicher, %2 ausgelagert</translation></message>
     <message><source>Total state</source><translation>Gesamter Zustand</translation></message>
-    <message><source>To check a partition's data, run “foreshard verify”.</source><translation>„foreshard verify“ prüft die Daten einer Partition.</translation></message>
     <message><source>1 event</source><translation>1 Ereignis</translation></message>
     <message><source>S: split   J: merge   I: interval   C: checkpoint   T: table</source><translation>S: teilen   J: zusammenlegen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
     <message><source>In memory</source><translation>Im Speicher</translation></message>
@@ -1880,11 +1945,9 @@
     <message><source>This partition's engine is not reachable.</source><translation>Die Engine dieser Partition ist nicht erreichbar.</translation></message>
     <message><source>Turn auto-balance off</source><translation>Automatik ausschalten</translation></message>
     <message><source>Drag a card or press M to move a partition. Double-click or press Enter to open it. A load of 100 % is one processor.</source><translation>Ziehen oder M verschiebt eine Partition, Doppelklick oder Enter öffnet sie. 100 % Last entsprechen einem Prozessor.</translation></message>
-    <message><source>Open a partition on the Shards page to see its records.</source><translation>Auf der Seite „Shards“ eine Partition öffnen, um ihre Records zu sehen.</translation></message>
     <message><source>← All partitions</source><translation>← Alle Partitionen</translation></message>
     <message><source>All pages, figures and commands apply to partition %1.</source><translation>Alle Seiten, Zahlen und Befehle gelten für Partition %1.</translation></message>
     <message><source>This view shows one partition at a time. Each partition has its own shards, checkpoints and forecasts.</source><translation>Diese Ansicht zeigt jeweils eine Partition. Jede Partition hat eigene Shards, Checkpoints und Prognosen.</translation></message>
-    <message><source>The console does not show the results of a partitioned cluster. Read them from the sink, or run “foreshard results” on one of its machines.</source><translation>Die Konsole zeigt die Ergebnisse eines partitionierten Clusters nicht. Sie stehen in der Senke; auf einer seiner Maschinen gibt „foreshard results“ sie aus.</translation></message>
 </context>
 <context>
     <name>engine</name>

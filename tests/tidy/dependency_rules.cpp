@@ -33,7 +33,7 @@ const FolderTable& allowedConsoleFolders()
         {"start", {"theme", "bridge", "models", "widgets", "deploy", "views"}},
         {"window",
          {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "forecast",
-          "deploy", "views"}},
+          "deploy", "overview", "views"}},
     };
     return kTable;
 }

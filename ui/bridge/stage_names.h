@@ -13,13 +13,14 @@ inline QStringList stageNamesOf(const ClusterSnapshot& snapshot)
     return QStringList{QObject::tr("source")} + stageTitles(snapshot.stages);
 }
 
-inline QString stageInputsText(const StageSnapshot& stage)
+inline QString stageInputsText(std::span<const StageSnapshot> stages, const StageSnapshot& stage)
 {
     // A stage of constant rows reads no table and no other stage.
     if (stage.inputs.empty()) return QStringLiteral("VALUES");
+    const QStringList titles = stageTitles(stages);
     QStringList names;
     for (const StageInputSnapshot& input : stage.inputs)
-        names << plainText(input.name, 40);
+        names << titles.value(qsizetype{input.stage} - 1, plainText(input.name, 40));
     return names.join(QStringLiteral(", "));
 }
 

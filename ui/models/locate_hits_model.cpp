@@ -36,8 +36,6 @@ QString cell(const LocateHit& hit, int column)
             return certaintyText(hit.verified);
         case LocateHitsModel::kShard:
             return QString::number(hit.shard.value);
-        case LocateHitsModel::kStage:
-            return hit.stage == 0 ? QObject::tr("source") : plainText(hit.stageName, 40);
         case LocateHitsModel::kBox:
             return QString::number(hit.box.value);
         case LocateHitsModel::kFrame:
@@ -72,8 +70,8 @@ LocateHitsModel::LocateHitsModel(QObject* parent) : QAbstractTableModel(parent) 
 void LocateHitsModel::setHits(std::vector<LocateHit> hits)
 {
     std::sort(hits.begin(), hits.end(), [](const LocateHit& a, const LocateHit& b) {
-        return std::tuple(!a.verified, a.stage, a.shard, a.n, a.position)
-               < std::tuple(!b.verified, b.stage, b.shard, b.n, b.position);
+        return std::tuple(!a.verified, a.shard, a.n, a.position)
+               < std::tuple(!b.verified, b.shard, b.n, b.position);
     });
     beginResetModel();
     hits_ = std::move(hits);
@@ -87,7 +85,7 @@ int LocateHitsModel::rowCount(const QModelIndex& parent) const
 
 int LocateHitsModel::columnCount(const QModelIndex& parent) const
 {
-    return parent.isValid() ? 0 : kColumns + (isPath() ? 1 : 0);
+    return parent.isValid() ? 0 : kColumns;
 }
 
 QVariant LocateHitsModel::headerData(int section, Qt::Orientation orientation, int role) const
@@ -102,8 +100,6 @@ QVariant LocateHitsModel::headerData(int section, Qt::Orientation orientation, i
             return tr("Certainty");
         case kShard:
             return tr("Shard");
-        case kStage:
-            return tr("Stage");
         case kBox:
             return tr("Box");
         case kFrame:
@@ -111,11 +107,11 @@ QVariant LocateHitsModel::headerData(int section, Qt::Orientation orientation, i
         case kOffsets:
             return tr("Offsets");
         case kRecords:
-            return isPath() ? tr("Rows") : tr("Records");
+            return tr("Records");
         case kCheckpoint:
             return tr("Checkpointed");
         case kLine:
-            return isPath() ? tr("Input of the stage") : tr("Line");
+            return tr("Line");
         case kFile:
             return tr("File and position");
         default:

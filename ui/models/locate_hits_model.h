@@ -24,16 +24,13 @@ public:
         kFrame,
         kBox,
         kFile,
-        kColumns,
-        kStage = kColumns  // only a path has this column
+        kColumns
     };
 
     explicit LocateHitsModel(QObject* parent = nullptr);
-    // Verified ones first, then by stage, shard and frame.
+    // Verified ones first, then by shard and frame.
     void setHits(std::vector<LocateHit> hits);
     const std::vector<LocateHit>& hits() const { return hits_; }
-    // The hits follow one record through the stages of a SQL job.
-    bool isPath() const { return !hits_.empty() && hits_.back().stage > 0; }
 
     int rowCount(const QModelIndex& parent = {}) const override;
     int columnCount(const QModelIndex& parent = {}) const override;

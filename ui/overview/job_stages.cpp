@@ -2,6 +2,7 @@
 
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
+#include "ui/overview/account_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -147,27 +148,100 @@ JobStage sinkStage(const SinkSnapshot& sink, StageMoment moment)
     return stage;
 }
 
-// Problems appear only when there are some, to keep the cards small.
-std::vector<StageFigure> pipelineFigures(const StageSnapshot& stage, StageMoment moment)
+// Parts without rows are left out, to keep the cards small.
+void addAccount(const AccountLine& line, std::vector<StageFigure>& figures)
+{
+    using P = AccountPart;
+    const QStringList titles = accountPartTitles();
+    const std::uint64_t input = line.count(P::kInput);
+    for (const P part : {P::kEmitted, P::kFiltered, P::kLate, P::kRejected, P::kWaiting}) {
+        const std::uint64_t rows = line.count(part);
+        if (rows == 0 && (part != P::kEmitted || !line.counts[1])) continue;
+        const bool isLoss = part == P::kLate || part == P::kRejected;
+        figures.push_back(
+            {titles[static_cast<int>(part)], formatCount(rows), isLoss && isMany(rows, input)});
+    }
+}
+
+std::vector<StageFigure> pipelineFigures(const StageSnapshot& stage, AccountLine line,
+                                         StageMoment moment)
 {
     const auto& counts = stage.figures;
     std::vector<StageFigure> figures = {
-        {QObject::tr("In/s"), formatNumber(std::round(stage.rowsInPerSecond))},
-        {QObject::tr("Out/s"), formatNumber(std::round(stage.rowsOutPerSecond))}};
+        {QObject::tr("In/s"), formatNumber(std::round(stage.rowsInPerSecond))}};
     if (moment == StageMoment::kStored)
-        figures = {{QObject::tr("Rows in"), formatCount(counts.rowsIn)},
-                   {QObject::tr("Rows out"), formatCount(counts.rowsOut)}};
-    figures.push_back({QObject::tr("State size"), formatBytes(counts.stateBytes)});
-    if (counts.late > 0)
-        figures.push_back({QObject::tr("Late rows"), formatCount(counts.late),
-                           isMany(counts.late, counts.rowsIn)});
+        figures = {{QObject::tr("Rows out"), formatCount(counts.rowsOut)}};
+    // The few rows that are always in flight would make the card's height flicker.
+    if (counts.held == 0
+        && static_cast<double>(line.count(AccountPart::kWaiting)) <= stage.rowsInPerSecond)
+        line.counts[static_cast<std::size_t>(AccountPart::kWaiting)].reset();
+    addAccount(line, figures);
+    if (counts.stateEntries > 0)
+        figures.push_back({QObject::tr("State size"), formatBytes(counts.stateBytes)});
     if (counts.valueErrors > 0)
         figures.push_back({QObject::tr("Errors"), formatCount(counts.valueErrors), true});
     if (moment != StageMoment::kStored && stage.backpressure >= kNotableBackpressure)
         figures.push_back(backpressureFigure(true, stage.backpressure));
-    if (stage.timed) figures.push_back({QObject::tr("Watermark (UTC)"), stageWatermarkText(stage)});
+    if (stage.timed && (stage.holdsOutput || stage.joins))
+        figures.push_back({QObject::tr("Watermark (UTC)"), stageWatermarkText(stage)});
     return figures;
 }
+
+// One for each table. An engine of an earlier release does not list them.
+std::vector<PipelineNode> sourceNodes(const ClusterSnapshot& snapshot, const JobStages& ends,
+                                      const std::vector<AccountLine>& lines, StageMoment moment)
+{
+    const std::vector<TableSnapshot>& tables = snapshot.source.tables;
+    std::vector<PipelineNode> nodes(std::max<std::size_t>(1, tables.size()),
+                                    {ends.source, ends.input});
+    for (std::size_t i = 0; i < tables.size(); ++i) {
+        JobStage& card = nodes[i].card;
+        card.title = plainText(tables[i].name, 40);
+        card.details = QStringList{plainText(tables[i].address).section(u'?', 0, 0)};
+        if (tables.size() > 1 && !card.failed && !snapshot.source.end) card.state.clear();
+        card.figures.clear();
+        if (moment == StageMoment::kNow && snapshot.stages.front().countsWaiting) {
+            card.figures = {
+                {QObject::tr("In/s"), formatNumber(std::round(tables[i].recordsPerSecond))}};
+            nodes[i].output.flowing = tables[i].recordsPerSecond > 0;
+        }
+        if (i < lines.size() && lines[i].title == card.title) addAccount(lines[i], card.figures);
+        if (ends.input.blocked) card.figures.push_back(ends.source.figures.back());
+        if (!card.failed) card.view = QStringLiteral("rows");
+    }
+    return nodes;
+}
+
+PipelineNode pipelineNode(const ClusterSnapshot& snapshot, const AccountLine& line,
+                          StageMoment moment)
+{
+    const StageSnapshot& stage = snapshot.stages[line.index];
+    PipelineNode node;
+    node.card = {.title = line.title,
+                 .details = {plainText(stage.summary)},
+                 .state = shardCountText(stage.shards),
+                 .figures = pipelineFigures(stage, line, moment),
+                 .view = QStringLiteral("rows")};
+    if (stage.inputs.empty())
+        node.card.details << QObject::tr("from %1").arg(stageInputsText({}, stage));
+    if (!stage.output.empty())
+        node.card.details << (stage.materialized ? QObject::tr("view %1") : QObject::tr("into %1"))
+                                 .arg(plainText(stage.output, 40));
+    node.output.flowing = moment != StageMoment::kStored && stage.rowsOutPerSecond > 0;
+    node.output.blocked =
+        moment != StageMoment::kStored && stage.backpressure >= kNotableBackpressure;
+    const std::vector<TableSnapshot>& tables = snapshot.source.tables;
+    for (const StageInputSnapshot& input : stage.inputs) {
+        const auto table = std::ranges::find(tables, input.name, &TableSnapshot::name);
+        const std::size_t from = input.stage == 0
+                                     ? static_cast<std::size_t>(table - tables.begin())
+                                     : std::max<std::size_t>(1, tables.size()) + input.stage - 1;
+        if (std::ranges::count(node.inputs, from) == 0) node.inputs.push_back(from);
+    }
+    return node;
+}
+
+}  // namespace
 
 // A sink names its output, unless the job has only one.
 bool writesToSink(const StageSnapshot& stage, const SinkSnapshot& sink)
@@ -180,34 +254,11 @@ bool writesToSink(const StageSnapshot& stage, const SinkSnapshot& sink)
     return !named && !stage.output.empty();
 }
 
-PipelineNode pipelineNode(const StageSnapshot& stage, StageMoment moment)
-{
-    PipelineNode node;
-    QString route = stageInputsText(stage);
-    if (stage.output.empty())
-        route = QObject::tr("from %1").arg(route);
-    else
-        route = (stage.materialized ? QObject::tr("view %1") : QObject::tr("into %1"))
-                    .arg(plainText(stage.output, 40));
-    node.card = {.title = plainText(stage.name, 40),
-                 .details = {plainText(stage.summary), route},
-                 .state = shardCountText(stage.shards),
-                 .figures = pipelineFigures(stage, moment),
-                 .view = QStringLiteral("operators")};
-    node.output.flowing = moment != StageMoment::kStored && stage.rowsOutPerSecond > 0;
-    node.output.blocked =
-        moment != StageMoment::kStored && stage.backpressure >= kNotableBackpressure;
-    for (const StageInputSnapshot& input : stage.inputs)
-        if (std::ranges::count(node.inputs, input.stage) == 0) node.inputs.push_back(input.stage);
-    return node;
-}
-
-}  // namespace
-
 std::vector<PipelineNode> pipelineNodesOf(const ClusterSnapshot& snapshot, StageMoment moment)
 {
     const JobStages ends = stagesOf(snapshot, moment);
-    std::vector<PipelineNode> nodes = {{ends.source, ends.input}};
+    const std::vector<AccountLine> lines = accountLinesOf(snapshot, moment == StageMoment::kPast);
+    std::vector<PipelineNode> nodes = sourceNodes(snapshot, ends, lines, moment);
     const auto add = [&nodes](PipelineNode node) {
         std::erase_if(node.inputs, [&nodes](std::size_t input) { return input >= nodes.size(); });
         for (const std::size_t input : node.inputs)
@@ -215,9 +266,10 @@ std::vector<PipelineNode> pipelineNodesOf(const ClusterSnapshot& snapshot, Stage
         nodes.push_back(std::move(node));
     };
     PipelineNode sink{ends.sink};
-    for (const StageSnapshot& stage : snapshot.stages) {
-        if (writesToSink(stage, snapshot.sink)) sink.inputs.push_back(nodes.size());
-        add(pipelineNode(stage, moment));
+    for (const AccountLine& line : std::span(lines).last(snapshot.stages.size())) {
+        if (writesToSink(snapshot.stages[line.index], snapshot.sink))
+            sink.inputs.push_back(nodes.size());
+        add(pipelineNode(snapshot, line, moment));
     }
     if (!snapshot.sink.uri.empty()) add(sink);
     return nodes;
@@ -237,7 +289,8 @@ JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment)
     stages.input.flowing = snapshot.recordsPerSecond > 0;
     const FlowSnapshot& flow = snapshot.flow;
     if (!flow.measured) return stages;
-    stages.input.lag = QObject::tr("lag %1").arg(formatAge(flow.lagMs));
+    stages.input.lag = stages.source.failed ? QObject::tr("lag unknown")
+                                            : QObject::tr("lag %1").arg(formatAge(flow.lagMs));
     stages.input.blocked = flow.sourceBlocked >= kNotableBackpressure;
     if (snapshot.sink.uri.empty()) return stages;
     stages.output.rate =

@@ -18,7 +18,7 @@ struct StageFigure {
 
 struct JobStage {
     QString title;
-    QStringList details;  // one line each
+    QStringList details;  // paragraphs
     QString state;
     bool failed = false;
     std::vector<StageFigure> figures;
@@ -59,8 +59,9 @@ enum class StageMoment : std::uint8_t {
 };
 
 JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment);
-// The source, each stage at the index of its number, and the sink if there is one.
+// The source tables, the stages, and the sink if there is one. REQUIRES: the job has stages.
 std::vector<PipelineNode> pipelineNodesOf(const ClusterSnapshot& snapshot, StageMoment moment);
+bool writesToSink(const StageSnapshot& stage, const SinkSnapshot& sink);
 // Everything that a stage shows, for screen readers and tool tips.
 QString stageText(const JobStage& stage);
 

@@ -1,11 +1,42 @@
 #include "ui/overview/live_tail.h"
 
 #include "ui/bridge/partition_texts.h"
+#include "ui/bridge/work_aside.h"
 #include "ui/theme/formatting.h"
 
 #include <cstdlib>
 
 namespace foreshard::ui {
+namespace {
+
+constexpr std::uint32_t kTailPartitionsMax = 4;
+
+// Offsets of different partitions have no order, so the newest rows of each take turns.
+std::vector<TailRow> interleavedRows(const std::vector<Tail>& tails,
+                                     std::vector<TailRow> Tail::*list)
+{
+    std::vector<TailRow> rows;
+    for (std::size_t age = 1; age <= Tail::kRowsMax && rows.size() < Tail::kRowsMax; ++age)
+        for (const Tail& tail : tails)
+            if (age <= (tail.*list).size()) rows.push_back((tail.*list)[(tail.*list).size() - age]);
+    std::ranges::reverse(rows);
+    return rows;
+}
+
+Result<Tail> tailOfPartitions(const AskEngine& ask, const std::vector<std::uint32_t>& partitions)
+{
+    std::vector<Tail> tails;
+    for (const std::uint32_t partition : partitions) {
+        const Result<CommandReply> reply = ask({.body = TailCommand{}, .partition = partition}, 3s);
+        if (!reply.ok() && tails.empty() && partition == partitions.back()) return reply.error();
+        if (!reply.ok()) continue;
+        for (TailRow& row : tails.emplace_back(reply->tail).input)
+            row.shard.value += partition * kNumbersPerPartition;
+    }
+    return Tail{interleavedRows(tails, &Tail::input), interleavedRows(tails, &Tail::output)};
+}
+
+}  // namespace
 
 LiveTail::LiveTail(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QWidget(parent),
@@ -37,8 +68,6 @@ QString LiveTail::whyUnavailable() const
     if (bridge_.rewound() || bridge_.showsFuture())
         return tr("Records are shown only for the present. Go live to see them.");
     const ClusterSnapshot& now = *bridge_.newest();
-    if (!now.partitions.empty())
-        return tr("Open a partition on the Shards page to see its records.");
     if (!bridge_.live() || now.flow.measured) return {};
     return now.recordsApplied == 0
                ? tr("No records yet.")
@@ -56,25 +85,50 @@ void LiveTail::askIfDue()
     if (!due || bridge_.paused() || window()->isMinimized()) return;
     askedMs_ = now.wallMs;
     askedIn_ = now.state;
+    if (isWholeCluster(&now)) return askPartitions();
     // A preview stays out of the command ledger and the message bar.
     awaited_ = bridge_.send(TailCommand{}, {}, {.preview = true});
+}
+
+// A large cluster's partitions take turns.
+void LiveTail::askPartitions()
+{
+    const AskEngine ask = bridge_.link().asker();
+    if (!ask || std::exchange(asksPartitions_, true)) return;
+    const auto count = static_cast<std::uint32_t>(bridge_.newest()->partitions.size());
+    std::vector<std::uint32_t> partitions(std::min(count, kTailPartitionsMax));
+    std::ranges::generate(partitions, [&] { return nextPartition_++ % count; });
+    if (bridge_.partitionFilter() != kNoPartition) partitions = {bridge_.partitionFilter()};
+    const Work<Tail> work = [=](const WorkWatch&) { return tailOfPartitions(ask, partitions); };
+    workAside(this, work, [this](const Result<Tail>& tail) {
+        asksPartitions_ = false;
+        take(tail);
+    });
 }
 
 void LiveTail::takeReply(const CommandReply& reply)
 {
     if (awaited_ == 0 || reply.id != awaited_) return;
     awaited_ = 0;
+    take(reply.ok ? Result<Tail>(reply.tail) : Error{reply.code, reply.message});
+}
+
+void LiveTail::take(const Result<Tail>& tail)
+{
     if (bridge_.paused()) return;
-    problem_ = reply.ok ? QString() : engineText(reply.message);
+    problem_ = tail.ok() ? QString() : engineText(tail.error().message);
+    if (!tail.ok()) tail_ = {};
     // Restarted nodes have no rows, but the last ones seen are still the newest.
-    if (!reply.ok || !reply.tail.input.empty()) tail_.input = reply.tail.input;
-    if (!reply.ok || !reply.tail.output.empty()) tail_.output = reply.tail.output;
+    if (tail.ok() && !tail->input.empty()) tail_.input = tail->input;
+    if (tail.ok() && !tail->output.empty()) tail_.output = tail->output;
     refresh();
 }
 
 void LiveTail::refresh()
 {
     if (!isVisible() || !bridge_.newest()) return;
+    // The graph of a SQL job names its views, and needs the room.
+    output_->setVisible(bridge_.newest()->stages.empty() || !bridge_.newest()->sink.uri.empty());
     QString why = whyUnavailable();
     if (why.isEmpty()) {
         askIfDue();
@@ -85,7 +139,7 @@ void LiveTail::refresh()
         output_->showRows({}, why);
         return;
     }
-    input_->showRows(inputTable(tail_.input),
+    input_->showRows(inputTable(tail_.input, isWholeCluster(bridge_.newest().get())),
                      bridge_.live()
                          ? tr("No new records since the job was last started or resumed.")
                          : tr("No records yet."));
@@ -94,9 +148,7 @@ void LiveTail::refresh()
             tr("Output is shown while connected to a running job. All results are on the Results "
                "page.");
     else if (bridge_.newest()->sink.uri.empty())
-        why = isPartitioned(bridge_.newest().get())
-                  ? tr("This job has no sink. Read its results with \u201Cforeshard results\u201D.")
-                  : tr("This job has no sink. Its results are on the Results page.");
+        why = tr("This job has no sink. Its results are on the Results page.");
     else
         why = tr("No rows have been sent to the sink since the job started.");
     output_->showRows(outputTable(tail_.output), why);

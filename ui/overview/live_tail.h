@@ -22,7 +22,9 @@ protected:
 private:
     void refresh();
     void askIfDue();
+    void askPartitions();
     void takeReply(const CommandReply& reply);
+    void take(const Result<Tail>& tail);
     // Empty if the tail can be shown.
     QString whyUnavailable() const;
 
@@ -32,6 +34,8 @@ private:
     Tail tail_;
     QString problem_;
     std::uint64_t awaited_ = 0;  // the id of the open request
+    bool asksPartitions_ = false;
+    std::uint32_t nextPartition_ = 0;
     std::optional<WallMillis> askedMs_;
     EngineState askedIn_ = EngineState::kStarting;
 };

@@ -10,7 +10,8 @@
 namespace foreshard::ui {
 namespace {
 
-constexpr int kColumnGapMin = 32;
+constexpr int kColumnGapMin = 20;
+constexpr int kStageWidthMin = 148;
 constexpr int kArrowLength = space::kInCard;
 
 void curveTo(QPainterPath& path, QPointF end)
@@ -38,7 +39,7 @@ void PipelineGraph::setNodes(std::vector<PipelineNode> nodes)
     while (cards_.size() < nodes_.size()) {
         StageCard* card = cards_.emplace_back(new StageCard(theme_, widget()));
         connect(card, &StageCard::clicked, this,
-                [this, card] { Q_EMIT viewWanted(card->stage().view); });
+                [this, card] { Q_EMIT viewWanted(card->stage().view, card->stage().title); });
     }
     for (std::size_t i = 0; i < cards_.size(); ++i) {
         cards_[i]->setVisible(i < nodes_.size());
@@ -57,8 +58,8 @@ void PipelineGraph::arrange()
 {
     if (nodes_.empty()) return;
     const int columns = std::ranges::max_element(nodes_, {}, &PipelineNode::column)->column + 1;
-    const int gap = std::max(kColumnGapMin, width() / columns / 7);
-    const int cardWidth = std::max(space::kCardWidth, (width() + gap) / columns - gap);
+    const int gap = std::max(kColumnGapMin, width() / columns / 9);
+    const int cardWidth = std::max(kStageWidthMin, (width() + gap) / columns - gap);
     widget()->resize(columns * (cardWidth + gap) - gap,
                      routeLinks(placeCards(cardWidth, gap), gap));
     const int bar = widget()->width() > width() ? horizontalScrollBar()->sizeHint().height() : 0;

@@ -17,7 +17,7 @@ public:
     void setNodes(std::vector<PipelineNode> nodes);
 
 Q_SIGNALS:
-    void viewWanted(const QString& name);
+    void viewWanted(const QString& name, const QString& cardTitle);
 
 protected:
     void resizeEvent(QResizeEvent* event) override;

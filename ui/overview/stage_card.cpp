@@ -3,6 +3,7 @@
 #include "ui/models/event_feed_model.h"
 
 #include <QPainter>
+#include <QTextLayout>
 
 #include <algorithm>
 
@@ -14,6 +15,31 @@ constexpr int kCardPadding = space::kBetweenCards;
 QString shownValue(const StageFigure& figure)
 {
     return figure.warning ? QStringLiteral("\u25B3 ") + figure.value : figure.value;
+}
+
+QStringList wrappedLines(const QStringList& paragraphs, const QFont& font, int cardWidth)
+{
+    QTextOption option;
+    option.setWrapMode(QTextOption::WrapAtWordBoundaryOrAnywhere);
+    QStringList lines;
+    for (const QString& text : paragraphs) {
+        QTextLayout layout(text, font);
+        layout.setTextOption(option);
+        layout.beginLayout();
+        for (QTextLine line = layout.createLine(); line.isValid(); line = layout.createLine()) {
+            line.setLineWidth(std::max(cardWidth, space::kCardWidth / 2) - 2 * kCardPadding);
+            lines << text.mid(line.textStart(), line.textLength());
+        }
+        layout.endLayout();
+    }
+    return lines;
+}
+
+QFont cardTitleFont(const Theme& theme, int cardWidth)
+{
+    QFont font = theme.title();
+    if (cardWidth < 3 * space::kCardWidth / 2) font.setPointSizeF(theme.body().pointSizeF());
+    return font;
 }
 
 }  // namespace
@@ -35,10 +61,14 @@ void StageCard::setStage(const JobStage& stage)
     update();
 }
 
-int StageCard::headHeight() const
+int StageCard::headHeight(int width) const
 {
-    return space::kInCard + QFontMetrics(theme_.title()).height()
-           + static_cast<int>(stage_.details.size()) * QFontMetrics(theme_.label()).height();
+    const auto heightOf = [width](const QStringList& texts, const QFont& font) {
+        return static_cast<int>(wrappedLines(texts, font, width).size())
+               * QFontMetrics(font).height();
+    };
+    return space::kInCard + heightOf({stage_.title}, cardTitleFont(theme_, width))
+           + heightOf(stage_.details, theme_.label());
 }
 
 std::vector<QRect> StageCard::figureRects(int width) const
@@ -46,7 +76,7 @@ std::vector<QRect> StageCard::figureRects(int width) const
     const QFontMetrics labels(theme_.label());
     const QFontMetrics values(theme_.body());
     std::vector<QRect> rects;
-    QPoint next(kCardPadding, headHeight() + space::kInCard);
+    QPoint next(kCardPadding, headHeight(width) + space::kInCard);
     for (const StageFigure& figure : stage_.figures) {
         const QSize size(std::max(labels.horizontalAdvance(figure.label),
                                   values.horizontalAdvance(shownValue(figure)))
@@ -63,31 +93,32 @@ std::vector<QRect> StageCard::figureRects(int width) const
 int StageCard::heightForWidth(int width) const
 {
     const std::vector<QRect> rects = figureRects(width);
-    return (rects.empty() ? headHeight() : rects.back().bottom()) + kCardPadding;
+    return (rects.empty() ? headHeight(width) : rects.back().bottom()) + space::kInCard;
 }
 
 void StageCard::paintHead(QPainter& painter) const
 {
     const Tokens& tokens = theme_.tokens();
-    const QFontMetrics titles(theme_.title());
     const QFontMetrics labels(theme_.label());
-    QRect line(kCardPadding, space::kInCard, width() - 2 * kCardPadding, titles.height());
-    painter.setFont(theme_.title());
+    QRect line(kCardPadding, space::kInCard, width() - 2 * kCardPadding, 0);
+    int room = 0;  // in the last line
+    const auto write = [&](const QStringList& texts) {
+        for (const QString& text : wrappedLines(texts, painter.font(), width())) {
+            line = {line.left(), line.bottom() + 1, line.width(), painter.fontMetrics().height()};
+            painter.drawText(line, Qt::AlignVCenter, text);
+            room = line.width() - painter.fontMetrics().horizontalAdvance(text) - space::kInCard;
+        }
+    };
+    painter.setFont(cardTitleFont(theme_, width()));
     painter.setPen(tokens.text);
-    painter.drawText(line, Qt::AlignVCenter,
-                     titles.elidedText(stage_.title, Qt::ElideRight, line.width()));
+    write({stage_.title});
     const QString state = stage_.failed ? QStringLiteral("\u2715 ") + stage_.state : stage_.state;
-    const int room = line.width() - titles.horizontalAdvance(stage_.title) - space::kInCard;
     painter.setFont(theme_.label());
     painter.setPen(stage_.failed ? tokens.failed : tokens.textSoft);
     if (labels.horizontalAdvance(state) <= room)
         painter.drawText(line, Qt::AlignVCenter | Qt::AlignRight, state);
     painter.setPen(tokens.textSoft);
-    for (const QString& detail : stage_.details) {
-        line = {line.left(), line.bottom() + 1, line.width(), labels.height()};
-        painter.drawText(line, Qt::AlignVCenter,
-                         labels.elidedText(detail, Qt::ElideMiddle, line.width()));
-    }
+    write(stage_.details);
 }
 
 void StageCard::paintEvent(QPaintEvent*)

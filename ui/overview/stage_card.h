@@ -17,14 +17,14 @@ public:
 
     void setStage(const JobStage& stage);
     const JobStage& stage() const { return stage_; }
-    // Figures wrap into further rows instead of being cut.
+    // Texts and figures wrap into further rows instead of being cut.
     int heightForWidth(int width) const override;
 
 protected:
     void paintEvent(QPaintEvent* event) override;
 
 private:
-    int headHeight() const;
+    int headHeight(int width) const;
     std::vector<QRect> figureRects(int width) const;
     void paintHead(QPainter& painter) const;
 

@@ -22,14 +22,17 @@ QString readableCell(QString cell)
 
 }  // namespace
 
-TailTable inputTable(const std::vector<TailRow>& rows)
+TailTable inputTable(const std::vector<TailRow>& rows, bool withPartitions)
 {
     TailTable table{{QObject::tr("Offset"), QObject::tr("Record")}, {}};
     for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
         const QString text = plainText(row->text);
         table.rows.push_back({formatOffset(row->offset),
                               row->rejected ? QObject::tr("\u25B3 rejected: %1").arg(text) : text});
+        if (withPartitions)
+            table.rows.back().prepend(QString::number(partitionOfShard(row->shard)));
     }
+    if (withPartitions) table.headers.prepend(QObject::tr("Partition"));
     return table;
 }
 

@@ -13,7 +13,7 @@ struct TailTable {
     std::vector<QStringList> rows;
 };
 
-TailTable inputTable(const std::vector<TailRow>& rows);
+TailTable inputTable(const std::vector<TailRow>& rows, bool withPartitions = false);
 // Has a column for each cell name that occurs. Long fractions are rounded.
 TailTable outputTable(const std::vector<TailRow>& rows);
 

@@ -1,7 +1,8 @@
 #include "ui/views/correlation_start.h"
 
 #include "engine/common/model/job_traits.h"
-#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -22,6 +23,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kLanesFrom = 1200;  // pixels of the page's width
+constexpr std::size_t kListedShardsMax = 200;
 
 std::vector<const ShardSnapshot*> busiest(const ClusterSnapshot& snapshot)
 {
@@ -36,28 +38,40 @@ std::vector<const ShardSnapshot*> busiest(const ClusterSnapshot& snapshot)
     return shards;
 }
 
-QStringList busyRow(const ShardSnapshot& shard)
+QStringList busyRow(const ShardSnapshot& shard, const QString& owner)
 {
     const double records = shard.recordsPerSecond * static_cast<double>(shard.hottestShare) / 1e6;
     return {plainText(shard.hottestKey), formatRate(records),
-            QObject::tr("%1 of %2").arg(formatPercent(shard.hottestShare), shardName(shard.id))};
+            QObject::tr("%1 of %2").arg(formatPercent(shard.hottestShare), owner)};
 }
 
+// In a large cluster, of the shards that would replay the most.
 std::vector<QStringList> keptByBoxes(const ClusterSnapshot& snapshot)
 {
-    std::vector<QStringList> rows;
+    std::vector<const ShardSnapshot*> shards;
     for (const ShardSnapshot& shard : snapshot.shards)
-        rows.push_back({QString::number(shard.box.value), shardName(shard.id),
-                        formatCount(shard.bufferedRecords), formatBytes(shard.bufferedBytes),
-                        shard.hasCheckpoint ? QString::number(shard.lastCheckpoint.id.value)
-                                            : QObject::tr("none")});
+        shards.push_back(&shard);
+    if (shards.size() > kListedShardsMax) {
+        std::ranges::stable_sort(shards, std::greater<>(), &ShardSnapshot::bufferedBytes);
+        shards.resize(kListedShardsMax);
+    }
+    const QStringList stages = stageNamesOf(snapshot);
+    std::vector<QStringList> rows;
+    for (const ShardSnapshot* shard : shards)
+        rows.push_back({QString::number(shard->box.value), shardName(snapshot, shard->id),
+                        formatCount(shard->bufferedRecords), formatBytes(shard->bufferedBytes),
+                        shard->hasCheckpoint ? QString::number(shard->lastCheckpoint.id.value)
+                                             : QObject::tr("none"),
+                        stages.value(shard->stage)});
     return rows;
 }
 
 QString introduction(bool keyed)
 {
     if (!keyed)
-        return QObject::tr("Enter a stream offset above to follow that record through the stages.");
+        return QObject::tr(
+            "Trace a row from its source through each stage to the view. Enter a key or a stream "
+            "offset above, select a hot key, or double-click a row on the Results page.");
     return QObject::tr(
         "Find the shard, buffer box, frame and checkpoint of a record. "
         "Enter a key or a stream offset above, or select a hot key.");
@@ -71,14 +85,14 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
       theme_(theme),
       keys_(new TextRowsModel({tr("Key"), tr("Records/s"), tr("Share")}, this)),
       boxes_(new TextRowsModel(
-          {tr("Box"), tr("Shard"), tr("Records"), tr("Size"), tr("Checkpoint")}, this))
+          {tr("Box"), tr("Shard"), tr("Records"), tr("Size"), tr("Checkpoint"), tr("Stage")}, this))
 {
     auto* text = new QLabel(introduction(true), this);
     text->setWordWrap(true);
     text->setProperty("role", QStringLiteral("soft"));
     tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
     tables_->addWidget(buildPanel(tr("Recent searches and hot keys"), keys_, {110, 96}), 1);
-    tables_->addWidget(buildPanel(tr("Buffer box contents"), boxes_, {52, 84, 92, 80}), 1);
+    tables_->addWidget(buildPanel(tr("Buffer box contents"), boxes_, {52, 92, 76, 76, 92}), 1);
     lanes_ = new ShardLanes(ShardLanes::Kind::kReplay, bridge_, theme_, this);
     auto* panels = new QHBoxLayout;
     panels->setSpacing(space::kBetweenCards);
@@ -161,7 +175,7 @@ void CorrelationStart::resizeEvent(QResizeEvent* event)
     lanes_->setVisible(large);
     tables_->setDirection(large ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
     tables_->setStretch(0, 4);
-    tables_->setStretch(1, large ? 8 : 5);
+    tables_->setStretch(1, large ? 8 : 6);
 }
 
 void CorrelationStart::refresh()
@@ -170,23 +184,20 @@ void CorrelationStart::refresh()
     if (!snapshot || !isVisible()) return;
     const bool byKey = traitsOfStages(snapshot->stages.size()).recordsHaveKey;
     findChild<QLabel*>()->setText(introduction(byKey));
-    tables_->itemAt(0)->widget()->setVisible(byKey);
+    findChildren<QTableView*>().at(1)->setColumnHidden(boxes_->columnCount() - 1, byKey);
     const bool can = static_cast<bool>(bridge_.insight().verify);
     if (can != check_->isVisibleTo(this)) {
         check_->setVisible(can);
         rebuild_->setVisible(can);
-        const QString why =
-            isPartitioned(snapshot.get())
-                ? tr("To check a partition's data, run \u201Cforeshard verify\u201D.")
-                : tr("The data directory is not on this machine.");
-        checked_->setText(can ? QString() : why);
+        checked_->clear();
     }
     std::vector<QStringList> rows;
     busy_ = recent_;
     for (const Bytes& key : recent_)
         rows.push_back({plainText(key), {}, tr("recent search")});
     for (const ShardSnapshot* shard : busiest(*snapshot)) {
-        rows.push_back(busyRow(*shard));
+        if (rows.size() == kListedShardsMax) break;
+        rows.push_back(busyRow(*shard, shardName(*snapshot, shard->id)));
         busy_.push_back(shard->hottestKey);
     }
     keys_->setRows(std::move(rows));

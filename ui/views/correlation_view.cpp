@@ -1,8 +1,8 @@
 #include "ui/views/correlation_view.h"
 
 #include "engine/common/model/job_traits.h"
-#include "ui/bridge/shard_commands.h"
 #include "ui/models/locate_hits_model.h"
+#include "ui/overview/trace_path.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/correlation_start.h"
 #include "ui/views/record_life.h"
@@ -20,6 +20,7 @@
 #include <QPushButton>
 #include <QScrollArea>
 #include <QShortcut>
+#include <QSpinBox>
 #include <QStackedWidget>
 #include <QTableView>
 
@@ -31,6 +32,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kKeyMode = 0;
+constexpr int kRecordPathHeight = 144;
 constexpr int kLanesHeightMax = 220;
 constexpr std::size_t kHitsOfAnAnswer = 1000;  // at most, from the engine
 
@@ -60,6 +62,7 @@ CorrelationView::CorrelationView(EngineBridge& bridge, const Theme& theme, QWidg
     pages_->insertWidget(kError, buildError());
     pages_->insertWidget(kNothing, buildMessage(&told_.nothing));
     pages_->insertWidget(kResult, buildResult());
+    pages_->insertWidget(kPath, buildPath());
     auto* column = new QVBoxLayout{this};
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);
@@ -86,35 +89,55 @@ CorrelationView::CorrelationView(EngineBridge& bridge, const Theme& theme, QWidg
     applyTheme();
     modeChanged();
     connect(&bridge_, &EngineBridge::figuresChanged, this, &CorrelationView::followJob);
-    followJob();
 }
 
-// The records of a SQL job have no key.
+// Each partition has its own offsets.
 void CorrelationView::followJob()
 {
-    const SnapshotPtr& now = bridge_.snapshot();
-    const bool keyed = !now || traitsOfStages(now->stages.size()).recordsHaveKey;
-    mode_->setEnabled(keyed);
-    if (!keyed) mode_->setCurrentIndex(kKeyMode + 1);
+    const int count = bridge_.newest() ? static_cast<int>(bridge_.newest()->partitions.size()) : 0;
+    partition_->setMaximum(std::max(0, count - 1));
+    partition_->setVisible(count > 1 && mode_->currentIndex() != kKeyMode);
 }
 
-// All hits of a path have the same offset, so their stages replace the lanes and the offsets.
-void CorrelationView::showPath()
+QWidget* CorrelationView::buildPath()
 {
-    const bool path = model_->isPath();
-    lanes_->parentWidget()->parentWidget()->setVisible(!path);
-    for (const int column : {LocateHitsModel::kCertainty, LocateHitsModel::kOffsets})
-        table_->setColumnHidden(column, path);
-    if (!path) return;
-    QHeaderView& header = *table_->horizontalHeader();
-    header.moveSection(header.visualIndex(LocateHitsModel::kStage), 0);
-    table_->resizeColumnToContents(LocateHitsModel::kStage);
-    QStringList stages;
-    for (int row = 0; row < model_->rowCount(); ++row)
-        stages << model_->index(row, LocateHitsModel::kStage).data().toString();
-    stages.removeDuplicates();
-    found_.summary->setText(what_);
-    found_.counts->setText(tr("Stages reached: %1").arg(stages.join(QStringLiteral(", "))));
+    auto* page = new QWidget{this};
+    found_.traced = new QLabel{page};
+    found_.traced->setTextFormat(Qt::PlainText);
+    found_.traced->setWordWrap(true);
+    found_.path = new TracePath{bridge_, theme_, page};
+    auto* column = new QVBoxLayout{page};
+    column->setContentsMargins(space::kAroundPanel, 0, space::kAroundPanel, space::kInCard);
+    column->addWidget(found_.traced);
+    column->addWidget(found_.path, 1);
+    return page;
+}
+
+void CorrelationView::traceRow(const Inquiry& row)
+{
+    input_->clear();
+    what_ = tr("Row of %1").arg(plainText(row.text, 40));
+    trace(row);
+}
+
+void CorrelationView::trace(const Inquiry& inquiry)
+{
+    told_.loading->setText(tr("%1: searching\u2026").arg(what_));
+    pages_->setCurrentIndex(kLoading);
+    found_.path->trace(inquiry, [this](const Result<Findings>& found) {
+        if (!found.ok()) return fail(engineText(found.error().message));
+        const bool isFound = !found->steps.empty();
+        QStringList lines;
+        if (!isFound)
+            lines << tr("%1 was not found. It may have been filtered out or rejected, or be older "
+                        "than the retained records.")
+                         .arg(what_);
+        for (const std::string& note : found->notes)
+            lines << QStringLiteral("\u25B3 ") + engineText(note);
+        (isFound ? found_.traced : told_.nothing)->setText(lines.join(u'\n'));
+        found_.traced->setVisible(!lines.isEmpty());
+        pages_->setCurrentIndex(isFound ? kPath : kNothing);
+    });
 }
 
 void CorrelationView::buildQuery()
@@ -123,6 +146,9 @@ void CorrelationView::buildQuery()
     mode_ = new QComboBox{query_};
     mode_->addItems({tr("Key"), tr("Offset")});
     mode_->setAccessibleName(tr("Search by"));
+    partition_ = new QSpinBox{query_};
+    partition_->setAccessibleName(tr("Partition"));
+    partition_->setPrefix(tr("Partition") + u' ');
     input_ = new QLineEdit{query_};
     input_->setClearButtonEnabled(true);
     input_->setMaximumWidth(480);
@@ -135,6 +161,7 @@ void CorrelationView::buildQuery()
                             space::kBetweenCards);
     row->setSpacing(space::kInCard);
     row->addWidget(mode_);
+    row->addWidget(partition_);
     row->addWidget(input_, 2);
     row->addWidget(find_);
     row->addWidget(hint_, 1);
@@ -230,6 +257,10 @@ QWidget* CorrelationView::buildResult()
     found_.life->setWordWrap(true);
     column->addLayout(head);
     column->addWidget(found_.life);
+    found_.record = new TracePath{bridge_, theme_, page};
+    found_.record->setFixedHeight(kRecordPathHeight);
+    found_.record->hide();
+    column->addWidget(found_.record);
     column->addWidget(scroll);
     column->addWidget(table_, 1);
     found_.owners = new ShardLanes{ShardLanes::Kind::kOwner, bridge_, theme_, page};
@@ -247,7 +278,8 @@ void CorrelationView::resizeEvent(QResizeEvent* event)
 // Few hits leave room to show where their shards have been since.
 void CorrelationView::shareHeight()
 {
-    const int left = height() - model_->rowCount() * space::kRowHeight;
+    const int left = height() - (bridge_.insight().inquire ? kRecordPathHeight : 0)
+                     - model_->rowCount() * space::kRowHeight;
     const bool room = left >= ShardLanes::kPageHeightMin;
     found_.owners->setVisible(room);
     if (room) return endBehindLastRow(*table_);
@@ -262,12 +294,16 @@ void CorrelationView::modeChanged()
     input_->setPlaceholderText(byKey ? tr("Key, exactly as in the stream")
                                      : tr("Stream offset: 0, 1, 2\u2026"));
     input_->setAccessibleName(byKey ? tr("Key to find") : tr("Stream offset to find"));
+    followJob();
     checkInput();
 }
 
 void CorrelationView::checkInput()
 {
-    if (input_->text().isEmpty() && pending_ == 0) pages_->setCurrentIndex(kIdle);
+    if (input_->text().isEmpty() && pending_ == 0) {
+        found_.path->cancel();
+        pages_->setCurrentIndex(kIdle);
+    }
     const bool byKey = mode_->currentIndex() == kKeyMode;
     const bool wrong = !byKey && !input_->text().isEmpty() && !offsetOf(input_->text());
     hint_->setText(wrong ? tr("An offset is a whole number, starting at 0") : QString{});
@@ -280,7 +316,7 @@ void CorrelationView::search()
     if (mode_->currentIndex() == kKeyMode)
         searchKey(input_->text() == plainText(picked_) ? picked_ : input_->text().toStdString());
     else
-        searchOffset(*offsetOf(input_->text()));
+        locate({false, *offsetOf(input_->text()), {}});
 }
 
 void CorrelationView::searchKey(const Bytes& key)
@@ -289,28 +325,38 @@ void CorrelationView::searchKey(const Bytes& key)
     picked_ = key;
     findChild<CorrelationStart*>()->remember(key);
     input_->setText(plainText(key));
-    what_ = tr("Key %1").arg(plainText(key));
-    pending_ = 0;
-    sending_ = true;
-    started(locateKey(bridge_, key), what_);
+    locate({true, 0, key});
 }
 
 void CorrelationView::searchOffset(Offset offset)
 {
     mode_->setCurrentIndex(kKeyMode + 1);
     input_->setText(QString::number(offset));
-    what_ = tr("Offset %1").arg(formatOffset(offset));
-    pending_ = 0;
-    sending_ = true;
-    started(locateOffset(bridge_, offset), what_);
+    if (const std::optional<ShardId> shard = bridge_.selectedShard())
+        partition_->setValue(static_cast<int>(partitionOfShard(*shard)));
+    search();
 }
 
-void CorrelationView::started(std::uint64_t id, const QString& what)
+void CorrelationView::locate(LocateCommand what)
 {
+    const SnapshotPtr& now = bridge_.newest();
+    what_ = what.byKey ? tr("Key %1").arg(plainText(what.key))
+                       : tr("Offset %1").arg(formatOffset(what.offset));
+    if (!what.byKey && now && !now->partitions.empty())
+        what.partition = static_cast<std::uint32_t>(partition_->value());
+    pending_ = 0;
+    if (now && !traitsOfStages(now->stages.size()).recordsHaveKey)
+        return trace({.kind = what.byKey ? InquiryKind::kKey : InquiryKind::kOffset,
+                      .text = what.key,
+                      .origins = {what.offset},
+                      .partition = what.partition});
+    sending_ = true;
+    // A preview stays out of the message bar, where an error would outlast the next search.
+    const std::uint64_t id = bridge_.send(std::move(what), what_, {.preview = true});
     sending_ = false;
     if (id == 0) return;  // refused, and take() has said why
     pending_ = id;
-    told_.loading->setText(tr("%1: searching\u2026").arg(what));
+    told_.loading->setText(tr("%1: searching\u2026").arg(what_));
     pages_->setCurrentIndex(kLoading);
     patience_.start();
 }
@@ -360,7 +406,6 @@ void CorrelationView::take(const CommandReply& reply)
             : tr("%1 records in the first %2 frames; there may be more. Search by "
                  "offset for a later one.")
                   .arg(formatCount(records), formatCount(kHitsOfAnAnswer)));
-    showPath();
     tellLife(model_->hits().front());
     pages_->setCurrentIndex(kResult);
 }
@@ -368,7 +413,16 @@ void CorrelationView::take(const CommandReply& reply)
 void CorrelationView::tellLife(const LocateHit& hit)
 {
     QString text = tr("Stored in %1 at %2").arg(plainText(hit.file)).arg(hit.position);
-    if (hit.verified && bridge_.newest())
+    const bool draws = hit.verified && bridge_.insight().inquire;
+    found_.record->setVisible(draws);
+    if (draws)
+        found_.record->trace({.kind = InquiryKind::kSource,
+                              .origins = {hit.lastOffset},
+                              .partition = partitionOfShard(hit.shard)},
+                             [this](const Result<Findings>& found) {
+                                 found_.record->setVisible(found.ok() && !found->steps.empty());
+                             });
+    else if (hit.verified && bridge_.newest())
         text.prepend(lifeOf(hit, *bridge_.newest()) + QLatin1Char('\n'));
     found_.life->setText(text);
 }

@@ -1,6 +1,8 @@
 #pragma once
 // The Correlation page: where a record (by its offset) or the records of a key are. Hits are told
-// apart: "maybe" is a segment's filter, "verified" was read and compared.
+// apart: "maybe" is a segment's filter, "verified" was read and compared. A SQL job shows the path
+// of one row through its stages instead.
+#include "engine/common/model/inquiry.h"
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
@@ -14,6 +16,7 @@ class QFrame;
 class QLabel;
 class QLineEdit;
 class QPushButton;
+class QSpinBox;
 class QStackedWidget;
 class QTableView;
 
@@ -21,6 +24,7 @@ namespace foreshard::ui {
 
 class HitLanes;
 class LocateHitsModel;
+class TracePath;
 
 class CorrelationView final : public QWidget {
     Q_OBJECT
@@ -31,7 +35,9 @@ public:
     explicit CorrelationView(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
 
     void searchKey(const foreshard::Bytes& key);
+    // In a cluster, of the selected shard's partition.
     void searchOffset(Offset offset);
+    void traceRow(const foreshard::Inquiry& row);
 
 protected:
     void resizeEvent(QResizeEvent* event) override;
@@ -42,21 +48,23 @@ private:
         kLoading,
         kError,
         kNothing,
-        kResult
+        kResult,
+        kPath
     };
 
     void buildQuery();
     QWidget* buildMessage(QLabel** text);
     QWidget* buildError();
     QWidget* buildResult();
+    QWidget* buildPath();
     void applyTheme();
     void modeChanged();
     void checkInput();
     void search();
-    void started(std::uint64_t id, const QString& what);
+    void locate(LocateCommand what);
     void take(const CommandReply& reply);
     void followJob();
-    void showPath();
+    void trace(const Inquiry& inquiry);
     void tellLife(const LocateHit& hit);
     void fail(const QString& message);
     void copyRows() const;
@@ -67,6 +75,7 @@ private:
     LocateHitsModel* model_;
     QWidget* query_ = nullptr;
     QComboBox* mode_ = nullptr;
+    QSpinBox* partition_ = nullptr;
     QLineEdit* input_ = nullptr;
     QLabel* hint_ = nullptr;
     QPushButton* find_ = nullptr;
@@ -81,6 +90,9 @@ private:
         QLabel* life = nullptr;  // of the chosen row's record
         QLabel* counts = nullptr;
         QWidget* owners = nullptr;  // of the shards, over time
+        TracePath* record = nullptr;
+        QLabel* traced = nullptr;
+        TracePath* path = nullptr;
     } found_;
     HitLanes* lanes_ = nullptr;
     QTableView* table_ = nullptr;

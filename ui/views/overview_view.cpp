@@ -7,6 +7,7 @@
 #include "ui/overview/job_graph.h"
 #include "ui/overview/live_tail.h"
 #include "ui/overview/pipeline_graph.h"
+#include "ui/overview/waiting_notice.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_panel.h"
 
@@ -61,13 +62,18 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kUnit);
     column->setSpacing(space::kBetweenCards);
+    column->addWidget(new WaitingNotice(bridge_, page));
     column->addWidget(graph_);
     column->addWidget(pipeline_);
     column->addLayout(row, 4);
     column->addWidget(new LiveTail(bridge_, theme, page), 5);
     connect(graph_, &JobGraph::viewWanted, this,
             [this](const QString& name) { Q_EMIT jumpWanted({.page = name}); });
-    connect(pipeline_, &PipelineGraph::viewWanted, graph_, &JobGraph::viewWanted);
+    connect(pipeline_, &PipelineGraph::viewWanted, this,
+            [this](const QString& name, const QString& title) {
+                Q_EMIT jumpWanted({.page = name});
+                Q_EMIT cardChosen(title);
+            });
     connect(forecast_, &ForecastSummary::detailsWanted, this,
             [this] { Q_EMIT jumpWanted({.page = QStringLiteral("forecast")}); });
     connect(alerts_, &AlertsPanel::jumpWanted, this, &OverviewView::jumpWanted);
@@ -164,8 +170,11 @@ void OverviewView::drawCharts()
                                       ? sampleAt(samples, at)
                                       : nullptr;
     const QString rate = sample != nullptr ? formatRate(sample->recordsPerSecond) : unknownText();
-    const QString lag =
-        sample != nullptr && sample->flow.measured ? formatAge(sample->flow.lagMs) : unknownText();
+    const SourceSnapshot& source = bridge_.snapshot()->source;
+    const bool isBlind = cursorMs_ == 0 && !source.problem.empty() && !source.end;
+    const QString lag = sample != nullptr && sample->flow.measured && !isBlind
+                            ? formatAge(sample->flow.lagMs)
+                            : unknownText();
     rate_->setWords(rate, rate);
     lag_->setWords(lag, lag);
 }

@@ -26,6 +26,7 @@ public:
 
 Q_SIGNALS:
     void jumpWanted(const foreshard::ui::Target& target);
+    void cardChosen(const QString& title);  // after its jump
 
 protected:
     void showEvent(QShowEvent* event) override;

@@ -8,6 +8,7 @@
 #include "ui/deploy/versions_view.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/heatmap/heatmap_view.h"
+#include "ui/overview/rows_view.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/events_view.h"
@@ -35,6 +36,7 @@ std::vector<Page> pages()
          QObject::tr("Overview"),
          {
              {QStringLiteral("overview"), QObject::tr("Overview"), make<OverviewView>},
+             {QStringLiteral("rows"), QObject::tr("Rows"), make<RowsView>},
              {QStringLiteral("operators"), QObject::tr("Operators"), make<OperatorsView>},
              {QStringLiteral("streams"), QObject::tr("Streams"), make<StreamsView>},
              {QStringLiteral("events"), QObject::tr("Events"), make<EventsView>},

@@ -12,9 +12,7 @@ namespace foreshard::ui {
 QString lifeOf(const LocateHit& hit, const ClusterSnapshot& now)
 {
     QStringList steps = {
-        hit.stage > 0
-            ? QObject::tr("routed to stage %1").arg(plainText(hit.stageName, 40))
-            : QObject::tr("read from the source as offset %1").arg(formatOffset(hit.lastOffset)),
+        QObject::tr("read from the source as offset %1").arg(formatOffset(hit.lastOffset)),
         QObject::tr("stored in buffer box %1, frame %2 of %3")
             .arg(QString::number(hit.box.value), formatCount(hit.n), shardName(hit.shard))};
     const auto shard =
@@ -37,8 +35,7 @@ QString lifeOf(const LocateHit& hit, const ClusterSnapshot& now)
     else
         steps << QObject::tr("its shard was merged into another one");
     // A record in an open window has no output yet, so only its frame's outputs are known.
-    if (!now.sink.uri.empty()
-        && (now.stages.empty() || (hit.stage > 0 && !feedsStages(now.stages, hit.stage))))
+    if (!now.sink.uri.empty())
         steps << (known && shard->delivered >= hit.n
                       ? QObject::tr("the sink has confirmed the shard's outputs up to this frame")
                       : QObject::tr("delivery to the sink is not known"));

@@ -1,6 +1,8 @@
 #include "ui/views/result_chart_panel.h"
 
+#include "ui/bridge/result_bars.h"
 #include "ui/models/text_rows_model.h"
+#include "ui/overview/label_bars.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/event_time_bars.h"
 #include "ui/widgets/plain_table.h"
@@ -41,17 +43,23 @@ ResultChartPanel::ResultChartPanel(const Theme& theme, QWidget* parent)
       series_(new QComboBox(this)),
       chart_(new EventTimeBars(theme, this)),
       rows_(new TextRowsModel({tr("From (UTC)")}, this)),
-      table_(makePlainTable(rows_, tr("Results over event time"), this))
+      table_(makePlainTable(rows_, tr("Results over event time"), this)),
+      labelled_(new LabelBars(theme, this)),
+      title_(new QLabel(this)),
+      kinds_(new QStackedWidget(this))
 {
     setProperty("role", QStringLiteral("panel"));
-    auto* title = new QLabel(tr("Over event time"), this);
+    QLabel* const title = title_;
+    title->setTextFormat(Qt::PlainText);
     title->setFont(theme.title());
     connect(&theme, &Theme::changed, title, [title, &theme] { title->setFont(theme.title()); });
     series_->setAccessibleName(tr("Chart value"));
     series_->setSizeAdjustPolicy(QComboBox::AdjustToContents);
     connect(series_, &QComboBox::activated, this, &ResultChartPanel::showChosen);
     auto* twins = new QStackedWidget(this);
-    twins->addWidget(chart_);
+    kinds_->addWidget(chart_);
+    kinds_->addWidget(labelled_);
+    twins->addWidget(kinds_);
     twins->addWidget(table_);
     auto* asTable = new QToolButton(this);
     asTable->setText(tr("Show as table"));
@@ -75,7 +83,34 @@ ResultChartPanel::ResultChartPanel(const Theme& theme, QWidget* parent)
 
 void ResultChartPanel::setBars(const ResultBars& bars)
 {
+    labels_.clear();
+    title_->setText(tr("Over event time"));
+    showBars(bars, tr("From (UTC)"));
+}
+
+bool ResultChartPanel::showRows(const ResultRows& rows)
+{
+    const bool hasBars = !rows.overTime.series.empty();
+    const ResultBars overTime = hasBars ? rows.overTime : barsOverTime(rows);
+    if (overTime.series.empty()) {
+        LabelledBars made = barsByLabel(rows);
+        labels_ = std::move(made.labels);
+        title_->setText(tr("Highest by %1").arg(plainText(made.column, 32)));
+        showBars(made.bars, plainText(made.column, 32));
+    } else {
+        setBars(overTime);
+    }
+    const std::uint64_t charted = hasBars ? rows.fitting : rows.rows.size();
+    if (rows.all == kMoreRows || charted < rows.fitting)
+        title_->setText(tr("%1, first %2 rows").arg(title_->text(), formatCount(charted)));
+    return !bars_.series.empty();
+}
+
+void ResultChartPanel::showBars(const ResultBars& bars, const QString& axis)
+{
     bars_ = bars;
+    axis_ = axis;
+    kinds_->setCurrentIndex(labels_.empty() ? 0 : 1);
     const QString chosen = series_->currentIndex() > 0 ? series_->currentText() : QString();
     QStringList titles;
     for (const ResultSeries& series : bars_.series)
@@ -90,7 +125,9 @@ void ResultChartPanel::setBars(const ResultBars& bars)
 
 void ResultChartPanel::showChosen()
 {
-    chart_->setBars(bars_, static_cast<std::size_t>(series_->currentIndex()));
+    const auto chosen = static_cast<std::size_t>(series_->currentIndex());
+    if (labels_.empty()) return chart_->setBars(bars_, chosen);
+    labelled_->setBars(labels_, bars_.series[chosen]);
 }
 
 void ResultChartPanel::fillTable(QStringList titles)
@@ -98,7 +135,8 @@ void ResultChartPanel::fillTable(QStringList titles)
     std::vector<QStringList> rows;
     std::int64_t ms = bars_.fromMs;
     for (std::size_t bar = 0; bar < bars_.series.front().bars.size(); ++bar) {
-        QStringList& row = rows.emplace_back(formatEventTime(ms));
+        QStringList& row =
+            rows.emplace_back(labels_.empty() ? formatEventTime(ms) : plainText(labels_[bar]));
         ms += bars_.stepMs;
         for (const ResultSeries& series : bars_.series)
             row << (series.bars[bar] ? formatNumber(*series.bars[bar]) : unknownText());
@@ -107,7 +145,7 @@ void ResultChartPanel::fillTable(QStringList titles)
     QList<int> numbers;
     for (int column = 1; column <= titles.size(); ++column)
         numbers << column;
-    titles.prepend(tr("From (UTC)"));
+    titles.prepend(axis_);
     rows_->setNumberColumns(numbers);
     rows_->setTable(titles << tr("State"), std::move(rows));
     fitColumns(*table_);

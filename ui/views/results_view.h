@@ -1,14 +1,17 @@
 #pragma once
 // The Results page: what an operator has made of the stream, key by key and over event time,
 // searchable, with the highest of any column first, and as it was at the moment that all views
-// show. Read from the data directory on another thread, when somebody asks.
+// show. Read on another thread, and again whenever the job has changed them.
+#include "engine/common/model/inquiry.h"
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
+#include <QDeadlineTimer>
 #include <QWidget>
 
 #include <optional>
 
+class QCheckBox;
 class QComboBox;
 class QLabel;
 class QLineEdit;
@@ -38,16 +41,20 @@ public:
 
 Q_SIGNALS:
     void keyWanted(const foreshard::Bytes& key);  // where are its records?
+    void traceWanted(const foreshard::Inquiry& row);
 
 protected:
     void showEvent(QShowEvent* event) override;
 
 private:
     QWidget* buildQuestion();
+    QWidget* buildStatus();
     void followInsight();
+    void traceRow(int row);
     bool showsViews() const;
     void sortBy(int column);
     void read();
+    void ask();
     void showRows(const ResultRows& rows);
     void showOperators(const ResultRows& answer);
     void addShares(const ResultRows& answer, ResultTexts& texts);
@@ -56,13 +63,15 @@ private:
 
     EngineBridge& bridge_;
     ResultQuestion question_;
-    std::vector<Bytes> keys_;  // of the rows
+    ResultRows shown_;
     TextRowsModel* rows_;
     std::string operator_;  // the name of the one that is asked for
     QComboBox* operators_ = nullptr;
     ResultChartPanel* chart_ = nullptr;
     QLineEdit* words_ = nullptr;
-    QPushButton* read_ = nullptr;
+    QLineEdit* where_ = nullptr;
+    QCheckBox* open_ = nullptr;
+    QPushButton* trace_ = nullptr;
     QLabel* state_ = nullptr;
     QTableView* table_ = nullptr;
     ShareDelegate* shares_ = nullptr;
@@ -70,6 +79,10 @@ private:
     int columns_ = 0;                  // of the answer; the table may have one more, to compare
     int by_ = -1;                      // the column whose highest come first; -1: as they are
     std::uint64_t asked_ = 0;          // grows: only the newest answer counts
+    struct {
+        QDeadlineTimer due{QDeadlineTimer::Forever};
+        std::optional<std::uint64_t> progress;  // of the job at the last successful read
+    } refresh_;
 };
 
 }  // namespace foreshard::ui

@@ -1,6 +1,5 @@
 #include "ui/views/stages_panel.h"
 
-#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/models/shard_metric.h"
 #include "ui/models/text_rows_model.h"
@@ -37,10 +36,10 @@ std::vector<StageChart> stageCharts()
          [](const StageSample& one) { return 100.0 * one.backpressure / kOneNode; }}};
 }
 
-QStringList stageRow(const StageSnapshot& stage, bool live)
+QStringList stageRow(const QString& title, const StageSnapshot& stage, bool live)
 {
     const StageFigures& figures = stage.figures;
-    return {plainText(stage.name, 40),
+    return {title,
             stageWatermarkText(stage),
             formatCount(stage.shards),
             formatCount(figures.rowsIn),
@@ -52,12 +51,12 @@ QStringList stageRow(const StageSnapshot& stage, bool live)
             live && stage.latencyMicros > 0 ? formatMicros(stage.latencyMicros) : unknownText()};
 }
 
-QString stageDetails(const StageSnapshot& stage)
+QString stageDetails(std::span<const StageSnapshot> stages, const StageSnapshot& stage)
 {
     const StageFigures& figures = stage.figures;
-    QStringList lines{
-        QObject::tr("%1 reads %2: %3")
-            .arg(plainText(stage.name, 40), stageInputsText(stage), plainText(stage.summary))};
+    QStringList lines{QObject::tr("%1 reads %2: %3")
+                          .arg(plainText(stage.name, 40), stageInputsText(stages, stage),
+                               plainText(stage.summary))};
     if (figures.late > 0)
         lines << QObject::tr("\u25B3 Late rows: %1. A longer interval in WATERMARK includes them.")
                      .arg(formatCount(figures.late));
@@ -132,8 +131,9 @@ QLayout* StagesPanel::buildCharts(const Theme& theme)
 void StagesPanel::refresh()
 {
     std::vector<QStringList> rows;
+    const QStringList titles = stageTitles(bridge_.snapshot()->stages);
     for (const StageSnapshot& stage : bridge_.snapshot()->stages)
-        rows.push_back(stageRow(stage, bridge_.live()));
+        rows.push_back(stageRow(titles[std::ssize(rows)], stage, bridge_.live()));
     rows_->setRows(std::move(rows));
     table_->setFixedHeight(table_->horizontalHeader()->sizeHint().height()
                            + std::min(rows_->rowCount(), kStagesSeen) * space::kRowHeight);
@@ -147,11 +147,10 @@ void StagesPanel::showChosen()
     if (!bridge_.snapshot() || row >= bridge_.snapshot()->stages.size()) return;
     const StageSnapshot& stage = bridge_.snapshot()->stages[row];
     const bool waits = stage.timed && bridge_.live();
-    details_->setText(stageDetails(stage)
+    details_->setText(stageDetails(bridge_.snapshot()->stages, stage)
                       + (waits ? heldWatermarksText(bridge_.snapshot()->source) : QString()));
     view_ = stage.output;
     results_->setEnabled(stage.materialized);
-    results_->setHidden(isPartitioned(bridge_.newest().get()));
     drawCharts(row);
 }
 

@@ -29,6 +29,14 @@ QString stateOf(const ClusterSnapshot& snapshot, bool live)
     return live ? QObject::tr("being read") : QObject::tr("no engine is running");
 }
 
+QString addressesOf(const SourceSnapshot& source)
+{
+    QStringList lines;
+    for (const TableSnapshot& table : source.tables)
+        lines << plainText(table.name + ": " + table.address);
+    return lines.isEmpty() ? plainText(source.uri) : lines.join(u'\n');
+}
+
 QString amountOf(const SourceSight& sight, std::uint64_t amount)
 {
     return sight.unit == "bytes" ? formatBytes(amount) : formatCount(amount);
@@ -182,7 +190,7 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
     const SourceSnapshot& source = snapshot.source;
     const bool live = bridge_.live();
     source_->setFigures(
-        {plainText(source.uri), stateOf(snapshot, live), lagOf(source.sight),
+        {addressesOf(source), stateOf(snapshot, live), lagOf(source.sight),
          live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
          tr("%1 since start-up").arg(formatCount(source.recordsIn)), offsetsOf(snapshot),
          bridge_.rewound() ? QString() : shuffleOf(source.sight.shuffle), engineText(source.note),

@@ -5,6 +5,8 @@
 #include "ui/forecast/forecast_view.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/inspector/inspector_panel.h"
+#include "ui/overview/rows_view.h"
+#include "ui/overview/waiting_notice.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/events_view.h"
@@ -93,6 +95,26 @@ void linkResults(const WindowParts& parts)
 {
     QObject::connect(parts.pages->view<ResultsView>(), &ResultsView::keyWanted, &parts.window,
                      [&parts](const Bytes& key) { parts.window.goTo({.title = {}, .key = key}); });
+    QObject::connect(parts.pages->view<ResultsView>(), &ResultsView::traceWanted, &parts.window,
+                     [&parts](const Inquiry& row) {
+                         parts.pages->showView(QStringLiteral("correlation"));
+                         parts.pages->view<CorrelationView>()->traceRow(row);
+                     });
+}
+
+void linkRows(const WindowParts& parts)
+{
+    auto* rows = parts.pages->view<RowsView>();
+    const auto* overview = parts.pages->view<OverviewView>();
+    QObject::connect(overview, &OverviewView::cardChosen, rows,
+                     [rows](const QString& title) { rows->choose(title); });
+    for (const QWidget* page :
+         std::initializer_list<const QWidget*>{overview, parts.pages->view<ResultsView>()})
+        QObject::connect(page->findChild<WaitingNotice*>(), &WaitingNotice::rowsWanted, rows,
+                         [&parts, rows] {
+                             parts.pages->showView(QStringLiteral("rows"));
+                             rows->choose({}, AccountPart::kWaiting);
+                         });
 }
 
 }  // namespace
@@ -111,6 +133,7 @@ void linkPages(const WindowParts& parts)
     linkForecast(parts);
     linkCheckpoints(parts);
     linkResults(parts);
+    linkRows(parts);
 }
 
 }  // namespace foreshard::ui

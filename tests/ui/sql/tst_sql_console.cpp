@@ -3,12 +3,14 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/local_jobs.h"
 #include "app/links/archive_link.h"
+#include "app/links/console_insight.h"
 #include "app/links/result_rows.h"
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
 #include "ui/board/shard_board.h"
 #include "ui/overview/job_stages.h"
+#include "ui/overview/stage_card.h"
 #include "ui/start/job_dialog.h"
 #include "ui/start/sql_editor.h"
 #include "ui/start/sql_tokens.h"
@@ -202,9 +204,13 @@ private Q_SLOTS:
 
         const auto link = ArchiveLink::open(desk.draft.data);
         EngineBridge bridge(**link);
+        bridge.insight() = consoleInsight(desk.draft.data);
+        QVERIFY(soon([&] { return bridge.newest() != nullptr; }));
         CorrelationView view(bridge, desk.theme);
         view.searchOffset(2);
-        QVERIFY(says(view, "Stages reached: source, "));
+        QVERIFY(soon([&] { return view.findChild<StageCard*>() != nullptr; }));
+        QCOMPARE(view.findChild<StageCard*>()->stage().title, QStringLiteral("t: t.csv line 3"));
+        QVERIFY(view.findChildren<StageCard*>().back()->stage().title.startsWith(u"View "));
     }
 
     void directory_ofAnInsert_resumesWithoutASecondSink()
@@ -260,7 +266,7 @@ private Q_SLOTS:
         view.findChild<QAction*>(QStringLiteral("boardMerge"))->trigger();
         QVERIFY(says(view, "Only shards of the same stage") && bench.link.sent().empty());
         for (auto* box : view.findChildren<QComboBox*>())
-            box->setCurrentText(QStringLiteral("joined"));
+            box->setCurrentText(QStringLiteral("result: joined"));
         QCOMPARE(view.findChild<ShardBoard*>()->shownShards().size(), 7U);
     }
 };

@@ -113,13 +113,13 @@ private Q_SLOTS:
         QCOMPARE(results.asked.back().asOf, std::optional<Offset>(shown));
     }
 
-    void results_ofAnotherMachine_sayWhereTheyAreToBeHad()
+    void results_ofARecording_sayThatItHasNone()
     {
         ConsoleBench bench;
         bench.run(5);
         ResultsView view(bench.bridge, bench.theme);
         view.show();
-        QVERIFY(showsText(view, QStringLiteral("on the engine's machine")));
+        QVERIFY(showsText(view, QStringLiteral("A recording contains no records")));
     }
 
     void results_ofAnotherOperator_areAskedForInItsOwnOrder()

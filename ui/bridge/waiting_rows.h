@@ -1,0 +1,70 @@
+#pragma once
+// Notices rows that wait for a watermark which a quiet input does not advance. Pure.
+#include "engine/common/model/row_account.h"
+#include "ui/bridge/health.h"
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+
+namespace foreshard::ui {
+
+// Whether the rows of this table reach the stage with this index.
+inline bool reachesStage(const std::string& table, std::span<const StageSnapshot> stages,
+                         std::size_t index)
+{
+    std::vector<bool> reached(index + 1);
+    for (std::size_t i = 0; i <= index; ++i)
+        for (const StageInputSnapshot& input : stages[i].inputs)
+            if (input.stage == 0 ? input.name == table
+                                 : input.stage <= i && reached[input.stage - 1])
+                reached[i] = true;
+    return reached[index];
+}
+
+// A quiet table without the option `idle` that holds back the stage's watermark, or null.
+inline const TableSnapshot* stallingTable(const ClusterSnapshot& snapshot, std::size_t index)
+{
+    constexpr std::int64_t kQuietMs = 10'000;
+    const SourceSnapshot& source = snapshot.source;
+    for (std::size_t i = 0; i < std::min(source.tables.size(), source.sight.times.size()); ++i) {
+        const TableSnapshot& table = source.tables[i];
+        if (table.idleMs == 0 && source.sight.times[i].quietMs >= kQuietMs
+            && reachesStage(table.name, snapshot.stages, index))
+            return &table;
+    }
+    return nullptr;
+}
+
+inline QString idleAdvice(const TableSnapshot& table)
+{
+    return QObject::tr(
+               "Table %1 is quiet, so its watermark stands still. Add idle = '5s' to its options "
+               "to close windows without new input.")
+        .arg(plainText(table.name, 40));
+}
+
+inline std::optional<HealthPart> stalledRowsOf(const ClusterSnapshot& snapshot)
+{
+    std::uint64_t rows = 0;
+    const TableSnapshot* table = nullptr;
+    for (std::size_t i = 0; i < snapshot.stages.size(); ++i) {
+        const StageSnapshot& stage = snapshot.stages[i];
+        const std::uint64_t own = accountOf(stage.figures).held;
+        const bool waits = hasAccount(stage) ? own > rows : stage.figures.nextTimerMs != kNeverMs;
+        const TableSnapshot* const quiet =
+            stage.holdsOutput && waits ? stallingTable(snapshot, i) : nullptr;
+        if (quiet == nullptr) continue;
+        rows = own;
+        table = quiet;
+    }
+    if (table == nullptr) return std::nullopt;
+    return HealthPart{rows > 1 ? QObject::tr("%1 rows wait in open windows").arg(formatCount(rows))
+                               : QObject::tr("Rows wait in open windows"),
+                      HealthTone::kHigh,
+                      true,
+                      {.page = QStringLiteral("rows")},
+                      QStringLiteral("waiting"),
+                      idleAdvice(*table)};
+}
+
+}  // namespace foreshard::ui

@@ -1,0 +1,49 @@
+#include "ui/overview/waiting_notice.h"
+
+#include "ui/bridge/waiting_rows.h"
+#include "ui/theme/tokens.h"
+
+#include <QAction>
+#include <QBoxLayout>
+#include <QLabel>
+#include <QPushButton>
+
+namespace foreshard::ui {
+
+QAction* editJobAction(const QWidget& widget)
+{
+    for (QAction* action : widget.window()->findChildren<QAction*>(QStringLiteral("jobEdit")))
+        if (action->isEnabled() && action->isVisible()) return action;
+    return nullptr;
+}
+
+WaitingNotice::WaitingNotice(EngineBridge& bridge, QWidget* parent) : QFrame(parent)
+{
+    setProperty("role", QStringLiteral("message"));
+    auto* text = new QLabel(this);
+    text->setTextFormat(Qt::PlainText);
+    text->setWordWrap(true);
+    auto* rows = new QPushButton(tr("Show waiting rows"), this);
+    connect(rows, &QPushButton::clicked, this, &WaitingNotice::rowsWanted);
+    auto* edit = new QPushButton(tr("Edit the query\u2026"), this);
+    connect(edit, &QPushButton::clicked, this, [this] {
+        if (QAction* const action = editJobAction(*this)) action->trigger();
+    });
+    auto* row = new QHBoxLayout(this);
+    row->setContentsMargins(space::kBetweenCards, space::kUnit, space::kInCard, space::kUnit);
+    row->addWidget(text, 1);
+    row->addWidget(rows);
+    row->addWidget(edit);
+    const auto refresh = [this, &bridge, text, edit] {
+        const SnapshotPtr& shown = bridge.snapshot();
+        const auto part = shown && !bridge.rewound() ? stalledRowsOf(*shown) : std::nullopt;
+        setVisible(part.has_value());
+        if (!part) return;
+        text->setText(QStringLiteral("\u25B3 %1. %2").arg(part->text, part->why));
+        if (isVisible()) edit->setVisible(editJobAction(*this) != nullptr);
+    };
+    connect(&bridge, &EngineBridge::figuresChanged, this, refresh);
+    refresh();
+}
+
+}  // namespace foreshard::ui
