@@ -87,6 +87,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
     for (const PartitionAssignment& row : table_.rows) {
         Partition& partition = partitions_[row.partition];
         if (isLost(row.owner)) markStopped(partition.summary);
+        if (isLost(row.owner) && !isUndivided_) suspect(row.owner, 0ns);
         if (describe(row.partition).state != PartitionState::kFailing) {
             partition.failingSince.reset();
             continue;
@@ -117,7 +118,10 @@ bool CoordinatorView::heard(const std::string& machine, AgentReport report)
     Host& one = found->second;
     if (report.process == one.report.process && report.seq <= one.report.seq) return false;
     // A machine that keeps dropping out must not attract partitions each time it returns.
-    if (one.state == NodeState::kDead && one.report.term == term_ && !one.report.leaving)
+    // That includes the previous leader, which has failed over without ever reporting to this one.
+    const bool hasFailedOver = one.report.process == 0 && one.suspectUntil != 0ns;
+    if (one.state == NodeState::kDead && (one.report.term == term_ || hasFailedOver)
+        && !one.report.leaving)
         suspect(machine, kProbationAfterLoss);
     if (report.process != one.report.process) {
         for (const PartitionAssignment& row : table_.rows)

@@ -133,6 +133,18 @@ private Q_SLOTS:
         QCOMPARE(rig.countsAfter(8s), "2222");
     }
 
+    void lostLeader_isOnProbation_likeAnyOtherMachine()
+    {
+        CoordinatorRig rig;
+        const char lost = rig.leader();
+        rig.crash(lost);
+        const auto without = rig.countsAfter(3s);
+        rig.boot(lost);
+        QCOMPARE(rig.countsAfter(8s), without);
+        QCOMPARE(rig.starts, 10);
+        QCOMPARE(rig.countsAfter(6s), "2222");
+    }
+
     void newLeader_restartsOnlyTheWorkersOfALostMachine()
     {
         CoordinatorRig rig;
