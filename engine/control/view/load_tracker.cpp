@@ -17,6 +17,7 @@ constexpr double kNetworkFullBytes = 12.5e6;  // per tick: 1 Gbit/s, the scale o
 constexpr std::int64_t kSecond = 1'000'000'000;
 constexpr double kNewInUsual = 0.02;  // of each tick: the last five seconds, about
 constexpr double kNoticed = 20;       // ppm: below this mean no shard stands out
+constexpr double kIdleShard = 10'000;  // ppm
 // How far a shard's records may cost more or less than the edge expects of their classes.
 constexpr double kApartMax = 10;
 
@@ -244,7 +245,10 @@ void LoadTracker::decide(const AssignmentState& assignment, Instant now)
     planned.reserve(assignment.shards.size());
     for (const auto& [id, shard] : assignment.shards) {
         ShardLoad& load = loads_[id];
-        const double apart = mean >= kNoticed ? shards_[id].usual / mean : 0;
+        // Only the policy `classes` gains from ranking nearly idle shards.
+        const bool ranks =
+            assignment.policy.kind == PolicyKind::kClasses || shards_[id].usual >= kIdleShard;
+        const double apart = ranks && mean >= kNoticed ? shards_[id].usual / mean : 0;
         load.loadClass = classifier_.classify(id, load.forecast.p50, apart, now);
         planned.push_back({id, shard.node, shard.intervalOverrideMs, load.forecast,
                            load.outlook / 1e6, load.tick.backlog / 1e6, load.rate.load / 1e6,

@@ -229,6 +229,22 @@ private Q_SLOTS:
         QCOMPARE(overridden.of(kShard).interval.ms, 333U);
     }
 
+    void busiestShard_isHigh_unlessItIsNearlyIdle()
+    {
+        const auto classAt = [](Ppm actual) {
+            AssignmentEntry entry =
+                makeBootstrap(4, 4, RoutingMode::kKeyed, {PolicyKind::kPromise});
+            entry.index = 1;
+            AssignmentState state;
+            applyEntry(state, entry);
+            LoadTracker tracker({4, 4, 0});
+            load(tracker, actual, state);
+            return tracker.of(kShard).loadClass;
+        };
+        QCOMPARE(classAt(600), LoadClass::kLow);
+        QCOMPARE(classAt(100'000), LoadClass::kHigh);
+    }
+
     void idleShard_ofVeryMany_isLow()
     {
         LoadTracker tracker({1, 4096, 0});
