@@ -241,7 +241,7 @@ Status checkHasPart(const ClusterSnapshot& snapshot, const std::string& part)
 {
     const auto ofPartitions = {"shards", "checkpoints", "savepoints", "plans"};
     if (snapshot.partitions.empty() || std::ranges::count(ofPartitions, part) == 0) return {};
-    if (snapshot.servesResults && part != "savepoints") return {};
+    if (snapshot.servesResults) return {};
     return Error{Errc::kInvalid, part + ": each partition has its own: add --partition N"};
 }
 

@@ -231,12 +231,14 @@ std::string drillNames(const std::string& between)
     std::string names;
     for (const auto name : kNames<DrillKind>)
         names += (names.empty() ? "" : between) + std::string(name);
-    return names;
+    return names + between + "kill-worker";
 }
 
 int drill(const CtlFlags& flags)
 {
-    const std::optional<DrillKind> kind = named<DrillKind>(flags.word);
+    const bool ofWorker = flags.word == "kill-worker";
+    const std::optional<DrillKind> kind =
+        ofWorker ? DrillKind::kKillNode : named<DrillKind>(flags.word);
     const bool needsNumber = kind && *kind != DrillKind::kKillLeader
                              && *kind != DrillKind::kPartitionLeader
                              && *kind != DrillKind::kBreakModel;
@@ -255,7 +257,7 @@ int drill(const CtlFlags& flags)
     if (kind) {
         const std::optional<ModelFault> fault = named<ModelFault>(flags.fault);
         return runDrill(flags, {*kind, NodeId{flags.nodeGiven ? flags.node : 0},
-                                fault.value_or(ModelFault::kConstant)});
+                                fault.value_or(ModelFault::kConstant), ofWorker});
     }
     CommandReply refused;
     refused.ok = false;
@@ -432,7 +434,7 @@ void addDrill(CLI::App& ctl, const Flags& flags, int& exitCode)
         ctl.add_subcommand("drill",
                            "inject a fault and measure the recovery: kill-node NODE, freeze-node "
                            "NODE, delay-box NODE, lose-checkpoint SHARD, break-model, kill-leader, "
-                           "partition-leader, slow-disk MEMBER");
+                           "partition-leader, slow-disk MEMBER, kill-worker PARTITION");
     addOption(*command, "name " + drillNames("|"), flags->word)->required();
     CLI::Option* which =
         command->add_option("number", flags->node, "the node, shard or member to target");

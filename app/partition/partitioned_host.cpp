@@ -8,6 +8,7 @@
 #include "app/machine/leader_admin.h"
 #include "app/monitor/metrics_page.h"
 #include "app/partition/connectors/producer_relay.h"
+#include "app/partition/drill_listener.h"
 #include "app/partition/folder_cleaner.h"
 #include "app/partition/machine_history.h"
 #include "app/partition/partition_options.h"
@@ -242,6 +243,7 @@ private:
         services_.forecasts->listen(machine_->services());
         repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
         repairs_->driver.start();
+        services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
         workers_.reportTo(*machine_, repairs_->driver);
         FS_TRY_STATUS(machine_->start());
         services_.views = serveViews(options_, now_.roster, machine_->services(), strand_);
@@ -353,6 +355,7 @@ private:
     std::optional<FolderCleaner> cleaner_;
     struct {
         std::optional<MachineForecasts> forecasts;
+        std::shared_ptr<void> drills;
         std::shared_ptr<void> producers;
         std::shared_ptr<void> views;
         std::shared_ptr<void> tasks;

@@ -118,7 +118,7 @@ Json drillJson(const DrillSnapshot& drill)
 {
     return {{"id", drill.id},
             {"wall_ms", drill.wallMs},
-            {"kind", nameOf(drill.kind)},
+            {"kind", drill.worker ? "kill-worker" : nameOf(drill.kind)},
             {"target", drill.target},
             {"over", drill.over},
             {"shards", drill.shards},

@@ -278,7 +278,10 @@ void CommandCore::committed(Instant now, std::uint64_t number, const Result<LogI
     parts_.ownership.routes().send(now, effects);
     for (const ShardId shard : asked.changed)
         parts_.ownership.assignNow(now, shard, effects);
-    answer(asked.from, asked.command, asked.done, effects);
+    CommandReply reply = accepted(view_.assignment, asked.command, asked.done);
+    if (std::ranges::count(view_.assignment.plans, *index, &PlanRecord::index) > 0)
+        reply.plan = *index;
+    effects.send(asked.from, std::move(reply));
 }
 
 void CommandCore::subscribe(Instant now, const std::string& from, const Command& command,

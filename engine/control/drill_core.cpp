@@ -45,6 +45,9 @@ Result<std::string> DrillCore::describe(const DrillCommand& drill, Instant now) 
     const NodeId node = drill.node;
     const std::string what =
         std::string("drill ") + nameOf(drill.kind) + " " + std::to_string(node.value);
+    if (drill.worker)
+        return Error{Errc::kInvalid,
+                     "drill kill-worker: this needs a whole partitioned cluster: use kill-node"};
     switch (drill.kind) {
         case DrillKind::kKillLeader:
         case DrillKind::kPartitionLeader:

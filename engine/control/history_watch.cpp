@@ -56,6 +56,12 @@ std::string membershipText(const CommandBody& body)
         return "transfer leadership to member " + std::to_string(m->member);
     if (const auto* m = std::get_if<RemoveMachineCommand>(&body))
         return "remove machine " + printable(m->name.substr(0, kNameBytesKept));
+    if (const auto* m = std::get_if<ClusterPlanCommand>(&body)) {
+        if (!m->steps.empty() || m->partitions.size() != 1)
+            return "a plan of " + std::to_string(m->steps.size() + m->partitions.size()) + " steps";
+        const PartitionStep& step = m->partitions.front();
+        return "move " + partitionName(step.partition) + " to " + nameOf(step.to);
+    }
     if (const auto* m = std::get_if<MovePartitionCommand>(&body))
         return "move " + partitionName(m->partition) + (m->machine.empty() ? "" : " to ")
                + printable(m->machine.substr(0, kNameBytesKept));
@@ -85,6 +91,7 @@ std::string textOf(const CommandBody& body)
                    [](const DrillCommand& m) {
                        DrillSnapshot drill;
                        drill.kind = m.kind;
+                       drill.worker = m.worker;
                        drill.target = m.node.value;
                        const std::string text = describe(drill);  // "kill-node 2: under way"
                        return "drill " + text.substr(0, text.find(':'));

@@ -314,6 +314,7 @@ void SnapshotBuilder::addTotals(ClusterSnapshot& snapshot, bool firstLife) const
     snapshot.outputLatencyOfRun = outputLatency_.ofRun();
     const RunTotals done = totals();
     snapshot.movesDone = done.moves;
+    snapshot.movePauseMs = static_cast<std::uint32_t>(parts_.ownership.usualMove().pauseMs) + 1;
     snapshot.recoveriesDone = done.recoveries;
     snapshot.restoresDone = done.restores;
     snapshot.checkpointCount = done.checkpoints;
@@ -370,7 +371,9 @@ void SnapshotBuilder::addPlans(ClusterSnapshot& snapshot) const
         if (plan.group != 0 && !plan.heads()) continue;
         PlanSnapshot shown{plan.index, plan.actor, plan.reason, plan.wallMs};
         const Result<std::vector<PlanStep>> inverse = inverseOf(view_, plan);
-        if (!inverse.ok()) shown.obstacle = inverse.error().message;
+        // A partition invites a guest that has left again.
+        if (!inverse.ok() && !(options_.homeNode && inverse.error().code == Errc::kUnavailable))
+            shown.obstacle = inverse.error().message;
         shown.outcome = plan.outcome;
         shown.undoes = plan.undoes != 0;
         shown.expectedMs = plan.expectedMs;

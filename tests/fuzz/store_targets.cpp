@@ -1,5 +1,6 @@
 // Whole files: a segment of the control log and of a buffer box with any bytes in it, control logs
 // whose records are sound but say anything, segment indexes, packed state.
+#include "engine/cluster/overview/command_journal.h"
 #include "engine/common/base/check.h"
 #include "engine/job/archive/inquiry_codec.h"
 #include "engine/storage/box/box_store.h"
@@ -347,6 +348,21 @@ std::vector<Bytes> stateSeeds()
 }
 
 // The input is the body of an entry. Its rows go into a column of each type.
+void runCommandJournal(BytesView input)
+{
+    const CommandJournal journal = decodeCommandJournal(input);
+    const Bytes stored = encodeCommandJournal(journal);
+    FS_CHECK(encodeCommandJournal(decodeCommandJournal(stored)) == stored);
+    for (const ClusterPlan& plan : journal.plans)
+        FS_CHECK((describePlan(plan, {}, {}).left > 0) == plan.isOpen());
+}
+
+std::vector<Bytes> commandJournalSeeds()
+{
+    const ClusterPlan plan{{1, "ann", "move", 5}, {{.members = {7}}, {{{0, {0}, {1}, {{3}}}}}}};
+    return {encodeCommandJournal({1, {plan}, {DrillSnapshot{}}, {"m0", 2, {DrilledPartition{}}}})};
+}
+
 void runStaging(BytesView input)
 {
     const Bytes file = sealSourceFile(StagingEntry::kMagic, input);
@@ -400,6 +416,7 @@ std::vector<FuzzTarget> storeTargets()
                                        controlPayloads(controlSnapshot())};
          }},
         {"box", runBox, [] { return std::vector<Bytes>{payloads(boxFrames())}; }},
+        {"command-journal", runCommandJournal, commandJournalSeeds},
         {"segment-index", runIndex, indexSeeds},
         {"parquet-staging", runStaging, stagingSeeds},
         {"state", runState, stateSeeds},

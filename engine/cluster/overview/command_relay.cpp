@@ -32,25 +32,25 @@ CommandRelay::Process CommandRelay::processOf(std::uint32_t partition) const
             port_.view.partitions()[partition].worker.restarts};
 }
 
-void CommandRelay::begin(const std::string& client, const Command& command,
-                         const ClusterSnapshot& status)
+Status CommandRelay::begin(const std::string& client, const Command& command,
+                           const ClusterSnapshot& status)
 {
-    const Request request{client, command, port_.view.now() + kWorkerRepliesWithin};
-    const auto sent = [&]() -> Status {
-        if (command.expectVersion != 0 && command.expectVersion != port_.view.table().version)
-            return Error{Errc::kStale,
-                         "the partition table has changed: review the change and try again"};
-        if (requests_.size() >= kRequestsMax)
-            return Error{Errc::kBusy, "too many commands are waiting: try again in a moment"};
-        CommandBody body = command.body;
-        if (auto* const results = std::get_if<ResultsCommand>(&body))
-            for (const CoordinatorView::Partition& one : port_.view.partitions())
-                results->streamTimeMs =
-                    std::max(results->streamTimeMs, one.summary.source.streamTimeMs);
-        FS_TRY(const CommandRoutes routes, routeCommand(body, status));
-        return send(request, routes);
-    }();
-    if (!sent.ok()) reply(request, refused({}, command, sent.error()));
+    CommandBody body = command.body;
+    if (auto* const results = std::get_if<ResultsCommand>(&body))
+        for (const CoordinatorView::Partition& one : port_.view.partitions())
+            results->streamTimeMs =
+                std::max(results->streamTimeMs, one.summary.source.streamTimeMs);
+    FS_TRY(const CommandRoutes routes, routeCommand(body, status));
+    return ask(client, command, routes, {});
+}
+
+Status CommandRelay::ask(const std::string& client, const Command& command,
+                         const CommandRoutes& routes, Done done)
+{
+    if (requests_.size() >= kRequestsMax)
+        return Error{Errc::kBusy, "too many commands are waiting: try again in a moment"};
+    return send({client, command, port_.view.now() + kWorkerRepliesWithin, std::move(done)},
+                routes);
 }
 
 Status CommandRelay::send(Request request, const CommandRoutes& routes)
@@ -102,6 +102,7 @@ void CommandRelay::tick()
 
 void CommandRelay::finish(Request request)
 {
+    if (request.done) return request.done(request.replies);
     CommandReply combined = combineReplies(std::exchange(request.replies, {}));
     if (request.found)
         addHitsAfterShuffle(*request.found, combined);

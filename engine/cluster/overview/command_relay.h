@@ -13,8 +13,12 @@ public:
     // Borrows the port.
     explicit CommandRelay(const CoordinatorPort& port);
 
-    // Always replies. Nothing is sent unless every partition of the command can take it.
-    void begin(const std::string& client, const Command& command, const ClusterSnapshot& status);
+    // Replies unless it fails. Nothing is sent unless every partition of the command can take it.
+    Status begin(const std::string& client, const Command& command, const ClusterSnapshot& status);
+    // The same for given routes, but the replies go to `done` instead of the client.
+    using Done = std::function<void(const PartitionReplies&)>;
+    Status ask(const std::string& client, const Command& command, const CommandRoutes& routes,
+               Done done);
     // False: the reply belongs to no request.
     bool take(std::uint32_t partition, CommandReply& reply);
     // Gives up on workers that have been replaced or do not reply.
@@ -26,6 +30,7 @@ private:
         std::string client;
         Command command;
         Nanos until{0};
+        Done done = {};
         std::map<std::uint32_t, Process> awaited = {};
         PartitionReplies replies = {};
         std::optional<CommandReply> found = {};  // before the last shuffle

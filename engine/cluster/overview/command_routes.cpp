@@ -44,6 +44,11 @@ public:
         if (routes.empty()) return Error{Errc::kInvalid, "the plan has no steps: add at least one"};
         return routes;
     }
+    // PlanDriver takes those that move partitions.
+    Routes operator()(const ClusterPlanCommand& plan) const
+    {
+        return (*this)(PlanCommand{plan.steps});
+    }
     Routes operator()(MergeCommand merge) const
     {
         FS_TRY_STATUS(takePartner(merge.shard, merge.ends));
@@ -59,20 +64,58 @@ public:
     Routes operator()(const CheckpointCommand& command) const { return ofShard(command); }
     Routes operator()(const RestoreCommand& command) const { return ofShard(command); }
     Routes operator()(const PolicyCommand& command) const { return toAll(command); }
+    Routes operator()(const RescaleCommand& command) const { return toAll(command); }
+    Routes operator()(SavepointCommand command) const
+    {
+        const std::vector<SavepointSnapshot>& all = status_.savepoints;
+        const auto uses = [&all](const std::string& name) {
+            return std::ranges::count(all, name, &SavepointSnapshot::name);
+        };
+        const std::string task = "savepoint '" + printable(command.name) + "': ";
+        if (command.action == SavepointAction::kCreate) {
+            if (uses(command.name) > 0)
+                return Error{Errc::kInvalid, task + "the name is in use: choose another one"};
+            for (auto n = all.size() + 1; command.name.empty() || uses(command.name) > 0; ++n)
+                command.name = "savepoint-" + std::to_string(n);
+            return ofShard(command);
+        }
+        const auto found = std::ranges::find(all, command.name, &SavepointSnapshot::name);
+        if (found == all.end())
+            return Error{Errc::kNotFound, task + "no such savepoint: see `savepoints`"};
+        if (uses(command.name) > 1)
+            return Error{Errc::kInvalid, task + "several partitions have one: add --partition"};
+        command.shard = found->checkpoint.shard;
+        return ofShard(command);
+    }
+    // DrillDriver takes those that kill a process.
+    Routes operator()(DrillCommand drill) const
+    {
+        if (drill.kind == DrillKind::kBreakModel) return toAll(drill);
+        if (drill.kind == DrillKind::kLoseCheckpoint) {
+            ShardId shard{drill.node.value};
+            FS_TRY(const std::uint32_t partition, takePartition(shard));
+            drill.node.value = shard.value;
+            return CommandRoutes{{partition, drill}};
+        }
+        if (drill.kind != DrillKind::kFreezeNode && drill.kind != DrillKind::kDelayBox)
+            return Error{Errc::kInvalid,
+                         "this drill needs Raft members in one process: use kill-leader instead"};
+        CommandRoutes routes;
+        for (const ShardSnapshot& shard : status_.shards)
+            if (shard.node == drill.node) routes.try_emplace(partitionOfShard(shard.id), drill);
+        if (!routes.empty()) return routes;
+        return Error{Errc::kNotFound, nameOf(drill.node) + " has no shards: choose another node"};
+    }
     Routes operator()(CancelCommand cancel) const
     {
         if (cancel.shard != kNoShard) return ofShard(cancel);
-        if (cancel.plan == 0)
-            cancel.plan = newestPlan([](const PlanSnapshot& plan) { return plan.left > 0; });
+        cancel.plan = planNamedBy(cancel, status_);
         return ofNumber(cancel, &CancelCommand::plan,
                         "cancel: no such plan is in progress: see `plans`");
     }
     Routes operator()(UndoCommand undo) const
     {
-        if (undo.plan == 0)
-            undo.plan = newestPlan([](const PlanSnapshot& plan) {
-                return !plan.undoes && (plan.left > 0 || plan.obstacle.empty());
-            });
+        undo.plan = planNamedBy(undo, status_);
         return ofNumber(undo, &UndoCommand::plan, "undo: there is no such change: see `plans`");
     }
     Routes operator()(DecideCommand decide) const
@@ -169,12 +212,6 @@ private:
         return routes;
     }
 
-    LogIndex newestPlan(bool (*fits)(const PlanSnapshot&)) const
-    {
-        const auto found = std::find_if(status_.plans.rbegin(), status_.plans.rend(), fits);
-        return found == status_.plans.rend() ? 0 : found->index;
-    }
-
     Error needsPartition() const
     {
         return {Errc::kInvalid,
@@ -233,8 +270,25 @@ std::string combinedMessage(const PartitionReplies& replies, bool failed)
 
 }  // namespace
 
+LogIndex planNamedBy(const CommandBody& body, const ClusterSnapshot& status)
+{
+    const auto* const undo = std::get_if<UndoCommand>(&body);
+    const auto* const cancel = std::get_if<CancelCommand>(&body);
+    if (undo == nullptr && (cancel == nullptr || cancel->shard != kNoShard)) return 0;
+    if (const LogIndex given = undo != nullptr ? undo->plan : cancel->plan; given != 0)
+        return given;
+    const auto newest = std::find_if(status.plans.rbegin(), status.plans.rend(), [undo](auto& one) {
+        return undo == nullptr ? one.left > 0
+                               : !one.undoes && (one.left > 0 || one.obstacle.empty());
+    });
+    return newest == status.plans.rend() ? 0 : newest->index;
+}
+
 bool isRouted(const CommandBody& body)
 {
+    // Without a shard, a savepoint is that of the whole job.
+    if (const auto* savepoint = std::get_if<SavepointCommand>(&body))
+        return savepoint->shard != kNoShard;
     return std::visit([]<class Body>(const Body&) { return HasRoute<Body>; }, body);
 }
 

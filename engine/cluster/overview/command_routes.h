@@ -15,6 +15,8 @@ using PartitionReplies = std::map<std::uint32_t, CommandReply>;
 bool isRouted(const CommandBody& body);
 // Never empty. REQUIRES: isRouted(body), and `status` has the partitions' details.
 Result<CommandRoutes> routeCommand(const CommandBody& body, const ClusterSnapshot& status);
+// The plan that an undo or a cancel refers to; 0: none.
+LogIndex planNamedBy(const CommandBody& body, const ClusterSnapshot& status);
 // Succeeds if all have. REQUIRES: there is at least one.
 CommandReply combineReplies(PartitionReplies replies);
 

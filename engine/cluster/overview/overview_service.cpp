@@ -1,6 +1,6 @@
 #include "engine/cluster/overview/overview_service.h"
 
-#include "engine/cluster/overview/command_relay.h"
+#include "engine/cluster/overview/command_dispatch.h"
 #include "engine/cluster/overview/event_log.h"
 #include "engine/cluster/overview/machine_loss.h"
 #include "engine/cluster/overview/partition_details.h"
@@ -29,14 +29,14 @@ public:
     {
         port_.clients.filterReplies([this](std::uint32_t partition, CommandReply& reply) {
             partitions_[partition].changedAt = now();
-            return relay_.take(partition, reply);
+            return commands_.take(partition, reply);
         });
     }
 
     void tick() override
     {
-        relay_.tick();
-        if (port_.clients.isWatched() && port_.view.allowsGuests()) fetch(now());
+        commands_.tick();
+        if (wantsDetails() && port_.view.allowsGuests()) fetch(now());
         release();
     }
 
@@ -44,7 +44,7 @@ public:
     {
         const bool asksStatus = std::holds_alternative<StatusCommand>(command.body);
         if (command.partition != kNoPartition || !port_.view.allowsGuests()) return false;
-        if (!asksStatus && !isRouted(command.body)) return false;
+        if (!asksStatus && !CommandDispatch::takes(command)) return false;
         if (held_.size() >= kHeldCommandsMax) {
             if (asksStatus) return false;
             return Error{Errc::kBusy, "too many commands are waiting: try again in a moment"};
@@ -60,7 +60,7 @@ public:
         std::vector<const ClusterSnapshot*> shown;
         for (std::uint32_t id = 0; id < partitions_.size(); ++id) {
             Partition& partition = partitions_[id];
-            if (!partition.details || (!replying_ && !port_.clients.isWatched())) continue;
+            if (!partition.details || (!replying_ && !wantsDetails())) continue;
             const bool runs = port_.clients.checkWorker(id).ok();
             if (!runs) markUnowned(*partition.details);
             if (!runs || now() - partition.asOf < kDetailsShownFor)
@@ -68,6 +68,7 @@ public:
         }
         addDetails(status, shown);
         estimateMachineLoss(status);
+        commands_.complete(status);
     }
 
 private:
@@ -85,6 +86,7 @@ private:
     };
 
     Instant now() const { return port_.env.strand.now(); }
+    bool wantsDetails() const { return port_.clients.isWatched() || commands_.needsDetails(); }
 
     // Asks for the details that a client would have found outdated at that time. True: none is
     // worth waiting for.
@@ -148,8 +150,8 @@ private:
             replying_ = true;
             ClusterSnapshot status = port_.status();
             replying_ = false;
-            if (isRouted(one.command.body))
-                relay_.begin(one.client, one.command, status);
+            if (CommandDispatch::takes(one.command))
+                commands_.begin(one.client, one.command, status);
             else
                 port_.clients.send(one.client, std::move(status));
         }
@@ -159,7 +161,7 @@ private:
     std::vector<Partition> partitions_;
     std::deque<Held> held_;  // until the details are fresh
     bool replying_ = false;
-    CommandRelay relay_{port_};
+    CommandDispatch commands_{port_};
     std::shared_ptr<void> listener_ = port_.services.listen(
         kDetailService, port_.env.strand, std::bind_front(&OverviewService::takeDetails, this));
 };

@@ -32,7 +32,7 @@ std::string measured(const DrillSnapshot& drill)
 
 std::string describe(const DrillSnapshot& drill)
 {
-    std::string text = nameOf(drill.kind);
+    std::string text = drill.worker ? "kill-worker" : nameOf(drill.kind);
     if (hasTarget(drill.kind)) text += " " + std::to_string(drill.target);
     if (!drill.over) return text + ": in progress";
     const bool restored = drill.kind == DrillKind::kKillNode && drill.shards > 0;

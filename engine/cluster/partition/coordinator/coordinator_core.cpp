@@ -46,9 +46,7 @@ Error notForCoordinator(const CommandBody& body)
     if (std::holds_alternative<MemberCommand>(body))
         return {Errc::kInvalid,
                 "a cluster's members are its machines: use `cluster join` and `cluster leave`"};
-    return {Errc::kInvalid,
-            "this command applies to one partition: add --partition, or open a partition in the "
-            "console"};
+    return {Errc::kInvalid, "this command applies to one partition: add --partition"};
 }
 
 }  // namespace

@@ -1,2 +1,3 @@
+fs_add_test(tst_cluster_plan SOURCES tst_cluster_plan.cpp DEPENDS fs_engine_cluster_overview)
 fs_add_test(tst_cluster_overview SOURCES tst_cluster_overview.cpp
     DEPENDS fs_engine_cluster_overview)
