@@ -1,10 +1,11 @@
 // What a tick of ten a second costs the console's thread, page by page, on the scripted engine:
 // ui_bench [--nodes 4] [--shards 64] [--checkpoints 10000] [--ticks 60] [--size 1920x1080]
-//          [--page board] [--week | --minutes 30]
+//          [--partitions 0] [--page board] [--week | --minutes 30]
 // --week times the opening of a week of history; --minutes reports memory over that many minutes
 // of ticks, played without pauses.
 // Processor time of the thread, painting included; QT_SCALE_FACTOR=2 gives that of a sharp display.
 #include "tests/support/history_week.h"
+#include "tests/support/partitions.h"
 #include "tests/support/scripted_link.h"
 #include "ui/window/main_window.h"
 
@@ -119,6 +120,7 @@ int main(int argc, char** argv)
     };
     option("nodes", "4");
     option("shards", "64");
+    option("partitions", "0");
     option("checkpoints", "10000");
     option("ticks", "60");
     option("size", "1920x1080");
@@ -135,6 +137,10 @@ int main(int argc, char** argv)
     if (parser.isSet(QStringLiteral("week")))
         return measureWeek(theme, {size.value(0).toInt(), size.value(1).toInt()});
     ScriptedLink link({.nodes = number("nodes"), .shards = number("shards")});
+    if (const unsigned count = number("partitions"); count > 0) {
+        link.setEdit([count](ClusterSnapshot& snapshot) { divideIntoPartitions(snapshot, count); });
+        std::printf("%u partitions, ", count);
+    }
     EngineBridge bridge(link);
     while (bridge.history().checkpoints().size() < number("checkpoints")
            && bridge.history().checkpointsDropped() == 0) {
