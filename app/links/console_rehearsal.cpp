@@ -1,6 +1,8 @@
 #include "app/links/console_rehearsal.h"
 
 #include "engine/simulation/rehearsal.h"
+#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/plan_effect.h"
 
 #include <algorithm>
 #include <utility>
@@ -52,7 +54,83 @@ struct RehearsalSetup {
     std::vector<CommandBody> without;
     std::vector<CommandBody> with;
     ShardId standby = kNoShard;
+    double processors = 1;  // for which each virtual node stands
 };
+
+// Stands for the work of a partition's owner outside its shards: reading, parsing and writing.
+ShardId workerShard(std::uint32_t partition)
+{
+    return ShardId{(partition + 1) * kNumbersPerPartition - 1};
+}
+
+void addWorkerLoads(RecordedLoads& loads, const ClusterSnapshot& now)
+{
+    std::map<std::uint32_t, double> ofShards;
+    for (const ShardSnapshot& shard : now.shards)
+        ofShards[partitionOfShard(shard.id)] += shard.actual;
+    for (const PartitionSnapshot& row : now.partitions) {
+        const std::optional<NodeId> owner = ui::ownerNode(now, row.id);
+        if (!owner) continue;
+        const double rest = std::max(0.0, row.load - ofShards[row.id]) / kOneNode;
+        for (auto& second : loads.seconds)
+            second[workerShard(row.id)] = {virtualNode(now, *owner), rest};
+    }
+}
+
+// The virtual cluster has no partitions, so a partition moves as the shards on its owner.
+PlanCommand withoutPartitions(ClusterPlanCommand plan, const ClusterSnapshot& now)
+{
+    for (const PartitionStep& move : plan.partitions) {
+        const std::optional<NodeId> owner = ui::ownerNode(now, move.partition);
+        if (!owner) continue;
+        std::set<ShardId> placed;
+        for (PlanStep& step : plan.steps) {
+            if (partitionOfShard(step.shard) != move.partition) continue;
+            if (step.kind != PlanStepKind::kMerge && step.to == owner) step.to = move.to;
+            placed.insert(step.kind == PlanStepKind::kMove ? step.shard : step.ends);
+        }
+        for (const ShardSnapshot& shard : now.shards)
+            if (partitionOfShard(shard.id) == move.partition && shard.node == owner
+                && !placed.contains(shard.id))
+                plan.steps.push_back({PlanStepKind::kMove, shard.id, move.to});
+        plan.steps.push_back({PlanStepKind::kMove, workerShard(move.partition), move.to});
+    }
+    return {std::move(plan.steps)};
+}
+
+// Makes one job of all partitions, with consecutive shard numbers and without stages.
+void joinPartitions(RehearsalSetup& setup, const ClusterSnapshot& now)
+{
+    addWorkerLoads(setup.loads, now);
+    Ppm capacity = kLoadMax;
+    for (const NodeSnapshot& node : now.nodes)
+        if (node.state == NodeState::kUp)
+            capacity = std::min(capacity, ui::capacityOf(now, node.id));
+    setup.processors = static_cast<double>(capacity) / kOneNode;
+    std::map<ShardId, ShardId> numbers;
+    const auto number = [&numbers](ShardId real) {
+        const ShardId next{static_cast<std::uint32_t>(numbers.size())};
+        return real == kNoShard ? real : numbers.try_emplace(real, next).first->second;
+    };
+    for (auto& second : setup.loads.seconds)
+        for (const auto& [id, was] : std::exchange(second, {}))
+            second[number(id)] = {was.node, was.load / setup.processors, was.hottestKey,
+                                  was.hottestShare};
+    setup.standby = number(setup.standby);
+    for (std::vector<CommandBody>* commands : {&setup.with, &setup.without}) {
+        for (CommandBody& body : *commands) {
+            if (auto* standby = std::get_if<StandbyCommand>(&body))
+                standby->shard = number(standby->shard);
+            if (auto* isolate = std::get_if<IsolateCommand>(&body)) isolate->stage = 0;
+            auto* plan = std::get_if<PlanCommand>(&body);
+            if (plan == nullptr) continue;
+            for (PlanStep& step : plan->steps) {
+                step.shard = number(step.shard);
+                step.ends = number(step.ends);
+            }
+        }
+    }
+}
 
 // A standby matters only in a failure, so both runs kill the shard's node.
 void addNodeFailure(RehearsalSetup& setup, const ClusterSnapshot& now,
@@ -76,14 +154,18 @@ RehearsalSetup setUpRehearsal(const ClusterSnapshot& now, const ui::SnapshotHist
     setup.loads = loadsOf(now, history);
     for (const NodeSnapshot& node : now.nodes)
         setup.realNodes.push_back(node.id);
-    if (auto* plan = std::get_if<PlanCommand>(&command))
+    if (const auto* plan = std::get_if<ClusterPlanCommand>(&command))
+        command = withoutPartitions(*plan, now);
+    if (auto* plan = std::get_if<PlanCommand>(&command)) {
         for (PlanStep& step : plan->steps)
             if (step.kind != PlanStepKind::kMerge) step.to = virtualNode(now, step.to);
+    }
     auto* isolate = std::get_if<IsolateCommand>(&command);
     if (isolate != nullptr && isolate->to != kAnyNode) isolate->to = virtualNode(now, isolate->to);
     if (const auto* standby = std::get_if<StandbyCommand>(&command))
         addNodeFailure(setup, now, *standby);
     setup.with.push_back(std::move(command));
+    if (!now.partitions.empty()) joinPartitions(setup, now);
     return setup;
 }
 
@@ -91,10 +173,10 @@ ui::RehearsedLoads figuresOf(const Rehearsed& result, const RehearsalSetup& setu
 {
     ui::RehearsedLoads figures;
     for (const auto& [id, node] : result.nodes) {
-        const Ppm mean = clampPpm(node.mean * kOneNode);
+        const Ppm mean = clampPpm(node.mean * setup.processors * kOneNode);
         if (mean >= figures.mean) figures.busiest = setup.realNodes[id.value];
         figures.mean = std::max(figures.mean, mean);
-        figures.most = std::max(figures.most, clampPpm(node.most * kOneNode));
+        figures.most = std::max(figures.most, clampPpm(node.most * setup.processors * kOneNode));
     }
     figures.waitP99Ms = result.waitP99 * 1000;
     figures.waitMostMs = result.waitMost * 1000;
@@ -133,10 +215,6 @@ ui::Work<ui::Rehearsal> consoleRehearsal(const ClusterSnapshot& now,
                                          const ui::SnapshotHistory& history,
                                          const CommandBody& command, const std::stop_token& stop)
 {
-    if (!now.partitions.empty())
-        return [](const WorkWatch&) -> Result<ui::Rehearsal> {
-            return Error{Errc::kInvalid, "a rehearsal covers one partition: open that partition"};
-        };
     return [setup = setUpRehearsal(now, history, command), stop](const WorkWatch& watch) {
         return rehearsed(setup, watch, stop);
     };

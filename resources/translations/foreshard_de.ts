@@ -1891,6 +1891,45 @@
     <message><source>→ moving to %1</source><translation>→ zieht um nach %1</translation></message>
     <message><source>✕ failing</source><translation>✕ gestört</translation></message>
     <message><source>Move partition %1 to %2</source><translation>Partition %1 nach %2 verschieben</translation></message>
+    <message><source>pause about %1</source><translation>Pause etwa %1</translation></message>
+    <message><source>of a processor, including reading and writing</source><translation>eines Prozessors, mit Lesen und Schreiben</translation></message>
+    <message><source>guest shards</source><translation>Gast-Shards</translation></message>
+    <message><source>balance the machines</source><translation>die Maschinen ausgleichen</translation></message>
+    <message><source>arriving</source><translation>kommt an</translation></message>
+    <message><source>Worker restarts</source><translation>Worker-Neustarts</translation></message>
+    <message><source>The partition pauses until its machine has restarted the worker.</source><translation>Die Partition pausiert, bis ihre Maschine den Worker neu gestartet hat.</translation></message>
+    <message><source>The machine owns no partition, and restarts after 3 s.</source><translation>Die Maschine besitzt keine Partition und startet nach 3 s neu.</translation></message>
+    <message><source>The machine does not respond. The other machines take over its work.</source><translation>Die Maschine antwortet nicht. Die anderen Maschinen übernehmen ihre Arbeit.</translation></message>
+    <message><source>The machine does not respond</source><translation>Die Maschine antwortet nicht</translation></message>
+    <message><source>Shows only the shards of one partition, on all pages. Totals and alerts always cover the whole cluster.</source><translation>Zeigt auf allen Seiten nur die Shards einer Partition. Summen und Alarme gelten immer für den ganzen Cluster.</translation></message>
+    <message><source>Show only this partition</source><translation>Nur diese Partition zeigen</translation></message>
+    <message><source>Show all partitions</source><translation>Alle Partitionen zeigen</translation></message>
+    <message><source>Select a partition, or the next one</source><translation>Eine Partition oder die nächste auswählen</translation></message>
+    <message><source>Rescale each stage of each partition to %1 shards</source><translation>Jede Stufe jeder Partition auf %1 Shards bringen</translation></message>
+    <message><source>Rebalance…</source><translation>Neu verteilen…</translation></message>
+    <message><source>Reads %1.</source><translation>Liest %1.</translation></message>
+    <message><source>Pinned</source><translation>Fixiert</translation></message>
+    <message><source>Partition filter</source><translation>Partitionsfilter</translation></message>
+    <message><source>Partition %1; number %2 on the command line.</source><translation>Partition %1; Nummer %2 auf der Kommandozeile.</translation></message>
+    <message><source>Partition %1 on %2</source><translation>Partition %1 auf %2</translation></message>
+    <message><source>Only shards of the same partition can be merged.</source><translation>Nur Shards derselben Partition lassen sich vereinigen.</translation></message>
+    <message><source>Move to another machine…</source><translation>Auf andere Maschine verschieben…</translation></message>
+    <message><source>Latency, p99</source><translation>Latenz, p99</translation></message>
+    <message><source>Kills the process of one partition, and measures how long the partition pauses.</source><translation>Beendet den Prozess einer Partition und misst, wie lange sie pausiert.</translation></message>
+    <message><source>Kills the machine for 3 s, and measures how long each of its partitions pauses.</source><translation>Beendet die Maschine für 3 s und misst, wie lange jede ihrer Partitionen pausiert.</translation></message>
+    <message><source>Kill the worker of partition %1</source><translation>Worker von Partition %1 hart beenden</translation></message>
+    <message><source>Kill the worker (drill)…</source><translation>Worker beenden (Übung)…</translation></message>
+    <message><source>Kill a worker</source><translation>Worker hart beenden</translation></message>
+    <message><source>Kill a machine</source><translation>Maschine hart beenden</translation></message>
+    <message><source>If %1 failed now, the partition would pause for about %2.</source><translation>Fiele %1 jetzt aus, würde die Partition etwa %2 pausieren.</translation></message>
+    <message><source>Finish the rolling upgrade first.</source><translation>Zuerst das rollierende Upgrade abschließen.</translation></message>
+    <message><source>Estimated pause: %1.</source><translation>Geschätzte Pause: %1.</translation></message>
+    <message><source>Drag a shard or a partition to a machine.   P: select partition   M: move   D: draft   S: split   I: interval</source><translation>Shard oder Partition auf eine Maschine ziehen.   P: Partition   M: verschieben   D: Entwurf   S: teilen   I: Intervall</translation></message>
+    <message><source>Cancel the move</source><translation>Umzug abbrechen</translation></message>
+    <message><source>Auto-balance</source><translation>Automatisch</translation></message>
+    <message><source>All partitions</source><translation>Alle Partitionen</translation></message>
+    <message><source>%1, leader</source><translation>%1, Leader</translation></message>
+    <message><source>%1 of %2 partitions fail over and pause for about %3. The machine restarts after 3 s.</source><translation>%1 von %2 Partitionen wechseln die Maschine und pausieren etwa %3. Die Maschine startet nach 3 s neu.</translation></message>
     <message><source>Move partition</source><translation>Partition verschieben</translation></message>
     <message><source>The new machine loads %1 of state; then the partition pauses briefly.</source><translation>Die neue Maschine lädt %1 Zustand; danach pausiert die Partition kurz.</translation></message>
     <message><source>Each partition that moves pauses briefly.</source><translation>Jede verschobene Partition pausiert kurz.</translation></message>
@@ -1899,7 +1938,6 @@
     <message><source>The machine receives partitions again.</source><translation>Die Maschine erhält wieder Partitionen.</translation></message>
     <message><source>The machine keeps its partitions and gets no new ones.</source><translation>Die Maschine behält ihre Partitionen und erhält keine neuen.</translation></message>
     <message><source>All partitions keep running.</source><translation>Alle Partitionen laufen weiter.</translation></message>
-    <message><source>That machine's partitions fail over; the others keep running.</source><translation>Die Partitionen dieser Maschine ziehen um; die anderen laufen weiter.</translation></message>
     <message><source>%1, %2 finished</source><translation>%1, %2 fertig</translation></message>
     <message><source>Not measured</source><translation>Nicht gemessen</translation></message>
     <message><source>A single partition has no autoscaling.</source><translation>Eine einzelne Partition skaliert nicht automatisch.</translation></message>
@@ -1911,28 +1949,13 @@
     <message><source>%1 in memory, %2 spilled to disk</source><translation>%1 im Speicher, %2 ausgelagert</translation></message>
     <message><source>Total state</source><translation>Gesamter Zustand</translation></message>
     <message><source>1 event</source><translation>1 Ereignis</translation></message>
-    <message><source>S: split   J: merge   I: interval   C: checkpoint   T: table</source><translation>S: teilen   J: zusammenlegen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
     <message><source>In memory</source><translation>Im Speicher</translation></message>
     <message><source>Spilled</source><translation>Ausgelagert</translation></message>
     <message><source>This node is the partition's operator thread. Choose All partitions to manage the machines.</source><translation>Dieser Knoten ist der Operator-Thread der Partition. Die Maschinen lassen sich unter „Alle Partitionen“ verwalten.</translation></message>
     <message><source>Latency and lag are those of the slowest partition</source><translation>Latenz und Rückstand gelten für die langsamste Partition</translation></message>
-    <message><source>Showing partition %1</source><translation>Ansicht: Partition %1</translation></message>
     <message><source>%1 partitions on %2 machines; %3</source><translation>%1 Partitionen auf %2 Maschinen; %3</translation></message>
-    <message><source>Partitions by machine</source><translation>Partitionen nach Maschine</translation></message>
-    <message><source>load %1, forecast %2</source><translation>Last %1, Prognose %2</translation></message>
-    <message><source>No machine</source><translation>Keine Maschine</translation></message>
-    <message><source>Release to move; Esc cancels.</source><translation>Loslassen verschiebt; Esc bricht ab.</translation></message>
-    <message><source>Left and Right choose a machine, Enter moves, Esc cancels.</source><translation>Links und Rechts wählen eine Maschine, Enter verschiebt, Esc bricht ab.</translation></message>
-    <message><source>Choose another reachable machine.</source><translation>Eine andere erreichbare Maschine wählen.</translation></message>
-    <message><source>With partition %1, the forecast load of %2 would be %3.</source><translation>Mit Partition %1 läge die erwartete Last von %2 bei %3.</translation></message>
-    <message><source>No partitions</source><translation>Keine Partitionen</translation></message>
-    <message><source>reads %1</source><translation>liest %1</translation></message>
-    <message><source>no input</source><translation>keine Eingabe</translation></message>
     <message><source>load %1</source><translation>Last %1</translation></message>
-    <message><source>p99 %1</source><translation>p99 %1</translation></message>
     <message><source>state %1</source><translation>Zustand %1</translation></message>
-    <message><source>%1 records applied, %2 waiting</source><translation>%1 Records verarbeitet, %2 warten</translation></message>
-    <message><source>shards: %1, epoch: %2, worker restarts: %3</source><translation>Shards: %1, Epoche: %2, Neustarts des Workers: %3</translation></message>
     <message><source>Partitions</source><translation>Partitionen</translation></message>
     <message><source>Open partition</source><translation>Partition öffnen</translation></message>
     <message><source>Move…</source><translation>Verschieben…</translation></message>
@@ -1948,6 +1971,8 @@
     <message><source>← All partitions</source><translation>← Alle Partitionen</translation></message>
     <message><source>All pages, figures and commands apply to partition %1.</source><translation>Alle Seiten, Zahlen und Befehle gelten für Partition %1.</translation></message>
     <message><source>This view shows one partition at a time. Each partition has its own shards, checkpoints and forecasts.</source><translation>Diese Ansicht zeigt jeweils eine Partition. Jede Partition hat eigene Shards, Checkpoints und Prognosen.</translation></message>
+    <message><source>Open a partition on the Shards page to see its records.</source><translation>Auf der Seite „Shards“ eine Partition öffnen, um ihre Records zu sehen.</translation></message>
+    <message><source>The console does not show the results of a partitioned cluster. Read them from the sink, or run “foreshard results” on one of its machines.</source><translation>Die Konsole zeigt die Ergebnisse eines partitionierten Clusters nicht. Sie stehen in der Senke; auf einer seiner Maschinen gibt „foreshard results“ sie aus.</translation></message>
 </context>
 <context>
     <name>engine</name>
@@ -2193,6 +2218,11 @@
     <message><source>key is neither text nor a number</source><translation>der Schlüssel ist weder Text noch Zahl</translation></message>
     <message><source>key is not valid UTF-8</source><translation>der Schlüssel ist kein gültiges UTF-8</translation></message>
     <message><source>transfer leadership to %1: started</source><translation>Übergabe der Führung an %1: gestartet</translation></message>
+    <message><source>machine %1 is killed and restarts</source><translation>Maschine %1 wird hart beendet und startet neu</translation></message>
+    <message><source>the worker of %1 is killed and restarts</source><translation>der Worker von %1 wird hart beendet und startet neu</translation></message>
+    <message><source>control resumed after %L1 ms</source><translation>Control lief nach %1 ms wieder</translation></message>
+    <message><source>partition %L1 resumed on %2 after %L3 ms</source><translation>Partition %1 lief nach %3 ms auf %2 wieder</translation></message>
+    <message><source>%L1 of %L2 partitions kept running</source><translation>%1 von %2 Partitionen liefen weiter</translation></message>
     <message><source>the leading machine is killed and restarts</source><translation>die führende Maschine wird hart beendet und startet neu</translation></message>
     <message><source>a new leader was elected after %1 ms, and control resumed after %2 ms</source><translation>ein neuer Leader war nach %1 ms gewählt, und Control lief nach %2 ms wieder</translation></message>
     <message><source>created a join token for nodes, valid for 24 hours</source><translation>Token für den Beitritt von Knoten erzeugt, 24 Stunden gültig</translation></message>

@@ -59,7 +59,6 @@ public:
     LinkState state() const override { return state_; }
     std::string description() const override { return description_; }
     bool readOnly() const override { return readOnly_; }
-    std::uint32_t watched() const { return watched_; }
 
 private:
     struct Shard {
@@ -134,7 +133,6 @@ private:
     std::shared_ptr<const ClusterSnapshot> latest_;
     std::vector<Command> sent_;
     std::vector<CommandReply> replies_;
-    std::uint32_t watched_ = kNoPartition;
 };
 
 }  // namespace foreshard::ui

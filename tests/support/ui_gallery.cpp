@@ -6,6 +6,7 @@
 #include "tests/support/fake_jobs.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/machines.h"
+#include "tests/support/partitions.h"
 #include "tests/support/scripted_link.h"
 #include "ui/board/board_view.h"
 #include "ui/bridge/alert_watch.h"
@@ -375,7 +376,7 @@ private:
         shot(QStringLiteral("partitioned"),
              [](MainWindow&, ScriptedLink& link, EngineBridge& bridge) {
                  bridge.clearSelection();
-                 link.setEdit(spreadOverPartitions);
+                 link.setEdit([](ClusterSnapshot& now) { divideIntoPartitions(now, 4); });
                  link.advance(500);
              });
         shot(QStringLiteral("skew"), [](MainWindow&, ScriptedLink& link, EngineBridge&) {

@@ -14,8 +14,8 @@
 namespace foreshard::ui {
 namespace {
 
-// A card, or the column of a node.
-using Part = std::variant<ShardId, NodeId>;
+// A card, the header of a frame, or the column of a node.
+using Part = std::variant<ShardId, FrameKey, NodeId>;
 
 class PartAccessible final : public QAccessibleInterface {
 public:
@@ -39,12 +39,17 @@ public:
     int indexOfChild(const QAccessibleInterface*) const override { return -1; }
     QAccessible::Role role() const override
     {
-        return std::holds_alternative<ShardId>(part_) ? QAccessible::ListItem
-                                                      : QAccessible::ColumnHeader;
+        return std::holds_alternative<NodeId>(part_) ? QAccessible::ColumnHeader
+                                                     : QAccessible::ListItem;
     }
     QAccessible::State state() const override
     {
         QAccessible::State state;
+        if (const auto* frame = std::get_if<FrameKey>(&part_)) {
+            state.selectable = state.focusable = true;
+            state.selected = board_.selectedFrame() == *frame;
+            state.focused = state.selected && board_.hasFocus();
+        }
         const auto* shard = std::get_if<ShardId>(&part_);
         if (shard == nullptr) return state;
         const std::vector<ShardId> chosen = board_.chosenShards();
@@ -63,6 +68,7 @@ public:
 private:
     QRect place() const
     {
+        if (const auto* frame = std::get_if<FrameKey>(&part_)) return board_.headerRect(*frame);
         const auto* shard = std::get_if<ShardId>(&part_);
         return shard != nullptr ? board_.cardRect(*shard)
                                 : board_.columnRect(std::get<NodeId>(part_));
@@ -106,6 +112,8 @@ public:
     }
     QAccessibleInterface* focusChild() const override
     {
+        if (const auto frame = board_.selectedFrame(); frame && board_.hasFocus())
+            return interfaceOf(*frame);
         const auto shard = board_.focusedShard();
         if (!board_.hasFocus() || !shard || board_.cardRect(*shard).isNull()) return nullptr;
         return interfaceOf(*shard);
@@ -118,6 +126,8 @@ private:
         QList<Part> all;
         for (const ShardId shard : board_.shownShards())
             all.append(shard);
+        for (const auto& [frame, place] : board_.places().frames)
+            all.append(frame);
         for (const NodeId node : board_.shownNodes())
             all.append(node);
         return all;

@@ -1,5 +1,6 @@
 #include "ui/board/board_choice.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -30,11 +31,11 @@ std::set<std::uint32_t> stagesOfShards(const ClusterSnapshot& snapshot,
     return stages;
 }
 
-bool fits(const ShardSnapshot& shard, const QStringList& words)
+bool fits(const ClusterSnapshot& snapshot, const ShardSnapshot& shard, const QStringList& words)
 {
     if (words.isEmpty()) return true;
-    QStringList said = {shardName(shard.id),
-                        nodeName(shard.node),
+    QStringList said = {shardName(snapshot, shard.id),
+                        nodeName(snapshot, shard.node),
                         loadClassText(shard.loadClass),
                         shardStateText(shard.state),
                         formatInterval(shard.intervalMs),

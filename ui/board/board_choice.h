@@ -27,11 +27,12 @@ struct BoardChoice {
     bool byClass = false;  // within its node's column: the high ones, the medium, the low
     QStringList words;     // all of them are in what is said of a shard
     std::optional<std::uint32_t> stage = {};  // nothing: all
+    std::uint32_t partition = kNoPartition;   // that of the partition filter
     friend bool operator==(const BoardChoice&, const BoardChoice&) = default;
 };
 
 // "17", "high", "node 2", "moving", "pinned": a number alone is the shard's.
-bool fits(const ShardSnapshot& shard, const QStringList& words);
+bool fits(const ClusterSnapshot& snapshot, const ShardSnapshot& shard, const QStringList& words);
 
 // The place of each shard in the order; the newest sample decides.
 std::map<ShardId, std::size_t> ranksOf(const ClusterSnapshot& snapshot,

@@ -2,6 +2,7 @@
 
 #include "ui/board/board_accessible.h"
 #include "ui/board/shard_board.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/models/event_feed_model.h"
 
 #include <QApplication>
@@ -36,6 +37,7 @@ void showBoardTip(const ShardBoard& board, const QHelpEvent& event)
     QString text;
     if (const auto shard = board.places().cardAt(at)) text = tipCell(board.textOf(*shard));
     if (const auto node = board.places().headerAt(at)) text = tipCell(board.textOf(*node));
+    if (const auto frame = board.places().frameAt(at)) text = tipCell(board.textOf(*frame));
     QToolTip::showText(event.globalPos(), text, board.viewport());
 }
 
@@ -78,6 +80,11 @@ void BoardInput::press(const QMouseEvent& event)
     if (event.button() != Qt::LeftButton) return;
     const QPointF at = board_.mapToScene(event.pos());
     const auto shard = board_.places().cardAt(at);
+    if (const auto frame = board_.places().frameAt(at)) {
+        const bool owns = ownerNode(*bridge_.snapshot(), frame->partition) == frame->node;
+        return owns && bridge_.takesCommands() ? drag_.press({at.x(), at.y()}, {}, frame->partition)
+                                               : bridge_.selectPartition(frame->partition);
+    }
     if (!shard) {
         const auto node = board_.places().headerAt(at);
         return node ? bridge_.selectNode(*node) : bridge_.clearSelection();
@@ -115,8 +122,11 @@ void BoardInput::release(const QMouseEvent& event)
     if (event.button() != Qt::LeftButton || !(click || drag_.state() == DragState::kDragging))
         return;
     const QPointF at = board_.mapToScene(event.pos());
+    const auto partition = drag_.partition();
     const auto wish = drag_.release({at.x(), at.y()}, dropTargetAt(board_, event));
-    if (const std::optional<ShardId> pressed = focused_) {
+    if (partition) {
+        if (click) bridge_.selectPartition(*partition);
+    } else if (const std::optional<ShardId> pressed = focused_) {
         if (!wish && click && clickSelects_) {
             followSelection();  // as before the press
             select(*pressed, event.modifiers() & Qt::ShiftModifier);
@@ -134,6 +144,9 @@ void BoardInput::openMenu(const QContextMenuEvent& event)
         if (!isChosen(*shard)) selected_ = {*shard};
         focusCard(*shard);
         Q_EMIT shardMenuRequested(event.globalPos());
+    } else if (const auto frame = board_.places().frameAt(at)) {
+        bridge_.selectPartition(frame->partition);
+        Q_EMIT partitionMenuRequested(frame->partition, event.globalPos());
     } else if (const auto node = board_.places().headerAt(at)) {
         bridge_.selectNode(*node);
         Q_EMIT nodeMenuRequested(*node, event.globalPos());
@@ -155,6 +168,10 @@ bool BoardInput::pressKey(const QKeyEvent& event)
         Q_EMIT intervalMenuRequested(menu);
     else if (key == Qt::Key_C)
         Q_EMIT checkpointRequested();
+    else if (key == Qt::Key_P)
+        selectNextPartition();
+    else if (const auto partition = bridge_.selectedPartition(); partition && key == Qt::Key_Menu)
+        Q_EMIT partitionMenuRequested(*partition, menu);
     else if (key == Qt::Key_Menu)
         Q_EMIT shardMenuRequested(menu);
     else
@@ -222,14 +239,31 @@ void BoardInput::followSelection()
     }
 }
 
+void BoardInput::selectNextPartition()
+{
+    const SnapshotPtr snapshot = bridge_.snapshot();
+    if (!isWholeCluster(snapshot.get())) return;
+    std::uint32_t next = selected_.empty() ? 0 : partitionOfShard(*selected_.begin());
+    if (const auto selected = bridge_.selectedPartition())
+        next = (*selected + 1) % static_cast<std::uint32_t>(snapshot->partitions.size());
+    if (bridge_.partitionFilter() != kNoPartition) next = bridge_.partitionFilter();
+    bridge_.selectPartition(next);
+    if (const auto frame = board_.selectedFrame())
+        board_.ensureVisible(board_.places().frames.at(*frame).header(), 0, 0);
+    announceFocusedCard(board_);
+}
+
 void BoardInput::beginMove()
 {
     const SnapshotPtr snapshot = bridge_.snapshot();
-    if (!bridge_.takesCommands() || !snapshot || drag_.holdsLayout() || selected_.empty()) return;
-    const ShardSnapshot* first = itemWithId(snapshot->shards, *selected_.begin());
-    if (first == nullptr) return;
+    if (!bridge_.takesCommands() || !snapshot || drag_.holdsLayout()) return;
+    const ShardSnapshot* first =
+        selected_.empty() ? nullptr : itemWithId(snapshot->shards, *selected_.begin());
+    const std::optional<FrameKey> frame = board_.selectedFrame();
+    if (first == nullptr && !frame) return;
     board_.setFocus();
-    drag_.beginChoosing(chosen(), board_.shownNodes(), first->node);
+    drag_.beginChoosing(chosen(), board_.shownNodes(), first != nullptr ? first->node : frame->node,
+                        bridge_.selectedPartition());
     Q_EMIT changed();
 }
 
@@ -241,7 +275,7 @@ void BoardInput::cancelGesture()
 
 void BoardInput::finishGesture(const std::optional<ShardDragController::Wish>& wish, bool staged)
 {
-    if (wish) Q_EMIT dropped(wish->shards, wish->to, staged);
+    if (wish) Q_EMIT dropped(*wish, staged);
     Q_EMIT changed();
 }
 

@@ -32,14 +32,17 @@ public:
 
     // Takes the shared selection, without shards that do not exist.
     void followSelection();
+    // Selects the partition of the selected shard, or else the next partition.
+    void selectNextPartition();
     void beginMove();
     void cancelGesture();
 
 Q_SIGNALS:
     void changed();  // selection, focus or gesture
     // `staged`: with Shift or Space.
-    void dropped(const std::vector<foreshard::ShardId>& shards, foreshard::NodeId to, bool staged);
+    void dropped(const foreshard::ui::ShardDragController::Wish& wish, bool staged);
     void shardMenuRequested(QPoint global);
+    void partitionMenuRequested(std::uint32_t partition, QPoint global);
     void nodeMenuRequested(foreshard::NodeId node, QPoint global);
     void intervalMenuRequested(QPoint global);
     void checkpointRequested();

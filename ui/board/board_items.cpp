@@ -1,6 +1,8 @@
 #include "ui/board/board_items.h"
 
 #include "ui/board/board_layout.h"
+#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -22,6 +24,8 @@ void BoardStyle::refresh()
     label = theme.label();
     title = theme.title();
     mono = theme.mono();
+    strong = label;
+    strong.setWeight(QFont::DemiBold);
 }
 
 std::size_t BoardStyle::countOf(const std::deque<LoadSample>& samples) const
@@ -77,6 +81,13 @@ QRectF paintFigure(QPainter& painter, const QRectF& line, const BoardFigure& fig
                          0);
 }
 
+void paintElided(QPainter& painter, const QRectF& line, const QString& text, Qt::Alignment side)
+{
+    painter.drawText(
+        line, static_cast<int>(side | Qt::AlignVCenter),
+        painter.fontMetrics().elidedText(text, Qt::ElideRight, static_cast<int>(line.width())));
+}
+
 QColor nodeLoadColour(const Tokens& tokens, Ppm load, const QColor& normal)
 {
     if (load > kOneNode) return tokens.failed;
@@ -100,6 +111,11 @@ QString placeText(const NodePlace& place)
     const QString host = plainText(place.host, kNameMax);
     if (host.isEmpty() || place.zone.empty()) return host;
     return host + QStringLiteral(", ") + plainText(place.zone, kNameMax);
+}
+
+Ppm shareOfCapacity(Ppm load, Ppm capacity)
+{
+    return clampPpm(static_cast<double>(load) * kOneNode / capacity);
 }
 
 }  // namespace
@@ -152,18 +168,24 @@ void NodeColumnItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, Q
     const double inset = target_ ? 1 : 0.5;
     painter->drawRoundedRect(boundingRect().adjusted(inset, inset, -inset, -inset), space::kRadius,
                              space::kRadius);
+    if (dead)
+        painter->fillRect(boundingRect().adjusted(1, BoardLayout::kHeaderHeight - 8, -1, -1),
+                          QBrush(withAlpha(t.failed, 0.3F), Qt::BDiagPattern));
     const double pad = space::kBetweenCards;
     const QRectF line(pad, 8, size_.width() - 2 * pad, 20);
     painter->setFont(style_.title);
-    painter->setPen(t.text);
-    const QString name = nodeName(node_.id);
+    painter->setPen(dead ? t.failed : t.text);
+    const QString name = painter->fontMetrics().elidedText(
+        nodeName(*style_.cluster, node_.id), Qt::ElideMiddle, static_cast<int>(line.width() * 0.6));
     painter->drawText(line, Qt::AlignLeft | Qt::AlignVCenter, name);
     const double nameWidth = QFontMetricsF(style_.title).horizontalAdvance(name);
     painter->setFont(style_.label);
     painter->setPen(t.textSoft);
     const QRectF beside = line.adjusted(nameWidth + 8, 0, 0, 0);
     QString words = node_.shards == 1 ? tr("1 shard") : tr("%1 shards").arg(node_.shards);
-    if (const QString place = placeText(node_.place); !place.isEmpty()) {
+    const auto isElsewhere = [this](const NodeSnapshot& one) { return one.place != node_.place; };
+    if (const QString place = placeText(node_.place);
+        !place.isEmpty() && std::ranges::any_of(style_.cluster->nodes, isElsewhere)) {
         // Where there is no room for both, the cards tell how many they are.
         const QFontMetricsF metrics(style_.label);
         const double room = beside.width() - metrics.horizontalAdvance(stateText()) - 8;
@@ -175,6 +197,9 @@ void NodeColumnItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, Q
     painter->setPen(dead ? t.failed : t.textSoft);
     if (style_.live()) {
         painter->drawText(line, Qt::AlignRight | Qt::AlignVCenter, stateText());
+        if (dead && !style_.cluster->machines.empty())
+            return paintElided(*painter, QRectF(pad, 34, line.width(), 18),
+                               tr("The machine does not respond"), Qt::AlignLeft);
         if (change_) return paintChange(*painter, QRectF(pad, 32, line.width(), 16));
         paintBar(*painter, QRectF(pad, 34, line.width(), 6));
     } else {
@@ -190,9 +215,12 @@ QString NodeColumnItem::stateText() const
 {
     if (!style_.live()) return QStringLiteral("\u25CC ") + sightNodeText(style_.sight);
     const QString state = nodeStateText(node_.state);
+    const bool leads = std::ranges::any_of(style_.cluster->machines, [this](const auto& machine) {
+        return machine.leads && machine.node == node_.id.value;
+    });
     switch (node_.state) {
         case NodeState::kUp:
-            return node_.cordoned ? tr("cordoned") : state;
+            return node_.cordoned ? tr("cordoned") : leads ? tr("%1, leader").arg(state) : state;
         case NodeState::kDead:
             return QStringLiteral("\u2715 ") + state;
         case NodeState::kStarting:
@@ -203,7 +231,7 @@ QString NodeColumnItem::stateText() const
 
 QString NodeColumnItem::spokenText() const
 {
-    QStringList words{nodeName(node_.id), placeText(node_.place), stateText()};
+    QStringList words{nodeName(*style_.cluster, node_.id), placeText(node_.place), stateText()};
     words.removeAll(QString());
     const QString head = words.join(QStringLiteral(", "));
     if (!style_.live()) return head;
@@ -220,15 +248,17 @@ QString NodeColumnItem::spokenText() const
 void NodeColumnItem::paintBar(QPainter& painter, const QRectF& rect) const
 {
     const Tokens& t = style_.tokens();
+    const Ppm capacity = capacityOf(*style_.cluster, node_.id);
     const auto upTo = [&](Ppm share) {
-        return rect.width() * std::clamp(static_cast<double>(share) / kOneNode, 0.0, 1.0);
+        return rect.width() * std::clamp(static_cast<double>(share) / capacity, 0.0, 1.0);
     };
     painter.setPen(Qt::NoPen);
     painter.setBrush(t.surface3 == t.surface1 ? t.line : t.surface3);
     if (target_) painter.setBrush(t.surface0);
     painter.drawRoundedRect(rect, 3, 3);
     const Ppm load = style_.forecast ? node_.predicted : node_.load;
-    painter.setBrush(nodeLoadColour(t, load, style_.forecast ? t.predicted : t.textSoft));
+    painter.setBrush(nodeLoadColour(t, shareOfCapacity(load, capacity),
+                                    style_.forecast ? t.predicted : t.textSoft));
     painter.drawRoundedRect(QRectF(rect.topLeft(), QSizeF(upTo(load), rect.height())), 3, 3);
     if (style_.forecast) return;
     // Predicted as a tick, in its own colour everywhere.
@@ -247,14 +277,14 @@ void NodeColumnItem::paintChange(QPainter& painter, const QRectF& line) const
         paintFigure(painter, second, {tr("After"), formatPercent(change_->after)}, t);
     const double left = std::max(before.left(), after.left());
     const double width = std::min(before.right(), after.right()) - left;
+    const Ppm full = change_->capacity;
     const auto bar = [&](const QRectF& row, Ppm load, const QColor& colour) {
-        painter.fillRect(QRectF(left, row.center().y() - 4, width * kOneNode / scale_, 8),
-                         t.grid());
+        painter.fillRect(QRectF(left, row.center().y() - 4, width * full / scale_, 8), t.grid());
         painter.fillRect(QRectF(left, row.center().y() - 4, width * load / scale_, 8), colour);
     };
     bar(before, change_->before, t.textFaint);
-    bar(after, change_->after, nodeLoadColour(t, change_->after, t.accent));
-    const double capacity = left + width * kOneNode / scale_;
+    bar(after, change_->after, nodeLoadColour(t, shareOfCapacity(change_->after, full), t.accent));
+    const double capacity = left + width * full / scale_;
     painter.fillRect(QRectF(capacity, line.top() + 1, 1, 2 * line.height() - 2), t.text);
 }
 
@@ -304,7 +334,10 @@ void GhostCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QW
     QString title = tr("Staged: %1");
     if (transfer_.kind == PlanStepKind::kSplit) title = tr("Split of %1");
     if (transfer_.kind == PlanStepKind::kMerge) title = tr("Merge of %1");
-    BoardFigure figure{title.arg(shardName(transfer_.shard)), formatPercent(transfer_.load)};
+    const QString name = transfer_.partition == kNoPartition
+                             ? shardName(*style_.cluster, transfer_.shard)
+                             : partitionTitle(transfer_.partition);
+    BoardFigure figure{title.arg(name), formatPercent(transfer_.load)};
     QRectF line =
         boundingRect().adjusted(space::kBetweenCards, space::kUnit, -space::kInCard, -space::kUnit);
     painter->setFont(style_.label);
@@ -312,7 +345,7 @@ void GhostCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QW
         line.setHeight(line.height() / 2);
         painter->drawText(line, Qt::AlignLeft | Qt::AlignVCenter, figure.label);
         line.translate(0, line.height());
-        figure.label = tr("Load from %1").arg(nodeName(transfer_.from));
+        figure.label = tr("Load from %1").arg(nodeName(*style_.cluster, transfer_.from));
     }
     paintFigure(*painter, line, figure, t);
 }

@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <memory>
 #include <optional>
 
 namespace foreshard::ui {
@@ -24,7 +25,7 @@ struct BoardStyle {
 
     const Theme& theme;
     const SnapshotHistory& history;
-    QFont body, label, title, mono;
+    QFont body, label, title, mono, strong;
     ShardMetric metric = ShardMetric::kLoad;  // that the cards show
     double scaleEnd = 1;                      // of the sparklines
     EngineSight sight = EngineSight::kLive;
@@ -32,6 +33,7 @@ struct BoardStyle {
     bool forecast = false;   // that moment is in the future
     std::uint32_t tick = 0;  // counts the snapshots shown
     QStringList stages;      // names by number
+    std::shared_ptr<const ClusterSnapshot> cluster = std::make_shared<ClusterSnapshot>();
 
     explicit BoardStyle(const Theme& shared, const SnapshotHistory& past)
         : theme(shared), history(past)
@@ -45,6 +47,8 @@ struct BoardStyle {
     const LoadSample* newestOf(ShardId shard) const;
     // How many of them were taken up to the moment that is shown.
     std::size_t countOf(const std::deque<LoadSample>& samples) const;
+    // A tenth of a second is too short to read a number. Columns take turns, to spread the work.
+    bool isTurnOf(NodeId node) const { return (tick + node.value) % 4 == 0 || !live(); }
     bool live() const { return sight == EngineSight::kLive; }
     const Tokens& tokens() const { return theme.tokens(); }
 };
@@ -119,6 +123,7 @@ struct BoardFigure {
 // The label on the left and the value on the right. Returns the room between them.
 QRectF paintFigure(QPainter& painter, const QRectF& line, const BoardFigure& figure,
                    const Tokens& tokens);
+void paintElided(QPainter& painter, const QRectF& line, const QString& text, Qt::Alignment side);
 // Red above capacity, amber close to it, otherwise `normal`.
 QColor nodeLoadColour(const Tokens& tokens, Ppm load, const QColor& normal);
 QColor withAlpha(QColor colour, float alpha);

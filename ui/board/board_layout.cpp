@@ -1,10 +1,12 @@
 #include "ui/board/board_layout.h"
 
+#include "ui/board/frame_layout.h"
 #include "ui/theme/tokens.h"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <utility>
 #include <vector>
 
 namespace foreshard::ui {
@@ -19,6 +21,7 @@ constexpr double kPad = space::kInCard;
 // Cards take what room there is, in steps: they are to rest while shards come and go.
 constexpr std::array kCardHeights = {168.0, 140.0, 112.0, 80.0};
 constexpr double kGhostHeight = 44;
+constexpr double kMachineWidthMin = 220;
 // Up to so many cards below each other, the board scrolls instead of changing to rows.
 constexpr std::size_t kCardsDownMax = 10;
 
@@ -44,22 +47,24 @@ Grid gridFor(std::size_t columns, double width)
     return grid;
 }
 
-using Cards = std::map<NodeId, std::vector<ShardId>>;  // of each node, in their order
+using Cards = FrameLayout::Cards;
 
 Cards cardsOf(const ClusterSnapshot& snapshot, const BoardChoice& choice,
               const std::map<ShardId, std::size_t>& ranks)
 {
     Cards cards;
     for (const ShardSnapshot& shard : snapshot.shards)
-        if (choice.stage.value_or(shard.stage) == shard.stage && fits(shard, choice.words))
-            cards[shard.node].push_back(shard.id);
+        if (choice.stage.value_or(shard.stage) == shard.stage
+            && fits(snapshot, shard, choice.words))
+            cards[shard.node].push_back(&shard);
+    if (ranks.empty()) return cards;
     const auto rankOf = [&ranks](ShardId id) {
         const auto found = ranks.find(id);
         return found == ranks.end() ? ranks.size() : found->second;
     };
     for (auto& [node, ids] : cards)
         std::stable_sort(ids.begin(), ids.end(),
-                         [&](ShardId a, ShardId b) { return rankOf(a) < rankOf(b); });
+                         [&](auto* a, auto* b) { return rankOf(a->id) < rankOf(b->id); });
     return cards;
 }
 
@@ -100,8 +105,16 @@ BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
     Cards cards = cardsOf(snapshot, choice, ranks);
     const QSizeF fit(available.width(),
                      extras.fitHeight > 0 ? extras.fitHeight : available.height());
-    const Grid grid = fittingGrid(cards, snapshot.nodes.size(), fit, choice.density);
-    layout.rows = grid.cardHeight <= space::kRowHeight;
+    Grid grid = fittingGrid(cards, snapshot.nodes.size(), fit, choice.density);
+    std::optional<FrameLayout> frames;
+    if (!snapshot.partitions.empty()) {
+        grid.columnWidth = std::max(grid.columnWidth, kMachineWidthMin);
+        grid.pad = kPad;
+        frames.emplace(snapshot, std::exchange(cards, {}), choice,
+                       QSizeF(grid.columnWidth - 2 * kPad,
+                              fit.height() - kTop - kBottom - kHeaderHeight - kPad));
+    }
+    layout.rows = frames ? frames->usesRows() : grid.cardHeight <= space::kRowHeight;
     double x = kMargin;
     double bottom = 0;
     for (const NodeSnapshot& node : snapshot.nodes) {
@@ -110,15 +123,15 @@ BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
         for (std::size_t i = 0; i < extras.ghosts.size(); ++i) {
             if (extras.ghosts[i] != node.id) continue;
             layout.ghosts[i] = QRectF(x + kPad, top, grid.columnWidth - 2 * kPad,
-                                      layout.rows ? grid.cardHeight : kGhostHeight);
+                                      layout.rows ? space::kRowHeight : kGhostHeight);
             top = layout.ghosts[i].bottom() + grid.pad;
         }
-        bottom = std::max(bottom, top);
+        bottom = std::max(bottom, frames ? frames->place(node.id, {x + kPad, top}, &layout) : top);
         double y = top;
-        for (const ShardId id : cards[node.id]) {
+        for (const ShardSnapshot* shard : cards[node.id]) {
             const int across = index % grid.cardsAcross;
             y = top + static_cast<double>(index / grid.cardsAcross) * (grid.cardHeight + grid.pad);
-            layout.cards[id] =
+            layout.cards[shard->id] =
                 QRectF(x + kPad + static_cast<double>(across) * (grid.cardWidth + kPad), y,
                        grid.cardWidth, grid.cardHeight);
             ++index;
@@ -138,6 +151,14 @@ std::optional<ShardId> BoardLayout::cardAt(QPointF point) const
 {
     for (const auto& [id, rect] : cards) {
         if (rect.contains(point)) return id;
+    }
+    return {};
+}
+
+std::optional<FrameKey> BoardLayout::frameAt(QPointF point) const
+{
+    for (const auto& [key, frame] : frames) {
+        if (frame.header().contains(point)) return key;
     }
     return {};
 }

@@ -1,6 +1,6 @@
 #pragma once
 // Where columns and cards are: a column per node, the cards of a node in their order, as many
-// beside each other as fit. Pure.
+// beside each other as fit. In a partitioned cluster, frames group the cards. Pure.
 #include "engine/common/model/snapshot.h"
 #include "ui/board/board_choice.h"
 
@@ -19,17 +19,35 @@ struct BoardExtras {
     double fitHeight = 0;        // that cards are sized for; 0: the available height
 };
 
+// The part of a partition that is on one node.
+struct FrameKey {
+    NodeId node;
+    std::uint32_t partition = 0;
+    friend auto operator<=>(const FrameKey&, const FrameKey&) = default;
+};
+
+struct FramePlace {
+    QRectF rect;
+    bool owns = false;  // false: the frame holds guest shards
+    friend bool operator==(const FramePlace&, const FramePlace&) = default;
+
+    QRectF header() const { return {rect.topLeft(), QSizeF(rect.width(), owns ? 46 : 26)}; }
+};
+
 struct BoardLayout {
     static constexpr double kHeaderHeight = 76;
 
     std::map<NodeId, QRectF> columns;
     std::map<ShardId, QRectF> cards;
     std::map<std::size_t, QRectF> ghosts;  // by index in BoardExtras; above the cards
+    std::map<FrameKey, FramePlace> frames;
     QSizeF size;
     bool rows = false;  // cards are rows of one line
     friend bool operator==(const BoardLayout&, const BoardLayout&) = default;
 
     std::optional<ShardId> cardAt(QPointF point) const;
+    // By its header alone.
+    std::optional<FrameKey> frameAt(QPointF point) const;
     // By the column's x range alone, at any height.
     std::optional<NodeId> columnAt(QPointF point) const;
     std::optional<NodeId> headerAt(QPointF point) const;

@@ -2,6 +2,7 @@
 
 #include "ui/board/move_plan.h"
 #include "ui/bridge/shard_commands.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QMenu>
@@ -25,20 +26,13 @@ QMenu* makeMoveMenu(EngineBridge& bridge, PlanDraft& draft, const std::vector<Sh
                     QWidget* parent)
 {
     auto* menu = new QMenu(QObject::tr("Move to"), parent);
-    const SnapshotPtr snapshot = bridge.snapshot();
+    const SnapshotPtr snapshot = bridge.wholeSnapshot();
     if (!snapshot) return menu;
     for (const auto& node : snapshot->nodes) {
         const MovePlan plan = planMove(*snapshot, shards, node.id);
-        const NodeChange* change = plan.changeOf(node.id);
-        QString text = nodeName(node.id);
-        if (plan.possible() && change != nullptr) {
-            text += QStringLiteral("\t%1 \u2192 %2")
-                        .arg(formatPercent(change->before), formatPercent(change->after));
-        } else {
-            text += u'\t' + plan.obstacle;
-        }
+        const QString text = moveChoiceText(plan);
         auto* action = menu->addAction(text, menu, [&bridge, &draft, shards, to = node.id] {
-            const auto now = bridge.snapshot();
+            const auto now = bridge.wholeSnapshot();
             const MovePlan fresh = planMove(*now, shards, to);
             if (!fresh.possible()) return;
             if (bridge.showsFuture()) return draft.gather(moveSteps(fresh.shards, to));
@@ -53,20 +47,19 @@ QMenu* makeSplitMenu(const EngineBridge& bridge, PlanDraft& draft,
                      const std::vector<ShardId>& shards, QWidget* parent)
 {
     auto* menu = new QMenu(QObject::tr("Split onto"), parent);
-    const SnapshotPtr snapshot = bridge.snapshot();
+    const SnapshotPtr snapshot = bridge.wholeSnapshot();
     if (!snapshot) return menu;
     for (const auto& node : snapshot->nodes) {
         if (node.state != NodeState::kUp) continue;
         const QString load = QObject::tr("forecast %1").arg(formatPercent(node.predicted));
-        menu->addAction(nodeName(node.id) + u'\t' + load, menu, [&draft, shards, to = node.id] {
+        const QString name = nodeName(*snapshot, node.id);
+        const QString what = QObject::tr("split %1, with the new shard on %2")
+                                 .arg(nameOfShards(*snapshot, shards), name);
+        menu->addAction(name + u'\t' + load, menu, [&draft, shards, what, to = node.id] {
             std::vector<PlanStep> steps;
             for (const ShardId shard : shards)
                 steps.push_back({PlanStepKind::kSplit, shard, to});
-            const QString what = steps.size() == 1 ? shardName(steps.front().shard)
-                                                   : QObject::tr("%1 shards").arg(steps.size());
-            draft.propose(
-                PlanCommand{std::move(steps)},
-                QObject::tr("split %1, with the new shard on %2").arg(what, nodeName(to)));
+            draft.propose(PlanCommand{std::move(steps)}, what);
         });
     }
     return menu;

@@ -57,6 +57,8 @@ void BoardScene::show(const ClusterSnapshot& snapshot, bool held)
 {
     syncItems(*this, style_, columns_, snapshot.nodes, held);
     syncItems(*this, style_, cards_, snapshot.shards, held);
+    for (const auto& [key, frame] : frames_)
+        frame->refresh();
 }
 
 void BoardScene::showGhostCards(const std::vector<LoadTransfer>& transfers)
@@ -79,7 +81,7 @@ void BoardScene::showChanges(const std::vector<NodeChange>& changes,
     Ppm scale = kOneNode;
     for (const NodeChange& change : changes) {
         byNode[change.node] = change;
-        scale = std::max({scale, change.before, change.after});
+        scale = std::max({scale, change.capacity, change.before, change.after});
     }
     for (const auto& [id, column] : columns_)
         column->setPreview(byNode[id], scale, drop && drop->to == id, !drop || drop->possible());
@@ -94,11 +96,30 @@ void BoardScene::showLooks(const std::function<ShardCardItem::Look(ShardId)>& lo
         column->setSelected(selected == id);
 }
 
+void BoardScene::showFrameLooks(std::optional<std::uint32_t> selected,
+                                const std::vector<PartitionStep>& drafted)
+{
+    for (const auto& [key, frame] : frames_) {
+        const auto step = std::ranges::find(drafted, key.partition, &PartitionStep::partition);
+        frame->setLook({selected == key.partition,
+                        step == drafted.end() ? std::nullopt : std::optional(step->to)});
+    }
+}
+
 void BoardScene::arrange(BoardLayout layout, int motionMs)
 {
     if (layout == layout_ && motionMs > 0) return;
     const BoardLayout before = std::exchange(layout_, std::move(layout));
     setSceneRect(QRectF(QPointF(0, 0), layout_.size));
+    std::erase_if(frames_, [this](const auto& one) { return !layout_.frames.contains(one.first); });
+    for (const auto& [key, where] : layout_.frames) {
+        std::unique_ptr<PartitionFrameItem>& frame = frames_[key];
+        if (!frame) {
+            frame = std::make_unique<PartitionFrameItem>(style_, key);
+            addItem(frame.get());
+        }
+        frame->setPlace(where);
+    }
     motionFrom_.clear();
     for (const auto& [id, card] : cards_)
         if (motionMs > 0 && before.cards.contains(id)) motionFrom_[id] = card->pos();
@@ -132,6 +153,12 @@ QString BoardScene::textOf(NodeId node) const
 {
     const auto found = columns_.find(node);
     return found == columns_.end() ? nodeName(node) : found->second->spokenText();
+}
+
+QString BoardScene::textOf(FrameKey frame) const
+{
+    const auto found = frames_.find(frame);
+    return found == frames_.end() ? QString() : found->second->spokenText();
 }
 
 QString BoardScene::textOf(ShardId shard) const

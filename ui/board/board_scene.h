@@ -1,8 +1,9 @@
 #pragma once
-// Owns the board's columns, cards and ghost cards, and moves them to a layout. Knows neither the
+// Owns the board's columns, frames and cards, and moves them to a layout. Knows neither the
 // bridge nor input events.
 #include "ui/board/board_items.h"
 #include "ui/board/board_layout.h"
+#include "ui/board/partition_frame_item.h"
 #include "ui/board/shard_card_item.h"
 
 #include <QGraphicsScene>
@@ -26,6 +27,8 @@ public:
     void showChanges(const std::vector<NodeChange>& changes, const std::optional<MovePlan>& drop);
     void showLooks(const std::function<ShardCardItem::Look(ShardId)>& lookOf,
                    std::optional<NodeId> selected);
+    void showFrameLooks(std::optional<std::uint32_t> selected,
+                        const std::vector<PartitionStep>& drafted);
     void arrange(BoardLayout layout, int motionMs);
     void finishMotion();
 
@@ -33,6 +36,7 @@ public:
     GhostItem& dragLabel() { return dragLabel_; }
     QString textOf(NodeId node) const;
     QString textOf(ShardId shard) const;
+    QString textOf(FrameKey frame) const;
 
 private:
     void place(double progress);
@@ -42,6 +46,7 @@ private:
     std::map<NodeId, std::unique_ptr<NodeColumnItem>> columns_;
     std::map<ShardId, std::unique_ptr<ShardCardItem>> cards_;
     std::vector<std::unique_ptr<GhostCardItem>> ghostCards_;
+    std::map<FrameKey, std::unique_ptr<PartitionFrameItem>> frames_;
     GhostItem dragLabel_;
     std::map<ShardId, QPointF> motionFrom_;
     QVariantAnimation motion_;

@@ -2,8 +2,10 @@
 
 #include "ui/board/board_menus.h"
 #include "ui/board/move_plan.h"
+#include "ui/board/partition_controls.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_commands.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
@@ -25,9 +27,10 @@ QMenu* makeRescaleMenu(PlanDraft& draft, QWidget* parent, const ClusterSnapshot&
     const bool staged = !snapshot.stages.empty();
     auto* menu = new QMenu(
         staged ? QObject::tr("Shards per stage") : QObject::tr("Number of shards"), parent);
-    const auto now = staged ? snapshot.stages.front().shards
-                            : static_cast<std::uint32_t>(snapshot.shards.size());
-    for (const std::uint32_t count : {now / 2, now - 1, now + 1, 2 * now, 4 * now}) {
+    const auto now = static_cast<std::uint32_t>(
+        (staged ? snapshot.stages.front().shards : snapshot.shards.size())
+        / std::max<std::size_t>(1, snapshot.partitions.size()));
+    for (const std::uint32_t count : std::set{now / 2, now - 1, now + 1, 2 * now, 4 * now}) {
         if (now == 0 || count == 0 || count > kSlotCount) continue;
         menu->addAction(QString::number(count), &draft, [&draft, count] {
             draft.propose(RescaleCommand{count}, QObject::tr("%1 shards").arg(count));
@@ -49,15 +52,32 @@ QMenu* makeDraftMenu(const ClusterSnapshot& snapshot, PlanDraft& draft,
         const MovePlan plan = planMove(snapshot, shards, node.id);
         const std::vector<PlanStep> steps = moveSteps(plan.shards, node.id);
         QAction* action =
-            menu->addAction(nodeName(node.id), &draft, [&draft, steps] { draft.gather(steps); });
+            menu->addAction(plan.target, &draft, [&draft, steps] { draft.gather(steps); });
         action->setEnabled(plan.possible());
     }
     return menu;
 }
 
+bool spanPartitions(const std::vector<ShardId>& shards)
+{
+    return std::ranges::adjacent_find(shards, std::not_equal_to(), partitionOfShard)
+           != shards.end();
+}
+
+void offerIsolation(QMenu& menu, PlanDraft& draft, const ShardSnapshot* shard)
+{
+    if (shard == nullptr || shard->hottestKey.empty()) return;
+    const IsolateCommand isolate{shard->hottestKey, shard->node, 1, shard->stage};
+    const QString text =
+        QObject::tr("Isolate key %1 in its own shard").arg(plainText(isolate.key, 40));
+    menu.addAction(QString(text).replace(u'&', QStringLiteral("&&")), &draft,
+                   [&draft, isolate, text] { draft.propose(isolate, text); });
+}
+
 bool canMerge(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards)
 {
-    return shards.size() > 1 && stagesOfShards(snapshot, shards).size() == 1;
+    return shards.size() > 1 && stagesOfShards(snapshot, shards).size() == 1
+           && !spanPartitions(shards);
 }
 
 bool canSplit(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards)
@@ -143,25 +163,20 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     draft_ = new PlanDraft(bridge_, this);
     column->addWidget(draft_);
     plans_ = new PlanTray(bridge_, this);
+    plans_->addControl(makeBalanceControls(bridge_, *draft_, plans_));
     column->addWidget(plans_);
-    connect(board_, &ShardBoard::movesGathered, draft_, &PlanDraft::gather);
+    connect(board_, &ShardBoard::movesGathered, draft_, &PlanDraft::stage);
     connect(draft_, &PlanDraft::changed, this,
-            [this] { board_->showDraft(draft_->steps(), draft_->effect()); });
+            [this] { board_->showDraft(draft_->plan(), draft_->effect()); });
     connect(draft_, &PlanDraft::closed, this, [this] { stack_->currentWidget()->setFocus(); });
     buildActions();
     showPreview({}, true);
     setFocusProxy(board_);
     connect(&bridge_, &EngineBridge::selectionChanged, this, &BoardView::selectRowOfSelection);
     const auto allow = [this] {
+        const bool hasShards = !lacksShards(bridge_.newest().get());
         for (QAction* action : shardActions_)
-            action->setEnabled(bridge_.takesCommands() && !lacksShards(bridge_.newest().get()));
-        // The Partitions tab balances a whole cluster.
-        if (!shardActions_.isEmpty() && isWholeCluster(bridge_.newest().get()))
-            actions_.balance->setEnabled(false);
-        if (!shardActions_.isEmpty() && isOnePartition(bridge_.newest().get())) {
-            for (QAction* action : {actions_.move, actions_.stage, actions_.balance})
-                action->setEnabled(false);
-        }
+            action->setEnabled(bridge_.takesCommands() && (hasShards || action == actions_.move));
         if (!board_->gestureUnderWay()) showPreview({}, true);
     };
     connect(&bridge_, &EngineBridge::selectionChanged, this, allow);
@@ -181,6 +196,8 @@ void BoardView::buildBoard()
     connect(board_, &ShardBoard::previewChanged, this, &BoardView::showPreview);
     connect(&board_->input(), &BoardInput::shardMenuRequested, this, &BoardView::showShardMenu);
     connect(&board_->input(), &BoardInput::nodeMenuRequested, this, &BoardView::showNodeMenu);
+    connect(&board_->input(), &BoardInput::partitionMenuRequested, this,
+            [this](std::uint32_t id, QPoint at) { popUpPartitionMenu(bridge_, *draft_, id, at); });
     connect(&board_->input(), &BoardInput::intervalMenuRequested, this,
             &BoardView::showIntervalMenu);
     connect(&board_->input(), &BoardInput::checkpointRequested, this, &BoardView::checkpointChosen);
@@ -194,7 +211,7 @@ void BoardView::buildBar()
         bar_->setScale(bridge_.showsFuture() ? QString() : board_->scaleText());
         if (!bridge_.snapshot()) return;
         bar_->setStages(stageNamesOf(*bridge_.snapshot()));
-        bar_->setCount(board_->cardsShown(), bridge_.snapshot()->shards.size());
+        bar_->setCount(board_->cardsShown(), bridge_.wholeSnapshot()->shards.size());
     };
     connect(board_, &ShardBoard::shown, this, say);
     say();
@@ -287,9 +304,12 @@ void BoardView::buildActions()
     actions_.stage =
         make(QStringLiteral("boardStage"), tr("Stage a move in a draft plan\u2026"), Qt::Key_D);
     connect(actions_.stage, &QAction::triggered, this, [this] {
+        const auto partition = bridge_.selectedPartition();
         if (const SnapshotPtr now = bridge_.snapshot())
-            popUpWithHeading(makeDraftMenu(*now, *draft_, chosen(), this), tr("Stage a move to"),
-                             mapToGlobal(rect().center()));
+            popUpWithHeading(partition
+                                 ? makePartitionMoveMenu(bridge_, *draft_, *partition, true, this)
+                                 : makeDraftMenu(*now, *draft_, chosen(), this),
+                             tr("Stage a move to"), mapToGlobal(rect().center()));
     });
     actions_.interval = make(QStringLiteral("boardInterval"), tr("Set interval\u2026"), Qt::Key_I);
     connect(actions_.interval, &QAction::triggered, this,
@@ -304,7 +324,7 @@ void BoardView::buildActions()
     actions_.balance =
         make(QStringLiteral("boardBalance"), tr("Balance the nodes\u2026"), Qt::Key_B);
     connect(actions_.balance, &QAction::triggered, this,
-            [this] { draft_->propose(RebalanceCommand{}, tr("balance the nodes")); });
+            [this] { draftBalance(bridge_, *draft_); });
     actions_.undo = make(QStringLiteral("boardUndo"), tr("Undo the plan"), QKeySequence::Undo);
     connect(actions_.undo, &QAction::triggered, plans_, &PlanTray::undo);
     shardActions_ = {actions_.move,     actions_.stage,      actions_.split,   actions_.merge,
@@ -368,17 +388,21 @@ void BoardView::mergeChosen()
 {
     const std::vector<ShardId> shards = chosen();
     if (!bridge_.takesCommands() || shards.size() < 2) return;
-    if (!canMerge(*bridge_.snapshot(), shards))
+    const SnapshotPtr now = bridge_.snapshot();
+    if (spanPartitions(shards))
+        return showPreview(tr("Only shards of the same partition can be merged."), false);
+    if (!canMerge(*now, shards))
         return showPreview(tr("Only shards of the same stage can be merged."), false);
     std::vector<PlanStep> steps;
     QStringList others;
     for (std::size_t i = 1; i < shards.size(); ++i) {
         steps.push_back({PlanStepKind::kMerge, shards.front(), {}, {}, shards[i]});
-        others.append(QString::number(shards[i].value));
+        others.append(shardNumber(*now, shards[i]));
     }
     draft_->propose(
         PlanCommand{std::move(steps)},
-        tr("merge %1 into %2").arg(others.join(QStringLiteral(", ")), shardName(shards.front())));
+        tr("merge %1 into %2")
+            .arg(others.join(QStringLiteral(", ")), shardName(*now, shards.front())));
 }
 
 void BoardView::showSplitMenu(QPoint global)
@@ -386,15 +410,17 @@ void BoardView::showSplitMenu(QPoint global)
     if (!bridge_.takesCommands() || chosen().empty()) return;
     if (!canSplit(*bridge_.snapshot(), chosen()))
         return showPreview(tr("The shard that logs the source cannot be split."), false);
+    const QString name = nameOfShards(*bridge_.snapshot(), chosen());
     popUpWithHeading(makeSplitMenu(bridge_, *draft_, chosen(), this),
-                     tr("Split %1: place the new shard on").arg(nameOfShards(chosen())), global);
+                     tr("Split %1: place the new shard on").arg(name), global);
 }
 
 void BoardView::showIntervalMenu(QPoint global)
 {
     if (!bridge_.takesCommands() || chosen().empty()) return;
+    const QString name = nameOfShards(*bridge_.snapshot(), chosen());
     popUpWithHeading(makeIntervalMenu(bridge_, chosen(), this),
-                     tr("Checkpoint interval of %1").arg(nameOfShards(chosen())), global);
+                     tr("Checkpoint interval of %1").arg(name), global);
 }
 
 void BoardView::showShardMenu(QPoint global)
@@ -403,25 +429,23 @@ void BoardView::showShardMenu(QPoint global)
     if (shards.empty()) return;
     auto* menu = new QMenu(this);
     menu->setAttribute(Qt::WA_DeleteOnClose);
-    // A partition has a single node.
-    const bool hasOtherNodes = !isOnePartition(bridge_.newest().get());
-    if (bridge_.takesCommands() && hasOtherNodes) {
+    const QString name = shardName(*bridge_.snapshot(), shards.front());
+    if (bridge_.takesCommands()) {
         QMenu* moveMenu = makeMoveMenu(bridge_, *draft_, shards, menu);
-        moveMenu->setTitle(shards.size() == 1 ? tr("Move %1 to").arg(shardName(shards.front()))
+        moveMenu->setTitle(shards.size() == 1 ? tr("Move %1 to").arg(name)
                                               : tr("Move %1 shards to").arg(shards.size()));
         menu->addMenu(moveMenu);
         menu->addAction(actions_.move);
-    }
-    if (bridge_.takesCommands()) {
         if (canSplit(*bridge_.snapshot(), shards))
             menu->addMenu(makeSplitMenu(bridge_, *draft_, shards, menu));
         if (canMerge(*bridge_.snapshot(), shards)) menu->addAction(actions_.merge);
+        offerIsolation(*menu, *draft_, itemWithId(bridge_.snapshot()->shards, shards.front()));
         menu->addMenu(makeIntervalMenu(bridge_, shards, menu));
-        if (hasOtherNodes) menu->addMenu(makeStandbyMenu(bridge_, shards, menu));
+        menu->addMenu(makeStandbyMenu(bridge_, shards, menu));
         menu->addAction(actions_.checkpoint);
         menu->addSeparator();
     }
-    menu->addAction(tr("Explain %1").arg(shardName(shards.front())), this,
+    menu->addAction(tr("Explain %1").arg(name), this,
                     [this, shard = shards.front()] { Q_EMIT whyRequested(shard); });
     menu->addAction(actions_.table);
     menu->popup(global);
@@ -432,19 +456,17 @@ void BoardView::showNodeMenu(NodeId node, QPoint global)
     if (!bridge_.takesCommands()) return;
     auto* menu = new QMenu(this);
     menu->setAttribute(Qt::WA_DeleteOnClose);
-    if (!isOnePartition(bridge_.newest().get())) {
-        menu->addAction(tr("Drain %1: move its shards to the others\u2026").arg(nodeName(node)),
-                        this, [this, node] { draft_->drain(node); });
-        const SnapshotPtr now = bridge_.snapshot();
-        menu->addAction(isCordoned(bridge_, node) ? tr("Uncordon %1").arg(nodeName(node))
-                                                  : tr("Cordon %1").arg(nodeName(node)),
-                        this, [this, node] { toggleCordon(bridge_, node); });
-        menu->addAction(actions_.balance);
-        if (now) menu->addMenu(makeRescaleMenu(*draft_, menu, *now));
-        menu->addSeparator();
-    }
+    const SnapshotPtr now = bridge_.wholeSnapshot();
+    const QString name = nodeName(*now, node);
+    menu->addAction(tr("Drain %1: move its shards to the others\u2026").arg(name), this,
+                    [this, node] { draft_->drain(node); });
+    menu->addAction((isCordoned(bridge_, node) ? tr("Uncordon %1") : tr("Cordon %1")).arg(name),
+                    this, [this, node] { toggleCordon(bridge_, node); });
+    menu->addAction(actions_.balance);
+    menu->addMenu(makeRescaleMenu(*draft_, menu, *now));
+    menu->addSeparator();
     menu->addAction(icon(QStringLiteral("kill"), theme_),
-                    tr("Kill %1 (drill)\u2026").arg(nodeName(node)), this,
+                    tr("Kill %1 (drill)\u2026").arg(name), this,
                     [this, node] { Q_EMIT killRequested(node); });
     menu->popup(global);
 }
@@ -465,10 +487,11 @@ void BoardView::showPreview(const QString& text, bool possible)
     } else if (!bridge_.takesCommands()) {
         line = bridge_.rewound() ? tr("Showing the past: changes are disabled.   Arrows: select")
                                  : tr("Changes are disabled: no running engine is connected.");
-    } else if (isOnePartition(bridge_.newest().get())) {
-        line = tr("S: split   J: merge   I: interval   C: checkpoint   T: table");
     } else if (bridge_.showsFuture()) {
         line = tr("Drag a card to stage a move; nothing changes until you apply it.");
+    } else if (isWholeCluster(bridge_.newest().get())) {
+        line = tr("Drag a shard or a partition to a machine.   P: select partition   M: move   "
+                  "D: draft   S: split   I: interval");
     } else {
         line =
             tr("Drag a card to a node, or press M.   D: draft   S: split   J: merge   "

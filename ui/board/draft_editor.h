@@ -26,6 +26,9 @@ Q_SIGNALS:
 
 private:
     void addStep(std::size_t index);
+    void addPartitionStep(std::size_t index);
+    void addRemoveButton(const QString& text,
+                         const std::function<void(ClusterPlanCommand&)>& erase);
     void addIsolation(const IsolateCommand& isolate);
     void addStandby(const StandbyCommand& standby);
     // `fill` runs each time the menu opens, because nodes come and go.
@@ -35,7 +38,7 @@ private:
 
     const EngineBridge& bridge_;
     QHBoxLayout* row_;
-    PlanCommand plan_;
+    ClusterPlanCommand plan_;
 };
 
 }  // namespace foreshard::ui

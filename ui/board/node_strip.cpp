@@ -1,6 +1,7 @@
 #include "ui/board/node_strip.h"
 
 #include "ui/board/board_items.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QMouseEvent>
@@ -23,9 +24,14 @@ NodeStrip::NodeStrip(const Theme& theme, QWidget* parent) : QWidget(parent), the
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
 }
 
-void NodeStrip::show(const std::vector<NodeSnapshot>& nodes)
+void NodeStrip::show(const ClusterSnapshot& snapshot)
 {
-    nodes_ = nodes;
+    nodes_ = snapshot.nodes;
+    names_.clear();
+    for (NodeSnapshot& node : nodes_) {
+        node.load /= capacityOf(snapshot, node.id) / kOneNode;
+        names_.push_back(nodeName(snapshot, node.id));
+    }
     update();
 }
 
@@ -89,7 +95,7 @@ void NodeStrip::paintEvent(QPaintEvent*)
         if (i % every != 0 && !target && node.state != NodeState::kDead) continue;
         painter.drawText(
             place.adjusted(0, 0, 0, -4), Qt::AlignCenter,
-            place.width() >= kNamed ? nodeName(node.id) : QString::number(node.id.value));
+            place.width() >= kNamed ? names_[i] : QString::number(node.id.value));
     }
 }
 

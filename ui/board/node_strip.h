@@ -19,7 +19,7 @@ public:
 
     explicit NodeStrip(const Theme& theme, QWidget* parent = nullptr);
 
-    void show(const std::vector<NodeSnapshot>& nodes);
+    void show(const ClusterSnapshot& snapshot);
     // Where what is dragged would land.
     void setTarget(std::optional<NodeId> target);
     std::optional<NodeId> nodeAt(QPointF at) const;
@@ -36,7 +36,8 @@ private:
     QRectF tile(std::size_t index) const;
 
     const Theme& theme_;
-    std::vector<NodeSnapshot> nodes_;
+    std::vector<NodeSnapshot> nodes_;  // with their loads as shares of their capacity
+    std::vector<QString> names_;
     std::optional<NodeId> target_;
 };
 

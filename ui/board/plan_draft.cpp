@@ -3,8 +3,10 @@
 #include "ui/board/draft_editor.h"
 #include "ui/board/move_plan.h"
 #include "ui/bridge/command_change.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/proposal_command.h"
 #include "ui/bridge/shard_changes.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
 #include "ui/widgets/rehearsal_card.h"
@@ -37,13 +39,14 @@ QLabel* makeLine(QWidget* parent, const char* role)
     return label;
 }
 
-QString countText(const std::vector<PlanStep>& steps)
+QString countText(const ClusterPlanCommand& plan)
 {
+    const std::vector<PlanStep>& steps = plan.steps;
     const bool moves = std::all_of(steps.begin(), steps.end(), [](const PlanStep& step) {
         return step.kind == PlanStepKind::kMove;
     });
-    if (steps.size() == 1) return moves ? QObject::tr("1 move") : QObject::tr("1 step");
-    return (moves ? QObject::tr("%1 moves") : QObject::tr("%1 steps")).arg(steps.size());
+    if (stepCount(plan) == 1) return moves ? QObject::tr("1 move") : QObject::tr("1 step");
+    return (moves ? QObject::tr("%1 moves") : QObject::tr("%1 steps")).arg(stepCount(plan));
 }
 
 QString costText(const PlanForecast& forecast)
@@ -136,15 +139,17 @@ void PlanDraft::propose(CommandBody body, const QString& text)
 
 void PlanDraft::drain(NodeId node)
 {
-    propose(DrainCommand{node}, tr("drain %1").arg(nodeName(node)));
+    if (const SnapshotPtr now = bridge_.newest())
+        propose(DrainCommand{node}, tr("drain %1").arg(nodeName(*now, node)));
 }
 
 void PlanDraft::draw(CommandBody body, const QString& text)
 {
     if (!bridge_.takesCommands() || !bridge_.newest()) return;
-    body_ = std::move(body);
-    const auto* plan = std::get_if<PlanCommand>(&body_);
-    steps_ = plan == nullptr ? std::vector<PlanStep>{} : plan->steps;
+    const std::optional<ClusterPlanCommand> plan = planIn(body);
+    plan_ = plan.value_or(ClusterPlanCommand{});
+    body_ = plan ? planBody(*plan) : std::move(body);
+    asked_.clear();
     what_ = text;
     ++revision_;
     dryRun_.reset();
@@ -161,19 +166,19 @@ void PlanDraft::draw(CommandBody body, const QString& text)
 
 void PlanDraft::revise(const CommandBody& body)
 {
-    const auto* plan = std::get_if<PlanCommand>(&body);
-    if (!bridge_.newest() || (plan != nullptr && plan->steps.empty())) return discard();
+    const std::optional<ClusterPlanCommand> plan = planIn(body);
+    if (!bridge_.newest() || (plan && stepCount(*plan) == 0)) return discard();
     const QString text =
-        plan != nullptr ? countText(plan->steps) : describeChange(body, *bridge_.newest())->title;
+        plan ? countText(*plan) : describeChange(body, *bridge_.newest())->title;
     draw(body, proposal_.id == 0
                    ? text
                    : tr("%1, from proposal %2").arg(text, QString::number(proposal_.id)));
 }
 
-void PlanDraft::gather(const std::vector<PlanStep>& steps)
+void PlanDraft::stage(const ClusterPlanCommand& more)
 {
-    if (!isEditedAsSteps(body_) && steps_.empty()) proposal_ = {};
-    revise(PlanCommand{joinSteps(steps_, steps)});
+    if (!isEditedAsSteps(body_) && plan_.steps.empty()) proposal_ = {};
+    revise(joinSteps(plan_, more));
 }
 
 void PlanDraft::edit(const ProposalSnapshot& proposal)
@@ -187,7 +192,7 @@ void PlanDraft::edit(const ProposalSnapshot& proposal)
 
 CommandBody PlanDraft::editable() const
 {
-    return isEditedAsSteps(body_) ? PlanCommand{steps_} : body_;
+    return isEditedAsSteps(body_) ? planBody(plan_) : body_;
 }
 
 void PlanDraft::showSteps()
@@ -203,8 +208,11 @@ void PlanDraft::rehearse()
 
 void PlanDraft::ask()
 {
-    asked_ = bridge_.send(body_, {}, {.preview = true});
-    if (asked_ != 0) return;
+    // A cluster may first start a worker for a guest, and reply after the next request.
+    constexpr std::size_t kAwaitedMax = 16;
+    if (asked_.size() >= kAwaitedMax) asked_.erase(asked_.begin());
+    if (*asked_.insert(bridge_.send(body_, {}, {.preview = true})).first != 0) return;
+    asked_.clear();
     dryRun_.reset();
     judge();
 }
@@ -217,19 +225,20 @@ void PlanDraft::take(const CommandReply& reply)
         bridge_.send(DecideCommand{replaced, false}, tr("Alternative to proposal %1").arg(replaced),
                      {.confirmed = true});
     }
-    if (reply.id != asked_ || !open()) return;
+    if (!asked_.contains(reply.id) || !open()) return;
+    asked_.erase(asked_.begin(), asked_.find(reply.id));
+    const ClusterPlanCommand planned{reply.steps, reply.partitions};
     // Asked again, the engine would balance the loads of then: its first answer is the draft.
     if (reply.ok && std::holds_alternative<RebalanceCommand>(body_)) {
-        if (!reply.steps.empty()) return draw(PlanCommand{reply.steps}, what_);
+        if (stepCount(planned) > 0) return draw(planned, what_);
         if (reply.forecast.steps == 0) timer_.stop();
     }
     dryRun_ = reply;
     // A plain split lists only its follow-up move, which is not a plan that can be drawn.
     const auto* isolate = std::get_if<IsolateCommand>(&body_);
-    const bool listed =
-        !std::holds_alternative<PlanCommand>(body_) && (isolate == nullptr || isolate->over > 1);
-    if (listed && reply.steps != steps_) {
-        steps_ = reply.steps;
+    const bool listed = !planIn(body_) && (isolate == nullptr || isolate->over > 1);
+    if (listed && (planned.steps != plan_.steps || planned.partitions != plan_.partitions)) {
+        plan_ = planned;
         showSteps();
     }
     judge();
@@ -242,26 +251,30 @@ void PlanDraft::judge()
     const Change change = describeChange(body_, now).value_or(Change{});
     const bool accepted = dryRun_ && dryRun_->ok;
     const bool changes = accepted && dryRun_->forecast.steps > 0;
-    effect_ = planEffect(now, steps_);
+    effect_ = planEffect(now, plan_.steps, plan_.partitions);
     // The engine knows node speeds and standbys, but does not model a key that shards share.
-    if (changes && (isEditedAsSteps(body_) || steps_.empty())) {
+    // A partition knows only its own part of a machine's load.
+    if (changes && now.partitions.empty() && (isEditedAsSteps(body_) || plan_.steps.empty())) {
         effect_.changes.clear();
         for (const NodeForecast& node : dryRun_->forecast.nodes)
-            effect_.changes.push_back({node.node, node.before, node.after});
+            effect_.changes.push_back(
+                {node.node, node.before, node.after, nodeName(now, node.node)});
     }
     harm_ = loadWarning(effect_.changes);
     if (bridge_.showsFuture()) {
-        effect_ = planEffect(*bridge_.snapshot(), steps_);
+        effect_ = planEffect(*bridge_.wholeSnapshot(), plan_.steps, plan_.partitions);
         const QString later = loadWarning(effect_.changes);
         if (!harm_.isEmpty()) harm_ = tr("On the current load: %1").arg(harm_);
         if (!later.isEmpty()) harm_ = tr("On the forecast load: %1").arg(later);
     }
-    harm_ = withSavepointWarning(harm_, steps_, now);
+    harm_ = withSavepointWarning(harm_, plan_.steps, now);
     if (harm_.isEmpty() && !isEditedAsSteps(body_)) harm_ = change.warning;
-    QString cost = asked_ == 0
+    QString cost = asked_.empty()
                        ? tr("The engine is not responding: the draft is kept until it does.")
                        : tr("waiting for the engine\u2026");
-    if (dryRun_) cost = changes ? costText(dryRun_->forecast) : engineText(dryRun_->message);
+    if (dryRun_)
+        cost = changes ? costText(dryRun_->forecast)
+                       : withClusterNames(now, engineText(dryRun_->message));
     if (accepted && std::holds_alternative<StandbyCommand>(body_)) cost = change.cost;
     if (!effect_.changes.empty())
         cost += u'\n' + tr("Forecast load") + QStringLiteral("   ") + changesText(effect_.changes);
@@ -304,11 +317,11 @@ void PlanDraft::discard()
 {
     if (!open()) return;
     timer_.stop();
-    steps_.clear();
+    plan_ = {};
     effect_ = {};
     proposal_ = {};
     rehearsal_->forget();
-    asked_ = 0;
+    asked_.clear();
     hide();
     Q_EMIT changed();
     Q_EMIT closed();

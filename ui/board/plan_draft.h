@@ -8,6 +8,7 @@
 #include <QFrame>
 #include <QTimer>
 
+#include <set>
 #include <vector>
 
 class QLabel;
@@ -29,14 +30,16 @@ public:
     // A plan that gives its shards to the others.
     void drain(NodeId node);
     // These steps too.
-    void gather(const std::vector<PlanStep>& steps);
+    void gather(const std::vector<PlanStep>& steps) { stage({steps}); }
+    void stage(const ClusterPlanCommand& more);
     // An open proposal of any kind. Applied unchanged, the proposal is accepted; otherwise it is
     // rejected after the engine has taken the alternative.
     void edit(const ProposalSnapshot& proposal);
     bool open() const { return !isHidden(); }
     QString text() const;
     // As drafted, or as the engine would take them.
-    const std::vector<PlanStep>& steps() const { return steps_; }
+    const std::vector<PlanStep>& steps() const { return plan_.steps; }
+    const ClusterPlanCommand& plan() const { return plan_; }
     // On the loads of the moment that is shown.
     const PlanEffect& effect() const { return effect_; }
 
@@ -74,10 +77,10 @@ private:
     QTimer timer_;
     CommandBody body_;
     QString what_;
-    std::vector<PlanStep> steps_;
+    ClusterPlanCommand plan_;
     PlanEffect effect_;
     QString harm_;  // how the result is worse; empty: it is not
-    std::uint64_t asked_ = 0;
+    std::set<std::uint64_t> asked_;       // recent dry runs of this revision; empty: none was sent
     std::optional<CommandReply> dryRun_;  // the newest one of this draft
     std::uint64_t revision_ = 0;          // grows with each edit
     struct {

@@ -1,5 +1,6 @@
 #include "ui/board/plan_tray.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
@@ -57,6 +58,7 @@ PlanTableModel::Row rowOf(const PlanSnapshot& plan, const ClusterSnapshot& snaps
                             progressText(plan), engineText(plan.actor),
                             plan.wallMs,        engineText(plan.obstacle)};
     row.underWay = plan.left > 0;
+    row.number = planNumber(snapshot, plan.index);
     if (plan.steps != 1 || plan.expectedMs != 0) return row;
     for (const MoveSnapshot& move : snapshot.moves) {
         if (move.committedAt != plan.index) continue;
@@ -79,7 +81,8 @@ void PlanTableModel::show(const ClusterSnapshot& snapshot)
     for (const PlanSnapshot& plan : snapshot.plans)
         rows.push_back(rowOf(plan, snapshot));
     for (const MoveSnapshot& move : snapshot.moves) {
-        if (move.committedAt != 0) continue;
+        // In a partitioned cluster, such a move is a part of a larger change.
+        if (move.committedAt != 0 || !snapshot.partitions.empty()) continue;
         const bool ofPlan = std::any_of(
             snapshot.plans.begin(), snapshot.plans.end(),
             [&](const PlanSnapshot& one) { return one.left > 0 && one.index == move.plan.value; });
@@ -94,6 +97,9 @@ void PlanTableModel::show(const ClusterSnapshot& snapshot)
         row.obstacle = tr("it has not finished yet");
         rows.push_back(std::move(row));
     }
+    for (Row& row : rows)
+        for (QString* text : {&row.what, &row.state, &row.obstacle})
+            *text = withClusterNames(snapshot, *text);
     std::reverse(rows.begin(), rows.end());
     if (rows == rows_) return;
     const bool sameRows = rows.size() == rows_.size();
@@ -126,7 +132,7 @@ QVariant PlanTableModel::data(const QModelIndex& index, int role) const
     if (role != Qt::DisplayRole) return {};
     switch (index.column()) {
         case kWhat:
-            return row.plan == 0 ? row.what : tr("%1: %2").arg(QString::number(row.plan), row.what);
+            return row.plan == 0 ? row.what : tr("%1: %2").arg(row.number, row.what);
         case kState:
             return row.state;
         case kActor:
@@ -166,7 +172,7 @@ PlanTray::PlanTray(EngineBridge& bridge, QWidget* parent) : QWidget(parent), bri
     newest_->setProperty("role", QStringLiteral("soft"));
     newest_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Fixed);
     newest_->setFixedHeight(kLineHeight);
-    auto* row = new QHBoxLayout;
+    auto* row = line_ = new QHBoxLayout;
     row->setSpacing(space::kInCard);
     row->addWidget(newest_, 1);
     row->addWidget(undo_);
@@ -189,6 +195,8 @@ PlanTray::PlanTray(EngineBridge& bridge, QWidget* parent) : QWidget(parent), bri
     undo_->setVisible(!bridge_.readOnly());
 }
 
+void PlanTray::addControl(QWidget* control) { line_->insertWidget(1, control); }
+
 void PlanTray::showEvent(QShowEvent* event)
 {
     QWidget::showEvent(event);
@@ -198,7 +206,7 @@ void PlanTray::showEvent(QShowEvent* event)
 void PlanTray::refresh()
 {
     if (!isVisible()) return;
-    if (bridge_.snapshot()) model_->show(*bridge_.snapshot());
+    if (bridge_.snapshot()) model_->show(*bridge_.wholeSnapshot());
     const std::vector<PlanTableModel::Row>& rows = model_->rows();
     const QString line =
         rows.empty() ? tr("No plans yet")
@@ -243,7 +251,7 @@ void PlanTray::showChosen()
     // The line shows the newest plan, so the button names any other one.
     const bool older = can && row != &model_->rows().front();
     undo_->setText(can && row->underWay ? tr("Cancel")
-                   : older              ? tr("Undo plan %1").arg(row->plan)
+                   : older              ? tr("Undo plan %1").arg(row->number)
                                         : tr("Undo"));
     undo_->setEnabled(can && bridge_.takesCommands());
     const QString tip = row == nullptr ? tr("No plan can be undone")

@@ -8,6 +8,7 @@
 
 #include <vector>
 
+class QBoxLayout;
 class QLabel;
 class QPushButton;
 class QTableView;
@@ -34,6 +35,7 @@ public:
         QString obstacle;  // why it cannot be undone; empty: it can
         bool underWay = false;
         ShardId moving = kNoShard;  // whose move it is, not committed yet
+        QString number = {};        // of `plan`, as it is shown
         friend bool operator==(const Row&, const Row&) = default;
     };
 
@@ -59,6 +61,8 @@ public:
     explicit PlanTray(EngineBridge& bridge, QWidget* parent = nullptr);
 
     const PlanTableModel& model() const { return *model_; }
+    // Puts a control before the Undo button.
+    void addControl(QWidget* control);
 
 public Q_SLOTS:
     // The chosen one, or the newest that can be. What is under way is cancelled instead.
@@ -76,6 +80,7 @@ private:
     EngineBridge& bridge_;
     PlanTableModel* model_ = nullptr;
     QTableView* table_ = nullptr;
+    QBoxLayout* line_ = nullptr;
     QLabel* newest_ = nullptr;
     QPushButton* open_ = nullptr;
     QPushButton* undo_ = nullptr;

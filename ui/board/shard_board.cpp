@@ -1,6 +1,8 @@
 #include "ui/board/shard_board.h"
 
 #include "ui/board/board_accessible.h"
+#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_commands.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 
@@ -11,6 +13,16 @@
 #include <algorithm>
 
 namespace foreshard::ui {
+namespace {
+
+MovePlan planWish(const ClusterSnapshot& snapshot, const ShardDragController::Wish& wish,
+                  const ClusterPlanCommand& staged = {})
+{
+    return wish.partition ? planPartitionMove(snapshot, {*wish.partition, wish.to}, staged)
+                          : planMove(snapshot, wish.shards, wish.to, staged);
+}
+
+}  // namespace
 
 ShardBoard::ShardBoard(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QGraphicsView(parent),
@@ -89,6 +101,20 @@ QRect ShardBoard::columnRect(NodeId node) const
     return found == places().columns.end() ? QRect() : mapFromScene(found->second).boundingRect();
 }
 
+QRect ShardBoard::headerRect(FrameKey frame) const
+{
+    const auto found = places().frames.find(frame);
+    if (found == places().frames.end()) return {};
+    return mapFromScene(found->second.header()).boundingRect();
+}
+
+std::optional<FrameKey> ShardBoard::selectedFrame() const
+{
+    for (const auto& [key, frame] : places().frames)
+        if (frame.owns && key.partition == bridge_.selectedPartition()) return key;
+    return std::nullopt;
+}
+
 void ShardBoard::setStale(bool stale)
 {
     if (stale == stale_) return;
@@ -96,10 +122,11 @@ void ShardBoard::setStale(bool stale)
     viewport()->update();
 }
 
-void ShardBoard::showDraft(const std::vector<PlanStep>& steps, const PlanEffect& effect)
+void ShardBoard::showDraft(const ClusterPlanCommand& plan, const PlanEffect& effect)
 {
-    if (steps == draftSteps_ && effect == draft_) return;
-    draftSteps_ = steps;
+    if (plan.steps == staged_.steps && plan.partitions == staged_.partitions && effect == draft_)
+        return;
+    staged_ = plan;
     draft_ = effect;
     scene_.showGhostCards(draft_.transfers);
     layOut(true);
@@ -139,6 +166,7 @@ void ShardBoard::showSnapshot()
     style_.forecast = bridge_.showsFuture();
     style_.until = snapshot->wallMs;
     style_.stages = stageNamesOf(*snapshot);
+    style_.cluster = snapshot;
     ++style_.tick;
     if (std::abs(snapshot->wallMs - scaledMs_) >= kRescaleMs) {
         scaledMs_ = snapshot->wallMs;
@@ -150,7 +178,7 @@ void ShardBoard::showSnapshot()
     // No card slides away under the pointer.
     if (choice_.byClass && !underMouse()) ranks_ = ranksByClass(*snapshot);
     refreshLooks();
-    if (gestureUnderWay() || !draftSteps_.empty()) refreshPreview();
+    if (gestureUnderWay() || stepCount(staged_) > 0) refreshPreview();
     layOut(true);
     Q_EMIT shown();
 }
@@ -159,6 +187,7 @@ void ShardBoard::layOut(bool animated)
 {
     layoutOwed_ = gestureUnderWay();
     if (!bridge_.snapshot() || layoutOwed_ || !isVisible()) return;
+    choice_.partition = bridge_.partitionFilter();
     BoardExtras extras{.ghosts = {}, .fitHeight = static_cast<double>(fitHeight_)};
     for (const LoadTransfer& transfer : draft_.transfers)
         extras.ghosts.push_back(transfer.to);
@@ -184,21 +213,26 @@ void ShardBoard::showStrip()
         setViewportMargins(0, 0, 0, needed ? NodeStrip::kHeight : 0);
     }
     if (!needed) return;
-    strip_->show(bridge_.snapshot()->nodes);
+    strip_->show(*bridge_.snapshot());
     const QRect inside = viewport()->geometry();
     strip_->setGeometry(inside.left(), inside.bottom() + 1, inside.width(), NodeStrip::kHeight);
 }
 
-void ShardBoard::drop(const std::vector<ShardId>& shards, NodeId to, bool staged)
+void ShardBoard::drop(const ShardDragController::Wish& wish, bool staged)
 {
     if (!bridge_.snapshot()) return;
-    const MovePlan plan = planMove(*bridge_.snapshot(), shards, to);
+    const MovePlan plan = planWish(*bridge_.wholeSnapshot(), wish);
     if (!plan.possible()) return;
-    if (staged || bridge_.access().guarded || bridge_.showsFuture() || !draftSteps_.empty()) {
-        Q_EMIT movesGathered(moveSteps(plan.shards, to));
+    staged = staged || bridge_.access().guarded || bridge_.showsFuture() || stepCount(staged_) > 0;
+    if (staged && !lacksShards(bridge_.newest().get())) {
+        Q_EMIT movesGathered(plan.command());
         return;
     }
-    const MoveCommand move{plan.shards, to};
+    if (wish.partition) {
+        movePartition(bridge_, plan.partitions.front());
+        return;
+    }
+    const MoveCommand move{plan.shards, wish.to};
     const auto markCards = [board = QPointer(this), move](std::uint64_t id) {
         if (!board.isNull()) board->requests_.sent(move, id, *board->bridge_.newest());
     };
@@ -210,17 +244,21 @@ void ShardBoard::refreshLooks()
     std::map<ShardId, NodeId> leaving;
     for (const LoadTransfer& transfer : draft_.transfers)
         if (transfer.kind != PlanStepKind::kSplit) leaving[transfer.shard] = transfer.to;
-    const std::optional<ShardId> focused = hasFocus() ? input_.focused() : std::nullopt;
+    const std::optional<ShardId> focused =
+        hasFocus() && !bridge_.selectedPartition() ? input_.focused() : std::nullopt;
+    const auto carried = input_.drag().partition();
     const auto lookOf = [&](ShardId id) {
         return ShardCardItem::Look{
             .selected = input_.isChosen(id),
             .focused = focused == id,
-            .lifted = gestureUnderWay() && input_.isChosen(id),
+            .lifted = gestureUnderWay()
+                      && (carried ? carried == partitionOfShard(id) : input_.isChosen(id)),
             .drafted = leaving.contains(id) ? std::optional(leaving[id]) : std::nullopt,
             .requested = requests_.requestedTarget(id),
             .moving = requests_.movingTarget(id)};
     };
     scene_.showLooks(lookOf, bridge_.selectedNode());
+    scene_.showFrameLooks(carried ? carried : bridge_.selectedPartition(), staged_.partitions);
 }
 
 void ShardBoard::refreshPreview()
@@ -229,7 +267,8 @@ void ShardBoard::refreshPreview()
     const bool under = bridge_.snapshot() && drag.holdsLayout();
     std::optional<MovePlan> plan;
     if (under && drag.target())
-        plan = planMove(*bridge_.snapshot(), drag.shards(), *drag.target(), draftSteps_);
+        plan = planWish(*bridge_.wholeSnapshot(), {drag.shards(), *drag.target(), drag.partition()},
+                        staged_);
     const bool possible = plan && plan->possible();
     scene_.showChanges(possible ? plan->changes : draft_.changes, plan);
     strip_->setTarget(plan ? std::optional(plan->to) : std::nullopt);
@@ -241,9 +280,10 @@ void ShardBoard::refreshPreview()
         Q_EMIT previewChanged({}, true);
         return;
     }
-    QString text = nameOfShards(drag.shards());
+    QString text = drag.partition() ? partitionTitle(*drag.partition())
+                                    : nameOfShards(*bridge_.snapshot(), drag.shards());
     if (plan)
-        text += possible ? QStringLiteral(" \u2192 ") + nodeName(plan->to)
+        text += possible ? QStringLiteral(" \u2192 ") + plan->target
                          : QStringLiteral(": ") + plan->obstacle;
     const bool harmless = !plan || (possible && loadWarning(plan->changes).isEmpty());
     label.setText(text, harmless);

@@ -34,14 +34,18 @@ public:
     // A card and the head of a column in words, for who does not see them.
     QString textOf(ShardId shard) const { return scene_.textOf(shard); }
     QString textOf(NodeId node) const { return scene_.textOf(node); }
+    QString textOf(FrameKey frame) const { return scene_.textOf(frame); }
+    // That of the selected partition on its owner, if it is shown.
+    std::optional<FrameKey> selectedFrame() const;
     // Viewport positions, for menus and tests; an empty rectangle for an unknown id.
     QRect cardRect(ShardId shard) const;
     QRect columnRect(NodeId node) const;
+    QRect headerRect(FrameKey frame) const;
     const BoardLayout& places() const { return scene_.layout(); }
 
     void setStale(bool stale);
     // Draws a draft as ghost cards and before and after bars. Further drops join the draft.
-    void showDraft(const std::vector<PlanStep>& steps, const PlanEffect& effect);
+    void showDraft(const ClusterPlanCommand& plan, const PlanEffect& effect);
     // Cards are sized for this height, so that a panel that opens below does not resize them.
     void setFitHeight(int height);
     // Which figure the cards show, in which order and size, and which shards. The order is made
@@ -61,7 +65,7 @@ Q_SIGNALS:
     // The forecast of the gesture in words; empty when there is none.
     void previewChanged(const QString& text, bool harmless);
     // Dropped for the draft instead of being sent.
-    void movesGathered(const std::vector<foreshard::PlanStep>& steps);
+    void movesGathered(const foreshard::ClusterPlanCommand& moves);
     void shown();  // a snapshot, or another choice
 
 protected:
@@ -75,7 +79,7 @@ private:
     void showStrip();
     void refreshLooks();
     void refreshPreview();
-    void drop(const std::vector<ShardId>& shards, NodeId to, bool staged);
+    void drop(const ShardDragController::Wish& wish, bool staged);
 
     EngineBridge& bridge_;
     BoardStyle style_;
@@ -84,7 +88,7 @@ private:
     BoardChoice choice_;
     std::map<ShardId, std::size_t> ranks_;  // empty: by number
     RequestedMoves requests_;
-    std::vector<PlanStep> draftSteps_;
+    ClusterPlanCommand staged_;
     PlanEffect draft_;
     WallMillis scaledMs_ = 0;  // when the sparklines' scale was fitted
     int fitHeight_ = 0;

@@ -1,6 +1,7 @@
 #include "ui/board/shard_card_item.h"
 
 #include "ui/board/board_choice.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QPainter>
@@ -51,11 +52,9 @@ QColor classEdge(const Tokens& tokens, LoadClass loadClass)
 
 void ShardCardItem::show(const ShardSnapshot& shard)
 {
-    constexpr std::uint32_t kEvery = 4;
     const bool news = shard.state != shard_.state || shard.node != shard_.node;
     shard_ = shard;
-    // A tenth of a second is too short to read a number. Columns take turns, to spread the work.
-    if ((style_.tick + shard.node.value) % kEvery == 0 || news || !style_.live()) update();
+    if (news || style_.isTurnOf(shard.node)) update();
 }
 
 void ShardCardItem::setLook(const Look& look)
@@ -88,19 +87,22 @@ QString ShardCardItem::problemText() const
 
 QString ShardCardItem::stateText() const
 {
-    if (look_.moving) return QObject::tr("moving \u2192 %1").arg(nodeName(*look_.moving));
-    if (look_.requested) return QObject::tr("requested \u2192 %1").arg(nodeName(*look_.requested));
-    if (look_.drafted) return QObject::tr("staged \u2192 %1").arg(nodeName(*look_.drafted));
+    if (look_.moving)
+        return QObject::tr("moving \u2192 %1").arg(nodeName(*style_.cluster, *look_.moving));
+    if (look_.requested)
+        return QObject::tr("requested \u2192 %1").arg(nodeName(*style_.cluster, *look_.requested));
+    if (look_.drafted)
+        return QObject::tr("staged \u2192 %1").arg(nodeName(*style_.cluster, *look_.drafted));
     if (!style_.live()) return sightShardText(style_.sight);
     return shard_.state == ShardState::kLive ? QString() : shardStateText(shard_.state);
 }
 
 QString ShardCardItem::spokenText() const
 {
-    QString name = shardName(shard_.id);
+    QString name = shardName(*style_.cluster, shard_.id);
     if (!style_.stages.isEmpty())
         name = QObject::tr("%1 of stage %2").arg(name, style_.stages.value(shard_.stage));
-    const QString node = nodeName(shard_.node);
+    const QString node = nodeName(*style_.cluster, shard_.node);
     if (!style_.live()) return QStringLiteral("%1, %2, %3").arg(name, node, stateText());
     const QString state = stateText().isEmpty() ? shardStateText(shard_.state) : stateText();
     QStringList parts{
@@ -111,7 +113,8 @@ QString ShardCardItem::spokenText() const
                   .arg(name, node, QObject::tr(nameOf(shard_.loadClass)),
                        formatPercent(shard_.actual), formatInterval(shard_.intervalMs), state),
         problemText()};
-    if (shard_.hasStandby) parts.append(QObject::tr("standby on %1").arg(nodeName(shard_.standby)));
+    if (shard_.hasStandby)
+        parts.append(QObject::tr("standby on %1").arg(nodeName(*style_.cluster, shard_.standby)));
     parts.removeAll(QString());
     return parts.join(QStringLiteral(", "));
 }
@@ -152,6 +155,7 @@ void ShardCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem* /*o
     const double left = space::kClassBar + space::kInCard;
     const QRectF inside(left, 0, size_.width() - left - space::kInCard, size_.height());
     if (inside.height() <= space::kRowHeight) return paintRow(*painter, inside);
+    if (!style_.cluster->partitions.empty()) return paintCompact(*painter, inside);
     paintHead(*painter, QRectF(left, space::kUnit, inside.width(), kHeadHeight - space::kUnit));
     std::vector<BoardFigure> shown = figures();
     const double room = inside.height() - kHeadHeight - 6;
@@ -170,21 +174,62 @@ void ShardCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem* /*o
     }
 }
 
+// The stage, the number with the main figure, and as many further figures as there is room for.
+void ShardCardItem::paintCompact(QPainter& painter, const QRectF& inside) const
+{
+    const Tokens& t = style_.tokens();
+    QRectF line(inside.left(), space::kUnit, inside.width(), kFigureHeight);
+    std::vector<BoardFigure> shown = figures();
+    painter.setFont(style_.label);
+    painter.setPen(t.text);
+    if (style_.stages.isEmpty()) {
+        painter.drawText(line, Qt::AlignVCenter, shardName(*style_.cluster, shard_.id));
+    } else {
+        paintStage(painter, line);
+        shown.front().label = shardNumber(*style_.cluster, shard_.id);
+    }
+    if (!style_.forecast)
+        shown[1].label = isPinned(shard_) ? QObject::tr("Pinned") : QObject::tr("Interval");
+    line.translate(0, kFigureHeight);
+    const QString note = stateText().isEmpty() ? problemText() : stateText();
+    if (!note.isEmpty()) shown.front().value.clear();
+    QRectF rest = paintFigure(painter, line, shown.front(), t);
+    if (note.isEmpty()) {
+        paintSparkline(painter, rest.adjusted(0, 2, 0, -2));
+    } else {
+        rest.setRight(line.right());
+        painter.setPen(note == problemText() ? t.failed : t.accent);
+        paintElided(painter, rest, note, Qt::AlignRight);
+    }
+    for (std::size_t i = 1; i < shown.size() && line.bottom() + kFigureHeight < inside.height();
+         ++i) {
+        line.translate(0, kFigureHeight);
+        paintFigure(painter, line, shown[i], t);
+    }
+}
+
 void ShardCardItem::paintRow(QPainter& painter, const QRectF& line) const
 {
-    constexpr double kIdWidth = 34;
     const Tokens& t = style_.tokens();
+    const bool isFramed = !style_.cluster->partitions.empty();
+    const QString number = shardNumber(*style_.cluster, shard_.id);
     painter.setFont(style_.label);
     painter.setPen(problemText().isEmpty() ? t.text : t.failed);
-    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, QString::number(shard_.id.value));
-    QRectF rest = line.adjusted(kIdWidth, space::kUnit, 0, -space::kUnit);
+    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, number);
+    const QFontMetrics metrics = painter.fontMetrics();
+    const double idWidth = isFramed ? metrics.horizontalAdvance(number) + space::kInCard : 34;
+    QRectF rest = line.adjusted(idWidth, space::kUnit, 0, -space::kUnit);
     BoardFigure figure = mainFigure();
+    const QString state = stateText();
     if (!style_.stages.isEmpty()) {
-        paintStage(painter, line.adjusted(kIdWidth, 0, -rest.width() / 2, 0));
-        rest.setLeft(rest.center().x());
+        const double needed =
+            metrics.horizontalAdvance(state.isEmpty() ? figure.value : state) + space::kUnit;
+        const double kept = isFramed ? needed : rest.width() / 2;
+        paintStage(painter, line.adjusted(idWidth, 0, -kept, 0));
+        rest.setLeft(rest.right() - kept);
         figure.label.clear();
     }
-    if (const QString state = stateText(); !state.isEmpty()) {
+    if (!state.isEmpty()) {
         painter.setPen(style_.live() ? t.accent : t.textSoft);
         painter.drawText(rest, Qt::AlignRight | Qt::AlignVCenter, state);
         return;

@@ -36,6 +36,7 @@ public:
 private:
     void paintFrame(QPainter& painter) const;
     void paintHead(QPainter& painter, const QRectF& line) const;
+    void paintCompact(QPainter& painter, const QRectF& inside) const;
     void paintRow(QPainter& painter, const QRectF& line) const;
     void paintStage(QPainter& painter, const QRectF& room) const;
     void paintSparkline(QPainter& painter, const QRectF& rect) const;

@@ -5,12 +5,13 @@
 
 namespace foreshard::ui {
 
-void ShardDragController::press(Point at, std::vector<ShardId> shards)
+void ShardDragController::press(Point at, std::vector<ShardId> shards, Partition partition)
 {
     cancel();
-    if (shards.empty()) return;
+    if (shards.empty() && !partition) return;
     state_ = State::kPressed;
     shards_ = std::move(shards);
+    partition_ = partition;
     pressedAt_ = at;
     position_ = at;
 }
@@ -37,12 +38,13 @@ std::optional<ShardDragController::Wish> ShardDragController::release(Point at,
 }
 
 void ShardDragController::beginChoosing(std::vector<ShardId> shards, std::vector<NodeId> nodes,
-                                        NodeId from)
+                                        NodeId from, Partition partition)
 {
     cancel();
-    if (shards.empty() || nodes.empty()) return;
+    if ((shards.empty() && !partition) || nodes.empty()) return;
     state_ = State::kChoosing;
     shards_ = std::move(shards);
+    partition_ = partition;
     nodes_ = std::move(nodes);
     const auto own = std::find(nodes_.begin(), nodes_.end(), from);
     const auto index =
@@ -69,7 +71,7 @@ std::optional<ShardDragController::Wish> ShardDragController::commit()
 std::optional<ShardDragController::Wish> ShardDragController::finish()
 {
     std::optional<Wish> wish;
-    if (holdsLayout() && target_) wish = Wish{std::move(shards_), *target_};
+    if (holdsLayout() && target_) wish = Wish{std::move(shards_), *target_, partition_};
     cancel();
     return wish;
 }
@@ -78,6 +80,7 @@ void ShardDragController::cancel()
 {
     state_ = State::kIdle;
     shards_.clear();
+    partition_.reset();
     target_.reset();
     nodes_.clear();
     chosen_ = 0;

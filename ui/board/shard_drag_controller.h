@@ -22,9 +22,11 @@ public:
         double x = 0;
         double y = 0;
     };
+    using Partition = std::optional<std::uint32_t>;  // set: it is carried instead of shards
     struct Wish {
         std::vector<ShardId> shards;
         NodeId to;
+        Partition partition = {};
     };
 
     // `startDistance`: how far, in pixels, the pointer must go before a press becomes a drag.
@@ -34,19 +36,21 @@ public:
     // A gesture is under way whose cards must not be laid out anew.
     bool holdsLayout() const { return state_ == State::kDragging || state_ == State::kChoosing; }
     const std::vector<ShardId>& shards() const { return shards_; }
+    Partition partition() const { return partition_; }
     // The node under the pointer, or the chosen one.
     std::optional<NodeId> target() const { return target_; }
     Point position() const { return position_; }
 
     // Button down on a card; `shards` go along with it.
-    void press(Point at, std::vector<ShardId> shards);
+    void press(Point at, std::vector<ShardId> shards, Partition partition = {});
     // Pointer moved to `at`, above `over` if any. True when the state or the target changed.
     bool moveTo(Point at, std::optional<NodeId> over);
     // Button up. A wish when a drag ended over a node; a mere click gives none.
     std::optional<Wish> release(Point at, std::optional<NodeId> over);
 
     // Keyboard: from now on choose() walks through `nodes`, beginning beside `from`.
-    void beginChoosing(std::vector<ShardId> shards, std::vector<NodeId> nodes, NodeId from);
+    void beginChoosing(std::vector<ShardId> shards, std::vector<NodeId> nodes, NodeId from,
+                       Partition partition = {});
     void choose(int step);  // -1: left, +1: right; stays inside
     std::optional<Wish> commit();
 
@@ -58,6 +62,7 @@ private:
     double startDistance_;
     State state_ = State::kIdle;
     std::vector<ShardId> shards_;
+    Partition partition_;
     std::optional<NodeId> target_;
     Point pressedAt_;
     Point position_;

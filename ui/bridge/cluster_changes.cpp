@@ -170,12 +170,6 @@ Change changeFor(const TransferLeaderCommand& transfer, const ClusterSnapshot& s
             true};
 }
 
-Change changeFor(const ClusterPlanCommand& /*plan*/, const ClusterSnapshot& /*snapshot*/)
-{
-    const QString title = QObject::tr("Apply");
-    return {title, title, {}, {}, true};
-}
-
 Change changeFor(const ManageJobCommand& /*manage*/, const ClusterSnapshot& /*snapshot*/)
 {
     const QString title = QObject::tr("Change the job");

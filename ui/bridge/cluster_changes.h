@@ -11,7 +11,6 @@ Change changeFor(const PolicyCommand& policy, const ClusterSnapshot& snapshot);
 Change changeFor(const BalanceCommand& balance, const ClusterSnapshot& snapshot);
 Change changeFor(const MemberCommand& member, const ClusterSnapshot& snapshot);
 Change changeFor(const TransferLeaderCommand& transfer, const ClusterSnapshot& snapshot);
-Change changeFor(const ClusterPlanCommand& plan, const ClusterSnapshot& snapshot);
 Change changeFor(const ManageJobCommand& manage, const ClusterSnapshot& snapshot);
 Change changeFor(const InvitationCommand& invitation, const ClusterSnapshot& snapshot);
 Change changeFor(const InviteMachineCommand& invite, const ClusterSnapshot& snapshot);

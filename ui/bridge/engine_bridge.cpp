@@ -46,7 +46,7 @@ struct EngineBridge::Waker {
 };
 
 EngineBridge::EngineBridge(EngineLink& link, QObject* parent)
-    : QObject(parent), link_(link), waker_(std::make_shared<Waker>())
+    : SharedSelection(parent), link_(link), waker_(std::make_shared<Waker>())
 {
     link_.setListener([this, waker = waker_] {
         if (waker->pending.exchange(true)) return;
@@ -104,6 +104,8 @@ void EngineBridge::takeSnapshot()
         history_.clear();
         moment_.figuresMs = 0;
     }
+    // Shard and checkpoint numbers start again with each generation of a job.
+    const bool renumbered = newest_ && newest_->job.generation != latest->job.generation;
     const bool wasSkewed = newest_ && isSkewed(newest_->protocol);
     newest_ = std::move(latest);
     sinceNewest_.start();
@@ -116,10 +118,10 @@ void EngineBridge::takeSnapshot()
     time_.advance(*newest_);
     if (moment_.future && forecastEnd(*newest_) <= newest_->wallMs) setPaused(false);
     if (!moment_.paused || moment_.future) showNow(newest_);
-    if (replaced || filter_.partition >= newest_->partitions.size())
+    if (replaced || partitionFilter() >= newest_->partitions.size())
         setPartitionFilter(kNoPartition);
     if (isSkewed(newest_->protocol) != wasSkewed) Q_EMIT linkChanged();
-    if (!replaced) return;
+    if (!replaced && !renumbered) return;
     clearSelection();
     setPaused(false);
     Q_EMIT clusterReplaced();
@@ -135,20 +137,16 @@ void EngineBridge::showNow(SnapshotPtr snapshot)
         shown_ = std::make_shared<const ClusterSnapshot>(
             futurePicture(*newest_, std::min(at, forecastEnd(*newest_))));
     }
-    filter_.whole = filter_.partition == kNoPartition ? nullptr : shown_;
-    if (filter_.whole) shown_ = narrowedTo(filter_.partition, *filter_.whole);
+    moment_.whole = partitionFilter() == kNoPartition ? nullptr : shown_;
+    if (moment_.whole) shown_ = narrowedTo(partitionFilter(), *moment_.whole);
     Q_EMIT snapshotChanged(shown_);
     if (!news && std::abs(newest_->wallMs - moment_.figuresMs) < kReadableMs) return;
     moment_.figuresMs = newest_->wallMs;
     Q_EMIT figuresChanged();
 }
 
-void EngineBridge::setPartitionFilter(std::uint32_t partition)
+void EngineBridge::showFiltered()
 {
-    if (std::exchange(filter_.partition, partition) == partition) return;
-    if (!std::ranges::all_of(selected_.shards, [this](ShardId one) { return showsShard(one); }))
-        clearSelection();
-    Q_EMIT partitionFilterChanged();
     moment_.figuresMs = 0;
     if (shown_) showNow(wholeSnapshot());
 }
@@ -209,42 +207,6 @@ void EngineBridge::rewind(WallMillis at)
     Q_EMIT pausedChanged(true);
     moment_.figuresMs = 0;
     showNow(std::move(then));
-}
-
-void EngineBridge::selectShards(std::vector<ShardId> shards, ShardId lead)
-{
-    if (shards.empty()) return clearSelection();
-    std::sort(shards.begin(), shards.end());
-    if (selected_.shard == lead && selected_.shards == shards) return;
-    if (!showsShard(lead)) setPartitionFilter(kNoPartition);
-    selected_.partition.reset();
-    selected_.shard = lead;
-    selected_.shards = std::move(shards);
-    selected_.node.reset();
-    Q_EMIT selectionChanged();
-}
-
-void EngineBridge::selectNode(NodeId node)
-{
-    if (selected_.node == node) return;
-    selected_ = {};
-    selected_.node = node;
-    Q_EMIT selectionChanged();
-}
-
-void EngineBridge::selectPartition(std::uint32_t partition)
-{
-    if (selected_.partition == partition) return;
-    selected_ = {};
-    selected_.partition = partition;
-    Q_EMIT selectionChanged();
-}
-
-void EngineBridge::clearSelection()
-{
-    if (!selected_.shard && !selected_.node && !selected_.partition) return;
-    selected_ = {};
-    Q_EMIT selectionChanged();
 }
 
 std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Sending& how)

@@ -11,6 +11,7 @@
 #include "ui/bridge/condition.h"
 #include "ui/bridge/engine_link.h"
 #include "ui/bridge/insight.h"
+#include "ui/bridge/shared_selection.h"
 #include "ui/bridge/snapshot_history.h"
 #include "ui/bridge/time_range.h"
 
@@ -38,7 +39,7 @@ struct Sending {
     std::function<void(std::uint64_t id)> onSent = {};
 };
 
-class EngineBridge final : public QObject {
+class EngineBridge final : public SharedSelection {
     Q_OBJECT
 
 public:
@@ -53,14 +54,7 @@ public:
     EngineSight newestSight() const { return sight_; }
     // With a partition filter, snapshot() lists only that partition's shards, checkpoints, moves,
     // recoveries and savepoints. wholeSnapshot(), newest() and history() are never narrowed.
-    const SnapshotPtr& wholeSnapshot() const { return filter_.whole ? filter_.whole : shown_; }
-    std::uint32_t partitionFilter() const { return filter_.partition; }  // kNoPartition: all
-    bool showsShard(ShardId shard) const
-    {
-        return filter_.partition == kNoPartition || partitionOfShard(shard) == filter_.partition;
-    }
-    // Emits partitionFilterChanged(), and then snapshotChanged() and figuresChanged().
-    void setPartitionFilter(std::uint32_t partition);
+    const SnapshotPtr& wholeSnapshot() const { return moment_.whole ? moment_.whole : shown_; }
     // The period that all pages show.
     TimeRange& time() { return time_; }
     const TimeRange& time() const { return time_; }
@@ -106,18 +100,6 @@ public:
     // snapshot() is a forecast. The console then counts as paused, but not as rewound.
     bool showsFuture() const { return moment_.future; }
 
-    std::optional<ShardId> selectedShard() const { return selected_.shard; }
-    std::optional<NodeId> selectedNode() const { return selected_.node; }
-    std::optional<std::uint32_t> selectedPartition() const { return selected_.partition; }
-    void selectPartition(std::uint32_t partition);
-    // All that are selected, selectedShard() among them; by id.
-    const std::vector<ShardId>& selectedShards() const { return selected_.shards; }
-    void selectShard(ShardId shard) { selectShards({shard}, shard); }
-    // `lead`, one of them, is the one that a single answer is about.
-    void selectShards(std::vector<ShardId> shards, ShardId lead);
-    void selectNode(NodeId node);
-    void clearSelection();
-
     // Returns the command's id; its answer comes as replyArrived() with that id: kTimeout when
     // none came in time, which a late one may still correct. What cannot be sent has the id 0, and
     // its refusal comes at once. Sending ends a pause: nobody should act on an old picture.
@@ -141,8 +123,6 @@ Q_SIGNALS:
     void linkChanged();
     // An engine with another data directory has answered: nothing that was asked or found holds.
     void clusterReplaced();
-    void selectionChanged();
-    void partitionFilterChanged();
     void pausedChanged(bool paused);
 
 private:
@@ -151,6 +131,7 @@ private:
     void take();
     void takeSnapshot();
     void showNow(SnapshotPtr snapshot);
+    void showFiltered() override;
     void takeLink();
 
     EngineLink& link_;
@@ -173,19 +154,10 @@ private:
         WallMillis futureMs = 0;
         WallMillis leadMs = 0;     // the future moment stays at least this far ahead
         WallMillis figuresMs = 0;  // of the newest snapshot at the last figuresChanged()
+        SnapshotPtr whole = {};    // null unless shown_ is narrowed
     } moment_;
     bool rewound_ = false;
     Access access_;
-    struct {
-        std::optional<ShardId> shard;
-        std::vector<ShardId> shards;
-        std::optional<NodeId> node;
-        std::optional<std::uint32_t> partition;
-    } selected_;
-    struct {
-        std::uint32_t partition = kNoPartition;
-        SnapshotPtr whole;  // null unless shown_ is narrowed
-    } filter_;
     std::shared_ptr<const ConsoleHooks> hooks_;
     std::unique_ptr<CommandLedger> commands_ = std::make_unique<CommandLedger>();
     QTimer patience_;

@@ -1,19 +1,48 @@
 #include "ui/bridge/partition_texts.h"
 
 #include "ui/bridge/cluster_changes.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
+#include <QRegularExpression>
 
 #include <algorithm>
 
 namespace foreshard::ui {
 namespace {
 
-QString machineOfNode(const ClusterSnapshot& snapshot, NodeId node)
+Change killChange(const DrillCommand& drill, const ClusterSnapshot& snapshot)
 {
-    const auto found = std::ranges::find(snapshot.machines, node.value, &MachineSnapshot::node);
-    return found == snapshot.machines.end() ? nodeName(node) : plainText(found->name);
+    const auto victim = std::ranges::find_if(snapshot.machines, [&](const MachineSnapshot& one) {
+        return drill.kind == DrillKind::kKillLeader ? one.leads : one.node == drill.node.value;
+    });
+    const std::string machine = victim == snapshot.machines.end() ? "" : victim->name;
+    std::size_t count = 0;
+    std::int64_t pauseMs = 0;
+    for (const PartitionSnapshot& row : snapshot.partitions) {
+        if (row.owner != machine) continue;
+        ++count;
+        pauseMs = std::max(pauseMs, row.recoveryEstimateMs);
+    }
+    QString action = QObject::tr("Kill %1").arg(plainText(machine));
+    QString cost = count == 0
+                       ? QObject::tr("The machine owns no partition, and restarts after 3 s.")
+                       : QObject::tr(
+                             "%1 of %2 partitions fail over and pause for about %3. The machine "
+                             "restarts after 3 s.")
+                             .arg(count)
+                             .arg(snapshot.partitions.size())
+                             .arg(formatMillis(static_cast<double>(pauseMs)));
+    if (drill.worker) {
+        action = QObject::tr("Kill the worker of partition %1").arg(drill.node.value);
+        cost = QObject::tr("The partition pauses until its machine has restarted the worker.");
+    }
+    return {QObject::tr("%1 (drill)").arg(action),
+            action,
+            cost + u' ' + QObject::tr("No records are lost."),
+            {},
+            true};
 }
 
 }  // namespace
@@ -48,9 +77,45 @@ bool needsAction(const PartitionSnapshot& partition)
            || partition.state == PartitionState::kFailing;
 }
 
-bool canOpen(const PartitionSnapshot& partition)
+std::optional<NodeId> ownerNode(const ClusterSnapshot& snapshot, std::uint32_t partition)
 {
-    return partition.uptimeSeconds > 0 && partition.state != PartitionState::kMoving;
+    if (partition >= snapshot.partitions.size()) return std::nullopt;
+    const auto found = std::ranges::find(snapshot.machines, snapshot.partitions[partition].owner,
+                                         &MachineSnapshot::name);
+    if (found == snapshot.machines.end() || found->node < 0) return std::nullopt;
+    return NodeId{static_cast<std::uint32_t>(found->node)};
+}
+
+QString planNumber(const ClusterSnapshot& snapshot, LogIndex plan)
+{
+    if (snapshot.partitions.empty()) return QString::number(plan);
+    const LogIndex partition = plan / kNumbersPerPartition;
+    return (partition < snapshot.partitions.size() ? QString::number(partition)
+                                                   : QStringLiteral("C"))
+           + u'.' + QString::number(plan % kNumbersPerPartition);
+}
+
+QString withClusterNames(const ClusterSnapshot& snapshot, const QString& text)
+{
+    // Quoted keys stay as they are, and so do loads: "this shard 12 %".
+    static const QRegularExpression kNumbered(
+        QStringLiteral(R"((?<!\w)'[^']*'|(\w+) (\d+)\b(?![.,]\d|\s%))"));
+    if (snapshot.machines.empty()) return text;
+    QString named;
+    qsizetype done = 0;
+    for (const QRegularExpressionMatch& match : kNumbered.globalMatch(text)) {
+        const QString word = match.captured(1);
+        const std::uint32_t number = match.captured(2).toUInt();
+        named += text.mid(done, match.capturedStart() - done);
+        done = match.capturedEnd();
+        if (nodeWords().contains(word, Qt::CaseInsensitive))
+            named += nodeName(snapshot, NodeId{number});
+        else if (word.toLower() == u"shard" || word.toLower() == u"plan")
+            named += word + u' ' + planNumber(snapshot, number);
+        else
+            named += match.captured();
+    }
+    return named + text.mid(done);
 }
 
 Change changeFor(const MovePartitionCommand& move, const ClusterSnapshot& snapshot)
@@ -80,13 +145,13 @@ std::optional<Change> partitionedChange(const CommandBody& body, const ClusterSn
     if (std::holds_alternative<RebalanceCommand>(body))
         return moving(QObject::tr("Balance the partitions by forecast load"));
     if (const auto* drain = std::get_if<DrainCommand>(&body))
-        return moving(QObject::tr("Drain %1").arg(machineOfNode(snapshot, drain->node)));
+        return moving(QObject::tr("Drain %1").arg(nodeName(snapshot, drain->node)));
     if (const auto* mode = std::get_if<BalanceCommand>(&body);
         mode && mode->mode == BalanceMode::kAuto)
         return moving(QObject::tr("Balance the partitions automatically"));
     if (const auto* cordon = std::get_if<CordonCommand>(&body)) {
         const QString title = (cordon->lift ? QObject::tr("Uncordon %1") : QObject::tr("Cordon %1"))
-                                  .arg(machineOfNode(snapshot, cordon->node));
+                                  .arg(nodeName(snapshot, cordon->node));
         return Change{title, title,
                       cordon->lift
                           ? QObject::tr("The machine receives partitions again.")
@@ -97,18 +162,26 @@ std::optional<Change> partitionedChange(const CommandBody& body, const ClusterSn
         removal.warning.clear();  // that warning assumes one processor per machine
         return removal;
     }
-    std::optional<Change> election;
     if (const auto* transfer = std::get_if<TransferLeaderCommand>(&body)) {
-        election = changeFor(*transfer, snapshot);
-        election->cost = QObject::tr("All partitions keep running.");
+        Change election = changeFor(*transfer, snapshot);
+        election.cost = QObject::tr("All partitions keep running.");
+        return election;
     }
-    if (const auto* drill = std::get_if<DrillCommand>(&body);
-        drill && drill->kind == DrillKind::kKillLeader) {
-        election = changeFor(*drill, snapshot);
-        election->cost =
-            QObject::tr("That machine's partitions fail over; the others keep running.");
-    }
-    return election;
+    if (const auto* rescale = std::get_if<RescaleCommand>(&body))
+        return Change{
+            QObject::tr("Rescale each stage of each partition to %1 shards").arg(rescale->shards),
+            QObject::tr("Apply change"),
+            QObject::tr("Each affected shard pauses briefly."),
+            {},
+            true};
+    const auto* drill = std::get_if<DrillCommand>(&body);
+    if (drill == nullptr) return std::nullopt;
+    if (drill->kind == DrillKind::kKillLeader || drill->kind == DrillKind::kKillNode)
+        return killChange(*drill, snapshot);
+    Change change = changeFor(*drill, snapshot);
+    for (QString* text : {&change.title, &change.verb})
+        *text = withClusterNames(snapshot, *text);
+    return change;
 }
 
 }  // namespace foreshard::ui

@@ -13,7 +13,7 @@ inline bool isWholeCluster(const ClusterSnapshot* snapshot)
 {
     return snapshot != nullptr && !snapshot->partitions.empty();
 }
-// Until its rolling upgrade has ended, a cluster lists only the shards of an open partition.
+// Until its rolling upgrade has ended, a cluster lists no shards.
 inline bool lacksShards(const ClusterSnapshot* snapshot)
 {
     return isWholeCluster(snapshot) && !snapshot->servesResults;
@@ -31,8 +31,12 @@ QString partitionTitle(std::uint32_t partition);
 // A glyph and a word.
 QString partitionStateText(const PartitionSnapshot& partition);
 bool needsAction(const PartitionSnapshot& partition);
-// The partition's engine runs, so the console can connect to it.
-bool canOpen(const PartitionSnapshot& partition);
+// Nothing: the partition has no owner, or its machine is no longer listed.
+std::optional<NodeId> ownerNode(const ClusterSnapshot& snapshot, std::uint32_t partition);
+// "7"; in a partitioned cluster "2.7" for a plan of partition 2, and "C.7" for one of the cluster.
+QString planNumber(const ClusterSnapshot& snapshot, LogIndex plan);
+// Gives the shards, nodes and plans in a text of the engine the names that the console uses.
+QString withClusterNames(const ClusterSnapshot& snapshot, const QString& text);
 
 Change changeFor(const MovePartitionCommand& move, const ClusterSnapshot& snapshot);
 // Empty unless the command means something else for partitions than for shards.

@@ -1,6 +1,8 @@
 #include "ui/bridge/plan_effect.h"
 
 #include "engine/common/model/planned_load.h"
+#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -36,7 +38,54 @@ struct PlacedShard {
     Ppm load = 0;
 };
 
+// A partition takes along all its load but that of its guest shards.
+Ppm ownersLoad(const ClusterSnapshot& snapshot, const PartitionSnapshot& partition, NodeId owner,
+               const std::vector<LoadTransfer>& earlier)
+{
+    double load = partition.forecast;
+    for (const ShardSnapshot& shard : snapshot.shards)
+        if (partitionOfShard(shard.id) == partition.id && shard.node != owner)
+            load -= shard.predicted;
+    for (const LoadTransfer& one : earlier) {
+        if (partitionOfShard(one.shard) != partition.id) continue;
+        if (one.from == owner) load -= one.load;
+        if (one.to == owner) load += one.load;
+    }
+    return clampPpm(load);
+}
+
+void addPartitionMoves(PlanEffect& effect, const ClusterSnapshot& snapshot,
+                       const std::vector<PartitionStep>& steps)
+{
+    for (const PartitionStep& step : steps) {
+        const PartitionSnapshot* row = itemWithId(snapshot.partitions, step.partition);
+        const std::optional<NodeId> from = ownerNode(snapshot, step.partition);
+        if (row == nullptr || !from || *from == step.to) continue;
+        const Ppm load = ownersLoad(snapshot, *row, *from, effect.transfers);
+        effect.transfers.push_back({PlanStepKind::kMove, kNoShard, *from, step.to, load, row->id});
+        effect.pauseMs = std::max(effect.pauseMs, row->movePauseMs);
+    }
+}
+
+QString nameOfNode(const NodeChange& change)
+{
+    return change.name.isEmpty() ? nodeName(change.node) : change.name;
+}
+
 }  // namespace
+
+std::optional<ClusterPlanCommand> planIn(const CommandBody& body)
+{
+    if (const auto* plan = std::get_if<PlanCommand>(&body)) return ClusterPlanCommand{plan->steps};
+    if (const auto* plan = std::get_if<ClusterPlanCommand>(&body)) return *plan;
+    return std::nullopt;
+}
+
+CommandBody planBody(const ClusterPlanCommand& plan)
+{
+    if (plan.partitions.empty()) return PlanCommand{plan.steps};
+    return plan;
+}
 
 std::vector<PlanStep> moveSteps(const std::vector<ShardId>& shards, NodeId to)
 {
@@ -47,7 +96,19 @@ std::vector<PlanStep> moveSteps(const std::vector<ShardId>& shards, NodeId to)
     return steps;
 }
 
-PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanStep>& steps)
+Ppm capacityOf(const ClusterSnapshot& snapshot, NodeId node)
+{
+    if (snapshot.partitions.empty()) return kOneNode;
+    const auto found = std::ranges::find(snapshot.machines, node.value, &MachineSnapshot::node);
+    if (found != snapshot.machines.end() && found->usage.cores > 0)
+        return clampPpm(static_cast<double>(kOneNode) * found->usage.cores);
+    // A cluster is planned with about one processor for each partition.
+    const std::size_t nodes = std::max<std::size_t>(1, snapshot.nodes.size());
+    return kOneNode * static_cast<Ppm>((snapshot.partitions.size() + nodes - 1) / nodes);
+}
+
+PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanStep>& steps,
+                      const std::vector<PartitionStep>& partitions)
 {
     std::map<ShardId, PlacedShard> placed;
     std::map<NodeId, double> before;
@@ -55,6 +116,9 @@ PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanSte
         placed[shard.id] = {&shard, shard.node, loadToPlanWith(shard)};
         before[shard.node] += loadToPlanWith(shard);
     }
+    // A machine also reads, parses and writes for its partitions.
+    for (const NodeSnapshot& node : snapshot.nodes)
+        if (!snapshot.partitions.empty()) before[node.id] = node.predicted;
     PlanEffect effect;
     std::map<NodeId, double> gained;
     for (const PlanStep& step : steps) {
@@ -80,17 +144,25 @@ PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanSte
                 break;
         }
         effect.transfers.push_back(transfer);
+        effect.pauseMs = snapshot.movePauseMs;
+    }
+    addPartitionMoves(effect, snapshot, partitions);
+    for (const LoadTransfer& transfer : effect.transfers) {
         if (transfer.from == transfer.to) continue;
         gained[transfer.from] -= transfer.load;
         gained[transfer.to] += transfer.load;
     }
     for (const auto& [node, load] : gained)
-        effect.changes.push_back({node, clampPpm(before[node]), clampPpm(before[node] + load)});
+        effect.changes.push_back({node, clampPpm(before[node]), clampPpm(before[node] + load),
+                                  nodeName(snapshot, node), capacityOf(snapshot, node)});
     return effect;
 }
 
-QString loadWarning(const std::vector<NodeChange>& changes)
+QString loadWarning(std::vector<NodeChange> changes)
 {
+    for (NodeChange& change : changes)
+        for (Ppm* load : {&change.before, &change.after})
+            *load = clampPpm(static_cast<double>(*load) * kOneNode / change.capacity);
     constexpr Ppm kNoise = kOneNode / 100;
     Ppm peak = 0;
     for (const NodeChange& change : changes)
@@ -106,19 +178,19 @@ QString loadWarning(const std::vector<NodeChange>& changes)
     return (worst->after > kOneNode
                 ? QObject::tr("Overloads %1: its load rises from %2 to %3 of capacity.")
                 : QObject::tr("Leaves %1 little headroom: its load rises from %2 to %3."))
-        .arg(nodeName(worst->node), formatPercent(worst->before), formatPercent(worst->after));
+        .arg(nameOfNode(*worst), formatPercent(worst->before), formatPercent(worst->after));
 }
 
-QString nameOfShards(const std::vector<ShardId>& shards)
+QString nameOfShards(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards)
 {
-    return shards.size() == 1 ? shardName(shards.front())
+    return shards.size() == 1 ? shardName(snapshot, shards.front())
                               : QObject::tr("%1 shards").arg(shards.size());
 }
 
 QString nodeChangeText(const NodeChange& change)
 {
     return QStringLiteral("%1: %2 \u2192 %3")
-        .arg(nodeName(change.node), formatPercent(change.before).section(u' ', 0, 0),
+        .arg(nameOfNode(change), formatPercent(change.before).section(u' ', 0, 0),
              formatPercent(change.after));
 }
 

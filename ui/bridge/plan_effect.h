@@ -1,11 +1,13 @@
 #pragma once
 // What plan steps would do to the loads of one snapshot, and whether that is worse. Pure.
+#include "engine/common/model/command.h"
 #include "engine/common/model/snapshot.h"
 
 #include <QString>
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace foreshard::ui {
@@ -17,6 +19,8 @@ struct NodeChange {
     NodeId node;
     Ppm before = 0;  // forecast load, as a share of one node
     Ppm after = 0;
+    QString name = {};  // empty: the node is known by its number
+    Ppm capacity = kOneNode;
     friend bool operator==(const NodeChange&, const NodeChange&) = default;
 };
 
@@ -27,6 +31,7 @@ struct LoadTransfer {
     NodeId from;
     NodeId to;
     Ppm load = 0;
+    std::uint32_t partition = kNoPartition;  // set: it moves instead of `shard`
     friend bool operator==(const LoadTransfer&, const LoadTransfer&) = default;
 };
 
@@ -34,6 +39,7 @@ struct PlanEffect {
     std::vector<NodeChange> changes;  // by node
     std::vector<LoadTransfer> transfers;
     std::uint64_t replayRecords = 0;
+    std::int64_t pauseMs = 0;  // the longest, as estimated; 0: unknown
     friend bool operator==(const PlanEffect&, const PlanEffect&) = default;
 };
 
@@ -46,13 +52,20 @@ const Item* itemWithId(const std::vector<Item>& items, ItemId id)
     return found == items.end() ? nullptr : &*found;
 }
 
+// The steps of a PlanCommand or a ClusterPlanCommand.
+std::optional<ClusterPlanCommand> planIn(const CommandBody& body);
+// A PlanCommand unless a partition moves, because only a coordinator takes the other kind.
+CommandBody planBody(const ClusterPlanCommand& plan);
 std::vector<PlanStep> moveSteps(const std::vector<ShardId>& shards, NodeId to);
-// Steps that name an unknown shard have no effect.
-PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanStep>& steps);
+// One processor, or in a partitioned cluster all those of the node's machine.
+Ppm capacityOf(const ClusterSnapshot& snapshot, NodeId node);
+// Steps that name an unknown shard or partition have no effect. Partitions move last.
+PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanStep>& steps,
+                      const std::vector<PartitionStep>& partitions = {});
 // A sentence if the changes overload a node, or raise the highest load to kTightLoad or more.
-QString loadWarning(const std::vector<NodeChange>& changes);
+QString loadWarning(std::vector<NodeChange> changes);
 // "shard 3", or "2 shards".
-QString nameOfShards(const std::vector<ShardId>& shards);
+QString nameOfShards(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards);
 // "node 0: 62 -> 48 %", with a real arrow.
 QString nodeChangeText(const NodeChange& change);
 

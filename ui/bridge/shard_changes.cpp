@@ -3,8 +3,10 @@
 #include "engine/common/model/key_hash.h"
 #include "ui/bridge/checkpoint_changes.h"
 #include "ui/bridge/command_change.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/plan_effect.h"
 #include "ui/bridge/proposal_command.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -14,16 +16,16 @@
 namespace foreshard::ui {
 namespace {
 
-QString stepTitle(const PlanStep& step)
+QString stepTitle(const ClusterSnapshot& snapshot, const PlanStep& step)
 {
-    const QString shard = shardName(step.shard);
+    const QString shard = shardName(snapshot, step.shard);
     switch (step.kind) {
         case PlanStepKind::kMove:
-            return QObject::tr("Move %1 to %2").arg(shard, nodeName(step.to));
+            return QObject::tr("Move %1 to %2").arg(shard, nodeName(snapshot, step.to));
         case PlanStepKind::kSplit:
-            return QObject::tr("Split %1 onto %2").arg(shard, nodeName(step.to));
+            return QObject::tr("Split %1 onto %2").arg(shard, nodeName(snapshot, step.to));
         case PlanStepKind::kMerge:
-            return QObject::tr("Merge %1 into %2").arg(shardName(step.ends), shard);
+            return QObject::tr("Merge %1 into %2").arg(shardName(snapshot, step.ends), shard);
     }
     return {};
 }
@@ -31,11 +33,18 @@ QString stepTitle(const PlanStep& step)
 QString pauseCost() { return QObject::tr("Each affected shard pauses briefly."); }
 
 Change stepsChange(const QString& title, const std::vector<PlanStep>& steps,
-                   const ClusterSnapshot& snapshot)
+                   const ClusterSnapshot& snapshot,
+                   const std::vector<PartitionStep>& partitions = {})
 {
-    const PlanEffect effect = planEffect(snapshot, steps);
+    const PlanEffect effect = planEffect(snapshot, steps, partitions);
     Change change{title, QObject::tr("Apply change"), pauseCost(),
                   withSavepointWarning(loadWarning(effect.changes), steps, snapshot)};
+    change.disruptive = !partitions.empty();
+    if (change.disruptive) change.cost = QObject::tr("Each partition that moves pauses briefly.");
+    if (effect.pauseMs > 0)
+        change.cost += u' '
+                       + QObject::tr("Estimated pause: %1.")
+                             .arg(formatMillis(static_cast<double>(effect.pauseMs)));
     if (effect.replayRecords > 0) change.cost += u' ' + replayCost(effect.replayRecords);
     return change;
 }
@@ -87,36 +96,50 @@ QString capacityWarning(const ClusterSnapshot& snapshot, std::size_t nodes)
 
 Change changeFor(const MoveCommand& move, const ClusterSnapshot& snapshot)
 {
-    const QString shards = nameOfShards(move.shards);
-    Change change = stepsChange(QObject::tr("Move %1 to %2").arg(shards, nodeName(move.to)),
-                                moveSteps(move.shards, move.to), snapshot);
+    const QString shards = nameOfShards(snapshot, move.shards);
+    Change change =
+        stepsChange(QObject::tr("Move %1 to %2").arg(shards, nodeName(snapshot, move.to)),
+                    moveSteps(move.shards, move.to), snapshot);
     change.verb = QObject::tr("Move %1").arg(shards);
     return change;
 }
 
 Change changeFor(const PlanCommand& plan, const ClusterSnapshot& snapshot)
 {
-    constexpr std::size_t kNamed = 3;
+    return changeFor(ClusterPlanCommand{plan.steps}, snapshot);
+}
+
+Change changeFor(const ClusterPlanCommand& plan, const ClusterSnapshot& snapshot)
+{
+    constexpr qsizetype kNamed = 3;
     QStringList titles;
-    for (std::size_t i = 0; i < std::min(kNamed, plan.steps.size()); ++i)
-        titles.append(stepTitle(plan.steps[i]));
-    if (plan.steps.size() > kNamed)
-        titles.append(QObject::tr("and %1 more").arg(plan.steps.size() - kNamed));
+    for (const PartitionStep& step : plan.partitions)
+        titles.append(QObject::tr("Move partition %1 to %2")
+                          .arg(step.partition)
+                          .arg(nodeName(snapshot, step.to)));
+    for (const PlanStep& step : plan.steps)
+        titles.append(stepTitle(snapshot, step));
+    if (titles.size() > kNamed)
+        titles = titles.first(kNamed) << QObject::tr("and %1 more").arg(titles.size() - kNamed);
     if (titles.isEmpty()) titles.append(QObject::tr("%1 steps").arg(0));
-    return stepsChange(titles.join(QStringLiteral("; ")), plan.steps, snapshot);
+    Change change =
+        stepsChange(titles.join(QStringLiteral("; ")), plan.steps, snapshot, plan.partitions);
+    if (plan.steps.empty() && plan.partitions.size() == 1)
+        change.verb = QObject::tr("Move partition");
+    return change;
 }
 
 Change changeFor(const SplitCommand& split, const ClusterSnapshot& snapshot)
 {
     const NodeId to = split.to == kAnyNode ? leastLoadedNode(snapshot) : split.to;
     const PlanStep step{PlanStepKind::kSplit, split.shard, to, split.slots};
-    return stepsChange(stepTitle(step), {step}, snapshot);
+    return stepsChange(stepTitle(snapshot, step), {step}, snapshot);
 }
 
 Change changeFor(const MergeCommand& merge, const ClusterSnapshot& snapshot)
 {
     const PlanStep step{PlanStepKind::kMerge, merge.shard, {}, {}, merge.ends};
-    return stepsChange(stepTitle(step), {step}, snapshot);
+    return stepsChange(stepTitle(snapshot, step), {step}, snapshot);
 }
 
 Change changeFor(const IsolateCommand& isolate, const ClusterSnapshot& snapshot)
@@ -142,17 +165,17 @@ Change changeFor(const DrainCommand& drain, const ClusterSnapshot& snapshot)
     const auto others =
         std::count_if(snapshot.nodes.begin(), snapshot.nodes.end(),
                       [&](const auto& one) { return one.id != drain.node && takesShards(one); });
-    const QString title = QObject::tr("Drain %1").arg(nodeName(drain.node));
+    const QString title = QObject::tr("Drain %1").arg(nodeName(snapshot, drain.node));
     return {title, title,
             QObject::tr("The node is cordoned. Shards to move, each with a brief pause: %1.")
                 .arg(node == nullptr ? 0 : node->shards),
             capacityWarning(snapshot, static_cast<std::size_t>(others)), true};
 }
 
-Change changeFor(const CordonCommand& cordon, const ClusterSnapshot& /*snapshot*/)
+Change changeFor(const CordonCommand& cordon, const ClusterSnapshot& snapshot)
 {
     const QString title = (cordon.lift ? QObject::tr("Uncordon %1") : QObject::tr("Cordon %1"))
-                              .arg(nodeName(cordon.node));
+                              .arg(nodeName(snapshot, cordon.node));
     return {title, title,
             cordon.lift ? QObject::tr("Plans may place shards on the node again.")
                         : QObject::tr("The node keeps its shards and gets no new ones.")};
@@ -182,12 +205,13 @@ Change changeFor(const RescaleCommand& rescale, const ClusterSnapshot& snapshot)
         true};
 }
 
-Change changeFor(const CancelCommand& cancel, const ClusterSnapshot& /*snapshot*/)
+Change changeFor(const CancelCommand& cancel, const ClusterSnapshot& snapshot)
 {
-    QString title = cancel.plan == 0 ? QObject::tr("Cancel the latest plan")
-                                     : QObject::tr("Cancel plan %1").arg(cancel.plan);
+    QString title = cancel.plan == 0
+                        ? QObject::tr("Cancel the latest plan")
+                        : QObject::tr("Cancel plan %1").arg(planNumber(snapshot, cancel.plan));
     if (cancel.shard != kNoShard)
-        title = QObject::tr("Cancel the move of %1").arg(shardName(cancel.shard));
+        title = QObject::tr("Cancel the move of %1").arg(shardName(snapshot, cancel.shard));
     return {title, QObject::tr("Apply change"), QObject::tr("Completed steps stay in effect.")};
 }
 
@@ -198,7 +222,8 @@ Change changeFor(const UndoCommand& undo, const ClusterSnapshot& snapshot)
     for (auto move = snapshot.moves.rbegin(); move != snapshot.moves.rend(); ++move)
         if (move->plan.value == undo.plan && move->phase == MovePhase::kDone)
             back.push_back({PlanStepKind::kMove, move->shard, move->from});
-    return stepsChange(QObject::tr("Undo plan %1").arg(undo.plan), back, snapshot);
+    return stepsChange(QObject::tr("Undo plan %1").arg(planNumber(snapshot, undo.plan)), back,
+                       snapshot);
 }
 
 Change changeFor(const DecideCommand& decide, const ClusterSnapshot& snapshot)
@@ -221,10 +246,11 @@ Change changeFor(const IntervalCommand& interval, const ClusterSnapshot& snapsho
 {
     const bool automatic = interval.intervalMs == 0;
     const QString text = automatic ? QObject::tr("automatic") : formatInterval(interval.intervalMs);
-    Change change{QObject::tr("Set the interval of %1 to %2").arg(shardName(interval.shard), text),
-                  QObject::tr("Apply change"),
-                  automatic ? QObject::tr("The interval policy decides again.")
-                            : QObject::tr("A recovery replays up to %1 of input.").arg(text)};
+    Change change{
+        QObject::tr("Set the interval of %1 to %2").arg(shardName(snapshot, interval.shard), text),
+        QObject::tr("Apply change"),
+        automatic ? QObject::tr("The interval policy decides again.")
+                  : QObject::tr("A recovery replays up to %1 of input.").arg(text)};
     const ShardSnapshot* shard = itemWithId(snapshot.shards, interval.shard);
     if (shard == nullptr || shard->hasStandby || snapshot.policy.kind != PolicyKind::kPromise)
         return change;
@@ -239,7 +265,7 @@ Change changeFor(const IntervalCommand& interval, const ClusterSnapshot& snapsho
 Change changeFor(const StandbyCommand& standby, const ClusterSnapshot& snapshot)
 {
     const ShardSnapshot* shard = itemWithId(snapshot.shards, standby.shard);
-    const QString name = shardName(standby.shard);
+    const QString name = shardName(snapshot, standby.shard);
     Change change{QObject::tr("Use the default standby setting for %1").arg(name),
                   QObject::tr("Apply change"),
                   QObject::tr("A standby repeats the shard's work on another node: %1 of a node.")
@@ -253,9 +279,9 @@ Change changeFor(const StandbyCommand& standby, const ClusterSnapshot& snapshot)
     return change;
 }
 
-Change changeFor(const CheckpointCommand& checkpoint, const ClusterSnapshot& /*snapshot*/)
+Change changeFor(const CheckpointCommand& checkpoint, const ClusterSnapshot& snapshot)
 {
-    return {QObject::tr("Checkpoint %1 now").arg(shardName(checkpoint.shard)),
+    return {QObject::tr("Checkpoint %1 now").arg(shardName(snapshot, checkpoint.shard)),
             QObject::tr("Checkpoint now"), QObject::tr("One extra checkpoint is written.")};
 }
 

@@ -16,6 +16,7 @@ QString capacityWarning(const ClusterSnapshot& snapshot, std::size_t nodes);
 
 Change changeFor(const MoveCommand& move, const ClusterSnapshot& snapshot);
 Change changeFor(const PlanCommand& plan, const ClusterSnapshot& snapshot);
+Change changeFor(const ClusterPlanCommand& plan, const ClusterSnapshot& snapshot);
 Change changeFor(const SplitCommand& split, const ClusterSnapshot& snapshot);
 Change changeFor(const MergeCommand& merge, const ClusterSnapshot& snapshot);
 Change changeFor(const IsolateCommand& isolate, const ClusterSnapshot& snapshot);

@@ -1,6 +1,7 @@
 #include "ui/bridge/shard_commands.h"
 
 #include "ui/bridge/command_change.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>
@@ -64,6 +65,23 @@ void checkpointShards(EngineBridge& bridge, const std::vector<ShardId>& shards)
 std::uint64_t moveShards(EngineBridge& bridge, std::vector<ShardId> shards, NodeId to)
 {
     return bridge.send(MoveCommand{std::move(shards), to}, {});
+}
+
+std::uint64_t movePartition(EngineBridge& bridge, const PartitionStep& step)
+{
+    const SnapshotPtr now = bridge.newest();
+    if (!now || step.partition >= now->partitions.size()) return 0;
+    // A plan can be undone, but it neither redirects a move nor runs during a rolling upgrade.
+    const bool plans = !lacksShards(now.get()) && now->partitions[step.partition].target.empty();
+    const auto to = std::ranges::find(now->machines, step.to.value, &MachineSnapshot::node);
+    if (plans || to == now->machines.end())
+        return bridge.send(ClusterPlanCommand{{}, {step}}, {});
+    return bridge.send(MovePartitionCommand{step.partition, to->name}, {});
+}
+
+std::uint64_t killWorker(EngineBridge& bridge, std::uint32_t partition)
+{
+    return bridge.send(DrillCommand{.node = NodeId{partition}, .worker = true}, {});
 }
 
 std::uint64_t locateOffset(EngineBridge& bridge, Offset offset)

@@ -15,6 +15,8 @@ void checkpointShards(EngineBridge& bridge, const std::vector<ShardId>& shards);
 std::uint64_t locateOffset(EngineBridge& bridge, Offset offset);
 std::uint64_t locateKey(EngineBridge& bridge, const Bytes& key);
 std::uint64_t moveShards(EngineBridge& bridge, std::vector<ShardId> shards, NodeId to);
+std::uint64_t movePartition(EngineBridge& bridge, const PartitionStep& step);
+std::uint64_t killWorker(EngineBridge& bridge, std::uint32_t partition);
 std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& policy);
 // Back to a checkpoint: its state is loaded, and the records behind it are applied again.
 std::uint64_t restoreShard(EngineBridge& bridge, ShardId shard, CheckpointId checkpoint);

@@ -1,5 +1,7 @@
 #include "ui/cluster/drill_texts.h"
 
+#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/cluster/leader_rules.h"
 #include "ui/theme/formatting.h"
 
@@ -32,9 +34,7 @@ QString drillOutcome(const DrillSnapshot& drill)
                  drillMillis(drill.replayMs), formatCount(drill.recordsReplayed));
 }
 
-}  // namespace
-
-DrillInfo drillInfo(DrillKind kind)
+DrillInfo drillOfEngine(DrillKind kind)
 {
     switch (kind) {
         case DrillKind::kKillNode:
@@ -72,6 +72,38 @@ DrillInfo drillInfo(DrillKind kind)
     return {};
 }
 
+}  // namespace
+
+std::vector<DrillCommand> offeredDrills(bool partitioned)
+{
+    std::vector<DrillCommand> drills;
+    for (const DrillKind kind :
+         {DrillKind::kKillNode, DrillKind::kFreezeNode, DrillKind::kDelayBox,
+          DrillKind::kLoseCheckpoint, DrillKind::kKillLeader, DrillKind::kPartitionLeader,
+          DrillKind::kSlowDisk, DrillKind::kBreakModel}) {
+        if (!partitioned || (kind != DrillKind::kPartitionLeader && kind != DrillKind::kSlowDisk))
+            drills.push_back({kind, {}});
+    }
+    if (partitioned) drills.insert(drills.begin() + 1, {.node = {}, .worker = true});
+    return drills;
+}
+
+DrillInfo drillInfo(const DrillCommand& drill, bool partitioned)
+{
+    if (drill.worker)
+        return {
+            QObject::tr("Kill a worker"), DrillScope::kPartition,
+            QObject::tr(
+                "Kills the process of one partition, and measures how long the partition pauses.")};
+    DrillInfo info = drillOfEngine(drill.kind);
+    const bool ofNode = drill.kind == DrillKind::kKillNode;
+    if (!partitioned || (!ofNode && drill.kind != DrillKind::kKillLeader)) return info;
+    if (ofNode) info.name = QObject::tr("Kill a machine");
+    info.explanation = QObject::tr(
+        "Kills the machine for 3 s, and measures how long each of its partitions pauses.");
+    return info;
+}
+
 std::vector<std::uint32_t> drillTargets(DrillScope scope, const ClusterSnapshot& snapshot)
 {
     std::vector<std::uint32_t> targets;
@@ -81,6 +113,8 @@ std::vector<std::uint32_t> drillTargets(DrillScope scope, const ClusterSnapshot&
         std::ranges::transform(snapshot.nodes, out, number);
     else if (scope == DrillScope::kShard)
         std::ranges::transform(snapshot.shards, out, number);
+    else if (scope == DrillScope::kPartition)
+        std::ranges::transform(snapshot.partitions, out, &PartitionSnapshot::id);
     else if (scope == DrillScope::kMember)
         std::ranges::transform(snapshot.raft.members, out, &RaftMemberSnapshot::id);
     else
@@ -92,14 +126,11 @@ QString drillTargetName(DrillScope scope, std::uint32_t target, const ClusterSna
 {
     switch (scope) {
         case DrillScope::kNode:
-            for (const MachineSnapshot& machine : snapshot.machines) {
-                if (machine.node == target)
-                    return QStringLiteral("%1 (%2)").arg(nodeName(NodeId{target}),
-                                                         plainText(machine.name));
-            }
-            return nodeName(NodeId{target});
+            return nodeName(snapshot, NodeId{target});
         case DrillScope::kShard:
-            return shardName(ShardId{target});
+            return shardName(snapshot, ShardId{target});
+        case DrillScope::kPartition:
+            return partitionTitle(target);
         case DrillScope::kMember:
             return memberName(snapshot, target);
         case DrillScope::kLeader:
@@ -113,6 +144,7 @@ QString drillTargetName(DrillScope scope, std::uint32_t target, const ClusterSna
 QString drillObstacle(DrillKind kind, const ClusterSnapshot& snapshot)
 {
     if (kind == DrillKind::kKillLeader) return failoverObstacle(snapshot);
+    if (lacksShards(&snapshot)) return QObject::tr("Finish the rolling upgrade first.");
     const bool inProcess = kind == DrillKind::kPartitionLeader || kind == DrillKind::kSlowDisk;
     if (!inProcess || (snapshot.machines.empty() && snapshot.raft.members.size() > 1)) return {};
     return QObject::tr("This drill needs several Raft members in one process.");
@@ -120,15 +152,18 @@ QString drillObstacle(DrillKind kind, const ClusterSnapshot& snapshot)
 
 bool drillFailed(const DrillSnapshot& drill)
 {
-    return drill.over && (drill.framesLost > 0 || missedTarget(drill));
+    const bool kills = drill.kind == DrillKind::kKillNode || drill.kind == DrillKind::kKillLeader;
+    const bool unrecovered = kills && drill.partitions > 0 && drill.totalMs == 0;
+    return drill.over && (drill.framesLost > 0 || unrecovered || missedTarget(drill));
 }
 
-QStringList drillRow(const DrillSnapshot& drill)
+QStringList drillRow(const DrillSnapshot& drill, const ClusterSnapshot& snapshot)
 {
-    const DrillInfo info = drillInfo(drill.kind);
+    const DrillInfo info = drillInfo({.kind = drill.kind, .node = {}, .worker = drill.worker},
+                                     isWholeCluster(&snapshot) && drill.shards == 0);
     QString name = info.name;
     if (info.scope != DrillScope::kLeader && info.scope != DrillScope::kModel)
-        name += QStringLiteral(" (%1)").arg(drillTargetName(info.scope, drill.target, {}));
+        name += QStringLiteral(" (%1)").arg(drillTargetName(info.scope, drill.target, snapshot));
     const auto ifKnown = [](std::int64_t ms) { return ms > 0 ? drillMillis(ms) : unknownText(); };
     return {formatTime(drill.wallMs).left(8), name,
             ifKnown(drill.promisedMs),        ifKnown(drill.forecastMs),
@@ -142,7 +177,7 @@ QString lastFailoverText(const std::vector<DrillSnapshot>& drills)
     });
     if (last == drills.rend()) return {};
     const QString result =
-        last->over && last->totalMs > 0
+        last->over && last->totalMs > 0 && last->partitions == 0
             ? QObject::tr("control resumed after %1").arg(drillMillis(last->totalMs))
             : drillOutcome(*last);
     return QObject::tr("Failover drill at %1 UTC: %2.")

@@ -1,5 +1,6 @@
 #pragma once
 // Describes the drills, their possible targets and their results. Pure.
+#include "engine/common/model/command.h"
 #include "engine/common/model/snapshot.h"
 
 #include <QStringList>
@@ -11,6 +12,7 @@ namespace foreshard::ui {
 enum class DrillScope : std::uint8_t {
     kNode,
     kShard,
+    kPartition,
     kMember,
     kLeader,
     kModel
@@ -21,7 +23,9 @@ struct DrillInfo {
     DrillScope scope = DrillScope::kNode;
     QString explanation;
 };
-DrillInfo drillInfo(DrillKind kind);
+// Without their targets.
+std::vector<DrillCommand> offeredDrills(bool partitioned);
+DrillInfo drillInfo(const DrillCommand& drill, bool partitioned);
 
 std::vector<std::uint32_t> drillTargets(DrillScope scope, const ClusterSnapshot& snapshot);
 QString drillTargetName(DrillScope scope, std::uint32_t target, const ClusterSnapshot& snapshot);
@@ -30,7 +34,7 @@ QString drillObstacle(DrillKind kind, const ClusterSnapshot& snapshot);
 
 bool drillFailed(const DrillSnapshot& drill);
 // Time, drill, recovery target, forecast, measured, outcome.
-QStringList drillRow(const DrillSnapshot& drill);
+QStringList drillRow(const DrillSnapshot& drill, const ClusterSnapshot& snapshot);
 // Empty if there has been no failover drill.
 QString lastFailoverText(const std::vector<DrillSnapshot>& drills);
 

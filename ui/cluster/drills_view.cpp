@@ -1,5 +1,6 @@
 #include "ui/cluster/drills_view.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/cluster/drill_texts.h"
 #include "ui/cluster/wrapped_rows.h"
 #include "ui/models/text_rows_model.h"
@@ -14,6 +15,7 @@ namespace {
 std::optional<std::uint32_t> selectedTarget(DrillScope scope, const EngineBridge& bridge)
 {
     if (scope == DrillScope::kNode && bridge.selectedNode()) return bridge.selectedNode()->value;
+    if (scope == DrillScope::kPartition) return bridge.selectedPartition();
     for (const ShardSnapshot& shard : bridge.newest()->shards) {
         if (shard.id != bridge.selectedShard()) continue;
         if (scope == DrillScope::kNode) return shard.node.value;
@@ -46,9 +48,7 @@ DrillsView::DrillsView(EngineBridge& bridge, const Theme& theme, QWidget* parent
         presetTarget();
     });
     connect(target_, &QComboBox::currentIndexChanged, this, [this] { refreshForm(); });
-    connect(run_, &QPushButton::clicked, this, [this] {
-        bridge_.send(DrillCommand{kind(), NodeId{target_->currentData().toUInt()}}, {});
-    });
+    connect(run_, &QPushButton::clicked, this, [this] { bridge_.send(chosen(), {}); });
     connect(&bridge_, &EngineBridge::selectionChanged, this, [this] {
         if (isVisible()) presetTarget();
     });
@@ -58,11 +58,7 @@ DrillsView::DrillsView(EngineBridge& bridge, const Theme& theme, QWidget* parent
 QWidget* DrillsView::buildForm()
 {
     auto* panel = new ClusterPanel(theme_, tr("Run a drill"), this);
-    for (const DrillKind one :
-         {DrillKind::kKillNode, DrillKind::kFreezeNode, DrillKind::kDelayBox,
-          DrillKind::kLoseCheckpoint, DrillKind::kKillLeader, DrillKind::kPartitionLeader,
-          DrillKind::kSlowDisk, DrillKind::kBreakModel})
-        kind_->addItem(drillInfo(one).name, static_cast<int>(one));
+    offerDrills(false);
     target_->setPlaceholderText(tr("Choose a target"));
     auto* row = new QHBoxLayout;
     for (const auto& [name, box] : {std::pair{tr("Drill"), kind_}, {tr("Target"), target_}}) {
@@ -105,33 +101,52 @@ QWidget* DrillsView::buildResults()
     return panel;
 }
 
-DrillKind DrillsView::kind() const { return static_cast<DrillKind>(kind_->currentData().toInt()); }
+void DrillsView::offerDrills(bool partitioned)
+{
+    const QSignalBlocker quietKind(kind_);
+    const QSignalBlocker quietTarget(target_);
+    partitioned_ = partitioned;
+    kind_->clear();
+    target_->clear();
+    targets_.clear();
+    for (const DrillCommand& drill : offeredDrills(partitioned))
+        kind_->addItem(drillInfo(drill, partitioned).name);
+}
+
+DrillCommand DrillsView::chosen() const
+{
+    DrillCommand drill =
+        offeredDrills(partitioned_).at(static_cast<std::size_t>(kind_->currentIndex()));
+    drill.node = NodeId{target_->currentData().toUInt()};
+    return drill;
+}
 
 void DrillsView::presetTarget()
 {
     refreshForm();
     if (!bridge_.newest()) return;
-    if (const auto selected = selectedTarget(drillInfo(kind()).scope, bridge_))
+    if (const auto selected = selectedTarget(drillInfo(chosen(), partitioned_).scope, bridge_))
         target_->setCurrentIndex(target_->findData(*selected));
     refreshForm();
 }
 
 void DrillsView::refreshForm()
 {
-    const DrillInfo info = drillInfo(kind());
+    if (isWholeCluster(bridge_.newest().get()) != partitioned_) offerDrills(!partitioned_);
+    const DrillInfo info = drillInfo(chosen(), partitioned_);
     QString obstacle = changeObstacle(bridge_);
     if (const SnapshotPtr& snapshot = bridge_.newest()) {
-        if (obstacle.isEmpty()) obstacle = drillObstacle(kind(), *snapshot);
+        if (obstacle.isEmpty()) obstacle = drillObstacle(chosen().kind, *snapshot);
         if (auto targets = drillTargets(info.scope, *snapshot); targets != targets_) {
             // A target that has disappeared is never replaced by another one.
             const QSignalBlocker quiet(target_);
-            const QVariant chosen = target_->currentData();
+            const QVariant kept = target_->currentData();
             targets_ = std::move(targets);
             target_->clear();
             for (const std::uint32_t target : targets_)
                 target_->addItem(drillTargetName(info.scope, target, *snapshot), target);
-            const bool only = targets_.size() == 1 && !chosen.isValid();
-            target_->setCurrentIndex(only ? 0 : target_->findData(chosen));
+            const bool only = targets_.size() == 1 && !kept.isValid();
+            target_->setCurrentIndex(only ? 0 : target_->findData(kept));
         }
     }
     enableUnless(*run_,
@@ -146,10 +161,11 @@ void DrillsView::refresh()
     QList<QColor> inks;
     if (const SnapshotPtr& snapshot = bridge_.snapshot()) {
         for (auto drill = snapshot->drills.rbegin(); drill != snapshot->drills.rend(); ++drill) {
-            rows.push_back(drillRow(*drill));
+            rows.push_back(drillRow(*drill, *snapshot));
             inks << (drillFailed(*drill) ? theme_.tokens().failed : theme_.tokens().text);
         }
     }
+    table_->setColumnHidden(2, partitioned_);  // the target does not cover the loss of a machine
     table_->setVisible(!rows.empty());
     empty_->setVisible(rows.empty());
     results_->setRowInks(std::move(inks));

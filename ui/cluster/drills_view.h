@@ -23,7 +23,8 @@ protected:
 private:
     QWidget* buildForm();
     QWidget* buildResults();
-    DrillKind kind() const;
+    void offerDrills(bool partitioned);
+    DrillCommand chosen() const;
     void presetTarget();
     void refreshForm();
     void refresh();
@@ -37,6 +38,7 @@ private:
     QLabel* explanation_ = nullptr;
     QTableView* table_ = nullptr;
     QWidget* empty_ = nullptr;
+    bool partitioned_ = false;
     std::vector<std::uint32_t> targets_;  // the items of target_
 };
 

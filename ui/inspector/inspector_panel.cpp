@@ -1,7 +1,8 @@
 #include "ui/inspector/inspector_panel.h"
 
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/stage_names.h"
+#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/inspector/shard_answer.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/figure_label.h"
@@ -79,6 +80,25 @@ QBoxLayout* pinBelow(QScrollArea* area, QWidget* page)
     return pinned;
 }
 
+template <class Page>
+QPushButton* addButton(Page& page, const QString& text)
+{
+    auto* button = new QPushButton(text, page.widget);
+    page.acts->addWidget(button);
+    return button;
+}
+
+template <class Page>
+void setLead(Page& page, const QString& text, const QColor& ink)
+{
+    setText(page.lead, text);
+    QPalette palette = page.lead->palette();
+    if (palette.color(QPalette::WindowText) == ink) return;
+    page.lead->setStyleSheet(QStringLiteral("color: %1").arg(ink.name()));
+    palette.setColor(QPalette::WindowText, ink);
+    page.lead->setPalette(palette);
+}
+
 }  // namespace
 
 InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget* parent)
@@ -93,6 +113,7 @@ InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget
     buildShardPage();
     buildSeveralPage();
     buildNodePage();
+    buildPartitionPage();
     applyTheme();
     connect(pages_, &QStackedWidget::currentChanged, this, &InspectorPanel::contentChanged);
     fadeWhileLost(*this, bridge_);
@@ -181,13 +202,6 @@ InspectorPanel::Page InspectorPanel::makePage(const QStringList& names)
     return page;
 }
 
-QPushButton* InspectorPanel::addButton(Page& page, const QString& text)
-{
-    auto* button = new QPushButton(text, page.widget);
-    page.acts->addWidget(button);
-    return button;
-}
-
 void InspectorPanel::buildShardPage()
 {
     shardPage_ = makePage({tr("Load"), tr("Expected range"), tr("Closing windows"),
@@ -223,7 +237,6 @@ void InspectorPanel::addActs(Page& page)
     auto* interval = addButton(page, tr("Set the interval\u2026"));
     auto* checkpoint = addButton(page, tr("Checkpoint now"));
     changing_.append({move, interval, checkpoint});
-    placing_.append(move);
     connect(move, &QPushButton::clicked, this, &InspectorPanel::moveRequested);
     connect(checkpoint, &QPushButton::clicked, this, &InspectorPanel::checkpointRequested);
     connect(interval, &QPushButton::clicked, this, [this, interval] {
@@ -245,46 +258,91 @@ void InspectorPanel::buildNodePage()
         });
         return button;
     };
-    placing_.append(add(tr("Drain\u2026"), &InspectorPanel::drainRequested));
+    add(tr("Drain\u2026"), &InspectorPanel::drainRequested);
     cordon_ = add(tr("Cordon"), &InspectorPanel::cordonRequested);
-    placing_.append(cordon_);
     kill_ = add(tr("Kill node (drill)\u2026"), &InspectorPanel::killRequested);
     kill_->setProperty("role", QStringLiteral("danger"));
 }
 
+void InspectorPanel::buildPartitionPage()
+{
+    partitionPage_ = makePage({tr("Machine"), tr("Input rate"), tr("Lag"), tr("Records waiting"),
+                               tr("Predicted load"), tr("Latency, p99"), tr("State size"),
+                               tr("Shards"), tr("Records applied"), tr("Worker restarts"),
+                               tr("Epoch")});
+    partitionPage_.answer->show();
+    connect(addButton(partitionPage_, QObject::tr("Show only this partition")),
+            &QPushButton::clicked, this, [this] {
+                bridge_.setPartitionFilter(bridge_.selectedPartition().value_or(kNoPartition));
+            });
+    if (bridge_.readOnly()) return;
+    auto* move = addButton(partitionPage_, tr("Move to another machine\u2026"));
+    auto* kill = addButton(partitionPage_, QObject::tr("Kill the worker (drill)\u2026"));
+    kill->setProperty("role", QStringLiteral("danger"));
+    changing_.append({move, kill});
+    connect(move, &QPushButton::clicked, this, &InspectorPanel::moveRequested);
+    connect(kill, &QPushButton::clicked, this, [this] {
+        if (const auto partition = bridge_.selectedPartition()) killWorker(bridge_, *partition);
+    });
+}
+
+void InspectorPanel::showPartition(const PartitionSnapshot& partition)
+{
+    const Tokens& t = theme_.tokens();
+    const bool runs = partition.uptimeSeconds > 0 || partition.state == PartitionState::kRunning;
+    const auto measured = [runs](const QString& text) { return runs ? text : unknownText(); };
+    const auto ofNow = [&](const QString& text) {
+        return bridge_.rewound() ? unknownText() : text;
+    };
+    setText(partitionPage_.title, partitionTitle(partition.id));
+    setLead(partitionPage_, partitionStateText(partition),
+            needsAction(partition) ? t.failed : t.textSoft);
+    setText(partitionPage_.big, measured(formatPercent(partition.load)));
+    setText(partitionPage_.bigNote, tr("of a processor, including reading and writing"));
+    setText(partitionPage_.answer, answerOf(partition));
+    const QStringList values = {
+        partition.owner.empty() ? unknownText() : plainText(partition.owner),
+        measured(formatRate(partition.recordsPerSecond)),
+        measured(formatAge(partition.lagMs)),
+        measured(formatCount(partition.lagRecords)),
+        ofNow(measured(formatPercent(partition.forecast))),
+        ofNow(partition.p99Micros > 0 ? formatMicros(partition.p99Micros) : unknownText()),
+        ofNow(formatBytes(partition.stateBytes)),
+        ofNow(formatCount(partition.shards)),
+        ofNow(formatCount(partition.recordsApplied)),
+        ofNow(formatCount(partition.restarts)),
+        ofNow(formatCount(partition.epoch.value)),
+    };
+    for (qsizetype i = 0; i < values.size(); ++i)
+        setText(partitionPage_.values[i], values[i]);
+}
+
 void InspectorPanel::applyTheme()
 {
-    for (const Page& page : {shardPage_, severalPage_, nodePage_}) {
+    for (const Page& page : {shardPage_, severalPage_, nodePage_, partitionPage_}) {
         page.title->setFont(theme_.title());
         page.big->setFont(theme_.number());
     }
     refresh();
 }
 
-void InspectorPanel::setLead(Page& page, const QString& text, const QColor& ink)
-{
-    setText(page.lead, text);
-    QPalette palette = page.lead->palette();
-    if (palette.color(QPalette::WindowText) == ink) return;
-    page.lead->setStyleSheet(QStringLiteral("color: %1").arg(ink.name()));
-    palette.setColor(QPalette::WindowText, ink);
-    page.lead->setPalette(palette);
-}
-
 void InspectorPanel::refresh()
 {
-    const SnapshotPtr snapshot = bridge_.snapshot();
+    const SnapshotPtr snapshot = bridge_.wholeSnapshot();
     for (QPushButton* button : changing_)
         button->setEnabled(bridge_.takesCommands());
-    for (QPushButton* button : placing_)
-        button->setHidden(isOnePartition(bridge_.newest().get()));
     if (showsLent_) return pages_->setCurrentWidget(lent_);
     const ShardSnapshot* shard = nullptr;
     const NodeSnapshot* node = nullptr;
     if (snapshot && bridge_.selectedShard())
         shard = byId(snapshot->shards, *bridge_.selectedShard());
     if (snapshot && bridge_.selectedNode()) node = byId(snapshot->nodes, *bridge_.selectedNode());
-    if (snapshot && bridge_.selectedShards().size() > 1) {
+    const PartitionSnapshot* partition =
+        snapshot ? byId(snapshot->partitions, bridge_.selectedPartition()) : nullptr;
+    if (partition != nullptr) {
+        showPartition(*partition);
+        pages_->setCurrentWidget(partitionPage_.widget);
+    } else if (snapshot && bridge_.selectedShards().size() > 1) {
         showSeveral(*snapshot);
         pages_->setCurrentWidget(severalPage_.widget);
     } else if (shard != nullptr) {
@@ -303,7 +361,7 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
     const bool live = bridge_.live();
     const bool now = !bridge_.rewound();  // the console does not remember everything
     const Tokens& t = theme_.tokens();
-    setText(shardPage_.title, shardName(shard.id));
+    setText(shardPage_.title, shardName(*bridge_.wholeSnapshot(), shard.id));
     setLead(shardPage_, live ? loadClassText(shard.loadClass) : sightShardText(bridge_.sight()),
             t.textSoft);
     setText(shardPage_.big, live ? formatPercent(shard.predicted) : unknownText());
@@ -321,7 +379,8 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
         live ? formatRate(shard.recordsPerSecond) : unknownText(),
         live ? formatByteRate(shard.bytesPerSecond) : unknownText(),
         live && now && shard.recordsApplied > 0 ? formatCost(shard.nanosPerRecord) : unknownText(),
-        QString::number(shard.node.value),
+        bridge_.wholeSnapshot()->machines.empty() ? QString::number(shard.node.value)
+                                                  : nodeName(*bridge_.wholeSnapshot(), shard.node),
         live ? shardStateText(shard.state) : sightShardText(bridge_.sight()),
         has ? tr("%1 %2, %3").arg(kind).arg(last.id.value).arg(formatBytes(last.bytes))
             : tr("none yet"),
@@ -333,16 +392,14 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
     };
     for (qsizetype i = 0; i < values.size(); ++i)
         setText(shardPage_.values[i], values[i]);
-    const auto& operators = bridge_.snapshot()->operators;
+    const auto& operators = bridge_.wholeSnapshot()->operators;
     const bool timed = std::any_of(operators.begin(), operators.end(),
                                    [](const OperatorSnapshot& one) { return one.timed; });
     if (shardPage_.form->isRowVisible(kClosingRow) != timed)
         shardPage_.form->setRowVisible(kClosingRow, timed);
-    QString stage = stageNamesOf(*bridge_.snapshot()).value(shard.stage);
-    if (!stage.isEmpty()) stage = tr("Stage: %1").arg(stage) + u'\n';
     setText(shardPage_.answer,
-            stage
-                + (live ? answerOf(shard, *bridge_.snapshot())
+            placeOfShard(shard, *bridge_.wholeSnapshot())
+                + (live ? answerOf(shard, *bridge_.wholeSnapshot())
                         : tr("No engine is running: the next start replays about %1 records.")
                               .arg(formatCount(shard.bufferedRecords))));
     band_->setVisible(live);
@@ -373,12 +430,12 @@ void InspectorPanel::showSeveral(const ClusterSnapshot& snapshot)
 void InspectorPanel::showNode(const NodeSnapshot& node)
 {
     std::uint64_t records = 0;
-    for (const auto& shard : bridge_.snapshot()->shards) {
+    for (const auto& shard : bridge_.wholeSnapshot()->shards) {
         if (shard.node == node.id) records += shard.bufferedRecords;
     }
     const Tokens& t = theme_.tokens();
     const bool live = bridge_.live();
-    setText(nodePage_.title, nodeName(node.id));
+    setText(nodePage_.title, nodeName(*bridge_.wholeSnapshot(), node.id));
     setLead(nodePage_, live ? nodeStateText(node.state) : sightNodeText(bridge_.sight()),
             live && node.state == NodeState::kDead ? t.failed : t.textSoft);
     setText(nodePage_.big, live ? formatPercent(node.load) : unknownText());
@@ -397,18 +454,18 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
         live && node.state != NodeState::kDead
             ? tr("%1 records if it failed now").arg(formatCount(records))
             : tr("%1 records at the next start").arg(formatCount(records)),
-        ofNow(formatCount(node.incarnation)),
+        node.incarnation == 0 ? unknownText() : ofNow(formatCount(node.incarnation)),
         ofNow(tr("%1 ago").arg(formatMillis(static_cast<double>(node.lastHeardMs)))),
     };
     for (qsizetype i = 0; i < values.size(); ++i)
         setText(nodePage_.values[i], values[i]);
-    setText(nodePage_.answer, live ? answerOf(node, *bridge_.snapshot()) : QString());
+    setText(nodePage_.answer, live ? answerOf(node, *bridge_.wholeSnapshot()) : QString());
     nodeBand_->setVisible(live);
     if (live) nodeBand_->setScene(secondsScene(bridge_, {.node = node.id}));
     if (kill_ == nullptr) return;
     cordon_->setText(node.cordoned ? tr("Uncordon") : tr("Cordon"));
     kill_->setEnabled(node.state != NodeState::kDead && bridge_.takesCommands());
-    kill_->setText(tr("Kill %1 (drill)\u2026").arg(nodeName(node.id)));
+    kill_->setText(tr("Kill %1 (drill)\u2026").arg(nodeName(*bridge_.wholeSnapshot(), node.id)));
 }
 
 }  // namespace foreshard::ui

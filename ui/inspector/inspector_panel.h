@@ -58,13 +58,13 @@ private:
     void buildShardPage();
     void buildSeveralPage();
     void buildNodePage();
+    void buildPartitionPage();
     void addActs(Page& page);
     ForecastBand* addBand(Page& page);
-    QPushButton* addButton(Page& page, const QString& text);
     void showShard(const ShardSnapshot& shard);
     void showSeveral(const ClusterSnapshot& snapshot);
     void showNode(const NodeSnapshot& node);
-    void setLead(Page& page, const QString& text, const QColor& ink);
+    void showPartition(const PartitionSnapshot& partition);
 
     EngineBridge& bridge_;
     const Theme& theme_;
@@ -80,7 +80,7 @@ private:
     QPushButton* cordon_ = nullptr;
     QPushButton* kill_ = nullptr;
     QList<QPushButton*> changing_;  // those that change something
-    QList<QPushButton*> placing_;   // hidden for a partition, which has a single node
+    Page partitionPage_;
 };
 
 }  // namespace foreshard::ui

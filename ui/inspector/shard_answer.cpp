@@ -1,5 +1,8 @@
 #include "ui/inspector/shard_answer.h"
 
+#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -28,7 +31,7 @@ QString intervalSentences(const ShardSnapshot& shard)
 QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
 {
     QString text = intervalSentences(shard);
-    const QString node = nodeName(shard.node);
+    const QString node = nodeName(snapshot, shard.node);
     const bool dead = std::ranges::any_of(snapshot.nodes, [&shard](const NodeSnapshot& one) {
         return one.id == shard.node && one.state == NodeState::kDead;
     });
@@ -39,10 +42,12 @@ QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
                    .arg(node)
                + u'\n' + text;
     const QString away = formatMillis(static_cast<double>(shard.recoveryEstimateMs));
-    if (shard.hasStandby && shard.standbyReady)
+    // A standby cannot take over the source of a partition.
+    const bool isOnOwner = ownerNode(snapshot, partitionOfShard(shard.id)) == shard.node;
+    if (shard.hasStandby && shard.standbyReady && !isOnOwner)
         text += u'\n'
                 + QObject::tr("If %1 failed now, the standby on %2 would take over immediately.")
-                      .arg(node, nodeName(shard.standby));
+                      .arg(node, nodeName(snapshot, shard.standby));
     else
         text +=
             u'\n'
@@ -53,14 +58,16 @@ QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
                 + QObject::tr(
                     "This misses the recovery target: split or move the shard, or add a standby.");
     if (!shard.hottestKey.empty())
-        text += u'\n'
-                + QObject::tr("Its hottest key is %1, with %2 of its records.")
-                      .arg(plainText(shard.hottestKey, 40), formatPercent(shard.hottestShare));
+        text.prepend(QObject::tr("Its hottest key is %1, with %2 of its records.")
+                         .arg(plainText(shard.hottestKey, 40), formatPercent(shard.hottestShare))
+                     + u'\n');
     return text;
 }
 
 QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot)
 {
+    if (node.state == NodeState::kDead && !snapshot.machines.empty())
+        return QObject::tr("The machine does not respond. The other machines take over its work.");
     if (node.state == NodeState::kDead)
         return QObject::tr(
             "The node is down: its shards are being restored on the other nodes, and it is "
@@ -86,7 +93,7 @@ QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot)
     QStringList busiest;
     for (std::size_t i = 0; i < named; ++i)
         busiest << QObject::tr("%1 with %2")
-                       .arg(shardName(shards[i]->id), formatPercent(shards[i]->actual));
+                       .arg(shardName(snapshot, shards[i]->id), formatPercent(shards[i]->actual));
     QString text = QObject::tr("Busiest shards: %1.").arg(busiest.join(QStringLiteral(", ")));
     text +=
         u'\n'
@@ -94,6 +101,31 @@ QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot)
               .arg(formatMillis(static_cast<double>(awayMs)), formatCount(records));
     if (node.cordoned) text += u'\n' + QObject::tr("The node is cordoned.");
     return text;
+}
+
+QString answerOf(const PartitionSnapshot& partition)
+{
+    QStringList lines;
+    if (!partition.problem.empty()) lines << engineText(partition.problem);
+    if (!partition.inputs.empty())
+        lines << QObject::tr("Reads %1.").arg(plainText(partition.inputs));
+    if (partition.state == PartitionState::kRunning && partition.recoveryEstimateMs > 0)
+        lines << QObject::tr("If %1 failed now, the partition would pause for about %2.")
+                     .arg(plainText(partition.owner),
+                          formatMillis(static_cast<double>(partition.recoveryEstimateMs)));
+    return lines.join(u'\n');
+}
+
+QString placeOfShard(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
+{
+    QString text = stageNamesOf(snapshot).value(shard.stage);
+    if (!text.isEmpty()) text = QObject::tr("Stage: %1").arg(text) + u'\n';
+    if (snapshot.partitions.empty()) return text;
+    return text
+           + QObject::tr("Partition %1; number %2 on the command line.")
+                 .arg(partitionOfShard(shard.id))
+                 .arg(shard.id.value)
+           + u'\n';
 }
 
 ShardSums sumsOf(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards)

@@ -13,6 +13,9 @@ QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot);
 
 // What makes a node busy, and what comes if it dies now.
 QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot);
+QString answerOf(const PartitionSnapshot& partition);
+// A line each for its stage and its partition, if it has them.
+QString placeOfShard(const ShardSnapshot& shard, const ClusterSnapshot& snapshot);
 
 // Sums of shards that are selected together.
 struct ShardSums {

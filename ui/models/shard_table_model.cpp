@@ -1,5 +1,6 @@
 #include "ui/models/shard_table_model.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 
@@ -27,6 +28,8 @@ void ShardTableModel::setFollowing(bool following)
 
 void ShardTableModel::show(const ClusterSnapshot& snapshot)
 {
+    names_.partitions.resize(snapshot.partitions.size());
+    names_.machines = snapshot.machines;
     const bool sameRows =
         std::equal(shards_.begin(), shards_.end(), snapshot.shards.begin(), snapshot.shards.end(),
                    [](const auto& a, const auto& b) { return a.id == b.id; });
@@ -90,9 +93,10 @@ QString ShardTableModel::text(const ShardSnapshot& shard, int column) const
     }
     switch (column) {
         case kShard:
-            return QString::number(shard.id.value);
+            return shardNumber(names_, shard.id);
         case kNode:
-            return QString::number(shard.node.value);
+            return names_.machines.empty() ? QString::number(shard.node.value)
+                                           : nodeName(names_, shard.node);
         case kStage:
             return stages_.value(shard.stage);
         case kState:

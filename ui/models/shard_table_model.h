@@ -52,6 +52,7 @@ private:
 
     EngineBridge& bridge_;
     std::vector<ShardSnapshot> shards_;
+    ClusterSnapshot names_;  // only its partitions and machines
     QStringList stages_;
     EngineSight sight_ = EngineSight::kLive;
 };

@@ -181,7 +181,12 @@ QString formatNumber(double value)
     return QString::number(value, 'g', 5).replace(u'.', tr(".", "decimal mark"));
 }
 
-QString shardName(ShardId shard) { return tr("shard %1").arg(shard.value); }
+QString shardName(ShardId shard)
+{
+    const QString number = QString::number(shard.value % kNumbersPerPartition);
+    const std::uint32_t partition = partitionOfShard(shard);
+    return tr("shard %1").arg(partition == 0 ? number : QString::number(partition) + u'.' + number);
+}
 
 QString nodeName(NodeId node) { return tr("node %1").arg(node.value); }
 

@@ -3,7 +3,6 @@
 #include "ui/board/board_view.h"
 #include "ui/cluster/drills_view.h"
 #include "ui/cluster/machines_view.h"
-#include "ui/cluster/partitions_view.h"
 #include "ui/cluster/raft_view.h"
 #include "ui/deploy/versions_view.h"
 #include "ui/forecast/forecast_view.h"
@@ -48,7 +47,6 @@ std::vector<Page> pages()
              {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>},
              {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>},
              {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>},
-             {QStringLiteral("partitions"), QObject::tr("Partitions"), make<PartitionsView>},
          }},
         {QStringLiteral("forecast"),
          QObject::tr("Forecast"),
@@ -77,7 +75,8 @@ std::vector<Page> pages()
              {QStringLiteral("raft"), QObject::tr("Raft"), make<RaftView>},
              {QStringLiteral("machines"), QObject::tr("Machines"), make<MachinesView>},
              {QStringLiteral("drills"), QObject::tr("Drills"), make<DrillsView>},
-         }},
+         },
+         false},
     };
 }
 
@@ -89,6 +88,7 @@ QStringList pageAndViewNames()
         for (const PageView& view : page.views)
             names.append(view.name);
     }
+    names.append(QStringLiteral("partitions"));  // opens the board
     names.removeDuplicates();
     return names;
 }

@@ -1,6 +1,7 @@
 #include "ui/widgets/rehearsal_card.h"
 
 #include "ui/bridge/proposal_command.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
@@ -16,11 +17,12 @@ namespace {
 
 QString waitText(double ms) { return ms < 1 ? QObject::tr("none") : formatMillis(ms); }
 
-std::array<QString, 6> rehearsedRow(const QString& title, const RehearsedLoads& loads)
+std::array<QString, 6> rehearsedRow(const QString& title, const RehearsedLoads& loads,
+                                    const ClusterSnapshot& now)
 {
     return {
         title,
-        QObject::tr("%1: %2").arg(nodeName(loads.busiest), formatPercent(loads.mean)),
+        QObject::tr("%1: %2").arg(nodeName(now, loads.busiest), formatPercent(loads.mean)),
         formatPercent(loads.most),
         waitText(loads.waitP99Ms),
         waitText(loads.waitMostMs),
@@ -76,6 +78,7 @@ bool RehearsalCard::can(const CommandBody& command) const
 {
     const auto* plan = std::get_if<PlanCommand>(&command);
     const bool known = (plan != nullptr && !plan->steps.empty())
+                       || std::holds_alternative<ClusterPlanCommand>(command)
                        || std::holds_alternative<IsolateCommand>(command)
                        || std::holds_alternative<StandbyCommand>(command);
     return known && bridge_.insight().rehearse && bridge_.newest();
@@ -144,8 +147,9 @@ void RehearsalCard::show(const Rehearsal& result)
     const std::array<QString, kColumns> names = {QString(),          tr("Busiest node, mean"),
                                                  tr("Peak load"),    tr("Wait, p99"),
                                                  tr("Longest wait"), tr("Recovery")};
-    const std::array texts = {names, rehearsedRow(tr("without the plan"), result.idle),
-                              rehearsedRow(tr("with the plan"), result.plan)};
+    const ClusterSnapshot& now = *bridge_.newest();
+    const std::array texts = {names, rehearsedRow(tr("without the plan"), result.idle, now),
+                              rehearsedRow(tr("with the plan"), result.plan, now)};
     for (std::size_t row = 0; row < kRows; ++row) {
         for (std::size_t column = 0; column < (failure ? kColumns : kColumns - 1); ++column) {
             QLabel& cell = *cells_[row][column];

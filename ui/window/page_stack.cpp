@@ -76,6 +76,7 @@ void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& the
 
 bool PageStack::showView(const QString& name)
 {
+    if (name == QStringLiteral("partitions")) return showView(QStringLiteral("board"));
     for (std::size_t page = 0; page < pages_.size(); ++page) {
         const std::vector<PageView>& views = pages_[page].views;
         for (std::size_t tab = 0; tab < views.size(); ++tab) {

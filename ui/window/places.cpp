@@ -1,5 +1,6 @@
 #include "ui/window/places.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -21,6 +22,11 @@ void addObjects(const ClusterSnapshot& snapshot, const QString& words, std::vect
     static const QRegularExpression kNumber{
         QStringLiteral("^(?:(shard)|(%1))?\\s*(\\d{1,9})$").arg(nodeWords().join(u'|')),
         QRegularExpression::CaseInsensitiveOption};
+    for (const ShardSnapshot& shard : snapshot.shards) {
+        if (words.contains(u'.') && words.section(u' ', -1) == shardNumber(snapshot, shard.id))
+            places.push_back({tr("Go to %1").arg(shardName(snapshot, shard.id)),
+                              {.shard = shard.id, .page = boardPage()}});
+    }
     const auto match = kNumber.match(words);
     if (!match.hasMatch()) return;
     const bool isShard = !match.captured(1).isEmpty();
@@ -31,10 +37,10 @@ void addObjects(const ClusterSnapshot& snapshot, const QString& words, std::vect
                            [number](const auto& one) { return one.id.value == number; });
     };
     if (!isNode && has(snapshot.shards))
-        places.push_back({tr("Go to %1").arg(shardName(ShardId{number})),
+        places.push_back({tr("Go to %1").arg(shardName(snapshot, ShardId{number})),
                           {.shard = ShardId{number}, .page = boardPage()}});
     if (!isShard && has(snapshot.nodes))
-        places.push_back({tr("Go to %1").arg(nodeName(NodeId{number})),
+        places.push_back({tr("Go to %1").arg(nodeName(snapshot, NodeId{number})),
                           {.node = NodeId{number}, .page = boardPage()}});
 }
 

@@ -41,6 +41,7 @@ std::vector<ShortcutGroup> shortcutGroups(const QList<QAction*>& actions)
          {{tr("Arrows"), tr("Move between cards; Shift extends the selection")},
           {tr("M, then \u2190 \u2192"),
            tr("Choose a node; Enter moves, Space adds to a draft, Esc cancels")},
+          {QStringLiteral("P"), tr("Select a partition, or the next one")},
           {tr("Ctrl or Shift and click"), tr("Select several shards")},
           {tr("Drag"), tr("Move the selected shards to a node; with Shift, add to a draft")},
           {QStringLiteral("/"), tr("Filter the shards")}}},

@@ -1,5 +1,6 @@
 #include "ui/window/window_news.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/theme/formatting.h"
@@ -17,10 +18,8 @@ WindowNews::WindowNews(const WindowParts& parts)
 {
     connect(&bridge_, &EngineBridge::replyArrived, this, &WindowNews::handleReply);
     connect(&bridge_, &EngineBridge::figuresChanged, this, &WindowNews::refreshStanding);
-    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this, open = kNoPartition]() mutable {
-        // The user has opened or left a partition.
-        const std::uint32_t now = bridge_.newest()->partition;
-        if (std::exchange(open, now) != now) return parts_.messages->forget();
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
+        if (bridge_.history().cluster().size() > 1) return;  // only the job is new
         const QString text = tr("Another cluster is now at this address: its data directory is %1.")
                                  .arg(plainText(bridge_.newest()->dataDirectory));
         parts_.messages->forget();
@@ -75,7 +74,10 @@ void WindowNews::handleReply(const CommandReply& reply)
     const QString asked = bridge_.commands().text(reply.id);
     if (bridge_.commands().isPreview(reply.id)) return;  // for whoever asked
     const SentCommand* command = bridge_.commands().find(reply.id);
-    const QString outcome = command == nullptr ? QString() : outcomeText(*command);
+    const auto named = [now = bridge_.newest()](const QString& text) {
+        return now ? withClusterNames(*now, text) : text;
+    };
+    const QString outcome = command == nullptr ? QString() : named(outcomeText(*command));
     if (!reply.ok) {
         const QString details = QStringLiteral("%1\n%2\ncode: %3\ncommand: %4\ntime: %5\n")
                                     .arg(asked, outcome, QLatin1String(errcName(reply.code)))
@@ -87,7 +89,7 @@ void WindowNews::handleReply(const CommandReply& reply)
     // The answers of a search belong to the correlation view.
     if (reply.segmentsAsked > 0 || asked.isEmpty()) return;
     // The log index is in the audit list.
-    const QString answer = reply.message.empty() ? tr("done") : engineText(reply.message);
+    const QString answer = reply.message.empty() ? tr("done") : named(engineText(reply.message));
     parts_.messages->showNews(replyNewsText(asked, answer));
 }
 

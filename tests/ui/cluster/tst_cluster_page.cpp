@@ -9,8 +9,6 @@
 #include "ui/cluster/drills_view.h"
 #include "ui/cluster/join_dialog.h"
 #include "ui/cluster/machines_view.h"
-#include "ui/cluster/partition_board.h"
-#include "ui/cluster/partitions_view.h"
 #include "ui/cluster/raft_view.h"
 #include "ui/cluster/term_strip.h"
 #include "ui/models/raft_log_model.h"
@@ -81,14 +79,6 @@ struct PageBench : ConsoleBench {
 
     View view{bridge, theme};
 };
-
-void dragFirstCard(PartitionBoard& board, int column)
-{
-    const auto at = [&board](int i) { return board.visualItemRect(board.item(0, i)).center(); };
-    QTest::mousePress(board.viewport(), Qt::LeftButton, {}, at(0));
-    QTest::mouseMove(board.viewport(), at(column));
-    QTest::mouseRelease(board.viewport(), Qt::LeftButton, {}, at(column));
-}
 
 }  // namespace
 
@@ -292,42 +282,6 @@ private Q_SLOTS:
         QVERIFY(page.sentBy<AutoscaleCommand>(u"Accept proposal"_s).accept);
     }
 
-    void draggedPartition_movesAfterConsent_andOnlyToAReachableMachine()
-    {
-        PageBench<PartitionsView> page(spreadOverPartitions);
-        auto& board = page.child<PartitionBoard>(u"Partitions by machine"_s);
-        std::function<void()> agree;
-        page.bridge.access().ask = [&agree](const auto&, const auto& apply) { agree = apply; };
-        dragFirstCard(board, 3);
-        QVERIFY(!agree);
-        dragFirstCard(board, 2);
-        QVERIFY(agree && page.link.sent().empty());
-        agree();
-        const auto move = std::get<MovePartitionCommand>(page.link.sent().at(0).body);
-        QVERIFY(move.partition == 0 && move.machine == "m3");
-    }
-
-    void keyboard_movesAPartition_unlessCancelledOrReadOnly()
-    {
-        PageBench<PartitionsView> page(spreadOverPartitions);
-        auto& board = page.child<PartitionBoard>(u"Partitions by machine"_s);
-        const auto moveFailing = [&](Qt::Key last) {
-            board.setCurrentCell(1, 2);
-            QVERIFY(board.currentItem()->text().contains(u"the disk is full"_s));
-            for (const Qt::Key key : {Qt::Key_M, Qt::Key_Left, last}) {
-                QTest::keyClick(&board, key);
-                page.run(5);
-            }
-        };
-        moveFailing(Qt::Key_Escape);
-        moveFailing(Qt::Key_Return);
-        page.bridge.access().readOnly = true;
-        moveFailing(Qt::Key_Return);
-        QCOMPARE(page.link.sent().size(), 1U);
-        const auto move = std::get<MovePartitionCommand>(page.link.sent().front().body);
-        QVERIFY(move.partition == 5 && move.machine == "m2");
-    }
-
     void partitionHealth_reportsOverloadAndFailure_butNotForThePast()
     {
         const PageBench<MachinesView> page([](ClusterSnapshot& snapshot) {
@@ -370,47 +324,6 @@ private Q_SLOTS:
         QVERIFY(!showsText(streams.view, u"Shuffle"_s));
         streams.change(large);
         QVERIFY(showsText(streams.view, u"9 rows sent, 7 received"_s));
-    }
-
-    void openedPartition_getsAllPagesAndCommands_untilTheUserGoesBack()
-    {
-        ConsoleBench bench;
-        bench.link.setEdit([&bench](ClusterSnapshot& snapshot) {
-            snapshot.partition = bench.link.watched();
-            snapshot.dataDirectory = std::to_string(snapshot.partition);
-            if (snapshot.partition == kNoPartition) spreadOverPartitions(snapshot);
-        });
-        MainWindow window(bench.bridge, bench.theme, {.persist = false});
-        window.show();
-        bench.run(5);
-        QCOMPARE(window.currentView(), u"partitions"_s);
-        QVERIFY(bench.bridge.history().cluster().back().load > 0);
-        const QAction* const shardAction = window.findChild<QAction*>(u"boardSplit"_s);
-        QVERIFY(!shardAction->isEnabled() && !showsText(window, u"Forecast error"_s));
-        auto* board = window.findChild<PartitionBoard*>();
-        board->setCurrentCell(0, 1);
-        QTest::keyClick(board, Qt::Key_Return);
-        bench.run(5);
-        QCOMPARE(window.currentView(), u"board"_s);
-        QVERIFY(shardAction->isEnabled());
-        bench.bridge.selectNode(NodeId{0});
-        QStringList offered;
-        for (const QAction* action : window.findChildren<QAction*>())
-            if (action->isEnabled()) offered.append(action->text());
-        QCOMPARE(offered.filter(u"the selected node"_s),
-                 QStringList{u"Kill the selected node (drill)\u2026"_s});
-        QVERIFY(offered.filter(u"Move to node"_s).isEmpty());
-        QTRY_VERIFY_WITH_TIMEOUT(!showsText(window, u"Raft leader"_s), 60'000);
-        bench.bridge.send(CheckpointCommand{}, {});
-        QCOMPARE(bench.link.sent().back().partition, 1U);
-        window.showView(u"drills"_s);
-        QVERIFY(window.findChild<DrillsView*>()->isVisible());
-        for (QPushButton* button : window.findChildren<QPushButton*>())
-            if (button->isVisible() && button->text().endsWith(u"All partitions"_s))
-                button->click();
-        bench.run(5);
-        QVERIFY(!window.findChild<DrillsView*>()->isVisible());
-        QVERIFY(!bench.bridge.newest()->partitions.empty());
     }
 };
 

@@ -33,7 +33,6 @@ constexpr Tested kTested[] = {
     {"Board", kTabsTest},
     {"Timeline", kTabsTest},
     {"Heatmap", kTabsTest},
-    {"Partitions", kTabsTest},
     {"Charts", kTabsTest},
     {"Forecast", kPagesTest},
     {"Raft", kTabsTest},
