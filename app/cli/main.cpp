@@ -1,6 +1,7 @@
 #include "app/cli/command_tree.h"
 #include "app/cli/commands.h"
 #include "app/cli/dry_run_json.h"
+#include "app/cli/invite_command.h"
 #include "app/cli/usage_advice.h"
 #include "app/host/program_paths.h"
 #include "app/settings/config_file.h"
@@ -202,6 +203,7 @@ int main(int argc, char** argv)
     addProduceCommand(app, exitCode);
     addServeCommand(app, exitCode);
     addClusterCommand(app, exitCode);
+    addInviteCommand(*app.get_subcommand("cluster"), exitCode);
     addPgSlotsCommand(app, exitCode);
     addMemberCommand(app, exitCode);
     addManualCommands(app, exitCode);

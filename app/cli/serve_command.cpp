@@ -2,6 +2,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/pg_listen.h"
 #include "app/cli/run_settings.h"
+#include "app/host/kept_log.h"
 #include "app/machine/elastic_machine.h"
 #include "app/partition/partitioned_host.h"
 #include "app/partition/worker.h"
@@ -99,7 +100,11 @@ Status serve(ServeFlags& flags)
     const Result<Membership> here = options.folder.read();
     const bool namesWorker = here.ok() && here->roster.partitions != 0;
     options.log = logFor(options.verbose, namesWorker ? flags.worker : std::nullopt);
-    if (flags.worker) return runWorker(options, *flags.worker);
+    if (flags.worker) {
+        options.log = keepLogInFile(options.folder.path, partitionName(*flags.worker) + ": ",
+                                    options.log);
+        return runWorker(options, *flags.worker);
+    }
     FS_TRY(std::unique_ptr<pg::Server> server, pg::Server::listen(flags.serving));
     options.pgServer = server.release();
     options.stopAsked = [asked = std::make_shared<bool>(false)] {
@@ -115,6 +120,7 @@ Status serve(ServeFlags& flags)
                            options.stopAsked, options.log));
         if (!joined) return {};
     }
+    options.log = keepLogInFile(options.folder.path, {}, options.log);
     return servePartitions(std::move(options));
 }
 

@@ -1,9 +1,11 @@
 #include "app/host/engine_host.h"
 
 #include "app/host/engine_sink_door.h"
+#include "app/host/kept_log.h"
 #include "app/host/partition_hooks.h"
 #include "app/host/predictor_model.h"
 #include "app/host/state_memory.h"
+#include "app/host/usage_meter.h"
 #include "engine/common/model/job_traits.h"
 #include "engine/common/base/crc32c.h"
 #include "engine/connectors/drivers/sinks.h"
@@ -115,6 +117,10 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
     engine.operatorSpec = options.operatorSpec;
     engine.operatorTimeout = options.operatorTimeout;
     ControlOptions& control = engine.control;
+    if (options.partition == nullptr)
+        control.usage = std::bind_front(
+            &UsageMeter::read,
+            std::make_shared<UsageMeter>(control.dataDirectory, UsageMeter::Scope::kProcess));
     control.memoryTotalBytes = memoryTotalBytes();
     control.members = std::max(1U, options.members);
     control.membersElsewhere = !options.membersEndpoint.empty();
@@ -167,6 +173,7 @@ Status EngineHost::openDoors()
         sinkDoor_ = worker->makeNetwork();
         return openDirectory();
     }
+    options_.control.readLog = keepLogInMemory(options_.control.log);
     disk_ = std::make_shared<PosixDisk>();
     FS_TRY_STATUS(openDirectory());
     disk_->startThreads();

@@ -112,6 +112,12 @@ Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, 
 
 Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience)
 {
+    return askStatusAt(folder.localEndpoint(), {}, patience);
+}
+
+Result<ClusterSnapshot> askStatusAt(const std::string& endpoints, const std::string& keys,
+                                    Nanos patience)
+{
     Command command;
     command.body = StatusCommand{};
     const auto read = [](BytesView bytes) -> std::optional<ClusterSnapshot> {
@@ -120,7 +126,7 @@ Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience)
         return snapshot == nullptr ? std::nullopt : std::optional(std::move(*snapshot));
     };
     FS_TRY(std::optional<ClusterSnapshot> snapshot,
-           ask<ClusterSnapshot>({}, {{folder.localEndpoint()}}, encode(command), patience, read));
+           ask<ClusterSnapshot>({keys}, {{endpoints}}, encode(command), patience, read));
     if (snapshot) return std::move(*snapshot);
     return Error{Errc::kTimeout,
                  "no leader responds through this machine: an election is in progress, most "

@@ -16,5 +16,8 @@ Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, 
                                Nanos patience);
 // By way of the `serve` that runs in the folder. kTimeout.
 Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience);
+// Of any engine. `endpoints` may be a list; `keys`: a KeyFolder, or empty. kTimeout.
+Result<ClusterSnapshot> askStatusAt(const std::string& endpoints, const std::string& keys,
+                                    Nanos patience);
 
 }  // namespace foreshard

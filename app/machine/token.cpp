@@ -4,6 +4,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/env/real/posix_disk.h"
+#include "engine/common/model/endpoint.h"
 #include "engine/common/model/peer_key.h"
 
 #include <charconv>
@@ -15,6 +16,7 @@ namespace {
 
 // "fs1,CLUSTER,ROLES,SECRET,KEY@ADDRESS,...,CHECKSUM"
 constexpr std::string_view kFirst = "fs1";
+constexpr std::string_view kInvitationFirst = "fsi1";  // ROLES is 1 for an operator
 constexpr std::size_t kFirstEdge = 4;
 
 template <class Number>
@@ -24,22 +26,17 @@ bool readNumber(std::string_view word, Number& number)
     return error == std::errc{} && end == word.data() + word.size();
 }
 
-}  // namespace
-
-std::string tokenText(const Roster& roster, const Bytes& secret, MachineRoles roles)
+std::string credentialText(std::string_view first, const Token& token)
 {
-    std::string text = std::string(kFirst) + ',' + std::to_string(roster.cluster) + ','
-                       + std::to_string(roles) + ',' + toHex(secret);
-    for (const Machine& machine : roster.machines)
-        if (mayLead(roster, machine)) text += ',' + machine.key + '@' + machine.address;
+    std::string text = std::string(first) + ',' + std::to_string(token.edges.cluster) + ','
+                       + std::to_string(token.roles) + ',' + toHex(token.secret);
+    for (const Machine& machine : token.edges.machines)
+        if (machine.is(MachineRole::kControl)) text += ',' + machine.key + '@' + machine.address;
     return text + ',' + std::to_string(crc32c(text));
 }
 
-Result<Token> parseToken(std::string_view text)
+Result<Token> parseCredential(std::string_view first, std::string_view text, const Error& damaged)
 {
-    const Error damaged{Errc::kInvalid,
-                        "the token is invalid or incomplete: pass the whole line printed by "
-                        "`foreshard cluster init` or `foreshard cluster token`"};
     text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
     std::vector<std::string_view> words;
     for (std::size_t begin = 0; begin <= text.size(); begin += words.back().size() + 1)
@@ -47,7 +44,7 @@ Result<Token> parseToken(std::string_view text)
     Token token;
     std::uint32_t checksum = 0;
     const bool whole =
-        words.size() > kFirstEdge + 1 && words[0] == kFirst && readNumber(words.back(), checksum)
+        words.size() > kFirstEdge + 1 && words[0] == first && readNumber(words.back(), checksum)
         && checksum == crc32c(text.substr(0, text.rfind(',')))
         && readNumber(words[1], token.edges.cluster) && readNumber(words[2], token.roles);
     if (!whole) return damaged;
@@ -63,6 +60,46 @@ Result<Token> parseToken(std::string_view text)
         edge.roles = bitOf(MachineRole::kControl) | bitOf(MachineRole::kEdge);
     }
     return token;
+}
+
+}  // namespace
+
+std::string tokenText(const Roster& roster, const Bytes& secret, MachineRoles roles)
+{
+    Token token{secret, roles, roster};
+    std::erase_if(token.edges.machines, [&](const Machine& one) { return !mayLead(roster, one); });
+    return credentialText(kFirst, token);
+}
+
+Result<Token> parseToken(std::string_view text)
+{
+    const Error damaged{Errc::kInvalid,
+                        "the token is invalid or incomplete: pass the whole line printed by "
+                        "`foreshard cluster init` or `foreshard cluster token`"};
+    return parseCredential(kFirst, text, damaged);
+}
+
+std::string invitationText(const ConsoleInvitation& invitation)
+{
+    return credentialText(kInvitationFirst,
+                          {invitation.secret, invitation.isOperator ? 1U : 0U, invitation.cluster});
+}
+
+Result<ConsoleInvitation> parseInvitation(std::string_view text)
+{
+    if (parseToken(text).ok())
+        return Error{Errc::kInvalid,
+                     "this is a join token, which is for machines: create an invitation with "
+                     "`foreshard cluster invite`"};
+    const Error damaged{Errc::kInvalid,
+                        "the invitation is invalid or incomplete: paste the whole line"};
+    FS_TRY(const Token token, parseCredential(kInvitationFirst, text, damaged));
+    if (token.roles > 1 || token.edges.machines.size() > kControlMachinesMax) return damaged;
+    for (const Machine& machine : token.edges.machines)
+        if (fromHex(machine.key).size() != kCurveKeyBytes
+            || !checkEndpoint({}, "tcp://" + machine.address).ok())
+            return damaged;
+    return ConsoleInvitation{token.secret, token.roles == 1, token.edges};
 }
 
 // A command line can be read by every user of the machine.

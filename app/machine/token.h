@@ -21,4 +21,14 @@ Result<Token> parseToken(std::string_view text);
 // `given`: the token, a file that contains it, or "-" for standard input. Errors name `flag`.
 Result<Token> readToken(const std::string& given, const std::string& flag);
 
+// The same for a console, which may connect to every machine with the role control.
+struct ConsoleInvitation {
+    Bytes secret;
+    bool isOperator = false;
+    Roster cluster;
+};
+std::string invitationText(const ConsoleInvitation& invitation);
+// kInvalid; never repeats the text.
+Result<ConsoleInvitation> parseInvitation(std::string_view text);
+
 }  // namespace foreshard

@@ -4,8 +4,11 @@
 #include "app/deploy/task_runner.h"
 #include "app/forecast/machine_forecasts.h"
 #include "app/host/program_paths.h"
+#include "app/host/usage_meter.h"
 #include "app/machine/elastic_machine.h"
+#include "app/machine/invitation_service.h"
 #include "app/machine/leader_admin.h"
+#include "app/machine/log_service.h"
 #include "app/monitor/metrics_page.h"
 #include "app/partition/connectors/producer_relay.h"
 #include "app/partition/drill_listener.h"
@@ -94,6 +97,7 @@ public:
         std::uint32_t format = now_.roster.dataFormat;
         const bool upgrades = awaitsUpgrade(now_.roster);
         const std::uint64_t generation = now_.roster.generation;
+        UsageMeter usage(options_.folder.path, UsageMeter::Scope::kWithChildren);
         for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
             FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
             if (isRemoved(options_.folder, now_)) {
@@ -121,6 +125,7 @@ public:
                               "machine: the " + changed + " changed: restarting workers"});
                 strand_.post([this] { restartWorkers(); });
             }
+            strand_.post([this, now = usage.read()] { machine_->door().reportUsage(now); });
             std::this_thread::sleep_for(kHostStep);
         }
         return stop();
@@ -212,6 +217,7 @@ private:
                                           options_.protocol};
         machine.balance = named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
         machine.log = options_.log;
+        machine.services = {makeInvitationService, makeLogRelay};
         machine.onRoster = [this](const Roster& roster) { follower_.offer(roster); };
         machine.onNoLeader = [this] {
             options_.log(LogLevel::kWarning, undivided_.is ? kNoLeaderOfUndivided : kNoLeader);
@@ -247,6 +253,8 @@ private:
         workers_.reportTo(*machine_, repairs_->driver);
         FS_TRY_STATUS(machine_->start());
         services_.views = serveViews(options_, now_.roster, machine_->services(), strand_);
+        services_.log =
+            serveMachineLog(options_.folder.path, machine_->door(), machine_->services(), strand_);
         sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !undivided_.is);
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
     }
@@ -359,6 +367,7 @@ private:
         std::shared_ptr<void> producers;
         std::shared_ptr<void> views;
         std::shared_ptr<void> tasks;
+        std::shared_ptr<void> log;
         std::optional<LeaderAdmin> admin;
     } services_;
     struct {

@@ -4,6 +4,7 @@
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/slow_pace.h"
 #include "engine/common/model/event_logging.h"
+#include "engine/control/view/log_access.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/control/cluster_driver.h"
 #include "engine/control/pool/node_provider.h"
@@ -271,6 +272,9 @@ void ControlDriver::take(const std::string& from, const std::string& to, const B
             const WallMillis wall = env_.strand.wallNow();
             history_.command(*command, wall);
             if (options_.onCommand) options_.onCommand(*command, wall);
+            if (options_.readLog && std::holds_alternative<MachineLogCommand>(command->body))
+                return env_.network.send("control", from,
+                                         encode(logReply(from, *command, options_.readLog)));
             if (cluster_ && state_ == EngineState::kRunning && cluster_->take(from, *command))
                 return;
         }
@@ -466,6 +470,8 @@ ClusterSnapshot ControlDriver::snapshot()
     built.capacity = core_->autoscaler().snapshot();
     if (cluster_) built.raft.terms = cluster_->terms();
     built.raft.externalMembers = options_.membersElsewhere;
+    if (options_.usage) built.usage = options_.usage();
+    built.servesLogs = options_.readLog != nullptr;
     if (!options_.machines) return built;
     built.machines = options_.machines();
     // By it a client knows the engine again, whichever machine leads.

@@ -65,6 +65,9 @@ std::string membershipText(const CommandBody& body)
     if (const auto* m = std::get_if<MovePartitionCommand>(&body))
         return "move " + partitionName(m->partition) + (m->machine.empty() ? "" : " to ")
                + printable(m->machine.substr(0, kNameBytesKept));
+    if (const auto* m = std::get_if<InvitationCommand>(&body))
+        return (m->revoke ? "revoke the invitation of " : "invite ")
+               + printable(m->name.substr(0, kNameBytesKept));
     return std::holds_alternative<InviteMachineCommand>(body) ? "create a join token" : "";
 }
 

@@ -1,5 +1,7 @@
 // Streams, options, the configuration file and the model's manifest.
+#include "app/machine/token.h"
 #include "engine/common/base/check.h"
+#include "engine/common/base/crc32c.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/connectors/format/record_parser.h"
 #include "engine/connectors/format/source_uri.h"
@@ -255,6 +257,21 @@ std::vector<Bytes> modelManifestSeeds()
     return {manifestJson(manifest), "{}"};
 }
 
+// The checksum is appended, or hardly any input would get past it.
+void runInvitation(BytesView input)
+{
+    const auto parsed = parseInvitation(Bytes(input) + ',' + std::to_string(crc32c(input)));
+    if (!parsed.ok()) return;
+    const auto again = parseInvitation(invitationText(*parsed));
+    FS_CHECK(again.ok() && again->secret == parsed->secret && again->cluster == parsed->cluster);
+}
+
+std::vector<Bytes> invitationSeeds()
+{
+    const Bytes rest = Bytes(64, 'a') + ',' + Bytes(64, 'b') + "@127.0.0.1:7400";
+    return {"fsi1,7,1," + rest, "fs1,7,4," + rest};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> textTargets()
@@ -266,6 +283,7 @@ std::vector<FuzzTarget> textTargets()
         {"options", runOptions, optionSeeds},
         {"job", runJob, jobSeeds},
         {"config", runConfig, configSeeds},
+        {"invitation", runInvitation, invitationSeeds},
         {"model-manifest", runModelManifest, modelManifestSeeds},
     };
 }

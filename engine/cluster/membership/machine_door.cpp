@@ -1,5 +1,6 @@
 #include "engine/cluster/membership/machine_door.h"
 
+#include "engine/cluster/membership/client_invitations.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/storage/consensus/raft_member.h"
@@ -170,6 +171,12 @@ void MachineDoor::say(const std::string& way, MachineBody body)
 
 void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
 {
+    if (const auto client = invitedClientName(table_.roster(), from)) {
+        if (bytes.size() > kClientMessageBytesMax)
+            return heard_.refused(titleOf(*client) + " sent a command that is too long");
+        if (term_ != 0) return env_.network.send(*client, kOutsideDoor, bytes);
+        return toLeader({*client, kOutsideDoor, {}, bytes});
+    }
     Result<MachineMessage> message = decodeMachineMessage(bytes);
     if (!message.ok() || message->cluster != table_.roster().cluster)
         return heard_.refused(titleOf(from)

@@ -66,6 +66,7 @@ public:
     // 0: this machine has stopped leading.
     void lead(Term term) { term_ = term; }
     void adopt(const Roster& roster);
+    void reportUsage(const MachineUsage& usage) { hello_.usage = usage; }
     void answer(const std::string& to, RosterAnswered answered);
     // Asks an earlier leader to drain this machine's node. `done` is called once, with false if no
     // leader answers.

@@ -45,6 +45,7 @@ bool MachineTable::heard(const Machine& machine, const std::string& way, const H
     peer.heard = now;
     peer.process = hello.process;
     peer.ended = hello.ends;
+    peer.usage = hello.usage;
     peer.version = hello.version.substr(0, kVersionBytesMax);
     return true;
 }
@@ -74,6 +75,7 @@ std::vector<MachineSnapshot> MachineTable::snapshot(const std::string& leaderKey
         MachineSnapshot& one = all.emplace_back();
         one.name = machine.name;
         one.address = machine.address;
+        one.key = machine.key;
         one.place = machine.place;
         one.roles = rolesText(machine.roles);
         if (const std::size_t node = one.roles.find("node"); node != std::string::npos)
@@ -84,6 +86,7 @@ std::vector<MachineSnapshot> MachineTable::snapshot(const std::string& leaderKey
         const auto peer = peers_.find(machine.key);
         if (peer == peers_.end()) continue;
         one.version = peer->second.version;
+        one.usage = peer->second.usage;
         one.protocol = peer->second.protocol;
         one.dataFormat = peer->second.dataFormat;
         if (peer->second.process != 0)

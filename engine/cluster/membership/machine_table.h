@@ -38,6 +38,7 @@ public:
 
 private:
     struct Peer {
+        MachineUsage usage;
         std::string way;
         Instant heard;
         std::uint64_t process = 0;

@@ -1,5 +1,6 @@
 #include "engine/cluster/membership/roster_core.h"
 
+#include "engine/cluster/membership/client_invitations.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/base/overloaded.h"
@@ -121,7 +122,8 @@ Status join(Roster& roster, const std::string& asker, const Machine& machine, Wa
     if ((machine.roles & ~token->roles) != 0)
         return Error{Errc::kReadOnly, "the token is for the roles " + rolesText(token->roles)
                                           + ": use these as --roles, or create another token"};
-    if (std::ranges::count(roster.invitations, machine.key, &Invitation::key) > 0)
+    if (std::ranges::count(roster.invitations, machine.key, &Invitation::key) > 0
+        || std::ranges::count(roster.clients, machine.key, &ClientInvitation::key) > 0)
         return Error{Errc::kInvalid,
                      "this key belongs to a token: use a new --data for the machine"};
     const Machine* known = machineWithKey(roster, machine.key);
@@ -171,13 +173,6 @@ Status setSettings(Roster& roster, const Bytes& settings)
         return Error{Errc::kInvalid, "the file is larger than 64 KiB: remove what is not needed"};
     FS_TRY_STATUS(checkNoChangeIsPrepared(roster));
     roster.settings = settings;
-    return {};
-}
-
-Status setClient(Roster& roster, const ClientInvitation& client)
-{
-    std::erase_if(roster.clients, [&](const auto& one) { return one.name == client.name; });
-    if (!client.key.empty()) roster.clients.push_back(client);
     return {};
 }
 
@@ -270,7 +265,7 @@ Result<Roster> changed(Roster roster, const std::string& asker, const RosterWish
                    [&](const LeaveAsked& m) { return leave(roster, m.name); },
                    [&](const InviteAsked& m) { return invite(roster, m, now); },
                    [&](const SettingsAsked& m) { return setSettings(roster, m.settings); },
-                   [&](const ClientAsked& m) { return setClient(roster, m.client); },
+                   [&](const ClientAsked& m) { return changeClients(roster, m.client); },
                    [&](const GenerationAsked& m) { return changeGeneration(roster, m); }},
         wish));
     if (roster != before) ++roster.version;
@@ -282,6 +277,7 @@ Roster seenBy(Roster roster, const Machine* machine)
     if (machine != nullptr && machine->is(MachineRole::kControl)) return roster;
     if (machine != nullptr && machine->is(MachineRole::kNode) && roster.partitions != 0) {
         roster.invitations.clear();
+        roster.clients.clear();
         roster.etcd.clear();
         return roster;  // workers read the source and write to the sink
     }
@@ -308,6 +304,11 @@ std::vector<PeerKey> keysOf(const Roster& roster)
         keys.push_back({PeerRole::kJoiner,
                         std::string(kTokenName) + token.key.substr(0, kDigitsOfToken), token.key});
     }
+    // The network admits these keys as it does tokens; MachineDoor gives them their roles.
+    for (const ClientInvitation& client : roster.clients)
+        keys.push_back({PeerRole::kJoiner,
+                        std::string(kTokenName) + client.key.substr(0, kDigitsOfToken),
+                        client.key});
     return keys;
 }
 

@@ -1,5 +1,6 @@
 #include "engine/cluster/membership/roster_keeper.h"
 
+#include "engine/cluster/membership/client_invitations.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
@@ -46,7 +47,7 @@ std::string wordsOf(const RosterWish& wish)
                                      return std::string("the engine's settings change");
                                  },
                                  [](const ClientAsked& m) {
-                                     return "the invitation of " + m.client.name + " changes";
+                                     return describeClientChange(m.client);
                                  },
                                  [](const GenerationAsked& m) {
                                      return describeGenerationStep(m.change);

@@ -63,6 +63,8 @@ public:
     {
         ClusterSnapshot all = *engine_;
         all.seq = status.seq;
+        all.servesLogs = status.servesLogs;
+        all.invitations = status.invitations;
         all.refusedMessages = std::max(all.refusedMessages, status.refusedMessages);
         all.drills.insert(all.drills.end(), status.drills.begin(), status.drills.end());
         addClusterFacts(all, status);

@@ -3,8 +3,8 @@
 // cluster. Every process has one. A message may be lost, late or doubled. Any thread may call.
 //
 // The sender's machine is proven. Only machines with the role control or predictor can send without
-// a partition, except to read views; a receiver that expects a partition's owner compares the
-// machine with the table.
+// a partition, except to read views or deliver a log; a receiver that expects a partition's owner
+// compares the machine with the table.
 #include "engine/common/env/env.h"
 #include "engine/common/model/scaling/partition_table.h"
 
@@ -43,6 +43,8 @@ private:
 inline constexpr char kNodeService[] = "node";
 // ViewMessage, between any machine and the owners.
 inline constexpr char kViewService[] = "views";
+// A CommandReply with a log, from any machine to the coordinator.
+inline constexpr char kLogReplyService[] = "log-reply";
 // GuestReport to the coordinator, and GuestWishes back.
 inline constexpr char kGuestService[] = "guests";
 // HandOver, from the owner to the target and from there to the coordinator.

@@ -52,11 +52,11 @@ void ServiceRouter::take(const std::string& sender, const SharedBytes& bytes)
     const bool mayWork = machine->is(MachineRole::kEdge)
                          || (machine->is(MachineRole::kNode)
                              && (!isUndivided(door_.roster()) || routed->service == kNodeService));
-    const bool mayBe = routed->from.partition != kNoPartition
-                           ? mayWork
-                           : machine->is(MachineRole::kControl)
-                                 || machine->is(MachineRole::kPredictor)
-                                 || routed->service == kViewService;
+    const bool mayBe =
+        routed->from.partition != kNoPartition
+            ? mayWork
+            : machine->is(MachineRole::kControl) || machine->is(MachineRole::kPredictor)
+                  || routed->service == kViewService || routed->service == kLogReplyService;
     routed->from.machine = sender;
     if (mayBe) deliver(std::move(*routed));
 }
