@@ -2,7 +2,7 @@
 # values only, never the engine.
 fs_compile_quickly()
 set(FORESHARD_UI_FOLDERS theme bridge models widgets inspector board timeline heatmap forecast
-    overview cluster deploy views start workbench window)
+    overview cluster deploy views start tree workbench window)
 foreach(folder IN LISTS FORESHARD_UI_FOLDERS)
     add_subdirectory(${folder})
 endforeach()

@@ -1,67 +1,50 @@
 #pragma once
-// The window, the user's jobs, and what stands behind each tab.
-#include "app/console/backend.h"
-#include "app/console/jobs/local_jobs.h"
-#include "ui/start/job_bar.h"
-#include "ui/window/cluster_window.h"
-
-#include <QCommandLineParser>
-
-#include <csignal>
-#include <list>
+// Joins the window, the entries of its tree and the SQL workbench, and restores the last session.
+#include "app/console/entry_actions.h"
 
 namespace foreshard {
 
-struct Showing {
-    QApplication& application;
-    const QCommandLineParser& parser;
-    ui::MainWindow::Options options;
-    ui::ThemeKind kind;
-    const volatile std::sig_atomic_t& stopAsked;
-};
+namespace ui {
+class Workbench;
+}
 
 LocalJobs::Options userJobOptions(const QString& keys = {});
 
 class Console {
 public:
-    explicit Console(Showing showing);
-
-    Status open(ui::SavedCluster cluster);
-    // Returns the exit code when the window is closed. If nothing is open, the previous tabs
-    // return, or the start page asks.
-    int run();
-
-private:
-    struct Tab {
-        ui::SavedCluster cluster;
-        ui::SavedCluster linked;  // for a job: its engine while it runs, else its directory
-        std::unique_ptr<Backend> backend;
-        ui::MainWindow* view = nullptr;  // null: closed, or about to be
-        ui::JobActions* actions = nullptr;
-        ui::JobBar* bar = nullptr;
+    struct Options {
+        LocalJobs::Options jobs;
+        ui::MainWindow::Options view = {.startView = {}};  // its page applies only at the start
+        std::optional<ui::ThemeKind> theme = {};           // nothing: as it was left
     };
 
-    ui::JobContext jobContext() { return {theme_, jobs_, showing_.options.readOnly}; }
-    Result<ui::SavedCluster> startAsJob(const ui::SavedCluster& stream);
-    Result<Tab> link(const ui::SavedCluster& cluster);
-    void equip(Tab& tab, ui::MainWindow& view);
-    void openFrom(ui::MainWindow& view, const ui::SavedCluster& cluster, bool closesView);
-    void followJob(Tab& tab);
-    void closeDeleted(Tab& tab);
-    // False: none could be opened.
-    bool reopen();
-    // Until something is open; false: the user has closed the page.
-    bool ask(QWidget* parent);
-    void watch();
-    int show();
+    explicit Console(Options options);
+    ~Console();
 
-    Showing showing_;
-    QString keys_;
+    // Opens `named`, or else what was open last. Does not show the window.
+    Status start(const std::optional<ui::SavedCluster>& named);
+    ui::ClusterWindow& window() { return *window_; }
+    OpenEntries& entries() { return open_; }
+    // Saves the session, destroys the window, and stops the engines in this process. False: one of
+    // their threads may still be running, so the process must end with _exit.
+    bool shutDown();
+
+private:
+    // Created at its first use.
+    ui::Workbench& workbench();
+    void editJob(const ui::JobDraft& draft, const std::optional<ui::SavedCluster>& origin);
+    void refreshTree();
+    void saveSession();
+
+    Options options_;
     ui::Theme theme_;
-    LocalJobs jobs_;
-    std::list<Tab> tabs_;
+    EntryList list_;
     std::unique_ptr<ui::ClusterWindow> window_;
-    QTimer timer_;
+    OpenEntries open_;
+    EntryActions actions_;
+    ui::Workbench* workbench_ = nullptr;
+    QTimer jobTimer_;
+    QTimer treeTimer_;
 };
 
 }  // namespace foreshard

@@ -5,6 +5,7 @@
 #include "engine/common/env/zmq/last_words.h"
 #include "engine/common/model/plain_text.h"
 #include "ui/bridge/console_settings.h"
+#include "ui/start/form_parts.h"
 #include "ui/theme/theme.h"
 #include "ui/theme/translation.h"
 #include "ui/widgets/wheel_guard.h"
@@ -21,6 +22,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unistd.h>
 #include <utility>
 
 using namespace foreshard;
@@ -35,13 +37,7 @@ int fail(const Error& error, int code)
     return code;
 }
 
-std::vector<ui::SavedCluster> profiles()
-{
-    std::vector<ui::SavedCluster> all = ui::savedClusters();
-    for (const ui::JobStatus& job : LocalJobs(userJobOptions()).jobs())
-        all.push_back(job.entry);
-    return all;
-}
+std::vector<ui::SavedCluster> profiles() { return EntryList(userJobOptions()).all(); }
 
 // Of several with one name, the one that was used last.
 std::optional<ui::SavedCluster> profileNamed(const QString& name)
@@ -57,25 +53,28 @@ QString unknownProfile(const QString& name)
     for (const ui::SavedCluster& cluster : profiles())
         names << ui::titleOf(cluster);
     return QStringLiteral("no saved cluster is called '%1': %2")
-        .arg(name, names.isEmpty() ? QStringLiteral("save one on the start page")
+        .arg(name, names.isEmpty() ? QStringLiteral("save one with Connect")
                                    : QStringLiteral("use one of ") + names.join(u", "));
 }
 
-// What the options name; nothing: somebody is to be asked.
+// What the options name; nothing: what was open last.
 std::optional<ui::SavedCluster> namedCluster(const QCommandLineParser& parser)
 {
     const ui::ClusterMode mode = parser.isSet(QStringLiteral("read-only"))
                                      ? ui::ClusterMode::kReadOnly
                                      : ui::ClusterMode::kFree;
+    const QString keys = ui::absolutePathOf(parser.value(QStringLiteral("keys")));
     if (parser.isSet(QStringLiteral("profile"))) {
         std::optional<ui::SavedCluster> saved =
             profileNamed(parser.value(QStringLiteral("profile")));
         if (saved && mode == ui::ClusterMode::kReadOnly) saved->mode = mode;
+        if (saved && !keys.isEmpty()) saved->keys = keys;
         return saved;
     }
     for (const auto& [option, kind] : {std::pair{QStringLiteral("open"), ui::ClusterKind::kOpen},
                                        {QStringLiteral("connect"), ui::ClusterKind::kConnect}}) {
-        if (parser.isSet(option)) return ui::SavedCluster{kind, parser.value(option), {}, mode};
+        if (parser.isSet(option))
+            return ui::SavedCluster{kind, parser.value(option), {}, mode, {}, keys};
     }
     const bool demo = parser.isSet(QStringLiteral("demo"))
                       || parser.isSet(QStringLiteral("scenario"))
@@ -182,6 +181,41 @@ int usage(const QString& what)
     return 2;
 }
 
+// Saves the window and ends with 0, or 1 when the picture cannot be written.
+void takePicture(QWidget& window, const QString& path)
+{
+    if (window.grab().save(path)) return QCoreApplication::exit(0);
+    std::fprintf(stderr,
+                 "foreshard-console: save the screenshot %s: the folder is missing or read-only, "
+                 "or the extension is not an image format: choose another file\n",
+                 qPrintable(path));
+    QCoreApplication::exit(1);
+}
+
+// Returns the exit code when the window is closed.
+int showWindow(ui::ClusterWindow& window, const QCommandLineParser& parser)
+{
+    const QStringList size = parser.value(QStringLiteral("size")).split(QLatin1Char('x'));
+    if (size.size() == 2) window.resize(size[0].toInt(), size[1].toInt());
+    window.show();
+    if (parser.isSet(QStringLiteral("screenshot"))) {
+        const double seconds = parser.value(QStringLiteral("after")).toDouble();
+        const QString path = parser.value(QStringLiteral("screenshot"));
+        QTimer::singleShot(static_cast<int>(seconds * 1000), &window,
+                           [&window, path] { takePicture(window, path); });
+    }
+    QTimer signalWatch;
+    QObject::connect(&signalWatch, &QTimer::timeout, &window, [&window] {
+        if (stopAsked == 0) return;
+        if (QWidget* dialog = QApplication::activeModalWidget())
+            dialog->close();
+        else
+            window.closeUnasked();
+    });
+    signalWatch.start(100);
+    return QApplication::exec();
+}
+
 }  // namespace
 
 int main(int argc, char** argv)
@@ -227,10 +261,13 @@ int main(int argc, char** argv)
     ui::speak(*language);
 
     ui::installWheelGuard();
-    Console console({application, parser, options, *kind, stopAsked});
-    if (const auto named = namedCluster(parser)) {
-        if (const Status status = console.open(*named); !status.ok())
-            return fail(status.error(), status.error().code == Errc::kInvalid ? 2 : 1);
-    }
-    return console.run();
+    const QString keys = parser.value(QStringLiteral("keys"));
+    Console console({userJobOptions(keys.isEmpty() ? qEnvironmentVariable("FORESHARD_KEYS") : keys),
+                     options, parser.isSet(QStringLiteral("theme")) ? kind : std::nullopt});
+    if (const Status status = console.start(namedCluster(parser)); !status.ok())
+        return fail(status.error(), status.error().code == Errc::kInvalid ? 2 : 1);
+    const int code = showWindow(console.window(), parser);
+    if (console.shutDown()) return code;
+    std::fflush(nullptr);
+    _exit(code);
 }

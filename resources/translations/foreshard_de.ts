@@ -102,7 +102,6 @@
     <message><source>%1 of %2 shards</source><translation>%1 von %2 Shards</translation></message>
     <message><source>%1 of %2 steps done</source><translation>%1 von %2 Schritten fertig</translation></message>
     <message><source>%1 of %2%3</source><translation>%1 von %2%3</translation></message>
-    <message><source>%1 of %2: %3</source><translation>%1 von %2: %3</translation></message>
     <message><source>%1 of disk space left</source><translation>noch %1 Platz auf der Platte</translation></message>
     <message><source>%1 on %2, %3, load %4, checkpoint every %5, %6</source><translation>%1 auf %2, %3, Last %4, ein Checkpoint alle %5, %6</translation></message>
     <message><source>%1 read</source><translation>%1 gelesen</translation></message>
@@ -150,7 +149,6 @@
     <message><source>%1: the connection to the engine was lost: search again once it reconnects.</source><translation>%1: die Verbindung zur Engine ging verloren: danach noch einmal suchen.</translation></message>
     <message><source>Wait, p99</source><translation>Wartezeit, p99</translation></message>
     <message><source>Click to open or close the list</source><translation>Ein Klick öffnet die Liste, ein zweiter schließt sie</translation></message>
-    <message><source>An embedded cluster on a synthetic stream. Its data is deleted when you quit.</source><translation>Ein eingebetteter Cluster mit einem synthetischen Stream. Seine Daten werden beim Beenden gelöscht.</translation></message>
     <message><source>Comment</source><translation>Kommentar</translation></message>
     <message><source>Decimal</source><translation>Dezimal</translation></message>
     <message><source>Delimiter</source><translation>Trenner</translation></message>
@@ -192,7 +190,6 @@
     <message><source>Actual</source><translation>Ist</translation></message>
     <message><source>Custom</source><translation>Benutzerdefiniert</translation></message>
     <message><source>Close one of several clusters</source><translation>Einen von mehreren Clustern schließen</translation></message>
-    <message><source>Close this cluster</source><translation>Diesen Cluster schließen</translation></message>
     <message><source>Ctrl+Tab</source><translation>Strg+Tab</translation></message>
     <message><source>Ctrl+W</source><translation>Strg+W</translation></message>
     <message><source>Metrics are available from %1 to %2.</source><translation>Kennzahlen liegen von %1 bis %2 vor.</translation></message>
@@ -206,13 +203,131 @@
     <message><source>line %1</source><translation>Zeile %1</translation></message>
     <message><source>low but uneven load</source><translation>Last gering, aber ungleich</translation></message>
     <message><source>No incidents were recorded.</source><translation>Keine Vorfälle aufgezeichnet.</translation></message>
-    <message><source>Open clusters</source><translation>Offene Cluster</translation></message>
     <message><source>Records since each shard's checkpoint</source><translation>Records seit dem Checkpoint, je Shard</translation></message>
     <message><source>Report of a time range</source><translation>Bericht über einen Zeitraum</translation></message>
     <message><source>Create a report…</source><translation>Bericht über einen Zeitraum…</translation></message>
     <message><source>Save the report…</source><translation>Bericht speichern…</translation></message>
     <message><source>Next cluster; with Shift, the previous one</source><translation>Nächster Cluster; mit Umschalt der vorige</translation></message>
     <message><source>Time range</source><translation>Zeitraum</translation></message>
+    <message><source>%1 (operator)</source><translation>%1 (Operator)</translation></message>
+    <message><source>%1 (viewer)</source><translation>%1 (Betrachter)</translation></message>
+    <message><source>A cluster named %1 already exists. Choose another name.</source><translation>Einen Cluster namens %1 gibt es schon. Einen anderen Namen wählen.</translation></message>
+    <message><source>A machine's address from "foreshard cluster status" needs an invitation: create one with "foreshard cluster invite".</source><translation>Die Adresse einer Maschine aus „foreshard cluster status“ braucht eine Einladung: mit „foreshard cluster invite“ erstellen.</translation></message>
+    <message><source>A name has up to 32 letters, digits, hyphens and underscores.</source><translation>Ein Name hat bis zu 32 Buchstaben, Ziffern, Binde- und Unterstriche.</translation></message>
+    <message><source>Address of this computer</source><translation>Adresse dieses Rechners</translation></message>
+    <message><source>An invitation connects a console to all machines of this cluster.</source><translation>Eine Einladung verbindet eine Konsole mit allen Maschinen dieses Clusters.</translation></message>
+    <message><source>Broker</source><translation>Broker</translation></message>
+    <message><source>CPU %1 of %2 %, memory %3 of %4, disk %5 free of %6.</source><translation>CPU %1 von %2 %, Speicher %3 von %4, Platte %5 frei von %6.</translation></message>
+    <message><source>Checkpoint storage</source><translation>Checkpoint-Speicher</translation></message>
+    <message><source>Cluster name</source><translation>Name des Clusters</translation></message>
+    <message><source>Clusters</source><translation>Cluster</translation></message>
+    <message><source>Confirm the change in the main window.</source><translation>Die Änderung im Hauptfenster bestätigen.</translation></message>
+    <message><source>Connecting…</source><translation>Verbindet…</translation></message>
+    <message><source>Connections</source><translation>Verbindungen</translation></message>
+    <message><source>Connect…</source><translation>Verbinden…</translation></message>
+    <message><source>Consoles that use it are disconnected.</source><translation>Konsolen, die sie verwenden, werden getrennt.</translation></message>
+    <message><source>Copy invitation</source><translation>Einladung kopieren</translation></message>
+    <message><source>Copy the invitation now: it is not stored. It is a secret, and is valid until you revoke it.</source><translation>Die Einladung jetzt kopieren: Sie wird nicht gespeichert. Sie ist geheim und gilt bis zum Widerruf.</translation></message>
+    <message><source>Create</source><translation>Erstellen</translation></message>
+    <message><source>Create invitation</source><translation>Einladung erstellen</translation></message>
+    <message><source>Delete the cluster %1</source><translation>Cluster %1 löschen</translation></message>
+    <message><source>Delete the cluster…</source><translation>Cluster löschen…</translation></message>
+    <message><source>Deleting…</source><translation>Wird gelöscht…</translation></message>
+    <message><source>Demo cluster</source><translation>Demo-Cluster</translation></message>
+    <message><source>Directories</source><translation>Verzeichnisse</translation></message>
+    <message><source>Disk free</source><translation>Platte frei</translation></message>
+    <message><source>Each machine is a process, and keeps running after you quit the console. Three machines survive the loss of one.</source><translation>Jede Maschine ist ein Prozess und läuft nach dem Beenden der Konsole weiter. Drei Maschinen überstehen den Ausfall von einer.</translation></message>
+    <message><source>Enter a name for the cluster.</source><translation>Einen Namen für den Cluster eingeben.</translation></message>
+    <message><source>Enter the address of this computer and that of the broker.</source><translation>Die Adresse dieses Rechners und die des Brokers eingeben.</translation></message>
+    <message><source>Filter the log</source><translation>Log filtern</translation></message>
+    <message><source>For tcp: a folder from foreshard keys new</source><translation>Für tcp: ein Ordner von foreshard keys new</translation></message>
+    <message><source>Invitation</source><translation>Einladung</translation></message>
+    <message><source>Invitations</source><translation>Einladungen</translation></message>
+    <message><source>Invite</source><translation>Einladen</translation></message>
+    <message><source>Invite %1 as a viewer</source><translation>%1 als Betrachter einladen</translation></message>
+    <message><source>Invite %1 as an operator</source><translation>%1 als Operator einladen</translation></message>
+    <message><source>Invited person</source><translation>Eingeladene Person</translation></message>
+    <message><source>Invite…</source><translation>Einladen…</translation></message>
+    <message><source>It ends at once, as in a crash, and stays down until you start it. The others take over if they have a quorum.</source><translation>Sie endet sofort, wie bei einem Absturz, und bleibt bis zum nächsten Start aus. Die anderen übernehmen, wenn sie ein Quorum haben.</translation></message>
+    <message><source>Its invitation is deleted from this computer, but is not revoked.</source><translation>Ihre Einladung wird von diesem Rechner gelöscht, aber nicht widerrufen.</translation></message>
+    <message><source>Its machines on this computer stop, and %1 is deleted with the job, its state and its results. This cannot be undone.</source><translation>Seine Maschinen auf diesem Rechner stoppen, und %1 wird mit dem Job, seinem Zustand und seinen Ergebnissen gelöscht. Das lässt sich nicht rückgängig machen.</translation></message>
+    <message><source>Its machines on this computer stop. The job and its state are kept, and continue at the next start.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job und sein Zustand bleiben erhalten und werden beim nächsten Start fortgesetzt.</translation></message>
+    <message><source>Job stopped</source><translation>Job gestoppt</translation></message>
+    <message><source>Job v%1, %2</source><translation>Job v%1, %2</translation></message>
+    <message><source>Jobs</source><translation>Jobs</translation></message>
+    <message><source>Key folder</source><translation>Schlüsselordner</translation></message>
+    <message><source>Kill</source><translation>Hart beenden</translation></message>
+    <message><source>Kill machine %1</source><translation>Maschine %1 hart beenden</translation></message>
+    <message><source>Kill the machine</source><translation>Maschine hart beenden</translation></message>
+    <message><source>Lag: %1</source><translation>Rückstand: %1</translation></message>
+    <message><source>Log</source><translation>Log</translation></message>
+    <message><source>Log of %1</source><translation>Log von %1</translation></message>
+    <message><source>Machines running: %1 of %2</source><translation>Laufende Maschinen: %1 von %2</translation></message>
+    <message><source>Machines started</source><translation>Gestartete Maschinen</translation></message>
+    <message><source>Needed with Kafka: s3:URL or dir:/shared/path</source><translation>Mit Kafka nötig: s3:URL oder dir:/gemeinsamer/pfad</translation></message>
+    <message><source>New cluster</source><translation>Neuer Cluster</translation></message>
+    <message><source>New cluster…</source><translation>Neuer Cluster…</translation></message>
+    <message><source>New or open</source><translation>Neu oder öffnen</translation></message>
+    <message><source>No job yet</source><translation>Noch kein Job</translation></message>
+    <message><source>No line matches the filter.</source><translation>Keine Zeile passt zum Filter.</translation></message>
+    <message><source>Nothing listens at this address. Check the address, the firewall, and that the engine is running.</source><translation>An dieser Adresse nimmt nichts Verbindungen an. Adresse und Firewall prüfen, und ob die Engine läuft.</translation></message>
+    <message><source>On several computers</source><translation>Auf mehreren Rechnern</translation></message>
+    <message><source>On this computer</source><translation>Auf diesem Rechner</translation></message>
+    <message><source>Operator: also makes changes, reads logs and invites</source><translation>Operator: darf auch ändern, Logs lesen und einladen</translation></message>
+    <message><source>Other users could read a password in an address. Put the login into a settings file on each computer.</source><translation>Andere Benutzer könnten ein Passwort in einer Adresse lesen. Die Anmeldedaten auf jedem Rechner in eine Einstellungsdatei schreiben.</translation></message>
+    <message><source>Paste an invitation, or enter an address below</source><translation>Einladung einfügen oder unten eine Adresse eingeben</translation></message>
+    <message><source>Paste an invitation, or enter the address of an engine.</source><translation>Eine Einladung einfügen oder die Adresse einer Engine eingeben.</translation></message>
+    <message><source>Process</source><translation>Prozess</translation></message>
+    <message><source>Quit, and stop the jobs that run in the console (%1)</source><translation>Beenden und die Jobs stoppen, die in der Konsole laufen (%1)</translation></message>
+    <message><source>Remove the connection %1</source><translation>Verbindung %1 entfernen</translation></message>
+    <message><source>Revoke</source><translation>Widerrufen</translation></message>
+    <message><source>Revoke the invitation of %1</source><translation>Einladung von %1 widerrufen</translation></message>
+    <message><source>SQL workbench</source><translation>SQL-Workbench</translation></message>
+    <message><source>Select a machine on this computer.</source><translation>Eine Maschine auf diesem Rechner auswählen.</translation></message>
+    <message><source>Select a machine, and run its command on its computer. To choose its address, first set ADDRESS=HOST:PORT there. The token is a secret and is valid for 24 hours.</source><translation>Eine Maschine auswählen und ihren Befehl auf ihrem Rechner ausführen. Für eine bestimmte Adresse dort zuerst ADDRESS=HOST:PORT setzen. Das Token ist geheim und gilt 24 Stunden.</translation></message>
+    <message><source>Show the log</source><translation>Log anzeigen</translation></message>
+    <message><source>Something listens at this address, but it is frozen or is not Foreshard. Check the port and the process.</source><translation>An dieser Adresse läuft ein Programm, aber es hängt oder ist nicht Foreshard. Port und Prozess prüfen.</translation></message>
+    <message><source>Sources, sinks and backups outside that folder stay, as do machines on other computers and streams in your own broker.</source><translation>Quellen, Senken und Sicherungen außerhalb dieses Ordners bleiben, ebenso Maschinen auf anderen Rechnern und Streams im eigenen Broker.</translation></message>
+    <message><source>Start machine %1</source><translation>Maschine %1 starten</translation></message>
+    <message><source>Start machines on this computer or on several, and deploy a job to them.</source><translation>Maschinen auf diesem oder mehreren Rechnern starten und einen Job darauf bereitstellen.</translation></message>
+    <message><source>Start the cluster</source><translation>Cluster starten</translation></message>
+    <message><source>Start the cluster %1</source><translation>Cluster %1 starten</translation></message>
+    <message><source>Start the machine</source><translation>Maschine starten</translation></message>
+    <message><source>Starting machine %1 of %2…</source><translation>Maschine %1 von %2 startet…</translation></message>
+    <message><source>Starting…</source><translation>Startet…</translation></message>
+    <message><source>Stop the cluster %1</source><translation>Cluster %1 stoppen</translation></message>
+    <message><source>Stop the cluster…</source><translation>Cluster stoppen…</translation></message>
+    <message><source>Stopping…</source><translation>Stoppt…</translation></message>
+    <message><source>The cluster %1 is running, and has no job yet.</source><translation>Der Cluster %1 läuft und hat noch keinen Job.</translation></message>
+    <message><source>The cluster is stopped</source><translation>Der Cluster ist gestoppt</translation></message>
+    <message><source>The engine accepts the connection, but has no leader or is busy. In a cluster, start a majority of the control machines.</source><translation>Die Engine nimmt die Verbindung an, hat aber keinen Leader oder ist ausgelastet. In einem Cluster die Mehrheit der Control-Maschinen starten.</translation></message>
+    <message><source>The engine does not accept this key, or has another key than the key folder expects.</source><translation>Die Engine akzeptiert diesen Schlüssel nicht oder hat einen anderen, als der Schlüsselordner erwartet.</translation></message>
+    <message><source>The first machine runs on this computer. You then get a command for each of the others. All of them must reach this address and the broker, which stores the partition logs.</source><translation>Die erste Maschine läuft auf diesem Rechner. Für jede weitere gibt es danach einen Befehl. Alle müssen diese Adresse und den Broker erreichen, der die Partitionslogs speichert.</translation></message>
+    <message><source>The log is empty.</source><translation>Das Log ist leer.</translation></message>
+    <message><source>The log needs a connection to a running engine of this version.</source><translation>Das Log braucht eine Verbindung zu einer laufenden Engine dieser Version.</translation></message>
+    <message><source>The machines are reachable, but do not respond: the invitation was revoked, or the cluster has no leader. Ask an operator.</source><translation>Die Maschinen sind erreichbar, antworten aber nicht: Die Einladung wurde widerrufen, oder der Cluster hat keinen Leader. Einen Operator fragen.</translation></message>
+    <message><source>The machines have loopback addresses, so it works only on their computer.</source><translation>Die Maschinen haben Loopback-Adressen, daher funktioniert sie nur auf deren Rechner.</translation></message>
+    <message><source>The name in the audit log</source><translation>Der Name im Audit-Log</translation></message>
+    <message><source>They keep their results and can be resumed.</source><translation>Sie behalten ihre Ergebnisse und lassen sich fortsetzen.</translation></message>
+    <message><source>This address needs a key. For an engine's --listen address, choose a key folder.</source><translation>Diese Adresse braucht einen Schlüssel. Für die --listen-Adresse einer Engine einen Schlüsselordner wählen.</translation></message>
+    <message><source>This key folder holds an invitation, which sets the addresses. Paste a new invitation, or choose another key folder.</source><translation>Dieser Schlüsselordner enthält eine Einladung, die die Adressen vorgibt. Eine neue Einladung einfügen oder einen anderen Ordner wählen.</translation></message>
+    <message><source>This machine is not running.</source><translation>Diese Maschine läuft nicht.</translation></message>
+    <message><source>This machine is running.</source><translation>Diese Maschine läuft.</translation></message>
+    <message><source>Usage</source><translation>Auslastung</translation></message>
+    <message><source>Valid invitations</source><translation>Gültige Einladungen</translation></message>
+    <message><source>Viewer: sees metrics, records and results</source><translation>Betrachter: sieht Metriken, Records und Ergebnisse</translation></message>
+    <message><source>Wait until the last action has finished.</source><translation>Warten, bis die letzte Aktion abgeschlossen ist.</translation></message>
+    <message><source>Waiting until the cluster is ready…</source><translation>Wartet, bis der Cluster bereit ist…</translation></message>
+    <message><source>Watch a forecast prepare a job for its peak load.</source><translation>Zusehen, wie eine Prognose einen Job auf seine Lastspitze vorbereitet.</translation></message>
+    <message><source>Welcome to Foreshard</source><translation>Willkommen bei Foreshard</translation></message>
+    <message><source>Write SQL over files, Kafka, NATS or PostgreSQL.</source><translation>SQL über Dateien, Kafka, NATS oder PostgreSQL schreiben.</translation></message>
+    <message><source>Write its job</source><translation>Seinen Job schreiben</translation></message>
+    <message><source>nats://a:4222,nats://b:4222 or kafka:a:9092</source><translation>nats://a:4222,nats://b:4222 oder kafka:a:9092</translation></message>
+    <message><source>◌ %1 has joined, but is not running yet</source><translation>◌ %1 ist beigetreten, läuft aber noch nicht</translation></message>
+    <message><source>◌ Waiting for %1</source><translation>◌ Wartet auf %1</translation></message>
+    <message><source>✓ %1 is running on %2</source><translation>✓ %1 läuft auf %2</translation></message>
+    <message><source>✓ The cluster responds. Machines: %1.</source><translation>✓ Der Cluster antwortet. Maschinen: %1.</translation></message>
+    <message><source>✓ The engine responds.</source><translation>✓ Die Engine antwortet.</translation></message>
     <message><source>Owner of each shard over time</source><translation>Besitzer jedes Shards im Zeitverlauf</translation></message>
     <message><source>— actual %1</source><translation>— Ist %1</translation></message>
     <message><source>Compared with %1</source><translation>Gegenüber %1</translation></message>
@@ -449,7 +564,6 @@
     <message><source>Upgrade the console.</source><translation>Bitte die Konsole aktualisieren.</translation></message>
     <message><source>Use a console of the engine's version until it is upgraded.</source><translation>Bis die Engine aktualisiert ist, eine Konsole ihrer Version verwenden.</translation></message>
     <message><source>Read-only: this console uses protocol %1, the engine protocol %2. %3</source><translation>Nur lesen: diese Konsole spricht Protokoll %1, die Engine Protokoll %2. %3</translation></message>
-    <message><source>For a cluster, a comma-separated list: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</source><translation>Bei einem Cluster mehrere Mitglieder, durch Kommas getrennt: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</translation></message>
     <message><source>Shard map</source><translation>Shard-Karte</translation></message>
     <message><source>Shard map, according to the log</source><translation>Shard-Karte, wie das Log sie ergibt</translation></message>
     <message><source>1 move done</source><translation>1 Umzug fertig</translation></message>
@@ -482,7 +596,6 @@
     <message><source>off</source><translation>aus</translation></message>
     <message><source>without the plan</source><translation>ohne Plan</translation></message>
     <message><source>done</source><translation>fertig</translation></message>
-    <message><source>Done</source><translation>Fertig</translation></message>
     <message><source>done, paused %1 ms</source><translation>fertig, %1 ms Pause</translation></message>
     <message><source>Draft: %1</source><translation>Entwurf: %1</translation></message>
     <message><source>%1 (As of %2 UTC.)</source><translation>%1 (Stand %2 UTC.)</translation></message>
@@ -616,7 +729,6 @@
     <message><source>Peak load</source><translation>Spitzenlast</translation></message>
     <message><source>Drag</source><translation>Ziehen</translation></message>
     <message><source>Drag a card to a node, or press M.   D: draft   S: split   J: merge   B: balance   I: interval   C: checkpoint   T: table</source><translation>Karte ziehen oder M.   D: Entwurf   S: teilen   J: zusammenlegen   B: ausgleichen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
-    <message><source>Drag the card to another node, or press M, choose a node with the arrow keys and press Enter. Ctrl+Z undoes the move.</source><translation>Die Karte auf einen anderen Knoten ziehen, oder M drücken, einen mit den Pfeilen wählen, dann Enter. Strg+Z nimmt es zurück.</translation></message>
     <message><source>Drag to zoom; double-click to rewind all pages to that moment</source><translation>Ziehen zeigt es näher, ein Doppelklick zeigt alles in diesem Moment</translation></message>
     <message><source>Drag, Esc</source><translation>Ziehen, Esc</translation></message>
     <message><source>drain %1</source><translation>%1 leeren</translation></message>
@@ -625,12 +737,9 @@
     <message><source>drill</source><translation>Übung</translation></message>
     <message><source>Drills</source><translation>Übungen</translation></message>
     <message><source>Drills, newest first</source><translation>Übungen, neueste zuerst</translation></message>
-    <message><source>Each bar is a checkpoint. Busy shards checkpoint more often, so less is replayed after a failure.</source><translation>Jeder Balken ist ein Checkpoint. Bei Shards mit viel Last liegen sie dichter, damit nach einem Ausfall weniger nachzuholen ist.</translation></message>
-    <message><source>Each card is a shard, shown in its node's column. The higher its line, the higher its load. Click the busiest one.</source><translation>Jede Karte ist ein Shard, in der Spalte seines Knotens. Je höher seine Linie, desto höher seine Last. Jetzt den mit der höchsten Last anklicken.</translation></message>
     <message><source>Edit</source><translation>Bearbeiten</translation></message>
     <message><source>Edit the open proposal</source><translation>Offenen Vorschlag bearbeiten</translation></message>
     <message><source>End</source><translation>Ende</translation></message>
-    <message><source>End the tour</source><translation>Rundgang beenden</translation></message>
     <message><source>ended</source><translation>beendet</translation></message>
     <message><source>&amp;Engine</source><translation>&amp;Engine</translation></message>
     <message><source>Engine address</source><translation>Adresse der Engine</translation></message>
@@ -694,8 +803,6 @@
     <message><source>Guarded: every change needs confirmation</source><translation>Gesichert: jede Änderung wird bestätigt</translation></message>
     <message><source>Saved to %1 (rows: %2)</source><translation>Gespeichert in %1 (Zeilen: %2)</translation></message>
     <message><source>Apply change</source><translation>Änderung anwenden</translation></message>
-    <message><source>Right of the “now” line is the forecast. In the demo, nodes start before the evening peak, and one fails during it. Watch for a minute, then press Next.</source><translation>Rechts der Jetzt-Linie steht die Prognose. In der Demo starten Knoten vor der Abendspitze, und einer fällt während der Spitze aus. Sehen Sie eine Minute zu, dann Weiter.</translation></message>
-    <message><source>Drag the time strip below to the left to rewind every page, or to the right to see the forecast. End returns to live.</source><translation>Ziehen Sie die Zeitleiste unten nach links, um alle Seiten zurückzuspulen, oder nach rechts für die Prognose. Die Taste Ende führt zurück.</translation></message>
     <message><source>Rejected</source><translation>Abgewiesen</translation></message>
     <message><source>to %1</source><translation>auf %1</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
@@ -785,7 +892,6 @@
     <message><source>Forecast error %1 % above a moving average</source><translation>Prognosefehler %1 % über dem gleitenden Mittel</translation></message>
     <message><source>Raft term %1</source><translation>Raft-Term %1</translation></message>
     <message><source>Raft leader: member %1, term %2</source><translation>Raft-Leader: Mitglied %1, Term %2</translation></message>
-    <message><source>Jobs and clusters…</source><translation>Jobs und Cluster…</translation></message>
     <message><source>Go to tab</source><translation>Zum Reiter</translation></message>
     <message><source>Freeze view</source><translation>Ansicht einfrieren</translation></message>
     <message><source>Earlier error</source><translation>Früherer Fehler</translation></message>
@@ -904,7 +1010,6 @@
     <message><source>ms</source><translation>ms</translation></message>
     <message><source>Name</source><translation>Name</translation></message>
     <message><source>△ high load</source><translation>△ hohe Last</translation></message>
-    <message><source>Next</source><translation>Weiter</translation></message>
     <message><source>Next and previous checkpoint</source><translation>Nächster und voriger Checkpoint</translation></message>
     <message><source>Next and previous event</source><translation>Nächstes und voriges Ereignis</translation></message>
     <message><source>No reply in time. The command may still be applied: check before trying again.</source><translation>Keine Antwort in der Zeit. Es kann noch geschehen: erst nachsehen, dann wiederholen.</translation></message>
@@ -1482,7 +1587,6 @@
     <message><source>Silences the selected alert, or all alerts, even if they recur</source><translation>Schaltet den gewählten Alarm oder alle stumm, auch wenn sie wiederkehren</translation></message>
     <message><source>Stops counting the selected alert, or all alerts</source><translation>Der gewählte Alarm oder alle werden nicht mehr gezählt</translation></message>
     <message><source>The data directory cannot be written. Check its permissions.</source><translation>Das Datenverzeichnis ist nicht beschreibbar. Die Rechte prüfen.</translation></message>
-    <message><source>Open the demo or another cluster…</source><translation>Demo oder anderen Cluster öffnen…</translation></message>
     <message><source>Free disk space is below</source><translation>Der freie Plattenplatz liegt unter</translation></message>
     <message><source>The disk is full. Free some space; the engine resumes automatically.</source><translation>Die Platte ist voll. Platz schaffen; die Engine macht von selbst weiter.</translation></message>
     <message><source>The request is invalid. Check its values.</source><translation>Die Anfrage ist ungültig. Die Werte prüfen.</translation></message>
@@ -1493,7 +1597,6 @@
     <message><source>The engine is busy. Try again in a moment.</source><translation>Die Engine ist gerade beschäftigt. Gleich noch einmal versuchen.</translation></message>
     <message><source>an update from the engine is overdue</source><translation>eine Meldung der Engine ist überfällig</translation></message>
     <message><source>The highest value of each shard</source><translation>Der höchste Wert jedes Shards</translation></message>
-    <message><source>The inspector on the right shows why the shard is busy and how long it would take to recover. Press Y for a full explanation.</source><translation>Der Inspektor rechts zeigt, warum der Shard ausgelastet ist und wie lange seine Wiederherstellung dauern würde. Die Taste Y erklärt es ausführlich.</translation></message>
     <message><source>The language changes at the next start.</source><translation>Die Sprache wechselt beim nächsten Start.</translation></message>
     <message><source>Set the thresholds that raise alerts</source><translation>Die Grenzwerte für Alarme festlegen</translation></message>
     <message><source>Fits the selected time range to the timeline (F)</source><translation>Die markierte Zeit füllt die Breite (F)</translation></message>
@@ -1521,7 +1624,6 @@
     <message><source>Duration, max</source><translation>Längste Dauer</translation></message>
     <message><source>Duration, p50</source><translation>Dauer, p50</translation></message>
     <message><source>Duration, p95</source><translation>Dauer, p95</translation></message>
-    <message><source>Guided tour</source><translation>Rundgang</translation></message>
     <message><source>in progress</source><translation>läuft noch</translation></message>
     <message><source>Undo</source><translation>Rückgängig</translation></message>
     <message><source>Undo plan %1</source><translation>Plan %1 rückgängig machen</translation></message>
@@ -1799,23 +1901,17 @@
     <message><source>The job's settings are deleted. Its data directory, source and sinks are kept.</source><translation>Die Einstellungen des Jobs werden gelöscht. Datenverzeichnis, Quelle und Senken bleiben.</translation></message>
     <message><source>Its results and stored rows in %1 are deleted permanently.</source><translation>Seine Ergebnisse und gespeicherten Zeilen in %1 werden endgültig gelöscht.</translation></message>
     <message><source>The source and the sinks are kept.</source><translation>Quelle und Senken bleiben erhalten.</translation></message>
-    <message><source>Job</source><translation>Job</translation></message>
     <message><source>Recent file</source><translation>Letzte Datei</translation></message>
     <message><source>Recording</source><translation>Aufzeichnung</translation></message>
     <message><source>No answer</source><translation>Keine Antwort</translation></message>
     <message><source>Waiting</source><translation>Wartet</translation></message>
     <message><source>Jobs and clusters</source><translation>Jobs und Cluster</translation></message>
-    <message><source>Connect to a cluster…</source><translation>Mit Cluster verbinden…</translation></message>
     <message><source>Open a recording…</source><translation>Aufzeichnung öffnen…</translation></message>
-    <message><source>Type</source><translation>Typ</translation></message>
-    <message><source>Source or address</source><translation>Quelle oder Adresse</translation></message>
-    <message><source>No jobs yet. A job reads a file, Kafka or NATS, and keeps its results up to date. Create one, or start the demo to see a cluster at work.</source><translation>Noch keine Jobs. Ein Job liest eine Datei, Kafka oder NATS und hält seine Ergebnisse aktuell. Einen anlegen oder die Demo starten, um einen Cluster bei der Arbeit zu sehen.</translation></message>
     <message><source>Open</source><translation>Öffnen</translation></message>
     <message><source>Edit the connection…</source><translation>Verbindung bearbeiten…</translation></message>
     <message><source>Remove from the list</source><translation>Aus der Liste entfernen</translation></message>
     <message><source>Job file: %1</source><translation>Job-Datei: %1</translation></message>
     <message><source>Data directory: %1</source><translation>Datenverzeichnis: %1</translation></message>
-    <message><source>Quit, and stop the jobs that run in the console (%1)? They keep their results and can be resumed.</source><translation>Beenden und die Jobs in der Konsole stoppen (%1)? Ihre Ergebnisse bleiben, und sie lassen sich fortsetzen.</translation></message>
     <message><source>Export all rows…</source><translation>Alle Zeilen exportieren…</translation></message>
     <message><source>Export all rows</source><translation>Alle Zeilen exportieren</translation></message>
     <message><source>Table (*.csv)</source><translation>Tabelle (*.csv)</translation></message>

@@ -13,7 +13,6 @@
 #include "ui/forecast/forecast_view.h"
 #include "ui/start/job_dialog.h"
 #include "ui/start/job_form.h"
-#include "ui/start/start_page.h"
 #include "ui/theme/translation.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
@@ -24,7 +23,6 @@
 #include "ui/window/main_window.h"
 #include "ui/window/report_dialog.h"
 #include "ui/window/status_message_bar.h"
-#include "ui/window/tour.h"
 
 #include <QApplication>
 #include <QComboBox>
@@ -286,10 +284,6 @@ private:
         shot(QStringLiteral("several"), [](MainWindow&, ScriptedLink&, EngineBridge& bridge) {
             bridge.selectShards({{3}, {5}, {9}}, {5});
         });
-        shot(QStringLiteral("tour"), [](MainWindow& window, ScriptedLink&, EngineBridge&) {
-            window.tour().begin();
-            window.tour().look();
-        });
         shot(QStringLiteral("paused"),
              [](MainWindow&, ScriptedLink&, EngineBridge& bridge) { bridge.setPaused(true); });
         shot(QStringLiteral("failed"), [](MainWindow&, ScriptedLink& link, EngineBridge&) {
@@ -347,7 +341,9 @@ private:
         const auto add = [&window](ConsoleBench& bench, const char* name, ClusterColour colour) {
             bench.run(100);
             window.add(bench.bridge, {.persist = false,
-                                      .cluster = {.name = QLatin1String(name), .colour = colour}});
+                                      .cluster = {.kind = ClusterKind::kConnect,
+                                                  .where = QLatin1String(name),
+                                                  .colour = colour}});
         };
         add(benches[0], "orders", ClusterColour::kProduction);
         add(benches[1], "laptop", ClusterColour::kTest);
@@ -396,9 +392,6 @@ private:
             auto* book = new Handbook(theme_, &window);
             book->openChapter(QStringLiteral("Board"));
             book->show();
-        });
-        shot(QStringLiteral("start"), [this](MainWindow& window, ScriptedLink&, EngineBridge&) {
-            (new StartPage({theme_, jobs_}, &window))->show();
         });
     }
 

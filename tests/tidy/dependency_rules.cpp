@@ -31,9 +31,10 @@ const FolderTable& allowedConsoleFolders()
          {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap", "forecast",
           "cluster", "deploy", "overview"}},
         {"start", {"theme", "bridge", "models", "widgets", "deploy", "views"}},
+        {"tree", {"theme", "bridge", "models", "start"}},
         {"window",
          {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "forecast",
-          "deploy", "overview", "views"}},
+          "deploy", "overview", "tree", "views"}},
     };
     return kTable;
 }
@@ -77,7 +78,10 @@ const FolderTable& allowedProgramFolders()
           "generation", "local_cluster", "sql", "deploy", "backtest", "views", "pgwire"}},
         {"console/jobs", {"host", "sql", "settings", "links"}},
         {"console/demo", {"host", "settings", "links", "local_cluster", "provision"}},
-        {"console", {"host", "console/demo", "console/jobs", "manual", "report", "links"}},
+        {"console/clusters", {"host", "machine", "provision", "local_cluster", "console/jobs"}},
+        {"console",
+         {"host", "console/clusters", "console/demo", "console/jobs", "console/workbench", "manual",
+          "report", "links"}},
     };
     return kTable;
 }

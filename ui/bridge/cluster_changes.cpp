@@ -176,10 +176,18 @@ Change changeFor(const ManageJobCommand& /*manage*/, const ClusterSnapshot& /*sn
     return {title, title, {}, {}, true};
 }
 
-Change changeFor(const InvitationCommand& /*invitation*/, const ClusterSnapshot& /*snapshot*/)
+Change changeFor(const InvitationCommand& invitation, const ClusterSnapshot& /*snapshot*/)
 {
-    const QString title = QObject::tr("Change an invitation");
-    return {title, title, {}, {}, true};
+    const QString name = plainText(invitation.name);
+    if (invitation.revoke)
+        return {QObject::tr("Revoke the invitation of %1").arg(name),
+                QObject::tr("Revoke"),
+                QObject::tr("Consoles that use it are disconnected."),
+                {},
+                true};
+    const QString title = invitation.isOperator ? QObject::tr("Invite %1 as an operator")
+                                                : QObject::tr("Invite %1 as a viewer");
+    return {title.arg(name), QObject::tr("Invite")};
 }
 
 Change changeFor(const InviteMachineCommand& /*invite*/, const ClusterSnapshot& /*snapshot*/)

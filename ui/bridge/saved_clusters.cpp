@@ -34,6 +34,7 @@ void write(const char* list, const std::vector<SavedCluster>& clusters)
         kept.setValue(QStringLiteral("name"), one.name);
         kept.setValue(QStringLiteral("mode"), static_cast<int>(one.mode));
         kept.setValue(QStringLiteral("colour"), static_cast<int>(one.colour));
+        if (!one.keys.isEmpty()) kept.setValue(QStringLiteral("keys"), one.keys);
     }
     kept.endArray();
 }
@@ -42,16 +43,17 @@ std::vector<SavedCluster> read(const char* list)
 {
     std::vector<SavedCluster> clusters;
     QSettings kept = consoleSettings();
-    const int count =
-        std::min(kept.beginReadArray(QLatin1String(list)), static_cast<int>(kSavedClustersMax));
+    constexpr int kEntriesReadMax = 1000;
+    const int count = std::min(kept.beginReadArray(QLatin1String(list)), kEntriesReadMax);
     for (int i = 0; i < count; ++i) {
         kept.setArrayIndex(i);
         SavedCluster one;
-        one.kind = enumOf(kept.value(QStringLiteral("kind")), ClusterKind::kJob);
+        one.kind = enumOf(kept.value(QStringLiteral("kind")), ClusterKind::kLocalCluster);
         one.where = kept.value(QStringLiteral("where")).toString();
         one.name = kept.value(QStringLiteral("name")).toString();
         one.mode = enumOf(kept.value(QStringLiteral("mode")), ClusterMode::kReadOnly);
         one.colour = enumOf(kept.value(QStringLiteral("colour")), ClusterColour::kTest);
+        one.keys = kept.value(QStringLiteral("keys")).toString();
         if (one.kind != ClusterKind::kDemo && !one.where.isEmpty()) clusters.push_back(one);
     }
     kept.endArray();
@@ -115,6 +117,7 @@ SavedCluster asRemembered(SavedCluster cluster)
     for (const SavedCluster& one : savedClusters()) {
         if (!isSame(one, cluster)) continue;
         if (cluster.name.isEmpty()) cluster.name = one.name;
+        if (cluster.keys.isEmpty()) cluster.keys = one.keys;
         if (cluster.mode == ClusterMode::kFree) cluster.mode = one.mode;
         if (cluster.colour == ClusterColour::kNone) cluster.colour = one.colour;
     }
@@ -123,12 +126,17 @@ SavedCluster asRemembered(SavedCluster cluster)
 
 void saveCluster(const SavedCluster& cluster)
 {
-    // The start page always has these.
+    // The tree always has these.
     if (cluster.kind == ClusterKind::kDemo || cluster.kind == ClusterKind::kJob) return;
     std::vector<SavedCluster> clusters = savedClusters();
     std::erase_if(clusters, [&](const SavedCluster& one) { return isSame(one, cluster); });
     clusters.insert(clusters.begin(), cluster);
-    if (clusters.size() > kSavedClustersMax) clusters.pop_back();
+    // Keys and modes cannot be found again, so only other entries make room.
+    const auto oldest = std::find_if(clusters.rbegin(), clusters.rend() - 1, [](const auto& one) {
+        return one.keys.isEmpty() && one.kind != ClusterKind::kLocalCluster;
+    });
+    if (clusters.size() > kSavedClustersMax && oldest != clusters.rend() - 1)
+        clusters.erase(oldest.base() - 1);
     write(kList, clusters);
 }
 

@@ -19,6 +19,7 @@ public:
     void setTitle(const QString& title) { title_->setText(title); }
     QVBoxLayout& column() { return *column_; }
     QPushButton* addButton(const QString& text, std::function<void()> clicked);
+    void addToHeader(QWidget* widget) { header_->addWidget(widget); }
     // Appends a table that takes the remaining height, and scrolls before the page does.
     void addTable(QWidget* table);
     // Appends a wrapping plain-text label to the column.

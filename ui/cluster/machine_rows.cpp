@@ -38,6 +38,12 @@ QString machineState(const MachineRow& row, const ClusterSnapshot& snapshot, boo
     return parts.join(QStringLiteral(", "));
 }
 
+// As in top, 100 % is one core.
+QString cpuText(const MachineUsage& usage)
+{
+    return QStringLiteral("%1 %").arg((usage.cpuMillicores + 5) / 10);
+}
+
 void fillCells(MachineRow& row, const ClusterSnapshot& snapshot, bool live)
 {
     const bool silent = row.machine && isSilent(*row.machine, snapshot.uptimeSeconds);
@@ -62,9 +68,17 @@ void fillCells(MachineRow& row, const ClusterSnapshot& snapshot, bool live)
     if (row.node && !snapshot.partitions.empty())
         cells[MachineRow::kPartitions] = QString::number(
             std::ranges::count(snapshot.partitions, machine.name, &PartitionSnapshot::owner));
+    if (live && !silent && machine.usage.cores != 0) {
+        cells[MachineRow::kCpu] = cpuText(machine.usage);
+        cells[MachineRow::kMemory] = formatBytes(machine.usage.memoryBytes);
+        cells[MachineRow::kDiskFree] = formatBytes(machine.usage.diskFreeBytes);
+    }
     cells[MachineRow::kRoles] = plainText(machine.roles).replace(u',', QStringLiteral(", "));
     cells[MachineRow::kAddress] = plainText(machine.address);
-    if (machine.place.host != machine.name)
+    const bool hostsDiffer = std::ranges::any_of(snapshot.machines, [&](const auto& other) {
+        return other.place.host != machine.place.host;
+    });
+    if (hostsDiffer && machine.place.host != machine.name)
         cells[MachineRow::kHost] = plainText(machine.place.host);
     cells[MachineRow::kZone] = plainText(machine.place.zone);
     cells[MachineRow::kVersion] = plainText(machine.version);
@@ -78,8 +92,18 @@ QStringList machineHeaders()
 {
     return {QObject::tr("Name"),       QObject::tr("State"),   QObject::tr("Roles"),
             QObject::tr("Partitions"), QObject::tr("Shards"),  QObject::tr("Load"),
+            QObject::tr("CPU"),        QObject::tr("Memory"),  QObject::tr("Disk free"),
             QObject::tr("In memory"),  QObject::tr("Spilled"), QObject::tr("Address"),
             QObject::tr("Host"),       QObject::tr("Zone"),    QObject::tr("Version")};
+}
+
+QString usageText(const MachineUsage& usage)
+{
+    if (usage.cores == 0) return {};
+    return QObject::tr("CPU %1 of %2 %, memory %3 of %4, disk %5 free of %6.")
+        .arg(cpuText(usage), QString::number(100 * usage.cores), formatBytes(usage.memoryBytes),
+             formatBytes(usage.memoryTotalBytes), formatBytes(usage.diskFreeBytes),
+             formatBytes(usage.diskTotalBytes));
 }
 
 std::vector<MachineRow> machineRows(const ClusterSnapshot& snapshot, bool live)

@@ -17,6 +17,9 @@ struct MachineRow {
         kPartitions,
         kShards,
         kLoad,
+        kCpu,
+        kMemory,
+        kDiskFree,
         kResident,
         kSpilled,
         kAddress,
@@ -33,6 +36,8 @@ struct MachineRow {
 };
 
 QStringList machineHeaders();
+// A sentence with the totals; empty if the usage is not reported.
+QString usageText(const MachineUsage& usage);
 // `live`: states and loads are known.
 std::vector<MachineRow> machineRows(const ClusterSnapshot& snapshot, bool live);
 

@@ -2,7 +2,10 @@
 
 #include "ui/bridge/partition_texts.h"
 #include "ui/cluster/autoscale_panel.h"
+#include "ui/cluster/invitation_dialog.h"
 #include "ui/cluster/join_dialog.h"
+#include "ui/cluster/machine_log_panel.h"
+#include "ui/cluster/machine_process_buttons.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
@@ -18,16 +21,22 @@ MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       panel_(new ClusterPanel(theme, tr("Machines"), this)),
       model_(new TextRowsModel(machineHeaders(), this)),
       table_(makePlainTable(model_, tr("Machines of the cluster"), panel_)),
+      log_(new MachineLogPanel(bridge, theme, this)),
       autoscale_(new AutoscalePanel(bridge, theme, this))
 {
     model_->setNumberColumns({MachineRow::kPartitions, MachineRow::kShards, MachineRow::kLoad,
+                              MachineRow::kCpu, MachineRow::kMemory, MachineRow::kDiskFree,
                               MachineRow::kResident, MachineRow::kSpilled});
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     panel_->addTable(table_);
+    usage_ = panel_->addNote();
+    usage_->setAccessibleName(tr("Usage"));
     note_ = panel_->addNote();
     addButtons();
+    process_ = new MachineProcessButtons(bridge, *panel_);
     QVBoxLayout* column = makePageColumn(this);
     column->addWidget(panel_, 1);
+    column->addWidget(log_, 1);
     column->addWidget(autoscale_);
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
             [this] { updateButtons(); });
@@ -42,6 +51,12 @@ void MachinesView::addButtons()
     add_ = panel_->addButton(tr("Add a machine\u2026"), [this] {
         auto* dialog = findChild<JoinDialog*>();
         if (dialog == nullptr) dialog = new JoinDialog(bridge_, theme_, this);
+        dialog->show();
+        dialog->raise();
+    });
+    invite_ = panel_->addButton(tr("Invite\u2026"), [this] {
+        auto* dialog = findChild<InvitationDialog*>();
+        if (dialog == nullptr) dialog = new InvitationDialog(bridge_, this);
         dialog->show();
         dialog->raise();
     });
@@ -64,8 +79,25 @@ MachineRow MachinesView::selectedRow() const
     return cells.isEmpty() ? MachineRow{} : rows_.at(static_cast<std::size_t>(cells.front().row()));
 }
 
+// Of the selected machine, or else of the leader.
+void MachinesView::showDetails()
+{
+    MachineRow row = selectedRow();
+    process_->setMachine(row.machine ? row.machine->name : std::string());
+    for (const MachineRow& other : rows_)
+        if (!row.machine && other.machine && other.machine->leads) row = other;
+    log_->setMachine(row.machine ? row.machine->name : std::string());
+    QString usage;
+    if (bridge_.snapshot() && bridge_.live() && !(row.machine && row.needsAction))
+        usage = usageText(row.machine ? row.machine->usage : bridge_.snapshot()->usage);
+    usage_->setVisible(!usage.isEmpty());
+    usage_->setText(
+        tr("%1: %2").arg(row.machine ? plainText(row.machine->name) : tr("Process"), usage));
+}
+
 void MachinesView::updateButtons()
 {
+    showDetails();
     const MachineRow row = selectedRow();
     const bool cluster = bridge_.newest() && !bridge_.newest()->machines.empty();
     const QString locked = changeObstacle(bridge_);
@@ -79,6 +111,8 @@ void MachinesView::updateButtons()
     else if (row.machine->leaving)
         stays = tr("This machine is removed as soon as its shards have moved.");
     add_->setVisible(cluster);
+    invite_->setVisible(cluster && bridge_.newest()->servesLogs);
+    enableUnless(*invite_, {locked});
     remove_->setVisible(cluster);
     enableUnless(*add_, {locked});
     enableUnless(*drain_, {locked, noNode});
@@ -123,9 +157,12 @@ void MachinesView::showRows(std::vector<MachineRow> rows)
         table_->setColumnHidden(column, unused(column));
     fitColumns(*table_);
     // A fixed width keeps the columns still while the load changes.
-    table_->setColumnWidth(
-        MachineRow::kLoad,
-        fontMetrics().horizontalAdvance(QStringLiteral("0.000 %")) + 2 * space::kAroundPanel);
+    const int width = fontMetrics().horizontalAdvance(QStringLiteral("0.000 %"));
+    for (const int column : {MachineRow::kLoad, MachineRow::kCpu})
+        table_->setColumnWidth(column, width + 2 * space::kAroundPanel);
+    constexpr int kRowsInSight = 6;
+    table_->setMinimumHeight(table_->horizontalHeader()->sizeHint().height()
+                             + std::min(model_->rowCount(), kRowsInSight) * table_->rowHeight(0));
 }
 
 void MachinesView::refresh()

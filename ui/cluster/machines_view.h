@@ -1,6 +1,6 @@
 #pragma once
-// The Machines view: adds, drains and removes machines, and sets autoscaling. For a single process
-// it lists the nodes.
+// The Machines view: adds, drains and removes machines, shows their usage and logs, and sets
+// autoscaling. For a single process it lists the nodes.
 #include "ui/cluster/cluster_panel.h"
 #include "ui/cluster/machine_rows.h"
 
@@ -9,6 +9,8 @@ class QTableView;
 namespace foreshard::ui {
 
 class AutoscalePanel;
+class MachineLogPanel;
+class MachineProcessButtons;
 class TextRowsModel;
 
 class MachinesView final : public QWidget {
@@ -24,6 +26,7 @@ private:
     MachineRow selectedRow() const;
     void addButtons();
     void updateButtons();
+    void showDetails();
     void showRows(std::vector<MachineRow> rows);
     void refresh();
 
@@ -32,9 +35,13 @@ private:
     ClusterPanel* panel_;
     TextRowsModel* model_;
     QTableView* table_;
+    MachineLogPanel* log_;
     AutoscalePanel* autoscale_;
+    MachineProcessButtons* process_ = nullptr;
+    QLabel* usage_ = nullptr;
     QLabel* note_ = nullptr;
     QPushButton* add_ = nullptr;
+    QPushButton* invite_ = nullptr;
     QPushButton* drain_ = nullptr;
     QPushButton* cordon_ = nullptr;
     QPushButton* remove_ = nullptr;

@@ -87,8 +87,6 @@ QTabBar::tab:hover { color: @text; }
 QTabBar::tab:selected { color: @text; border-bottom: 2px solid @accent; }
 QTabBar[role="page"]::tab { padding: 3px 4px; margin-left: 16px; }
 QTabBar[role="closed"]::tab:selected { color: @textSoft; border-bottom-color: transparent; }
-QTabBar[role="clusters"]::tab { padding: 3px 8px; margin-left: 8px; }
-QTabBar[role="clusters"] QToolButton { padding: 0; }
 QTabBar::tab:focus { color: @accent; }
 QScrollArea { background: transparent; border: 0; }
 QAbstractScrollArea::corner { background: transparent; border: 0; }

@@ -2,168 +2,204 @@
 
 #include "engine/common/base/check.h"
 #include "ui/theme/icons.h"
+#include "ui/tree/welcome_page.h"
+#include "ui/widgets/change_dialog.h"
 #include "ui/window/status_message_bar.h"
 
 #include <QCloseEvent>
+#include <QMenu>
 #include <QPointer>
+#include <QPushButton>
 #include <QShortcut>
 #include <QStackedWidget>
-#include <QTabBar>
-#include <QToolButton>
 #include <QVBoxLayout>
 
+#include <algorithm>
 #include <chrono>
 
 namespace foreshard::ui {
 namespace {
 
 constexpr std::chrono::milliseconds kRefresh{250};
-constexpr int kNameWidthMax = 200;
-constexpr QSize kSwatch{space::kClassBar, 4 * space::kUnit};
-
-// As the mark in the cluster's header.
-QColor colourOf(ClusterColour colour, const Tokens& tokens)
-{
-    switch (colour) {
-        case ClusterColour::kProduction:
-            return tokens.failed;
-        case ClusterColour::kStaging:
-            return tokens.accent;
-        case ClusterColour::kTest:
-            return tokens.textFaint;
-        case ClusterColour::kNone:
-            break;
-    }
-    return Qt::transparent;
-}
+constexpr int kSidebarWidth = 200;
 
 // As the header, never a calm word over a cluster that is not well; but always of now.
-QString wordFor(const EngineBridge& bridge, const HealthLimits& limits)
+void showLiveState(TreeEntry& entry, const EngineBridge& bridge, const AlertWatch& watch)
 {
     const Condition condition = conditionOf(bridge);
-    if (condition != Condition::kRunning) return conditionText(condition);
-    for (const HealthPart& part : healthOf(*bridge.newest(), limits)) {
-        if (!part.wrong) break;
-        if (part.tone == HealthTone::kFailed) return ClusterWindow::tr("\u25B2 unhealthy");
-        if (part.tone == HealthTone::kHigh) return ClusterWindow::tr("\u25B3 high load");
+    entry.state = conditionText(condition);
+    entry.failed = isTrouble(condition);
+    if (condition == Condition::kRunning || condition == Condition::kIdle) {
+        for (const HealthPart& part : healthOf(*bridge.newest(), watch.limits())) {
+            if (!part.wrong || entry.failed) break;
+            entry.failed = part.tone == HealthTone::kFailed;
+            if (entry.failed) entry.state = ClusterWindow::tr("\u25B2 unhealthy");
+            if (part.tone == HealthTone::kHigh) entry.state = ClusterWindow::tr("\u25B3 high load");
+        }
     }
-    return conditionText(condition);
+    const std::size_t alerts = watch.loud();
+    if (alerts == 1) entry.state = ClusterWindow::tr("%1, 1 alert").arg(entry.state);
+    if (alerts > 1) entry.state = ClusterWindow::tr("%1, %2 alerts").arg(entry.state).arg(alerts);
 }
 
-QString stateOf(const EngineBridge& bridge, const AlertWatch& watch)
+void deleteView(MainWindow& view)
 {
-    QString state = wordFor(bridge, watch.limits());
-    const std::size_t alerts = watch.loud();
-    if (alerts == 0) return state;
-    return alerts == 1 ? ClusterWindow::tr("%1, 1 alert").arg(state)
-                       : ClusterWindow::tr("%1, %2 alerts").arg(state).arg(alerts);
+    delete &view.navigation();
+    delete &view;
+}
+
+// A MainWindow has this key in its menu.
+void addQuitKey(QWidget& content)
+{
+    QObject::connect(new QShortcut(Qt::CTRL | Qt::Key_Q, &content), &QShortcut::activated,
+                     content.window(), &QWidget::close);
 }
 
 }  // namespace
 
-ClusterWindow::ClusterWindow(Theme& theme)
-    : theme_(theme), tabs_(new QTabBar(this)), views_(new QStackedWidget(this))
+ClusterWindow::ClusterWindow(Theme& theme, bool readOnly)
+    : theme_(theme),
+      actions_(readOnly, this),
+      tree_(new EntryTree(theme, this)),
+      navigation_(new QStackedWidget(this)),
+      views_(new QStackedWidget(this)),
+      welcome_(new WelcomePage(
+          theme, {actions_.newCluster, actions_.newJob, actions_.connectTo, actions_.demo}, views_))
 {
     setWindowIcon(applicationIcon());
     resize(1280, 800);
-    tabs_->setAccessibleName(tr("Open clusters"));
-    tabs_->setProperty("role", QStringLiteral("clusters"));
-    tabs_->setAutoHide(true);
-    tabs_->setExpanding(false);
-    tabs_->setDrawBase(false);
-    tabs_->setIconSize(kSwatch);
-    auto* column = new QVBoxLayout(this);
-    column->setContentsMargins(0, 0, 0, 0);
-    column->setSpacing(0);
-    column->addWidget(tabs_);
-    column->addWidget(views_, 1);
+    views_->addWidget(welcome_);
+    auto* row = new QHBoxLayout(this);
+    row->setContentsMargins(0, 0, 0, 0);
+    row->setSpacing(0);
+    row->addWidget(buildSidebar());
+    row->addWidget(views_, 1);
     addKeys();
-    connect(tabs_, &QTabBar::currentChanged, this, &ClusterWindow::showTab);
-    connect(&theme_, &Theme::changed, this, &ClusterWindow::applyTheme);
+    connect(tree_, &EntryTree::entryChosen, this, [this](const SavedCluster& cluster) {
+        if (!showCluster(cluster)) Q_EMIT openRequested(cluster);
+    });
     connect(&timer_, &QTimer::timeout, this, &ClusterWindow::refresh);
     timer_.start(kRefresh);
+    showContent(*welcome_);
 }
 
-// They are the tabs', and so do nothing while there is one cluster.
+QWidget* ClusterWindow::buildSidebar()
+{
+    auto* sidebar = new QFrame(this);
+    sidebar->setObjectName(QStringLiteral("sidebar"));
+    sidebar->setProperty("role", QStringLiteral("navigation"));
+    sidebar->setFixedWidth(kSidebarWidth);
+    auto* create = new QPushButton(tr("New or open"), sidebar);
+    create->setMenu(new QMenu(create));
+    create->menu()->addActions(actions_.all());
+    auto* top = new QHBoxLayout;
+    top->setContentsMargins(QMargins() + space::kInCard);
+    top->addWidget(create);
+    auto* column = new QVBoxLayout(sidebar);
+    column->setContentsMargins(0, 0, 0, 0);
+    column->setSpacing(0);
+    column->addLayout(top);
+    column->addWidget(tree_, 3);
+    column->addWidget(navigation_, 2);
+    return sidebar;
+}
+
 void ClusterWindow::addKeys()
 {
     const auto on = [this](QKeyCombination key, auto act) {
-        connect(new QShortcut(key, tabs_), &QShortcut::activated, this, act);
+        connect(new QShortcut(key, this), &QShortcut::activated, this, act);
     };
     const auto walk = [this](int step) {
-        tabs_->setCurrentIndex((tabs_->currentIndex() + tabs_->count() + step) % tabs_->count());
+        const int count = views_->count() - 1;  // the first is the welcome page
+        if (count > 0)
+            showContent(*views_->widget(1 + (views_->currentIndex() - 1 + 2 * count + step) % count));
     };
     on(Qt::CTRL | Qt::Key_Tab, [walk] { walk(1); });
     on(Qt::CTRL | Qt::SHIFT | Qt::Key_Tab, [walk] { walk(-1); });
-    on(Qt::CTRL | Qt::Key_W, [this] { remove(current()); });
+    on(Qt::CTRL | Qt::Key_W, [this] {
+        if (MainWindow* view = current()) remove(*view);
+    });
+    on(Qt::CTRL | Qt::Key_O, [this] { tree_->setFocus(); });
+    addQuitKey(*welcome_);
+}
+
+void ClusterWindow::setEntries(std::vector<TreeEntry> entries)
+{
+    entries_ = std::move(entries);
+    refresh();
+}
+
+ClusterWindow::Cluster ClusterWindow::makeView(EngineBridge& bridge,
+                                               const MainWindow::Options& options)
+{
+    auto* view = new MainWindow(bridge, theme_, options, views_);
+    view->insertFileActions(actions_.all());
+    views_->addWidget(view);
+    view->navigation().setMaximumWidth(kSidebarWidth);
+    view->navigation().setProperty("role", QVariant());  // the sidebar draws the border
+    navigation_->addWidget(&view->navigation());
+    return {options.cluster, &bridge, view};
 }
 
 MainWindow& ClusterWindow::add(EngineBridge& bridge, const MainWindow::Options& options)
 {
     FS_CHECK(!full());
-    auto* view = new MainWindow(bridge, theme_, options, views_);
-    clusters_.push_back({options.cluster, &bridge, view});
-    views_->addWidget(view);
-    const int tab = tabs_->addTab({});
-    addCloseButton(tab, *view);
-    tabs_->setCurrentIndex(tab);
-    view->showView(view->currentView());  // gives its page the keys
-    applyTheme();
-    refresh();
-    return *view;
+    MainWindow& view = *clusters_.emplace_back(makeView(bridge, options)).view;
+    showContent(view);
+    return view;
 }
 
 MainWindow& ClusterWindow::replace(MainWindow& view, EngineBridge& bridge,
                                    const MainWindow::Options& options)
 {
-    const int tab = views_->indexOf(&view);
-    const int shown = tabs_->currentIndex();
     view.close();  // saves its layout for its successor
-    auto* next = new MainWindow(bridge, theme_, options, views_);
-    clusters_[static_cast<std::size_t>(tab)] = {options.cluster, &bridge, next};
-    views_->insertWidget(tab, next);
-    views_->removeWidget(&view);
-    delete &view;
-    tabs_->tabButton(tab, QTabBar::RightSide)->deleteLater();
-    addCloseButton(tab, *next);
-    showTab(shown);
-    if (tab == shown) next->showView(next->currentView());
-    refresh();
-    return *next;
-}
-
-void ClusterWindow::addCloseButton(int tab, MainWindow& view)
-{
-    auto* button = new QToolButton(tabs_);
-    button->setText(QStringLiteral("\u00D7"));
-    button->setAccessibleName(tr("Close this cluster"));
-    button->setToolTip(button->accessibleName());
-    button->setFixedSize(kSwatch.height(), kSwatch.height());
-    button->setFocusPolicy(Qt::NoFocus);
-    connect(button, &QToolButton::clicked, &view, [this, &view] { remove(view); });
-    tabs_->setTabButton(tab, QTabBar::RightSide, button);
+    Cluster& cluster = *std::ranges::find(clusters_, &view, &Cluster::view);
+    cluster = makeView(bridge, options);
+    if (current() == &view) showContent(*cluster.view);
+    deleteView(view);
+    return *cluster.view;
 }
 
 bool ClusterWindow::showCluster(const SavedCluster& cluster)
 {
-    for (const Cluster& one : clusters_) {
-        if (one.saved != cluster) continue;
-        tabs_->setCurrentIndex(views_->indexOf(one.view));
-        return true;
+    const auto found = std::ranges::find_if(
+        clusters_, [&cluster](const Cluster& one) { return isSameEntry(one.saved, cluster); });
+    if (found != clusters_.end()) showContent(*found->view);
+    return found != clusters_.end();
+}
+
+void ClusterWindow::showWorkbench(QWidget& workbench)
+{
+    if (views_->indexOf(&workbench) < 0) {
+        views_->addWidget(&workbench);
+        addQuitKey(workbench);
     }
-    return false;
+    showContent(workbench);
 }
 
-MainWindow& ClusterWindow::current() const
+MainWindow* ClusterWindow::current() const
 {
-    FS_CHECK(!clusters_.empty());
-    return *clusters_[static_cast<std::size_t>(views_->currentIndex())].view;
+    return qobject_cast<MainWindow*>(views_->currentWidget());
 }
 
-void ClusterWindow::showTab(int tab)
+void ClusterWindow::showContent(QWidget& content)
 {
-    views_->setCurrentIndex(tab);
-    setWindowTitle(current().windowTitle());
+    welcome_->showProblem({});
+    views_->setCurrentWidget(&content);
+    MainWindow* view = current();
+    navigation_->setVisible(view != nullptr);
+    setWindowTitle(view != nullptr ? view->windowTitle() : tr("Foreshard"));
+    refresh();
+    if (view == nullptr) return content.setFocus();
+    navigation_->setCurrentWidget(&view->navigation());
+    view->showView(view->currentView());  // gives its page the keys
+}
+
+void ClusterWindow::showError(const QString& text)
+{
+    if (MainWindow* view = current()) return view->messages().showError(text, text);
+    showContent(*welcome_);
+    welcome_->showProblem(text);
 }
 
 // Later, since it may be one of the view's own buttons that asks.
@@ -176,13 +212,12 @@ void ClusterWindow::remove(MainWindow& view)
 
 void ClusterWindow::removeNow(MainWindow& view)
 {
-    if (clusters_.size() == 1) return closeUnasked();
-    const int tab = views_->indexOf(&view);
-    const EngineBridge* bridge = clusters_[static_cast<std::size_t>(tab)].bridge;
-    clusters_.erase(clusters_.begin() + tab);
-    views_->removeWidget(&view);
-    tabs_->removeTab(tab);
-    delete &view;
+    const auto found = std::ranges::find(clusters_, &view, &Cluster::view);
+    const EngineBridge* bridge = found->bridge;
+    clusters_.erase(found);
+    if (current() == &view)
+        clusters_.empty() ? showContent(*welcome_) : showContent(*clusters_.back().view);
+    deleteView(view);
     Q_EMIT removed(bridge);
 }
 
@@ -192,48 +227,42 @@ void ClusterWindow::closeUnasked()
     close();
 }
 
-std::vector<SavedCluster> ClusterWindow::clusters() const
-{
-    std::vector<SavedCluster> all;
-    for (const Cluster& one : clusters_)
-        all.push_back(one.saved);
-    return all;
-}
-
 void ClusterWindow::closeEvent(QCloseEvent* event)
 {
+    if (!mayClose_ && closeCheck_ && !closeCheck_()) return event->ignore();
+    MainWindow* view = current();
     const QStringList jobs = embeddedJobs_ ? embeddedJobs_() : QStringList();
-    if (!mayClose_ && !jobs.isEmpty() && !clusters_.empty()) {
-        const auto question = [jobs] {
-            return tr("Quit, and stop the jobs that run in the console (%1)? They keep their "
-                      "results and can be resumed.")
-                .arg(jobs.join(u", "));
-        };
-        current().messages().ask(question, tr("Stop and close"), [this] { closeUnasked(); });
+    if (!mayClose_ && !jobs.isEmpty()) {
+        const Change quit{
+            tr("Quit, and stop the jobs that run in the console (%1)").arg(jobs.join(u", ")),
+            tr("Stop and close"), tr("They keep their results and can be resumed."), {}, true};
+        const auto agreed = [this] { closeUnasked(); };
+        if (view != nullptr)
+            view->messages().ask([quit] { return questionText(quit); }, quit.verb, agreed);
+        else
+            confirmChange(this, {}, quit, agreed);
         return event->ignore();
     }
-    if (!clusters_.empty()) current().close();  // its layout is the one that is kept
+    if (view != nullptr) view->close();  // its layout is the one that is kept
     event->accept();
 }
 
 void ClusterWindow::refresh()
 {
+    std::vector<TreeEntry> entries = entries_;
+    const Cluster* shown = nullptr;
     for (const Cluster& one : clusters_) {
-        const int tab = views_->indexOf(one.view);
-        QString name = fontMetrics().elidedText(titleOf(one.saved), Qt::ElideMiddle, kNameWidthMax);
-        const QString text = name.replace(u'&', QStringLiteral("&&")) + QStringLiteral("  ")
-                             + stateOf(*one.bridge, one.view->alerts());
-        if (tabs_->tabText(tab) != text) tabs_->setTabText(tab, text);
+        auto entry = std::ranges::find_if(entries, [&one](const TreeEntry& listed) {
+            return isSameEntry(listed.cluster, one.saved);
+        });
+        if (entry == entries.end()) entry = entries.insert(entry, TreeEntry{one.saved});
+        if (!entry->isIdle) showLiveState(*entry, *one.bridge, one.view->alerts());
+        if (one.view == current()) shown = &one;
     }
-}
-
-void ClusterWindow::applyTheme()
-{
-    for (const Cluster& one : clusters_) {
-        QPixmap swatch(kSwatch * devicePixelRatioF());
-        swatch.fill(colourOf(one.saved.colour, theme_.tokens()));
-        tabs_->setTabIcon(views_->indexOf(one.view), swatch);
-    }
+    tree_->setEntries(std::move(entries));
+    tree_->markShown(shown != nullptr                       ? tree_->itemOf(shown->saved)
+                     : views_->currentWidget() != welcome_ ? tree_->workbenchItem()
+                                                            : nullptr);
 }
 
 }  // namespace foreshard::ui

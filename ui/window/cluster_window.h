@@ -1,7 +1,9 @@
 #pragma once
-// The window around the clusters that are open: a MainWindow for each, and from the second on a row
-// of tabs with name, colour, state and alerts. Those that are not looked at go on listening. It
-// knows nothing of what stands behind a bridge. Qt thread only.
+// The console's window. The sidebar has the tree and the pages of the entry that is shown. Beside it
+// is that entry's MainWindow, the SQL workbench or the welcome page. Open entries stay connected
+// while they are hidden. Knows nothing of what is behind a bridge. Qt thread only.
+#include "ui/tree/entry_tree.h"
+#include "ui/window/console_actions.h"
 #include "ui/window/main_window.h"
 
 #include <QTimer>
@@ -10,9 +12,10 @@
 #include <vector>
 
 class QStackedWidget;
-class QTabBar;
 
 namespace foreshard::ui {
+
+class WelcomePage;
 
 class ClusterWindow final : public QWidget {
     Q_OBJECT
@@ -20,26 +23,37 @@ class ClusterWindow final : public QWidget {
 public:
     static constexpr std::size_t kClustersMax = 8;
 
-    explicit ClusterWindow(Theme& theme);
+    explicit ClusterWindow(Theme& theme, bool readOnly = false);
+
+    EntryTree& tree() const { return *tree_; }
+    const ConsoleActions& consoleActions() const { return actions_; }
+    // The tree also lists the open entries that are not among these.
+    void setEntries(std::vector<TreeEntry> entries);
 
     // And shows it. `bridge` lives until removed() names it, or this ends. REQUIRES: !full().
     MainWindow& add(EngineBridge& bridge, const MainWindow::Options& options);
-    // Deletes `view` at once, and puts a new one in its tab. removed() is not emitted.
+    // Deletes `view` at once, and puts a new one in its place. removed() is not emitted.
     MainWindow& replace(MainWindow& view, EngineBridge& bridge, const MainWindow::Options& options);
-    // The window asks before it closes while `names` gives jobs that run in this program.
-    void setEmbeddedJobs(std::function<QStringList()> names) { embeddedJobs_ = std::move(names); }
+    // At the next turn of the event loop, without a question.
+    void remove(MainWindow& view);
     bool full() const { return clusters_.size() >= kClustersMax; }
-    std::vector<SavedCluster> clusters() const;
     // False: it is not open.
     bool showCluster(const SavedCluster& cluster);
-    // REQUIRES: one was added.
-    MainWindow& current() const;
-    // At the next turn of the event loop, without a question. With the last one the window closes.
-    void remove(MainWindow& view);
-    // Also while jobs run in this program.
+    // Takes ownership at the first call.
+    void showWorkbench(QWidget& workbench);
+    // Null while the workbench or the welcome page is shown.
+    MainWindow* current() const;
+    void showError(const QString& text);
+
+    // The window asks before it closes while `names` gives jobs that run in this program.
+    void setEmbeddedJobs(std::function<QStringList()> names) { embeddedJobs_ = std::move(names); }
+    // The window stays open if `check` returns false.
+    void setCloseCheck(std::function<bool()> check) { closeCheck_ = std::move(check); }
     void closeUnasked();
 
 Q_SIGNALS:
+    // The user has chosen an entry that is not open.
+    void openRequested(const foreshard::ui::SavedCluster& cluster);
     void removed(const foreshard::ui::EngineBridge* bridge);
 
 protected:
@@ -52,18 +66,23 @@ private:
         MainWindow* view;
     };
 
+    QWidget* buildSidebar();
     void addKeys();
-    void addCloseButton(int tab, MainWindow& view);
-    void showTab(int tab);
+    Cluster makeView(EngineBridge& bridge, const MainWindow::Options& options);
+    void showContent(QWidget& content);
     void removeNow(MainWindow& view);
     void refresh();
-    void applyTheme();
 
     Theme& theme_;
-    QTabBar* tabs_;
+    ConsoleActions actions_;
+    EntryTree* tree_;
+    QStackedWidget* navigation_;
     QStackedWidget* views_;
-    std::vector<Cluster> clusters_;  // as the tabs and the views
+    WelcomePage* welcome_;
+    std::vector<Cluster> clusters_;
+    std::vector<TreeEntry> entries_;
     std::function<QStringList()> embeddedJobs_;
+    std::function<bool()> closeCheck_;
     QTimer timer_;
     bool mayClose_ = false;
 };

@@ -23,7 +23,6 @@
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
 #include "ui/window/time_strip.h"
-#include "ui/window/tour.h"
 #include "ui/window/window_menus.h"
 #include "ui/window/window_news.h"
 #include "ui/window/window_settings.h"
@@ -115,9 +114,6 @@ void MainWindow::buildCentre()
     column->addLayout(bars);
     parts_.messages = new StatusMessageBar(theme_, centre);
     bars->addWidget(parts_.messages, 1);
-    parts_.tour = new Tour(bridge_, theme_, centre);
-    connect(parts_.tour, &Tour::pageWanted, this, &MainWindow::showView);
-    column->addWidget(parts_.tour);
     parts_.pages = new PageStack(bridge_, theme_, centre);
     parts_.board = parts_.pages->view<BoardView>();
     centre_ = new QStackedWidget(centre);
@@ -131,7 +127,7 @@ void MainWindow::buildCentre()
     parts_.drawer = new Drawer(bridge_, *parts_.alerts, theme_, centre);
     column->addWidget(parts_.time);
     column->addWidget(parts_.drawer);
-    row->addWidget(makeNavigationBar(*parts_.pages, theme_, centre));
+    row->addWidget(navigation_ = makeNavigationBar(*parts_.pages, theme_, centre));
     row->addLayout(column, 1);
     setCentralWidget(centre);
 }
@@ -165,10 +161,14 @@ QList<QAction*> MainWindow::allActions() const { return menus_->actions(); }
 
 void MainWindow::insertMenu(QMenu* menu) { menus_->insertMenu(menu); }
 
+void MainWindow::insertFileActions(const QList<QAction*>& actions)
+{
+    menus_->insertFileActions(actions);
+}
+
 void MainWindow::refresh()
 {
     parts_.alerts->look();
-    parts_.tour->look();
     strip_->refresh();
     header_->refresh();
     parts_.empty->refresh();

@@ -53,10 +53,14 @@ public:
     StatusMessageBar& messages() { return *parts_.messages; }
     KeepingActs& keeping() { return *parts_.keeping; }
     AlertWatch& alerts() { return *parts_.alerts; }
-    Tour& tour() { return *parts_.tour; }
+    StatusEmptyPage& emptyPage() { return *parts_.empty; }
+    // The buttons of the pages. Whoever moves them elsewhere deletes them before this window.
+    QWidget& navigation() { return *navigation_; }
     QList<QAction*> allActions() const;
     // Inserts `menu` after File, and lists its actions in the palette.
     void insertMenu(QMenu* menu);
+    // The same at the top of the File menu.
+    void insertFileActions(const QList<QAction*>& actions);
 
 public Q_SLOTS:
     void openPalette();
@@ -72,8 +76,6 @@ public Q_SLOTS:
 Q_SIGNALS:
     // The engine at `endpoint` is to be watched instead.
     void connectRequested(const QString& endpoint);
-    // Something else is to be seen as well.
-    void startRequested();
 
 protected:
     void closeEvent(QCloseEvent* event) override;
@@ -89,6 +91,7 @@ private:
     QTimer timer_;
     WindowParts parts_;
     QStackedWidget* centre_ = nullptr;  // the page without an engine, or the views
+    QWidget* navigation_ = nullptr;
     HealthHeader* header_ = nullptr;
     StatusStrip* strip_ = nullptr;
     CommandPalette* palette_ = nullptr;

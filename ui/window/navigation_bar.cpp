@@ -27,9 +27,10 @@ QWidget* makeNavigationBar(PageStack& stack, const Theme& theme, QWidget* parent
         button->setFont(theme.label());
         setThemedIcon(button, page.iconName(), theme);
         button->setCheckable(true);
-        button->setToolButtonStyle(Qt::ToolButtonTextUnderIcon);
-        button->setIconSize(QSize(20, 20));
-        button->setFixedSize(kNavigationWidth - 2 * space::kUnit, 56);
+        button->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+        button->setIconSize(QSize(16, 16));
+        button->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Fixed);
+        button->setFixedHeight(space::kRowHeight + space::kInCard);
         buttons->addButton(button, number);
         button->setToolTip(QObject::tr("%1 (%2)").arg(
             page.title,

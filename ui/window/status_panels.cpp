@@ -162,13 +162,15 @@ StatusEmptyPage::StatusEmptyPage(EngineBridge& bridge, const Theme& theme, QWidg
     title_->setAlignment(Qt::AlignCenter);
     text_ = plainLabel(this, QStringLiteral("soft"));
     text_->setAlignment(Qt::AlignCenter);
+    text_->setWordWrap(true);
     column->addWidget(title_);
     column->addSpacing(space::kInCard);
     column->addWidget(text_);
     column->addSpacing(space::kAroundPanel);
-    auto* other = new QPushButton(tr("Open the demo or another cluster\u2026"), this);
-    connect(other, &QPushButton::clicked, this, &StatusEmptyPage::startRequested);
-    column->addWidget(other, 0, Qt::AlignHCenter);
+    remedy_ = new QPushButton(this);
+    remedy_->setProperty("role", QStringLiteral("primary"));
+    connect(remedy_, &QPushButton::clicked, this, &StatusEmptyPage::remedyRequested);
+    column->addWidget(remedy_, 0, Qt::AlignHCenter);
     column->addStretch(3);
     applyTheme();
     refresh();
@@ -176,11 +178,22 @@ StatusEmptyPage::StatusEmptyPage(EngineBridge& bridge, const Theme& theme, QWidg
 
 void StatusEmptyPage::applyTheme() { title_->setFont(theme_.title()); }
 
+void StatusEmptyPage::explain(Explanation explanation)
+{
+    explanation_ = std::move(explanation);
+    refresh();
+}
+
 void StatusEmptyPage::refresh()
 {
     const QString where = whereText(bridge_, text_, kPageWidthMax);
     text_->setToolTip(tipCell(bridge_.linkDescription()));
-    if (bridge_.linkState() == LinkState::kLost) {
+    remedy_->setText(explanation_.remedy);
+    remedy_->setVisible(!explanation_.remedy.isEmpty());
+    if (!explanation_.title.isEmpty()) {
+        title_->setText(explanation_.title);
+        text_->setText(explanation_.text);
+    } else if (bridge_.linkState() == LinkState::kLost) {
         title_->setText(tr("No engine is responding"));
         text_->setText(
             tr("%1\nCheck that the engine is running and reachable; the console keeps retrying.")

@@ -7,6 +7,7 @@
 #include <QWidget>
 
 class QLabel;
+class QPushButton;
 class QStatusBar;
 
 namespace foreshard::ui {
@@ -34,18 +35,27 @@ class StatusEmptyPage final : public QWidget {
     Q_OBJECT
 
 public:
+    struct Explanation {
+        QString title = {};  // empty: the page describes the state of the link
+        QString text = {};
+        QString remedy = {};  // labels the button; empty: none
+    };
+
     StatusEmptyPage(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
     void refresh();
     void applyTheme();
+    void explain(Explanation explanation);
 
 Q_SIGNALS:
-    void startRequested();
+    void remedyRequested();
 
 private:
     EngineBridge& bridge_;
     const Theme& theme_;
     QLabel* title_ = nullptr;
     QLabel* text_ = nullptr;
+    QPushButton* remedy_ = nullptr;
+    Explanation explanation_;
 };
 
 }  // namespace foreshard::ui

@@ -18,9 +18,7 @@
 #include "ui/window/page_links.h"
 #include "ui/window/page_stack.h"
 #include "ui/window/status_message_bar.h"
-#include "ui/window/status_panels.h"
 #include "ui/window/time_strip.h"
-#include "ui/window/tour.h"
 
 #include <QAction>
 #include <QActionGroup>
@@ -88,11 +86,6 @@ void WindowMenus::buildFileMenu()
         actions_.append(action);
         connect(action, &QAction::triggered, parts_.keeping, act);
     };
-    auto* other = addTo(file, tr("Jobs and clusters\u2026"), QKeySequence::Open);
-    connect(other, &QAction::triggered, &window_, &MainWindow::startRequested);
-    connect(parts_.empty, &StatusEmptyPage::startRequested, other, &QAction::trigger);
-    file->insertAction(quit, other);
-    file->insertSeparator(quit);
     add(tr("Save this page\u2026"), QKeySequence::Save, &KeepingActs::askWhereToSave);
     add(tr("Create a report\u2026"), QKeySequence(QStringLiteral("Ctrl+R")),
         &KeepingActs::askForReport);
@@ -224,6 +217,10 @@ void WindowMenus::buildEngineMenu()
             tr("Select a shard first: click its card, or use the arrow keys."));
     });
     connect(parts_.inspector->panel(), &InspectorPanel::whyRequested, why, &QAction::trigger);
+    connect(addTo(menu, tr("Show the log")), &QAction::triggered, this, [this] {
+        window_.showView(QStringLiteral("machines"));
+        window_.findChild<QWidget*>(QStringLiteral("logFilter"))->setFocus();
+    });
     // Their own page has the keys.
     const auto* forecast = parts_.pages->view<ForecastView>();
     for (QAction* action : forecast->actions()) {
@@ -298,8 +295,6 @@ void WindowMenus::buildHelpMenu()
         handbook->show();
         handbook->openSqlReference();
     });
-    auto* tour = addTo(menu, tr("Guided tour"));
-    connect(tour, &QAction::triggered, parts_.tour, &Tour::begin);
     auto* keys = addTo(menu, tr("Shortcuts"), QKeySequence(QStringLiteral("?")));
     connect(keys, &QAction::triggered, &window_, &MainWindow::showShortcuts);
     auto* about = addTo(menu, tr("About Foreshard"));
@@ -317,6 +312,14 @@ void WindowMenus::insertMenu(QMenu* menu)
     for (QAction* action : menu->actions()) {
         if (!action->isSeparator()) actions_.insert(actions_.size() - 1, action);
     }
+}
+
+void WindowMenus::insertFileActions(const QList<QAction*>& actions)
+{
+    QMenu* file = window_.menuBar()->actions().constFirst()->menu();
+    file->insertActions(file->actions().constFirst(), actions);
+    for (QAction* action : actions)
+        actions_.insert(actions_.size() - 1, action);
 }
 
 void WindowMenus::allowCommands()

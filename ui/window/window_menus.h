@@ -22,6 +22,7 @@ public:
 
     // Inserts `menu` after File. The caller keeps ownership, and must keep the actions alive.
     void insertMenu(QMenu* menu);
+    void insertFileActions(const QList<QAction*>& actions);
     // Enables the actions that send commands only while the engine accepts them.
     void allowCommands();
 

@@ -15,7 +15,6 @@ class StatusEmptyPage;
 class StatusMessageBar;
 class Theme;
 class TimeStrip;
-class Tour;
 
 struct WindowParts {
     MainWindow& window;
@@ -28,7 +27,6 @@ struct WindowParts {
     StatusMessageBar* messages = nullptr;
     TimeStrip* time = nullptr;
     Drawer* drawer = nullptr;
-    Tour* tour = nullptr;
     InspectorDock* inspector = nullptr;
     KeepingActs* keeping = nullptr;
 };

@@ -3,4 +3,5 @@ if(TARGET foreshard-console)
         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tst_console_options.py -v)
     set_tests_properties(tst_console_options PROPERTIES TIMEOUT 180 ENVIRONMENT
         "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/operators")
+    fs_add_test(tst_console_tree SOURCES tst_console_tree.cpp DEPENDS fs_app_console TIMEOUT 600 ALONE)
 endif()

@@ -1,11 +1,11 @@
-// The start page, the job form, the Job menu and the export, over a fake job service.
+// The job form, the Job menu and the export, over a fake job service.
 #include "tests/support/console_bench.h"
 #include "tests/support/fake_jobs.h"
 #include "tests/support/shown_words.h"
+#include "ui/start/form_parts.h"
 #include "ui/start/job_bar.h"
 #include "ui/start/job_dialog.h"
 #include "ui/start/job_texts.h"
-#include "ui/start/start_page.h"
 #include "ui/views/result_texts.h"
 #include "ui/views/results_view.h"
 #include "ui/window/cluster_window.h"
@@ -71,9 +71,17 @@ struct Screens {
     {
         return show(std::make_unique<JobDialog>(theme, jobs, draft, false, nullptr));
     }
-    StartPage& page(bool readOnly = false)
+    // The job's bar, and a button for each action.
+    QDialog& page(bool readOnly = false)
     {
-        return show(std::make_unique<StartPage>(JobContext{theme, jobs, readOnly}));
+        auto made = std::make_unique<QDialog>();
+        auto* actions = new JobActions({theme, jobs, readOnly}, {}, made.get());
+        actions->setTarget(jobs.state);
+        (new JobBar(*actions, made.get()))->showStatus(jobs.state);
+        for (QAction* action : actions->findChildren<QAction*>())
+            makeActionButton(action, made.get());
+        QObject::connect(actions, &JobActions::noted, new QLabel(made.get()), &QLabel::setText);
+        return show(std::move(made));
     }
     template <class Dialog>
     Dialog& show(std::unique_ptr<Dialog> dialog)
@@ -81,11 +89,6 @@ struct Screens {
         shown = std::move(dialog);
         shown->show();
         return static_cast<Dialog&>(*shown);
-    }
-    QTableView& table() const { return *shown->findChild<QTableView*>(); }
-    QString cell(int row, int column) const
-    {
-        return table().model()->index(row, column).data().toString();
     }
 };
 
@@ -101,24 +104,14 @@ private Q_SLOTS:
         QSettings::setPath(QSettings::IniFormat, QSettings::UserScope, settings_->path());
     }
 
-    void startPage_listsJobsAndClusters_withStateRateAndLag()
+    void lag_isATime_orElseTheUnreadInput()
     {
-        saveCluster({ClusterKind::kConnect, QStringLiteral("ipc:///a")});
-        Screens s;
         ClusterSnapshot live;
-        live.recordsPerSecond = 250;
         live.source.sight = {{}, "messages", {}, 1, 17};
-        s.jobs.live = std::make_shared<ClusterSnapshot>(live);
-        s.page();
-        QCOMPARE(s.cell(0, 2), QStringLiteral("Stopped"));
-        QCOMPARE(s.cell(1, 2), QStringLiteral("Running"));
-        QCOMPARE(s.cell(1, 3), QStringLiteral("250 rec/s"));
-        QCOMPARE(s.cell(1, 4), QStringLiteral("17 messages"));
+        QCOMPARE(sourceLagText(live), QStringLiteral("17 messages"));
         live.flow.measured = true;
         live.flow.lagMs = 300;
         QCOMPARE(sourceLagText(live), QStringLiteral("0.3 s"));
-        s.jobs.live.reset();
-        QVERIFY(soon([&] { return s.cell(1, 2) == u"No answer"; }));
     }
 
     void resume_ofADamagedJob_showsTheErrorOnce()
@@ -127,10 +120,11 @@ private Q_SLOTS:
         s.jobs.damaged = true;
         s.jobs.state.state = JobState::kFailed;
         s.jobs.state.error = "line 3 is invalid";
-        const StartPage& page = s.page();
+        const QDialog& page = s.page();
         QVERIFY(press(page, "Resume") && says(page, "Fix the error shown above"));
-        QCOMPARE(std::ranges::count(page.findChildren<QLabel*>(),
-                                    QStringLiteral("line 3 is invalid"), &QLabel::text),
+        QCOMPARE(std::ranges::count(
+                     page.findChildren<QLabel*>(), true,
+                     [](const QLabel* one) { return one->text().contains(u"line 3 is invalid"); }),
                  1);
     }
 
@@ -142,45 +136,10 @@ private Q_SLOTS:
         QVERIFY(replyNewsText(asked, QStringLiteral("shard 1: busy")).endsWith(u"shard 1: busy"));
     }
 
-    void startPage_connectsWithNameAndMode()
-    {
-        const SavedCluster prod{ClusterKind::kConnect, QStringLiteral("ipc:///a"),
-                                QStringLiteral("prod"), ClusterMode::kGuarded,
-                                ClusterColour::kProduction};
-        saveCluster(prod);
-        Screens s;
-        const StartPage& page = s.page();
-        s.table().selectRow(1);
-        QVERIFY(press(page, "Edit the connection") && press(page, "Connect"));
-        QVERIFY(page.chosen() == prod);
-    }
-
-    void startPage_forgetsACluster_withTheDeleteKey()
-    {
-        saveCluster({ClusterKind::kConnect, QStringLiteral("ipc:///a")});
-        Screens s;
-        QVERIFY(QTest::qWaitForWindowActive(&s.page()));
-        s.table().selectRow(1);
-        QTest::keyClick(&s.table(), Qt::Key_Delete);
-        QCOMPARE(s.table().model()->rowCount(), 1);
-        QVERIFY(savedClusters().empty());
-    }
-
-    void recentFile_opensInTheForm_andBecomesAJob()
-    {
-        saveCluster({ClusterKind::kStream, QStringLiteral("[\"csv:/orders.csv\"]")});
-        Screens s;
-        const StartPage& page = s.page();
-        s.table().selectRow(1);
-        QVERIFY(press(page, "Open") && press(page, "Save"));
-        QVERIFY(soon([] { return savedClusters().empty(); }));
-        QCOMPARE(s.jobs.calls, {QStringLiteral("save")});
-    }
-
     void readOnlyConsole_offersNoChange()
     {
         Screens s;
-        const StartPage& page = s.page(true);
+        const QDialog& page = s.page(true);
         for (const char* change : {"New job", "Resume", "Edit", "Duplicate", "Delete"})
             QVERIFY2(button(page, change) == nullptr, change);
         QVERIFY(press(page, "Copy as command"));
@@ -190,7 +149,7 @@ private Q_SLOTS:
     {
         Screens s;
         s.jobs.job.guarded = true;
-        const StartPage& page = s.page();
+        const QDialog& page = s.page();
         QVERIFY(press(page, "Resume") && says(page, "Start the job orders?"));
         QVERIFY(s.jobs.calls.isEmpty());
         QVERIFY(press(page, "Start"));
@@ -201,7 +160,7 @@ private Q_SLOTS:
     {
         Screens s;
         s.jobs.job.createdData = s.jobs.job.data;
-        const StartPage& page = s.page();
+        const QDialog& page = s.page();
         QVERIFY(press(page, "Delete") && says(page, "/data/orders are deleted")
                 && press(page, "Cancel"));
         QVERIFY(s.jobs.calls.isEmpty());

@@ -17,7 +17,6 @@ constexpr const char* kLanguageTest = "language_isKeptForTheNextStart";
 constexpr const char* kLayoutTest = "eachLayout_arrangesPageAndPanels";
 
 constexpr Tested kTested[] = {
-    {"Jobs and clusters\u2026", "anotherCluster_isAskedFor"},
     {"Save this page\u2026", "page_isSavedWhereTheDialogSays"},
     {"Create a report\u2026", "report_isWrittenWhereTheDialogSays"},
     {"Save a recording\u2026", "recording_isWrittenWhereTheDialogSays"},
@@ -82,7 +81,7 @@ constexpr Tested kTested[] = {
     {"Find a command", "palette_runsWhatIsTyped"},
     {"SQL reference", "sqlReference_opensFromTheMenu"},
     {"Handbook", "handbook_opensAtThePageThatIsSeen"},
-    {"Guided tour", "tour_beginsFromTheMenu"},
+    {"Show the log", "log_isShownFromTheMenu"},
     {"Shortcuts", "shortcutSheet_hasTheKeysOfTheMenus"},
     {"About Foreshard", "about_namesTheLicence"},
 };

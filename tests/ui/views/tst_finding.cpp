@@ -1,5 +1,4 @@
-// What the pages find for somebody: results by key, where a record is and what became of it, and
-// the way through the tour.
+// What the pages find for somebody: results by key, where a record is and what became of it.
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
 #include "tests/support/still_link.h"
@@ -15,7 +14,6 @@
 #include "ui/views/save_page.h"
 #include "ui/widgets/event_time_bars.h"
 #include "ui/window/main_window.h"
-#include "ui/window/tour.h"
 
 #include <QComboBox>
 #include <QHeaderView>
@@ -327,35 +325,6 @@ private Q_SLOTS:
         QCOMPARE(rows.columnCount(), 3);
         QCOMPARE(rows.index(0, 2).data().toString(), QStringLiteral("100 %"));
         QCOMPARE(rows.index(1, 2).data().toString(), QStringLiteral("75 %"));
-    }
-
-    void tour_goesOnWhenAStepIsDone_andEndsWithTheLast()
-    {
-        ConsoleBench bench;
-        MainWindow window(bench.bridge, bench.theme, {.persist = false});
-        window.show();
-        bench.run(20);
-        Tour& tour = window.tour();
-        QVERIFY(!tour.running());
-        tour.begin();
-        QVERIFY(tour.running());
-        QCOMPARE(tour.step(), 0);
-        QCOMPARE(window.currentView(), QStringLiteral("forecast"));
-        auto* next = tour.findChildren<QPushButton*>().front();
-        next->click();
-        tour.look();
-        QCOMPARE(tour.step(), 1);
-        bench.bridge.selectShard(ShardId{2});
-        tour.look();
-        QCOMPARE(tour.step(), 2);
-        next->click();
-        next->click();
-        QCOMPARE(window.currentView(), QStringLiteral("timeline"));
-        next->click();
-        QCOMPARE(tour.step(), 5);
-        bench.bridge.rewind(bench.bridge.newest()->wallMs - 1000);
-        tour.look();
-        QVERIFY(!tour.running());
     }
 };
 

@@ -16,7 +16,6 @@
 #include "ui/window/main_window.h"
 #include "ui/window/shortcut_sheet.h"
 #include "ui/window/status_message_bar.h"
-#include "ui/window/tour.h"
 
 #include <QAction>
 #include <QDirIterator>
@@ -261,14 +260,6 @@ private Q_SLOTS:
         QVERIFY(stage.find(QStringLiteral("Light theme"))->isChecked());
         stage.bench.theme.apply(*qApp, ThemeKind::kHighContrast);
         QVERIFY(!stage.find(QStringLiteral("Light theme"))->isChecked());
-    }
-
-    void anotherCluster_isAskedFor()
-    {
-        const Stage stage;
-        const QSignalSpy asked(&stage.window, &MainWindow::startRequested);
-        stage.press(QKeySequence::Open);
-        QCOMPARE(asked.size(), 1);
     }
 
     void page_isSavedWhereTheDialogSays()
@@ -520,11 +511,11 @@ private Q_SLOTS:
         QVERIFY(book->findChild<QTextBrowser*>()->toPlainText().startsWith(u"Queries"));
     }
 
-    void tour_beginsFromTheMenu()
+    void log_isShownFromTheMenu()
     {
         Stage stage;
-        stage.choose(QStringLiteral("Guided tour"));
-        QVERIFY(stage.window.tour().running());
+        stage.choose(QStringLiteral("Show the log"));
+        QCOMPARE(stage.window.focusWidget()->accessibleName(), QStringLiteral("Filter the log"));
     }
 
     void shortcutSheet_hasTheKeysOfTheMenus()

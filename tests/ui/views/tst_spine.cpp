@@ -21,7 +21,6 @@
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
 #include "ui/window/time_strip.h"
-#include "ui/window/tour.h"
 
 #include <QAction>
 #include <QChartView>
@@ -79,7 +78,6 @@ struct TwoClusters {
     ClusterWindow window{stream.theme};
     MainWindow& first = window.add(stream.bridge, {.persist = false, .cluster = orders});
     MainWindow& second = window.add(other.bridge, {.persist = false});
-    QTabBar& tabs = *window.findChild<QTabBar*>(QString(), Qt::FindDirectChildrenOnly);
 
     TwoClusters()
     {
@@ -163,21 +161,14 @@ private Q_SLOTS:
         }
     }
 
-    void windowWithoutAnEngine_leadsToTheStartPage()
-    {
-        const Stage stage;
-        const QSignalSpy asked(&stage.window, &MainWindow::startRequested);
-        stage.window.findChild<StatusEmptyPage*>()->findChild<QAbstractButton*>()->click();
-        QCOMPARE(asked.size(), 1);
-    }
-
-    void clusterThatIsNotSeen_goesOn_andItsTabSaysHowItIs()
+    void clusterThatIsNotSeen_goesOn_andTheTreeSaysHowItIs()
     {
         TwoClusters two;
         QVERIFY(!two.first.isVisible());
         two.stream.link.setEngine(EngineState::kFailed, false);
         two.stream.run(1);
-        QTRY_VERIFY(two.tabs.tabText(0).contains(conditionText(Condition::kFailed)));
+        const QTreeWidgetItem* item = two.window.tree().itemOf(two.orders);
+        QTRY_VERIFY(item->toolTip(0).contains(conditionText(Condition::kFailed)));
         QVERIFY(two.window.showCluster(two.orders));
         QVERIFY(two.window.windowTitle().startsWith(two.orders.name));
     }
@@ -190,7 +181,7 @@ private Q_SLOTS:
         QVERIFY(two.stream.bridge.paused() && !two.other.bridge.paused());
     }
 
-    void closingOneCluster_leavesTheOther_withoutTabs()
+    void closingOneCluster_leavesTheOther()
     {
         TwoClusters two;
         const EngineBridge* gone = nullptr;
@@ -198,7 +189,7 @@ private Q_SLOTS:
                 [&gone](const EngineBridge* bridge) { gone = bridge; });
         two.press(Qt::Key_W);
         QTRY_VERIFY(gone == &two.other.bridge);
-        QVERIFY(two.first.isVisible() && !two.tabs.isVisible());
+        QVERIFY(two.first.isVisible() && two.first.navigation().isVisible());
     }
 
     void closingTheWindow_asksAboutJobsInTheConsole()
@@ -219,7 +210,7 @@ private Q_SLOTS:
         TwoClusters two;
         while (!two.window.full())
             two.window.add(two.other.bridge, {.persist = false});
-        QCOMPARE(two.tabs.count(), 8);
+        QCOMPARE(two.window.findChildren<MainWindow*>().size(), 8);
     }
 
     void shardOfADeadNode_isNotToldWhatIfItDied()
@@ -422,7 +413,7 @@ private Q_SLOTS:
         QVERIFY(!found.front()->flags().testFlag(Qt::ItemIsEnabled));
     }
 
-    void why_isToldInParagraphs_andTheTourGoesOn()
+    void why_isToldInParagraphs()
     {
         Stage stage;
         stage.bench.bridge.insight().why = [](const auto&...) -> Work<std::string> {
@@ -431,12 +422,8 @@ private Q_SLOTS:
             };
         };
         stage.bench.run(5);
-        stage.window.tour().begin();
-        stage.window.tour().findChildren<QPushButton*>().front()->click();
         stage.bench.bridge.selectShard({5});
-        QTRY_COMPARE(stage.window.tour().step(), 2);
         QTest::keyClick(&stage.window, Qt::Key_Y);
-        QTRY_COMPARE(stage.window.tour().step(), 3);
         QTRY_COMPARE(
             stage.window.findChild<WhySheet*>()->findChild<QPlainTextEdit*>()->toPlainText(),
             QStringLiteral("now\n\nlast moved: here"));

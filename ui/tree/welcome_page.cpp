@@ -1,0 +1,45 @@
+#include "ui/tree/welcome_page.h"
+
+#include "ui/start/form_parts.h"
+
+#include <QAction>
+#include <QBoxLayout>
+
+namespace foreshard::ui {
+
+WelcomePage::WelcomePage(const Theme& theme, const QList<QAction*>& ways, QWidget* parent)
+    : QWidget(parent), problem_(makeNote(tr("Message"), this))
+{
+    constexpr QSize kButtonSize{170, 40};
+    auto* column = new QVBoxLayout;
+    column->setSpacing(space::kAroundPanel);
+    column->addStretch(2);
+    auto* title = new QLabel(tr("Welcome to Foreshard"), this);
+    title->setFont(theme.number());
+    column->addWidget(title);
+    for (QAction* way : ways) {
+        if (!way->isVisible()) continue;
+        QPushButton* button = makeActionButton(way, this);
+        button->setFixedSize(kButtonSize);
+        if (focusProxy() == nullptr) {
+            button->setProperty("role", QStringLiteral("primary"));
+            setFocusProxy(button);
+        }
+        QLabel* note = makeNote({}, this);
+        showNote(*note, way->toolTip());
+        auto* row = new QHBoxLayout;
+        row->addWidget(button);
+        row->addWidget(note, 1);
+        column->addLayout(row);
+    }
+    column->addWidget(problem_);
+    column->addStretch(3);
+    auto* centred = new QHBoxLayout(this);
+    centred->addStretch(1);
+    centred->addLayout(column, 4);
+    centred->addStretch(1);
+}
+
+void WelcomePage::showProblem(const QString& problem) { showNote(*problem_, problem, true); }
+
+}  // namespace foreshard::ui

@@ -1,0 +1,22 @@
+#include "ui/window/console_actions.h"
+
+namespace foreshard::ui {
+
+ConsoleActions::ConsoleActions(bool readOnly, QObject* parent)
+    : newCluster(new QAction(QObject::tr("New cluster\u2026"), parent)),
+      newJob(new QAction(QObject::tr("New job"), parent)),
+      connectTo(new QAction(QObject::tr("Connect\u2026"), parent)),
+      openDirectory(new QAction(QObject::tr("Open a data directory\u2026"), parent)),
+      openRecording(new QAction(QObject::tr("Open a recording\u2026"), parent)),
+      demo(new QAction(QObject::tr("Start the demo"), parent))
+{
+    newCluster->setVisible(!readOnly);
+    newJob->setVisible(!readOnly);
+    newCluster->setToolTip(
+        QObject::tr("Start machines on this computer or on several, and deploy a job to them."));
+    newJob->setToolTip(QObject::tr("Write SQL over files, Kafka, NATS or PostgreSQL."));
+    connectTo->setToolTip(QObject::tr("Paste an invitation, or enter the address of an engine."));
+    demo->setToolTip(QObject::tr("Watch a forecast prepare a job for its peak load."));
+}
+
+}  // namespace foreshard::ui
