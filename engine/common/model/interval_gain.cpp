@@ -22,6 +22,10 @@ void IntervalGain::add(const IntervalGain& other)
         isKnown() ? std::min(singleIntervalMs, other.singleIntervalMs) : other.singleIntervalMs;
     bytesPerSecond += other.bytesPerSecond;
     singleBytesPerSecond += other.singleBytesPerSecond;
+    checkpointsPerSecond += other.checkpointsPerSecond;
+    singleCheckpointsPerSecond += other.singleCheckpointsPerSecond;
+    replayMs = std::max(replayMs, other.replayMs);
+    singleReplayMs = std::max(singleReplayMs, other.singleReplayMs);
 }
 
 std::string jsonOf(const IntervalGain& gain)

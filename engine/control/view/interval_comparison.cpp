@@ -33,7 +33,16 @@ void IntervalComparison::update(Instant now, std::span<const Shard> shards,
     if (load <= 0) return;
     const double single = std::ranges::max(peaks_, {}, &Peak::replay).replay / load;
     gain_.singleIntervalMs = static_cast<std::uint32_t>(std::llround(single * 1000));
+    std::map<NodeId, Peak> nodes;
     for (const Shard& shard : shards) {
+        Peak& node = nodes[shard.node];
+        node.load += shard.load;
+        node.replay += shard.load * shard.intervalSeconds;
+        gain_.replayMs = std::max(gain_.replayMs, 1000 * node.replay);
+        gain_.singleReplayMs = std::max(gain_.singleReplayMs, 1000 * node.load * single);
+        // A shard without new records skips its checkpoint.
+        gain_.checkpointsPerSecond += std::min(shard.recordsPerSecond, 1 / shard.intervalSeconds);
+        gain_.singleCheckpointsPerSecond += std::min(shard.recordsPerSecond, 1 / single);
         gain_.bytesPerSecond +=
             costs.bytesPerSecond(shard.id, shard.recordsPerSecond, shard.intervalSeconds)
                 .value_or(0);

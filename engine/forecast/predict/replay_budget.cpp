@@ -150,15 +150,19 @@ void orderByLoad(std::vector<BudgetShare>& shares)
     }
 }
 
+bool isClearlyHigher(double load, double other) { return load > 1.25 * other + 0.01; }
+
 std::string budgetReason(const IntervalPolicySetting& policy, const NodeAhead& node,
-                         const BudgetShare& share, bool isReachable)
+                         double medianLoad, const BudgetShare& share, bool isReachable)
 {
     const double target = policy.backWithinMs / 1000.0;
-    std::string ahead = "node load forecast " + loadShareText(node.load + node.rise)
-                        + ", this shard " + loadShareText(share.shard->load);
+    std::string ahead = "node load forecast " + loadShareText(medianLoad) + ", this shard "
+                        + loadShareText(share.shard->load);
     if (node.queued > kNoticedBacklog)
         ahead += "; " + budgetSecondsText(node.queued) + " of backlog";
     if (*share.limit != '\0') ahead += std::string("; ") + share.limit;
+    if (*share.limit == '\0' && isClearlyHigher(node.load + node.rise, medianLoad))
+        ahead += "; planned for up to " + loadShareText(node.load + node.rise);
     if (isReachable) return "recovery target " + budgetSecondsText(target) + ": " + ahead;
     const double restore = toSeconds(node.restoreTime);
     return "recovery target " + budgetSecondsText(target) + " cannot be met: " + ahead
@@ -175,7 +179,9 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
     std::vector<BudgetShare> shares;
     shares.reserve(shards.size());
     double overridden = 0;
+    double medianLoad = 0;
     for (const BudgetedShard& shard : shards) {
+        medianLoad += shard.load;
         overridden += shard.load * shard.overrideMs / 1000;
         if (shard.overrideMs == 0) shares.push_back({&shard, intervalWeightOf(shard)});
     }
@@ -194,8 +200,11 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
     orderByLoad(shares);
     for (const BudgetShare& share : shares) {
         IntervalDecision& decision = *share.shard->inForce;
-        if (decision.ms == share.ms && decision.code == code) continue;
-        decision = {share.ms, budgetReason(policy, node, share, isReachable), isReachable, code};
+        const bool isOutdated = isClearlyHigher(medianLoad, decision.quotedLoad)
+                                || isClearlyHigher(decision.quotedLoad, medianLoad);
+        if (decision.ms == share.ms && decision.code == code && !isOutdated) continue;
+        decision = {share.ms, budgetReason(policy, node, medianLoad, share, isReachable),
+                    isReachable, code, medianLoad};
     }
 }
 

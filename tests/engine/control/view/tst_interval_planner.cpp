@@ -164,6 +164,32 @@ private Q_SLOTS:
         QCOMPARE(cluster.ms(0), 10'000U);
     }
 
+    void reason_ofAnUnchangedInterval_followsTheLoad()
+    {
+        TrackedCluster cluster;
+        cluster.recordsPerTick = 1;
+        std::ranges::fill(cluster.loads, 0.007);
+        cluster.run(100);
+        const IntervalDecision before = cluster.tracker.of(ShardId{0}).interval;
+        std::ranges::fill(cluster.loads, 0.0005);
+        cluster.run(600);
+        const IntervalDecision& after = cluster.tracker.of(ShardId{0}).interval;
+        QCOMPARE(after.ms, before.ms);
+        QVERIFY(after.reason != before.reason);
+        QVERIFY(after.quotedLoad < 0.013);
+    }
+
+    void singleInterval_belowThePeak_takesMoreCheckpointsAndReplaysLess()
+    {
+        TrackedCluster cluster;
+        cluster.run(300);
+        std::ranges::fill(cluster.loads, 0.025);
+        cluster.run(300);
+        const IntervalGain& gain = cluster.tracker.intervalGain();
+        QVERIFY(gain.singleCheckpointsPerSecond > 1.3 * gain.checkpointsPerSecond);
+        QVERIFY(gain.replayMs > 1.3 * gain.singleReplayMs);
+    }
+
     void backfill_isForgottenWhenItEnds()
     {
         TrackedCluster cluster;
