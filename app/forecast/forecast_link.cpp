@@ -53,7 +53,7 @@ void ForecastLink::report(Instant now, PartitionDemand demand)
     reported_.lateRecords += demand.lateRecords;
     const bool isIdle = demand.measured && demand.offered <= 0 && reported_.records == 0;
     const Nanos every = isIdle && reported_.wasIdle ? kIdleDemandEvery : reported_.every;
-    if (reported_.at && now - *reported_.at < every) return;
+    if (reported_.at && now - *reported_.at < every && demand.backfill.minutes.empty()) return;
     reported_.at = now;
     reported_.wasIdle = isIdle;
     demand.arrived = nodesOfLoad(arrived_);

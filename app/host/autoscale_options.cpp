@@ -86,9 +86,13 @@ Result<AutoscaleCommand> autoscaleCommand(const AutoscaleWords& words)
 {
     FS_TRY(AutoscaleCommand command, limitsAndTarget(words, "--nodes"));
     command.accept = words.mode == "accept";
-    if (command.accept && !(words.nodes + words.maxWait + words.lateShare).empty())
-        return Error{Errc::kInvalid, "autoscale accept takes no settings: change them separately"};
-    if (command.accept || words.mode.empty()) return command;
+    command.pausesClock = words.mode == "pause-clock";
+    command.resumesClock = words.mode == "resume-clock";
+    const bool isAction = command.accept || command.pausesClock || command.resumesClock;
+    if (isAction && !(words.nodes + words.maxWait + words.lateShare).empty())
+        return Error{Errc::kInvalid,
+                     "autoscale " + words.mode + " takes no settings: change them separately"};
+    if (isAction || words.mode.empty()) return command;
     const std::optional<AutoscaleMode> mode = named<AutoscaleMode>(words.mode);
     if (!mode) return badArgument("autoscale", words.mode, "off, propose, auto or accept");
     command.setsMode = true;

@@ -12,8 +12,11 @@ Result<CapacityClockSetting> parseCapacityClock(const std::string& text)
 {
     if (text == "wall") return CapacityClockSetting{};
     CapacityClockSetting setting{0, 0};
-    const std::string_view rest =
+    std::string_view rest =
         std::from_chars(text.data(), text.data() + text.size(), setting.speed).ptr;
+    constexpr std::string_view kPaused = ",paused";
+    setting.paused = rest.ends_with(kPaused);
+    if (setting.paused) rest.remove_suffix(kPaused.size());
     if (rest.starts_with("x@")) setting.startMs = parseEventTime(rest.substr(2)).value_or(0);
     const bool validSpeed = setting.speed >= 1 && setting.speed <= CapacityClock::kSpeedMax;
     if (validSpeed && (rest == "x" || setting.startMs > 0)) return setting;

@@ -54,7 +54,9 @@ Result<LoadSeries> earlierShopLoad(const SynthOptions& stream, Nanos streamTime,
         const bool isPeak = rate > static_cast<double>(stream.rate);
         const double records = rate * (isPeak ? peak.height : 1) * toSeconds(minute);
         const double variation = 1 + kNoise * (2 * random.unit() - 1);
-        series.minutes.push_back({clampPpm(records * variation * loadPerRecord * kOneNode)});
+        series.minutes.push_back(
+            {.load = clampPpm(records * variation * loadPerRecord * kOneNode),
+             .recordsPerSecond = static_cast<float>(records * variation / toSeconds(minute))});
     }
     return series;
 }

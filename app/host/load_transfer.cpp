@@ -54,7 +54,8 @@ Result<TraceOptions> importOptions(const LoadImport& flags)
 }
 
 // The part of the trace that lies in the history at `now`. Each value holds for its whole step.
-Result<LoadSeries> placedTrace(const LoadTrace& trace, double nodesPerValue, Minute now)
+Result<LoadSeries> placedTrace(const LoadTrace& trace, double nodesPerValue, double ratePerValue,
+                               Minute now)
 {
     const Minute length = std::ssize(trace.values) * trace.stepMinutes;
     const Minute first = trace.hasTimes
@@ -66,6 +67,9 @@ Result<LoadSeries> placedTrace(const LoadTrace& trace, double nodesPerValue, Min
         const auto step = static_cast<std::size_t>((series.end() - first) / trace.stepMinutes);
         const double load = trace.values[step] * nodesPerValue * kOneNode;
         series.minutes.push_back({std::isnan(load) ? MinuteLoad::kMissing : clampPpm(load)});
+        if (load > 0)
+            series.minutes.back().recordsPerSecond =
+                static_cast<float>(trace.values[step] * ratePerValue);
         peak = std::max(peak, series.minutes.back().load);
     }
     if (peak > 0 && peak < kLoadMax) return series;
@@ -115,12 +119,14 @@ Result<CommandReply> importLoadHistory(const EngineRequest& request, const LoadI
     FS_TRY(const LoadTrace trace, parseLoadTrace(flags.file, text, options));
     FS_TRY(const ClusterSnapshot status, statusWithHistory(request));
     double nodesPerValue = flags.scale;
+    double ratePerValue = 0;
     if (flags.unit.empty() ? !text.starts_with(kExportHeader) : flags.unit == "records") {
         FS_TRY(const double load, loadOfOneRecord(status));
         nodesPerValue *= load / trace.stepMinutes;
+        ratePerValue = flags.scale * status.capacity.clockSpeed / 60 / trace.stepMinutes;
     }
     FS_TRY(const LoadSeries series,
-           placedTrace(trace, nodesPerValue, minuteOfTime(status.capacity.nowMs))
+           placedTrace(trace, nodesPerValue, ratePerValue, minuteOfTime(status.capacity.nowMs))
                .during("import " + flags.file));
     CommandReply reply;
     for (Minute first = series.first; first < series.end(); first += kMinutesPerCommand) {

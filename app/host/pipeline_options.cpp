@@ -23,6 +23,8 @@ namespace {
 
 Status checkFlagsBesideSql(const RunWords& words)
 {
+    // `work` adds a cost to each row, and leaves the results unchanged.
+    const bool addsWork = words.operators.size() == 1 && words.operators[0].starts_with("work?");
     const struct {
         bool absent;
         std::string flag;
@@ -36,7 +38,7 @@ Status checkFlagsBesideSql(const RunWords& words)
         {words.value.empty(), "value", "SELECT"},
         {words.aggregates.empty(), "agg", "SELECT"},
         {words.lets.empty(), "let", "SELECT"},
-        {words.operators.empty(), "operator", "SELECT"},
+        {words.operators.empty() || addsWork, "operator", "SELECT"},
         {words.where.empty(), "where", "WHERE"},
         {words.unnest.empty(), "unnest", "UNNEST"},
         {words.pattern.empty(), "pattern", "a table option"},

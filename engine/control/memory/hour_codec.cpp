@@ -33,6 +33,20 @@ Ppm fromValueCode(std::uint64_t code)
     return static_cast<Ppm>(code * unit);
 }
 
+void appendValue(Bytes& out, std::int64_t value, std::uint64_t& last)
+{
+    const std::uint64_t code = toValueCode(value);
+    appendVarint(out, code >= last ? 2 * (code - last) : 2 * (last - code) - 1);
+    last = code;
+}
+
+bool takeValueCode(NumberReader& in, std::uint64_t& last)
+{
+    const std::uint64_t change = takeVarint(in);
+    last += change % 2 == 0 ? change / 2 : ~(change / 2);
+    return in.ok() && last <= kValueCodeMax;
+}
+
 // What earlier minutes of the hour have established.
 struct HourContext {
     std::array<std::uint64_t, 5> codes{};
@@ -51,12 +65,8 @@ void appendStoredMinute(Bytes& out, const StoredMinute& minute, HourContext& con
     const MinuteLoad& means = minute.means;
     const std::array<std::int64_t, 5> values{means.load, means.backlog, means.cpu,
                                              means.nanosPerRecord, means.bytesPerRecord};
-    for (std::size_t i = 0; i < context.fields(minute.origin); ++i) {
-        const std::uint64_t code = toValueCode(values[i]);
-        std::uint64_t& last = context.codes[i];
-        appendVarint(out, code >= last ? 2 * (code - last) : 2 * (last - code) - 1);
-        last = code;
-    }
+    for (std::size_t i = 0; i < context.fields(minute.origin); ++i)
+        appendValue(out, values[i], context.codes[i]);
     for (const auto& [slots, share] : minute.busy) {
         const auto known = std::ranges::find(context.ranges, slots);
         appendVarint(out, static_cast<std::uint64_t>(known - context.ranges.begin()));
@@ -76,9 +86,7 @@ bool takeStoredMinute(NumberReader& in, StoredMinute& minute, HourContext& conte
     minute.origin = static_cast<MinuteOrigin>(head % kOrigins);
     std::array<Ppm, 5> values{MinuteLoad::kMissing};
     for (std::size_t i = 0; i < context.fields(minute.origin); ++i) {
-        const std::uint64_t change = takeVarint(in);
-        context.codes[i] += change % 2 == 0 ? change / 2 : ~(change / 2);
-        if (context.codes[i] > kValueCodeMax) return false;
+        if (!takeValueCode(in, context.codes[i])) return false;
         values[i] = fromValueCode(context.codes[i]);
     }
     minute.means = {values[0], values[1], values[2], static_cast<std::uint32_t>(values[3]),
@@ -108,6 +116,11 @@ Bytes encodeHour(const StoredHour& hour)
     HourContext context;
     for (const StoredMinute& minute : hour)
         appendStoredMinute(out, minute, context);
+    const auto hasRate = [](const StoredMinute& one) { return one.means.recordsPerSecond > 0; };
+    if (std::ranges::none_of(hour, hasRate)) return out;
+    std::uint64_t code = 0;
+    for (const StoredMinute& minute : hour)
+        appendValue(out, clampPpm(60.0 * minute.means.recordsPerSecond), code);
     return out;
 }
 
@@ -119,6 +132,11 @@ std::optional<StoredHour> decodeHour(BytesView bytes)
     HourContext context;
     for (StoredMinute& minute : hour)
         if (!takeStoredMinute(in, minute, context)) return std::nullopt;
+    std::uint64_t code = 0;
+    for (StoredMinute& minute : hour) {
+        if (!takeValueCode(in, code)) break;  // the rates are optional
+        minute.means.recordsPerSecond = static_cast<float>(fromValueCode(code)) / 60;
+    }
     return hour;
 }
 

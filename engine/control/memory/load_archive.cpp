@@ -38,14 +38,27 @@ WallMillis LoadArchive::wallAt(Instant now) const
 
 void LoadArchive::record(Instant now, const MinuteLoad& sample, const std::vector<BusyRange>& busy)
 {
+    now_ = now;
     nowMs_ = clock_.at(wallAt(now));
     recorder_.add(nowMs_, sample, busy);
 }
 
 void LoadArchive::advance(Instant now)
 {
+    now_ = now;
     nowMs_ = clock_.at(wallAt(now));
     recorder_.advance(nowMs_);
+}
+
+Status LoadArchive::pauseClock(bool paused, bool dryRun)
+{
+    if (options_.clock == CapacityClockSetting{}) {
+        return Error{Errc::kInvalid,
+                     "pause or resume the capacity clock: it is the wall clock: start a replay "
+                     "with --capacity-clock"};
+    }
+    if (!dryRun) clock_.setPaused(paused, wallAt(now_), blobs_);
+    return {};
 }
 
 void LoadArchive::flush(bool ending, Effects& effects)

@@ -105,10 +105,10 @@ Minute LoadHistory::seed(const LoadSeries& loads, MinuteOrigin origin, bool dryR
         const Minute takenBefore = taken;
         StoredHour hour = read(start);
         for (; minute < std::min(end, start + kHourMinutes); ++minute) {
-            const Ppm load = loads.minutes[static_cast<std::size_t>(minute - loads.first)].load;
+            const MinuteLoad& one = loads.minutes[static_cast<std::size_t>(minute - loads.first)];
             StoredMinute& stored = hour[indexInHour(minute)];
-            if (load < 0 || stored.origin > origin) continue;
-            stored = {origin, {load}};
+            if (one.load < 0 || stored.origin > origin) continue;
+            stored = {origin, {.load = one.load, .recordsPerSecond = one.recordsPerSecond}};
             ++taken;
         }
         if (taken > takenBefore && !dryRun) write(start, hour);

@@ -52,11 +52,15 @@ void LoadMemory::seedFromBackfill(bool ending, Effects& effects)
     const EventCounts counts = std::exchange(backfill_, {});
     // A faster clock compresses the records of a minute into less time.
     const double ppmPerRecord = nanos * speed() / 60e9 * kOneNode;
-    if (clampPpm(std::ranges::max(counts.records) * ppmPerRecord) == 0) return;
-    LoadSeries loads{counts.first, {}};
-    for (const std::uint32_t records : counts.records)
-        loads.minutes.push_back({clampPpm(records * ppmPerRecord)});
-    seedBackfill(std::move(loads), effects);
+    backfillLoad_ = {counts.first, {}};
+    for (const std::uint32_t records : counts.records) {
+        backfillLoad_.minutes.push_back(
+            {.load = clampPpm(records * ppmPerRecord),
+             .recordsPerSecond = static_cast<float>(records * speed() / 60)});
+    }
+    seedBackfill(backfillLoad_, effects);
 }
+
+LoadSeries LoadMemory::takeBackfillLoad() { return std::exchange(backfillLoad_, {}); }
 
 }  // namespace foreshard

@@ -27,6 +27,7 @@ void MinuteRecorder::add(std::int64_t nowMs, const MinuteLoad& sample,
         sums_.cpu += ms * sample.cpu;
         sums_.nanosPerRecord += ms * sample.nanosPerRecord;
         sums_.bytesPerRecord += ms * sample.bytesPerRecord;
+        sums_.recordsPerSecond += ms * sample.recordsPerSecond;
         sums_.profile.add(busy, ms * sample.load);
         moveTo(until);
     }
@@ -45,9 +46,12 @@ void MinuteRecorder::moveTo(std::int64_t ms)
     const Sums sums = std::exchange(sums_, {});
     if (sums.ms >= kCoveredMsMin) {
         const auto mean = [&sums](double sum) { return clampPpm(sum / sums.ms); };
-        const MinuteLoad means{mean(sums.load), mean(sums.backlog), mean(sums.cpu),
+        const MinuteLoad means{mean(sums.load),
+                               mean(sums.backlog),
+                               mean(sums.cpu),
                                static_cast<std::uint32_t>(mean(sums.nanosPerRecord)),
-                               static_cast<std::uint32_t>(mean(sums.bytesPerRecord))};
+                               static_cast<std::uint32_t>(mean(sums.bytesPerRecord)),
+                               static_cast<float>(sums.recordsPerSecond / sums.ms)};
         history_.record(
             minute, {MinuteOrigin::kMeasured, means, sums.profile.busiest(StoredMinute::kBusyMax)});
     }

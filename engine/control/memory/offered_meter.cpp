@@ -18,9 +18,12 @@ MinuteLoad OfferedMeter::take(Instant now, const EdgeReport& report)
         seconds += spans_[kept].seconds;
     spans_.resize(kept);
     if (report.offer.backfilling) return {};
-    return {clampPpm(span->work / span->seconds * kOneNode), clampPpm(waiting_.total() * kOneNode),
-            meanCpu(), static_cast<std::uint32_t>(clampPpm(nanosPerRecord_)),
-            static_cast<std::uint32_t>(clampPpm(bytesPerRecord_))};
+    return {clampPpm(span->work / span->seconds * kOneNode),
+            clampPpm(waiting_.total() * kOneNode),
+            meanCpu(),
+            static_cast<std::uint32_t>(clampPpm(nanosPerRecord_)),
+            static_cast<std::uint32_t>(clampPpm(bytesPerRecord_)),
+            static_cast<float>(span->records / span->seconds)};
 }
 
 void OfferedMeter::measureRecords(const EdgeReport& report)
@@ -97,8 +100,9 @@ std::optional<OfferedMeter::Span> OfferedMeter::takeOffer(const EdgeReport& repo
     const std::uint64_t offered = std::exchange(offered_, offer.records);
     if (uptime <= 0 || offer.uptimeNanos <= uptime || offer.records < offered) return std::nullopt;
     if (offer.records > offered && nanosPerRecord_ <= 0) return std::nullopt;
-    return Span{toSeconds(Nanos{offer.uptimeNanos - uptime}),
-                static_cast<double>(offer.records - offered) * nanosPerRecord_ / 1e9};
+    const auto records = static_cast<double>(offer.records - offered);
+    return Span{toSeconds(Nanos{offer.uptimeNanos - uptime}), records * nanosPerRecord_ / 1e9,
+                records};
 }
 
 Ppm OfferedMeter::meanCpu() const
@@ -121,6 +125,16 @@ double OfferedMeter::load() const
         sum.work += span.work;
     }
     return sum.seconds > 0 ? sum.work / sum.seconds : 0;
+}
+
+double OfferedMeter::recordsPerSecond() const
+{
+    Span sum;
+    for (const Span& span : spans_) {
+        sum.seconds += span.seconds;
+        sum.records += span.records;
+    }
+    return sum.seconds > 0 ? sum.records / sum.seconds : 0;
 }
 
 KnownWork OfferedMeter::knownWork(Nanos within) const

@@ -83,13 +83,16 @@ void Autoscaler::tick(Instant now, bool ending, Effects& effects)
 void Autoscaler::exchange(Instant now, const CapacityKeeper::Observed& observed)
 {
     const MinuteLoad& sample = parts_.memory.sample();
+    const auto rate = static_cast<float>(parts_.memory.offeredRate());
     options_.capacityLink->report(now, {.measured = sample.load != MinuteLoad::kMissing,
                                         .offered = observed.load,
                                         .knownWork = observed.knownWork,
                                         .nanosPerRecord = sample.nanosPerRecord,
                                         .bytesPerRecord = sample.bytesPerRecord,
                                         .records = observed.counts.records,
-                                        .lateRecords = observed.counts.late});
+                                        .lateRecords = observed.counts.late,
+                                        .recordsPerSecond = rate,
+                                        .backfill = parts_.memory.takeBackfillLoad()});
     if (std::optional<JobOutlook> outlook = options_.capacityLink->takeOutlook())
         outlook_ = shareOfOutlook(*std::move(outlook), parts_.memory.nowMs());
     // Load can also be declared for this partition alone.

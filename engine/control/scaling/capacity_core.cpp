@@ -40,6 +40,7 @@ void CapacityCore::tick(const CapacityInputs& inputs, const LoadSeries& series,
     measure(inputs);
     takeAdvice(std::move(advice), effects);
     trail_.noteNodes(inputs.nowMs / kCapacityMinuteMs, inputs.live);
+    trail_.noteMeasured(inputs);
     trail_.noteForecast(advice_, terms().leadMs);
     if (state_.settings.mode != AutoscaleMode::kAuto) incidents_.close(inputs.nowMs);
     if (!window_.isFull()) return;
@@ -144,6 +145,7 @@ void CapacityCore::closeMinutes(const LoadSeries& series, const SavingsEstimate:
             served, isOpen ? std::optional(step.avoidableLateShare) : std::nullopt, terms());
         state_.lateDebt = feedback_.lateness().debt();
         trail_.noteReactiveNodes(minute, step.reactiveNodes);
+        trail_.noteSimulated(minute, step.declared);
         const CapacitySample sample{minute, served.load, 0, inputs_.live, step.reactiveNodes};
         if (incidents_.served(sample, step, target_.nodes())) changed_ = true;
     }

@@ -48,6 +48,8 @@ CapacityInputs CapacityKeeper::inputs(Instant now, const Observed& observed)
     const PoolStatus& pool = observed.pool;
     const double speed = archive_.speed();
     if (!began_) began_ = storedAt_ = now;
+    // Records that arrive while the clock is paused belong to no minute.
+    const auto counts = archive_.clock().isPaused() ? LateCounter::Counts{} : observed.counts;
     return {.nowMs = archive_.nowMs(),
             .steadyMs = onCapacityClock(now - *began_, speed),
             .speed = speed,
@@ -57,8 +59,8 @@ CapacityInputs CapacityKeeper::inputs(Instant now, const Observed& observed)
             .starting = pool.starting,
             .draining = pool.draining,
             .leadMs = pool.lead ? onCapacityClock(*pool.lead, speed) : 0,
-            .records = observed.counts.records,
-            .lateRecords = observed.counts.late,
+            .records = counts.records,
+            .lateRecords = counts.late,
             .historyRevision = archive_.revision()};
 }
 
@@ -114,6 +116,12 @@ void CapacityKeeper::take(const std::string& from, const Command& command, Effec
     if (replies_.size() >= kUnsentRepliesMax)
         return refuse(
             {Errc::kBusy, "earlier changes are waiting for the disk: try again in a moment"});
+    const auto* change = std::get_if<AutoscaleCommand>(&command.body);
+    if (change != nullptr && (change->pausesClock || change->resumesClock)) {
+        const Status status = archive_.pauseClock(change->pausesClock, command.dryRun);
+        if (!status.ok()) return refuse(status.error());
+        return effects.send(from, accepted(archive_.state().assignment, command, {}));
+    }
     const auto* expect = std::get_if<ExpectCommand>(&command.body);
     Result<std::string> text =
         expect != nullptr
@@ -133,11 +141,14 @@ CapacitySnapshot CapacityKeeper::snapshot() const
 {
     CapacitySnapshot shown = core_.snapshot();
     shown.historyMinutes = static_cast<Minute>(archive_.series().minutes.size());
-    if (shown.nowMs != 0) shown.wallMs = archive_.clock().wallAt(shown.nowMs);
+    shown.clockPaused = archive_.clock().isPaused();
+    if (shown.nowMs != 0 && !shown.clockPaused) shown.wallMs = archive_.clock().wallAt(shown.nowMs);
     // On a compressed clock, advice expires during every refit of the model.
     const std::int64_t shownForMs = onCapacityClock(15s, shown.clockSpeed);
-    if (shown.advice.curve.empty() && shown.nowMs < startOfMinute(lastForecast_.at) + shownForMs)
+    if (shown.advice.curve.empty() && shown.nowMs < startOfMinute(lastForecast_.at) + shownForMs) {
         shown.advice.curve = lastForecast_.curve;
+        shown.advice.rates = lastForecast_.rates;
+    }
     shown.past = core_.trail().lastDay(archive_.series(), shown.actions);
     return shown;
 }

@@ -2,6 +2,8 @@
 
 #include "engine/common/model/event_time.h"
 
+#include <cmath>
+
 namespace foreshard {
 namespace {
 
@@ -15,7 +17,41 @@ std::uint32_t nodesByActions(const std::vector<CapacityAction>& actions, Minute 
     return nodes;
 }
 
+void addComparedMinute(const CapacitySample& minute, CapacitySample& sum)
+{
+    if (minute.comparedMinutes == 0) return;
+    ++sum.comparedMinutes;
+    sum.nodeMinutes += minute.nodeMinutes;
+    sum.reactiveNodeMinutes += minute.reactiveNodeMinutes;
+    sum.records += minute.records;
+    sum.lateRecords += minute.lateRecords;
+    sum.work += minute.work;
+    sum.reactiveLateWork += minute.reactiveLateWork;
+}
+
 }  // namespace
+
+void CapacityTrail::noteMeasured(const CapacityInputs& inputs)
+{
+    CapacitySample& sample = minutes_[inputs.nowMs / kCapacityMinuteMs];
+    sample.nodeMinutes = inputs.paidFor();
+    sample.records += static_cast<float>(inputs.records);
+    sample.lateRecords += static_cast<float>(inputs.lateRecords);
+}
+
+void CapacityTrail::noteSimulated(Minute minute, const IncidentOutcome& reactive)
+{
+    if (reactive.nodeHours <= 0) return;
+    const auto entry = minutes_.try_emplace(minute).first;
+    CapacitySample& sample = entry->second;
+    // A compressed clock can pass a minute between two ticks.
+    if (sample.nodeMinutes == 0 && entry != minutes_.begin())
+        sample.nodeMinutes = std::prev(entry)->second.nodeMinutes;
+    sample.comparedMinutes = sample.nodeMinutes > 0 ? 1 : 0;
+    sample.reactiveNodeMinutes = static_cast<std::uint32_t>(std::lround(60 * reactive.nodeHours));
+    sample.work = static_cast<float>(reactive.work);
+    sample.reactiveLateWork = static_cast<float>(reactive.lateWork);
+}
 
 void CapacityTrail::noteNodes(Minute minute, std::uint32_t live)
 {
@@ -44,12 +80,15 @@ std::vector<CapacitySample> CapacityTrail::lastDay(const LoadSeries& series,
         double sum = 0;
         int count = 0;
         for (Minute minute = start; minute < std::min(start + step, series.end()); ++minute) {
-            const Ppm load = series.minutes[static_cast<std::size_t>(minute - series.first)].load;
-            if (load == MinuteLoad::kMissing) continue;
-            sum += load;
+            const MinuteLoad& one = series.minutes[static_cast<std::size_t>(minute - series.first)];
+            if (one.load == MinuteLoad::kMissing) continue;
+            sum += one.load;
             sample.load = clampPpm(sum / ++count);
+            sample.recordsPerSecond +=
+                (one.recordsPerSecond - sample.recordsPerSecond) / static_cast<float>(count);
             const auto known = minutes_.find(minute);
             if (known == minutes_.end()) continue;
+            addComparedMinute(known->second, sample);
             sample.nodes = std::max(sample.nodes, known->second.nodes);
             sample.reactiveNodes = std::max(sample.reactiveNodes, known->second.reactiveNodes);
             if (sample.forecast == 0) sample.forecast = known->second.forecast;

@@ -45,7 +45,7 @@ SavingsEstimate::Step SavingsEstimate::step(const MinuteLoad& minute, const Plan
         totals.lateRecordsSaved += (declared.lateWork - chosen.lateWork) * recordsPerNodeMinute;
     }
     return {chosen, reactive, static_cast<std::uint32_t>(reactive_.queue().liveNodes()),
-            load > 0 ? avoidableLate / load : 0};
+            load > 0 ? avoidableLate / load : 0, declared};
 }
 
 }  // namespace foreshard

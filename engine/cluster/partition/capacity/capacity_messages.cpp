@@ -19,6 +19,10 @@ void appendSized(Bytes& out, BytesView bytes)
 
 BytesView takeSized(NumberReader& in) { return in.takeBytes(in.take<std::uint32_t>()); }
 
+void appendRate(Bytes& out, float perSecond) { appendNumber(out, clampPpm(60.0 * perSecond)); }
+
+float takeRate(NumberReader& in) { return static_cast<float>(clampPpm(in.take<Ppm>())) / 60; }
+
 }  // namespace
 
 Bytes encodeDemand(const PartitionDemand& demand)
@@ -34,6 +38,13 @@ Bytes encodeDemand(const PartitionDemand& demand)
     appendNumber(out, demand.bytesPerRecord);
     appendNumber(out, demand.records);
     appendNumber(out, demand.lateRecords);
+    appendRate(out, demand.recordsPerSecond);
+    appendNumber(out, demand.backfill.first);
+    appendNumber(out, static_cast<std::uint32_t>(demand.backfill.minutes.size()));
+    for (const MinuteLoad& minute : demand.backfill.minutes) {
+        appendNumber(out, minute.load);
+        appendRate(out, minute.recordsPerSecond);
+    }
     return out;
 }
 
@@ -51,6 +62,14 @@ std::optional<PartitionDemand> decodeDemand(BytesView bytes)
     demand.bytesPerRecord = in.take<std::uint32_t>();
     demand.records = in.take<std::uint64_t>();
     demand.lateRecords = in.take<std::uint64_t>();
+    demand.recordsPerSecond = takeRate(in);
+    demand.backfill.first = in.take<Minute>();
+    const auto minutes = in.take<std::uint32_t>();
+    if (minutes > 2 * kLoadHistoryMinutes || !isEventTime(demand.backfill.first))
+        return std::nullopt;
+    for (std::uint32_t i = 0; i < minutes && in.ok(); ++i)
+        demand.backfill.minutes.push_back(
+            {.load = clampPpm(in.take<Ppm>()), .recordsPerSecond = takeRate(in)});
     if (!in.ok()) return std::nullopt;
     return demand;
 }

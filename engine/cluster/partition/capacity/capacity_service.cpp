@@ -83,6 +83,8 @@ public:
         choosePredictor();
         watchFailovers();
         sizing_->archive.record(now, totals.sample, {});
+        if (LoadSeries backfill = demand_.takeBackfill(); !backfill.minutes.empty())
+            sizing_->archive.seedBackfill(std::move(backfill), effects);
         resize(now, totals, effects);
         sizing_->keeper.tick(
             now, {totals.load, totals.knownWork, sizing_->sizer.status(), demand_.takeCounts()},
@@ -235,6 +237,7 @@ private:
         JobOutlook outlook{sizing_->archive.nowMs(), core.terms().leadMs, core.terms().lateAfterMs,
                            demand_.shareOf(from.partition)};
         if (informsIntervals(core.advice().gate)) outlook.advice = core.advice();
+        outlook.advice.rates = {};
         outlook.expectations = state().expectations;
         port_.services.send(from, kDemandService,
                             encodeOutlook({told.predictor, std::move(outlook)}));

@@ -22,6 +22,7 @@ void JobDemand::heard(std::uint32_t partition, const PartitionDemand& demand)
     counts_.records += demand.records;
     counts_.late += std::min(demand.lateRecords, demand.records);
     Partition& known = partitions_.at(partition);
+    if (!demand.backfill.minutes.empty()) addBackfill(demand.backfill, known);
     const PartitionSnapshot row = view_.describe(partition);
     const bool isSteady = row.state == PartitionState::kRunning
                           && !isWarmingUp(view_.partitions()[partition].summary);
@@ -34,12 +35,40 @@ void JobDemand::heard(std::uint32_t partition, const PartitionDemand& demand)
     // A new worker reports no load until it knows the cost of a record.
     if (!demand.measured && demand.offered < known.demand.offered) return;
     known.demand = demand;
+    known.demand.backfill = {};
     known.load = demand.offered + known.rest;
     if (row.lagMs < kBehindFromMs || demand.arrived <= 0) return;
     // Input that has not been read yet will cost the rest of the worker as much as the other input.
     known.load = demand.offered
                  + known.rest * std::clamp(demand.offered / demand.arrived, 1.0, kExtrapolationMax);
     known.demand.knownWork *= std::min(1 + known.rest / demand.arrived, kExtrapolationMax);
+}
+
+void JobDemand::addBackfill(const LoadSeries& part, Partition& from)
+{
+    // A restarted worker may report minutes again.
+    for (Minute minute = std::max(part.first, from.backfillEnd); minute < part.end(); ++minute) {
+        const MinuteLoad& more = part.minutes[static_cast<std::size_t>(minute - part.first)];
+        MinuteLoad& sum = backfill_.try_emplace(minute, MinuteLoad{0}).first->second;
+        sum.load = clampPpm(static_cast<double>(sum.load) + more.load);
+        sum.recordsPerSecond += more.recordsPerSecond;
+        backfillGrew_ = true;
+    }
+    from.backfillEnd = std::max(from.backfillEnd, part.end());
+}
+
+LoadSeries JobDemand::takeBackfill()
+{
+    if (!std::exchange(backfillGrew_, false)) return {};
+    // A shift by whole weeks may drop one.
+    const Minute oldest = backfill_.rbegin()->first - kLoadHistoryMinutes - 7 * kMinutesPerDay;
+    backfill_.erase(backfill_.begin(), backfill_.lower_bound(oldest));
+    LoadSeries series{backfill_.begin()->first, {}};
+    for (const auto& [minute, load] : backfill_) {
+        series.minutes.resize(static_cast<std::size_t>(minute - series.first));
+        series.minutes.push_back(load);
+    }
+    return series;
 }
 
 JobDemand::Totals JobDemand::totals() const
@@ -61,6 +90,8 @@ JobDemand::Totals JobDemand::totals() const
     }
     if (!isMeasured) return all;
     all.sample = {clampPpm(all.load * kOneNode), clampPpm(all.knownWork * kOneNode), meanCpu()};
+    for (const Partition& one : partitions_)
+        all.sample.recordsPerSecond += one.demand.recordsPerSecond;
     if (recordsPerNano <= 0) return all;
     all.sample.nanosPerRecord = static_cast<std::uint32_t>(clampPpm(all.load / recordsPerNano));
     all.sample.bytesPerRecord = static_cast<std::uint32_t>(clampPpm(bytesPerNano / recordsPerNano));

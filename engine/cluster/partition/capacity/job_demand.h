@@ -6,6 +6,8 @@
 #include "engine/control/scaling/capacity_link.h"
 #include "engine/control/scaling/late_counter.h"
 
+#include <map>
+
 namespace foreshard {
 
 class JobDemand {
@@ -28,6 +30,8 @@ public:
     Totals totals() const;
     // Since the previous call.
     LateCounter::Counts takeCounts() { return std::exchange(counts_, {}); }
+    // The sum of the partitions' backfills, once after each has been added. Otherwise empty.
+    LoadSeries takeBackfill();
     // Of the job's load, for the partition's operators.
     Ppm shareOf(std::uint32_t partition) const;
 
@@ -36,15 +40,19 @@ private:
         PartitionDemand demand;
         double rest = 0;  // the load of the worker without its operators
         bool wasSteady = false;
+        Minute backfillEnd = 0;
         double load = 0;
         std::optional<Nanos> measuredAt;
     };
 
+    void addBackfill(const LoadSeries& part, Partition& from);
     Ppm meanCpu() const;
 
     const CoordinatorView& view_;
     std::vector<Partition> partitions_;
     LateCounter::Counts counts_;
+    std::map<Minute, MinuteLoad> backfill_;
+    bool backfillGrew_ = false;
 };
 
 }  // namespace foreshard

@@ -84,6 +84,7 @@ CapacityAdvice CapacityAdvisor::advise(std::uint64_t historyId, const LoadSeries
     advice.curve = forecaster_->curve(verdict.model, end_, kPpmPerDemand);
     projectCapacity(gate, static_cast<Minute>(forecaster_->leadSteps()), advice);
     advice.problem = forecaster_->networkProblem();
+    advice.rates = rates_.update(historyId, history);
     return advice;
 }
 

@@ -3,6 +3,7 @@
 // gate, and the capacity to plan while that gate is open. Pure apart from the network.
 #include "engine/forecast/capacity/forecast/lead_forecaster.h"
 #include "engine/forecast/capacity/forecast/outcome_gate.h"
+#include "engine/forecast/capacity/forecast/rate_forecaster.h"
 
 #include <memory>
 
@@ -29,6 +30,7 @@ private:
     std::uint64_t historyId_ = 0;
     Minute end_ = 0;
     CapacityTerms judgedFor_;
+    RateForecaster rates_;
 };
 
 }  // namespace foreshard

@@ -51,6 +51,25 @@ void LeadForecaster::extend(std::span<const LoadStep> steps)
     forecastNewSteps();
 }
 
+void LeadForecaster::skip(std::span<const LoadStep> steps)
+{
+    for (const LoadStep& step : steps) {
+        features_.add(step);
+        if (!std::isnan(step.load)) ++stepsSinceFit_;
+    }
+    for (std::vector<double>& peaks : peaks_)
+        peaks.resize(features_.size(), std::numeric_limits<double>::quiet_NaN());
+}
+
+std::optional<double> LeadForecaster::median()
+{
+    if (!peakModel_) return std::nullopt;
+    const std::size_t step = features_.size() - 1;
+    std::vector<float> row;
+    features_.appendRow(step, leadSteps_, row);
+    return features_.loadOf(step, leadSteps_, curveModel(leadSteps_)[1].predict(row));
+}
+
 ForecastRecord LeadForecaster::record() const
 {
     return {

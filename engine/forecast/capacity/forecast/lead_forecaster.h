@@ -36,11 +36,15 @@ public:
 
     // Long before the end of `steps`, the models are refitted less often than daily.
     void extend(std::span<const LoadStep> steps);
+    // Adds steps to learn from, without refitting or forecasting.
+    void skip(std::span<const LoadStep> steps);
     // Ends with all the steps of the last extend().
     ForecastRecord record() const;
     // From one step to a day ahead; empty before the first fit. `now`: the end of the last step.
     // `ppmPerLoad` converts the unit.
     std::vector<ForecastPoint> curve(std::size_t model, Minute now, double ppmPerLoad);
+    // The linear model's median for the step one lead after the last. Empty before the first fit.
+    std::optional<double> median();
 
     std::size_t leadSteps() const { return leadSteps_; }
     const std::string& networkProblem() const { return networkProblem_; }

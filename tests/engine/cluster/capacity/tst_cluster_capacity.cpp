@@ -92,6 +92,17 @@ private Q_SLOTS:
         QCOMPARE(cluster.sizer.status().live, 2U);
     }
 
+    void backfills_ofAllPartitions_areAddedOnce()
+    {
+        SizedCluster cluster;
+        const PartitionDemand report{.backfill = {100, {{.load = 3, .recordsPerSecond = 2}}}};
+        for (const std::uint32_t partition : {0U, 1U, 1U})
+            cluster.demand.heard(partition, report);
+        const LoadSeries sum{100, {{.load = 6, .recordsPerSecond = 4}}};
+        QVERIFY(cluster.demand.takeBackfill() == sum);
+        QVERIFY(cluster.demand.takeBackfill().minutes.empty());
+    }
+
     void sizer_countsTheOperatorsMachines()
     {
         SizedCluster cluster;
@@ -165,7 +176,7 @@ private Q_SLOTS:
 
     void messages_areDecodedOnlyIfWhole()
     {
-        const PartitionDemand demand{true, 0.5, 0.25, 3, 4, 5, 6, 7};
+        const PartitionDemand demand{true, 0.5, 0.25, 3, 4, 5, 6, 7, 8, {9, {{1, 0, 0, 0, 0, 2}}}};
         OutlookMessage outlook{"m1", {1'700'000'000'000, 2, 3, 4}};
         outlook.outlook.advice.curve = {{5, 6, 7, 8, 9}};
         outlook.outlook.expectations = {{1, 2.5, 3, 4, 5, 6, true}};

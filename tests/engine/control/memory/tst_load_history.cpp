@@ -214,6 +214,29 @@ private Q_SLOTS:
         QCOMPARE(CapacityClock({}, 5, kToday, rig.blobs).at(77), 77);
     }
 
+    void clock_paused_standsStillThroughAFailover_untilItIsResumed()
+    {
+        HistoryRig rig;
+        const CapacityClockSetting setting{600, startOfMinute(kToday), true};
+        QCOMPARE(CapacityClock(setting, 1000, {}, rig.blobs).at(5000), setting.startMs);
+        CapacityClock second(setting, 9000, {}, rig.blobs);
+        QCOMPARE(second.at(10'000), setting.startMs);
+        second.setPaused(false, 10'000, rig.blobs);
+        const CapacityClock third(setting, 10'500, kToday + 5, rig.blobs);
+        QCOMPARE(minuteOfTime(third.at(11'000)), kToday + 10);
+    }
+
+    void rate_ofInputTooSparseForLoad_isStored()
+    {
+        HistoryRig rig;
+        rig.history.advance(kToday);
+        const LoadSeries sparse{kToday - 2, {{.load = 0, .recordsPerSecond = 1.0F / 60}, {0}}};
+        rig.history.seed(sparse, MinuteOrigin::kBackfill);
+        LoadHistory reopened(rig.blobs);
+        reopened.advance(kToday);
+        QVERIFY(reopened.series() == sparse);
+    }
+
     void blobs_inAClusterOfFormat2_waitForTheUpgrade()
     {
         HistoryRig rig;
