@@ -1,5 +1,8 @@
 #include "app/console/demo_backend.h"
 
+#include "app/console/demo/demo_player.h"
+#include "app/console/demo/shop_evening.h"
+#include "app/console/jobs/quit_signals.h"
 #include "app/host/run_options.h"
 #include "app/links/network_link.h"
 
@@ -25,13 +28,8 @@ void removeLeftFolders()
     }
 }
 
-}  // namespace
-
-Status startDemo(const QString& scenario, Backend& backend)
+Status makeDemoFolder(Backend& backend)
 {
-    RunWords words;
-    words.scenario = scenario.isEmpty() ? scenarios().front().name : scenario.toStdString();
-    FS_TRY_STATUS(useScenario(words));
     removeLeftFolders();
     backend.folder = std::make_unique<QTemporaryDir>(
         QDir::temp().filePath(QStringLiteral("%1%2-XXXXXX").arg(kFolders).arg(getpid())));
@@ -40,12 +38,52 @@ Status startDemo(const QString& scenario, Backend& backend)
                                           + backend.folder->errorString().toStdString()
                                           + ": set TMPDIR to a folder with free space"};
     }
-    backend.data = words.data = backend.folder->path().toStdString();
+    return {};
+}
+
+Status startDemoEngine(RunWords words, Backend& backend)
+{
+    backend.data = words.data = backend.folder->path().toStdString() + "/data";
     FS_TRY(EngineHostOptions options, engineOptions(words));
     backend.modelWaits = options.predictorWaits = true;
     FS_TRY(backend.engine, EngineHost::start(std::move(options)));
-    backend.scenario = std::make_unique<ScenarioPlayer>(*backend.engine, words.source);
     FS_TRY(backend.link, NetworkLink::embedded(backend.engine->network()));
+    return {};
+}
+
+Status startStory(bool onCluster, Backend& backend)
+{
+    const QuitSignalsBlocked blocked;
+    const std::string folder = backend.folder->path().toStdString();
+    const DemoPlayer::Endpoints endpoints{
+        "ipc://" + folder + (onCluster ? "/m0/ctl.sock" : "/ctl.sock"),
+        "ipc://" + folder + "/shop.sock"};
+    std::unique_ptr<DemoCluster> cluster;
+    if (onCluster) {
+        FS_TRY(cluster, DemoCluster::start(folder, shop_evening::sql(endpoints.input)));
+        FS_TRY(backend.link, NetworkLink::remote(endpoints.control, false));
+    } else {
+        FS_TRY(RunWords words, shop_evening::runWords(endpoints.input));
+        words.listen = endpoints.control;
+        FS_TRY_STATUS(startDemoEngine(std::move(words), backend));
+    }
+    FS_TRY(const auto player, DemoPlayer::start(endpoints, std::move(cluster)));
+    backend.story = std::make_shared<ui::DemoStory>([player] { return player->state(); });
+    return {};
+}
+
+}  // namespace
+
+Status startDemo(const QString& scenario, Backend& backend)
+{
+    RunWords words;
+    words.scenario = scenario.isEmpty() ? kDailyPeakScenario : scenario.toStdString();
+    FS_TRY_STATUS(makeDemoFolder(backend));
+    const bool onCluster = words.scenario == ui::kClusterDemoScenario;
+    if (onCluster || words.scenario == kDailyPeakScenario) return startStory(onCluster, backend);
+    FS_TRY_STATUS(useScenario(words));
+    FS_TRY_STATUS(startDemoEngine(words, backend));
+    backend.scenario = std::make_unique<ScenarioPlayer>(*backend.engine, words.source);
     return {};
 }
 

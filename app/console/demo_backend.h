@@ -1,5 +1,5 @@
 #pragma once
-// The demo: an engine in this process, with its data in a temporary folder.
+// The demo: an engine in this process or a cluster of child processes, with temporary data.
 #include "app/console/backend.h"
 
 namespace foreshard {

@@ -454,7 +454,6 @@
     <message><source>Savepoints keep %1 on disk</source><translation>Savepoints belegen %1</translation></message>
     <message><source>Savepoints, newest first</source><translation>Savepoints, neueste zuerst</translation></message>
     <message><source>Shard of the new savepoint</source><translation>Shard des neuen Savepoints</translation></message>
-    <message><source>Estimate: checkpoints write %1/s. One interval of %2 for all shards, with the same recovery time, would write %3/s.</source><translation>Schätzung: Checkpoints schreiben %1/s. Ein Intervall von %2 für alle Shards würde bei gleicher Wiederherstellungszeit %3/s schreiben.</translation></message>
     <message><source>Showing %1 of %2 checkpoints. Choose a shorter time range to see the others.</source><translation>%1 von %2 Checkpoints werden gezeigt. Ein kürzerer Zeitraum zeigt die übrigen.</translation></message>
     <message><source>Status</source><translation>Status</translation></message>
     <message><source>The checkpoint and all later records stay on disk until the savepoint is released, even beyond the retention limits.</source><translation>Der Checkpoint und alle späteren Records bleiben bis zur Freigabe des Savepoints auf der Platte, auch über die Aufbewahrungsgrenzen hinaus.</translation></message>
@@ -1239,34 +1238,92 @@
     <message><source>Scale from %1 nodes to 1</source><translation>Von %1 Knoten auf 1 skalieren</translation></message>
     <message><source>There is no forecast while the job is not running.</source><translation>Solange der Job nicht läuft, gibt es keine Prognose.</translation></message>
     <message><source>%1 simulated time</source><translation>%1 simulierter Zeit</translation></message>
-    <message><source>Nodes, up to %1</source><translation>Knoten, bis zu %1</translation></message>
     <message><source>Fix the error shown above, then try again.</source><translation>Beheben Sie den oben genannten Fehler und versuchen Sie es erneut.</translation></message>
     <message><source>Load is forecast to peak at %1 around %2, in %3.</source><translation>Lastspitze von %1 gegen %2 erwartet, in %3.</translation></message>
     <message><source>Load is forecast to fall to %1 by %2, in %3.</source><translation>Die Last fällt laut Prognose bis %2 auf %1, in %3.</translation></message>
     <message><source>In progress: %1, ready around %2.</source><translation>Läuft: %1, bereit gegen %2.</translation></message>
     <message><source>Next action: %1 around %2.</source><translation>Nächste Aktion: %1 gegen %2.</translation></message>
-    <message><source>Nothing yet</source><translation>Noch nichts</translation></message>
-    <message><source>Reactive scaling would have done the same.</source><translation>Reaktive Skalierung hätte dasselbe getan.</translation></message>
-    <message><source>Savings need automatic scaling, which is off (see Cluster, Machines).</source><translation>Ersparnis setzt Autoskalierung voraus; sie ist aus (siehe Cluster, Maschinen).</translation></message>
-    <message><source>equal lateness</source><translation>gleiche Verspätung</translation></message>
-    <message><source>%1 fewer late records</source><translation>%1 verspätete Records weniger</translation></message>
-    <message><source>%1 more late records</source><translation>%1 verspätete Records mehr</translation></message>
-    <message><source>equal node-hours</source><translation>gleich viele Knotenstunden</translation></message>
-    <message><source>%1 fewer node-hours</source><translation>%1 Knotenstunden weniger</translation></message>
-    <message><source>%1 more node-hours</source><translation>%1 Knotenstunden mehr</translation></message>
-    <message><source>and %1, compared with reactive scaling</source><translation>und %1, verglichen mit reaktiver Skalierung</translation></message>
-    <message><source>%1 %2 (estimate).</source><translation>%1 %2 (geschätzt).</translation></message>
     <message><source>A node failed; its shards recovered in %1</source><translation>Ein Knoten fiel aus; seine Shards waren nach %1 wiederhergestellt</translation></message>
     <message><source>%1 the load is expected until %2</source><translation>Bis %2 wird %1 so viel Last erwartet</translation></message>
     <message><source>Proposal %1</source><translation>Vorschlag %1</translation></message>
     <message><source>Job load and capacity</source><translation>Last und Kapazität des Jobs</translation></message>
+    <message><source>or dashed: estimated</source><translation>oder gestrichelt: geschätzt</translation></message>
+    <message><source>Written</source><translation>Geschrieben</translation></message>
+    <message><source>Unit</source><translation>Einheit</translation></message>
+    <message><source>This job: %1. With one interval of %2: %3.</source><translation>Dieser Job: %1. Mit einem Intervall von %2: %3.</translation></message>
+    <message><source>This job</source><translation>Dieser Job</translation></message>
+    <message><source>This chart starts after two minutes of input.</source><translation>Dieses Diagramm beginnt nach zwei Minuten Eingabe.</translation></message>
+    <message><source>The job is starting.</source><translation>Der Job startet.</translation></message>
+    <message><source>The intervals are set for far more load than arrives, or the recovery target is too short. Explain (Y) shows which. If this lasts, raise the target or choose a fixed interval under Interval policy.</source><translation>Die Intervalle sind für weit mehr Last ausgelegt als eintrifft, oder das Wiederherstellungsziel ist zu kurz. Erklären (Y) zeigt die Ursache. Hält das an, erhöhen Sie das Ziel oder wählen Sie unter Intervallstrategie ein festes Intervall.</translation></message>
+    <message><source>The interval is fixed, so the forecast does not affect it.</source><translation>Das Intervall ist fest; die Prognose beeinflusst es nicht.</translation></message>
+    <message><source>The fixed interval is the longest that recovers as fast at the last hour's peak.</source><translation>Das feste Intervall ist das längste, das bei der Spitze der letzten Stunde ebenso schnell wiederherstellt.</translation></message>
+    <message><source>The evening is over. The job keeps running: try the other pages.</source><translation>Der Abend ist vorbei. Der Job läuft weiter: Sehen Sie sich die anderen Seiten an.</translation></message>
+    <message><source>The engine is not following the forecast at the moment.</source><translation>Die Engine folgt der Prognose gerade nicht.</translation></message>
+    <message><source>The comparison with one fixed interval needs 20 s of steady input.</source><translation>Der Vergleich mit einem festen Intervall braucht 20 s stetige Eingabe.</translation></message>
+    <message><source>The clock waits for the job and its nodes to start.</source><translation>Die Uhr wartet auf den Start des Jobs und seiner Knoten.</translation></message>
+    <message><source>The clock waits for the forecast. The model is learning.</source><translation>Die Uhr wartet auf die Prognose. Das Modell lernt.</translation></message>
+    <message><source>Stop cluster and return</source><translation>Cluster stoppen und zurück</translation></message>
+    <message><source>Simulated time: one hour passes in %1</source><translation>Simulierte Zeit: Eine Stunde vergeht in %1</translation></message>
+    <message><source>Scaling</source><translation>Skalierung</translation></message>
+    <message><source>Saved</source><translation>Gespart</translation></message>
+    <message><source>Repeating yesterday</source><translation>Gestern wiederholen</translation></message>
+    <message><source>Repeating the last value</source><translation>Letzten Wert wiederholen</translation></message>
+    <message><source>Repeat on a real cluster</source><translation>Auf echtem Cluster wiederholen</translation></message>
+    <message><source>Records per second</source><translation>Records pro Sekunde</translation></message>
+    <message><source>Reactive scaling is this autoscaler without a forecast, simulated on the same load with the same history, limits, start-up time and lateness target.</source><translation>Reaktive Skalierung ist dieselbe Autoskalierung ohne Prognose, simuliert mit gleicher Last, Historie, Startdauer, gleichen Grenzen und gleichem Verspätungsziel.</translation></message>
+    <message><source>Reactive scaling</source><translation>Reaktive Skalierung</translation></message>
+    <message><source>Play again</source><translation>Noch einmal</translation></message>
+    <message><source>Plain or solid: measured</source><translation>Schlicht oder durchgezogen: gemessen</translation></message>
+    <message><source>Per second</source><translation>Pro Sekunde</translation></message>
+    <message><source>Over %1</source><translation>Über %1</translation></message>
+    <message><source>Nothing yet: the forecast has not changed the node count.</source><translation>Noch nichts: Die Prognose hat die Knotenzahl nicht geändert.</translation></message>
+    <message><source>Nothing yet: autoscaling is off (see Cluster, Machines).</source><translation>Noch nichts: Die Autoskalierung ist aus (siehe Cluster, Maschinen).</translation></message>
+    <message><source>Node-hours saved</source><translation>Gesparte Knotenstunden</translation></message>
+    <message><source>Node-hours</source><translation>Knotenstunden</translation></message>
+    <message><source>No records have arrived since the first forecast.</source><translation>Seit der ersten Prognose sind keine Records eingetroffen.</translation></message>
+    <message><source>No node was ordered.</source><translation>Es wurde kein Knoten bestellt.</translation></message>
+    <message><source>Load in nodes</source><translation>Last in Knoten</translation></message>
+    <message><source>Late records (waited over %1)</source><translation>Verspätete Records (über %1 gewartet)</translation></message>
+    <message><source>Input is forecast to peak at %1 around %2.</source><translation>Erwartet wird eine Spitze von %1 gegen %2.</translation></message>
+    <message><source>Input is forecast at %1 for the next %2.</source><translation>Erwartet werden %1 für die nächsten %2.</translation></message>
+    <message><source>Forecast, %1 ahead</source><translation>Prognose, %1 voraus</translation></message>
+    <message><source>Forecast error</source><translation>Prognosefehler</translation></message>
+    <message><source>Forecast by the linear model: LibTorch is not available.</source><translation>Prognose des linearen Modells: LibTorch ist nicht verfügbar.</translation></message>
+    <message><source>Forecast by the linear model, which beat the TorchScript network.</source><translation>Prognose des linearen Modells, das besser war als das TorchScript-Netz.</translation></message>
+    <message><source>Forecast by the TorchScript network.</source><translation>Prognose des TorchScript-Netzes.</translation></message>
+    <message><source>Fixed at %1</source><translation>Fest: %1</translation></message>
+    <message><source>Extra node-hours</source><translation>Zusätzliche Knotenstunden</translation></message>
+    <message><source>Extra</source><translation>Zusätzlich</translation></message>
+    <message><source>Each node is a machine. Closing this demo stops them all.</source><translation>Jeder Knoten ist eine Maschine. Das Schließen der Demo stoppt alle.</translation></message>
+    <message><source>Detect and load</source><translation>Erkennen und laden</translation></message>
+    <message><source>Demand quadrupled, and a node was killed. Its shards recovered in %1 of real time.</source><translation>Die Nachfrage vervierfachte sich, und ein Knoten wurde beendet. Seine Shards liefen nach %1 Echtzeit wieder.</translation></message>
+    <message><source>Demand has quadrupled. Next, the demo kills a node.</source><translation>Die Nachfrage hat sich vervierfacht. Gleich beendet die Demo einen Knoten.</translation></message>
+    <message><source>Backtest over %1</source><translation>Backtest über %1</translation></message>
+    <message><source>Arrived</source><translation>Eingetroffen</translation></message>
+    <message><source>An evening in an online shop.</source><translation>Ein Abend in einem Online-Shop.</translation></message>
+    <message><source>A record is late if it waits longer than %1.</source><translation>Ein Record ist verspätet, wenn er länger als %1 wartet.</translation></message>
+    <message><source>A node takes %1 to start. The first was ordered at %2 for measured load, not by the forecast.</source><translation>Ein Knoten startet in %1. Der erste wurde um %2 wegen gemessener Last bestellt, nicht wegen der Prognose.</translation></message>
+    <message><source>A node takes %1 to start. From %2, the engine orders nodes for the load that it expects.</source><translation>Ein Knoten startet in %1. Ab %2 bestellt die Engine Knoten für die erwartete Last.</translation></message>
+    <message><source>A SQL job totals a shop's sales. The predictor learns the evening peak from twelve generated days.</source><translation>Ein SQL-Job summiert die Umsätze eines Shops. Die Prognose lernt die Abendspitze aus zwölf erzeugten Tagen.</translation></message>
+    <message><source>= Recovery time</source><translation>= Wiederherstellung</translation></message>
+    <message><source>4. Compare</source><translation>4. Vergleichen</translation></message>
+    <message><source>3. Serve the peak</source><translation>3. Spitze bedienen</translation></message>
+    <message><source>2. Scale ahead</source><translation>2. Vorab skalieren</translation></message>
+    <message><source>1. Forecast</source><translation>1. Vorhersagen</translation></message>
+    <message><source>+ Replay an interval</source><translation>+ Intervall nachspielen</translation></message>
+    <message><source>%1 with reactive scaling</source><translation>%1 mit reaktiver Skalierung</translation></message>
+    <message><source>%1 of the records were late, against %2.</source><translation>%1 der Records waren verspätet, gegenüber %2.</translation></message>
+    <message><source>%1 more node-hours than reactive scaling in %2.</source><translation>%1 Knotenstunden mehr als reaktive Skalierung in %2.</translation></message>
+    <message><source>%1 if reactive</source><translation>%1 wenn reaktiv</translation></message>
+    <message><source>%1 fewer node-hours than reactive scaling in %2.</source><translation>%1 Knotenstunden weniger als reaktive Skalierung in %2.</translation></message>
+    <message><source>%1 checkpoints/s, %2, recovery %3</source><translation>%1 Checkpoints/s, %2, Wiederherstellung %3</translation></message>
+    <message><source>%1 checkpoints/s at low load</source><translation>%1 Checkpoints/s bei geringer Last</translation></message>
     <message><source>Horizon</source><translation>Horizont</translation></message>
     <message><source>Load, forecast and capacity appear here while the job is running.</source><translation>Last, Prognose und Kapazität erscheinen hier, solange der Job läuft.</translation></message>
     <message><source>Incidents</source><translation>Vorfälle</translation></message>
     <message><source>Models</source><translation>Modelle</translation></message>
     <message><source>Forecast details</source><translation>Details der Prognose</translation></message>
     <message><source>Expected next</source><translation>Als Nächstes erwartet</translation></message>
-    <message><source>Saved by prediction so far (estimate)</source><translation>Bisher durch Prognose gespart (geschätzt)</translation></message>
     <message><source>There is no forecast without a connection to a running job.</source><translation>Ohne Verbindung zu einem laufenden Job gibt es keine Prognose.</translation></message>
     <message><source>Proposals (1 open)</source><translation>Vorschläge (1 offen)</translation></message>
     <message><source>Each load peak gets a card here: when it was forecast, when the engine acted, and how late records were with and without prediction.</source><translation>Jede Lastspitze erhält hier eine Karte: wann sie vorhergesagt wurde, wann die Engine handelte und wie verspätet Records mit und ohne Prognose waren.</translation></message>
@@ -1275,10 +1332,6 @@
     <message><source>not yet</source><translation>noch nicht</translation></message>
     <message><source>%1 ahead</source><translation>%1 vorher</translation></message>
     <message><source>%1 after the load</source><translation>%1 nach der Last</translation></message>
-    <message><source>With prediction</source><translation>Mit Prognose</translation></message>
-    <message><source>Without prediction</source><translation>Ohne Prognose</translation></message>
-    <message><source>Longest wait %1</source><translation>Wartezeit bis %1</translation></message>
-    <message><source>%1 node-hours</source><translation>%1 Knotenstunden</translation></message>
     <message><source>%1 of real time</source><translation>%1 Echtzeit</translation></message>
     <message><source>A node failed at %1. Recovery took %2</source><translation>Um %1 fiel ein Knoten aus. Die Wiederherstellung dauerte %2</translation></message>
     <message><source>%1, within the %2 target.</source><translation>%1 und hielt das Ziel von %2 ein.</translation></message>
@@ -1292,7 +1345,6 @@
     <message><source>Acted at</source><translation>Gehandelt um</translation></message>
     <message><source>First node ready at</source><translation>Erster Knoten um</translation></message>
     <message><source>Load arrived at</source><translation>Last kam um</translation></message>
-    <message><source>Estimates for this peak only, simulated on its load. Measured: %1 of %2 records were late (waited over %3).</source><translation>Schätzungen nur für diese Spitze, mit ihrer Last simuliert. Gemessen: %1 von %2 Records waren verspätet (warteten über %3).</translation></message>
     <message><source>Peak on %1</source><translation>Spitze auf %1</translation></message>
     <message><source>Shard ready at</source><translation>Shard bereit um</translation></message>
     <message><source>Reactive action at</source><translation>Reaktive Aktion um</translation></message>
@@ -1334,19 +1386,10 @@
     <message><source>No proposals. Unless the planner is off, it makes one when a node is forecast to reach 80 % of capacity.</source><translation>Keine Vorschläge. Ist der Planer an, entsteht einer, wenn ein Knoten laut Prognose 80 % seiner Kapazität erreicht.</translation></message>
     <message><source>Forecast: %1 (%2 to %3)</source><translation>Prognose: %1 (%2 bis %3)</translation></message>
     <message><source>Planned</source><translation>Geplant</translation></message>
-    <message><source>Capacity without prediction</source><translation>Kapazität ohne Prognose</translation></message>
     <message><source>Node failure</source><translation>Knotenausfall</translation></message>
-    <message><source>Expected event</source><translation>Erwartetes Ereignis</translation></message>
-    <message><source>Planned action</source><translation>Geplante Aktion</translation></message>
-    <message><source>Node count changed</source><translation>Knotenzahl geändert</translation></message>
-    <message><source>Proposal</source><translation>Vorschlag</translation></message>
-    <message><source>Shards moved</source><translation>Shards verschoben</translation></message>
-    <message><source>Forecast, p10 to p90</source><translation>Prognose, p10 bis p90</translation></message>
     <message><source>Capacity: %1, above the scale</source><translation>Kapazität: %1, oberhalb der Skala</translation></message>
     <message><source>1 node</source><translation>1 Knoten</translation></message>
     <message><source>Load, in % of a node</source><translation>Last in % eines Knotens</translation></message>
-    <message><source>Real time</source><translation>Echtzeit</translation></message>
-    <message><source>Time is compressed %1×: one hour passes in %2</source><translation>Zeitraffer %1×: Eine Stunde vergeht in %2</translation></message>
     <message><source>Selected time</source><translation>Gewählte Zeit</translation></message>
     <message><source>Lead time %1</source><translation>Vorlauf %1</translation></message>
     <message><source>propose</source><translation>vorschlagen</translation></message>
@@ -2035,9 +2078,6 @@
     <message><source>The machine keeps its partitions and gets no new ones.</source><translation>Die Maschine behält ihre Partitionen und erhält keine neuen.</translation></message>
     <message><source>All partitions keep running.</source><translation>Alle Partitionen laufen weiter.</translation></message>
     <message><source>%1, %2 finished</source><translation>%1, %2 fertig</translation></message>
-    <message><source>Not measured</source><translation>Nicht gemessen</translation></message>
-    <message><source>A single partition has no autoscaling.</source><translation>Eine einzelne Partition skaliert nicht automatisch.</translation></message>
-    <message><source>Partition %1 has the highest load forecast: %2.</source><translation>Partition %1 hat die höchste Lastprognose: %2.</translation></message>
     <message><source>In the partitions' state</source><translation>Im Zustand der Partitionen</translation></message>
     <message><source>Sum of offsets</source><translation>Offset-Summe</translation></message>
     <message><source>%1 rows sent, %2 received</source><translation>%1 Zeilen gesendet, %2 empfangen</translation></message>
@@ -2426,6 +2466,7 @@
     <message><source>plans are no longer throttled</source><translation>Pläne werden nicht mehr gedrosselt</translation></message>
     <message><source>plans are throttled to one step at a time: p99 latency exceeds %1 ms</source><translation>Pläne werden auf einen Schritt nach dem anderen gedrosselt: die p99-Latenz übersteigt %1 ms</translation></message>
     <message><source>poison</source><translation>Giftiger Record</translation></message>
+    <message><source>planned for up to %1</source><translation>ausgelegt für bis zu %1</translation></message>
     <message><source>predictor</source><translation>Prognose</translation></message>
     <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3: %4</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard: %4</translation></message>
     <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3; %4 of backlog: %5</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard; %4 Rückstand: %5</translation></message>

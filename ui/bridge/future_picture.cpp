@@ -31,6 +31,38 @@ FutureCurve secondsCurve(const ShardSnapshot& shard, WallMillis now)
     return curve;
 }
 
+// In a cluster, a node's load also includes reading, shuffling and writing. Those are assumed to
+// grow with the load of the shards. Returns the factor from that load to the whole.
+double workerFactor(const ClusterSnapshot& now, std::optional<NodeId> node = {})
+{
+    if (now.partitions.empty()) return 1;
+    double shards = 0;
+    double whole = 0;
+    for (const ShardSnapshot& shard : now.shards)
+        if (!node || shard.node == node) shards += shard.actual;
+    for (const NodeSnapshot& one : now.nodes)
+        if (!node || one.id == node) whole += one.load;
+    return shards > 0 ? std::max(1.0, whole / shards) : 1;
+}
+
+// The part of the job's offered load that its shards have.
+double operatorShare(const ClusterSnapshot& now)
+{
+    return now.partitions.size() > 1 ? 1 / workerFactor(now) : 1;
+}
+
+FutureCurve scaledCurve(FutureCurve curve, double factor)
+{
+    for (FuturePoint& point : curve)
+        point = scaledPoint(point, factor);
+    return curve;
+}
+
+bool usesSeconds(const ClusterSnapshot& now, ForecastReach reach)
+{
+    return reach == ForecastReach::kSeconds || !hasLongForecast(now);
+}
+
 // Adding quantiles assumes that the shards rise together, which gives the widest band.
 FutureCurve summedSeconds(const ClusterSnapshot& now, const ShardFilter& includes)
 {
@@ -117,8 +149,7 @@ FutureCurve futureOfShards(const ClusterSnapshot& now, ForecastReach reach,
                            const ShardFilter& includes)
 {
     if (forecastEnd(now) == now.wallMs) return {};
-    if (reach == ForecastReach::kSeconds || !hasLongForecast(now))
-        return summedSeconds(now, includes);
+    if (usesSeconds(now, reach)) return summedSeconds(now, includes);
     FutureCurve curve = longCurve(now);
     std::vector<std::size_t> included;
     for (std::size_t i = 0; i < now.shards.size(); ++i)
@@ -169,11 +200,15 @@ bool hasLongForecast(const ClusterSnapshot& now)
                || std::ranges::any_of(capacity.expectations, withinADay));
 }
 
+bool forecastsRate(const ClusterSnapshot& now)
+{
+    return !hasLongForecast(now)
+           || (now.capacity.expectations.empty() && !now.capacity.advice.rates.future.empty());
+}
+
 WallMillis forecastEnd(const ClusterSnapshot& now)
 {
     if (now.state != EngineState::kRunning || now.shards.empty()) return now.wallMs;
-    // The shards' forecasts omit most of the load of a partition's worker.
-    if (!now.partitions.empty()) return now.wallMs;
     const WallMillis soon = now.wallMs + kHorizonMs.back();
     if (!hasLongForecast(now)) return soon;
     const auto& curve = now.capacity.advice.curve;
@@ -185,19 +220,22 @@ WallMillis forecastEnd(const ClusterSnapshot& now)
 
 FutureCurve clusterFuture(const ClusterSnapshot& now, ForecastReach reach)
 {
-    return futureOfShards(now, reach, [](const ShardSnapshot&) { return true; });
+    return scaledCurve(futureOfShards(now, reach, [](const ShardSnapshot&) { return true; }),
+                       usesSeconds(now, reach) ? workerFactor(now) : 1);
 }
 
 FutureCurve nodeFuture(const ClusterSnapshot& now, NodeId node, ForecastReach reach)
 {
-    return futureOfShards(now, reach,
-                          [node](const ShardSnapshot& one) { return one.node == node; });
+    const auto isOwned = [node](const ShardSnapshot& one) { return one.node == node; };
+    return scaledCurve(futureOfShards(now, reach, isOwned),
+                       usesSeconds(now, reach) ? workerFactor(now, node) : 1);
 }
 
 FutureCurve shardFuture(const ClusterSnapshot& now, ShardId shard, ForecastReach reach)
 {
-    return futureOfShards(now, reach,
-                          [shard](const ShardSnapshot& one) { return one.id == shard; });
+    const auto isIt = [shard](const ShardSnapshot& one) { return one.id == shard; };
+    return scaledCurve(futureOfShards(now, reach, isIt),
+                       usesSeconds(now, reach) ? 1 : operatorShare(now));
 }
 
 FuturePoint futureAt(const FutureCurve& curve, WallMillis at)
@@ -251,22 +289,30 @@ ClusterSnapshot futurePicture(const ClusterSnapshot& now, WallMillis at)
         && (then.wallMs - now.wallMs) * CapacityTime(now).speed() > kHorizonMs.back();
     const FuturePoint total = futureAt(clusterFuture(now), then.wallMs);
     const std::vector<double> shares = shardSharesAt(now, then.wallMs);
+    const FuturePoint operators = scaledPoint(total, operatorShare(now));
     std::map<NodeId, double> loads;
     then.recordsPerSecond = then.bytesPerSecond = 0;
     for (std::size_t i = 0; i < then.shards.size(); ++i) {
         ShardSnapshot& shard = then.shards[i];
-        applyForecast(distant ? scaledPoint(total, shares[i])
+        applyForecast(distant ? scaledPoint(operators, shares[i])
                               : futureAt(secondsCurve(shard, now.wallMs), then.wallMs),
                       shard);
         if (distant) shard.loadClass = forecastClass(shard.predicted, now);
         loads[shard.node] += shard.predicted;
+        if (shard.stage > 0) continue;
         then.recordsPerSecond += shard.recordsPerSecond;
         then.bytesPerSecond += shard.bytesPerSecond;
     }
+    double before = 0;
+    double after = 0;
     for (NodeSnapshot& node : then.nodes) {
-        node.load = node.predicted = clampPpm(loads[node.id]);
+        before += node.load;
+        node.load = node.predicted = clampPpm(loads[node.id] * workerFactor(now, node.id));
         node.cpu = std::min(node.load, kOneNode);
+        after += node.load;
     }
+    for (PartitionSnapshot& one : then.partitions)
+        one.load = one.forecast = before > 0 ? clampPpm(one.load * after / before) : 0;
     then.capacity.offeredLoad = total.p50;
     return then;
 }

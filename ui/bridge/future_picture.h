@@ -31,6 +31,8 @@ struct FutureAction {
 };
 
 bool hasLongForecast(const ClusterSnapshot& now);
+// False if the longest forecast exists only as load: declared events, or a history without rates.
+bool forecastsRate(const ClusterSnapshot& now);
 // `now.wallMs` if nothing is forecast.
 WallMillis forecastEnd(const ClusterSnapshot& now);
 

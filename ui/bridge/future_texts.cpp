@@ -2,7 +2,7 @@
 
 #include "ui/bridge/capacity_time.h"
 #include "ui/bridge/future_picture.h"
-#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/scaling_effect.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -45,7 +45,7 @@ QString nextSecondsText(const ClusterSnapshot& now)
                          : isClearlyAbove(load, next)
                              ? QObject::tr("Load is forecast to fall to %1 within %2.")
                              : QObject::tr("Load is forecast to stay near %1 for the next %2.");
-    return text.arg(nodeLoadText(next), roundedSpanText(kHorizonMs.back()));
+    return text.arg(estimateText(nodeLoadText(next)), roundedSpanText(kHorizonMs.back()));
 }
 
 QString longForecastStartText(const CapacitySnapshot& capacity)
@@ -96,11 +96,12 @@ QString fixedCapacityText(const ClusterSnapshot& now)
     return QObject::tr("The current nodes are enough for the forecast load.");
 }
 
-// An estimate deserves two significant digits.
-QString estimatedCountText(double count)
+// A compressed clock differs from the UTC clock in the header.
+QString capacityClockText(const ClusterSnapshot& now, std::int64_t ms)
 {
-    const double unit = std::pow(10, std::max(0.0, std::floor(std::log10(count)) - 1));
-    return formatNumber(std::round(count / unit) * unit);
+    return (now.capacity.clockSpeed > 1 ? QObject::tr("%1 simulated time")
+                                        : QStringLiteral("%1 UTC"))
+        .arg(clockMinuteText(ms));
 }
 
 }  // namespace
@@ -109,6 +110,22 @@ QString tenthsText(double value)
 {
     return formatNumber(std::abs(value) < 100 ? std::round(10 * value) / 10 : std::round(value));
 }
+
+QString fineRateText(double perSecond)
+{
+    if (!(perSecond > 0 && perSecond < 10)) return formatRate(perSecond);
+    const double unit = std::pow(10, std::floor(std::log10(perSecond)) - 1);
+    return formatNumber(std::round(perSecond / unit) * unit) + QStringLiteral(" rec/s");
+}
+
+QString nodeHoursText(std::int64_t tenths)
+{
+    const auto size = static_cast<std::uint64_t>(std::abs(tenths));
+    const QChar point = formatNumber(0.5).at(1);
+    return formatCount(size / 10) + point + QString::number(size % 10);
+}
+
+QString estimateText(const QString& figure) { return kEstimateSign + figure; }
 
 QString nodeLoadText(Ppm load)
 {
@@ -138,15 +155,8 @@ QString plannedText(const PlannedAction& action)
     return QObject::tr("Scale from %1 to %2 nodes").arg(action.fromNodes).arg(action.toNodes);
 }
 
-QString nextExpectedText(const ClusterSnapshot& now)
+QString nextLoadText(const ClusterSnapshot& now)
 {
-    if (isWholeCluster(&now)) {
-        const auto busiest =
-            std::ranges::max_element(now.partitions, {}, &PartitionSnapshot::forecast);
-        return QObject::tr("Partition %1 has the highest load forecast: %2.")
-            .arg(busiest->id)
-            .arg(formatPercent(busiest->forecast));
-    }
     if (forecastEnd(now) == now.wallMs)
         return QObject::tr("There is no forecast while the job is not running.");
     if (!hasLongForecast(now)) return nextSecondsText(now);
@@ -155,7 +165,7 @@ QString nextExpectedText(const ClusterSnapshot& now)
     const std::optional<FuturePoint> turn = nextTurn(curve);
     if (!turn) {
         return QObject::tr("Load is forecast to stay near %1 for the next %2.")
-            .arg(nodeLoadText(curve.front().p50),
+            .arg(estimateText(nodeLoadText(curve.front().p50)),
                  roundedSpanText((curve.back().wallMs - now.wallMs) * time.speed()));
     }
     const QString text = turn->p50 > curve.front().p50
@@ -168,12 +178,31 @@ QString nextExpectedText(const ClusterSnapshot& now)
     const auto rounded = [unitMs](std::int64_t ms) {
         return ms < 2 * unitMs ? ms : (ms + unitMs / 2) / unitMs * unitMs;
     };
-    // A compressed clock differs from the UTC clock in the header.
-    const QString clock =
-        time.speed() > 1 ? QObject::tr("%1 simulated time") : QStringLiteral("%1 UTC");
-    return text.arg(nodeLoadText(turn->p50),
-                    clock.arg(clockMinuteText(rounded(time.toClock(turn->wallMs)))),
+    return text.arg(estimateText(nodeLoadText(turn->p50)),
+                    capacityClockText(now, rounded(time.toClock(turn->wallMs))),
                     roundedSpanText(rounded(inMs)));
+}
+
+QString nextExpectedText(const ClusterSnapshot& now)
+{
+    if (forecastEnd(now) == now.wallMs || !forecastsRate(now)) return nextLoadText(now);
+    const std::vector<RatePoint>& future = now.capacity.advice.rates.future;
+    if (future.empty()) {
+        const FutureCurve curve = clusterFuture(now, ForecastReach::kSeconds);
+        const double growth =
+            curve.front().p50 > 0 ? 1.0 * curve.back().p50 / curve.front().p50 : 1;
+        return QObject::tr("Input is forecast at %1 for the next %2.")
+            .arg(estimateText(fineRateText(growth * now.recordsPerSecond)),
+                 roundedSpanText(kHorizonMs.back()));
+    }
+    const auto [low, high] = std::ranges::minmax(future, {}, &RatePoint::p50);
+    const QString rate = estimateText(fineRateText(high.p50));
+    if (!(high.p50 > 1.2 * low.p50)) {
+        return QObject::tr("Input is forecast at %1 for the next %2.")
+            .arg(rate, roundedSpanText(24 * CapacityTime::kMsPerHour));
+    }
+    return QObject::tr("Input is forecast to peak at %1 around %2.")
+        .arg(rate, capacityClockText(now, high.minute * CapacityTime::kMsPerMinute));
 }
 
 QString nextActionText(const ClusterSnapshot& now)
@@ -193,46 +222,23 @@ QString nextActionText(const ClusterSnapshot& now)
         .arg(plannedText(next), clockMinuteText(next.atMs));
 }
 
-PredictionSavings savingsOf(const ClusterSnapshot& now)
-{
-    if (isOnePartition(&now) || lacksShards(&now))
-        return {QObject::tr("Not measured"), QObject::tr("A single partition has no autoscaling.")};
-    const double late = now.capacity.totals.lateRecordsSaved;
-    const double hours = now.capacity.totals.nodeHoursSaved;
-    const bool lateDiffers = std::abs(late) >= 1;
-    const bool hoursDiffer = std::abs(hours) >= 0.05;
-    if (!lateDiffers && !hoursDiffer) {
-        return {QObject::tr("Nothing yet"),
-                now.capacity.mode == AutoscaleMode::kAuto
-                    ? QObject::tr("Reactive scaling would have done the same.")
-                    : QObject::tr(
-                        "Savings need automatic scaling, which is off (see Cluster, Machines).")};
-    }
-    QString records = QObject::tr("equal lateness");
-    if (lateDiffers) {
-        records =
-            (late > 0 ? QObject::tr("%1 fewer late records") : QObject::tr("%1 more late records"))
-                .arg(estimatedCountText(std::abs(late)));
-    }
-    QString cost = QObject::tr("equal node-hours");
-    if (hoursDiffer) {
-        cost = (hours > 0 ? QObject::tr("%1 fewer node-hours") : QObject::tr("%1 more node-hours"))
-                   .arg(tenthsText(std::abs(hours)));
-    }
-    // Lateness leads unless the difference is within the lateness target.
-    const double tolerated =
-        now.capacity.terms.lateShare * static_cast<double>(now.capacity.totals.records);
-    const bool byRecords = lateDiffers && (!hoursDiffer || std::abs(late) > tolerated);
-    return {byRecords ? records : cost,
-            QObject::tr("and %1, compared with reactive scaling").arg(byRecords ? cost : records),
-            true, (byRecords ? late : hours) > 0};
-}
-
 QString savedText(const ClusterSnapshot& now)
 {
-    const PredictionSavings savings = savingsOf(now);
-    return (savings.estimated ? QObject::tr("%1 %2 (estimate).") : QStringLiteral("%1. %2"))
-        .arg(savings.figure, savings.detail);
+    const ScalingEffect effect = scalingEffectOf(now.capacity);
+    if (!effect.forecastActed) {
+        return now.capacity.mode == AutoscaleMode::kAuto
+                   ? QObject::tr("Nothing yet: the forecast has not changed the node count.")
+                   : QObject::tr("Nothing yet: autoscaling is off (see Cluster, Machines).");
+    }
+    const QString cost = effect.savedTenths() >= 0
+                             ? QObject::tr("%1 fewer node-hours than reactive scaling in %2.")
+                             : QObject::tr("%1 more node-hours than reactive scaling in %2.");
+    return cost.arg(estimateText(nodeHoursText(effect.savedTenths())),
+                    roundedSpanText(effect.minutes * CapacityTime::kMsPerMinute))
+           + u' '
+           + QObject::tr("%1 of the records were late, against %2.")
+                 .arg(formatPercent(effect.lateShare),
+                      estimateText(formatPercent(effect.reactiveLateShare)));
 }
 
 }  // namespace foreshard::ui

@@ -1,5 +1,6 @@
 #include "ui/bridge/health.h"
 
+#include "ui/bridge/checkpoint_effect.h"
 #include "engine/common/model/machine_silence.h"
 #include "engine/common/model/scaling/failover_times.h"
 #include "ui/bridge/partition_texts.h"
@@ -307,6 +308,7 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     else
         addPartitions(snapshot, limits, parts);
     addShards(snapshot, parts);
+    if (auto storm = checkpointStormOf(snapshot)) parts.push_back(*std::move(storm));
     addLate(snapshot, parts);
     addRejected(snapshot.source, parts);
     addLatency(snapshot, limits, parts);

@@ -1,6 +1,7 @@
 #include "ui/forecast/capacity_scene.h"
 
 #include "ui/bridge/capacity_time.h"
+#include "ui/bridge/scaling_effect.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -18,32 +19,38 @@ QString nodeChangeLabel(const PlannedAction& action)
 void addPastLines(const CapacitySnapshot& capacity, ForecastScene& scene)
 {
     const std::int64_t fromMs = scene.range.fromMs - 5 * CapacityTime::kMsPerMinute;
-    bool differs = false;
     for (const CapacitySample& sample : capacity.past) {
         const std::int64_t atMs = sample.minute * CapacityTime::kMsPerMinute;
         if (atMs < fromMs || atMs >= *scene.nowMs) continue;
         scene.actual.push_back({atMs, sample.load});
-        scene.capacity.push_back({atMs, capacityValue(sample.nodes)});
-        scene.reactive.push_back({atMs, capacityValue(sample.reactiveNodes)});
-        differs = differs || (sample.reactiveNodes != 0 && sample.reactiveNodes != sample.nodes);
+        // Nodes count from their order, so that the area between the lines is the saving.
+        const auto mean = [&sample](double nodeMinutes, Ppm otherwise) {
+            return sample.comparedMinutes > 0
+                       ? clampPpm(kOneNode * nodeMinutes / sample.comparedMinutes)
+                       : otherwise;
+        };
+        scene.capacity.push_back({atMs, mean(sample.nodeMinutes, capacityValue(sample.nodes))});
+        scene.reactive.push_back({atMs, mean(sample.reactiveNodeMinutes, ScenePoint::kGap)});
         if (sample.forecast > 0)
             scene.earlier.push_back({atMs, sample.forecast, sample.forecast, sample.forecast});
     }
     scene.actual.push_back({*scene.nowMs, capacity.offeredLoad});
-    if (!differs) scene.reactive.clear();
-    if (differs) scene.reactive.push_back({*scene.nowMs, scene.reactive.back().value});
+    if (!scalingEffectOf(capacity).forecastActed) scene.reactive.clear();
+    if (!scene.reactive.empty())
+        scene.reactive.push_back({*scene.nowMs, scene.reactive.back().value});
 }
 
 void addPlannedLine(const ClusterSnapshot& now, ForecastScene& scene)
 {
-    const ScenePoint current{*scene.nowMs, capacityValue(plannedNodesAt(now, 0))};
+    const std::uint32_t nodes = plannedNodesAt(now, 0) + now.capacity.starting;
+    const ScenePoint current{*scene.nowMs, capacityValue(nodes)};
     scene.capacity.push_back(current);
     SceneLine& line = now.capacity.mode == AutoscaleMode::kAuto ? scene.planned : scene.capacity;
     line.push_back(current);
     for (const PlannedAction& action : now.capacity.planned) {
-        if (action.kind != CapacityActionKind::kPrepareShard && action.readyMs < scene.range.toMs)
+        if (action.kind != CapacityActionKind::kPrepareShard && action.atMs < scene.range.toMs)
             line.push_back(
-                {std::max(action.readyMs, line.back().atMs), capacityValue(action.toNodes)});
+                {std::max(action.atMs, line.back().atMs), capacityValue(action.toNodes)});
     }
     line.push_back({scene.range.toMs, line.back().value});
 }
@@ -84,9 +91,7 @@ void addFailureMarks(const ClusterSnapshot& now, std::vector<ForecastMark>& mark
         const WallMillis at = one.wallMs - std::clamp<WallMillis>(one.totalMs, 0, one.wallMs);
         // The last shard to recover represents the failure.
         if (!marks.empty() && std::abs(marks.back().atMs - at) < kSameFailureMs) marks.pop_back();
-        marks.push_back({at,
-                         ForecastMarkKind::kFailure,
-                         {},
+        marks.push_back({at, ForecastMarkKind::kFailure, u' ' + QObject::tr("Node failure"),
                          QObject::tr("A node failed; its shards recovered in %1")
                              .arg(formatMillis(static_cast<double>(one.totalMs)))});
     }

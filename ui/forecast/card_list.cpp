@@ -1,7 +1,6 @@
 #include "ui/forecast/card_list.h"
 
 #include "ui/theme/unit_wrap.h"
-#include "ui/widgets/forecast_band.h"
 
 #include <QBoxLayout>
 #include <QGridLayout>
@@ -29,6 +28,36 @@ QLabel* makeWrappedLabel(QWidget* parent, const QFont& font, const char* role)
     return label;
 }
 
+void setLabelRole(QLabel* label, const char* role)
+{
+    if (label->property("role") == QString::fromLatin1(role)) return;
+    label->setProperty("role", QString::fromLatin1(role));
+    label->style()->polish(label);
+}
+
+void colourFigure(QLabel* label, const char* measuredRole)
+{
+    setLabelRole(label, label->text().startsWith(kEstimateSign) ? "estimate" : measuredRole);
+}
+
+QWidget* makeFigureKey(const Theme& theme, QWidget* parent)
+{
+    auto* key = new QWidget{parent};
+    auto* row = new QHBoxLayout{key};
+    row->setContentsMargins(0, 0, 0, 0);
+    row->setSpacing(space::kAroundPanel);
+    for (const QString& text : {QObject::tr("Plain or solid: measured"),
+                                estimateText(u' ' + QObject::tr("or dashed: estimated"))}) {
+        QLabel* label = makeWrappedLabel(key, theme.label());
+        label->setWordWrap(false);
+        label->setText(text);
+        colourFigure(label);
+        row->addWidget(label);
+    }
+    row->addStretch(1);
+    return key;
+}
+
 class CardList::CardWidget final : public QFrame {
 public:
     CardWidget(const Theme& theme, QWidget* parent)
@@ -52,11 +81,9 @@ public:
                                    space::kInCard);
         column->setSpacing(space::kUnit);
         column->addLayout(head);
-        for (QGridLayout* grid : {rows_, comparison_}) {
-            grid->setHorizontalSpacing(space::kBetweenCards);
-            grid->setVerticalSpacing(space::kUnit / 2);
-            column->addLayout(grid);
-        }
+        rows_->setHorizontalSpacing(space::kBetweenCards);
+        rows_->setVerticalSpacing(space::kUnit / 2);
+        column->addLayout(rows_);
         rows_->setColumnStretch(kColumns - 1, 1);
         column->addWidget(lines_);
         column->addWidget(footnote_);
@@ -66,26 +93,14 @@ public:
     {
         title_->setText(card.title);
         state_->setText(card.state);
-        const QString role = card.active ? QStringLiteral("accent") : QStringLiteral("soft");
-        if (state_->property("role") != role) {
-            state_->setProperty("role", role);
-            state_->style()->polish(state_);
-        }
+        setLabelRole(state_, card.active ? "accent" : "soft");
         setRows(card.rows);
-        setSides(card.sides);
         showUnlessEmpty(lines_, card.lines.join(u'\n'));
         showUnlessEmpty(footnote_, card.footnote);
     }
 
 private:
     static constexpr int kColumns = 3;
-
-    struct Side {
-        QLabel* title = nullptr;
-        ForecastBand* sketch = nullptr;
-        QLabel* figure = nullptr;
-        QLabel* details = nullptr;
-    };
 
     void setRows(const std::vector<QStringList>& rows)
     {
@@ -99,32 +114,7 @@ private:
         for (std::size_t i = 0; i < cells_.size(); ++i) {
             const QStringList row = i / kColumns < rows.size() ? rows[i / kColumns] : QStringList();
             showUnlessEmpty(cells_[i], row.value(static_cast<qsizetype>(i % kColumns)));
-        }
-    }
-
-    void setSides(const std::vector<CardSide>& sides)
-    {
-        while (sides_.size() < sides.size()) {
-            const auto column = static_cast<int>(sides_.size());
-            const Side side{makeWrappedLabel(this, theme_.body()),
-                            new ForecastBand{theme_, this, ForecastDetail::kSketch},
-                            makeWrappedLabel(this, theme_.title()),
-                            makeWrappedLabel(this, theme_.label(), "soft")};
-            int row = 0;
-            for (QWidget* part : std::initializer_list<QWidget*>{side.title, side.sketch,
-                                                                 side.figure, side.details})
-                comparison_->addWidget(part, row++, column);
-            comparison_->setColumnStretch(column, 1);
-            comparison_->setContentsMargins(0, space::kInCard, 0, space::kInCard);
-            sides_.push_back(side);
-        }
-        for (std::size_t i = 0; i < sides_.size(); ++i) {
-            CardSide side = i < sides.size() ? sides[i] : CardSide{};
-            showUnlessEmpty(sides_[i].title, side.scene.title);
-            showUnlessEmpty(sides_[i].figure, side.figure);
-            showUnlessEmpty(sides_[i].details, side.details);
-            sides_[i].sketch->setVisible(i < sides.size());
-            sides_[i].sketch->setScene(std::move(side.scene));
+            colourFigure(cells_[i], i % kColumns == 1 ? "" : "soft");
         }
     }
 
@@ -134,9 +124,7 @@ private:
     QLabel* lines_;
     QLabel* footnote_;
     QGridLayout* rows_ = new QGridLayout;
-    QGridLayout* comparison_ = new QGridLayout;
     std::vector<QLabel*> cells_;
-    std::vector<Side> sides_;
 };
 
 CardList::CardList(const Theme& theme, const QString& name, QWidget* parent)

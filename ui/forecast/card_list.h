@@ -12,6 +12,11 @@ namespace foreshard::ui {
 
 // A plain-text label that wraps. `role` is one of the style sheet's.
 QLabel* makeWrappedLabel(QWidget* parent, const QFont& font, const char* role = "");
+void setLabelRole(QLabel* label, const char* role);
+// Gives a label that shows an estimate the colour of forecasts.
+void colourFigure(QLabel* label, const char* measuredRole = "");
+// Explains how measured and estimated figures differ.
+QWidget* makeFigureKey(const Theme& theme, QWidget* parent);
 
 class CardList final : public QScrollArea {
 public:

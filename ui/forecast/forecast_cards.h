@@ -6,23 +6,18 @@
 
 namespace foreshard::ui {
 
-// One side of a comparison.
-struct CardSide {
-    ForecastScene scene;
-    QString figure;
-    QString details;
-};
-
 struct ForecastCard {
     QString title;
     QString state = {};
     bool active = false;
-    std::vector<QStringList> rows = {};  // a name, a value and optionally a remark
-    std::vector<CardSide> sides = {};    // none or two
+    std::vector<QStringList> rows = {};  // a name, a value, and a remark or a second value
     QStringList lines = {};
     QString footnote = {};
 };
 
+// The backtest of the long or the short forecast, then checkpoints and scaling beside their rivals.
+std::vector<ForecastCard> effectCards(const ClusterSnapshot& now, const SnapshotHistory& history,
+                                      ForecastReach reach);
 // Peaks, and shards that were prepared outside a peak.
 std::vector<ForecastCard> incidentCards(const ClusterSnapshot& now);
 std::vector<ForecastCard> proposalCards(const ClusterSnapshot& now);

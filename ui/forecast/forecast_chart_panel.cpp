@@ -3,6 +3,7 @@
 #include "ui/bridge/capacity_time.h"
 #include "ui/forecast/capacity_scene.h"
 #include "ui/forecast/card_list.h"
+#include "ui/forecast/rate_backtest.h"
 
 #include <QAbstractItemView>
 #include <QBoxLayout>
@@ -35,7 +36,8 @@ int defaultHorizon(const ClusterSnapshot& now)
 ForecastChartPanel::ForecastChartPanel(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QFrame(parent),
       bridge_(bridge),
-      title_(makeWrappedLabel(this, theme.title())),
+      title_(makeWrappedLabel(this, theme.label(), "soft")),
+      unit_(new QComboBox{this}),
       horizon_(new QComboBox{this}),
       band_(new ForecastBand{theme, this, ForecastDetail::kFull})
 {
@@ -47,6 +49,9 @@ ForecastChartPanel::ForecastChartPanel(EngineBridge& bridge, const Theme& theme,
         horizon_->addItem(roundedSpanText(ms));
     auto* head = new QHBoxLayout;
     head->setSpacing(space::kInCard);
+    unit_->setAccessibleName(tr("Unit"));
+    unit_->addItems({tr("Records per second"), tr("Load in nodes")});
+    head->addWidget(unit_);
     head->addWidget(title_, 1);
     head->addWidget(label);
     head->addWidget(horizon_);
@@ -58,7 +63,11 @@ ForecastChartPanel::ForecastChartPanel(EngineBridge& bridge, const Theme& theme,
     column->addWidget(band_, 1);
     connect(horizon_, &QComboBox::activated, this, [this] {
         chosen_ = true;
-        refresh(now_);
+        Q_EMIT choiceChanged();
+    });
+    connect(unit_, &QComboBox::activated, this, [this] {
+        unitChosen_ = true;
+        Q_EMIT choiceChanged();
     });
     connect(band_, &ForecastBand::timeClicked, this, &ForecastChartPanel::showMoment);
 }
@@ -69,8 +78,18 @@ void ForecastChartPanel::refresh(SnapshotPtr now)
     horizon_->setEnabled(now_ != nullptr);
     if (now_ && !chosen_ && !horizon_->view()->isVisible())
         horizon_->setCurrentIndex(defaultHorizon(*now_));
+    unit_->setEnabled(now_ != nullptr);
+    if (now_ && !unitChosen_ && !unit_->view()->isVisible())
+        unit_->setCurrentIndex(forecastsRate(*now_) ? 0 : 1);
     band_->setScene(buildScene());
-    title_->setText(band_->scene().title);
+    title_->setText(showsRate() ? QString() : band_->scene().title);
+}
+
+bool ForecastChartPanel::showsRate() const { return unit_->currentIndex() == 0; }
+
+ForecastReach ForecastChartPanel::reach() const
+{
+    return horizon_->currentIndex() == 0 ? ForecastReach::kSeconds : ForecastReach::kLongest;
 }
 
 ForecastScene ForecastChartPanel::buildScene() const
@@ -85,21 +104,21 @@ ForecastScene ForecastChartPanel::buildScene() const
         kChartHorizonsMs[static_cast<std::size_t>(horizon_->currentIndex())];
     const WallMillis shownMs = bridge_.snapshot()->wallMs;
     if (horizon_->currentIndex() == 0) {
-        scene =
-            secondsScene(bridge_, {bridge_.selectedShard(), bridge_.selectedNode()}, 4 * aheadMs);
+        const LoadSubject subject{bridge_.selectedShard(), bridge_.selectedNode()};
+        scene = showsRate() ? secondsRateScene(*now_, bridge_.history())
+                            : secondsScene(bridge_, subject, 4 * aheadMs);
         scene.marks = forecastMarks(*now_);
         if (bridge_.showsFuture()) scene.shownMs = shownMs;
         return scene;
     }
     const CapacityTime time(*now_);
-    scene = capacityScene(
-        *now_,
+    const std::int64_t pastMs =
         std::clamp(bridge_.time().spanMs(), std::min(aheadMs, 12 * CapacityTime::kMsPerHour),
-                   kChartHorizonsMs.back()),
-        aheadMs);
+                   kChartHorizonsMs.back());
+    scene = showsRate() ? historyRateScene(*now_, aheadMs) : capacityScene(*now_, pastMs, aheadMs);
     if (shownMs != now_->wallMs) scene.shownMs = time.toClock(shownMs);
     // A compressed clock stands still during a long outage.
-    if (time.speed() == 1) scene.outages = bridge_.history().outages();
+    if (time.speed() == 1 && !showsRate()) scene.outages = bridge_.history().outages();
     return scene;
 }
 

@@ -18,6 +18,11 @@ public:
 
     // `now` is null unless a job is running.
     void refresh(SnapshotPtr now);
+    bool showsRate() const;
+    ForecastReach reach() const;
+
+Q_SIGNALS:
+    void choiceChanged();
 
 private:
     ForecastScene buildScene() const;
@@ -25,9 +30,11 @@ private:
 
     EngineBridge& bridge_;
     QLabel* title_;
+    QComboBox* unit_;
     QComboBox* horizon_;
     ForecastBand* band_;
     SnapshotPtr now_;
+    bool unitChosen_ = false;
     bool chosen_ = false;
 };
 

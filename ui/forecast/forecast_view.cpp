@@ -1,6 +1,7 @@
 #include "ui/forecast/forecast_view.h"
 
 #include "ui/forecast/card_list.h"
+#include "ui/forecast/demo_view.h"
 #include "ui/forecast/forecast_chart_panel.h"
 #include "ui/forecast/proposal_panel.h"
 #include "ui/theme/formatting.h"
@@ -22,10 +23,9 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       theme_(theme),
       expected_(makeWrappedLabel(this, theme.title())),
       action_(makeWrappedLabel(this, theme.label(), "soft")),
-      saved_(makeWrappedLabel(this, theme.title())),
-      savedDetail_(makeWrappedLabel(this, theme.label(), "soft")),
       chart_(new ForecastChartPanel{bridge, theme, this}),
       tabs_(new QTabWidget{this}),
+      effect_(new CardList{theme, tr("Effect"), this}),
       incidents_(new CardList{theme, tr("Incidents"), this}),
       details_(new CardList{theme, tr("Models"), this})
 {
@@ -33,20 +33,24 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     proposals_ = new ProposalPanel{bridge, theme, *rehearsal, this};
     tabs_->setAccessibleName(tr("Forecast details"));
     tabs_->tabBar()->setAccessibleName(tabs_->accessibleName());
-    tabs_->addTab(incidents_, incidents_->accessibleName());
+    tabs_->addTab(effect_, effect_->accessibleName());
     tabs_->addTab(proposals_, tr("Proposals"));
     tabs_->addTab(details_, details_->accessibleName());
-    auto* grid = new QGridLayout{this};
+    tabs_->addTab(incidents_, incidents_->accessibleName());
+    auto* job = new QWidget{this};
+    auto* page = new QVBoxLayout{this};
+    page->setContentsMargins(0, 0, 0, 0);
+    page->addWidget(withDemoStory(job));
+    auto* grid = new QGridLayout{job};
     grid->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                              space::kInCard);
     grid->setHorizontalSpacing(space::kBetweenCards);
     grid->setVerticalSpacing(space::kInCard);
-    grid->addWidget(buildHeadline(tr("Expected next"), expected_, action_), 0, 0);
-    grid->addWidget(
-        buildHeadline(tr("Saved by prediction so far (estimate)"), saved_, savedDetail_), 0, 1);
+    grid->addWidget(buildHeadline(), 0, 0);
     grid->addWidget(chart_, 1, 0);
-    grid->addWidget(tabs_, 1, 1);
-    grid->addWidget(rehearsal, 2, 0, 1, 2);
+    grid->addWidget(makeFigureKey(theme, job), 2, 0);
+    grid->addWidget(tabs_, 0, 1, 3, 1);
+    grid->addWidget(rehearsal, 3, 0, 1, 2);
     grid->setRowStretch(1, 1);
     grid->setColumnStretch(0, 5);
     grid->setColumnStretch(1, 2);
@@ -63,10 +67,8 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
             if (proposals_->open()) Q_EMIT editRequested(ProposalSnapshot(*proposals_->open()));
         });
     }
-    connect(tabs_, &QTabWidget::currentChanged, this, [this] {
-        tabChosen_ = true;
-        refreshTabs();
-    });
+    connect(tabs_, &QTabWidget::currentChanged, this, &ForecastView::refreshTabs);
+    connect(chart_, &ForecastChartPanel::choiceChanged, this, &ForecastView::refresh);
     for (const auto changed : {&EngineBridge::figuresChanged, &EngineBridge::selectionChanged,
                                &EngineBridge::linkChanged})
         connect(&bridge_, changed, this, &ForecastView::refresh);
@@ -77,19 +79,35 @@ QAction* ForecastView::rehearseAction() const { return proposals_->rehearseActio
 
 QAction* ForecastView::editAction() const { return proposals_->editAction(); }
 
-void ForecastView::showProposals() { tabs_->setCurrentWidget(proposals_); }
+void ForecastView::showProposals()
+{
+    if (demoTabs_ != nullptr) demoTabs_->setCurrentIndex(1);
+    tabs_->setCurrentWidget(proposals_);
+}
 
-QWidget* ForecastView::buildHeadline(const QString& caption, QLabel* figure, QLabel* detail)
+QWidget* ForecastView::withDemoStory(QWidget* job)
+{
+    const auto* story = dynamic_cast<DemoStory*>(bridge_.property("demoStory").value<QObject*>());
+    if (story == nullptr) return job;
+    demoTabs_ = new QTabWidget{this};
+    demoTabs_->setAccessibleName(tr("Demo"));
+    demoTabs_->tabBar()->setAccessibleName(demoTabs_->accessibleName());
+    demoTabs_->tabBar()->setProperty("role", QStringLiteral("page"));
+    demoTabs_->addTab(new DemoView{bridge_, *story, theme_, this}, tr("Demo"));
+    demoTabs_->addTab(job, tr("This job"));
+    connect(demoTabs_, &QTabWidget::currentChanged, this, &ForecastView::refresh);
+    return demoTabs_;
+}
+
+QWidget* ForecastView::buildHeadline()
 {
     auto* panel = new QFrame{this};
     panel->setProperty("role", QStringLiteral("panel"));
-    QLabel* name = makeWrappedLabel(panel, theme_.label(), "soft");
-    name->setText(caption);
     auto* column = new QVBoxLayout{panel};
     column->setContentsMargins(space::kBetweenCards, space::kInCard, space::kBetweenCards,
                                space::kInCard);
     column->setSpacing(space::kUnit / 2);
-    for (QLabel* label : {name, figure, detail})
+    for (QLabel* label : {expected_, action_})
         column->addWidget(label);
     column->addStretch(1);
     return panel;
@@ -106,31 +124,26 @@ SnapshotPtr ForecastView::origin() const
     const bool isLive = bridge_.newestSight() == EngineSight::kLive && bridge_.newest()
                         && bridge_.newest()->state == EngineState::kRunning;
     if (isLive && (bridge_.rewound() || bridge_.showsFuture())) return bridge_.newest();
-    const SnapshotPtr& shown = bridge_.snapshot();
+    const SnapshotPtr& shown = bridge_.wholeSnapshot();
     return shown && bridge_.live() && forecastEnd(*shown) > shown->wallMs ? shown : nullptr;
 }
 
 void ForecastView::refresh()
 {
     proposals_->refreshActions();
-    if (!isVisible()) return;
-    refreshHeadlines();
+    if (!isVisible() || (demoTabs_ != nullptr && demoTabs_->currentIndex() == 0)) return;
     chart_->refresh(origin());
+    refreshHeadlines();
     refreshTabs();
 }
 
 void ForecastView::refreshHeadlines()
 {
     const SnapshotPtr now = origin();
-    expected_->setText(now ? keepUnits(nextExpectedText(*now))
+    const auto sentence = chart_->showsRate() ? nextExpectedText : nextLoadText;
+    expected_->setText(now ? keepUnits(sentence(*now))
                            : tr("There is no forecast without a connection to a running job."));
     action_->setText(now ? keepUnits(nextActionText(*now)) : QString());
-    const SnapshotPtr& shown = bridge_.snapshot();
-    const bool known = now || (shown && shown->capacity.nowMs != 0);
-    const PredictionSavings savings =
-        known ? savingsOf(now ? *now : *shown) : PredictionSavings{unknownText(), {}};
-    saved_->setText(savings.figure);
-    savedDetail_->setText(keepUnits(savings.detail));
 }
 
 void ForecastView::refreshTabs()
@@ -138,13 +151,13 @@ void ForecastView::refreshTabs()
     const ClusterSnapshot none;
     const ClusterSnapshot& shown = bridge_.snapshot() ? *bridge_.snapshot() : none;
     const bool scales = shown.capacity.mode == AutoscaleMode::kAuto;
-    if (!tabChosen_) {
-        const QSignalBlocker automatic(tabs_);
-        tabs_->setCurrentIndex(scales || !shown.capacity.incidents.empty() ? 0 : 1);
-    }
     const QString title = proposals_->open() ? tr("Proposals (1 open)") : tr("Proposals");
     if (tabs_->tabText(1) != title) tabs_->setTabText(1, title);
     proposals_->refreshList();
+    if (tabs_->currentWidget() == effect_)
+        effect_->setCards(origin() ? effectCards(*origin(), bridge_.history(), chart_->reach())
+                                   : std::vector<ForecastCard>(),
+                          expected_->text());
     if (tabs_->currentWidget() == details_)
         details_->setCards(
             origin() ? modelCards(shown, bridge_.history()) : std::vector<ForecastCard>(),

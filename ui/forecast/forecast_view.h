@@ -30,7 +30,9 @@ protected:
     void showEvent(QShowEvent* event) override;
 
 private:
-    QWidget* buildHeadline(const QString& caption, QLabel* figure, QLabel* detail);
+    QWidget* buildHeadline();
+    // In the demo, the story comes before the page of the job.
+    QWidget* withDemoStory(QWidget* job);
     // The snapshot that the forecast starts from. Null unless a job is running.
     SnapshotPtr origin() const;
     void refresh();
@@ -41,14 +43,13 @@ private:
     const Theme& theme_;
     QLabel* expected_;
     QLabel* action_;
-    QLabel* saved_;
-    QLabel* savedDetail_;
     ForecastChartPanel* chart_;
     QTabWidget* tabs_;
+    CardList* effect_;
     CardList* incidents_;
     CardList* details_;
     ProposalPanel* proposals_ = nullptr;
-    bool tabChosen_ = false;
+    QTabWidget* demoTabs_ = nullptr;
 };
 
 }  // namespace foreshard::ui

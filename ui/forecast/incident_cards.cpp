@@ -1,5 +1,4 @@
 #include "ui/bridge/capacity_time.h"
-#include "ui/forecast/capacity_scene.h"
 #include "ui/forecast/forecast_cards.h"
 #include "ui/theme/formatting.h"
 
@@ -33,29 +32,6 @@ QStringList milestoneRow(const QString& name, std::int64_t atMs, std::int64_t lo
     std::int64_t spanMs = std::abs(loadMs - atMs);
     if (spanMs >= 2 * kMinute) spanMs = std::abs(loadMs / kMinute - atMs / kMinute) * kMinute;
     return {name, clockMinuteText(atMs), distance.arg(roundedSpanText(spanMs))};
-}
-
-CardSide incidentSide(const CapacityIncident& incident, bool predicted)
-{
-    const IncidentOutcome& outcome = predicted ? incident.chosen : incident.reactive;
-    ForecastScene scene;
-    scene.title = predicted ? QObject::tr("With prediction") : QObject::tr("Without prediction");
-    for (const CapacitySample& sample : incident.samples) {
-        const std::int64_t atMs = sample.minute * CapacityTime::kMsPerMinute;
-        scene.actual.push_back({atMs, sample.load});
-        scene.capacity.push_back(
-            {atMs, capacityValue(predicted ? sample.nodes : sample.reactiveNodes)});
-        scene.leastTop =
-            std::max(scene.leastTop, capacityValue(std::max(sample.nodes, sample.reactiveNodes)));
-        scene.range = {scene.actual.front().atMs, atMs};
-    }
-    // A step at the right edge has no width, and would look like a spike.
-    if (const std::size_t count = scene.capacity.size(); count > 1)
-        scene.capacity.back().value = scene.capacity[count - 2].value;
-    return {std::move(scene),
-            QObject::tr("%1 late").arg(lateShareText(outcome.lateWork, outcome.work)) + u'\n'
-                + QObject::tr("%1 node-hours").arg(tenthsText(outcome.nodeHours)),
-            QObject::tr("Longest wait %1").arg(roundedSpanText(outcome.longestWaitMs))};
 }
 
 QString incidentRecoveryText(const CapacityIncident& incident, bool compressed)
@@ -93,16 +69,16 @@ ForecastCard peakCard(const CapacityIncident& incident, const CapacitySnapshot& 
                  {QObject::tr("Nodes"),
                   QStringLiteral("%1 \u2192 %2").arg(incident.fromNodes).arg(incident.toNodes)}};
     if (incident.forecastMs == 0) card.rows.front().back() = QObject::tr("not forecast");
-    card.sides = {incidentSide(incident, true), incidentSide(incident, false)};
+    const QString reactive = lateShareText(incident.reactive.lateWork, incident.reactive.work);
+    card.rows.insert(card.rows.end() - 1,
+                     QStringList{QObject::tr("Late records"),
+                                 lateShareText(static_cast<double>(incident.lateRecords),
+                                               static_cast<double>(incident.records)),
+                                 QObject::tr("%1 if reactive").arg(estimateText(reactive))});
     if (incident.recoveredShards > 0)
         card.lines << incidentRecoveryText(incident, capacity.clockSpeed > 1);
-    card.footnote =
-        QObject::tr(
-            "Estimates for this peak only, simulated on its load. Measured: %1 of %2 records "
-            "were late (waited over %3).")
-            .arg(lateShareText(static_cast<double>(incident.lateRecords),
-                               static_cast<double>(incident.records)),
-                 formatCount(incident.records), roundedSpanText(capacity.terms.lateAfterMs));
+    card.footnote = QObject::tr("A record is late if it waits longer than %1.")
+                        .arg(roundedSpanText(capacity.terms.lateAfterMs));
     return card;
 }
 

@@ -27,7 +27,7 @@ QString policiesText(const ClusterSnapshot& snapshot, const SnapshotHistory& his
             1000 * static_cast<double>(one->checkpoints) / static_cast<double>(one->spanMs);
         said << QObject::tr("%1 (%2 checkpoints/s, worst-case recovery %3)")
                     .arg(policyText(one->policy), formatNumber(std::round(10 * rate) / 10),
-                         formatMillis(static_cast<double>(one->awayMs)));
+                         estimateText(formatMillis(static_cast<double>(one->awayMs))));
     }
     return said.join(QObject::tr("; previously: "));
 }
@@ -38,9 +38,10 @@ ForecastCard capacityModelCard(const CapacitySnapshot& capacity)
     const bool used = advice.gate == CapacityGate::kOpen;
     ForecastCard card{QObject::tr("24-hour forecast"),
                       used ? QObject::tr("In use") : QObject::tr("Not in use")};
+    const QString lead = roundedSpanText(capacity.terms.leadMs);
     card.rows = {{QObject::tr("Load history"),
                   roundedSpanText(capacity.historyMinutes * CapacityTime::kMsPerMinute)},
-                 {QObject::tr("Lead time"), roundedSpanText(capacity.terms.leadMs),
+                 {QObject::tr("Lead time"), capacity.leadMeasured ? lead : estimateText(lead),
                   capacity.leadMeasured ? QObject::tr("measured") : QObject::tr("assumed")}};
     if (!advice.model.empty()) card.lines << QObject::tr("Model: %1").arg(plainText(advice.model));
     if (advice.replayedMinutes > 0) {
@@ -52,7 +53,7 @@ ForecastCard capacityModelCard(const CapacitySnapshot& capacity)
                                        "than reactive scaling.");
         card.lines << replay.arg(
             roundedSpanText(advice.replayedMinutes * CapacityTime::kMsPerMinute),
-            absoluteShareText(advice.savedShare));
+            estimateText(absoluteShareText(advice.savedShare)));
     }
     if (!advice.problem.empty()) card.lines << engineText(advice.problem);
     card.footnote = QObject::tr("The lead time runs from ordering a node to its first live shard.");

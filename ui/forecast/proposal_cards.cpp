@@ -92,7 +92,7 @@ QString proposalOutcomeText(const ProposalSnapshot& proposal)
         || (proposal.state == ProposalState::kVain && !proposal.verdict.empty()))
         return engineSentence(proposal.verdict);
     return QObject::tr("Afterwards the busiest node was at %1, against %2 without the plan.")
-        .arg(formatPercent(proposal.has), formatPercent(proposal.without));
+        .arg(formatPercent(proposal.has), estimateText(formatPercent(proposal.without)));
 }
 
 QString proposedChangeText(const ProposalSnapshot& proposal)
@@ -112,8 +112,8 @@ std::vector<ForecastCard> proposalCards(const ClusterSnapshot& now)
     for (auto one = now.proposals.rbegin(); one != now.proposals.rend(); ++one) {
         ForecastCard card{proposedActionText(*one), proposalStateText(*one),
                           one->state == ProposalState::kOpen};
-        const QString after =
-            one->awayMs > 0 ? formatMillis(one->awayAfterMs) : formatPercent(one->after);
+        const QString after = estimateText(one->awayMs > 0 ? formatMillis(one->awayAfterMs)
+                                                           : formatPercent(one->after));
         QString made = formatTime(one->wallMs).left(8);
         if (time.speed() > 1)
             made = QObject::tr("%1 (%2 on the chart)")

@@ -1,5 +1,6 @@
 #include "ui/timeline/timeline_view.h"
 
+#include "ui/bridge/checkpoint_effect.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/models/checkpoint_table_model.h"
 #include "ui/theme/formatting.h"
@@ -56,17 +57,6 @@ QString incompleteText(const TimelineWidget& timeline, const SnapshotHistory& hi
     return QObject::tr(
                "Showing %1 of %2 checkpoints. Choose a shorter time range to see the others.")
         .arg(formatCount(drawn), formatCount(taken));
-}
-
-QString intervalGainText(const IntervalGain& gain)
-{
-    if (!gain.isKnown()) return {};
-    return QObject::tr(
-               "Estimate: checkpoints write %1/s. One interval of %2 for all shards, with the same "
-               "recovery time, would write %3/s.")
-        .arg(formatBytes(static_cast<std::uint64_t>(gain.bytesPerSecond)),
-             formatMillis(gain.singleIntervalMs),
-             formatBytes(static_cast<std::uint64_t>(gain.singleBytesPerSecond)));
 }
 
 WallRange rangeAround(const std::vector<ClusterMark>& marks)
@@ -290,7 +280,7 @@ void TimelineView::refreshRetained()
     incomplete_->setText(incompleteText(*timeline_, bridge_.history()));
     incomplete_->setVisible(!incomplete_->text().isEmpty() && !tableButton_->isChecked());
     const SnapshotPtr& shown = bridge_.snapshot();
-    gain_->setText(shown ? intervalGainText(shown->intervalGain) : QString());
+    gain_->setText(shown ? checkpointEffectText(*shown, bridge_.history()) : QString());
     gain_->setVisible(!gain_->text().isEmpty());
 }
 

@@ -18,10 +18,7 @@ ForecastBand::ForecastBand(const Theme& theme, QWidget* parent, ForecastDetail d
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
 }
 
-QSize ForecastBand::sizeHint() const
-{
-    return detail_ == ForecastDetail::kSketch ? QSize(80, 116) : QSize(240, 180);
-}
+QSize ForecastBand::sizeHint() const { return {240, 180}; }
 
 void ForecastBand::setScene(ForecastScene scene)
 {
@@ -29,12 +26,14 @@ void ForecastBand::setScene(ForecastScene scene)
     std::erase_if(scene_.marks,
                   [this](const ForecastMark& mark) { return !scene_.range.has(mark.atMs); });
     std::ranges::stable_sort(scene_.marks, {}, &ForecastMark::kind);
+    const auto text = [this](Ppm value) {
+        return scene_.ratePerValue > 0 ? sceneValueText(scene_, value) : formatPercent(value);
+    };
     setAccessibleName(scene_.title);
-    setAccessibleDescription(scene_.future.empty()
-                                 ? scene_.emptyText
-                                 : tr("forecast %1, actual %2")
-                                       .arg(formatPercent(scene_.future.back().p50),
-                                            formatPercent(scene_.future.front().p50)));
+    setAccessibleDescription(scene_.future.empty() ? scene_.emptyText
+                                                   : tr("forecast %1, actual %2")
+                                                         .arg(text(scene_.future.back().p50),
+                                                              text(scene_.future.front().p50)));
     update();
 }
 
@@ -48,15 +47,21 @@ QString ForecastBand::textAt(int x) const
     if (!scene_.future.empty() && atMs > scene_.future.front().wallMs) {
         const FuturePoint point = futureAt(scene_.future, atMs);
         lines << tr("Forecast: %1 (%2 to %3)")
-                     .arg(nodeLoadText(point.p50), nodeLoadText(point.p10),
-                          nodeLoadText(point.p90));
+                     .arg(estimateText(sceneValueText(scene_, point.p50)),
+                          sceneValueText(scene_, point.p10), sceneValueText(scene_, point.p90));
+    } else if (!scene_.earlier.empty() && atMs >= scene_.earlier.front().wallMs) {
+        const QString value = sceneValueText(scene_, futureAt(scene_.earlier, atMs).p50);
+        lines << QStringLiteral("%1: %2").arg(tr("Forecast"), estimateText(value));
     }
     for (const auto& [name, line] : {std::pair{tr("Actual"), &scene_.actual},
                                      {tr("Capacity"), &scene_.capacity},
                                      {tr("Planned"), &scene_.planned},
-                                     {tr("Capacity without prediction"), &scene_.reactive}}) {
-        if (const Ppm value = sceneValueAt(*line, atMs); value >= 0)
-            lines << QStringLiteral("%1: %2").arg(name, nodeLoadText(value));
+                                     {tr("Reactive scaling"), &scene_.reactive}}) {
+        const Ppm value = sceneValueAt(*line, atMs);
+        if (value < 0) continue;
+        const QString text = sceneValueText(scene_, value);
+        const bool isMeasured = line == &scene_.actual || line == &scene_.capacity;
+        lines << QStringLiteral("%1: %2").arg(name, isMeasured ? text : estimateText(text));
     }
     for (const ForecastMark& mark : scene_.marks)
         if (std::abs(layout.xOf(mark.atMs) - x) <= space::kInCard) lines << mark.text;

@@ -19,7 +19,6 @@ void drawBoldLine(QPainter& painter, const QPolygonF& line, const QColor& ink, Q
     QPen pen(ink, 0, style);
     const double scale = painter.device()->devicePixelRatioF();
     if (style == Qt::DashLine) pen.setDashPattern({6 * scale, 4 * scale});
-    if (style == Qt::DotLine) pen.setDashPattern({2 * scale, 3 * scale});
     painter.setPen(pen);
     painter.setRenderHint(QPainter::Antialiasing);
     for (const QPointF aside : {QPointF(-0.4, -0.3), QPointF(0.4, -0.3), QPointF(0, 0.4)})
@@ -35,7 +34,6 @@ QColor translucent(QColor ink, float alpha)
 
 struct ForecastMarkLook {
     QString glyph;
-    QString name;
     QColor ink;
 };
 
@@ -43,19 +41,19 @@ ForecastMarkLook forecastMarkLook(ForecastMarkKind kind, const Tokens& tokens)
 {
     switch (kind) {
         case ForecastMarkKind::kFailure:
-            return {QStringLiteral("\u2715"), QObject::tr("Node failure"), tokens.text};
+            return {QStringLiteral("\u2715"), tokens.text};
         case ForecastMarkKind::kEvent:
-            return {QStringLiteral("\u2605"), QObject::tr("Expected event"), tokens.predicted};
+            return {QStringLiteral("\u2605"), tokens.predicted};
         case ForecastMarkKind::kPlanned:
-            return {QStringLiteral("\u25CB"), QObject::tr("Planned action"), tokens.accent};
+            return {QStringLiteral("\u25CB"), tokens.accent};
         case ForecastMarkKind::kScaling:
-            return {QStringLiteral("\u25CF"), QObject::tr("Node count changed"), tokens.accent};
+            return {QStringLiteral("\u25CF"), tokens.accent};
         case ForecastMarkKind::kProposal:
-            return {QStringLiteral("\u25C6"), QObject::tr("Proposal"), tokens.textSoft};
+            return {QStringLiteral("\u25C6"), tokens.textSoft};
         case ForecastMarkKind::kMove:
             break;
     }
-    return {QStringLiteral("\u21C4"), QObject::tr("Shards moved"), tokens.textSoft};
+    return {QStringLiteral("\u21C4"), tokens.textSoft};
 }
 
 double highestValueOf(const SceneLine& line)
@@ -64,15 +62,6 @@ double highestValueOf(const SceneLine& line)
 }
 
 }  // namespace
-
-QString realTimeLabel(std::int64_t offsetMs, std::int64_t stepMs)
-{
-    const QString sign = offsetMs < 0 ? QStringLiteral("\u2212") : QStringLiteral("+");
-    const std::int64_t ms = std::abs(offsetMs);
-    if (stepMs < 1000) return sign + formatMillis(static_cast<double>(ms));
-    if (stepMs < 60'000) return sign + QStringLiteral("%1 s").arg((ms + 500) / 1000);
-    return sign + QStringLiteral("%1 min").arg((ms + 30'000) / 60'000);
-}
 
 ForecastPainter::ForecastPainter(const ForecastScene& scene, const Theme& theme,
                                  ForecastDetail detail, QSize size)
@@ -86,20 +75,12 @@ ForecastPainter::ForecastPainter(const ForecastScene& scene, const Theme& theme,
 {
     chooseScale();
     const int row = metrics_.height() + space::kUnit;
-    if (detail == ForecastDetail::kSketch) {
-        legendTop_ = size.height() - 2 * row;
-        plot_.setBottom(legendTop_);
-        legend_ = {{QObject::tr("Nodes, up to %1").arg(highestValueOf(scene.capacity) / kOneNode),
-                    tokens_.accent, Qt::SolidLine},
-                   {QObject::tr("Load"), tokens_.actual, Qt::SolidLine}};
-        legend_.back().place = {0, metrics_.height()};
-        return;
-    }
     const bool full = detail == ForecastDetail::kFull;
     legendTop_ = size.height() - placeLegend();
-    const int axisRows = !full ? 1 : scene.speed > 1 ? 3 : 2;
-    const int left =
-        metrics_.horizontalAdvance(full ? QObject::tr("%1 nodes").arg(100) : formatPercent(500));
+    const int axisRows = full ? 2 : 1;
+    const int left = std::max(
+        metrics_.horizontalAdvance(full ? QObject::tr("%1 nodes").arg(100) : formatPercent(500)),
+        metrics_.horizontalAdvance(axisLabel(clampPpm(top_))));
     plot_ =
         QRectF(QPointF(left + space::kInCard, (full ? 2 : 1) * row + space::kUnit),
                QPointF(size.width() - space::kInCard, legendTop_ - axisRows * row - space::kUnit));
@@ -124,29 +105,33 @@ void ForecastPainter::chooseScale()
     top_ = std::ceil(2 * highest / step_) * step_ / 2;
 }
 
+QString ForecastPainter::axisLabel(Ppm value) const
+{
+    if (scene_.ratePerValue > 0) return formatNumber(value * scene_.ratePerValue);
+    if (detail_ != ForecastDetail::kFull || step_ < kOneNode) return formatPercent(value);
+    return value == kOneNode ? QObject::tr("1 node")
+                             : QObject::tr("%1 nodes").arg(value / kOneNode);
+}
+
 int ForecastPainter::placeLegend()
 {
     const bool full = detail_ == ForecastDetail::kFull;
-    legend_ = {{QObject::tr("Actual"), tokens_.actual, Qt::SolidLine},
-               {full ? QObject::tr("Forecast, p10 to p90") : QObject::tr("Forecast"),
-                tokens_.predicted, Qt::DashLine}};
-    if (capacityFits_) {
-        legend_.push_back({QObject::tr("Capacity"), tokens_.accent, Qt::SolidLine});
-        if (!scene_.planned.empty())
-            legend_.push_back({QObject::tr("Planned"), tokens_.accent, Qt::DashLine});
-        if (!scene_.reactive.empty())
-            legend_.push_back(
-                {QObject::tr("Capacity without prediction"), tokens_.textSoft, Qt::DotLine});
+    legend_ = {{scene_.ratePerValue > 0 ? QObject::tr("Arrived") : QObject::tr("Load"),
+                tokens_.actual, Qt::SolidLine},
+               {QObject::tr("Forecast"), tokens_.predicted, Qt::DashLine}};
+    if (scene_.future.empty() && scene_.earlier.empty()) legend_.pop_back();
+    if (capacityFits_ && !scene_.capacity.empty()) {
+        legend_.push_back({QObject::tr("Nodes"), tokens_.accent, Qt::SolidLine});
+        if (!scene_.reactive.empty()) {
+            const QString area = QStringLiteral("\u25A0 ");
+            legend_.push_back({QObject::tr("Reactive scaling"), tokens_.textSoft, Qt::DashLine});
+            legend_.push_back({area + QObject::tr("Saved"), tokens_.loadLow});
+            legend_.push_back({area + QObject::tr("Extra"), tokens_.loadMedium});
+        }
     } else if (full && !scene_.capacity.empty()) {
         legend_.push_back({QObject::tr("Capacity: %1, above the scale")
                                .arg(nodeLoadText(scene_.capacity.back().value)),
                            tokens_.textSoft});
-    }
-    for (const ForecastMark& mark : scene_.marks) {
-        const ForecastMarkLook look = forecastMarkLook(mark.kind, tokens_);
-        const QString text = look.glyph + u' ' + look.name;
-        if (std::ranges::count(legend_, text, &LegendEntry::text) == 0)
-            legend_.push_back({text, look.ink});
     }
     const int row = metrics_.height() + space::kUnit;
     QPoint next;
@@ -157,8 +142,7 @@ int ForecastPainter::placeLegend()
         entry.place = next;
         next.rx() += width + space::kBetweenCards;
     }
-    // Reserving a second row keeps the plot still when marks come and go.
-    return std::max(next.y() + row, full ? 2 * row : 0);
+    return next.y() + row;
 }
 
 double ForecastPainter::xOf(std::int64_t atMs) const
@@ -208,7 +192,7 @@ void ForecastPainter::paint(QPainter& painter) const
         painter.drawText(QRect({}, size_), Qt::AlignCenter | Qt::TextWordWrap, scene_.emptyText);
         return;
     }
-    if (detail_ != ForecastDetail::kSketch) paintAxes(painter);
+    paintAxes(painter);
     paintLegend(painter);
     if (scene_.nowMs)
         paintFutureZone(painter, theme_,
@@ -235,18 +219,15 @@ void ForecastPainter::paintAxes(QPainter& painter) const
         const Ppm value = clampPpm(line * step_);
         const double y = std::round(pointOf(0, value).y());
         painter.fillRect(QRectF(plot_.left(), y, plot_.width(), 1), tokens_.grid());
-        const QString nodes = value == kOneNode ? QObject::tr("1 node")
-                                                : QObject::tr("%1 nodes").arg(value / kOneNode);
         painter.drawText(QRectF(0, y - row / 2, plot_.left() - space::kUnit, row),
-                         Qt::AlignRight | Qt::AlignVCenter,
-                         full && step_ >= kOneNode ? nodes : formatPercent(value));
+                         Qt::AlignRight | Qt::AlignVCenter, axisLabel(value));
     }
-    if (!full || step_ < kOneNode)
+    if (scene_.ratePerValue <= 0 && (!full || step_ < kOneNode))
         painter.drawText(QRectF(0, 0, size_.width(), row), Qt::AlignVCenter,
                          QObject::tr("Load, in % of a node"));
-    const auto label = [&](std::int64_t atMs, int line, const QString& text) {
+    const auto label = [&](std::int64_t atMs, const QString& text) {
         const double width = metrics_.horizontalAdvance(text) + 2;
-        const QRectF box(xOf(atMs) - width / 2, plot_.bottom() + line * row + 2, width, row);
+        const QRectF box(xOf(atMs) - width / 2, plot_.bottom() + 2, width, row);
         if (box.right() <= size_.width() && box.left() >= plot_.left())
             painter.drawText(box, Qt::AlignCenter, text);
     };
@@ -254,54 +235,37 @@ void ForecastPainter::paintAxes(QPainter& painter) const
     for (const TimeTick& tick : ticks) {
         painter.fillRect(QRectF(std::round(xOf(tick.atMs)), plot_.bottom(), 1, space::kUnit),
                          tokens_.lineStrong);
-        label(tick.atMs, 0, tick.label);
+        label(tick.atMs, tick.label);
     }
     if (!full) return;
-    QRectF caption(plot_.left(), plot_.bottom() + row + 2, plot_.width(), row);
-    if (scene_.speed == 1)
-        return painter.drawText(caption, Qt::AlignCenter, QObject::tr("Time (UTC)"));
-    painter.setPen(tokens_.loadMedium);
-    painter.drawText(QRectF(0, caption.top(), plot_.left(), row), Qt::AlignVCenter,
-                     QObject::tr("Real time"));
-    const std::int64_t stepMs = ticks.size() > 1 ? ticks[1].atMs - ticks[0].atMs : 0;
-    for (const TimeTick& tick : ticks) {
-        const std::int64_t offsetMs = tick.atMs - scene_.nowMs.value_or(0);
-        label(tick.atMs, 1, realTimeLabel(offsetMs / scene_.speed, stepMs / scene_.speed));
+    painter.drawText(QRectF(plot_.left(), plot_.bottom() + row + 2, plot_.width(), row),
+                     Qt::AlignCenter,
+                     scene_.speed == 1 ? QObject::tr("Time (UTC)")
+                                       : QObject::tr("Simulated time: one hour passes in %1")
+                                             .arg(roundedSpanText(3'600'000 / scene_.speed)));
+}
+
+void ForecastPainter::paintDifference(QPainter& painter) const
+{
+    for (std::size_t i = 1; i < scene_.reactive.size(); ++i) {
+        const ScenePoint& rival = scene_.reactive[i - 1];
+        const Ppm own = sceneValueAt(scene_.capacity, rival.atMs);
+        if (own < 0 || rival.value < 0 || own == rival.value) continue;
+        const QRectF area(pointOf(rival.atMs, rival.value), pointOf(scene_.reactive[i].atMs, own));
+        const QColor& ink = own < rival.value ? tokens_.loadLow : tokens_.loadMedium;
+        painter.fillRect(area.normalized(), translucent(ink, 0.35F));
     }
-    caption.translate(0, row);
-    painter.fillRect(caption.adjusted(0, 0, 0, -2), translucent(tokens_.loadMedium, 0.12F));
-    painter.drawText(caption.adjusted(0, 0, 0, -2), Qt::AlignCenter,
-                     QObject::tr("Time is compressed %1\u00D7: one hour passes in %2")
-                         .arg(scene_.speed)
-                         .arg(roundedSpanText(3'600'000 / scene_.speed)));
 }
 
 void ForecastPainter::paintCapacity(QPainter& painter) const
 {
-    // The load above the capacity, which has to wait.
-    for (int x = static_cast<int>(plot_.left()); x < plot_.right(); ++x) {
-        const std::int64_t atMs = timeAt(x);
-        const Ppm limit = sceneValueAt(scene_.capacity, atMs);
-        const Ppm load = sceneValueAt(scene_.actual, atMs);
-        if (limit < 0 || load <= limit) continue;
-        painter.fillRect(
-            QRectF(QPointF(x, pointOf(atMs, load).y()), QPointF(x + 1, pointOf(atMs, limit).y())),
-            translucent(tokens_.loadMedium, 0.7F));
-    }
+    paintDifference(painter);
     for (const QPolygonF& piece : piecesOf(scene_.reactive, true))
-        drawBoldLine(painter, piece, tokens_.textSoft, Qt::DotLine);
-    for (const SceneLine* line : {&scene_.capacity, &scene_.planned}) {
-        for (QPolygonF& piece : piecesOf(*line, true)) {
-            drawBoldLine(painter, piece, tokens_.accent,
-                         line == &scene_.planned ? Qt::DashLine : Qt::SolidLine);
-            const QRectF bounds = piece.boundingRect();
-            piece << QPointF(bounds.right(), plot_.bottom())
-                  << QPointF(bounds.left(), plot_.bottom());
-            painter.setPen(Qt::NoPen);
-            painter.setBrush(translucent(tokens_.accent, 0.07F));
-            painter.drawPolygon(piece);
-        }
-    }
+        drawBoldLine(painter, piece, tokens_.textSoft, Qt::DashLine);
+    for (const QPolygonF& piece : piecesOf(scene_.planned, true))
+        drawBoldLine(painter, piece, tokens_.accent, Qt::DashLine);
+    for (const QPolygonF& piece : piecesOf(scene_.capacity, true))
+        drawBoldLine(painter, piece, tokens_.accent, Qt::SolidLine);
 }
 
 void ForecastPainter::paintForecast(QPainter& painter, const FutureCurve& curve, bool bold) const
@@ -316,7 +280,7 @@ void ForecastPainter::paintForecast(QPainter& painter, const FutureCurve& curve,
     painter.setPen(Qt::NoPen);
     painter.setBrush(tokens_.band);
     painter.drawPolygon(band);
-    drawBoldLine(painter, median, translucent(tokens_.predicted, bold ? 1 : 0.45F), Qt::DashLine);
+    drawBoldLine(painter, median, translucent(tokens_.predicted, bold ? 1 : 0.7F), Qt::DashLine);
 }
 
 void ForecastPainter::paintNow(QPainter& painter) const

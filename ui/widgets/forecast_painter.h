@@ -11,7 +11,6 @@ class QPainter;
 namespace foreshard::ui {
 
 enum class ForecastDetail : std::uint8_t {
-    kSketch,   // lines only
     kCompact,  // with axes and a legend
     kFull      // with marks and the lead time
 };
@@ -36,11 +35,13 @@ private:
     };
 
     void chooseScale();
+    QString axisLabel(Ppm value) const;
     // Returns the legend's height.
     int placeLegend();
     QPointF pointOf(std::int64_t atMs, double value) const;
     std::vector<QPolygonF> piecesOf(const SceneLine& line, bool stepped) const;
     void paintAxes(QPainter& painter) const;
+    void paintDifference(QPainter& painter) const;
     void paintCapacity(QPainter& painter) const;
     void paintForecast(QPainter& painter, const FutureCurve& curve, bool bold) const;
     void paintNow(QPainter& painter) const;
@@ -60,8 +61,5 @@ private:
     int legendTop_ = 0;
     QRectF plot_;
 };
-
-// "+110 s", in a unit small enough to distinguish labels that are `stepMs` apart.
-QString realTimeLabel(std::int64_t offsetMs, std::int64_t stepMs);
 
 }  // namespace foreshard::ui

@@ -83,6 +83,11 @@ ForecastScene secondsScene(const EngineBridge& bridge, LoadSubject subject, std:
     return scene;
 }
 
+QString sceneValueText(const ForecastScene& scene, Ppm value)
+{
+    return scene.ratePerValue > 0 ? fineRateText(value * scene.ratePerValue) : nodeLoadText(value);
+}
+
 Ppm sceneValueAt(const SceneLine& line, std::int64_t atMs)
 {
     const auto after = std::ranges::upper_bound(line, atMs, {}, &ScenePoint::atMs);

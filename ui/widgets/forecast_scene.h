@@ -46,7 +46,8 @@ struct ForecastScene {
     std::optional<std::int64_t> shownMs;  // the other pages show this moment
     std::int64_t speed = 1;
     std::int64_t leadMs = 0;  // 0: not drawn
-    Ppm leastTop = 0;         // gives several scenes one scale
+    double ratePerValue = 0;  // records per second; 0: the values are load
+    Ppm leastTop = 0;         // keeps the scale still
     SceneLine actual;
     FutureCurve earlier;  // what was forecast for the past
     FutureCurve future;
@@ -67,6 +68,8 @@ struct LoadSubject {
 // The last `pastMs` before the moment shown, and the next seconds. REQUIRES: there is a snapshot.
 ForecastScene secondsScene(const EngineBridge& bridge, LoadSubject subject,
                            std::int64_t pastMs = 30'000);
+// With the unit of the scene.
+QString sceneValueText(const ForecastScene& scene, Ppm value);
 // The value of the last point up to `atMs`; kGap outside the line.
 Ppm sceneValueAt(const SceneLine& line, std::int64_t atMs);
 

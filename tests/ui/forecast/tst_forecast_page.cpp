@@ -1,6 +1,7 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/shown_words.h"
+#include "ui/bridge/checkpoint_effect.h"
 #include "ui/forecast/capacity_scene.h"
 #include "ui/forecast/card_list.h"
 #include "ui/forecast/forecast_chart_panel.h"
@@ -9,7 +10,9 @@
 
 #include <QAction>
 #include <QApplication>
+#include <QComboBox>
 #include <QPushButton>
+#include <QTabWidget>
 #include <QTableView>
 #include <QtTest>
 
@@ -102,9 +105,9 @@ private Q_SLOTS:
         const ForecastScene& scene = stage.chart().scene();
         QCOMPARE(scene.speed, 600);
         QCOMPARE(scene.leadMs, 1'800'000);
-        QCOMPARE(sceneValueAt(scene.planned, afterNoon(119)), 4 * kOneNode);
-        QCOMPARE(sceneValueAt(scene.planned, afterNoon(120)), 7 * kOneNode);
-        QVERIFY(showsText(stage.view, u"peak at 6 nodes around 15:00 simulated time, in 3 h"_s));
+        QCOMPARE(sceneValueAt(scene.planned, afterNoon(89)), 4 * kOneNode);
+        QCOMPARE(sceneValueAt(scene.planned, afterNoon(90)), 7 * kOneNode);
+        QVERIFY(showsText(stage.view, u"peak at ≈6 nodes around 15:00 simulated time, in 3 h"_s));
         const ForecastPainter layout(scene, stage.theme, ForecastDetail::kFull,
                                      stage.chart().size());
         QVERIFY(stage.chart()
@@ -130,6 +133,9 @@ private Q_SLOTS:
         QVERIFY(scene.actual.size() > 10);
         QVERIFY(showsText(stage.view, u"starts in 2 h 40 min"_s));
         QVERIFY(showsText(stage.view, u"Nothing yet"_s));
+        QCOMPARE(scene.title, u"Records per second"_s);
+        QTest::keyClick(stage.view.findChild<ForecastChartPanel*>()->findChild<QComboBox*>(),
+                        Qt::Key_Down);
         stage.bridge.selectShard({5});
         QCOMPARE(scene.title, u"Load of shard 5"_s);
         stage.link.setEngine(EngineState::kDone, true);
@@ -169,14 +175,6 @@ private Q_SLOTS:
         QCOMPARE(std::ranges::count(marks, u"4\u219210"_s, &ForecastMark::label), 1);
     }
 
-    void realTimeLabels_ofNeighbouringTicks_differ()
-    {
-        QCOMPARE(realTimeLabel(110'000, 18'000), u"+110 s"_s);
-        QCOMPARE(realTimeLabel(128'000, 18'000), u"+128 s"_s);
-        QCOMPARE(realTimeLabel(1500, 500), u"+1.50 s"_s);
-        QCOMPARE(realTimeLabel(-170'000, 180'000), u"\u22123 min"_s);
-    }
-
     void wrappedText_keepsNumbersWithTheirUnits()
     {
         QCOMPARE(keepUnits(u"node 1 has 7 % for 5 min."_s),
@@ -187,9 +185,9 @@ private Q_SLOTS:
     {
         ClusterSnapshot now = noonSnapshot();
         now.capacity.advice.curve.front().p50 = kOneNode / 2;
-        QVERIFY(nextExpectedText(now).contains(u"peak at 6 nodes"_s));
+        QVERIFY(nextExpectedText(now).contains(u"peak at ≈6 nodes"_s));
         now.capacity.offeredLoad = 9 * kOneNode;
-        QVERIFY(nextExpectedText(now).contains(u"fall to 50 % of a node by 13:00"_s));
+        QVERIFY(nextExpectedText(now).contains(u"fall to ≈50 % of a node by 13:00"_s));
     }
 
     void declaredLoad_withoutAForecast_isAStepAboveTheCapacity()
@@ -221,38 +219,95 @@ private Q_SLOTS:
         QCOMPARE(futurePicture(now, peak + 1'000'000).wallMs, now.wallMs + 144'000);
     }
 
-    void savings_thatAreNegative_areStatedAsALoss()
+    void savings_thatAreNegative_areStatedAsALoss_andAddUpAfterRounding()
     {
         ClusterSnapshot now = noonSnapshot();
-        now.capacity.totals = {.nodeHoursSaved = -2.54, .lateRecordsSaved = 873};
-        QCOMPARE(savedText(now),
-                 u"870 fewer late records and 2.5 more node-hours, "
-                 u"compared with reactive scaling (estimate)."_s);
-        now.capacity.totals.lateRecordsSaved = 0;
-        QCOMPARE(savingsOf(now).figure, u"2.5 more node-hours"_s);
-        QVERIFY(!savingsOf(now).gain);
+        // 2.57 and 1.03 node-hours differ by 1.53.
+        now.capacity.past = {
+            {.comparedMinutes = 30, .nodeMinutes = 154, .reactiveNodeMinutes = 62}};
+        QVERIFY(savedText(now).startsWith(u"Nothing yet"));
+        now.capacity.actions = {{.cause = CapacityCause::kForecast}};
+        QVERIFY(savedText(now).startsWith(u"≈1.6 more node-hours"));
+        const ForecastCard card = effectCards(now, {}, {}).at(2);
+        QCOMPARE(card.rows.at(2).join(u'|'), u"Node-hours|2.6|≈1.0"_s);
+        QCOMPARE(card.rows.at(3).join(u'|'), u"Extra node-hours|≈1.6"_s);
+    }
+
+    void recoveryTime_isTheSumOfItsDisplayedParts()
+    {
+        ClusterSnapshot now;
+        now.shards.emplace_back().recoveryEstimateMs = 34;
+        now.intervalGain = {100, 200, 500, 4, 8, 304, 154};
+        const ForecastCard card = effectCards(now, {}, {}).at(1);
+        QCOMPARE(card.rows.at(3).join(u'|'), u"Detect and load|≈30 ms|≈30 ms"_s);
+        QCOMPARE(card.rows.at(4).join(u'|'), u"+ Replay an interval|≈300 ms|≈150 ms"_s);
+        QCOMPARE(card.rows.at(5).join(u'|'), u"= Recovery time|≈330 ms|≈180 ms"_s);
+        QVERIFY(checkpointEffectText(now, {}).contains(u"recovery ≈330 ms"));
+    }
+
+    void page_ofAPartitionedCluster_hasAForecastAndABacktest()
+    {
+        const ForecastStage stage([](ClusterSnapshot& now) {
+            now.capacity = {};
+            now.partitions = {{.id = 0}, {.id = 1}};
+        });
+        QVERIFY(stage.chart().scene().ratePerValue > 0);
+        QVERIFY(!stage.chart().scene().future.empty());
+        QVERIFY(showsText(stage.view, u"rec/s for the next 3 s"_s));
+        QVERIFY(showsText(stage.view, u"Repeating the last value"_s));
+    }
+
+    void sparseHistory_isShownInRecordsPerSecond_besideNaiveRivals()
+    {
+        const ForecastStage stage([](ClusterSnapshot& now) {
+            addDailyPeaks(now);
+            RateOutlook& rates = now.capacity.advice.rates;
+            rates = {kNoon - 2 * kMinutesPerDay, 60, 1, {}, {{kNoon, 0.01F, 0.02F, 0.03F}}};
+            for (int hour = 0; hour < 48; ++hour)
+                rates.past.push_back({hour % 2 == 0 ? 0.01F : 0.03F, hour < 24 ? -1 : 0.02F});
+        });
+        const ForecastScene& scene = stage.chart().scene();
+        QCOMPARE(sceneValueText(scene, scene.actual.back().value), u"0.03 rec/s"_s);
+        const ForecastCard card = effectCards(*stage.bridge.newest(), {}, {}).at(0);
+        QCOMPARE(card.rows.at(0).join(u'|'), u"Forecast, 1 h ahead|50 %"_s);
+        QCOMPARE(card.rows.at(1).back(), u"100 %"_s);
+        QCOMPARE(card.rows.at(2).back(), u"0 %"_s);
+    }
+
+    void checkpointStorm_atLowLoad_isAnAlert()
+    {
+        ClusterSnapshot now = noonSnapshot();
+        const auto alerts = [&now](Ppm load, IntervalCode code) {
+            for (ShardSnapshot& shard : now.shards) {
+                shard.intervalMs = 100;
+                shard.intervalCode = code;
+                shard.actual = shard.waiting = load;
+            }
+            return std::ranges::count(healthOf(now), u"checkpoint-storm"_s, &HealthPart::id) == 1;
+        };
+        QVERIFY(alerts(kOneNode / 1000, IntervalCode::kRecoveryTarget));
+        QVERIFY(!alerts(kOneNode / 5, IntervalCode::kRecoveryTarget));
+        QVERIFY(!alerts(kOneNode / 1000, IntervalCode::kFixed));
     }
 
     void incident_inProgress_comparesThePeakBothWays()
     {
         const ForecastStage stage(addDailyPeaks);
-        for (const char* text :
-             {"In progress", "02:00", "40 min ahead", "08:40", "0 % late", "37 % late",
-              "Longest wait 12 min", "Measured: 1.5 %", "within the 1 s target"})
-            QVERIFY2(showsText(stage.view, QString::fromLatin1(text)), text);
+        stage.view.findChild<QTabWidget*>()->setCurrentIndex(3);
+        for (const char* text : {"In progress", "02:00", "40 min ahead", "08:40", "1.5 %",
+                                 "≈37 % if reactive", "within the 1 s target"})
+            QVERIFY2(showsText(stage.view, QString::fromUtf8(text)), text);
         ClusterSnapshot now = noonSnapshot();
         now.capacity.incidents[0].recoveryMs = 1001;
         QVERIFY(incidentCards(now).at(0).lines.at(0).contains(u"missed the 1 s target"_s));
     }
 
-    void incidentCard_agreesWithItsTimes_andEndsWithoutASpike()
+    void incidentCard_agreesWithItsTimes()
     {
         ClusterSnapshot now = noonSnapshot();
         now.capacity.incidents[0].loadCameMs += 50'000;
-        now.capacity.incidents[0].samples.push_back({kNoon - 60, kOneNode, 0, 2, 2});
         const ForecastCard card = incidentCards(now).at(0);
         QCOMPARE(card.rows.at(1).back(), u"40 min ahead"_s);
-        QCOMPARE(card.sides.at(0).scene.capacity.back().value, 4 * kOneNode);
     }
 
     void verdict_agreesWithItsFigures()
