@@ -131,7 +131,7 @@ Result<TableShape> shapeOfMessages(const ListedTable& topic)
     FS_TRY(const Dialect dialect, sql::dialectOfWords({}));
     FS_TRY(const sql::InferredColumns inferred, sql::inferColumns(sample, dialect));
     takeColumns(inferred, sample, shape);
-    if (shape.fields.empty())
+    if (shape.fields.empty() || (shape.fields.size() == 1 && shape.fields[0].name == "_value"))
         shape.doubts.emplace_back(
             messages.rows.empty()
                 ? "there are no messages to infer columns from: add the columns yourself"
