@@ -1,9 +1,10 @@
 #include "app/links/stream_preview.h"
 
-#include "app/links/stream_trial.h"
+#include "app/host/run_options.h"
 #include "engine/common/env/real/posix_input.h"
+#include "engine/common/model/job.h"
+#include "engine/common/model/more_values.h"
 #include "engine/connectors/format/csv_syntax.h"
-#include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/record_parser.h"
 #include "engine/connectors/format/text_check.h"
@@ -22,7 +23,6 @@ using Json = nlohmann::ordered_json;
 using Row = std::vector<std::string>;
 
 constexpr std::size_t kRead = 256U << 10U;
-constexpr std::size_t kReadForDisorder = 16U << 20U;
 constexpr std::size_t kRowsMax = 20;
 constexpr std::size_t kPathsMax = 60;
 
@@ -31,15 +31,14 @@ constexpr const char* kWebLog = R"(^(?P<client>\S+) \S+ \S+ \[(?P<time>[^\]]+)\]
                                 R"((?P<path>[^ ?"]+)[^"]*" (?P<status>\d+) (?P<bytes>\d+|-))";
 constexpr const char* kFirstWord = R"(^\s*(?P<first_word>\S+))";
 
-Result<Bytes> firstText(const std::string& path, const std::string& encoding,
-                        std::size_t bytes = kRead)
+Result<Bytes> firstText(const std::string& path, const std::string& encoding)
 {
     std::error_code none;
     if (std::filesystem::exists(path, none) && !std::filesystem::is_regular_file(path, none))
         return Error{Errc::kInvalid, path + " is not a file: choose CSV, JSON lines or a log"};
     FS_TRY(std::unique_ptr<Input> file, openPosixInput(path));
     TextInput input(std::move(file), {encoding}, true);
-    FS_TRY(Bytes text, readExactly(input, 0, bytes));
+    FS_TRY(Bytes text, readExactly(input, 0, kRead));
     FS_TRY_STATUS(checkText(text, RecordFormatKind::kLines));
     if (text.find('\0') != Bytes::npos)
         return Error{Errc::kInvalid, path + " is not a text file: choose CSV, JSON lines or a log"};
@@ -124,47 +123,71 @@ Row groupsOf(BytesView pattern)
     return names;
 }
 
-std::string timeFieldOf(const ui::StreamPreview& preview)
+std::string timeFieldOf(const StreamPreview& preview)
 {
-    std::string found;  // a broker's timestamp gives way to a time in the message
     for (std::size_t i = 0; i < preview.fields.size(); ++i) {
         const auto times = std::count_if(preview.rows.begin(), preview.rows.end(),
                                          [i](const Row& row) { return looksLikeATime(row[i]); });
-        if (2 * times > std::ssize(preview.rows) && (found.empty() || found == "_timestamp"))
-            found = preview.fields[i];
+        if (2 * times > std::ssize(preview.rows)) return preview.fields[i];
     }
-    return found;
+    return {};
 }
 
-// A `sample` takes the place of the file.
-Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form,
-                                 const Bytes& sample = {})
+// The records among the first rows of `text`.
+Result<std::vector<Row>> firstRowsOf(const StreamPreview& file, const Bytes& text, bool whole,
+                                     std::size_t fieldsMax)
 {
-    if (form.format == "lines" && form.pattern.empty()) {
-        Result<ui::StreamPreview> log = readAs(path, {form.format, kWebLog, form.dialect}, sample);
-        if (log.ok() && !log->rows.empty()) return log;
-        form.pattern = kFirstWord;
+    constexpr std::size_t kLinesMax = 1000;
+    RunWords words;
+    words.source = file.source;
+    words.pattern = file.pattern;
+    words.dialect = file.dialect;
+    words.key = "_all_rows";
+    words.lets = {"_all_rows=0"};
+    FS_TRY(StreamSchema schema, streamSchema(words));
+    Row asked = file.fields;
+    asked.resize(std::min(asked.size(), fieldsMax));
+    schema.operators = {{.text = "aggregate", .texts = asked}};
+    FS_TRY(const Job job, jobOf(schema));
+    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
+    FS_TRY(const auto parser, makeParser(schema, uri.format));
+    ParsedBatch batch;
+    FS_TRY_STATUS(parser->feed(text, whole, batch, kLinesMax));
+    std::vector<Row> rows;
+    std::size_t seen = 0;
+    for (const RecordView& record : batch.records) {
+        if (record.kind == RecordKind::kHeader || isEmpty(record.reason)) continue;
+        if (++seen > kRowsMax || record.kind != RecordKind::kData) continue;
+        Row& row = rows.emplace_back(file.fields.size());
+        for (std::size_t i = 0; i < asked.size(); ++i)
+            row[i] = textIn(record.moreValues, 0, job.operators[0].places.texts[i]).value_or("");
     }
+    return rows;
+}
+
+struct FileForm {
+    std::string format;        // csv, jsonl, json, lines
+    std::string pattern = {};  // of lines
+    Row dialect = {};
+};
+
+Result<StreamPreview> readAs(const std::string& path, const FileForm& form)
+{
     StreamSchema schema;
     schema.dialect = form.dialect;
     FS_TRY(const Dialect dialect, dialectOf(schema));
-    FS_TRY(const Bytes text,
-           sample.empty() ? firstText(path, dialect.encoding) : Result<Bytes>(sample));
+    FS_TRY(const Bytes text, firstText(path, dialect.encoding));
     const BytesView start = bodyOf(text, dialect.comment);
     const BytesView body = form.format == "csv" ? tableOf(start, dialect) : start;
     const Row all = form.format == "csv"     ? columnsOf(body, dialect)
                     : form.format == "lines" ? groupsOf(form.pattern)
                                              : pathsOf(body);
     const std::multiset<std::string> names(all.begin(), all.end());
-    FileStart file{form.format + ':' + path, form.pattern, all, text,
-                   text.size() < kRead,      form.dialect};
-    if (sample.empty())
-        file.readFurther = [path, dialect] {
-            return firstText(path, dialect.encoding, kReadForDisorder);
-        };
+    StreamPreview file{form.format + ':' + path, form.pattern, all, {}, form.dialect};
     // The parser finds a header by the job's columns, which are not chosen yet.
     const BytesView title = start.substr(0, start.size() - body.size());
-    file.bytes.replace(text.size() - start.size(), title.size(), lineFeeds(title), '\n');
+    Bytes untitled = text;
+    untitled.replace(text.size() - start.size(), title.size(), lineFeeds(title), '\n');
     std::erase_if(file.fields, [&names](const std::string& name) {
         return name.empty() || names.count(name) > 1;
     });
@@ -172,43 +195,19 @@ Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form,
         return Error{Errc::kInvalid,
                      "no fields were found: choose another format, or add a named group such as "
                      "(?<name>...)"};
-    FS_TRY(std::vector<Row> rows, firstRowsOf(file, kRowsMax));
-    ui::StreamPreview preview{file.source, file.pattern, file.fields, std::move(rows)};
-    preview.timeField = timeFieldOf(preview);
-    preview.tryOut = [file](const ui::JobWords& job) { return tryJob(file, job); };
-    preview.dialect = form.dialect;
-    preview.readAs = [path, sample](const ui::FileForm& other) {
-        return readAs(path, other, sample);
-    };
-    return preview;
-}
-
-// --decimal and --thousands, where some values are numbers only with them.
-Row guessNumbers(const std::vector<Row>& rows)
-{
-    Row best;
-    std::size_t most = 0;
-    ByteArena arena;
-    for (const Row& words :
-         {Row{}, Row{"thousands=,"}, Row{"decimal=,"}, Row{"decimal=,", "thousands=."}}) {
-        StreamSchema schema;
-        schema.dialect = words;
-        const FieldForms forms = *FieldForms::of(*dialectOf(schema));
-        std::size_t numbers = 0;
-        for (const Row& row : rows)
-            for (const std::string& text : row)
-                numbers += forms.plainNumber(text, arena) ? 1U : 0U;
-        if (numbers > most) best = words;
-        most = std::max(most, numbers);
-    }
-    return best;
+    const bool whole = text.size() < kRead;
+    const Result<std::vector<Row>> rows = firstRowsOf(file, untitled, whole, kPathsMax);
+    // A name that is no valid path does not make the format wrong.
+    FS_TRY(file.rows, rows.ok() ? rows : firstRowsOf(file, untitled, whole, 0));
+    file.timeField = timeFieldOf(file);
+    return file;
 }
 
 // The dialect under which most rows fit, and then most fields. Nothing: the text is no table.
 std::optional<Row> guessCsv(const std::string& path, BytesView body, const Row& known)
 {
-    std::optional<ui::StreamPreview> best;
-    const auto worth = [](const ui::StreamPreview& one) {
+    std::optional<StreamPreview> best;
+    const auto worth = [](const StreamPreview& one) {
         return std::pair(one.rows.size(), one.fields.size());
     };
     for (const char* delimiter : {"", "delimiter=;", "delimiter=tab", "delimiter=|"}) {
@@ -223,15 +222,13 @@ std::optional<Row> guessCsv(const std::string& path, BytesView body, const Row& 
                 return parseEventTime(name).has_value();
             };
             if (std::any_of(names.begin(), names.end(), isValue)) words.push_back("no-header=true");
-            Result<ui::StreamPreview> one = readAs(path, {"csv", {}, words});
+            Result<StreamPreview> one = readAs(path, {"csv", {}, words});
             if (one.ok() && (!best || worth(*one) > worth(*best))) best = *std::move(one);
         }
     }
     // Text with a comma here and there is no table.
     const std::size_t lines = std::clamp<std::size_t>(lineFeeds(withoutLineEnd(body)), 1, kRowsMax);
     if (!best || 2 * best->rows.size() < lines) return std::nullopt;
-    for (const std::string& word : guessNumbers(best->rows))
-        best->dialect.push_back(word);
     return best->dialect;
 }
 
@@ -243,17 +240,7 @@ bool looksLikeATime(const std::string& text)
     return ms && (!parseNumber(text) || (*ms >= 978'307'200'000 && *ms < 4'102'444'800'000));
 }
 
-Result<ui::StreamPreview> previewStream(const std::string& path, const ui::FileForm& form)
-{
-    return readAs(path, form);
-}
-
-Result<ui::StreamPreview> previewSample(const Bytes& rows, const ui::FileForm& form)
-{
-    return readAs("sample", form, rows);
-}
-
-Result<ui::StreamPreview> previewStream(const std::string& path)
+Result<StreamPreview> previewStream(const std::string& path)
 {
     FS_TRY(const Bytes text, firstText(path, {}));
     Row known;
@@ -261,16 +248,16 @@ Result<ui::StreamPreview> previewStream(const std::string& path)
     if (comments) known.emplace_back("comment=#");
     if (!isUtf8(BytesView(text).substr(0, text.size() < kRead ? kRead : text.find_last_of("\n ,"))))
         known.emplace_back("encoding=windows-1252");
-    const auto hasRows = [](const Result<ui::StreamPreview>& one) {
+    const auto hasRows = [](const Result<StreamPreview>& one) {
         return one.ok() && !one->rows.empty();
     };
-    for (const ui::FileForm& form :
-         {ui::FileForm{"jsonl", {}, known}, {"json", {}, known}, {"lines", kWebLog, known}})
-        if (Result<ui::StreamPreview> preview = readAs(path, form); hasRows(preview))
+    for (const FileForm& form :
+         {FileForm{"jsonl", {}, known}, {"json", {}, known}, {"lines", kWebLog, known}})
+        if (Result<StreamPreview> preview = readAs(path, form); hasRows(preview))
             return preview;
     if (const auto dialect = guessCsv(path, bodyOf(text, comments ? "#" : ""), known))
         return readAs(path, {"csv", {}, *dialect});
-    if (Result<ui::StreamPreview> preview = readAs(path, {"lines", kFirstWord, known});
+    if (Result<StreamPreview> preview = readAs(path, {"lines", kFirstWord, known});
         hasRows(preview))
         return preview;
     return Error{Errc::kInvalid, path + " has no words: choose CSV, JSON lines or a log"};

@@ -17,8 +17,6 @@ struct FakeJobs final : JobService {
                     .state = JobState::kStopped,
                     .source = job.sources.front(),
                     .data = job.data};
-    std::shared_ptr<const ClusterSnapshot> live;
-    StreamPreview sample;
     JobPlan need{JobNeed::kResume};
     std::vector<LocalVersion> history;
     QStringList calls;
@@ -29,26 +27,18 @@ struct FakeJobs final : JobService {
     {
         return entry.where == job.file ? state : JobStatus{entry};
     }
-    std::shared_ptr<const ClusterSnapshot> watch(const std::string&) override { return live; }
     Result<JobDraft> load(const SavedCluster&) override
     {
         if (damaged) return Error{Errc::kInvalid, state.error};
         return job;
     }
     std::string unusedDataDirectory(const std::string& name) override { return "/data/" + name; }
-    Work<StreamPreview> preview(const std::string&, const FileForm&) override
-    {
-        return give(sample);
-    }
     Work<bool> testSink(const JobDraft&, const std::string&) override { return give(true); }
     Work<JobPlan> plan(const JobDraft&, bool) override { return give(need); }
     Result<QString> command(const JobDraft& draft) override
     {
         return QString::fromStdString("run " + draft.name);
     }
-    Work<SqlTrial> trySql(const std::string&, bool) override { return give(SqlTrial{}); }
-    Work<std::string> declareTable(const std::string& path, bool) override { return give(path); }
-    QStringList sqlWords(const std::string&) override { return {}; }
     std::vector<LocalVersion> versions(const QString&) override { return history; }
     Result<SavedCluster> save(const JobDraft& draft) override
     {

@@ -1,9 +1,8 @@
 // Shows the window on the scripted engine and saves a picture of every view and state:
 // ui_gallery --out DIR [--size 1280x800] [--theme dark|light|contrast] [--language en|de]
 //            [--only NAME]
-#include "app/links/stream_preview.h"
 #include "tests/support/console_bench.h"
-#include "tests/support/fake_jobs.h"
+#include "tests/support/flag_results.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/machines.h"
 #include "tests/support/partitions.h"
@@ -11,8 +10,6 @@
 #include "ui/board/board_view.h"
 #include "ui/bridge/alert_watch.h"
 #include "ui/forecast/forecast_view.h"
-#include "ui/start/job_dialog.h"
-#include "ui/start/job_form.h"
 #include "ui/theme/translation.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
@@ -32,7 +29,6 @@
 #include <QLineEdit>
 #include <QPainter>
 #include <QPlainTextEdit>
-#include <QTemporaryFile>
 #include <QTest>
 #include <QThreadPool>
 
@@ -55,21 +51,18 @@ const char* const kWhy =
     "(0 s earlier)\n";
 
 // Orders of two days, now and then one out of order.
-StreamPreview madeUpFile()
+std::string madeUpFile()
 {
-    QTemporaryFile file(QDir::temp().filePath(QStringLiteral("orders-XXXXXX.csv")));
-    file.open();
-    file.write("time,customer,region,total\n");
+    std::string file = "time,customer,region,total\n";
     std::int64_t ms = 1'767'225'600'000;
     for (int i = 0; i < 900; ++i) {
         ms += (90 + std::abs(i % 450 - 250)) * 1000;
         const std::string row =
             isoMoment(ms - (i % 40 == 6 ? 5'400'000 : 0)) + ",C-" + std::to_string(100 + i * i % 13)
             + (i % 3 == 0 ? ",north," : ",south,") + std::to_string(5 + i * 37 % 190) + '\n';
-        file.write(row.c_str());
+        file += row;
     }
-    file.flush();
-    return previewStream(file.fileName().toStdString()).value();
+    return file;
 }
 
 class Gallery {
@@ -92,7 +85,6 @@ public:
         shootClusters();
         shootMachines();
         shootOperators();
-        shootStreamDialog();
     }
 
 private:
@@ -203,7 +195,7 @@ private:
                                     .operation = "window:tumbling?size=1h&lateness=2h"};
                  bridge.insight().results = [job](const ResultQuestion&) -> Work<ResultRows> {
                      return [job](const WorkWatch&) {
-                         return Result<ResultRows>(madeUpFile().tryOut(job).results);
+                         return Result<ResultRows>(resultsOfFlags(madeUpFile(), job));
                      };
                  };
                  window.showView(QStringLiteral("results"));
@@ -214,28 +206,6 @@ private:
                  book->openPage(QStringLiteral("docs/reference/operators/tumbling.md"));
                  book->show();
              });
-    }
-
-    void shootStreamDialog()
-    {
-        for (const auto& one : {std::pair{"stream", "net > 40"}, {"stream-fault", "totl > 40"}}) {
-            shot(QLatin1String(one.first), [&](MainWindow& window, ScriptedLink&, EngineBridge&) {
-                jobs_.sample = madeUpFile();
-                auto* dialog =
-                    new JobDialog(theme_, jobs_, {.sources = jobs_.job.sources}, false, &window);
-                dialog->show();
-                QTest::qWait(400);
-                dialog->findChildren<QPlainTextEdit*>().constFirst()->setPlainText(
-                    QStringLiteral("net=round(total / 1.19, 2)"));
-                const auto lines = dialog->findChild<JobForm*>()->findChildren<QLineEdit*>();
-                lines.front()->setText(QLatin1String(one.second));
-                lines.back()->setText(QStringLiteral("count,max(net)"));
-                for (QComboBox* choice : dialog->findChild<JobForm*>()->findChildren<QComboBox*>())
-                    if (!choice->isEditable()) choice->setCurrentIndex(1);
-                QTest::qWait(400);
-                QThreadPool::globalInstance()->waitForDone();
-            });
-        }
     }
 
     void shootStates()
@@ -460,7 +430,6 @@ private:
     }
 
     Theme theme_;
-    FakeJobs jobs_;
     QString directory_;
     QString prefix_;
     QSize size_;

@@ -1,7 +1,8 @@
 #pragma once
 // Clusters that somebody has given a name, a colour and a way of handling them.
 #include "engine/common/base/names.h"
-#include "ui/bridge/stream_preview.h"
+#include "engine/common/base/result.h"
+#include "ui/bridge/job_words.h"
 
 #include <QString>
 

@@ -7,7 +7,6 @@
 #include "ui/deploy/deploy_texts.h"
 #include "ui/deploy/job_panels.h"
 #include "ui/deploy/versions_view.h"
-#include "ui/start/job_dialog.h"
 #include "ui/start/job_texts.h"
 #include "ui/widgets/change_dialog.h"
 
@@ -15,7 +14,6 @@
 #include <QGuiApplication>
 #include <QMainWindow>
 #include <QMenu>
-#include <QMetaMethod>
 #include <QPointer>
 
 namespace foreshard::ui {
@@ -298,20 +296,7 @@ void JobActions::rollBack(std::uint32_t number)
 
 void JobActions::openForm(const JobDraft& draft, bool ofTarget)
 {
-    if (isSignalConnected(QMetaMethod::fromSignal(&JobActions::editRequested))) {
-        Q_EMIT editRequested(draft, ofTarget ? std::optional(target_.entry) : std::nullopt);
-        return;
-    }
-    auto* form = new JobDialog(context_.theme, context_.jobs, draft,
-                               access_.guarded || draft.guarded, owner_);
-    form->setAttribute(Qt::WA_DeleteOnClose);
-    connect(form, &JobDialog::saved, this,
-            [this, ofTarget, former = target_.entry](const SavedCluster& job, bool started) {
-                if (ofTarget && former.kind != ClusterKind::kJob) forgetCluster(former);
-                Q_EMIT saved(job);
-                if (started) Q_EMIT opened(job);
-            });
-    form->open();
+    Q_EMIT editRequested(draft, ofTarget ? std::optional(target_.entry) : std::nullopt);
 }
 
 // The file may have been edited since the last run, so the start may need reprocessing.

@@ -62,7 +62,6 @@ public:
                 const std::function<void(const Result<bool>&)>& done);
 
 Q_SIGNALS:
-    void saved(const foreshard::ui::SavedCluster& job);
     void opened(const foreshard::ui::SavedCluster& job);  // started from a form or a directory
     void editRequested(const foreshard::ui::JobDraft& draft,
                        const std::optional<foreshard::ui::SavedCluster>& origin);

@@ -4,16 +4,15 @@
 #include "engine/common/model/scaling/job_reports.h"
 #include "ui/bridge/insight.h"
 #include "ui/bridge/saved_clusters.h"
-#include "ui/start/sql_trial.h"
 
 #include <memory>
 
 namespace foreshard::ui {
 
-// The settings of a job that the form shows, as `foreshard run` takes them.
+// The settings of a job that the workbench shows, as `foreshard run` takes them.
 struct JobDraft {
     QString file = {};      // empty: not saved yet
-    std::string text = {};  // the file as it was read, with the settings that the form lacks
+    std::string text = {};  // the file as it was read, with the settings that the workbench lacks
     std::string name = {};
     std::string data = {};
     std::vector<std::string> sources = {};  // may contain passwords until the job is saved
@@ -86,25 +85,14 @@ public:
     virtual std::vector<JobStatus> jobs() = 0;
     // Of a job or a data directory.
     virtual JobStatus status(const SavedCluster& entry) = 0;
-    // Stays connected while it is asked every second or so. Null: no answer.
-    virtual std::shared_ptr<const ClusterSnapshot> watch(const std::string& endpoint) = 0;
 
     // Of a job; or an unsaved job that continues a data directory or a kStream entry.
     virtual Result<JobDraft> load(const SavedCluster& entry) = 0;
     virtual std::string unusedDataDirectory(const std::string& name) = 0;
-    // Connects and reads the first rows. The format of a bare path is guessed.
-    virtual Work<StreamPreview> preview(const std::string& source, const FileForm& form) = 0;
     // Connects and writes nothing.
     virtual Work<bool> testSink(const JobDraft& draft, const std::string& sink) = 0;
     virtual Work<JobPlan> plan(const JobDraft& draft, bool reprocess) = 0;
     virtual Result<QString> command(const JobDraft& draft) = 0;
-
-    // Compiles the statements and runs them on the first rows. The work itself never fails.
-    virtual Work<SqlTrial> trySql(const std::string& text, bool readsServers) = 0;
-    // A CREATE TABLE statement for a file, and optionally a query of all its rows.
-    virtual Work<std::string> declareTable(const std::string& path, bool withQuery) = 0;
-    // For completion.
-    virtual QStringList sqlWords(const std::string& text) = 0;
 
     // Oldest first.
     virtual std::vector<LocalVersion> versions(const QString& file) = 0;

@@ -1,8 +1,8 @@
 #include "ui/workbench/catalog_dialog.h"
 
-#include "ui/start/connector_address.h"
 #include "ui/start/form_parts.h"
 #include "ui/start/job_texts.h"
+#include "ui/workbench/connector_address.h"
 #include "ui/workbench/slow_work.h"
 
 #include <QComboBox>

@@ -1,7 +1,7 @@
 #pragma once
 // The sources or sinks that a job names by address, each with its connection test.
 #include "ui/bridge/insight.h"
-#include "ui/start/connector_row.h"
+#include "ui/workbench/connector_row.h"
 
 namespace foreshard::ui {
 

@@ -2,13 +2,13 @@
 
 #include "ui/start/form_parts.h"
 #include "ui/start/job_texts.h"
-#include "ui/start/sql_editor.h"
 #include "ui/theme/formatting.h"
 #include "ui/workbench/flag_panel.h"
 #include "ui/workbench/output_panel.h"
 #include "ui/workbench/query_form.h"
 #include "ui/workbench/query_texts.h"
 #include "ui/workbench/slow_work.h"
+#include "ui/workbench/sql_editor.h"
 #include "ui/workbench/sql_statements.h"
 #include "ui/workbench/watermark_delay.h"
 

@@ -181,7 +181,7 @@ const QueryRows::Output& OutputPanel::chosenOutput() const
 void OutputPanel::showRows()
 {
     const ResultRows& shown = chosenOutput().rows;
-    const bool hasChart = !shown.overTime.series.empty();
+    const bool hasChart = chart_->showRows(shown);
     if (!hasChart && tabs_->currentWidget() == chart_) tabs_->setCurrentWidget(table_);
     tabs_->setTabEnabled(tabs_->indexOf(chart_), hasChart);
     ResultTexts texts = textsOf(shown);

@@ -1,9 +1,9 @@
 #include "ui/workbench/query_form.h"
 
 #include "ui/start/form_parts.h"
-#include "ui/start/sql_editor.h"
 #include "ui/theme/formatting.h"
 #include "ui/workbench/slow_work.h"
+#include "ui/workbench/sql_editor.h"
 #include "ui/workbench/sql_statements.h"
 
 #include <QCheckBox>

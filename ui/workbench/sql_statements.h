@@ -1,6 +1,6 @@
 #pragma once
 // Finds and edits the statements of SQL that may be unfinished. It does not validate. Pure.
-#include "ui/start/sql_tokens.h"
+#include "ui/workbench/sql_tokens.h"
 
 namespace foreshard::ui {
 

@@ -1,7 +1,6 @@
 #include "ui/workbench/workbench.h"
 
 #include "ui/start/job_texts.h"
-#include "ui/start/sql_editor.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/change_dialog.h"
 #include "ui/widgets/handbook.h"
@@ -11,6 +10,7 @@
 #include "ui/workbench/output_panel.h"
 #include "ui/workbench/settings_panel.h"
 #include "ui/workbench/slow_work.h"
+#include "ui/workbench/sql_editor.h"
 #include "ui/workbench/sql_statements.h"
 
 #include <QBoxLayout>

@@ -4,7 +4,6 @@
 #include "app/console/jobs/job_log.h"
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
-#include "app/links/stream_preview.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/private_file.h"
@@ -62,25 +61,6 @@ Result<ui::JobPlan> dryRun(const QString& program, const QString& file, bool rep
 }
 
 }  // namespace
-
-Result<ui::StreamPreview> previewSource(const std::string& source, ui::FileForm form)
-{
-    // A bare path has no format yet; the test of a file source does not depend on one.
-    const bool detectFormat = source.starts_with('/');
-    const std::string text = detectFormat ? "lines:" + source : source;
-    FS_TRY(const SourceUri uri, parseSourceUri(text));
-    FS_TRY_STATUS(checkNotStandardInput(uri));
-    FS_TRY(const SourceSample sample, testSource(text));
-    if (!sample.file.empty()) {
-        form.format = text.substr(0, text.find(':'));
-        return detectFormat ? previewStream(sample.file) : previewStream(sample.file, form);
-    }
-    if (sample.rows.empty()) return ui::StreamPreview{};
-    form.format = sample.format == RecordFormatKind::kCsv     ? "csv"
-                  : sample.format == RecordFormatKind::kLines ? "lines"
-                                                              : "jsonl";
-    return previewSample(sample.rows, form);
-}
 
 Status testSinkConnection(const ui::JobDraft& draft, const std::string& sink)
 {

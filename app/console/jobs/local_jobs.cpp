@@ -5,13 +5,11 @@
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
 #include "app/console/jobs/job_versions.h"
-#include "app/console/jobs/sql_checks.h"
-#include "app/links/network_link.h"
 #include "engine/common/env/zmq/endpoint_probe.h"
-#include "engine/common/model/endpoint_list.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/drivers/sources.h"
 
+#include <QDeadlineTimer>
 #include <QFileInfo>
 
 #include <thread>
@@ -40,7 +38,6 @@ LocalJobs::LocalJobs(Options options) : options_(std::move(options)), store_(opt
     QObject::connect(&timer_, &QTimer::timeout, &timer_, [this] {
         for (auto& [file, runner] : runners_)
             runner.advance();
-        std::erase_if(watched_, [](const auto& one) { return one.second.expiry.hasExpired(); });
     });
     timer_.start(100);
 }
@@ -81,19 +78,6 @@ ui::JobStatus LocalJobs::status(const ui::SavedCluster& entry)
     return status;
 }
 
-std::shared_ptr<const ClusterSnapshot> LocalJobs::watch(const std::string& endpoint)
-{
-    const auto [place, added] = watched_.try_emplace(endpoint);
-    Watched& watched = place->second;
-    watched.expiry.setRemainingTime(5s);
-    if (added && checkEndpointList("connect to", endpoint).ok()) {
-        auto link = NetworkLink::remote(endpoint, true, options_.keys);
-        if (link.ok()) watched.link = std::move(*link);
-    }
-    const bool answers = watched.link && watched.link->state() == ui::LinkState::kConnected;
-    return answers ? watched.link->latest() : nullptr;
-}
-
 Result<ui::JobDraft> LocalJobs::load(const ui::SavedCluster& entry)
 {
     if (entry.kind == ui::ClusterKind::kStream) return draftOfStream(entry);
@@ -110,12 +94,6 @@ Result<ui::JobDraft> LocalJobs::load(const ui::SavedCluster& entry)
 std::string LocalJobs::unusedDataDirectory(const std::string& name)
 {
     return store_.unusedDataDirectory(name);
-}
-
-ui::Work<ui::StreamPreview> LocalJobs::preview(const std::string& source, const ui::FileForm& form)
-{
-    return
-        [source, form](const WorkWatch&) { return previewSource(splitName(source).second, form); };
 }
 
 ui::Work<bool> LocalJobs::testSink(const ui::JobDraft& draft, const std::string& sink)
@@ -140,18 +118,6 @@ Result<QString> LocalJobs::command(const ui::JobDraft& draft)
     FS_TRY_STATUS(checkHasNoSecrets(draft));
     return formatCommand(draft);
 }
-
-ui::Work<ui::SqlTrial> LocalJobs::trySql(const std::string& text, bool readsServers)
-{
-    return [text, readsServers](const WorkWatch&) { return trySqlJob(text, readsServers); };
-}
-
-ui::Work<std::string> LocalJobs::declareTable(const std::string& path, bool withQuery)
-{
-    return [path, withQuery](const WorkWatch&) { return tableStatementsOf(path, withQuery); };
-}
-
-QStringList LocalJobs::sqlWords(const std::string& text) { return sqlCompletionsOf(text); }
 
 std::vector<ui::LocalVersion> LocalJobs::versions(const QString& file)
 {
@@ -204,7 +170,6 @@ QStringList LocalJobs::runningInConsole() const
 
 bool LocalJobs::shutDown()
 {
-    watched_.clear();
     const QDeadlineTimer patience(60s);
     bool clean = true;
     for (auto& [file, runner] : runners_) {

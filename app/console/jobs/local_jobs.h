@@ -22,17 +22,11 @@ public:
 
     std::vector<ui::JobStatus> jobs() override;
     ui::JobStatus status(const ui::SavedCluster& entry) override;
-    std::shared_ptr<const ClusterSnapshot> watch(const std::string& endpoint) override;
     Result<ui::JobDraft> load(const ui::SavedCluster& entry) override;
     std::string unusedDataDirectory(const std::string& name) override;
-    ui::Work<ui::StreamPreview> preview(const std::string& source,
-                                        const ui::FileForm& form) override;
     ui::Work<bool> testSink(const ui::JobDraft& draft, const std::string& sink) override;
     ui::Work<ui::JobPlan> plan(const ui::JobDraft& draft, bool reprocess) override;
     Result<QString> command(const ui::JobDraft& draft) override;
-    ui::Work<ui::SqlTrial> trySql(const std::string& text, bool readsServers) override;
-    ui::Work<std::string> declareTable(const std::string& path, bool withQuery) override;
-    QStringList sqlWords(const std::string& text) override;
     std::vector<ui::LocalVersion> versions(const QString& file) override;
     Result<ui::SavedCluster> save(const ui::JobDraft& draft) override;
     Status start(const QString& file, ui::JobPlan plan) override;
@@ -46,17 +40,11 @@ public:
     bool shutDown();
 
 private:
-    struct Watched {
-        std::unique_ptr<ui::EngineLink> link;
-        QDeadlineTimer expiry;
-    };
-
     JobRunner& runnerOf(const QString& file);
 
     Options options_;
     JobStore store_;
     std::map<QString, JobRunner> runners_;
-    std::map<std::string, Watched> watched_;
     QTimer timer_;
 };
 

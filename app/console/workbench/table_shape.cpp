@@ -100,8 +100,7 @@ Result<TableShape> shapeOfFiles(const std::string& path)
     auto& options = shape.table.options;
     options.emplace_back("uri", preview.source.substr(0, preview.source.find(':') + 1) + path);
     for (const std::string& word : preview.dialect)
-        if (!word.starts_with("decimal=") && !word.starts_with("thousands="))
-            options.push_back(splitName(word));
+        options.push_back(splitName(word));
     sql::TableSample sample;
     for (std::size_t i = 0; i < preview.fields.size(); ++i) {
         sample.columns.push_back({preview.fields[i]});

@@ -1,16 +1,16 @@
-// The job form, the Job menu and the export, over a fake job service.
+// The Job menu, addresses and the export, over a fake job service.
 #include "tests/support/console_bench.h"
 #include "tests/support/fake_jobs.h"
 #include "tests/support/shown_words.h"
 #include "ui/start/form_parts.h"
 #include "ui/start/job_bar.h"
-#include "ui/start/job_dialog.h"
 #include "ui/start/job_texts.h"
 #include "ui/views/result_texts.h"
 #include "ui/views/results_view.h"
 #include "ui/window/cluster_window.h"
 #include "ui/window/command_palette.h"
 #include "ui/window/standing.h"
+#include "ui/workbench/connector_address.h"
 
 #include <QComboBox>
 #include <QListWidget>
@@ -30,14 +30,6 @@ template <class Condition>
 bool soon(Condition condition)
 {
     return QTest::qWaitFor(condition, 30'000);
-}
-
-template <class Widget>
-Widget& control(const QWidget& parent, const char* name)
-{
-    for (auto* one : parent.findChildren<Widget*>())
-        if (one->accessibleName() == QLatin1String(name)) return *one;
-    qFatal("no control is called %s", name);
 }
 
 // Null unless it can be pressed.
@@ -67,10 +59,6 @@ struct Screens {
     FakeJobs jobs;
     std::unique_ptr<QDialog> shown;
 
-    JobDialog& form(const JobDraft& draft = {.sources = {"csv:/in/reviews.csv"}})
-    {
-        return show(std::make_unique<JobDialog>(theme, jobs, draft, false, nullptr));
-    }
     // The job's bar, and a button for each action.
     QDialog& page(bool readOnly = false)
     {
@@ -169,10 +157,12 @@ private Q_SLOTS:
     void duplicate_hasItsOwnNameFileAndData()
     {
         Screens s;
-        QVERIFY(press(s.page(), "Duplicate"));
-        const JobDraft copy = s.shown->findChild<JobDialog*>()->draft();
-        QVERIFY(copy.file.isEmpty() && copy.job == s.jobs.job.job);
-        QCOMPARE(copy.data, "/data/orders copy");
+        JobDraft copy;
+        connect(s.page().findChild<JobActions*>(), &JobActions::editRequested, this,
+                [&copy](const JobDraft& draft) { copy = draft; });
+        QVERIFY(press(*s.shown, "Duplicate"));
+        QVERIFY(copy.file.isEmpty() && copy.data.empty() && copy.job == s.jobs.job.job);
+        QCOMPARE(copy.name, "orders copy");
     }
 
     void bar_offersResume_andShowsErrorsAndProgress()
@@ -212,130 +202,6 @@ private Q_SLOTS:
         QCOMPARE(first("kafka"), actions.action(JobAct::kNew)->text());
         QVERIFY(!first("pause").startsWith(u"Pause"));
         QVERIFY(first("freeze view").startsWith(u"Freeze view"));
-    }
-
-    void newFileJob_guessesItsKey_keepsRunning_andClosesIdleWindows()
-    {
-        Screens s;
-        s.jobs.sample = {"csv:a",
-                         {},
-                         {"when", "vendor", "rating"},
-                         {{"1", "a", "5"}, {"2", "b", "5"}, {"3", "a", "4"}, {"4", "c", "5"}}};
-        const JobDialog& form = s.form();
-        control<QComboBox>(form, "Operator").setCurrentIndex(1);
-        control<QComboBox>(form, "Sink type").setCurrentText(QStringLiteral("SQLite"));
-        control<QLineEdit>(form, "Sink address").setText(QStringLiteral("/out.db"));
-        QVERIFY(press(form, "Save and start") && soon([&] { return s.jobs.calls.size() == 2; }));
-        QCOMPARE(s.jobs.job, (JobDraft{.name = "reviews",
-                                       .data = "/data/reviews",
-                                       .sources = {"csv:/in/reviews.csv"},
-                                       .sinks = {"sqlite:/out.db?table=results"},
-                                       .job = {.key = "vendor",
-                                               .aggregates = "count",
-                                               .operation = "window:tumbling?size=1h&idle=5s"}}));
-    }
-
-    void form_leavesWhatTheUserDoesNotTouch()
-    {
-        for (const char* operation :
-             {"window:tumbling?keep=7d&size=1d", "topk?of=n&k=2", "a=lua:/x.lua\nb=aggregate"}) {
-            Screens s;
-            JobDraft job = s.jobs.job;
-            job.job.operation = operation;
-            job.sources = {"a=csv:/a.csv", "b=jsonl:/b"};
-            job.sinks = {"sqlite:/o.db?table=t&form=log", "postgresql://h/d?table=t"};
-            job.dialect = {"delimiter=,", "null=NA", "null=-", "max-future=off"};
-            job.value = "n";
-            job.rate = "250";
-            QCOMPARE(s.form(job).draft(), job);
-        }
-    }
-
-    void edit_saysThatReprocessingIsNeeded_andAsksBeforeIt()
-    {
-        Screens s;
-        s.jobs.state.state = JobState::kRunning;
-        const JobDialog& form = s.form(s.jobs.job);
-        QVERIFY(says(form, "No reprocessing is needed"));
-        s.jobs.need = {JobNeed::kReprocess, true};
-        control<QLineEdit>(form, "Aggregates").setText(QStringLiteral("max(n)"));
-        QVERIFY(says(form, "Reprocessing is needed"));
-        QVERIFY(press(form, "Save and restart") && says(form, "Retention has deleted"));
-        QVERIFY(s.jobs.calls.isEmpty());
-        QVERIFY(press(form, "Reprocess"));
-        QCOMPARE(s.jobs.calls.join(u' '), QStringLiteral("save reprocess"));
-    }
-
-    void form_withAnError_saysItInPlace_andCannotStart()
-    {
-        Screens s;
-        s.jobs.sample = {"csv:a", {}, {"n"}, {{"5"}}};
-        s.jobs.sample.tryOut = [](const JobWords& job) {
-            StreamTrial trial;
-            trial.fields = {"n"};
-            trial.rows = {
-                {2, {"5"}, job.where.empty() ? RejectReason::kNone : RejectReason::kFiltered}};
-            if (job.where.ends_with('(')) trial.fault = JobFault{JobPart::kWhere, "<b>no</b>"};
-            return trial;
-        };
-        const JobDialog& form = s.form();
-        QVERIFY(says(form, "1 of 1 accepted"));
-        for (QAction* example : form.findChildren<QAction*>())
-            if (example->text() == u"n < 5") example->trigger();
-        QVERIFY(says(form, "0 of 1 accepted, 1 filtered out"));
-        QVERIFY(button(form, "Save and start") != nullptr);
-        QTest::keyClicks(&control<QLineEdit>(form, "Filter"), QStringLiteral("("));
-        QVERIFY(
-            soon([&] { return figure(form, QStringLiteral("Error in Filter")) == u"<b>no</b>"; }));
-        QVERIFY(button(form, "Save and start") == nullptr);
-    }
-
-    void form_inAnotherDialect_readsTheFileAgain()
-    {
-        Screens s;
-        StreamPreview& sample = s.jobs.sample = {"csv:a", {}, {"k;n"}, {{"a;1"}}};
-        sample.tryOut = [](const JobWords&) { return StreamTrial{{}, {"k", "n"}, {}, {}, 0, {}}; };
-        sample.readAs = [other = sample](const FileForm& form) mutable -> Result<StreamPreview> {
-            if (form.dialect.at(0) != "delimiter=;") return Error{Errc::kInvalid, "not so"};
-            other.fields = other.rows[0] = {"k", "n"};
-            return other;
-        };
-        const JobDialog& form = s.form();
-        QVERIFY(says(form, "The source is readable"));
-        control<QComboBox>(form, "Delimiter").setCurrentText(QStringLiteral("|"));
-        QVERIFY(says(form, "not so") && button(form, "Save") == nullptr);
-        control<QComboBox>(form, "Delimiter").setCurrentText(QStringLiteral(";"));
-        QVERIFY(soon([&] { return button(form, "Save") != nullptr; }));
-        QCOMPARE(form.draft().dialect.at(0), "delimiter=;");
-        QCOMPARE(form.draft().job.key, "k");
-    }
-
-    void form_withLateRows_offersALatenessThatTakesThem()
-    {
-        Screens s;
-        s.jobs.need = {};
-        s.jobs.sample = {"csv:a", {}, {"n"}, {{"5"}}};
-        s.jobs.sample.tryOut = [](const JobWords& job) {
-            return StreamTrial{{}, {"n"},  {{.texts = {"5"}, .late = !job.operation.empty()}},
-                               {}, 90'000, {}};
-        };
-        const JobDialog& form = s.form();
-        control<QComboBox>(form, "Operator").setCurrentIndex(1);
-        QVERIFY(says(form, "1 late") && press(form, "Save and start"));
-        QVERIFY(says(form, "will be missing from the results") && s.jobs.calls.isEmpty());
-        QVERIFY(press(*form.findChild<QMessageBox*>(), "Cancel")
-                && press(form, "Set the lateness to 2m"));
-        QCOMPARE(form.draft().job.operation, "window:tumbling?size=1h&idle=5s&lateness=2m");
-    }
-
-    void tabKey_followsTheLayout()
-    {
-        Screens s;
-        JobDialog& form = s.form();
-        QVERIFY(QTest::qWaitForWindowActive(&form));
-        control<QComboBox>(form, "Source type").setFocus();
-        QTest::keyClick(form.focusWidget(), Qt::Key_Tab);
-        QCOMPARE(form.focusWidget()->accessibleName(), QStringLiteral("Source address"));
     }
 
     void login_isEncodedInTheAddress()

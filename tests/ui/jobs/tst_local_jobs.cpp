@@ -282,21 +282,6 @@ private Q_SLOTS:
         QVERIFY(!accepts("sqlite:" + desk.at("missing/o.db")));
         QVERIFY(!accepts(desk.draft.sources[0]));
         QVERIFY(!accepts("postgres:host=" + desk.at("no-socket") + "?table=t"));
-        QCOMPARE(desk.jobs->preview(desk.at("*.csv"), {})({})->timeField, "t");
-        QVERIFY(!desk.jobs->preview(desk.at("*.log"), {})({}).ok());
-        for (const char* generator : {"synth:shop?rate=10", "synth:mixed"})
-            QVERIFY(!desk.jobs->preview(generator, {})({})->rows.empty());
-    }
-
-    void suggestedLateness_coversRowsAfterThePreview()
-    {
-        Desk desk;
-        desk.append("in.csv", QByteArray("a,1,2020-03-09 10:00\n").repeated(15'000)
-                                  + "a,1,2020-03-02 10:00\n");
-        const StreamTrial trial =
-            desk.jobs->preview(desk.at("in.csv"), {})({})->tryOut(desk.draft.job);
-        QVERIFY(trial.laterDisorder);
-        QCOMPARE(trial.disorderMs, 7 * kDayMs);
     }
 
     void backgroundJob_outlivesTheConsole_isEdited_andExportsAllRows()

@@ -1,5 +1,4 @@
-// SQL jobs in the console: the editor and its preview, real engines, and the pages that show
-// stages.
+// SQL jobs in the console: real engines, and the pages that show stages.
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/local_jobs.h"
 #include "app/links/archive_link.h"
@@ -11,21 +10,15 @@
 #include "ui/board/shard_board.h"
 #include "ui/overview/job_stages.h"
 #include "ui/overview/stage_card.h"
-#include "ui/start/job_dialog.h"
-#include "ui/start/sql_editor.h"
-#include "ui/start/sql_tokens.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/operators_view.h"
-#include "ui/widgets/handbook.h"
 
 #include <QAbstractItemView>
 #include <QAction>
 #include <QComboBox>
-#include <QCompleter>
 #include <QTabBar>
 #include <QTemporaryDir>
 #include <QTest>
-#include <QTextBrowser>
 
 using namespace foreshard;
 using namespace foreshard::ui;
@@ -60,7 +53,6 @@ struct SqlDesk {
     ~SqlDesk() { stops(); }
 
     std::string at(const char* name) const { return folder.path().toStdString() + '/' + name; }
-    SqlTrial preview(const char* query) { return *jobs.trySql(table + query, false)({}); }
     bool starts(JobNeed expected)
     {
         const Result<JobPlan> plan = jobs.plan(draft, false)({});
@@ -104,84 +96,13 @@ class SqlConsoleTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
-    void preview_hasThePlanTheRowsAndTheProblems()
-    {
-        SqlDesk desk("k,amount\na,1\nb,0\na,2\nc,many\n");
-        const SqlTrial trial = desk.preview("SELECT sum(6 / amount) FROM t");
-        QCOMPARE(trial.problem.c_str(), "");
-        QCOMPARE(trial.outputs.at(0).rows.rows, Texts{{"9"}});
-        QVERIFY(trial.plan.find("6 / amount") != std::string::npos);
-        QVERIFY(trial.rejected == 1 && trial.firstReject.find("many") != std::string::npos);
-        QCOMPARE(trial.valueErrors, 1U);
-    }
-
-    void preview_ofManyRowsOrAGrowingJoin_stopsEarly()
-    {
-        SqlDesk desk("k,amount\n" + QByteArray("a,1\n").repeated(3000));
-        QCOMPARE(desk.preview("SELECT k FROM t").rowsRead, 1000U);
-        const SqlTrial joined = desk.preview("SELECT a.k FROM t a JOIN t b ON a.k = b.k");
-        QVERIFY(joined.rowsRead > 0 && joined.rowsRead < 1000);
-    }
-
-    void serverTable_isNotReadUnasked_andItsPasswordIsNotSaved()
+    void password_ofATable_isNotSaved()
     {
         SqlDesk desk;
         desk.draft.query = desk.table + "CREATE TABLE n (k TEXT) WITH (connector = 'postgres', ";
         desk.draft.query += "password = 'sesame', url = 'host=" + desk.at("") + "');";
         desk.draft.query += "SELECT t.k FROM t JOIN n ON n.k = t.k";
-        const SqlTrial trial = *desk.jobs.trySql(desk.draft.query, false)({});
-        QVERIFY(trial.usesServers && trial.outputs.empty() && trial.problem.empty());
         QVERIFY(desk.jobs.save(desk.draft).error().message.find("~/.pgpass") != std::string::npos);
-    }
-
-    void paths_areResolvedOnlyInTableOptions()
-    {
-        const auto sql = QStringLiteral(
-            "CREATE TABLE t WITH ('path' = '%1a', uri = 'csv:%1b', "
-            "path = '/c'); -- WITH (path = 'd')\nSELECT 1 WHERE (path = 'e')");
-        QCOMPARE(withAbsolutePaths(sql.arg(u""), QDir(QStringLiteral("/it's"))),
-                 sql.arg(u"/it''s/"));
-    }
-
-    void form_switchedToSql_declaresTheChosenFile()
-    {
-        SqlDesk desk("order;unit price;at\n1;2.5;2024-05-17 10:05:00\n");
-        JobDialog form(desk.theme, desk.jobs, {.sources = {"csv:" + desk.at("t.csv")}}, false,
-                       nullptr);
-        form.findChild<QTabBar*>()->setCurrentIndex(1);
-        QVERIFY2(says(form, "Input rows: 1. Result rows: 1"), form.draft().query.c_str());
-        QVERIFY(form.draft().query.find("\"order\" BIGINT") != std::string::npos);
-        QVERIFY(form.draft().sources.empty() && form.draft().job == JobWords{});
-    }
-
-    void editor_opensTheSqlReference_onF1()
-    {
-        SqlDesk desk;
-        JobDialog form(desk.theme, desk.jobs, {.query = desk.table}, false, nullptr);
-        form.show();
-        QVERIFY(QTest::qWaitForWindowActive(&form));
-        QTest::keyClick(form.findChild<SqlEditor*>(), Qt::Key_F1);
-        QVERIFY(soon([&] { return form.findChild<Handbook*>() != nullptr; }));
-        const auto* text = form.findChild<Handbook*>()->findChild<QTextBrowser*>();
-        QVERIFY(text->isVisible() && text->toPlainText().startsWith(u"Queries"));
-    }
-
-    void editor_marksTheError_andCompletesTheName()
-    {
-        SqlDesk desk;
-        const JobDraft draft{.query =
-                                 "CREATE TABLE t (amount INT) WITH (uri = 'csv:missing.csv'); "
-                                 "SELECT '\u00FC' AS u FROM t WHERE 1 < am + 1"};
-        JobDialog form(desk.theme, desk.jobs, draft, false, nullptr);
-        form.show();
-        QVERIFY(says(form, "Line 1, column "));
-        auto* editor = form.findChild<SqlEditor*>();
-        editor->goToError();
-        QCOMPARE(editor->textCursor().selectedText(), QStringLiteral("am"));
-        QTest::keyClicks(editor, QStringLiteral("amo"));
-        QTest::keyClick(editor->findChild<QCompleter*>()->popup(), Qt::Key_Tab);
-        QVERIFY(editor->sql().endsWith(u"1 < amount + 1"));
-        QVERIFY(soon([&] { return editor->extraSelections().isEmpty(); }));
     }
 
     void job_startsIsReprocessedAndResumes_andARecordCanBeFollowed()

@@ -5,9 +5,9 @@
 #include "tests/support/fake_jobs.h"
 #include "tests/support/shown_words.h"
 #include "tests/ui/workbench/sql_folder.h"
-#include "ui/start/sql_editor.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/handbook.h"
+#include "ui/workbench/sql_editor.h"
 #include "ui/workbench/workbench.h"
 
 #include <QApplication>

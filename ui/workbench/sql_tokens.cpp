@@ -1,4 +1,4 @@
-#include "ui/start/sql_tokens.h"
+#include "ui/workbench/sql_tokens.h"
 
 namespace foreshard::ui {
 namespace {
@@ -34,7 +34,8 @@ QStringView relativePathIn(QStringView option, QStringView value)
     const QString name = option.toString().remove(u'\'').toLower();
     QStringView path;
     if (name == u"path" || name == u"settings") path = value.mid(1);
-    for (const QStringView scheme : {u"'csv:", u"'json:", u"'jsonl:", u"'lines:", u"'sqlite:"})
+    for (const QStringView scheme :
+         {u"'csv:", u"'parquet:", u"'json:", u"'jsonl:", u"'lines:", u"'sqlite:"})
         if (name == u"uri" && value.startsWith(scheme)) path = value.mid(scheme.size());
     const bool stays = path.startsWith(u'/') || path.startsWith(u"${") || path.contains(u"://")
                        || path == u"-'" || path == u"'";

@@ -1,4 +1,4 @@
-#include "ui/start/connector_row.h"
+#include "ui/workbench/connector_row.h"
 
 #include "ui/theme/tokens.h"
 

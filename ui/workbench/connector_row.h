@@ -1,7 +1,7 @@
 #pragma once
 // The fields of one source or sink, with the result of its connection test.
-#include "ui/start/connector_address.h"
 #include "ui/start/form_parts.h"
+#include "ui/workbench/connector_address.h"
 
 #include <QWidget>
 
@@ -21,8 +21,6 @@ public:
     // As it was given, unless a field has changed.
     std::string uri() const;
     bool isOnDisk() const { return kind().onDisk; }
-    void focusAddress() { place_->setFocus(); }
-    void setFormat(const QString& format) { committed_.format = format; }
     // Each of several sources needs a name.
     void requireName(const QString& suggestion);
     void showOutcome(const QString& text, bool failed = false)

@@ -1,7 +1,7 @@
-#include "ui/start/sql_editor.h"
+#include "ui/workbench/sql_editor.h"
 
-#include "ui/start/sql_highlighter.h"
-#include "ui/start/sql_tokens.h"
+#include "ui/workbench/sql_highlighter.h"
+#include "ui/workbench/sql_tokens.h"
 
 #include <QAbstractItemView>
 #include <QCompleter>

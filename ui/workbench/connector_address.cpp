@@ -1,4 +1,4 @@
-#include "ui/start/connector_address.h"
+#include "ui/workbench/connector_address.h"
 
 #include <QObject>
 #include <QRegularExpression>

@@ -1,6 +1,6 @@
-#include "ui/start/sql_highlighter.h"
+#include "ui/workbench/sql_highlighter.h"
 
-#include "ui/start/sql_tokens.h"
+#include "ui/workbench/sql_tokens.h"
 
 namespace foreshard::ui {
 namespace {
