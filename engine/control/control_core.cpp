@@ -6,6 +6,7 @@
 #include "engine/common/model/addresses.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/control/pool/node_provider.h"
+#include "engine/storage/control_log/edit_mark.h"
 
 namespace foreshard {
 namespace {
@@ -97,7 +98,7 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
       nodes_(nodesAtStart(options, log.state.assignment), options.silence),
       view_{log.state, log.suspects, log.pending, settingBack_, nodes_, edge_},
       loads_(view_, loadOptions(options), options.predictorName),
-      ownership_(view_, loads_.tracker(), options.endedWell),
+      ownership_(view_, loads_.tracker(), options.endedWell || isFreshlyEdited(log.state)),
       checkpoints_(view_, options.dataDirectory, firstId),
       restores_(view_, ownership_, settingBack_, firstId | kReadsOfRestores),
       reshards_(view_, ownership_),

@@ -77,7 +77,7 @@ class Views(EditTest):
                          "apply: pieces is computed from the stored input of sales; "
                          "revenue is kept\n")
         self.sell("tea,b,1")
-        self.sql(pieces=PIECES, revenue=REVENUE)
+        self.assertIn(" 0 recoveries", self.sql(pieces=PIECES, revenue=REVENUE).stderr)
         self.assert_views(revenue="jam,4 tea,17", pieces="a,2 b,2")
         self.assertIn("6 $slots20 32768 131072 0 1024 ", self.read("data/stream.schema"))
         changed = {"pieces": PIECES.replace("sum", "max"), "revenue": REVENUE}

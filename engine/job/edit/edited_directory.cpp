@@ -22,6 +22,7 @@
 #include "engine/storage/checkpoint/checkpoint_object.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/assignment_core.h"
+#include "engine/storage/control_log/edit_mark.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/control_log/slot_ranges.h"
 #include "engine/storage/spill/spill_store.h"
@@ -143,6 +144,8 @@ private:
             if (shard.stage == 0) shard.slots = slotDifference({{0, kSlotCount}}, slotUnion(used));
         std::erase_if(head_.blobs, [](const auto& one) { return one.key == kNextShardBlob; });
         head_.blobs.push_back({kNextShardBlob, std::to_string(next)});
+        std::erase_if(head_.blobs, [](const auto& one) { return one.key == kEditedVersionBlob; });
+        head_.blobs.push_back({kEditedVersionBlob, std::to_string(old.assignment.version)});
     }
 
     StageProgress editedProgress() const
