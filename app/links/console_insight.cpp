@@ -80,6 +80,10 @@ ui::Insight consoleInsight(const std::string& data, const ui::AskEngine& ask)
                 return readKeptHistory(DataDirectory(data).history(), range);
             };
         };
+    } else if (ask) {
+        insight.kept = [ask](ui::WallRange range) -> ui::Work<ui::KeptHistory> {
+            return [ask, range](const WorkWatch&) { return fetchKeptHistory(ask, range); };
+        };
     }
     insight.why = [data](const ui::SnapshotHistory& history, ShardId shard,
                          std::optional<WallMillis> at) -> ui::Work<std::string> {

@@ -239,8 +239,8 @@ private:
         machine.services.emplace_back([](const CoordinatorPort& port) {
             return std::make_unique<GenerationCoordinator>(port);
         });
-        history_.addTo(machine);
         machine.services.emplace_back(makeJobManager);
+        history_.addTo(machine);
         machine_.emplace(*env_, std::move(machine), workers_);
         if (now_.self.is(MachineRole::kEdge))
             services_.tasks =

@@ -438,7 +438,7 @@
     <message><source>Legend: a round head marks a restorable checkpoint, a flag a savepoint, and a plain bar a deleted checkpoint. The line is the interval, thicker at high load.</source><translation>Legende: Ein runder Kopf markiert einen wiederherstellbaren Checkpoint, eine Fahne einen Savepoint, ein einfacher Balken einen gelöschten Checkpoint. Die Linie ist das Intervall, bei hoher Last dicker.</translation></message>
     <message><source>Name (optional)</source><translation>Name (optional)</translation></message>
     <message><source>Name of the new savepoint</source><translation>Name des neuen Savepoints</translation></message>
-    <message><source>No savepoints. A savepoint keeps a checkpoint until you release it.</source><translation>Keine Savepoints. Ein Savepoint behält einen Checkpoint bis zur Freigabe.</translation></message>
+    <message><source>A savepoint keeps a shard's checkpoint until you release it.</source><translation>Ein Savepoint behält den Checkpoint eines Shards, bis Sie ihn freigeben.</translation></message>
     <message><source>Other shards keep running; those on the same node may slow down. No result is lost or repeated. Newer checkpoints are discarded, but savepoints are kept.</source><translation>Andere Shards laufen weiter; die auf demselben Knoten können langsamer werden. Kein Ergebnis geht verloren oder kommt doppelt. Neuere Checkpoints werden verworfen, Savepoints bleiben.</translation></message>
     <message><source>Pin as savepoint</source><translation>Als Savepoint behalten</translation></message>
     <message><source>Pinned as a savepoint, and kept until you release it.</source><translation>Wird als Savepoint bis zur Freigabe behalten.</translation></message>
@@ -480,6 +480,8 @@
     <message><source>unusable: split or merged</source><translation>unbrauchbar: geteilt oder zusammengelegt</translation></message>
     <message><source>yes</source><translation>ja</translation></message>
     <message><source>Checkpoint timeline</source><translation>Zeitachse der Checkpoints</translation></message>
+    <message><source>△ warning</source><translation>△ Warnung</translation></message>
+    <message><source>The remaining members would have no majority.</source><translation>Den übrigen Mitgliedern würde die Mehrheit fehlen.</translation></message>
     <message><source>all operators</source><translation>alle Operatoren</translation></message>
     <message><source>earlier stage %1</source><translation>frühere Stufe %1</translation></message>
     <message><source>Machine</source><translation>Maschine</translation></message>
@@ -507,7 +509,7 @@
     <message><source>All state was saved for a backup. The job continued.</source><translation>Der gesamte Zustand wurde für eine Sicherung festgehalten. Der Job lief weiter.</translation></message>
     <message><source>Job changed</source><translation>Job geändert</translation></message>
     <message><source>Version %1 deployed</source><translation>Version %1 bereitgestellt</translation></message>
-    <message><source>Running after</source><translation>Lief nach</translation></message>
+    <message><source>Restart took</source><translation>Dauer des Neustarts</translation></message>
     <message><source>%1 elected leader</source><translation>%1 zum Leader gewählt</translation></message>
     <message><source>Previous leader</source><translation>Vorheriger Leader</translation></message>
     <message><source>Without a leader</source><translation>Ohne Leader</translation></message>

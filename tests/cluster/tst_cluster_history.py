@@ -57,6 +57,7 @@ class ClusterHistory(PartitionedTest):
         after = self.until(lambda status: milestones(status, "deployment"))
         self.assertEqual([one for one in after["recoveries"] if one["cause"] == "start"], [])
         self.assertEqual(milestones(after, "worker-failure"), milestones(before, "worker-failure"))
+        self.until(lambda status: milestones(status, "deployment")[-1]["version"] > 0)
         return after
 
     def test_a_partitioned_cluster(self):

@@ -117,7 +117,7 @@ ClusterMark milestoneMark(const Milestone& one, bool isPartitioned)
                 MarkKind::kDeployment,
                 {},
                 one.version == 0 ? tr("Job changed") : tr("Version %1 deployed").arg(one.version),
-                {{tr("Partitions"), partitionsOf(one)}, {tr("Running after"), durationOf(one)}}};
+                {{tr("Partitions"), partitionsOf(one)}, {tr("Restart took"), durationOf(one)}}};
     }
     return {};
 }

@@ -144,6 +144,25 @@ void addElections(const SnapshotHistory& history, std::vector<Happening>& all)
     }
 }
 
+std::optional<HappeningKind> happeningKindOf(MarkKind kind)
+{
+    switch (kind) {
+        case MarkKind::kFailure:
+            return HappeningKind::kFailure;
+        case MarkKind::kDeployment:
+            return HappeningKind::kDeployment;
+        case MarkKind::kElection:
+            return HappeningKind::kElection;
+        case MarkKind::kSavepoint:
+            return HappeningKind::kSavepoint;
+        case MarkKind::kMove:
+            return HappeningKind::kPlan;
+        case MarkKind::kReturn:
+            break;
+    }
+    return std::nullopt;
+}
+
 // What the cluster reports replaces the failures that were inferred for the same time.
 void addMachineMarks(const ClusterSnapshot& newest, std::vector<Happening>& all)
 {
@@ -156,12 +175,9 @@ void addMachineMarks(const ClusterSnapshot& newest, std::vector<Happening>& all)
                              && one.wallMs < mark.time.toMs + kOneFailureMs;
                   });
     });
-    for (const ClusterMark& mark : marks) {
-        const HappeningKind kind = mark.kind == MarkKind::kFailure    ? HappeningKind::kFailure
-                                   : mark.kind == MarkKind::kElection ? HappeningKind::kElection
-                                                                      : HappeningKind::kPlan;
-        all.push_back({mark.time.fromMs, kind, mark.label, {.atMs = mark.time.toMs}});
-    }
+    for (const ClusterMark& mark : marks)
+        if (const auto kind = happeningKindOf(mark.kind))
+            all.push_back({mark.time.fromMs, *kind, mark.label, {.atMs = mark.time.toMs}});
 }
 
 }  // namespace
@@ -198,6 +214,10 @@ QString glyphOf(HappeningKind kind)
             return QStringLiteral("\u2715");
         case HappeningKind::kElection:
             return QStringLiteral("\u2605");
+        case HappeningKind::kSavepoint:
+            return glyphOf(MarkKind::kSavepoint);
+        case HappeningKind::kDeployment:
+            return glyphOf(MarkKind::kDeployment);
         case HappeningKind::kNote:
             return QStringLiteral("\u270E");
     }

@@ -18,7 +18,9 @@ enum class HappeningKind : std::uint8_t {
     kPlan,      // shards were moved, split or merged
     kFailure,   // a node fell out
     kElection,  // another member leads the control log
-    kNote       // somebody has written something down
+    kNote,      // somebody has written something down
+    kSavepoint,
+    kDeployment
 };
 
 struct Happening {

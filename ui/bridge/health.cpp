@@ -6,6 +6,7 @@
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/quorum.h"
 #include "ui/bridge/shard_names.h"
+#include "ui/bridge/waiting_rows.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -308,6 +309,7 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     else
         addPartitions(snapshot, limits, parts);
     addShards(snapshot, parts);
+    if (auto waiting = stalledRowsOf(snapshot)) parts.push_back(*std::move(waiting));
     if (auto storm = checkpointStormOf(snapshot)) parts.push_back(*std::move(storm));
     addLate(snapshot, parts);
     addRejected(snapshot.source, parts);

@@ -62,7 +62,9 @@ QString membershipText(const RaftSnapshot& raft)
         .arg(quorum.spare());
 }
 
-QString failoverObstacle(const ClusterSnapshot& snapshot)
+namespace {
+
+QString successorObstacle(const ClusterSnapshot& snapshot)
 {
     if (snapshot.raft.members.size() < 2) return QObject::tr("No other member could take over.");
     if (!snapshot.machines.empty() && snapshot.partitions.empty()
@@ -71,12 +73,22 @@ QString failoverObstacle(const ClusterSnapshot& snapshot)
     return {};
 }
 
+}  // namespace
+
+QString failoverObstacle(const ClusterSnapshot& snapshot)
+{
+    const Quorum quorum = quorumOf(snapshot.raft);
+    if (!snapshot.raft.etcd && quorum.unreachable > 0 && quorum.spare() < 1)
+        return QObject::tr("The remaining members would have no majority.");
+    return successorObstacle(snapshot);
+}
+
 QString transferObstacle(const ClusterSnapshot& snapshot, std::optional<std::uint32_t> member)
 {
     const RaftSnapshot& raft = snapshot.raft;
     if (raft.etcd) return QObject::tr("etcd does not let you choose the leader.");
     if (raft.externalMembers) return QObject::tr("External members vote, but cannot run the job.");
-    if (QString obstacle = failoverObstacle(snapshot); !obstacle.isEmpty()) return obstacle;
+    if (QString obstacle = successorObstacle(snapshot); !obstacle.isEmpty()) return obstacle;
     const auto target =
         std::ranges::find(raft.members, member.value_or(raft.leader), &RaftMemberSnapshot::id);
     if (target == raft.members.end() || target->role != RaftRole::kFollower)

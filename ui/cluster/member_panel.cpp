@@ -48,6 +48,8 @@ void MemberPanel::refresh()
 {
     FS_CHECK(bridge_.snapshot() != nullptr);
     members_->observe(bridge_.snapshot()->raft, bridge_.newest()->machines);
+    // The history records only whether a member was reachable.
+    table_->setColumnHidden(RaftMemberModel::kHeard, bridge_.rewound());
     const int rows = std::clamp(members_->rowCount(), 3, 5);
     table_->setFixedHeight(table_->horizontalHeader()->sizeHint().height()
                            + rows * space::kRowHeight + space::kUnit);

@@ -133,7 +133,7 @@ QWidget* RaftView::buildChanges()
     changes_.panel = new ClusterPanel{theme_, tr("Changes in the control log"), this};
     changes_.rows = new TextRowsModel{{tr("Time (UTC)"), tr("Change"), tr("Details")}, this};
     auto* table = makePlainTable(changes_.rows, tr("Cluster changes, newest first"), this);
-    table->setColumnWidth(0, 190);
+    table->setColumnWidth(0, 212);
     table->setColumnWidth(1, 250);
     table->horizontalHeader()->setStretchLastSection(true);
     wrapRows(table, {1, 2});

@@ -227,6 +227,8 @@ void HeatmapView::refresh()
     pages_->setCurrentIndex(empty ? kEmptyPage : asTable_->isChecked() ? kTablePage : kMapPage);
     if (!bridge_.time().isAbsolute()) zoomedRows_.clear();
     if (empty || !isVisible()) return;
+    order_->setItemText(kByNode,
+                        bridge_.newest()->machines.empty() ? tr("By node") : tr("By machine"));
     // A moment within an outage has no shards.
     grid_.show(bridge_.history(), wanted(snapshot->shards.empty() ? *bridge_.newest() : *snapshot));
     order_->setProperty("sorted",

@@ -70,7 +70,7 @@ void fitFigureColumns(QTableView& table)
 QString savepointSummary(const std::vector<SavepointSnapshot>& savepoints)
 {
     if (savepoints.empty())
-        return QObject::tr("No savepoints. A savepoint keeps a checkpoint until you release it.");
+        return QObject::tr("A savepoint keeps a shard's checkpoint until you release it.");
     std::uint64_t state = 0;
     std::uint64_t input = 0;
     for (const SavepointSnapshot& one : savepoints) {

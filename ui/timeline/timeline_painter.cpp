@@ -203,27 +203,17 @@ void TimelinePainter::paintHeadline(QPainter& painter, const TimelineRow& head, 
     drawElided(painter,
                label.adjusted(0, 0, -painter.fontMetrics().horizontalAdvance(count) - 6, 0),
                (head.folded ? QStringLiteral("\u25B8 ") : QStringLiteral("\u25BE ")) + name);
-    if (head.folded) paintFolded(painter, head, row.adjusted(strip().left(), 0, 0, -1));
-}
-
-// The checkpoints of all its lanes, as at most one bar for each pixel.
-void TimelinePainter::paintFolded(QPainter& painter, const TimelineRow& head, const QRectF& box)
-{
-    std::vector<double> heights(static_cast<std::size_t>(time_.width()) + 1);
-    for (const std::size_t lane : head.members) {
-        boxes_.clear();
-        visibleBoxes(scene_.lanes()[lane], time_, boxes_);
-        for (const TimelineBox& bar : boxes_) {
-            double& most =
-                heights[static_cast<std::size_t>(std::clamp(bar.x0, 0.0, time_.width()))];
-            most = std::max(most, barHeight(bar.full, box));
-        }
-    }
-    for (std::size_t x = 0; x < heights.size(); ++x) {
-        if (heights[x] == 0) continue;
-        painter.fillRect(QRectF{box.left() + static_cast<double>(x),
-                                box.bottom() - kLaneGap - heights[x], 1, heights[x]},
-                         tokens_.textFaint);
+    if (!head.folded) return;
+    const QRectF box = row.adjusted(strip().left(), 0, 0, -1);
+    const double bottom = box.bottom() - kLaneGap;
+    double x = box.left();
+    for (const FoldedPixel& pixel : foldedPixels(scene_, head, time_)) {
+        if (pixel.recovers)
+            painter.fillRect(QRectF{x, box.top() + 3, 1, box.height() - 7},
+                             faded(tokens_.predicted, 0.4F));
+        const double height = barHeight(pixel.full, box);
+        if (pixel.saves) painter.fillRect(QRectF{x, bottom - height, 1, height}, tokens_.textSoft);
+        x += 1;
     }
 }
 

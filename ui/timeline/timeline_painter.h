@@ -65,7 +65,6 @@ private:
     void paintLanes(QPainter& painter);
     void paintLane(QPainter& painter, const TimelineLane& lane, const QRectF& row);
     void paintHeadline(QPainter& painter, const TimelineRow& head, const QRectF& row);
-    void paintFolded(QPainter& painter, const TimelineRow& head, const QRectF& box);
     void paintArea(QPainter& painter);
     void paintLabel(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintSteps(QPainter& painter, const TimelineLane& lane, const QRectF& box);

@@ -73,6 +73,34 @@ std::vector<TimelineRow> timelineRows(const TimelineScene& scene, const Timeline
     return rows;
 }
 
+std::vector<FoldedPixel> foldedPixels(const TimelineScene& scene, const TimelineRow& headline,
+                                      const TimelineCoordinates& time)
+{
+    const auto at = [&time](double x) {
+        return static_cast<std::size_t>(std::clamp(x, 0.0, time.width()));
+    };
+    std::vector<FoldedPixel> pixels(at(time.width()) + 1);
+    std::vector<TimelineBox> boxes;
+    for (const std::size_t index : headline.members) {
+        const TimelineLane& lane = scene.lanes()[index];
+        boxes.clear();
+        visibleBoxes(lane, time, boxes);
+        for (const TimelineBox& box : boxes) {
+            FoldedPixel& pixel = pixels[at(box.x0)];
+            pixel.saves = true;
+            pixel.full = pixel.full || box.full;
+        }
+        for (const RecoverySnapshot& one : lane.recoveries) {
+            const double from = time.toX(static_cast<double>(one.wallMs - one.totalMs));
+            const double to = time.toX(static_cast<double>(one.wallMs));
+            if (to < 0 || from > time.width() || one.cause == RestoreCause::kMove) continue;
+            for (std::size_t x = at(from), last = at(to); x <= last; ++x)
+                pixels[x].recovers = true;
+        }
+    }
+    return pixels;
+}
+
 std::optional<std::size_t> rowOf(const TimelineScene& scene, const std::vector<TimelineRow>& rows,
                                  ShardId shard)
 {

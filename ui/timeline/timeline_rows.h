@@ -36,6 +36,15 @@ struct TimelineArrangement {
 
 std::vector<TimelineRow> timelineRows(const TimelineScene& scene, const TimelineArrangement& how);
 
+// What any lane of a folded group has at one pixel of the strip.
+struct FoldedPixel {
+    bool saves = false;
+    bool full = false;
+    bool recovers = false;
+};
+std::vector<FoldedPixel> foldedPixels(const TimelineScene& scene, const TimelineRow& headline,
+                                      const TimelineCoordinates& time);
+
 std::optional<std::size_t> rowOf(const TimelineScene& scene, const std::vector<TimelineRow>& rows,
                                  ShardId shard);
 

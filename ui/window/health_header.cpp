@@ -1,6 +1,7 @@
 #include "ui/window/health_header.h"
 
 #include "ui/bridge/shard_names.h"
+#include "ui/bridge/waiting_rows.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/time_axis.h"
@@ -167,7 +168,9 @@ std::vector<HealthPart> HealthHeader::partsNow() const
     std::vector<HealthPart> parts =
         known ? healthOf(*snapshot, alerts_.limits()) : std::vector<HealthPart>{};
     const QString hint = conditionHint(condition);
-    if (!hint.isEmpty())
+    // A job whose rows wait in open windows has not caught up.
+    const bool waits = condition == Condition::kIdle && stalledRowsOf(*snapshot);
+    if (!hint.isEmpty() && !waits)
         parts.insert(parts.begin(),
                      {hint, HealthTone::kPlain, false, {.page = QStringLiteral("events")}});
     return parts;
@@ -191,11 +194,13 @@ void HealthHeader::showState()
     // Late and rejected records come last of what is wrong, and say nothing of load.
     const bool late = full && parts_.front().id == QStringLiteral("late");
     const bool rejects = full && parts_.front().id == QStringLiteral("rejected");
+    const bool loaded = full && parts_.front().id == QStringLiteral("full");
     state_->setText(bridge_.showsFuture() ? tr("\u25C7 forecast")
                     : burns               ? tr("\u25B2 unhealthy")
                     : late                ? tr("\u25B3 records late")
                     : rejects             ? tr("\u25B3 rows rejected")
-                    : full                ? tr("\u25B3 high load")
+                    : loaded              ? tr("\u25B3 high load")
+                    : full                ? tr("\u25B3 warning")
                     : stood               ? conditionText(Condition::kStopped)
                                           : conditionText(past ? Condition::kRunning : condition));
     setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")

@@ -24,21 +24,24 @@ constexpr double kReach = 5;
 constexpr int kTimesHeight = 16;
 constexpr int kMarksHeight = 14;
 constexpr double kGlyphWidth = 14;
-constexpr std::array kWeightiestFirst = {HappeningKind::kNote, HappeningKind::kFailure,
-                                         HappeningKind::kElection, HappeningKind::kPlan,
-                                         HappeningKind::kAlert};
+constexpr std::array kWeightiestFirst = {
+    HappeningKind::kNote, HappeningKind::kFailure, HappeningKind::kDeployment,
+    HappeningKind::kElection, HappeningKind::kPlan, HappeningKind::kSavepoint,
+    HappeningKind::kAlert};
 
 QColor inkOf(HappeningKind kind, const Tokens& t)
 {
     switch (kind) {
         case HappeningKind::kAlert:
             return t.text;
+        case HappeningKind::kDeployment:
         case HappeningKind::kPlan:
             return t.accent;
         case HappeningKind::kFailure:
             return t.failed;
         case HappeningKind::kElection:
         case HappeningKind::kNote:
+        case HappeningKind::kSavepoint:
             return t.textSoft;
     }
     return t.textSoft;

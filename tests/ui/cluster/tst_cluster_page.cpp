@@ -282,7 +282,7 @@ private Q_SLOTS:
         QVERIFY(page.sentBy<AutoscaleCommand>(u"Accept proposal"_s).accept);
     }
 
-    void partitionHealth_reportsOverloadAndFailure_butNotForThePast()
+    void partitionHealth_reportsOverloadAndFailure_alsoForThePast()
     {
         const PageBench<MachinesView> page([](ClusterSnapshot& snapshot) {
             spreadOverPartitions(snapshot);
@@ -297,7 +297,7 @@ private Q_SLOTS:
         const ClusterSnapshot& now = *page.bridge.newest();
         QVERIFY(reports(now, u"Partition 2 is at 100"_s));
         QVERIFY(reports(now, u"6 of 8 partitions running, 1 finished"_s));
-        QVERIFY(!reports(*pictureAt(page.bridge.history(), now, now.wallMs - 1), u"partitions"_s));
+        QVERIFY(reports(*pictureAt(page.bridge.history(), now, now.wallMs - 1), u"6 of 8"_s));
     }
 
     void spilledStateAndShuffle_appearOnlyWhenTheJobHasThem()

@@ -198,7 +198,8 @@ private Q_SLOTS:
         QVERIFY(model.index(0, RaftMemberModel::kRole).data().toString().contains(u"unreachable"));
         QVERIFY(membershipText(page.now.raft).startsWith(u"Only 2 of 3"));
         QVERIFY(!membershipText(page.now.raft).contains(u"may fail"));
-        QVERIFY(!transferObstacle(page.now, 0).isEmpty());
+        QVERIFY(!transferObstacle(page.now, 0).isEmpty() && !failoverObstacle(page.now).isEmpty());
+        QVERIFY(transferObstacle(page.now, 2).isEmpty());
         QVERIFY(page.health().contains(u"no spare control machine"));
     }
 

@@ -26,7 +26,10 @@ bool concernsCluster(const EventSnapshot& event)
 {
     return event.severity != EventSeverity::kInfo || event.code == EventCode::kAssignmentChanged
            || event.code == EventCode::kIntervalSet || event.code == EventCode::kProposalOpened
-           || event.code == EventCode::kShardRestored || event.code == EventCode::kForecastRestored;
+           || event.code == EventCode::kShardRestored || event.code == EventCode::kForecastRestored
+           || event.code == EventCode::kSavepointCreated
+           || event.code == EventCode::kSavepointReleased || event.code == EventCode::kSourceResumed
+           || event.code == EventCode::kSinkRecovered;
 }
 
 PartitionState partitionStateOf(const ClusterSnapshot& engine)

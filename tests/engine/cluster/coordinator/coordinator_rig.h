@@ -53,6 +53,7 @@ struct WorkerScript {
     std::uint64_t stateBytes = 0;
     std::int64_t lagMs = 0;
     std::uint64_t sinkRows = 0;
+    std::function<void(HistoryEntry)> onHistory;
     std::vector<MakeCoordinatorService> services;
     int starts = 0;
 };
@@ -65,7 +66,12 @@ struct ScriptedMachine final : Network, PartitionWorkers {
           script(shared),
           process(world.startProcess(self.name, {&disk})),
           outer(world.env(world.strand(process, self.name))),
-          machine(env, {.self = self, .roster = roster, .services = shared.services}, *this)
+          machine(env,
+                  {.self = self,
+                   .roster = roster,
+                   .onHistory = shared.onHistory,
+                   .services = shared.services},
+                  *this)
     {
         FS_CHECK(machine.start().ok());
         report();

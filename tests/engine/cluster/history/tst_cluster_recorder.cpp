@@ -4,6 +4,8 @@
 #include "engine/cluster/history/lasting_counters.h"
 #include "engine/cluster/history/milestone_tracker.h"
 #include "engine/common/model/scaling/recovery_cause.h"
+#include "engine/storage/history/history_store.h"
+#include "engine/storage/history/read_picture.h"
 #include "tests/engine/cluster/coordinator/coordinator_rig.h"
 
 #include <QtTest>
@@ -18,6 +20,7 @@ struct RecordedRig : CoordinatorRig {
     {
         const HistoryOutlet outlet{[this](HistoryEntry one) { entries.push_back(std::move(one)); },
                                    [this](ClusterSnapshot one) { sample = std::move(one); }};
+        onHistory = [this](HistoryEntry one) { events.push_back(std::move(one)); };
         services.emplace_back(std::bind_front(makeClusterRecorder, outlet));
         for (const char name : {'a', 'b', 'c', 'd'})
             boot(name);
@@ -31,6 +34,7 @@ struct RecordedRig : CoordinatorRig {
     }
 
     std::vector<HistoryEntry> entries;
+    std::vector<HistoryEntry> events;
     ClusterSnapshot sample;
 };
 
@@ -138,6 +142,22 @@ private Q_SLOTS:
         rig.crash(rig.leader());
         rig.world.runFor(10s);
         QCOMPARE(rig.status().sink.rows, before + 20);
+    }
+
+    // A console merges the two lists by time and text.
+    void command_readsTheSameInTheStatusAndInTheHistory()
+    {
+        RecordedRig rig;
+        Command command;
+        command.body = BalanceCommand{};
+        QVERIFY(rig.ask(command).ok);
+        const QTemporaryDir folder;
+        const std::string path = folder.path().toStdString() + "/history";
+        QVERIFY(HistoryStore::open(path, 0).value()->write(rig.events, {}).ok());
+        const EventSnapshot stored = readHistoryPeriod(path, {0, INT64_MAX})->events.back();
+        QCOMPARE(stored.kind, EventKind::kCommand);
+        QCOMPARE(stored.text, rig.status().events.back().text);
+        QCOMPARE(stored.wallMs, rig.status().events.back().wallMs);
     }
 
     void feed_repeatsUntilConfirmed_andIsSilentWhileIdle()
