@@ -4,6 +4,8 @@
 #include "app/host/pipeline_options.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/wire/codec.h"
+#include "engine/connectors/source/source.h"
+#include "engine/connectors/source/source_doors.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_change.h"
