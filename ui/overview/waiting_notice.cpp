@@ -12,7 +12,11 @@ namespace foreshard::ui {
 
 QAction* editJobAction(const QWidget& widget)
 {
-    for (QAction* action : widget.window()->findChildren<QAction*>(QStringLiteral("jobEdit")))
+    // One window may contain the views of several jobs.
+    const QWidget* view = &widget;
+    while (!view->inherits("QMainWindow") && view->parentWidget() != nullptr)
+        view = view->parentWidget();
+    for (QAction* action : view->findChildren<QAction*>(QStringLiteral("jobEdit")))
         if (action->isEnabled() && action->isVisible()) return action;
     return nullptr;
 }
