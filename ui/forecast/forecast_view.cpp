@@ -69,8 +69,9 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     }
     connect(tabs_, &QTabWidget::currentChanged, this, &ForecastView::refreshTabs);
     connect(chart_, &ForecastChartPanel::choiceChanged, this, &ForecastView::refresh);
-    for (const auto changed : {&EngineBridge::figuresChanged, &EngineBridge::selectionChanged,
-                               &EngineBridge::linkChanged})
+    for (const auto changed : std::initializer_list<void (EngineBridge::*)()>{
+             &EngineBridge::figuresChanged, &EngineBridge::selectionChanged,
+             &EngineBridge::linkChanged})
         connect(&bridge_, changed, this, &ForecastView::refresh);
     refresh();
 }
