@@ -3,7 +3,7 @@ fs_add_module(app_console
     SOURCES console.cpp demo_backend.cpp entry_actions.cpp entry_list.cpp open_backend.cpp
         open_entries.cpp
     DEPENDS fs_app_console_clusters fs_app_console_jobs fs_app_host fs_app_links fs_ui
-        fs_app_console_workbench $<TARGET_NAME_IF_EXISTS:fs_app_console_demo>)
+        fs_app_console_workbench fs_app_console_demo)
 
 add_executable(foreshard-console main.cpp options.cpp)
 target_link_libraries(foreshard-console PRIVATE fs_common fs_app_allocator fs_app_console fs_app_manual fs_qt_common)

@@ -92,6 +92,7 @@ HealthHeader::HealthHeader(EngineBridge& bridge, const AlertWatch& alerts, const
     words->setSpacing(0);
     state_ = plainLabel(this, tr("State"));
     time_ = plainLabel(this, tr("Time shown"), QStringLiteral("soft"));
+    time_->setObjectName(QStringLiteral("wallClock"));
     words->addWidget(state_);
     words->addWidget(time_);
     row->addLayout(words);

@@ -173,6 +173,13 @@ void MainWindow::refresh()
     header_->refresh();
     parts_.empty->refresh();
     parts_.time->refresh();
+    if (bridge_.property("demoStory").isValid()) {
+        // The demo's story has its own clock.
+        const auto* story = parts_.pages->findChild<QWidget*>(QStringLiteral("demoStory"));
+        const bool showsStory = story != nullptr && story->isVisible() && !bridge_.paused();
+        parts_.time->setHidden(showsStory);
+        header_->findChild<QWidget*>(QStringLiteral("wallClock"))->setHidden(showsStory);
+    }
     parts_.drawer->refresh();
     const bool lost = bridge_.linkState() == LinkState::kLost;
     const bool old = bridge_.live() && bridge_.dataAgeMs() > kHatchedAfterMs;
