@@ -149,26 +149,13 @@
     <message><source>%1: the connection to the engine was lost: search again once it reconnects.</source><translation>%1: die Verbindung zur Engine ging verloren: danach noch einmal suchen.</translation></message>
     <message><source>Wait, p99</source><translation>Wartezeit, p99</translation></message>
     <message><source>Click to open or close the list</source><translation>Ein Klick öffnet die Liste, ein zweiter schließt sie</translation></message>
-    <message><source>Comment</source><translation>Kommentar</translation></message>
-    <message><source>Decimal</source><translation>Dezimal</translation></message>
-    <message><source>Delimiter</source><translation>Trenner</translation></message>
-    <message><source>Encoding</source><translation>Kodierung</translation></message>
-    <message><source>Escape</source><translation>Maskierung</translation></message>
     <message><source>Files, partitions or producers of the source</source><translation>Dateien, Partitionen oder Produzenten der Quelle</translation></message>
     <message><source>First and latest</source><translation>Erste und neueste</translation></message>
-    <message><source>First line</source><translation>Erste Zeile</translation></message>
-    <message><source>Format</source><translation>Format</translation></message>
-    <message><source>Null values</source><translation>Nullwerte</translation></message>
     <message><source>Part</source><translation>Teil</translation></message>
     <message><source>Pattern</source><translation>Muster</translation></message>
     <message><source>Position</source><translation>Position</translation></message>
-    <message><source>Quote</source><translation>Anführung</translation></message>
-    <message><source>Record start</source><translation>Record-Anfang</translation></message>
     <message><source>Unread</source><translation>Noch zu lesen</translation></message>
     <message><source>Text</source><translation>Text</translation></message>
-    <message><source>Thousands</source><translation>Tausender</translation></message>
-    <message><source>Time zone</source><translation>Zeitzone</translation></message>
-    <message><source>Time format</source><translation>Zeitformat</translation></message>
     <message><source>a full lane is %1 records</source><translation>eine volle Bahn sind %1 Records</translation></message>
     <message><source>each mark is a change of owner</source><translation>ein Strich ist ein Wechsel des Besitzers</translation></message>
     <message><source>a node failed; %1 recovered in %2</source><translation>ein Knoten fiel aus; %1 war nach %2 zurück</translation></message>
@@ -177,7 +164,6 @@
     <message><source>Showing the past: changes are disabled.   Arrows: select</source><translation>Die Vergangenheit wird gezeigt: keine Änderungen möglich.   Pfeile: auswählen</translation></message>
     <message><source>Cost per record</source><translation>Kosten je Record</translation></message>
     <message><source>Step one or ten seconds back or forward</source><translation>Eine Sekunde oder zehn zurück und vor</translation></message>
-    <message><source>data</source><translation>Daten</translation></message>
     <message><source>can be resumed</source><translation>fortsetzbar</translation></message>
     <message><source>recovers at the next start</source><translation>Wiederherstellung beim nächsten Start</translation></message>
     <message><source>About Foreshard</source><translation>Über Foreshard</translation></message>
@@ -1781,7 +1767,6 @@
     <message><source>Late</source><translation>Verspätet</translation></message>
     <message><source>Duplicates</source><translation>Duplikate</translation></message>
     <message><source>Definition</source><translation>Definition</translation></message>
-    <message><source>Lateness</source><translation>Wartezeit</translation></message>
     <message><source>Open state</source><translation>Offene Einträge</translation></message>
     <message><source>Stream</source><translation>Stream</translation></message>
     <message><source>Event time (UTC)</source><translation>Ereigniszeit (UTC)</translation></message>
@@ -1792,43 +1777,12 @@
     <message><source>%1 does not use event time, so no record is late.</source><translation>%1 richtet sich nicht nach der Ereigniszeit: kein Record kommt dafür zu spät.</translation></message>
     <message><source>%1 has no late records.</source><translation>Kein Record kam für %1 zu spät.</translation></message>
     <message><source>△ Late records for %1: %2. They are missing from results that had already closed; a longer lateness would include them.</source><translation>△ Records, die für %1 zu spät kamen: %2. Sie fehlen in Ergebnissen, die schon geschlossen waren; eine längere Wartezeit (lateness) hilft.</translation></message>
-    <message><source>Aggregate per key</source><translation>Ein Ergebnis je Schlüssel</translation></message>
-    <message><source>Tumbling windows</source><translation>Tumbling-Fenster</translation></message>
-    <message><source>Sliding windows</source><translation>Sliding-Fenster</translation></message>
-    <message><source>Session windows</source><translation>Session-Fenster</translation></message>
-    <message><source>Top keys</source><translation>Die höchsten Schlüssel</translation></message>
-    <message><source>Top keys per window</source><translation>Die höchsten Schlüssel je Fenster</translation></message>
-    <message><source>Top records per key</source><translation>Die höchsten Records je Schlüssel</translation></message>
-    <message><source>Count distinct values</source><translation>Verschiedene Werte zählen</translation></message>
-    <message><source>Drop duplicates</source><translation>Duplikate verwerfen</translation></message>
-    <message><source>One field, or a comma-separated list</source><translation>Ein Feld, oder mehrere mit Kommas dazwischen</translation></message>
-    <message><source>none; required for windows</source><translation>keine; Fenster brauchen eine</translation></message>
     <message><source>Event time</source><translation>Ereigniszeit</translation></message>
     <message><source>Aggregates</source><translation>Aggregate</translation></message>
-    <message><source>NAME=EXPRESSION, one per line</source><translation>NAME=AUSDRUCK, einer je Zeile</translation></message>
     <message><source>Computed fields</source><translation>Berechnete Felder</translation></message>
-    <message><source>an SQL condition; empty: all rows</source><translation>eine Bedingung in SQL; leer: alle</translation></message>
     <message><source>Filter</source><translation>Filter</translation></message>
-    <message><source>Top k</source><translation>Top k</translation></message>
-    <message><source>Field</source><translation>Feld</translation></message>
     <message><source>Window size</source><translation>Fenstergröße</translation></message>
     <message><source>Slide</source><translation>Schrittweite</translation></message>
-    <message><source>Session gap</source><translation>Session-Lücke</translation></message>
-    <message><source>Within</source><translation>Innerhalb von</translation></message>
-    <message><source>Examples for %1</source><translation>Beispiele für %1</translation></message>
-    <message><source>Error in %1</source><translation>Fehler in %1</translation></message>
-    <message><source>Examples ▾</source><translation>Beispiele ▾</translation></message>
-    <message><source>✓ accepted</source><translation>✓ angenommen</translation></message>
-    <message><source>△ late</source><translation>△ verspätet</translation></message>
-    <message><source>duplicate</source><translation>Duplikat</translation></message>
-    <message><source>filtered out</source><translation>ausgefiltert</translation></message>
-    <message><source>%1 of %2 accepted</source><translation>%1 von %2 angenommen</translation></message>
-    <message><source>%1 filtered out</source><translation>%1 ausgefiltert</translation></message>
-    <message><source>%1 late</source><translation>%1 verspätet</translation></message>
-    <message><source>%1 dropped as duplicates</source><translation>%1 als Duplikate verworfen</translation></message>
-    <message><source>%1 rejected (line %2: %3)</source><translation>%1 abgewiesen (Zeile %2: %3)</translation></message>
-    <message><source>no row has the field %1</source><translation>keine Zeile hat das Feld %1</translation></message>
-    <message><source>First rows</source><translation>Die ersten Zeilen</translation></message>
     <message><source>servers, as host:port</source><translation>Server, als Host:Port</translation></message>
     <message><source>Topic</source><translation>Topic</translation></message>
     <message><source>Subject</source><translation>Subject</translation></message>
@@ -1884,18 +1838,13 @@
     <message><source>The job failed: %1</source><translation>Der Job ist fehlgeschlagen: %1</translation></message>
     <message><source>Job state: %1</source><translation>Zustand des Jobs: %1</translation></message>
     <message><source>New job</source><translation>Neuer Job</translation></message>
-    <message><source>Edit the job %1</source><translation>Job %1 bearbeiten</translation></message>
-    <message><source>Runs</source><translation>Läuft</translation></message>
     <message><source>Job name</source><translation>Name des Jobs</translation></message>
     <message><source>Data directory</source><translation>Datenverzeichnis</translation></message>
     <message><source>Holds the job's stored rows, checkpoints and results</source><translation>Enthält gespeicherte Zeilen, Checkpoints und Ergebnisse des Jobs</translation></message>
-    <message><source>In the background, also after you quit</source><translation>Im Hintergrund, auch nach dem Beenden</translation></message>
-    <message><source>In the console, until you quit</source><translation>In der Konsole, bis zum Beenden</translation></message>
     <message><source>At the end</source><translation>Am Ende</translation></message>
     <message><source>Wait for more records</source><translation>Auf weitere Records warten</translation></message>
     <message><source>Wait, and follow log rotation</source><translation>Warten und Logrotation folgen</translation></message>
     <message><source>Close all windows and finish</source><translation>Alle Fenster schließen und enden</translation></message>
-    <message><source>Guarded</source><translation>Geschützt</translation></message>
     <message><source>Effect of saving</source><translation>Wirkung des Speicherns</translation></message>
     <message><source>Reprocess anyway</source><translation>Trotzdem neu verarbeiten</translation></message>
     <message><source>Rebuilds the results from the stored rows, including late ones</source><translation>Berechnet die Ergebnisse aus den gespeicherten Zeilen neu, auch aus verspäteten</translation></message>
@@ -1905,19 +1854,9 @@
     <message><source>Save and resume</source><translation>Speichern und fortsetzen</translation></message>
     <message><source>Enter the source first.</source><translation>Zuerst die Quelle angeben.</translation></message>
     <message><source>Testing…</source><translation>Test läuft…</translation></message>
-    <message><source>✓ The source is valid, but has no rows to preview.</source><translation>✓ Die Quelle ist gültig, hat aber keine Zeilen für die Vorschau.</translation></message>
-    <message><source>✓ The source is readable. Fields: %1</source><translation>✓ Die Quelle ist lesbar. Felder: %1</translation></message>
     <message><source>✓ The sink is reachable. Nothing was written.</source><translation>✓ Die Senke ist erreichbar. Es wurde nichts geschrieben.</translation></message>
     <message><source>Checking the job…</source><translation>Der Job wird geprüft…</translation></message>
     <message><source>Save the job %1</source><translation>Job %1 speichern</translation></message>
-    <message><source>Custom: join, script or several</source><translation>Eigener: Join, Skript oder mehrere</translation></message>
-    <message><source>never</source><translation>nie</translation></message>
-    <message><source>After this long without records, as at the end of a file, past windows close and go to the sinks. Records that arrive later for those windows are late.</source><translation>Nach dieser Zeit ohne Records, etwa am Dateiende, schließen vergangene Fenster und gehen an die Senken. Spätere Records für diese Fenster sind verspätet.</translation></message>
-    <message><source>Close when idle for</source><translation>Schließen nach Leerlauf</translation></message>
-    <message><source>Operators, one per line</source><translation>Operatoren, einer pro Zeile</translation></message>
-    <message><source>rows further on may be late</source><translation>spätere Zeilen können verspätet sein</translation></message>
-    <message><source>appear when you choose a file or test the source</source><translation>erscheinen nach der Wahl einer Datei oder dem Test der Quelle</translation></message>
-    <message><source>no preview for a custom operator</source><translation>keine Vorschau für einen eigenen Operator</translation></message>
     <message><source>Not started</source><translation>Nicht gestartet</translation></message>
     <message><source>Stopped</source><translation>Gestoppt</translation></message>
     <message><source>Finished</source><translation>Abgeschlossen</translation></message>
@@ -1962,16 +1901,8 @@
     <message><source>Table (*.csv)</source><translation>Tabelle (*.csv)</translation></message>
     <message><source>Exporting…</source><translation>Export läuft…</translation></message>
     <message><source>%1, relative to the highest listed</source><translation>%1, relativ zum höchsten gelisteten Wert</translation></message>
-    <message><source>header</source><translation>Kopf</translation></message>
-    <message><source>Rows in the preview are late, and will be missing from the results. A longer lateness includes them.</source><translation>Zeilen der Vorschau sind verspätet und werden in den Ergebnissen fehlen. Eine längere Wartezeit schließt sie ein.</translation></message>
-    <message><source>How long to wait for out-of-order records</source><translation>Wie lange auf ungeordnete Records gewartet wird</translation></message>
-    <message><source>Results of these rows</source><translation>Ergebnisse dieser Zeilen</translation></message>
     <message><source>Read rate</source><translation>Leserate</translation></message>
-    <message><source>Set the lateness to %1</source><translation>Wartezeit auf %1 setzen</translation></message>
-    <message><source>from before the error</source><translation>wie sie vor dem Fehler waren</translation></message>
-    <message><source>none until the error on the left is corrected</source><translation>keine, bis der links genannte Fehler behoben ist</translation></message>
     <message><source>%1 of %2 rows</source><translation>%1 von %2 Zeilen</translation></message>
-    <message><source>%1 (new)</source><translation>%1 (neu)</translation></message>
     <message><source>△ records late</source><translation>△ Nachzügler</translation></message>
     <message><source>Stage</source><translation>Stufe</translation></message>
     <message><source>All stages</source><translation>Alle Stufen</translation></message>
@@ -1989,30 +1920,153 @@
     <message><source>view %1</source><translation>Sicht %1</translation></message>
     <message><source>into %1</source><translation>nach %1</translation></message>
     <message><source>Graph of the stages</source><translation>Graph der Stufen</translation></message>
-    <message><source>How the job is defined</source><translation>Wie der Job definiert wird</translation></message>
-    <message><source>Form</source><translation>Formular</translation></message>
     <message><source>SQL reference</source><translation>SQL-Referenz</translation></message>
     <message><source>SQL statements</source><translation>SQL-Anweisungen</translation></message>
-    <message><source>Servers are read only when you ask.</source><translation>Server werden nur auf Anforderung gelesen.</translation></message>
-    <message><source>Add a table from a file, or write CREATE TABLE and a query.</source><translation>Eine Tabelle aus einer Datei hinzufügen oder CREATE TABLE und eine Abfrage schreiben.</translation></message>
-    <message><source>Input rows: %1. Result rows: %2, with all windows closed.</source><translation>Eingabezeilen: %1. Ergebniszeilen: %2, nach dem Schließen aller Fenster.</translation></message>
     <message><source>△ Rejected records: %1 (%2)</source><translation>△ Abgewiesene Datensätze: %1 (%2)</translation></message>
     <message><source>△ Late rows: %1. A longer interval in WATERMARK includes them.</source><translation>△ Verspätete Zeilen: %1. Ein längeres Intervall in WATERMARK schließt sie ein.</translation></message>
     <message><source>△ Values that became NULL: %1 (%2)</source><translation>△ Werte, die NULL wurden: %1 (%2)</translation></message>
-    <message><source>Add a table from a file…</source><translation>Tabelle aus Datei hinzufügen…</translation></message>
-    <message><source>CSV or JSON file</source><translation>CSV- oder JSON-Datei</translation></message>
     <message><source>Import SQL…</source><translation>SQL importieren…</translation></message>
-    <message><source>Statements</source><translation>Anweisungen</translation></message>
     <message><source>Error in the statements</source><translation>Fehler in den Anweisungen</translation></message>
     <message><source>Go to the error</source><translation>Zum Fehler</translation></message>
     <message><source>View or sink table</source><translation>Sicht oder Zieltabelle</translation></message>
-    <message><source>Read the first rows</source><translation>Erste Zeilen lesen</translation></message>
-    <message><source>Preview</source><translation>Vorschau</translation></message>
     <message><source>Summary of the preview</source><translation>Zusammenfassung der Vorschau</translation></message>
+    <message><source>Add a server</source><translation>Server hinzufügen</translation></message>
+    <message><source>Add a file or folder</source><translation>Datei oder Ordner hinzufügen</translation></message>
+    <message><source>Result of the test</source><translation>Ergebnis des Tests</translation></message>
+    <message><source>A password is stored in a file that only you can read, not in the SQL.</source><translation>Ein Passwort wird in einer privaten Datei gespeichert, nicht im SQL.</translation></message>
+    <message><source>A CSV, JSON, Parquet, SQLite or log file, a folder, or a pattern with *.</source><translation>Eine CSV-, JSON-, Parquet-, SQLite- oder Log-Datei, ein Ordner oder ein Muster mit *.</translation></message>
+    <message><source>Test and add</source><translation>Testen und hinzufügen</translation></message>
+    <message><source>Path</source><translation>Pfad</translation></message>
+    <message><source>Folder…</source><translation>Ordner…</translation></message>
+    <message><source>File…</source><translation>Datei…</translation></message>
+    <message><source>Server type</source><translation>Servertyp</translation></message>
+    <message><source>Server address</source><translation>Serveradresse</translation></message>
+    <message><source>such as %1</source><translation>etwa %1</translation></message>
+    <message><source>Write a source table</source><translation>Als Quelltabelle einfügen</translation></message>
+    <message><source>Write a lookup table</source><translation>Als Lookup-Tabelle einfügen</translation></message>
+    <message><source>Write a sink table</source><translation>Als Senkentabelle einfügen</translation></message>
+    <message><source>Add server…</source><translation>+ Server…</translation></message>
+    <message><source>Add file…</source><translation>+ Datei…</translation></message>
+    <message><source>Search the catalog</source><translation>Katalog durchsuchen</translation></message>
+    <message><source>Catalog</source><translation>Katalog</translation></message>
+    <message><source>In the editor</source><translation>Im Editor</translation></message>
+    <message><source>In the running job</source><translation>Im laufenden Job</translation></message>
+    <message><source>State of the catalog</source><translation>Zustand des Katalogs</translation></message>
+    <message><source>Double-click a file, topic or table to write its CREATE TABLE.</source><translation>Ein Doppelklick auf Datei, Topic oder Tabelle schreibt das CREATE TABLE.</translation></message>
+    <message><source>Listing…</source><translation>Liste wird geladen…</translation></message>
+    <message><source>Nothing to read</source><translation>Nichts zu lesen</translation></message>
+    <message><source>Listing failed</source><translation>Auflisten fehlgeschlagen</translation></message>
+    <message><source>Refresh the list</source><translation>Liste aktualisieren</translation></message>
+    <message><source>Remove from the catalog</source><translation>Aus dem Katalog entfernen</translation></message>
+    <message><source>✓ The source is readable.</source><translation>✓ Die Quelle ist lesbar.</translation></message>
+    <message><source>First double-click a file, topic or table in the catalog.</source><translation>Zuerst im Katalog auf eine Datei, ein Topic oder eine Tabelle doppelklicken.</translation></message>
+    <message><source>Parts of the job</source><translation>Teile des Jobs</translation></message>
+    <message><source>Flags</source><translation>Flags</translation></message>
+    <message><source>Ad hoc query</source><translation>Ad-hoc-Abfrage</translation></message>
+    <message><source>Settings</source><translation>Einstellungen</translation></message>
+    <message><source>1. Add a file or a server on the left.&#xa;2. Double-click a file, topic or table.&#xa;3. Write a query, or choose “Build a query”.</source><translation>1. Links eine Datei oder einen Server hinzufügen.&#xa;2. Auf eine Datei, ein Topic oder eine Tabelle doppelklicken.&#xa;3. Eine Abfrage schreiben oder „Abfrage erstellen“ wählen.</translation></message>
+    <message><source>Write a SELECT and press Ctrl+Enter. It does not become part of the job.</source><translation>Ein SELECT schreiben und Strg+Eingabe drücken. Es wird nicht Teil des Jobs.</translation></message>
+    <message><source>Input of the query</source><translation>Eingabe der Abfrage</translation></message>
+    <message><source>Over the editor's tables</source><translation>Über die Tabellen im Editor</translation></message>
+    <message><source>Over the running job's views</source><translation>Über die Sichten des laufenden Jobs</translation></message>
+    <message><source>Build a query…</source><translation>Abfrage erstellen…</translation></message>
+    <message><source>Run query</source><translation>Abfrage ausführen</translation></message>
+    <message><source>Shows the rows of the statement at the cursor (Ctrl+Enter)</source><translation>Zeigt die Zeilen der Anweisung am Cursor (Strg+Eingabe)</translation></message>
+    <message><source>Note on the table</source><translation>Hinweis zur Tabelle</translation></message>
+    <message><source>Reading…</source><translation>Wird gelesen…</translation></message>
+    <message><source>The preview waits until the error is fixed.</source><translation>Die Vorschau wartet, bis der Fehler behoben ist.</translation></message>
+    <message><source>The rows of your query appear here as you type.</source><translation>Die Zeilen der Abfrage erscheinen hier beim Tippen.</translation></message>
+    <message><source>Preview of the job</source><translation>Vorschau des Jobs</translation></message>
+    <message><source>Rows of %1</source><translation>Zeilen von %1</translation></message>
+    <message><source>No running job is open. Start this job, or open a cluster and choose it in “Run on”.</source><translation>Kein laufender Job ist geöffnet. Diesen Job starten, oder einen Cluster öffnen und unter „Ausführen auf“ wählen.</translation></message>
+    <message><source>Flags define this job. To use tables, choose “Copy to a SQL job” under More.</source><translation>Dieser Job ist durch Flags definiert. Für Tabellen unter Mehr „In einen SQL-Job kopieren“ wählen.</translation></message>
+    <message><source>Reading the data to find its columns and its disorder…</source><translation>Die Daten werden gelesen, um Spalten und Verspätungen zu ermitteln…</translation></message>
+    <message><source>Value</source><translation>Wert</translation></message>
+    <message><source>One per line, such as %1</source><translation>Ein Eintrag je Zeile, etwa %1</translation></message>
+    <message><source>Format options</source><translation>Formatoptionen</translation></message>
+    <message><source>Output of the query</source><translation>Ausgabe der Abfrage</translation></message>
+    <message><source>Rows of the query</source><translation>Zeilen der Abfrage</translation></message>
+    <message><source>Chart</source><translation>Diagramm</translation></message>
+    <message><source>Shown query</source><translation>Angezeigte Abfrage</translation></message>
+    <message><source>Connect and read</source><translation>Verbinden und lesen</translation></message>
+    <message><source>Read more</source><translation>Mehr lesen</translation></message>
+    <message><source>Include late rows</source><translation>Verspätete einbeziehen</translation></message>
+    <message><source>Lengthens the watermark's delay to the measured disorder</source><translation>Verlängert die Wartezeit der Wassermarke auf die gemessene Verspätung</translation></message>
+    <message><source>Close when idle</source><translation>Bei Leerlauf schließen</translation></message>
+    <message><source>Lets event time follow the clock after 10 s without rows</source><translation>Lässt die Ereigniszeit nach 10 s ohne Zeilen der Uhr folgen</translation></message>
+    <message><source>Not in the catalog, so not contacted: %1</source><translation>Nicht im Katalog, daher nicht kontaktiert: %1</translation></message>
+    <message><source>Build a query</source><translation>Abfrage erstellen</translation></message>
+    <message><source>SQL of the form</source><translation>SQL des Formulars</translation></message>
+    <message><source>Error in the form</source><translation>Fehler im Formular</translation></message>
+    <message><source>Write SQL</source><translation>SQL schreiben</translation></message>
+    <message><source>Join with</source><translation>Join mit</translation></message>
+    <message><source>No join</source><translation>Kein Join</translation></message>
+    <message><source>Key of the source</source><translation>Schlüssel der Quelle</translation></message>
+    <message><source>Key of the joined table</source><translation>Schlüssel der verknüpften Tabelle</translation></message>
+    <message><source>Time limit</source><translation>Zeitgrenze</translation></message>
+    <message><source>Keep rows without a match</source><translation>Zeilen ohne Treffer behalten</translation></message>
+    <message><source>Joins rows whose event times are at most this far apart, such as 5m</source><translation>Verknüpft Zeilen, deren Ereigniszeiten höchstens so weit auseinanderliegen, etwa 5m</translation></message>
+    <message><source>All rows</source><translation>Alle Zeilen</translation></message>
+    <message><source>Add column</source><translation>Spalte hinzufügen</translation></message>
+    <message><source>Window</source><translation>Fenster</translation></message>
+    <message><source>No window</source><translation>Kein Fenster</translation></message>
+    <message><source>Tumbling window</source><translation>Festes Fenster</translation></message>
+    <message><source>Sliding window</source><translation>Gleitendes Fenster</translation></message>
+    <message><source>Session window</source><translation>Sitzungsfenster</translation></message>
+    <message><source>Window slide</source><translation>Schrittweite des Fensters</translation></message>
+    <message><source>Size or gap</source><translation>Größe oder Pause</translation></message>
+    <message><source>Add aggregate</source><translation>Aggregat hinzufügen</translation></message>
+    <message><source>View name</source><translation>Name der Sicht</translation></message>
+    <message><source>No sink</source><translation>Keine Senke</translation></message>
+    <message><source>CSV, JSON or Parquet file</source><translation>CSV-, JSON- oder Parquet-Datei</translation></message>
+    <message><source>Sink path</source><translation>Pfad der Senke</translation></message>
+    <message><source>Table, topic or subject</source><translation>Tabelle, Topic oder Subject</translation></message>
+    <message><source>None: the join keeps all rows</source><translation>Keine: Der Join behält alle Zeilen</translation></message>
+    <message><source>Both rows are in the same window</source><translation>Beide Zeilen liegen im selben Fenster</translation></message>
+    <message><source>Write a duration like 30s, 5m, 1h or 1d.</source><translation>Eine Dauer wie 30s, 5m, 1h oder 1d angeben.</translation></message>
+    <message><source>%1 has no event time. Give it a WATERMARK, or use no window or time limit.</source><translation>%1 hat keine Ereigniszeit. WATERMARK ergänzen oder auf Fenster und Zeitgrenze verzichten.</translation></message>
+    <message><source>Sessions cannot be joined. Enter a time limit for the join.</source><translation>Sitzungen lassen sich nicht verknüpfen. Eine Zeitgrenze für den Join angeben.</translation></message>
+    <message><source>Input: %1 rows so far, still reading.</source><translation>Eingabe: bisher %1 Zeilen, es wird weiter gelesen.</translation></message>
+    <message><source>Input: all %1 rows, and new ones as they arrive.</source><translation>Eingabe: alle %1 Zeilen und neue, sobald sie eintreffen.</translation></message>
+    <message><source>Input: all %1 rows that were there when the query began.</source><translation>Eingabe: alle %1 Zeilen, die zu Beginn der Abfrage vorlagen.</translation></message>
+    <message><source>Input: only the first %1 rows.</source><translation>Eingabe: nur die ersten %1 Zeilen.</translation></message>
+    <message><source>Input: only the first %1 rows, because the preview's memory is full.</source><translation>Eingabe: nur die ersten %1 Zeilen, weil der Speicher der Vorschau voll ist.</translation></message>
+    <message><source>Input: all %1 rows of the running job's views, without open windows.</source><translation>Eingabe: alle %1 Zeilen der Sichten des laufenden Jobs, ohne offene Fenster.</translation></message>
+    <message><source>Input: only %1 rows, because a view is too large to fetch.</source><translation>Eingabe: nur %1 Zeilen, weil eine Sicht zu groß zum Abrufen ist.</translation></message>
+    <message><source>In all %1 rows, %2 is at most %3 out of order. The watermark waits %4.</source><translation>In allen %1 Zeilen ist %2 höchstens um %3 verspätet. Die Wassermarke wartet %4.</translation></message>
+    <message><source>In the first %1 rows, %2 is at most %3 out of order. The watermark waits %4.</source><translation>In den ersten %1 Zeilen ist %2 höchstens um %3 verspätet. Die Wassermarke wartet %4.</translation></message>
+    <message><source>△ Late rows, which the results lack: %1</source><translation>△ Verspätete Zeilen, die in den Ergebnissen fehlen: %1</translation></message>
+    <message><source>△ The last windows stay open until %1. If the input is complete, choose “Close all windows and finish” in Settings.</source><translation>△ Die letzten Fenster bleiben bis %1 offen. Ist die Eingabe vollständig, in den Einstellungen „Alle Fenster schließen und enden“ wählen.</translation></message>
+    <message><source>△ After a pause, idle moves event time to the present. Remove that option if more messages with old times will follow.</source><translation>△ Nach einer Pause setzt idle die Ereigniszeit auf die Gegenwart. Die Option entfernen, falls weitere Nachrichten mit alten Zeiten folgen.</translation></message>
+    <message><source>Result rows: %1, including open windows.</source><translation>Ergebniszeilen: %1, einschließlich offener Fenster.</translation></message>
+    <message><source>Result rows: %1.</source><translation>Ergebniszeilen: %1.</translation></message>
+    <message><source>The newest %1 are shown.</source><translation>Die neuesten %1 werden angezeigt.</translation></message>
+    <message><source>△ In a job, the last windows stay open until later rows arrive.</source><translation>△ In einem Job bleiben die letzten Fenster offen, bis spätere Zeilen eintreffen.</translation></message>
+    <message><source>Write to it with INSERT INTO %1 SELECT …</source><translation>In die Tabelle schreibt INSERT INTO %1 SELECT …</translation></message>
+    <message><source>%1 is a lookup table: use it after JOIN.</source><translation>%1 ist eine Lookup-Tabelle: nach JOIN verwenden.</translation></message>
+    <message><source>%1 has no event time, so it has no watermark.</source><translation>%1 hat keine Ereigniszeit und daher keine Wassermarke.</translation></message>
+    <message><source>Scope of the settings</source><translation>Geltungsbereich der Einstellungen</translation></message>
+    <message><source>Sinks, besides those of INSERT INTO</source><translation>Senken neben denen von INSERT INTO</translation></message>
+    <message><source>A cluster receives only the SQL, and keeps its own settings.</source><translation>Ein Cluster erhält nur das SQL und behält seine eigenen Einstellungen.</translation></message>
+    <message><source>Unsaved changes</source><translation>Ungespeicherte Änderungen</translation></message>
+    <message><source>Keep editing</source><translation>Weiter bearbeiten</translation></message>
+    <message><source>Discard the unsaved changes to %1?</source><translation>Die ungespeicherten Änderungen an %1 verwerfen?</translation></message>
+    <message><source>Rows in the preview are late, and will be missing from the results.</source><translation>Zeilen der Vorschau sind verspätet und werden in den Ergebnissen fehlen.</translation></message>
+    <message><source>Run on</source><translation>Ausführen auf</translation></message>
+    <message><source>This computer, in the background</source><translation>Dieser Rechner, im Hintergrund</translation></message>
+    <message><source>This computer, in the console</source><translation>Dieser Rechner, in der Konsole</translation></message>
+    <message><source>More</source><translation>Mehr</translation></message>
+    <message><source>Copy to a SQL job</source><translation>In einen SQL-Job kopieren</translation></message>
+    <message><source>Discard the ad hoc queries?</source><translation>Die Ad-hoc-Abfragen verwerfen?</translation></message>
+    <message><source>The console is read-only: queries run, but no job can be saved.</source><translation>Die Konsole ist schreibgeschützt: Abfragen laufen, aber kein Job lässt sich speichern.</translation></message>
+    <message><source>A cluster does not get the sinks in Settings. Use INSERT INTO.</source><translation>Ein Cluster erhält die Senken aus den Einstellungen nicht. INSERT INTO verwenden.</translation></message>
+    <message><source>Saving checks whether the job needs reprocessing.</source><translation>Beim Speichern wird geprüft, ob der Job eine Neuverarbeitung braucht.</translation></message>
+    <message><source>Deploy with late rows</source><translation>Mit verspäteten Zeilen bereitstellen</translation></message>
+    <message><source>Continue</source><translation>Fortfahren</translation></message>
+    <message><source>The job is saved.</source><translation>Der Job ist gespeichert.</translation></message>
     <message><source>Query plan</source><translation>Abfrageplan</translation></message>
     <message><source>%1 is unreadable or larger than 256 KiB. Choose another file.</source><translation>%1 ist nicht lesbar oder größer als 256 KiB. Eine andere Datei wählen.</translation></message>
     <message><source>Line %1, column %2: %3</source><translation>Zeile %1, Spalte %2: %3</translation></message>
-    <message><source>The preview and the plan are from before the error.</source><translation>Vorschau und Plan zeigen den Stand vor dem Fehler.</translation></message>
     <message><source>Words in the row, or =value</source><translation>Wörter in der Zeile, oder =Wert</translation></message>
     <message><source>Rows in/s</source><translation>Zeilen ein/s</translation></message>
     <message><source>Rows out/s</source><translation>Zeilen aus/s</translation></message>
