@@ -465,7 +465,7 @@ Result<Bytes> readJobSettings(const InitFlags& flags)
 {
     if (!flags.settings.empty()) return flags.settings;
     const std::string path = flags.configFile();
-    if (flags.roster.awaitsJob && !flags.hasSettings()) return Bytes("[run]\n");
+    if (flags.roster.awaitsJob && !flags.hasSettings()) return Bytes("[run]") + kNoJobLine;
     const Bytes sql =
         flags.sql.empty()
             ? ""
@@ -476,7 +476,7 @@ Result<Bytes> readJobSettings(const InitFlags& flags)
                      "no job is configured: pass --config FILE, with the flags of `foreshard run` "
                      "in its [run] section, or --sql FILE"};
     FS_TRY(const Bytes settings, readRunSection(path));
-    return withSqlText(settings + sql);
+    return withSqlText(settings + sql + (flags.roster.awaitsJob ? kNoJobLine : ""));
 }
 
 Result<EngineHostOptions> planCluster(InitFlags& flags)

@@ -577,10 +577,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addMachines(*ctl, flags, exitCode);
     addSavepoints(*ctl, flags, exitCode);
     addLoadHistory(*ctl, flags, exitCode);
-    const auto connection = [flags] {
-        return CtlConnection{std::bind_front(askEngine, flags->endpoint, flags->security),
-                             flags->json, flags->dryRun};
-    };
+    const CtlConnection connection{flags->endpoint, flags->security, flags->json, flags->dryRun};
     addCtlJobCommands(*ctl, connection, exitCode);
     ctl->add_subcommand("tail", "show recent input records and output rows")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, TailCommand{}); });

@@ -139,8 +139,7 @@ Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags
 
 }  // namespace
 
-void addCtlJobCommands(CLI::App& ctl, const std::function<CtlConnection()>& connection,
-                       int& exitCode)
+void addCtlJobCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode)
 {
     const auto flags = std::make_shared<CtlJobFlags>();
     const auto print = [&exitCode](const Result<std::string>& text) {
@@ -149,12 +148,12 @@ void addCtlJobCommands(CLI::App& ctl, const std::function<CtlConnection()>& conn
     CLI::App& job = *ctl.add_subcommand("job", "deploy, roll back or stop the job of a cluster");
     job.require_subcommand(1);
     job.add_subcommand("versions", "list the job's versions")->callback([=] {
-        print(listJobVersions(connection()));
+        print(listJobVersions(connection));
     });
     const auto add = [&](JobAction action, const char* help) {
         return job.add_subcommand(nameOf(action), help)->callback([=] {
             flags->command.action = action;
-            print(manageJob(connection(), *flags));
+            print(manageJob(connection, *flags));
         });
     };
     ManageJobCommand& command = flags->command;

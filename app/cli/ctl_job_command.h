@@ -1,8 +1,6 @@
 #pragma once
 // `foreshard ctl job`: manages a cluster's job over a client connection, as the console does.
-#include "engine/common/model/message.h"
-
-#include <functional>
+#include "app/cli/ctl_client.h"
 
 namespace CLI {  // NOLINT(readability-identifier-naming)
 class App;
@@ -10,14 +8,19 @@ class App;
 
 namespace foreshard {
 
-// The parsed options of `ctl`.
+// Where `ctl` parses its options to.
 struct CtlConnection {
-    std::function<Result<Message>(const Command&)> ask;
-    bool json = false;
-    bool dryRun = false;
+    const std::string& endpoint;
+    const WireSecurity& security;
+    const bool& json;
+    const bool& dryRun;
+
+    Result<Message> ask(const Command& command) const
+    {
+        return askEngine(endpoint, security, command);
+    }
 };
 
-void addCtlJobCommands(CLI::App& ctl, const std::function<CtlConnection()>& connection,
-                       int& exitCode);
+void addCtlJobCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode);
 
 }  // namespace foreshard

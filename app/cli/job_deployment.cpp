@@ -6,7 +6,6 @@
 #include "app/settings/config_line.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
-#include "engine/query/pipeline/table/sql_words.h"
 
 #include <sstream>
 
@@ -159,13 +158,6 @@ Status deleteExpiredGeneration(const JobDeployment& job)
     return note.deleteGeneration(job.here.roster);
 }
 
-bool hasComments(const std::string& sql)
-{
-    const auto isVisible = [](char c) { return static_cast<unsigned char>(c) > ' '; };
-    return std::ranges::count_if(sql, isVisible)
-           != std::ranges::count_if(sql::withoutComments(sql), isVisible);
-}
-
 }  // namespace
 
 Result<JobChangePlan> JobDeployment::plan() const
@@ -178,8 +170,6 @@ Result<JobChangePlan> JobDeployment::plan() const
         made.notes.emplace_back(
             "the job becomes partitioned: every node receives its settings, and files and NATS "
             "subjects get a name per partition");
-    if (hasComments(request.command.sql))
-        made.notes.emplace_back("the cluster stores the SQL without its comments");
     return made;
 }
 

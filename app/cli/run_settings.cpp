@@ -48,8 +48,11 @@ Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unu
     } catch (const CLI::Error& error) {
         return refuse(error.what());
     }
+    const bool hasNoJob = settings.find(kNoJobLine) != Bytes::npos && !wanted.contains("query");
+    if (hasNoJob) wanted["query"] = {";"};  // the parser requires a job
     Result<RunWords> words = parseEngineOptions(wanted);
     if (!words.ok()) return refuse(words.error().message);
+    if (hasNoJob) words->sql.clear();
     words->currentRules = settings.ends_with(kCurrentRulesLine);
     if (const std::size_t at = settings.rfind(kPlanLine); at != Bytes::npos) {
         const BytesView rest = BytesView(settings).substr(at + kPlanLine.size());

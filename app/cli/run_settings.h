@@ -11,6 +11,8 @@ namespace foreshard {
 
 // Ends the settings of a cluster whose job has the current rules, so that all its edges agree.
 inline constexpr char kCurrentRulesLine[] = "#rules=2";
+// Lets the settings of a cluster without a job omit the source.
+inline constexpr char kNoJobLine[] = "\n#no-job\n";
 
 // Replaces `sql = FILE` by the file's statements, which the other machines need too. kInvalid:
 // they contain a password.

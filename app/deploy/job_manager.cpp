@@ -7,6 +7,9 @@
 #include "engine/common/model/peer_key.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/control/view/command_reply.h"
+#include "engine/query/pipeline/table/stored_plan.h"
+
+#include <deque>
 
 namespace foreshard {
 namespace {
@@ -47,6 +50,10 @@ Status checkArguments(const ManageJobCommand& command)
     if (command.sql.size() > BlobWritten::kValueBytesMax
         || (command.action == JobAction::kDeploy && command.sql.empty()))
         return Error{Errc::kInvalid, "the SQL is empty or larger than 64 KiB: correct the job"};
+    if (const std::string option = sql::optionWithPassword(command.sql); !option.empty())
+        return Error{Errc::kInvalid, "the table option '" + option + "' contains a password"}
+            .withAdvice(
+                "use a settings file, or ${NAME} for an environment variable of the machines");
     if (command.action == JobAction::kRescale
         && (command.partitions == 0 || command.partitions > PartitionShare::kCountMax))
         return Error{Errc::kInvalid, "invalid number of partitions: use 1 to "
@@ -229,6 +236,7 @@ private:
         FS_TRY(const std::string edge, chooseEdge());
         if (command.dryRun) {
             if (dryRuns_.size() >= kDryRunsMax) dryRuns_.erase(dryRuns_.begin());
+            auditDryRun(asked, command.actor);
             dryRuns_[asked.task] = {client, command};
             order(edge, {asked.task, false, std::move(request)});
             return {};
@@ -237,6 +245,7 @@ private:
                   title, port_.env.strand.wallNow()},
                  title};
         run_ = {std::move(request), port_.view.now(), true};
+        if (asked.action == JobAction::kDeploy) store({kDeployedSqlKey, asked.sql});
         // The next leader must know of every task that may be running.
         auto done = [this, client, command](const Result<ControlLog::Applied>& stored) {
             if (!stored.ok()) return finish(false, stored.error().message);
@@ -246,6 +255,16 @@ private:
         port_.log.propose(BlobWritten{kJobTaskKey, encodeFields(task_)}, 0,
                           lifetime_.guard(std::move(done)));
         return {};
+    }
+
+    // A dry run connects to the servers that the SQL names. The client repeats its command.
+    void auditDryRun(const ManageJobCommand& asked, const std::string& actor)
+    {
+        if (asked.action != JobAction::kDeploy || std::ranges::count(audited_, asked.task) > 0)
+            return;
+        if (audited_.size() >= kDryRunsMax) audited_.pop_front();
+        audited_.push_back(asked.task);
+        port_.audit("check SQL for a deployment", actor);
     }
 
     Status cancel(const std::string& client, const Command& command)
@@ -262,10 +281,16 @@ private:
 
     void heard(const ServicePeer& from, const SharedBytes& message)
     {
-        const Result<JobReport> report = decodeFields<JobReport>(message);
+        Result<JobReport> report = decodeFields<JobReport>(message);
         if (!report.ok() || from.partition != kNoPartition) return;
-        if (const auto dry = dryRuns_.extract(report->task))
+        if (const auto dry = dryRuns_.extract(report->task)) {
+            const std::string& sql = std::get<ManageJobCommand>(dry.mapped().command.body).sql;
+            if (report->plan.method == JobMethod::kNothing && !sql.empty()
+                && sql != versions_.current().shown.sql)
+                report->plan = {
+                    JobMethod::kSettings, false, false, {"only comments or spaces change"}};
             reply(dry.mapped().client, dry.mapped().command, {}, encodeFields(*report));
+        }
         if (!isRunning() || run_.switchedAt || report->task != task_.shown.id
             || from.machine != task_.shown.machine)
             return;
@@ -281,8 +306,14 @@ private:
     {
         if (port_.view.table().generation != roster().generation) return;  // about to restart
         followVersions();
-        if (versions_.current().task != task_.shown.id)
-            return finish(report.state == JobTaskState::kDone, report.text);
+        if (versions_.current().task != task_.shown.id) {
+            const bool isDone = report.state == JobTaskState::kDone;
+            if (isDone && task_.shown.action == JobAction::kDeploy) {
+                for (BlobWritten& blob : versions_.reword(port_.log.state()))
+                    store(std::move(blob));
+            }
+            return finish(isDone, report.text);
+        }
         run_.switchedAt = port_.view.now();
         task_.shown.text = "the partitions are starting";
     }
@@ -327,6 +358,7 @@ private:
     StoredTask task_;
     Run run_;
     std::map<std::uint64_t, DryRun> dryRuns_;  // that wait for a report
+    std::deque<std::uint64_t> audited_;
     std::shared_ptr<void> listener_ = port_.services.listen(
         kJobReportService, port_.env.strand, std::bind_front(&JobManager::heard, this));
     Lifetime lifetime_;

@@ -2,6 +2,7 @@
 
 #include "app/settings/config_line.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
+#include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 
 #include <set>
@@ -15,9 +16,10 @@ constexpr char kVersionsKey[] = "job/versions";
 using SettingValues = std::map<std::string, std::vector<std::string>>;
 
 // The spare key takes a new version's settings while the stored list still names the oldest.
-std::string settingsKeyOf(const StoredVersion& version)
+std::string versionKey(const std::string& part, const StoredVersion& version)
 {
-    return "job/settings/" + std::to_string(version.shown.number % (VersionLog::kVersionsMax + 1));
+    return "job/" + part + '/'
+           + std::to_string(version.shown.number % (VersionLog::kVersionsMax + 1));
 }
 
 BytesView blobOf(const ControlState& state, const std::string& key)
@@ -75,8 +77,10 @@ VersionLog::VersionLog(const ControlState& state)
 {
     auto stored = decodeFields<std::vector<StoredVersion>>(blobOf(state, kVersionsKey));
     if (stored.ok()) versions_ = std::move(*stored);
-    for (StoredVersion& version : versions_)
-        version.settings = blobOf(state, settingsKeyOf(version));
+    for (StoredVersion& version : versions_) {
+        version.settings = blobOf(state, versionKey("settings", version));
+        version.shown.sql = blobOf(state, versionKey("sql", version));
+    }
 }
 
 std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlState& state,
@@ -91,12 +95,17 @@ std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlS
                        .runStream = roster.runStream,
                        .settings = roster.settings};
     next.shown.summary = summaryOf(last, next);
+    const std::string query = next.shown.sql = queryOfSettings(next.settings);
+    for (const StoredVersion& version : versions_)
+        if (sql::withoutComments(version.shown.sql) == query) next.shown.sql = version.shown.sql;
     const JobTask& cause = task.shown;
     if (cause.state == JobTaskState::kRunning && createsVersion(cause.action)
         && cause.id != last.task) {
         next.task = cause.id;
         next.shown.actor = cause.actor;
         if (cause.action == JobAction::kRollBack) next.shown.summary = task.title;
+        const BytesView written = blobOf(state, kDeployedSqlKey);
+        if (sql::withoutComments(written) == query) next.shown.sql = written;
     }
     if (last.generation != roster.generation) {
         for (StoredVersion& version : versions_)
@@ -105,9 +114,22 @@ std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlS
     versions_.push_back(next);
     if (versions_.size() > kVersionsMax) versions_.erase(versions_.begin());
     std::vector<StoredVersion> index = versions_;
-    for (StoredVersion& version : index)
+    for (StoredVersion& version : index) {
         version.settings.clear();
-    return {{settingsKeyOf(next), next.settings}, {kVersionsKey, encodeFields(std::move(index))}};
+        version.shown.sql.clear();
+    }
+    return {{versionKey("settings", next), next.settings},
+            {versionKey("sql", next), next.shown.sql},
+            {kVersionsKey, encodeFields(std::move(index))}};
+}
+
+std::vector<BlobWritten> VersionLog::reword(const ControlState& state)
+{
+    const BytesView written = blobOf(state, kDeployedSqlKey);
+    if (versions_.empty() || sql::withoutComments(written) != queryOfSettings(current().settings))
+        return {};
+    versions_.back().shown.sql = written;
+    return {{versionKey("sql", current()), Bytes(written)}};
 }
 
 JobVersions VersionLog::list(bool hidesConnections) const
@@ -115,7 +137,7 @@ JobVersions VersionLog::list(bool hidesConnections) const
     JobVersions all;
     for (const StoredVersion& version : versions_) {
         sql::Plan plan;
-        plan.text = queryOfSettings(version.settings);
+        plan.text = version.shown.sql;
         if (hidesConnections) plan = sql::redactedPlan(std::move(plan));
         all.emplace_back(version.shown).sql = std::move(plan.text);
     }

@@ -8,6 +8,9 @@
 
 namespace foreshard {
 
+// The SQL of the newest deployment as it was written. The settings have it without comments.
+inline constexpr char kDeployedSqlKey[] = "job/sql";
+
 class VersionLog {
 public:
     static constexpr std::size_t kVersionsMax = 20;
@@ -21,7 +24,11 @@ public:
     std::vector<BlobWritten> follow(const Roster& roster, const ControlState& state,
                                     const StoredTask& task, WallMillis now);
 
+    // After a deployment that has changed only comments.
+    std::vector<BlobWritten> reword(const ControlState& state);
+
     const StoredVersion& current() const { return versions_.empty() ? none_ : versions_.back(); }
+    // Hiding also removes the comments.
     JobVersions list(bool hidesConnections) const;
     // The newest version with the same settings and a savepoint, or else that version itself.
     Result<StoredVersion> rollbackTarget(std::uint32_t number) const;

@@ -2186,7 +2186,6 @@
     <message><source>the job has resumed</source><translation>der Job wurde fortgesetzt</translation></message>
     <message><source>the backup is on machine %1 in %2</source><translation>die Sicherung liegt auf Maschine %1 in %2</translation></message>
     <message><source>the cluster has no job yet</source><translation>der Cluster hat noch keinen Job</translation></message>
-    <message><source>the cluster stores the SQL without its comments</source><translation>der Cluster speichert das SQL ohne Kommentare</translation></message>
     <message><source>%1 (dry run)</source><translation>%1 (Vorschau)</translation></message>
     <message><source>%1 at %2 UTC, on %3</source><translation>%1 um %2 UTC, auf %3</translation></message>
     <message><source>%1 cannot be read: %2: retrying</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>

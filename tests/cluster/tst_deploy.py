@@ -42,7 +42,7 @@ class Deploy(ProgramTest):
         return done.stderr
 
     def job(self, aggregate="sum", more="", options=""):
-        (self.folder / "job.sql").write_text(f"""
+        (self.folder / "job.sql").write_text(f"""-- Per shop.
             CREATE TABLE t (shop TEXT, total BIGINT) WITH (connector = 'nats', stream = 'ORDERS',
                 url = '{self.orders.server.address}', subject = '{self.orders.subjects}'{options});
             CREATE TABLE shops (shop TEXT PRIMARY KEY, n BIGINT)
@@ -162,7 +162,10 @@ class Deploy(ProgramTest):
         self.wait_for(lambda: self.json("status").get("job"))
 
     def test_only_an_operator_deploys_and_sees_the_connections(self):
-        self.up()
+        self.up(machines=2)
+        on_node = self.call("ctl", "--connect", f"ipc://{self.cluster}/m1/ctl.sock", "job",
+                            "deploy", self.job(), code=None)
+        self.assertIn("read-only", on_node.stderr)
         for role in "viewer", "operator":
             self.call("keys", "new", role)
             self.call("keys", "allow", "c/m0/keys", role, f"an-{role}", f"{role}/curve.pub")
@@ -178,9 +181,10 @@ class Deploy(ProgramTest):
         self.assertIn("read-only", remote("viewer", "job", "deploy", "job.sql", code=None).stderr)
         remote("operator", "job", "deploy", "job.sql")
         self.assertIn("read-only", remote("viewer", "job", "stop", code=None).stderr)
-        self.assertIn("${HOME}", remote("operator", "--json", "job", "versions").stdout)
+        versions = json.loads(remote("operator", "--json", "job", "versions").stdout)["versions"]
+        self.assertEqual(versions[0]["sql"], (self.folder / "job.sql").read_text())
         seen = remote("viewer", "--json", "job", "versions").stdout
-        self.assertNotIn("${HOME}", seen)
+        self.assertNotRegex(seen, "HOME|Per shop")
         self.assertRegex(seen, "(?s)an-operator.*GROUP BY shop")
         self.serve("--no-deploy")
         self.assertIn("--no-deploy", self.refusal("stop"))

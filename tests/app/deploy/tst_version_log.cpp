@@ -36,13 +36,16 @@ private Q_SLOTS:
         ControlState state;
         state.blobs["job/versions"] = "1 1 22 1000 3 ann7 restart2 0 5 7 9 2 11 12 0 ";
         state.blobs["job/settings/1"] = "query = \"SELECT 1\"\n";
+        state.blobs["job/sql/1"] = "SELECT 1 -- one";
 
         const VersionLog log(state);
 
         QCOMPARE(log.current().shown.actor, "ann");
         QCOMPARE(log.current().generation, 7U);
         QCOMPARE(log.current().cut, (SavepointCut{11, 12}));
-        QCOMPARE(log.list(false).at(0).sql, "SELECT 1");
+        QCOMPARE(queryOfSettings(log.current().settings), "SELECT 1");
+        QCOMPARE(log.list(false).at(0).sql, "SELECT 1 -- one");
+        QCOMPARE(log.list(true).at(0).sql, "SELECT 1");
     }
 
     void manyChanges_keepTheNewestVersionsAndGenerations()

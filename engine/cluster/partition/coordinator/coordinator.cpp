@@ -44,6 +44,14 @@ Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& 
     return table;
 }
 
+// The first job arrives in one step, and counts once the machine has restarted with its generation.
+bool hasJob(const Roster& roster, const PartitionTable& table)
+{
+    return !roster.awaitsJob
+           && (roster.generation == table.generation
+               || roster.change.step != GenerationStep::kNone);
+}
+
 // Empty for queries and dry runs.
 std::string auditText(const Command& command)
 {
@@ -152,7 +160,7 @@ void Coordinator::tick()
         settledAt_ = view_.now();
     for (const auto& service : services_.all)
         if (view_.isComplete()) service->tick();
-    if (hasJob_) core_.decide();
+    if (hasJob(keeper_.roster(), view_.table())) core_.decide();
     commit();
     if (shouldResign()) keeper_.handOver();
     if (++ticks_ % kTicksPerSnapshot == 0 && hasStatus())

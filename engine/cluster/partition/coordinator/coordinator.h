@@ -69,7 +69,6 @@ private:
         Instant nextEvent;
     } refusals_;
     bool failed_ = false;
-    bool hasJob_ = !keeper_.roster().awaitsJob;  // the machine restarts when that changes
     struct {
         std::vector<std::unique_ptr<CoordinatorService>> all;
         std::vector<std::shared_ptr<void>> listeners;
