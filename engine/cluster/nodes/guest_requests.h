@@ -11,7 +11,7 @@ namespace foreshard {
 class GuestRequests {
 public:
     // Then the engine refuses the command. Shorter than the patience of `ctl`.
-    static constexpr Nanos kHeldAtMost = 4s;
+    static constexpr Nanos kHeldAtMost = 15s;
     static constexpr std::size_t kHeldMax = 32;
 
     GuestRequests(const WorkerSeat& seat, PartitionEngine engine);
