@@ -2121,10 +2121,11 @@
     <message><source>Estimated pause: %1.</source><translation>Geschätzte Pause: %1.</translation></message>
     <message><source>Drag a shard or a partition to a machine.   P: select partition   M: move   D: draft   S: split   I: interval</source><translation>Shard oder Partition auf eine Maschine ziehen.   P: Partition   M: verschieben   D: Entwurf   S: teilen   I: Intervall</translation></message>
     <message><source>Cancel the move</source><translation>Umzug abbrechen</translation></message>
-    <message><source>Auto-balance</source><translation>Automatisch</translation></message>
     <message><source>All partitions</source><translation>Alle Partitionen</translation></message>
     <message><source>%1, leader</source><translation>%1, Leader</translation></message>
     <message><source>%1 of %2 partitions fail over and pause for about %3. The machine restarts after 3 s.</source><translation>%1 von %2 Partitionen wechseln die Maschine und pausieren etwa %3. Die Maschine startet nach 3 s neu.</translation></message>
+    <message><source>Auto-balance: on</source><translation>Automatik: an</translation></message>
+    <message><source>Auto-balance: off</source><translation>Automatik: aus</translation></message>
     <message><source>Move partition</source><translation>Partition verschieben</translation></message>
     <message><source>The new machine loads %1 of state; then the partition pauses briefly.</source><translation>Die neue Maschine lädt %1 Zustand; danach pausiert die Partition kurz.</translation></message>
     <message><source>Each partition that moves pauses briefly.</source><translation>Jede verschobene Partition pausiert kurz.</translation></message>
@@ -2149,7 +2150,6 @@
     <message><source>load %1</source><translation>Last %1</translation></message>
     <message><source>state %1</source><translation>Zustand %1</translation></message>
     <message><source>Partitions</source><translation>Partitionen</translation></message>
-    <message><source>Open partition</source><translation>Partition öffnen</translation></message>
     <message><source>Move…</source><translation>Verschieben…</translation></message>
     <message><source>Rebalance</source><translation>Neu verteilen</translation></message>
     <message><source>Turn auto-balance on</source><translation>Automatik einschalten</translation></message>
@@ -2160,9 +2160,6 @@
     <message><source>This partition's engine is not reachable.</source><translation>Die Engine dieser Partition ist nicht erreichbar.</translation></message>
     <message><source>Turn auto-balance off</source><translation>Automatik ausschalten</translation></message>
     <message><source>Drag a card or press M to move a partition. Double-click or press Enter to open it. A load of 100 % is one processor.</source><translation>Ziehen oder M verschiebt eine Partition, Doppelklick oder Enter öffnet sie. 100 % Last entsprechen einem Prozessor.</translation></message>
-    <message><source>← All partitions</source><translation>← Alle Partitionen</translation></message>
-    <message><source>All pages, figures and commands apply to partition %1.</source><translation>Alle Seiten, Zahlen und Befehle gelten für Partition %1.</translation></message>
-    <message><source>This view shows one partition at a time. Each partition has its own shards, checkpoints and forecasts.</source><translation>Diese Ansicht zeigt jeweils eine Partition. Jede Partition hat eigene Shards, Checkpoints und Prognosen.</translation></message>
     <message><source>Open a partition on the Shards page to see its records.</source><translation>Auf der Seite „Shards“ eine Partition öffnen, um ihre Records zu sehen.</translation></message>
     <message><source>The console does not show the results of a partitioned cluster. Read them from the sink, or run “foreshard results” on one of its machines.</source><translation>Die Konsole zeigt die Ergebnisse eines partitionierten Clusters nicht. Sie stehen in der Senke; auf einer seiner Maschinen gibt „foreshard results“ sie aus.</translation></message>
 </context>

@@ -111,7 +111,10 @@ QLabel* makeForecastBanner(EngineBridge& bridge, const Theme& theme, QWidget* pa
         banner->setVisible(bridge.showsFuture());
         if (!bridge.showsFuture()) return;
         const QString time = formatTime(bridge.snapshot()->wallMs).left(8);
-        banner->setText(QObject::tr("Forecast for %1 UTC").arg(time));
+        // The choice of a stage takes the room of the full text.
+        banner->setText(bridge.snapshot()->stages.empty()
+                            ? QObject::tr("Forecast for %1 UTC").arg(time)
+                            : QObject::tr("Forecast"));
     };
     QObject::connect(&theme, &Theme::changed, banner, recolour);
     QObject::connect(&bridge, &EngineBridge::snapshotChanged, banner, refresh);
@@ -476,6 +479,7 @@ void BoardView::showPreview(const QString& text, bool possible)
     QString line = text;
     if (board_->gestureUnderWay()) {
         line += tr("   Enter: move   Space: add to draft   Esc: cancel");
+        if (hint_->fontMetrics().horizontalAdvance(line) + hint_->indent() > width()) line = text;
     } else if (!possible) {
         line.prepend(u"\u25B3 ");
     } else if (showsTable()) {

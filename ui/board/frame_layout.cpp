@@ -25,13 +25,13 @@ FrameLayout::FrameLayout(const ClusterSnapshot& snapshot, const Cards& cards,
         // A partition without an owner must still be seen.
         const NodeId first = snapshot.nodes.empty() ? NodeId{} : snapshot.nodes.front().id;
         owners[row.id] = ownerNode(snapshot, row.id).value_or(first);
-        columns_[owners[row.id]].try_emplace({false, row.id});
+        columns_[owners[row.id]].try_emplace({true, row.id});
     }
     for (const auto& [node, shards] : cards) {
         Frames& frames = columns_[node];
         for (const ShardSnapshot* shard : shards) {
             const std::uint32_t partition = partitionOfShard(shard->id);
-            frames[{owners[partition] != node, partition}].push_back(shard);
+            frames[{owners[partition] == node, partition}].push_back(shard);
         }
         for (auto& [key, inside] : frames)
             if (byStage_) std::ranges::stable_sort(inside, {}, &ShardSnapshot::stage);
@@ -63,7 +63,7 @@ double FrameLayout::place(NodeId node, QPointF at, BoardLayout* layout) const
     const auto column = columns_.find(node);
     if (column == columns_.end()) return bottom;
     for (const auto& [key, shards] : column->second) {
-        FramePlace frame{QRectF(at, QSizeF(width_, 0)), !key.first};
+        FramePlace frame{QRectF(at, QSizeF(width_, 0)), key.first};
         bottom = placeCards(shards, frame.header().bottomLeft() + QPointF(kFrameInset, 0), layout)
                  + kFrameInset;
         frame.rect.setBottom(bottom);

@@ -18,7 +18,8 @@ public:
     double place(NodeId node, QPointF at, BoardLayout* layout) const;
 
 private:
-    // By whether the node is a guest, and then by partition.
+    // By whether the node is the owner, and then by partition. Guests come first, so that a
+    // dropped shard stays in sight.
     using Frames = std::map<std::pair<bool, std::uint32_t>, std::vector<const ShardSnapshot*>>;
 
     double tallestColumn() const;

@@ -5,7 +5,6 @@
 #include "ui/bridge/shard_commands.h"
 
 #include <QBoxLayout>
-#include <QCheckBox>
 #include <QMenu>
 #include <QPushButton>
 
@@ -68,7 +67,8 @@ void draftBalance(EngineBridge& bridge, PlanDraft& draft)
 QWidget* makeBalanceControls(EngineBridge& bridge, PlanDraft& draft, QWidget* parent)
 {
     auto* holder = new QWidget(parent);
-    auto* automatic = new QCheckBox(QObject::tr("Auto-balance"), holder);
+    auto* automatic = new QPushButton(holder);
+    automatic->setCheckable(true);
     auto* once = new QPushButton(QObject::tr("Rebalance\u2026"), holder);
     auto* row = new QHBoxLayout(holder);
     row->setContentsMargins(0, 0, 0, 0);
@@ -79,9 +79,11 @@ QWidget* makeBalanceControls(EngineBridge& bridge, PlanDraft& draft, QWidget* pa
         holder->setVisible(isWholeCluster(now.get()) && !bridge.readOnly());
         holder->setEnabled(bridge.takesCommands());
         automatic->setChecked(now && now->balance == BalanceMode::kAuto);
+        automatic->setText(automatic->isChecked() ? QObject::tr("Auto-balance: on")
+                                                  : QObject::tr("Auto-balance: off"));
     };
     QObject::connect(once, &QPushButton::clicked, holder, [&] { draftBalance(bridge, draft); });
-    QObject::connect(automatic, &QCheckBox::clicked, holder, [&bridge, refresh](bool on) {
+    QObject::connect(automatic, &QPushButton::clicked, holder, [&bridge, refresh](bool on) {
         bridge.send(BalanceCommand{on ? BalanceMode::kAuto : BalanceMode::kPropose}, {});
         refresh();
     });

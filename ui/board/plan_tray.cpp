@@ -17,6 +17,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kRowsShown = 4;
+constexpr std::size_t kPlansListed = 100;
 
 QString phaseText(const MoveSnapshot& move)
 {
@@ -78,8 +79,9 @@ bool canBeTakenBack(const PlanTableModel::Row& row)
 void PlanTableModel::show(const ClusterSnapshot& snapshot)
 {
     std::vector<Row> rows;
-    for (const PlanSnapshot& plan : snapshot.plans)
-        rows.push_back(rowOf(plan, snapshot));
+    for (std::size_t i = 0; i < snapshot.plans.size(); ++i)
+        if (i + kPlansListed >= snapshot.plans.size() || snapshot.plans[i].left > 0)
+            rows.push_back(rowOf(snapshot.plans[i], snapshot));
     for (const MoveSnapshot& move : snapshot.moves) {
         // In a partitioned cluster, such a move is a part of a larger change.
         if (move.committedAt != 0 || !snapshot.partitions.empty()) continue;

@@ -247,12 +247,17 @@ void ShardBoard::refreshLooks()
     const std::optional<ShardId> focused =
         hasFocus() && !bridge_.selectedPartition() ? input_.focused() : std::nullopt;
     const auto carried = input_.drag().partition();
+    const auto isCarried = [&](ShardId id) {
+        if (!carried) return input_.isChosen(id);
+        const ShardSnapshot* shard =
+            carried == partitionOfShard(id) ? itemWithId(style_.cluster->shards, id) : nullptr;
+        return shard != nullptr && shard->node == ownerNode(*style_.cluster, *carried);
+    };
     const auto lookOf = [&](ShardId id) {
         return ShardCardItem::Look{
             .selected = input_.isChosen(id),
             .focused = focused == id,
-            .lifted = gestureUnderWay()
-                      && (carried ? carried == partitionOfShard(id) : input_.isChosen(id)),
+            .lifted = gestureUnderWay() && isCarried(id),
             .drafted = leaving.contains(id) ? std::optional(leaving[id]) : std::nullopt,
             .requested = requests_.requestedTarget(id),
             .moving = requests_.movingTarget(id)};

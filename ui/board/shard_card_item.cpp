@@ -193,6 +193,8 @@ void ShardCardItem::paintCompact(QPainter& painter, const QRectF& inside) const
     line.translate(0, kFigureHeight);
     const QString note = stateText().isEmpty() ? problemText() : stateText();
     if (!note.isEmpty()) shown.front().value.clear();
+    if (note.isEmpty() && !style_.forecast && inside.height() < 3 * kFigureHeight)
+        shown.front().label += QStringLiteral("  \u21BB ") + shown[1].value;
     QRectF rest = paintFigure(painter, line, shown.front(), t);
     if (note.isEmpty()) {
         paintSparkline(painter, rest.adjusted(0, 2, 0, -2));
@@ -239,11 +241,12 @@ void ShardCardItem::paintRow(QPainter& painter, const QRectF& line) const
 
 void ShardCardItem::paintStage(QPainter& painter, const QRectF& room) const
 {
+    QString title = style_.stages.value(shard_.stage);
+    // "revenue: shuffle orders" gives up its view first.
+    if (painter.fontMetrics().horizontalAdvance(title) > room.width())
+        title = title.section(QStringLiteral(": "), -1);
     painter.setPen(style_.tokens().text);
-    painter.drawText(
-        room, Qt::AlignVCenter,
-        painter.fontMetrics().elidedText(style_.stages.value(shard_.stage), Qt::ElideMiddle,
-                                         static_cast<int>(room.width())));
+    paintElided(painter, room, title, Qt::AlignLeft);
 }
 
 // Antialiased rounded shapes are expensive, and most frames look alike: each look is drawn once.

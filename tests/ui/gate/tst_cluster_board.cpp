@@ -155,7 +155,7 @@ private Q_SLOTS:
         QVERIFY(rig.link.applied.empty());
         QCOMPARE(rig.board.places().ghosts.size(), 2U);
         QVERIFY(rig.view.draft().text().contains(u"m5: 50 \u2192 110 %"_s));
-        for (int second = 0; second < 6; ++second)
+        for (int second = 0; second < 2; ++second)
             rig.link.publish();
         const auto rehearsed =
             consoleRehearsal(rig.link.now, rig.bridge.history(), rig.view.draft().plan(), {})({});
