@@ -140,7 +140,9 @@ private:
     {
         Answers answers = askBoxes(inquiry);
         const Findings best = bestOf(answers);
-        if (best.steps.empty() || best.steps.front().fate == RowFate::kNoPartner)
+        // The text may be a value here, and the key of an older row.
+        const bool isNoKey = inquiry.kind == InquiryKind::kKey && best.rank == 0;
+        if (isNoKey || best.steps.empty() || best.steps.front().fate == RowFate::kNoPartner)
             askLogs(inquiry, answers);
         return bestOf(answers);
     }

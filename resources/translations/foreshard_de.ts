@@ -898,6 +898,9 @@
     <message><source>p99 latency %1</source><translation>p99-Latenz %1</translation></message>
     <message><source>These records are missing from results that had already closed. Increase the operator's allowed lateness.</source><translation>Diese Records fehlen in bereits abgeschlossenen Ergebnissen. Die erlaubte Verspätung des Operators erhöhen.</translation></message>
     <message><source>%1 rows rejected</source><translation>%1 Zeilen abgelehnt</translation></message>
+    <message><source>The input is quiet, so the watermark stands still. Add idle = '5s' to the options of %1 to close windows without new input.</source><translation>Die Eingabe ist still, daher steht die Watermark. Mit der Option idle = '5s' bei %1 schließen Fenster auch ohne neue Eingaben.</translation></message>
+    <message><source>New search</source><translation>Neue Suche</translation></message>
+    <message><source>The Rows tab lists them.</source><translation>Der Reiter Zeilen listet sie auf.</translation></message>
     <message><source>These rows could not be parsed and are missing from the results. The Streams tab shows the reasons.</source><translation>Diese Zeilen waren nicht lesbar und fehlen in den Ergebnissen. Der Reiter Streams nennt die Gründe.</translation></message>
     <message><source>Interval</source><translation>Intervall</translation></message>
     <message><source>interval</source><translation>Intervall</translation></message>
@@ -1047,7 +1050,6 @@
     <message><source>Offset</source><translation>Offset</translation></message>
     <message><source>Offset %1</source><translation>Offset %1</translation></message>
     <message><source>offset %1</source><translation>Offset %1</translation></message>
-    <message><source>Table %1 is quiet, so its watermark stands still. Add idle = '5s' to its options to close windows without new input.</source><translation>Die Tabelle %1 ist still, daher steht ihre Watermark. Mit der Option idle = '5s' schließen Fenster auch ohne neue Eingaben.</translation></message>
     <message><source>%1 rows wait in open windows</source><translation>%1 Zeilen warten in offenen Fenstern</translation></message>
     <message><source>Rows wait in open windows</source><translation>Zeilen warten in offenen Fenstern</translation></message>
     <message><source>A longer interval in WATERMARK includes such rows.</source><translation>Ein längeres Intervall in WATERMARK bezieht solche Zeilen ein.</translation></message>

@@ -21,50 +21,51 @@ inline bool reachesStage(const std::string& table, std::span<const StageSnapshot
     return reached[index];
 }
 
-// A quiet table without the option `idle` that holds back the stage's watermark, or null.
-inline const TableSnapshot* stallingTable(const ClusterSnapshot& snapshot, std::size_t index)
+// The quiet tables without the option `idle` that hold back the stage's watermark.
+inline QStringList stallingTables(const ClusterSnapshot& snapshot, std::size_t index)
 {
     constexpr std::int64_t kQuietMs = 10'000;
     const SourceSnapshot& source = snapshot.source;
+    QStringList names;
     for (std::size_t i = 0; i < std::min(source.tables.size(), source.sight.times.size()); ++i) {
         const TableSnapshot& table = source.tables[i];
         if (table.idleMs == 0 && source.sight.times[i].quietMs >= kQuietMs
             && reachesStage(table.name, snapshot.stages, index))
-            return &table;
+            names << plainText(table.name, 40);
     }
-    return nullptr;
+    return names;
 }
 
-inline QString idleAdvice(const TableSnapshot& table)
+inline QString idleAdvice(const QStringList& tables)
 {
     return QObject::tr(
-               "Table %1 is quiet, so its watermark stands still. Add idle = '5s' to its options "
-               "to close windows without new input.")
-        .arg(plainText(table.name, 40));
+               "The input is quiet, so the watermark stands still. Add idle = '5s' to the options "
+               "of %1 to close windows without new input.")
+        .arg(tables.join(QStringLiteral(", ")));
 }
 
 inline std::optional<HealthPart> stalledRowsOf(const ClusterSnapshot& snapshot)
 {
     std::uint64_t rows = 0;
-    const TableSnapshot* table = nullptr;
+    QStringList tables;
     for (std::size_t i = 0; i < snapshot.stages.size(); ++i) {
         const StageSnapshot& stage = snapshot.stages[i];
         const std::uint64_t own = accountOf(stage.figures).held;
         const bool waits = hasAccount(stage) ? own > rows : stage.figures.nextTimerMs != kNeverMs;
-        const TableSnapshot* const quiet =
-            stage.holdsOutput && waits ? stallingTable(snapshot, i) : nullptr;
-        if (quiet == nullptr) continue;
+        const QStringList quiet =
+            stage.holdsOutput && waits ? stallingTables(snapshot, i) : QStringList();
+        if (quiet.isEmpty()) continue;
         rows = own;
-        table = quiet;
+        tables = quiet;
     }
-    if (table == nullptr) return std::nullopt;
+    if (tables.isEmpty()) return std::nullopt;
     return HealthPart{rows > 1 ? QObject::tr("%1 rows wait in open windows").arg(formatCount(rows))
                                : QObject::tr("Rows wait in open windows"),
                       HealthTone::kHigh,
                       true,
                       {.page = QStringLiteral("rows")},
                       QStringLiteral("waiting"),
-                      idleAdvice(*table)};
+                      idleAdvice(tables)};
 }
 
 }  // namespace foreshard::ui

@@ -99,9 +99,8 @@ AccountNote explainWaiting(const ClusterSnapshot& snapshot, std::size_t index)
             u' '
             + QObject::tr("The watermark (UTC) is %1; the next rows leave at %2.")
                   .arg(stageWatermarkText(stage), formatEventTime(stage.figures.nextTimerMs));
-    if (const TableSnapshot* const table = stallingTable(snapshot, index);
-        table != nullptr && stage.holdsOutput)
-        note.remedy = idleAdvice(*table);
+    const QStringList quiet = stallingTables(snapshot, index);
+    if (stage.holdsOutput && !quiet.isEmpty()) note.remedy = idleAdvice(quiet);
     return note;
 }
 
@@ -177,6 +176,7 @@ std::vector<AccountLine> accountLinesOf(const ClusterSnapshot& snapshot, bool is
         const auto& counts = snapshot.stages[i].figures;
         lines.push_back({titles[static_cast<qsizetype>(i)], false, i,
                          countsOf(accountOf(counts), counts.rowsOut)});
+        lines.back().holdsOutput = snapshot.stages[i].holdsOutput;
         if (!hasAccount(snapshot.stages[i]))
             lines.back().counts = {{counts.rowsIn, {}, {}, counts.late, 0, {}, counts.rowsOut}};
     }

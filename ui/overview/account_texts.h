@@ -27,6 +27,7 @@ struct AccountLine {
     bool isSource = false;
     std::size_t index = 0;  // of the table, the stage or the operator
     std::array<std::optional<std::uint64_t>, kAccountParts> counts = {};  // nothing: not known
+    bool holdsOutput = false;  // results lack its waiting rows
 
     std::uint64_t count(AccountPart part) const
     {

@@ -128,6 +128,7 @@ void RowsView::choose(const QString& title, std::optional<AccountPart> part)
         if (!best.isValid()) best = counts_->index(row, 1);
         for (const P one : {P::kLate, P::kRejected, P::kWaiting}) {
             if (one != part.value_or(one) || line.count(one) <= most) continue;
+            if (one == P::kWaiting && title.isEmpty() && !line.holdsOutput) continue;
             most = line.count(one);
             best = counts_->index(row, 1 + static_cast<int>(one));
         }

@@ -35,10 +35,12 @@ QStringList wrappedLines(const QStringList& paragraphs, const QFont& font, int c
     return lines;
 }
 
-QFont cardTitleFont(const Theme& theme, int cardWidth)
+// Narrow cards, and those of a trace, have little room.
+QFont cardTitleFont(const Theme& theme, const JobStage& stage, int cardWidth)
 {
     QFont font = theme.title();
-    if (cardWidth < 3 * space::kCardWidth / 2) font.setPointSizeF(theme.body().pointSizeF());
+    if (cardWidth < 3 * space::kCardWidth / 2 || stage.view.isEmpty())
+        font.setPointSizeF(theme.body().pointSizeF());
     return font;
 }
 
@@ -67,7 +69,7 @@ int StageCard::headHeight(int width) const
         return static_cast<int>(wrappedLines(texts, font, width).size())
                * QFontMetrics(font).height();
     };
-    return space::kInCard + heightOf({stage_.title}, cardTitleFont(theme_, width))
+    return space::kInCard + heightOf({stage_.title}, cardTitleFont(theme_, stage_, width))
            + heightOf(stage_.details, theme_.label());
 }
 
@@ -109,7 +111,7 @@ void StageCard::paintHead(QPainter& painter) const
             room = line.width() - painter.fontMetrics().horizontalAdvance(text) - space::kInCard;
         }
     };
-    painter.setFont(cardTitleFont(theme_, width()));
+    painter.setFont(cardTitleFont(theme_, stage_, width()));
     painter.setPen(tokens.text);
     write({stage_.title});
     const QString state = stage_.failed ? QStringLiteral("\u2715 ") + stage_.state : stage_.state;

@@ -9,7 +9,7 @@
 namespace foreshard::ui {
 namespace {
 
-constexpr int kTraceGap = 20;
+constexpr int kTraceGap = 16;
 
 }  // namespace
 
@@ -123,7 +123,7 @@ void TracePath::paintLinks() const
             const std::uint32_t receiver = texts_[to].partition;
             if (sender == receiver || std::max(sender, receiver) == kNoPartition) continue;
             painter.setPen(theme_.tokens().textSoft);
-            painter.drawText(base + QPointF(space::kBetweenCards, 2),
+            painter.drawText(base + QPointF(space::kBetweenCards, space::kUnit),
                              tr("from partition %1 to %2").arg(sender).arg(receiver));
         }
     }

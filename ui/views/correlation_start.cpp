@@ -91,8 +91,8 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
     text->setWordWrap(true);
     text->setProperty("role", QStringLiteral("soft"));
     tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
-    tables_->addWidget(buildPanel(tr("Recent searches and hot keys"), keys_, {110, 96}), 1);
-    tables_->addWidget(buildPanel(tr("Buffer box contents"), boxes_, {52, 92, 76, 76, 92}), 1);
+    tables_->addWidget(buildPanel(tr("Recent searches and hot keys"), keys_, {96, 96}), 1);
+    tables_->addWidget(buildPanel(tr("Buffer box contents"), boxes_, {52, 104, 80, 76, 100}), 1);
     lanes_ = new ShardLanes(ShardLanes::Kind::kReplay, bridge_, theme_, this);
     auto* panels = new QHBoxLayout;
     panels->setSpacing(space::kBetweenCards);
@@ -175,7 +175,7 @@ void CorrelationStart::resizeEvent(QResizeEvent* event)
     lanes_->setVisible(large);
     tables_->setDirection(large ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
     tables_->setStretch(0, 4);
-    tables_->setStretch(1, large ? 8 : 6);
+    tables_->setStretch(1, large ? 8 : 7);
 }
 
 void CorrelationStart::refresh()
@@ -197,6 +197,9 @@ void CorrelationStart::refresh()
         rows.push_back({plainText(key), {}, tr("recent search")});
     for (const ShardSnapshot* shard : busiest(*snapshot)) {
         if (rows.size() == kListedShardsMax) break;
+        // Before a shuffle, a key may be hot in every partition.
+        if (std::count(busy_.begin() + std::ssize(recent_), busy_.end(), shard->hottestKey) > 0)
+            continue;
         rows.push_back(busyRow(*shard, shardName(*snapshot, shard->id)));
         busy_.push_back(shard->hottestKey);
     }

@@ -165,6 +165,15 @@ void CorrelationView::buildQuery()
     row->addWidget(input_, 2);
     row->addWidget(find_);
     row->addWidget(hint_, 1);
+    auto* back = new QPushButton{tr("New search"), query_};
+    row->addWidget(back);
+    connect(pages_, &QStackedWidget::currentChanged, back,
+            [back](int page) { back->setVisible(page != kIdle); });
+    connect(back, &QPushButton::clicked, this, [this] {
+        input_->clear();
+        input_->setFocus();
+        checkInput();
+    });
     connect(mode_, &QComboBox::currentIndexChanged, this, [this] { modeChanged(); });
     connect(input_, &QLineEdit::textChanged, this, [this] { checkInput(); });
     connect(input_, &QLineEdit::returnPressed, this, [this] { search(); });

@@ -1,5 +1,6 @@
 #include "ui/views/stages_panel.h"
 
+#include "engine/common/model/row_account.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/models/shard_metric.h"
 #include "ui/models/text_rows_model.h"
@@ -42,9 +43,8 @@ QStringList stageRow(const QString& title, const StageSnapshot& stage, bool live
     return {title,
             stageWatermarkText(stage),
             formatCount(stage.shards),
-            formatCount(figures.rowsIn),
+            formatCount(hasAccount(stage) ? accountOf(figures).input() : figures.rowsIn),
             formatCount(figures.rowsOut),
-            formatCount(figures.late),
             formatCount(figures.valueErrors),
             formatBytes(figures.stateBytes),
             live ? formatPercent(stage.load) : unknownText(),
@@ -80,17 +80,16 @@ QString stageDetails(std::span<const StageSnapshot> stages, const StageSnapshot&
 StagesPanel::StagesPanel(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QWidget(parent),
       bridge_(bridge),
-      rows_(new TextRowsModel({tr("Stage"), tr("Watermark (UTC)"), tr("Shards"), tr("Rows in"),
-                               tr("Rows out"), tr("Late"), tr("Errors"), tr("State size"),
-                               metricTitle(ShardMetric::kLoad), tr("Latency")},
-                              this)),
+      rows_(new TextRowsModel(
+          {tr("Stage"), tr("Watermark (UTC)"), tr("Shards"), tr("Rows in"), tr("Rows out"),
+           tr("Errors"), tr("State size"), metricTitle(ShardMetric::kLoad), tr("Latency")},
+          this)),
       table_(makePlainTable(rows_, tr("Stages"), this)),
       details_(new QLabel(this)),
       results_(new QPushButton(tr("Show results"), this))
 {
-    rows_->setNumberColumns({2, 3, 4, 5, 6, 7, 8, 9});
+    rows_->setNumberColumns({2, 3, 4, 5, 6, 7, 8});
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
-    table_->horizontalHeader()->setSectionResizeMode(QHeaderView::ResizeToContents);
     table_->horizontalHeader()->setSectionResizeMode(0, QHeaderView::Stretch);
     connect(table_->selectionModel(), &QItemSelectionModel::currentRowChanged, this,
             &StagesPanel::showChosen);
@@ -135,6 +134,7 @@ void StagesPanel::refresh()
     for (const StageSnapshot& stage : bridge_.snapshot()->stages)
         rows.push_back(stageRow(titles[std::ssize(rows)], stage, bridge_.live()));
     rows_->setRows(std::move(rows));
+    fitColumns(*table_);
     table_->setFixedHeight(table_->horizontalHeader()->sizeHint().height()
                            + std::min(rows_->rowCount(), kStagesSeen) * space::kRowHeight);
     if (!table_->selectionModel()->hasSelection()) table_->selectRow(0);

@@ -205,6 +205,13 @@ void StreamsView::showSink(const ClusterSnapshot& snapshot)
 {
     const SinkSnapshot& sink = snapshot.sink;
     const bool stored = !bridge_.live() && bridge_.sight() != EngineSight::kRecorded;
+    QStringList views;
+    for (const StageSnapshot& stage : snapshot.stages)
+        if (stage.materialized) views << tr("view %1").arg(plainText(stage.output, 40));
+    if (sink.uri.empty() && !views.isEmpty()) {
+        const QString state = tr("This job has no sink. Its results are on the Results page.");
+        return sink_->setFigures({views.join(QStringLiteral(", ")), state, {}, {}, {}, {}, {}});
+    }
     if (sink.uri.empty() || stored) {
         sink_->setFigures({sink.uri.empty() ? tr("no sink") : plainText(sink.uri), unknownText(),
                            unknownText(), unknownText(), unknownText(), unknownText(),
@@ -245,6 +252,7 @@ void StreamsView::showRejects(const SourceSnapshot& source)
         const auto reason = static_cast<RejectReason>(i);
         rows.push_back(
             {engineText(rejectReasonText(reason)), formatCount(source.rejectsByReason[i]), {}, {}});
+        if (source.rejectSamples.empty()) rows.back()[3] = tr("The Rows tab lists them.");
         for (const RejectSample& sample : source.rejectSamples) {
             if (sample.reason != reason) continue;
             if (!rows.back()[2].isEmpty()) rows.emplace_back(4);

@@ -333,7 +333,7 @@ Result<Findings> traceKey(const InquiryScope& scope)
                                     scope.inquiry.text);
             };
             FS_TRY(Findings found, StageTracer(scope, number).follow(select));
-            found.rank += 2 * (number + (ofKey ? sql::Plan::kStagesMax : 0));
+            found.rank = ofKey ? found.rank + std::uint64_t{2} * number : 0;
             if (!found.steps.empty()) return found;
             if (!found.notes.empty()) none.notes = found.notes;
         }

@@ -31,10 +31,18 @@ std::vector<TableSnapshot> tableSnapshots(const Plan& plan)
         table.name = source.name;
         if (source.timeColumn) table.timeColumn = source.columns.at(*source.timeColumn).name;
     }
-    for (const Stage& stage : plan.stages)
-        for (const StageInput& input : stage.inputs)
-            if (input.fromSource && input.timeColumn && input.clock == Clock::kEvent)
-                all.at(input.from).delayMs = std::max(all.at(input.from).delayMs, input.delayMs);
+    // The start of a window lags further than the table's own time, so that comes last.
+    for (const bool isOwnTime : {false, true}) {
+        for (const Stage& stage : plan.stages) {
+            for (const StageInput& input : stage.inputs) {
+                if (!input.fromSource || !input.timeColumn || input.clock != Clock::kEvent)
+                    continue;
+                TableSnapshot& table = all.at(input.from);
+                if (isOwnTime == (input.columns.at(*input.timeColumn).name == table.timeColumn))
+                    table.delayMs = std::max<std::int64_t>(0, input.delayMs);
+            }
+        }
+    }
     return all;
 }
 

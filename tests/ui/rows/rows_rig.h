@@ -16,7 +16,7 @@
 
 namespace foreshard::ui {
 
-inline constexpr int kRowsPatienceMs = 25'000;
+inline constexpr int kRowsPatienceMs = 60'000;
 
 inline bool comesTrue(const std::function<bool()>& condition)
 {
@@ -98,8 +98,10 @@ struct RowsRig {
     }
     bool startEngine()
     {
-        start(engine, "run --sql job.sql --data d --predictor off --nodes 1 --shards 2");
-        return connect("d");
+        start(engine,
+              "run --sql job.sql --data d --predictor off --nodes 1 --shards 2 --listen "
+              "ipc://ctl.sock");
+        return connect(".");
     }
 
     const ClusterSnapshot& now() const { return *bridge->newest(); }

@@ -104,7 +104,7 @@ public:
     }
     ~Topics() { natsConnection_Destroy(connection_); }
 
-    std::string url() const { return test::urlOf(server_.port); }
+    std::string url() const { return "127.0.0.1:" + std::to_string(server_.port); }
     // Order n is message n of its stream, and so is its payment.
     void publish(int id)
     {
@@ -146,7 +146,7 @@ bool movesAllPartitions(RowsRig& rig)
 {
     const std::vector<PartitionSnapshot> before = rig.now().partitions;
     return std::ranges::all_of(before, [&rig](const PartitionSnapshot& old) {
-        return rig.run("ctl --data d/m0 move-partition " + std::to_string(old.id))
+        return rig.run("ctl --connect ipc://d/m0/ctl.sock move-partition " + std::to_string(old.id))
                && comesTrue([&] {
                       const PartitionSnapshot& moved = rig.now().partitions.at(old.id);
                       return moved.owner != old.owner && moved.state == PartitionState::kRunning;
@@ -263,6 +263,7 @@ private Q_SLOTS:
     {
         QVERIFY(says(rig_.show<OverviewView>("overview"), u"100 rows wait in open windows"_s));
         QVERIFY(says(rig_.show<ResultsView>("results"), u"Add idle = '5s'"_s));
+        QCOMPARE(std::ranges::count(healthOf(rig_.now()), u"waiting"_s, &HealthPart::id), 1);
         ClusterSnapshot cured = rig_.now();
         cured.source.tables.front().idleMs = 5000;
         QVERIFY(!stalledRowsOf(cured));
@@ -273,7 +274,8 @@ private Q_SLOTS:
         const ClusterSnapshot before = rig_.now();
         for (const ShardSnapshot& shard : before.shards)
             if (shard.stage == rig_.stageOf("tens").number)
-                QVERIFY(rig_.run("ctl --data d split " + std::to_string(shard.id.value)));
+                QVERIFY(rig_.run("ctl --connect ipc://ctl.sock split "
+                                 + std::to_string(shard.id.value)));
         QVERIFY(comesTrue([&] { return rig_.stageOf("tens").shards == 4; }));
         rig_.kill();
         QVERIFY(rig_.startEngine());
@@ -351,8 +353,8 @@ private Q_SLOTS:
         QCOMPARE(std::ranges::count(found.steps, RowFate::kPassed, &TraceStep::fate),
                  std::ssize(rig.now().stages) + 2);
         const auto source = std::ranges::find(found.steps, 0U, &TraceStep::stage);
-        QVERIFY(rig.run("ctl --data d/m0 --partition " + std::to_string(source->partition)
-                        + " locate --offset 0"));
+        QVERIFY(rig.run("ctl --connect ipc://d/m0/ctl.sock --partition "
+                        + std::to_string(source->partition) + " locate --offset 0"));
         namedChild<QPushButton>(results, "Trace row")->click();
         QVERIFY(draws(*rig.window, u"payments: PAYMENTS offset "_s)
                 && draws(*rig.window, u"View paid"_s));
