@@ -239,6 +239,9 @@ void OpenEntries::followJob(OpenEntry& entry)
     entry.actions->setTarget(status);
     entry.bar->showStatus(status);
     if (entry.cluster.kind != ui::ClusterKind::kJob) return;
+    if (!entry.backend->bridge->newest())
+        entry.view->emptyPage().explain(
+            {status.active() ? QString() : QObject::tr("The job is not running")});
     const std::optional<ui::SavedCluster> wanted = linkOf(status);
     if (wanted != entry.linked && entry.backend->bridge->snapshotsSeen() > 0) entry.linked = {};
     if (!mayDeleteViews()) return;

@@ -75,6 +75,8 @@ std::function<Bytes(const MachineLogCommand&)> keepLogInMemory(LogSink& log)
         Bytes text;
     };
     const auto lines = std::make_shared<Lines>();
+    lines->text =
+        stampedLine(LogLevel::kInfo, "engine: starting in process " + std::to_string(::getpid()));
     log = [lines, next = log](LogLevel level, LogLine line) {
         if (next) next(level, line);
         if (level == LogLevel::kDebug) return;

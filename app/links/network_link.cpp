@@ -2,6 +2,7 @@
 
 #include "app/links/sound_times.h"
 #include "engine/common/env/real/lock_probe.h"
+#include "engine/common/model/endpoint_list.h"
 #include "engine/storage/history/period_codec.h"
 #include "engine/storage/history/read_picture.h"
 #include "engine/common/model/data_directory.h"
@@ -56,7 +57,10 @@ Result<std::unique_ptr<NetworkLink>> NetworkLink::embedded(ZmqNetwork& network)
 Result<std::unique_ptr<NetworkLink>> NetworkLink::remote(const std::string& endpoint, bool readOnly,
                                                          const std::string& keys)
 {
-    std::unique_ptr<NetworkLink> link(new NetworkLink(endpoint, "engine", readOnly));
+    const std::vector<std::string> all = endpointsOf(endpoint);
+    const std::string shown =
+        all.size() < 2 ? endpoint : all.front() + " (+" + std::to_string(all.size() - 1) + ')';
+    std::unique_ptr<NetworkLink> link(new NetworkLink(shown, "engine", readOnly));
     link->own_ = std::make_unique<ZmqNetwork>(WireSecurity{keys});
     FS_TRY_STATUS(link->open(*link->own_));
     FS_TRY_STATUS(link->own_->dial(endpoint, "engine", kName));

@@ -4,6 +4,7 @@
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/slow_pace.h"
 #include "engine/common/model/event_logging.h"
+#include "engine/control/view/command_reply.h"
 #include "engine/control/view/log_access.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/control/cluster_driver.h"
@@ -96,6 +97,15 @@ bool showsWork(const Message& message, std::uint64_t& frames)
            && !std::holds_alternative<SinkStatus>(message)
            && !std::holds_alternative<ScrubReply>(message)
            && !std::holds_alternative<Retained>(message);
+}
+
+Bytes logReply(const std::string& client, const Command& command, const ControlOptions& options)
+{
+    if (const Status allowed = checkMayReadLogs(client); !allowed.ok())
+        return encode(refused({}, command, allowed.error()));
+    CommandReply reply = accepted({}, command, {});
+    reply.log = options.readLog(std::get<MachineLogCommand>(command.body));
+    return encode(reply);
 }
 
 }  // namespace
@@ -273,8 +283,7 @@ void ControlDriver::take(const std::string& from, const std::string& to, const B
             history_.command(*command, wall);
             if (options_.onCommand) options_.onCommand(*command, wall);
             if (options_.readLog && std::holds_alternative<MachineLogCommand>(command->body))
-                return env_.network.send("control", from,
-                                         encode(logReply(from, *command, options_.readLog)));
+                return env_.network.send("control", from, logReply(from, *command, options_));
             if (cluster_ && state_ == EngineState::kRunning && cluster_->take(from, *command))
                 return;
         }
@@ -470,8 +479,6 @@ ClusterSnapshot ControlDriver::snapshot()
     built.capacity = core_->autoscaler().snapshot();
     if (cluster_) built.raft.terms = cluster_->terms();
     built.raft.externalMembers = options_.membersElsewhere;
-    if (options_.usage) built.usage = options_.usage();
-    built.servesLogs = options_.readLog != nullptr;
     if (!options_.machines) return built;
     built.machines = options_.machines();
     // By it a client knows the engine again, whichever machine leads.

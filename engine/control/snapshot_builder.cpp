@@ -420,6 +420,8 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.state = engine.state;
     snapshot.failure = engine.failure;
     snapshot.servesHistory = options_.onHistory != nullptr;
+    snapshot.servesLogs = options_.readLog != nullptr;
+    if (options_.usage) snapshot.usage = options_.usage();
     snapshot.dataDirectory = options_.dataDirectory;
     snapshot.source = edge.source;
     snapshot.source.uri = options_.sourceUri;

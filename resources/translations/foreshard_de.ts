@@ -209,6 +209,8 @@
     <message><source>Clusters</source><translation>Cluster</translation></message>
     <message><source>Confirm the change in the main window.</source><translation>Die Änderung im Hauptfenster bestätigen.</translation></message>
     <message><source>Connecting…</source><translation>Verbindet…</translation></message>
+    <message><source>The job is not running</source><translation>Der Job läuft nicht</translation></message>
+    <message><source>Version %1.</source><translation>Version %1.</translation></message>
     <message><source>Connections</source><translation>Verbindungen</translation></message>
     <message><source>Connect…</source><translation>Verbinden…</translation></message>
     <message><source>Consoles that use it are disconnected.</source><translation>Konsolen, die sie verwenden, werden getrennt.</translation></message>

@@ -55,6 +55,7 @@ void InvitationDialog::buildLayout()
     role_->setAccessibleName(tr("Role"));
     role_->addItems({tr("Viewer: sees metrics, records and results"),
                      tr("Operator: also makes changes, reads logs and invites")});
+    create_->setDefault(true);
     create_->setProperty("role", QStringLiteral("primary"));
     note_->setTextFormat(Qt::PlainText);
     note_->setWordWrap(true);

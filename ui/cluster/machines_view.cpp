@@ -10,6 +10,9 @@
 #include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
 
+#include <QScrollBar>
+#include <QTabWidget>
+
 #include <algorithm>
 
 namespace foreshard::ui {
@@ -29,15 +32,25 @@ MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* pa
                               MachineRow::kResident, MachineRow::kSpilled});
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     panel_->addTable(table_);
+    table_->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Fixed);
+    table_->horizontalHeader()->setStretchLastSection(false);
     usage_ = panel_->addNote();
     usage_->setAccessibleName(tr("Usage"));
     note_ = panel_->addNote();
     addButtons();
     process_ = new MachineProcessButtons(bridge, *panel_);
     QVBoxLayout* column = makePageColumn(this);
-    column->addWidget(panel_, 1);
-    column->addWidget(log_, 1);
-    column->addWidget(autoscale_);
+    column->setSpacing(space::kUnit);
+    column->addWidget(panel_);
+    auto* tabs = new QTabWidget(this);
+    tabs->setObjectName(QStringLiteral("machineTabs"));
+    tabs->setDocumentMode(true);
+    tabs->tabBar()->setDrawBase(false);
+    tabs->tabBar()->setAccessibleName(tr("Details"));
+    tabs->addTab(log_, tr("Log"));
+    tabs->addTab(autoscale_, tr("Autoscaling"));
+    autoscale_->column().addStretch(1);
+    column->addWidget(tabs, 1);
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
             [this] { updateButtons(); });
     connect(table_, &QTableView::activated, this, [this] {
@@ -90,6 +103,8 @@ void MachinesView::showDetails()
     QString usage;
     if (bridge_.snapshot() && bridge_.live() && !(row.machine && row.needsAction))
         usage = usageText(row.machine ? row.machine->usage : bridge_.snapshot()->usage);
+    if (row.machine && !row.cells[MachineRow::kVersion].isEmpty())
+        usage += u' ' + tr("Version %1.").arg(row.cells[MachineRow::kVersion]);
     usage_->setVisible(!usage.isEmpty());
     usage_->setText(
         tr("%1: %2").arg(row.machine ? plainText(row.machine->name) : tr("Process"), usage));
@@ -147,22 +162,27 @@ void MachinesView::showRows(std::vector<MachineRow> rows)
     // The selection follows the machine, not the row number.
     table_->selectionModel()->select(model_->index(reselect, 0), QItemSelectionModel::ClearAndSelect
                                                                      | QItemSelectionModel::Rows);
+    // A version that all machines share is shown below the table.
     const auto unused = [this](int column) {
-        return std::ranges::all_of(
-            rows_, [column](const MachineRow& row) { return row.cells[column].isEmpty(); });
+        QSet<QString> values{QString()};
+        for (const MachineRow& row : rows_)
+            values.insert(row.cells[column]);
+        return values.size() <= (column == MachineRow::kVersion ? 2 : 1);
     };
-    // A column leaves a gap if it is hidden just before stretching is turned off.
-    table_->horizontalHeader()->setStretchLastSection(!unused(MachineRow::kVersion));
     for (int column = MachineRow::kState; column < MachineRow::kColumns; ++column)
         table_->setColumnHidden(column, unused(column));
     fitColumns(*table_);
     // A fixed width keeps the columns still while the load changes.
-    const int width = fontMetrics().horizontalAdvance(QStringLiteral("0.000 %"));
-    for (const int column : {MachineRow::kLoad, MachineRow::kCpu})
-        table_->setColumnWidth(column, width + 2 * space::kAroundPanel);
+    for (const auto& [column, widest] :
+         {std::pair{MachineRow::kLoad, "0.000 %"}, {MachineRow::kCpu, "000 %"}}) {
+        const int width =
+            fontMetrics().horizontalAdvance(QLatin1String(widest)) + 2 * space::kAroundPanel;
+        table_->setColumnWidth(column, std::max(width, table_->columnWidth(column)));
+    }
     constexpr int kRowsInSight = 6;
-    table_->setMinimumHeight(table_->horizontalHeader()->sizeHint().height()
-                             + std::min(model_->rowCount(), kRowsInSight) * table_->rowHeight(0));
+    table_->setFixedHeight(table_->horizontalHeader()->sizeHint().height()
+                           + std::min(model_->rowCount(), kRowsInSight) * table_->rowHeight(0)
+                           + table_->horizontalScrollBar()->sizeHint().height());
 }
 
 void MachinesView::refresh()

@@ -75,7 +75,6 @@ NewClusterDialog::NewClusterDialog(const Theme& theme, NewClusterHost host, cons
     });
     timer_.start(200);
     showStep(Step::kForm, {});
-    form_->setFocus();
 }
 
 QLayout* NewClusterDialog::buildButtons()
@@ -113,6 +112,7 @@ void NewClusterDialog::showStep(Step step, const QString& text)
     copy_->setVisible(step == Step::kJoining);
     write_->setVisible(step == Step::kReady);
     (step == Step::kForm ? create_ : write_)->setDefault(true);
+    if (step == Step::kForm) form_->setFocus();
     if (step == Step::kReady) write_->setFocus();
 }
 

@@ -10,7 +10,7 @@ namespace foreshard::ui {
 WelcomePage::WelcomePage(const Theme& theme, const QList<QAction*>& ways, QWidget* parent)
     : QWidget(parent), problem_(makeNote(tr("Message"), this))
 {
-    constexpr QSize kButtonSize{170, 40};
+    constexpr int kButtonWidth = 170;
     auto* column = new QVBoxLayout;
     column->setSpacing(space::kAroundPanel);
     column->addStretch(2);
@@ -20,7 +20,7 @@ WelcomePage::WelcomePage(const Theme& theme, const QList<QAction*>& ways, QWidge
     for (QAction* way : ways) {
         if (!way->isVisible()) continue;
         QPushButton* button = makeActionButton(way, this);
-        button->setFixedSize(kButtonSize);
+        button->setFixedWidth(kButtonWidth);
         if (focusProxy() == nullptr) {
             button->setProperty("role", QStringLiteral("primary"));
             setFocusProxy(button);

@@ -111,8 +111,8 @@ void ClusterWindow::addKeys()
     };
     const auto walk = [this](int step) {
         const int count = views_->count() - 1;  // the first is the welcome page
-        if (count > 0)
-            showContent(*views_->widget(1 + (views_->currentIndex() - 1 + 2 * count + step) % count));
+        const int next = views_->currentIndex() - 1 + 2 * count + step;
+        if (count > 0) showContent(*views_->widget(1 + next % count));
     };
     on(Qt::CTRL | Qt::Key_Tab, [walk] { walk(1); });
     on(Qt::CTRL | Qt::SHIFT | Qt::Key_Tab, [walk] { walk(-1); });

@@ -1,6 +1,6 @@
 #pragma once
-// The console's window. The sidebar has the tree and the pages of the entry that is shown. Beside it
-// is that entry's MainWindow, the SQL workbench or the welcome page. Open entries stay connected
+// The console's window. The sidebar has the tree and the pages of the entry that is shown. Beside
+// it is that entry's MainWindow, the SQL workbench or the welcome page. Open entries stay connected
 // while they are hidden. Knows nothing of what is behind a bridge. Qt thread only.
 #include "ui/tree/entry_tree.h"
 #include "ui/window/console_actions.h"

@@ -53,9 +53,9 @@ public:
     StatusMessageBar& messages() { return *parts_.messages; }
     KeepingActs& keeping() { return *parts_.keeping; }
     AlertWatch& alerts() { return *parts_.alerts; }
-    StatusEmptyPage& emptyPage() { return *parts_.empty; }
+    StatusEmptyPage& emptyPage() const { return *parts_.empty; }
     // The buttons of the pages. Whoever moves them elsewhere deletes them before this window.
-    QWidget& navigation() { return *navigation_; }
+    QWidget& navigation() const { return *navigation_; }
     QList<QAction*> allActions() const;
     // Inserts `menu` after File, and lists its actions in the palette.
     void insertMenu(QMenu* menu);

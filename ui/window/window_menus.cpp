@@ -25,6 +25,7 @@
 #include <QApplication>
 #include <QMenu>
 #include <QMenuBar>
+#include <QTabWidget>
 
 namespace foreshard::ui {
 namespace {
@@ -219,6 +220,7 @@ void WindowMenus::buildEngineMenu()
     connect(parts_.inspector->panel(), &InspectorPanel::whyRequested, why, &QAction::trigger);
     connect(addTo(menu, tr("Show the log")), &QAction::triggered, this, [this] {
         window_.showView(QStringLiteral("machines"));
+        window_.findChild<QTabWidget*>(QStringLiteral("machineTabs"))->setCurrentIndex(0);
         window_.findChild<QWidget*>(QStringLiteral("logFilter"))->setFocus();
     });
     // Their own page has the keys.

@@ -8,6 +8,7 @@
 #include "tests/app/console/console_rig.h"
 #include "ui/cluster/machine_rows.h"
 #include "ui/window/command_palette.h"
+#include "ui/workbench/workbench.h"
 
 #include <QClipboard>
 #include <QComboBox>
@@ -109,6 +110,18 @@ private Q_SLOTS:
         QVERIFY(savedClusters() == std::vector{prod} && rig.bridge(prod).access().guarded);
         QTest::keyClick(&rig.window().tree(), Qt::Key_Delete);
         QVERIFY(savedClusters().empty() && rig.says("Welcome to Foreshard"));
+    }
+
+    void recentFile_opensInTheWorkbench_andStartsNothing()
+    {
+        ConsoleRig rig;
+        const SavedCluster file{ClusterKind::kStream, u"[\"csv:/orders.csv\"]"_qs};
+        saveCluster(file);
+        rig.click(file);
+        const auto* workbench = rig.window().findChild<Workbench*>();
+        QVERIFY(workbench != nullptr && workbench->isVisible());
+        QCOMPARE(workbench->draft().sources.at(0), "csv:/orders.csv");
+        QVERIFY(LocalJobs({rig.home.path(), rig.program}).jobs().empty());
     }
 
     void firstJob_opensOnTheOverview_whateverPageWasLeft()
@@ -219,7 +232,7 @@ private Q_SLOTS:
         QCOMPARE(ask(rig.bridge(invited), MachineLogCommand{"m1"}).error().code, Errc::kReadOnly);
         QCOMPARE(ask(rig.bridge(invited), InvitationCommand{"bob"}).error().code, Errc::kReadOnly);
         const QStringList search{u"-rlD"_qs, u"skip"_qs, u"--exclude=invitation"_qs,
-                                 invitation.section(u',', 3, 3), rig.home.path()};
+                                 invitation.section(QLatin1Char(','), 3, 3), rig.home.path()};
         QVERIFY2(QProcess::execute(u"grep"_qs, search) > 0, "the secret is stored only once");
         rig.click(cluster);
         QVERIFY(killFirstMachine(rig) && connects(rig, invited, "m0"));
@@ -240,10 +253,10 @@ private Q_SLOTS:
             return QString::fromStdString(ports[i]->address);
         };
         std::array<Server, 3> servers;
-        servers[0].start(
-            QString::fromStdString(findNatsServer({}).value()),
-            u"-js -a 127.0.0.1 -p %1 -sd %2"_qs.arg(address(3).section(u':', 1), rig.home.path())
-                .split(u' '));
+        servers[0].start(QString::fromStdString(findNatsServer({}).value()),
+                         u"-js -a 127.0.0.1 -p %1 -sd %2"_qs
+                             .arg(address(3).section(QLatin1Char(':'), 1), rig.home.path())
+                             .split(u' '));
         QVERIFY(rig.press("New cluster") && rig.press("On several computers"));
         rig.type("Broker", u"nats://"_qs + address(3));
         rig.type("Address of this computer", u"no-port"_qs);

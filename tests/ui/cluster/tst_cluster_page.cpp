@@ -21,6 +21,7 @@
 #include <QLineEdit>
 #include <QMenu>
 #include <QSpinBox>
+#include <QTabWidget>
 #include <QTableView>
 #include <QTest>
 
@@ -268,6 +269,7 @@ private Q_SLOTS:
             one.capacity.starting = 1;
             one.capacity.wanted = 6;
         });
+        page.view.findChild<QTabWidget*>()->setCurrentIndex(1);
         QCOMPARE(page.child<QDoubleSpinBox>(u"A record is late after"_s).text(), u"10 s"_s);
         QCOMPARE(figure(page.view, u"Starting nodes"_s), u"1"_s);
         page.child<QComboBox>(u"Mode"_s).setCurrentText(u"Automatic"_s);
