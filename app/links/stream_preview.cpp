@@ -112,6 +112,20 @@ Row pathsOf(BytesView body)
     return paths;
 }
 
+// Of the first valid line, so that a damaged one does not make the file look like CSV.
+Row pathsOfLines(BytesView body)
+{
+    for (std::size_t line = 0; line < kRowsMax && !body.empty(); ++line) {
+        const BytesView text = body.substr(0, std::min(body.find('\n'), body.size() - 1) + 1);
+        if (trimmed(text).starts_with('{'))
+            if (Row paths = pathsOf(text); !paths.empty()) return paths;
+        // The objects of an array or of a nested document are not JSON lines.
+        if (trimmed(text).starts_with('[') || trimmed(withoutLineEnd(text)).ends_with('{')) break;
+        body.remove_prefix(text.size());
+    }
+    return {};
+}
+
 Row groupsOf(BytesView pattern)
 {
     Row names;
@@ -181,6 +195,7 @@ Result<StreamPreview> readAs(const std::string& path, const FileForm& form)
     const BytesView body = form.format == "csv" ? tableOf(start, dialect) : start;
     const Row all = form.format == "csv"     ? columnsOf(body, dialect)
                     : form.format == "lines" ? groupsOf(form.pattern)
+                    : form.format == "jsonl" ? pathsOfLines(body)
                                              : pathsOf(body);
     const std::multiset<std::string> names(all.begin(), all.end());
     StreamPreview file{form.format + ':' + path, form.pattern, all, {}, form.dialect};

@@ -54,12 +54,20 @@ private Q_SLOTS:
         QCOMPARE(preview->rows.back(), (Row{"b", "", ""}));
     }
 
+    void jsonLines_withABadFirstLine_areNotTakenForCsv()
+    {
+        for (const QByteArray first : {"// export\n", "{\"k\":\"a\",\"v\":NaN}\n"})
+            QCOMPARE(look(first + "{\"k\":\"b\",\"v\":1}\n")->fields, (Row{"k", "v"}));
+        QVERIFY(look("[\n{\"k\":1},\n{\"k\":2}\n]\n")->source.starts_with("json:"));
+    }
+
     void dialect_isGuessed()
     {
         const auto preview = look("# export\nort;betrag\nK\xF6ln;1.234,5\nBonn;7,25\n");
         QCOMPARE(preview->dialect, (Row{"delimiter=;", "comment=#", "encoding=windows-1252"}));
         QCOMPARE(preview->rows.front(), (Row{"K\xC3\xB6ln", "1.234,5"}));
-        QCOMPARE(look("Sales;\n\nat;shop\n13.03.2026;a\n")->fields, (Row{"at", "shop"}));
+        QCOMPARE(look("Sales;\n\nat;shop\n13.03.2026;a\n13.03.2062;a\n14.03.2026;a\n")->fields,
+                 (Row{"at", "shop"}));
         QCOMPARE(look("a\t1\nb\t2\n")->dialect, (Row{"delimiter=tab", "no-header=true"}));
         QCOMPARE(look("[\n{\"items\":\n[{\"sku\":7}]}]")->fields, (Row{"items[0].sku"}));
     }
