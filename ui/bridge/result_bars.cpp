@@ -35,7 +35,7 @@ std::optional<Fold> foldOfName(const std::string& column)
 {
     static const QRegularExpression kBetween(QStringLiteral("[^a-z]+"));
     const QStringList words = QString::fromStdString(column).toLower().split(kBetween);
-    if (words.back() == u"id") return std::nullopt;
+    if (words.back() == u"id" || column.ends_with("Id")) return std::nullopt;
     if (words.contains(u"min") || words.contains(u"lowest")) return Fold::kLowest;
     if (words.contains(u"max") || words.contains(u"highest")) return Fold::kHighest;
     const bool isMean =

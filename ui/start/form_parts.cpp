@@ -52,8 +52,9 @@ QPushButton* addDialogButtons(QDialog& dialog, const QString& verb, std::functio
 {
     auto* buttons = new QDialogButtonBox(&dialog);
     buttons->addButton(QObject::tr("Cancel"), QDialogButtonBox::RejectRole)->setAutoDefault(false);
-    QPushButton* primary = buttons->addButton(verb, QDialogButtonBox::AcceptRole);
+    auto* primary = new QPushButton(verb, &dialog);
     primary->setProperty("role", QStringLiteral("primary"));
+    buttons->addButton(primary, QDialogButtonBox::AcceptRole);
     primary->setDefault(true);
     QObject::connect(buttons, &QDialogButtonBox::accepted, &dialog, std::move(submit));
     QObject::connect(buttons, &QDialogButtonBox::rejected, &dialog, &QDialog::reject);

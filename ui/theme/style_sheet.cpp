@@ -60,6 +60,8 @@ QLineEdit, QAbstractSpinBox, QComboBox, QPlainTextEdit { background: @surface1; 
     selection-background-color: @accent; selection-color: @onAccent; }
 QLineEdit:focus, QAbstractSpinBox:focus, QComboBox:focus, QPlainTextEdit:focus {
     border: 2px solid @accent; padding: 2px 7px; }
+QLineEdit:disabled, QComboBox:disabled { background: transparent; color: @textFaint;
+    border-color: @line; }
 QComboBox { combobox-popup: 0; }
 QComboBox::drop-down { border: 0; width: 18px; }
 QComboBox::down-arrow { image: url(:/icons/chevron-down-@scheme.svg); width: 12px; height: 12px; }
@@ -84,6 +86,7 @@ QTabBar { background: transparent; }
 QTabBar::tab { background: transparent; color: @textSoft; padding: 6px 12px;
     border: 0; border-bottom: 2px solid transparent; }
 QTabBar::tab:hover { color: @text; }
+QTabBar::tab:disabled, QTableView:disabled { color: @textFaint; }
 QTabBar::tab:selected { color: @text; border-bottom: 2px solid @accent; }
 QTabBar[role="page"]::tab { padding: 3px 4px; margin-left: 16px; }
 QTabBar[role="closed"]::tab:selected { color: @textSoft; border-bottom-color: transparent; }

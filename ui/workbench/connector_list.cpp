@@ -7,6 +7,24 @@
 #include <QBoxLayout>
 
 namespace foreshard::ui {
+namespace {
+
+// A row is created after the fields below it, which would make it the window's last tab stop.
+void orderTabStops(const QLayout& layout, QWidget*& previous)
+{
+    for (int i = 0; i < layout.count(); ++i) {
+        QWidget* widget = layout.itemAt(i)->widget();
+        const QLayout* inner = widget != nullptr ? widget->layout() : layout.itemAt(i)->layout();
+        if (widget != nullptr && (widget->focusPolicy() & Qt::TabFocus) != 0) {
+            if (previous != nullptr) QWidget::setTabOrder(previous, widget);
+            previous = widget;
+        } else if (inner != nullptr) {
+            orderTabStops(*inner, previous);
+        }
+    }
+}
+
+}  // namespace
 
 ConnectorList::ConnectorList(ConnectorRole role, Test test, QWidget* parent)
     : QWidget(parent), role_(role), test_(std::move(test))
@@ -38,6 +56,8 @@ void ConnectorList::addRow(const std::string& uri)
     const bool first = layout()->count() == 0;
     auto* row = new ConnectorRow(role_, QString::fromStdString(uri), first, this);
     layout()->addWidget(row);
+    QWidget* previous = nullptr;
+    orderTabStops(*parentWidget()->layout(), previous);
     connect(row, &ConnectorRow::testRequested, this, [this, row] { test(*row); });
     connect(row, &ConnectorRow::changed, this, &ConnectorList::changed);
     connect(row, &ConnectorRow::addOrRemoveRequested, this, [this, row, first] {

@@ -295,7 +295,9 @@ void EditorPanel::showView(const QString& name, bool ofRunningJob)
         adHoc_ = AdHoc{select.arg(name), nullptr, tr("Rows of %1").arg(name)};
         return runAdHoc();
     }
-    const QString quoted = u'"' + QString(name).replace(u'"', QStringLiteral("\"\"")) + u'"';
+    const QString quoted = QLatin1Char('"')
+                           + QString(name).replace(QLatin1Char('"'), QStringLiteral("\"\""))
+                           + QLatin1Char('"');
     const bool wasTyped = scratch_->document()->isModified();
     scratch_->replaceText(withStatements(scratch_->sql(), select.arg(quoted), false));
     scratch_->document()->setModified(wasTyped);

@@ -45,7 +45,8 @@ QStringList watermarkTexts(const DeclaredTable& table, WallMillis nowMs)
             ? QObject::tr("In all %1 rows, %2 is at most %3 out of order. The watermark waits %4.")
             : QObject::tr(
                 "In the first %1 rows, %2 is at most %3 out of order. The watermark waits %4.");
-    QStringList lines{pattern.arg(formatCount(survey.rows), plainText(table.timeColumn, 60),
+    QStringList lines{pattern.arg(formatCount(survey.rows),
+                                  plainText(table.name + '.' + table.timeColumn, 100),
                                   formatSpan(survey.disorderMs), formatSpan(survey.delayMs))};
     if (survey.stragglers > 0)
         lines << QObject::tr("\u25B3 Late rows, which the results lack: %1")

@@ -47,9 +47,10 @@ void classify(EditorStatement& one)
                                                          : StatementKind::kView;
     i += isWordAt(one, i + 1, {u"if"}) ? 4U : 1U;
     one.name = wordAt(one, i);
-    if (one.name == u"`") one.name = u'"' + wordAt(one, i + 1) + u'"';
+    if (one.name == u"`") one.name = QLatin1Char('"') + wordAt(one, i + 1) + QLatin1Char('"');
     i = afterWords(one, u"watermark", u"for");
-    one.time = wordAt(one, i) == u"`" ? u'"' + wordAt(one, i + 1) + u'"' : wordAt(one, i);
+    one.time = wordAt(one, i) == u"`" ? QLatin1Char('"') + wordAt(one, i + 1) + QLatin1Char('"')
+                                      : wordAt(one, i);
 }
 
 void blankRange(QString& sql, qsizetype begin, qsizetype end)
@@ -110,7 +111,7 @@ std::vector<EditorStatement> statementsOf(QStringView sql)
     return statements;
 }
 
-QString unquotedName(QString name) { return name.remove(u'"'); }
+QString unquotedName(QString name) { return name.remove(QLatin1Char('"')); }
 
 std::vector<EditorStatement> readableStatements(QStringView sql)
 {

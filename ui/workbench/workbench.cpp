@@ -214,6 +214,14 @@ QPushButton* Workbench::buildMenu()
 
 bool Workbench::edit(const JobDraft& draft, const std::optional<SavedCluster>& origin)
 {
+    // A cluster without a job has no text of its own, so it becomes the target of the unsaved one.
+    if (origin && !isLocalEntry(*origin) && !draft.usesSql() && draft.sources.empty()
+        && !opened_.origin && isModified()) {
+        opened_.origin = origin;
+        followWorld();
+        header_.place->setCurrentIndex(header_.place->findData(origin->where));
+        return true;
+    }
     if (isModified() && !askToDiscard(this, discardQuestion(this->draft()))) return false;
     load(draft, origin);
     return true;
@@ -346,7 +354,8 @@ void Workbench::followWorld()
         if (chosen) place.setCurrentIndex(place.findData(chosen->where));
     }
     const QString& file = opened_.job.file;
-    opened_.active = !file.isEmpty() && jobs_.status({ClusterKind::kJob, file}).active();
+    const bool active = !file.isEmpty() && jobs_.status({ClusterKind::kJob, file}).active();
+    if (std::exchange(opened_.active, active) != active) listing_.start(0);
     showButtons();
 }
 

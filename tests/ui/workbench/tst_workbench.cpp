@@ -311,6 +311,16 @@ private Q_SLOTS:
         QCOMPARE(b.page->draft(), job);
     }
 
+    void tabKey_followsTheLayout()
+    {
+        Bench b;
+        b.open(b.fake, b.fake.job);
+        QVERIFY(QTest::qWaitForWindowActive(&*b.page));
+        b.button("Add source")->setFocus();
+        QTest::keyClick(b.page->focusWidget(), Qt::Key_Tab);
+        QCOMPARE(b.page->focusWidget()->accessibleName(), QStringLiteral("Filter"));
+    }
+
     void edit_saysThatReprocessingIsNeeded_andAsksBeforeIt()
     {
         Bench b;
@@ -348,6 +358,8 @@ private Q_SLOTS:
         const auto answer = [&b](const char* text) {
             QTimer::singleShot(0, &*b.page, [&b, text] { b.press(text); });
         };
+        QVERIFY(b.page->edit({}, SavedCluster{ClusterKind::kConnect, QStringLiteral("ipc://c")}));
+        QVERIFY(b.offers("Deploy"));
         answer("Keep editing");
         QVERIFY(!b.page->edit({}) && b.page->draft().query == "-- mine");
         answer("Discard");
