@@ -9,6 +9,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kRunsPerBlockMax = 256;
+constexpr std::uint64_t kUnsampledRows = 500'000;
 // A week more than the history, because a shift by whole weeks may drop one.
 constexpr Minute kCountedMinutes = kLoadHistoryMinutes + 7 * kMinutesPerDay;
 // An hour at either end with less than this part of the mean holds only stray times.
@@ -40,7 +41,8 @@ void EventCounter::add(const RecordColumns& rows, std::uint64_t dataRecords)
 {
     if (rows.eventTimes.empty() || dataRecords == 0) return;
     std::vector<std::pair<Minute, std::size_t>> runs;
-    const std::size_t step = rows.size() / kRunsPerBlockMax + 1;
+    rows_ += rows.size();
+    const std::size_t step = rows_ <= kUnsampledRows ? 1 : rows.size() / kRunsPerBlockMax + 1;
     for (std::size_t first = 0; first < rows.size();) {
         // Rows without a time count for the minute of the next row that has one.
         std::size_t timed = first;

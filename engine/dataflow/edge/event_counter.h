@@ -1,7 +1,8 @@
 #pragma once
 // EventCounter counts records by the minute of their event time. Streams are mostly ordered, so it
 // searches for the ends of minutes instead of reading every row; disordered or sparse blocks are
-// sampled. Pure and bounded.
+// sampled, except at the start, where a sample could miss most of a small input.
+// Pure and bounded.
 #include "engine/common/model/record_columns.h"
 #include "engine/common/model/scaling/offered_load.h"
 
@@ -21,6 +22,7 @@ private:
     static constexpr Minute kHour = 60;
 
     std::map<Minute, std::array<float, kHour>> hours_;
+    std::uint64_t rows_ = 0;
 };
 
 }  // namespace foreshard

@@ -42,7 +42,7 @@ int rateStepMinutes(const LoadSeries& history)
 
 Minute backtestMinutes(Minute stepMinutes)
 {
-    return stepMinutes == 1 ? 360 : (stepMinutes < 60 ? 1 : 7) * kMinutesPerDay;
+    return stepMinutes == 1 ? 360 : (stepMinutes < 60 ? 1 : 21) * kMinutesPerDay;
 }
 
 // The day before the backtest lets a client compare it with "the same time yesterday".

@@ -110,15 +110,23 @@ private Q_SLOTS:
         QCOMPARE(counts.records, (std::vector<std::uint32_t>{3001, 0, 777, 9000}));
     }
 
+    void eventTimes_ofASmallSparseInput_areCountedExactly()
+    {
+        std::vector<Minute> minutes(20'000);
+        for (std::size_t row = 0; row < minutes.size(); ++row)
+            minutes[row] = 60'000 - static_cast<Minute>(row);
+        QCOMPARE(countsOf(minutes).records, std::vector<std::uint32_t>(19'998, 1));
+    }
+
     void eventTimes_disordered_areSampled()
     {
-        std::vector<Minute> minutes(23'000);
+        std::vector<Minute> minutes(690'000);
         for (std::size_t row = 0; row < minutes.size(); ++row)
             minutes[row] = 6000 + static_cast<Minute>(row % 23);
         const EventCounts counts = countsOf(minutes);
         QCOMPARE(counts.records.size(), 21U);
         for (const std::uint32_t records : counts.records)
-            QVERIFY(records > 850 && records < 1150);
+            QVERIFY(records > 25'500 && records < 34'500);
     }
 };
 

@@ -30,10 +30,10 @@ private Q_SLOTS:
         const RateOutlook rates =
             RateForecaster().update(1, dayAndNight(13 * kMinutesPerDay, 0.01));
         QCOMPARE(rates.stepMinutes, 60U);
-        QCOMPARE(std::ssize(rates.past), 8 * 24);
+        QCOMPARE(std::ssize(rates.past), 13 * 24);
         double error = 0;
         double naive = 0;
-        for (std::size_t i = 24; i < rates.past.size(); ++i) {
+        for (std::size_t i = rates.past.size() / 2; i < rates.past.size(); ++i) {
             error += std::abs(rates.past[i].forecast - rates.past[i].arrived);
             naive += std::abs(rates.past[i - 1].arrived - rates.past[i].arrived);
         }
