@@ -1310,6 +1310,10 @@
     <message><source>%1 fewer node-hours than reactive scaling in %2.</source><translation>%1 Knotenstunden weniger als reaktive Skalierung in %2.</translation></message>
     <message><source>%1 checkpoints/s, %2, recovery %3</source><translation>%1 Checkpoints/s, %2, Wiederherstellung %3</translation></message>
     <message><source>%1 checkpoints/s at low load</source><translation>%1 Checkpoints/s bei geringer Last</translation></message>
+    <message><source>Would reactive scaling have done as well?</source><translation>Wäre reaktive Skalierung ebenso gut gewesen?</translation></message>
+    <message><source>The job is not keeping up. Records that still wait are not counted yet.</source><translation>Der Job kommt nicht nach. Wartende Records sind noch nicht gezählt.</translation></message>
+    <message><source>Nodes take time to start, so they must be ordered early.</source><translation>Knoten brauchen Zeit zum Starten und müssen daher früh bestellt werden.</translation></message>
+    <message><source>Demand will quadruple, and a node will be killed.</source><translation>Die Nachfrage wird sich vervierfachen, und ein Knoten wird beendet.</translation></message>
     <message><source>Horizon</source><translation>Horizont</translation></message>
     <message><source>Load, forecast and capacity appear here while the job is running.</source><translation>Last, Prognose und Kapazität erscheinen hier, solange der Job läuft.</translation></message>
     <message><source>Incidents</source><translation>Vorfälle</translation></message>

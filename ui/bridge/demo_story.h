@@ -26,7 +26,8 @@ enum class DemoClock : std::uint8_t {
 struct DemoState {
     DemoStep step = DemoStep::kForecast;
     DemoClock clock = DemoClock::kAwaitsEngine;
-    WallRange evening = {};  // on the capacity clock
+    WallRange evening = {};     // on the capacity clock
+    std::int64_t killedMs = 0;  // likewise; 0: no node was killed yet
     bool onCluster = false;
     std::string problem = {};
 };

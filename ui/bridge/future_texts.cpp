@@ -114,6 +114,7 @@ QString tenthsText(double value)
 QString fineRateText(double perSecond)
 {
     if (!(perSecond > 0 && perSecond < 10)) return formatRate(perSecond);
+    if (perSecond < 0.01) return tenthsText(3600 * perSecond) + QStringLiteral(" rec/h");
     const double unit = std::pow(10, std::floor(std::log10(perSecond)) - 1);
     return formatNumber(std::round(perSecond / unit) * unit) + QStringLiteral(" rec/s");
 }
@@ -201,8 +202,10 @@ QString nextExpectedText(const ClusterSnapshot& now)
         return QObject::tr("Input is forecast at %1 for the next %2.")
             .arg(rate, roundedSpanText(24 * CapacityTime::kMsPerHour));
     }
+    const std::int64_t peakMs =
+        std::max(high.minute * CapacityTime::kMsPerMinute, now.capacity.nowMs);
     return QObject::tr("Input is forecast to peak at %1 around %2.")
-        .arg(rate, capacityClockText(now, high.minute * CapacityTime::kMsPerMinute));
+        .arg(rate, capacityClockText(now, peakMs));
 }
 
 QString nextActionText(const ClusterSnapshot& now)

@@ -24,8 +24,7 @@ QString demoPeakCaption(const ClusterSnapshot& now)
 {
     std::int64_t longestMs = -1;
     for (const RecoverySnapshot& one : now.recoveries)
-        if (one.cause == RestoreCause::kNodeKilled || one.cause == RestoreCause::kNodeSilent)
-            longestMs = std::max(longestMs, one.totalMs);
+        if (one.cause == RestoreCause::kNodeKilled) longestMs = std::max(longestMs, one.totalMs);
     if (longestMs < 0) return QObject::tr("Demand has quadrupled. Next, the demo kills a node.");
     return QObject::tr(
                "Demand quadrupled, and a node was killed. Its shards recovered in %1 of "
@@ -44,19 +43,23 @@ QString demoStepTitle(DemoStep step)
 
 QString demoCaption(DemoStep step, const DemoState& state, const ClusterSnapshot& now)
 {
-    if (step > state.step) return {};
+    const bool hasBegun = step <= state.step;
     switch (step) {
         case DemoStep::kForecast:
             return QObject::tr(
                 "A SQL job totals a shop's sales. The predictor learns the evening "
                 "peak from twelve generated days.");
         case DemoStep::kScaleAhead:
+            if (!hasBegun)
+                return QObject::tr("Nodes take time to start, so they must be ordered early.");
             return demoOrderCaption(state, now.capacity);
         case DemoStep::kPeak:
+            if (!hasBegun) return QObject::tr("Demand will quadruple, and a node will be killed.");
             return demoPeakCaption(now);
         case DemoStep::kResult:
             break;
     }
+    if (!hasBegun) return QObject::tr("Would reactive scaling have done as well?");
     return savedText(now);
 }
 
@@ -85,6 +88,9 @@ QString demoStatusText(const DemoState& state)
 QString demoModelText(const ClusterSnapshot& now)
 {
     const CapacityAdvice& advice = now.capacity.advice;
+    if (now.flow.lagMs > 5000)
+        return QObject::tr(
+            "The job is not keeping up. Records that still wait are not counted yet.");
     if (advice.model.empty()) return {};
     if (advice.gate != CapacityGate::kOpen)
         return QObject::tr("The engine is not following the forecast at the moment.");
@@ -101,16 +107,13 @@ ForecastScene demoScene(const DemoState& state, const ClusterSnapshot& now)
                                         std::max<std::int64_t>(0, state.evening.toMs - nowMs));
     if (nowMs == 0) scene.emptyText = QObject::tr("The job is starting.");
     scene.range = {state.evening.fromMs, std::max(state.evening.toMs, nowMs)};
-    scene.leastTop = capacityValue(now.capacity.terms.maxNodes);
+    scene.leastTop = 6 * kOneNode;
     scene.leadMs = 0;
     scene.planned.clear();
     scene.marks.clear();
-    for (const CapacityIncident& incident : now.capacity.incidents) {
-        const QString text = QObject::tr("Node failure");
-        if (incident.failedMs != 0)
-            scene.marks.push_back(
-                {incident.failedMs, ForecastMarkKind::kFailure, u' ' + text, text});
-    }
+    const QString text = QObject::tr("Node failure");
+    if (state.killedMs != 0)
+        scene.marks.push_back({state.killedMs, ForecastMarkKind::kFailure, u' ' + text, text});
     return scene;
 }
 

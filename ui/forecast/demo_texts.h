@@ -6,7 +6,6 @@
 namespace foreshard::ui {
 
 QString demoStepTitle(DemoStep step);
-// Empty for a step that has not begun.
 QString demoCaption(DemoStep step, const DemoState& state, const ClusterSnapshot& now);
 // Why the clock stands still, or what is running.
 QString demoStatusText(const DemoState& state);

@@ -4,6 +4,8 @@
 
 #include <QObject>
 
+#include <span>
+
 namespace foreshard::ui {
 namespace {
 
@@ -34,6 +36,20 @@ std::vector<RateMoment> rateMomentsIn(const SnapshotHistory& history, WallRange 
     return moments;
 }
 
+// The engine forecasts load. Converts the last forecast at the mean cost of a record before it.
+double forecastRateOf(std::span<const RateMoment> moments)
+{
+    constexpr WallMillis kCostPeriodMs = 5000;
+    const RateMoment& last = moments.back();
+    RateMoment sum;
+    for (auto one = moments.rbegin(); one != moments.rend(); ++one) {
+        if (last.wallMs - one->wallMs > kCostPeriodMs) break;
+        sum.rate += one->rate;
+        sum.load += one->load;
+    }
+    return sum.load > 0 ? last.predicted * sum.rate / sum.load : last.rate;
+}
+
 struct FutureRate {
     std::int64_t atMs = 0;
     std::array<double, 3> quantiles = {};
@@ -47,8 +63,9 @@ void plotRates(const RateBacktest& backtest, const std::vector<FutureRate>& futu
         if (scene.range.has(step.atMs)) highest = std::fmax(highest, step.arrived);
     for (const FutureRate& point : future)
         highest = std::fmax(highest, point.quantiles[1]);
-    if (!std::isnormal(highest)) {
-        highest = 1;
+    constexpr double kLeastScale = 0.001;
+    if (highest < kLeastScale || std::isinf(highest)) {
+        highest = highest > 0 ? kLeastScale : 1;
         scene.leastTop = kOneNode;
     }
     // A power of ten keeps the labels of the axis round.
@@ -84,8 +101,7 @@ RateBacktest secondsBacktest(const SnapshotHistory& history, WallMillis nowMs)
         if (later == moments.begin()) continue;
         const RateMoment& then = *std::prev(later);
         if (moment.wallMs - then.wallMs > 3 * backtest.horizonMs) continue;
-        // The engine forecasts load, which is converted at the cost that a record had then.
-        step.forecast = then.load > 0 ? then.rate * then.predicted / then.load : then.rate;
+        step.forecast = forecastRateOf({moments.begin(), later});
         step.lastValue = then.rate;
     }
     return backtest;
@@ -170,8 +186,8 @@ ForecastScene historyRateScene(const ClusterSnapshot& now, std::int64_t aheadMs)
     ForecastScene scene;
     scene.nowMs = nowMs;
     scene.speed = time.speed();
-    // The backtest of sparse input covers a week.
-    scene.range = {nowMs - (rates.stepMinutes >= 60 ? 7 : 1) * aheadMs, nowMs + aheadMs};
+    // The backtest of sparse input covers three weeks.
+    scene.range = {nowMs - (rates.stepMinutes >= 60 ? 21 : 1) * aheadMs, nowMs + aheadMs};
     std::vector<FutureRate> future;
     future.reserve(rates.future.size());
     for (const RatePoint& one : rates.future)

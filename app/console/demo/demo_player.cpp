@@ -62,7 +62,10 @@ Status DemoPlayer::play()
     if (!status || status->capacity.nowMs == 0) return {};
     if (std::optional<CommandBody> body = script_.observe(now, *status))
         link_->send({.actor = "scenario", .body = *std::move(body)});
-    if (status->state != EngineState::kRunning && status->capacity.clockPaused) return {};
+    // While the clock stands still, no backlog is to build up.
+    const bool keepsUp = status->state == EngineState::kRunning && status->flow.lagMs < 1000
+                         && status->capacity.live >= status->capacity.terms.minNodes;
+    if (status->capacity.clockPaused && !keepsUp) return {};
     return produce(status->capacity.nowMs, elapsed);
 }
 

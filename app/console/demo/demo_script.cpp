@@ -56,7 +56,11 @@ std::optional<CommandBody> DemoScript::observe(Instant now, const ClusterSnapsho
         clockCommandAt_ = now + 1s;
         return AutoscaleCommand{.pausesClock = pauses, .resumesClock = !pauses};
     }
-    if (pauses || hasKilled_ || minuteOfTime(capacity.nowMs) < shop_evening::kNodeFailure)
+    // The last minute's load holds its nodes for as long as the clock stands still.
+    if (state_.clock == DemoClock::kEnded && capacity.clockPaused
+        && !std::exchange(hasShrunk_, true) && capacity.wanted > capacity.terms.minNodes)
+        return AutoscaleCommand{.maxNodes = capacity.terms.minNodes};
+    if (pauses || state_.killedMs != 0 || minuteOfTime(capacity.nowMs) < shop_evening::kNodeFailure)
         return std::nullopt;
     return killNode(status);
 }
@@ -79,7 +83,7 @@ std::optional<CommandBody> DemoScript::killNode(const ClusterSnapshot& status)
     for (const NodeSnapshot& node : status.nodes) {
         if (node.id == status.nodes.front().id || node.state != NodeState::kUp || node.shards == 0)
             continue;
-        hasKilled_ = true;
+        state_.killedMs = status.capacity.nowMs;
         return DrillCommand{DrillKind::kKillNode, node.id};
     }
     return std::nullopt;

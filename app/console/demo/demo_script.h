@@ -12,7 +12,7 @@ class DemoScript {
 public:
     DemoScript();
 
-    // A command is repeated until the status shows its effect.
+    // Commands for the history and the clock are repeated until the status shows their effect.
     std::optional<CommandBody> observe(Instant now, const ClusterSnapshot& status);
     const ui::DemoState& state() const { return state_; }
 
@@ -23,7 +23,7 @@ private:
     ui::DemoState state_;
     std::optional<Instant> seedAt_;
     Instant clockCommandAt_;
-    bool hasKilled_ = false;
+    bool hasShrunk_ = false;
 };
 
 }  // namespace foreshard

@@ -106,6 +106,11 @@ private Q_SLOTS:
         capacity.clockPaused = false;
         capacity.nowMs = startOfMinute(shop_evening::at(17));
         QVERIFY(commandAt(3h).pausesClock);
+        // An overloaded evening does not leave its nodes running.
+        capacity.nowMs = startOfMinute(shop_evening::kEnd);
+        capacity.clockPaused = true;
+        capacity.wanted = 8;
+        QCOMPARE(commandAt(4h).maxNodes, capacity.terms.minNodes);
     }
 
     void story_onARealEngine_runsItsSqlAndStartsTheClockAfterTheForecast()
