@@ -29,12 +29,12 @@ QString listedNames(QStringList names)
     return tr("%1 and %2 more").arg(first, QString::number(names.size() - kNamesListed));
 }
 
-QString partitionsOf(const Milestone& one)
+std::pair<QString, QString> partitionsFact(const Milestone& one)
 {
     QStringList numbers;
     for (const std::uint32_t id : one.partitions)
         numbers << QString::number(id);
-    return listedNames(numbers);
+    return {numbers.size() == 1 ? tr("Partition") : tr("Partitions"), listedNames(numbers)};
 }
 
 QString targetsOf(const Milestone& one)
@@ -68,7 +68,7 @@ ClusterMark failureMark(const Milestone& one, bool isPartitioned)
     mark.label = one.endedMs == 0 ? tr("%1, recovering").arg(mark.label)
                                   : tr("%1, recovered in %2").arg(mark.label, durationOf(one));
     mark.facts.append({tr("Recovered after"), durationOf(one)});
-    if (isPartitioned) mark.facts.append({tr("Partitions"), partitionsOf(one)});
+    if (isPartitioned) mark.facts.append(partitionsFact(one));
     if (one.endedMs != 0) mark.facts.append({tr("Resumed on"), targetsOf(one)});
     return mark;
 }
@@ -83,7 +83,7 @@ ClusterMark partitionMoveMark(const Milestone& one)
     return {MarkKind::kMove,
             {},
             stayed ? tr("%1: move cancelled").arg(what) : tr("%1 \u2192 %2").arg(what, to),
-            {{tr("Partitions"), partitionsOf(one)},
+            {partitionsFact(one),
              {tr("From"), plainText(one.machine)},
              {tr("To"), to},
              {tr("Duration"), durationOf(one)}}};
@@ -117,7 +117,7 @@ ClusterMark milestoneMark(const Milestone& one, bool isPartitioned)
                 MarkKind::kDeployment,
                 {},
                 one.version == 0 ? tr("Job changed") : tr("Version %1 deployed").arg(one.version),
-                {{tr("Partitions"), partitionsOf(one)}, {tr("Restart took"), durationOf(one)}}};
+                {partitionsFact(one), {tr("Restart took"), durationOf(one)}}};
     }
     return {};
 }

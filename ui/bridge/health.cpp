@@ -138,6 +138,8 @@ void addPartitions(const ClusterSnapshot& snapshot, const HealthLimits& limits,
         tr("%1 of %2 partitions running").arg(count(PartitionState::kRunning)).arg(all.size());
     if (const auto done = count(PartitionState::kDone); done > 0)
         text = tr("%1, %2 finished").arg(text).arg(done);
+    if (const auto moving = count(PartitionState::kMoving); moving > 0)
+        text = tr("%1, %2 moving").arg(text).arg(moving);
     const auto failing = std::ranges::find_if(all, needsAction);
     if (failing == all.end()) return parts.push_back({text, HealthTone::kPlain, false, target});
     const QString why = tr("%1: %2").arg(partitionTitle(failing->id), engineText(failing->problem));
@@ -276,7 +278,7 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
     const std::int64_t estimateMs = slowest->recoveryEstimateMs + leaderLossMs(snapshot);
     QString text = tr("worst-case recovery: %1").arg(formatMillis(static_cast<double>(estimateMs)));
     if (const std::int64_t tookMs = measuredRecoveryMs(snapshot); tookMs > estimateMs)
-        text = tr("recovery: %1 estimated, %2 last time")
+        text = tr("recovery \u2248%1, last time %2")
                    .arg(formatMillis(static_cast<double>(estimateMs)),
                         formatMillis(static_cast<double>(tookMs)));
     if (!snapshot.machines.empty() && !snapshot.raft.etcd && !snapshot.raft.members.empty()
@@ -327,14 +329,18 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
 Target targetOf(const QString& text)
 {
     const auto numbered = [](const QString& words) {
-        return QRegularExpression(QStringLiteral("\\b(?:%1) (\\d{1,9})\\b").arg(words),
-                                  QRegularExpression::CaseInsensitiveOption);
+        return QRegularExpression(
+            QStringLiteral("\\b(?:%1) (\\d{1,9})(?:\\.(\\d{1,6}))?\\b").arg(words),
+            QRegularExpression::CaseInsensitiveOption);
     };
     static const QRegularExpression kShard = numbered(QStringLiteral("shard"));
     static const QRegularExpression kNode = numbered(nodeWords().join(u'|'));
     Target target;
     if (const auto shard = kShard.match(text); shard.hasMatch())
-        target.shard = ShardId{shard.captured(1).toUInt()};
+        target.shard = ShardId{shard.captured(2).isEmpty()
+                                   ? shard.captured(1).toUInt()
+                                   : shard.captured(1).toUInt() * kNumbersPerPartition
+                                         + shard.captured(2).toUInt()};
     else if (const auto node = kNode.match(text); node.hasMatch())
         target.node = NodeId{node.captured(1).toUInt()};
     return target;

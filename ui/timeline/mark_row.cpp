@@ -36,7 +36,7 @@ public:
         setFocusPolicy(Qt::TabFocus);
     }
 
-    void showMark(const ClusterMark& mark, std::size_t others, bool isChosen)
+    void showMark(const ClusterMark& mark, std::size_t others, bool isChosen, bool endsAtItsTime)
     {
         if (mark != mark_) {
             mark_ = mark;
@@ -46,6 +46,7 @@ public:
         }
         others_ = others;
         isChosen_ = isChosen;
+        endsAtItsTime_ = endsAtItsTime;
         show();
     }
 
@@ -57,6 +58,7 @@ protected:
         painter.setPen(QPen(inkOf(mark_.kind, tokens), isChosen_ || hasFocus() ? 3 : 1));
         painter.setBrush(isChosen_ ? tokens.surface3 : tokens.surface2);
         painter.drawRect(rect().adjusted(0, 0, -1, -1));
+        painter.fillRect(endsAtItsTime_ ? width() - 3 : 0, 0, 3, height(), painter.pen().color());
         painter.setFont(theme_.label());
         painter.setPen(mark_.kind == MarkKind::kFailure ? tokens.failed : tokens.text);
         const QString more = others_ == 0 ? QString() : QStringLiteral(" +%1").arg(others_);
@@ -71,6 +73,7 @@ private:
     ClusterMark mark_;
     std::size_t others_ = 0;
     bool isChosen_ = false;
+    bool endsAtItsTime_ = false;
 };
 
 MarkRow::MarkRow(const Theme& theme, const TimelineCoordinates& time, QWidget* parent)
@@ -121,7 +124,8 @@ void MarkRow::arrange()
         buttons_[i]->setGeometry(qRound(one.left), one.line * kLineHeight, qRound(one.width) + 1,
                                  kLineHeight - 2);
         buttons_[i]->showMark(mark, one.marks.size() - 1,
-                              !chosen_.empty() && isSameMark(chosen_.front(), mark));
+                              !chosen_.empty() && isSameMark(chosen_.front(), mark),
+                              time_.toX(static_cast<double>(mark.time.fromMs)) > one.left + 1);
     }
     for (std::size_t i = placed_.size(); i < buttons_.size(); ++i)
         buttons_[i]->hide();

@@ -124,6 +124,7 @@ QLayout* SavepointPanel::buildControls()
     name_->setAccessibleName(tr("Name of the new savepoint"));
     name_->setPlaceholderText(tr("Name (optional)"));
     name_->setMaxLength(static_cast<int>(Savepoint::kNameBytesMax));
+    name_->setMinimumWidth(fontMetrics().horizontalAdvance(name_->placeholderText()) + 28);
     name_->setMaximumWidth(200);
     create_->setToolTip(tr("Pins the shard's newest checkpoint"));
     note_->setProperty("role", QStringLiteral("soft"));

@@ -131,7 +131,8 @@ void TimelineDetails::show(const std::vector<ClusterMark>& marks)
         facts.append({formatTime(marks[i].time.fromMs), marks[i].label});
     acts_->setVisible(false);
     zoom_->setVisible(true);
-    showFacts(marks.front().label, facts);
+    showFacts(QString(marks.front().label).replace(QStringLiteral(", "), QStringLiteral(",\n")),
+              facts);
 }
 
 void TimelineDetails::show(const CheckpointInfo& info, const CheckpointInfo* before,

@@ -82,6 +82,7 @@ LoadChartsPanel::LoadChartsPanel(const Theme& theme, const QString& title, std::
     column->addLayout(head);
     column->addWidget(view_, 1);
     words_->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
+    words_->setWordWrap(true);
     words_->setTextFormat(Qt::RichText);
     buildChart();
     connect(&theme_, &Theme::changed, this, [this] { applyTheme(); });

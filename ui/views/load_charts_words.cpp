@@ -30,7 +30,7 @@ void setLegend(LoadChartsPanel& panel, const ChartWords& words, std::vector<Lege
         shown << coloured(colour, text.toHtmlEscaped());
         spoken << text;
     }
-    panel.setWords(shown.join(QStringLiteral("&nbsp;&nbsp;&nbsp;")),
+    panel.setWords(shown.join(QStringLiteral("&nbsp;&nbsp; ")),
                    spoken.join(QStringLiteral(", ")));
 }
 

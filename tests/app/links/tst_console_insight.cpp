@@ -2,6 +2,7 @@
 #include "app/links/console_insight.h"
 #include "app/report/shard_moment.h"
 #include "engine/storage/history/history_store.h"
+#include "engine/storage/history/period_codec.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/interval_change.h"
 
@@ -117,6 +118,22 @@ private Q_SLOTS:
         const auto earlier = why(SampledMinute().history, ShardId{1}, sample.wallMs - 30'000)({});
         QVERIFY(earlier.ok());
         QVERIFY2(earlier->find("load: 70 %") != std::string::npos, earlier->c_str());
+    }
+
+    void report_ofARemoteEngine_readsItsHistory()
+    {
+        const auto ask = [](const Command& command, auto /*patience*/) -> Result<CommandReply> {
+            const WallMillis fromMs = std::get<HistoryCommand>(command.body).fromMs;
+            HistoryPeriod period;
+            period.events = {{1, fromMs, EventSeverity::kInfo, {}, "calm"},
+                             {2, fromMs, EventSeverity::kWarning, {}, "lost"}};
+            CommandReply reply;
+            reply.history = encodePeriod(period);
+            return reply;
+        };
+        const ui::KeptHistory kept = consoleInsight({}, ask).kept({5, 9})({}).value();
+        QCOMPARE(kept.events.size(), std::size_t{1});
+        QCOMPARE(kept.events.front().wallMs, 5);
     }
 
     void rehearsal_beforeAnyLoadIsKnown_saysSo()

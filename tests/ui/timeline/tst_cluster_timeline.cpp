@@ -207,11 +207,17 @@ private Q_SLOTS:
     {
         ClusterPage page;
         page.loseLeader();
-        QVERIFY2(page.health().contains(u"estimated, 2.9"), qPrintable(page.health()));
+        QVERIFY2(page.health().contains(u"last time 2.9"), qPrintable(page.health()));
         page.now.milestones.clear();
         page.now.partitions.clear();
         page.link.publish();
         QVERIFY2(page.health().contains(u"worst-case recovery: 1."), qPrintable(page.health()));
+    }
+
+    void text_namesAShardInEitherNotation()
+    {
+        for (const QString& text : {u"shard 2.3 moves"_s, u"see shard 2000003."_s})
+            QCOMPARE(targetOf(text).shard, std::optional(ShardId{2'000'003}));
     }
 
     void unreadableSource_isNotIdle()
