@@ -1,3 +1,4 @@
+#include "app/generation/sink_history.h"
 #include "app/generation/temporary_cluster.h"
 #include "app/partition/blocking_calls.h"
 #include "app/partition/connectors/job_record.h"
@@ -15,20 +16,30 @@
 namespace foreshard {
 namespace {
 
-// Tables can be filled from the state, but other sinks need every record in the partition logs.
+// Some tables can be filled from the state, but other sinks need every record in the partition
+// logs.
 Status checkOutputsAreRetained(const NextGeneration& next, const TemporaryCluster& built,
-                               const std::vector<SinkUri>& sinks)
+                               const StreamSchema& schema, const std::vector<SinkUri>& sinks)
 {
-    const auto sink = std::ranges::find_if_not(sinks, holdsResults);
-    if (sink == sinks.end() || next.acceptsPartial) return {};
+    const auto needOf = [&schema](const SinkUri& one) { return historyForSink(schema, one); };
+    const auto sink = std::ranges::max_element(sinks, {}, needOf);
+    const SinkHistory need = sink == sinks.end() ? SinkHistory::kNotNeeded : needOf(*sink);
+    if (need == SinkHistory::kNotNeeded || (need == SinkHistory::kOptional && next.acceptsPartial))
+        return {};
     const std::string copy = DataDirectory(built.folder().path).at("history");
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         PosixDisk disk;
+        if (need == SinkHistory::kRequired) {
+            const auto isLocal = hasAllOutputs(disk, partitionFolder(built.folder().path, i));
+            if (isLocal.ok() && *isLocal && std::ranges::all_of(sinks, holdsResults)) continue;
+        }
         FS_TRY_STATUS(disk.createDirectories(copy));
         FS_TRY_STATUS(restorePartition(built.folder(), built.roster(), next.words, {i, copy},
                                        Reading::kRecords));
         FS_TRY(const bool isWhole, hasAllOutputs(disk, copy));
         FS_TRY_STATUS(removeTree(copy));
+        if (!isWhole && need == SinkHistory::kRequired)
+            return lacksInsertHistory(*sink).withAdvice("raise retain-bytes");
         if (!isWhole)
             return Error{Errc::kGap, "sink " + sink->uri
                                          + " would receive only new outputs: the partition logs "
@@ -47,6 +58,8 @@ Status rewriteTable(const GenerationWork& preparation, const TemporaryCluster& b
     std::error_code unknown;
     if (isOnDisk(sink) && !std::filesystem::exists(sink.target, unknown)) return {};
     const std::uint64_t cluster = sinkClusterOf(next.roster);
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    const bool isInState = historyForSink(job.edge.schema, sink) == SinkHistory::kNotNeeded;
     std::unique_ptr<Store> rewrite;
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         const std::string data = partitionFolder(built.folder().path, i);
@@ -58,8 +71,8 @@ Status rewriteTable(const GenerationWork& preparation, const TemporaryCluster& b
         FS_TRY(const bool isWhole, hasAllOutputs(disk, data));
         if (!isWhole) filling.content = SinkFilling::Content::kResults;
         // The partition log may have older records than the directory.
-        mayCommit = mayCommit && (isWhole || holdsResults(sink));
-        if (tookNoStream(disk, data) || (!isWhole && !holdsResults(sink)))
+        mayCommit = mayCommit && (isWhole || isInState);
+        if (tookNoStream(disk, data) || (!isWhole && !isInState))
             filling.content = SinkFilling::Content::kNothing;
         FS_TRY_STATUS(fillSink(disk, {data, {}}, sinkOfPartition(sink, cluster, i), filling));
     }
@@ -114,7 +127,7 @@ Status buildFromSources(const GenerationWork& preparation)
     FS_TRY(TemporaryCluster built, TemporaryCluster::start(preparation));
     FS_TRY(const ClusterSnapshot caughtUp, built.catchUp(std::nullopt));
     FS_TRY_STATUS(next.checkRejects(caughtUp.source));
-    FS_TRY_STATUS(checkOutputsAreRetained(next, built, sinks));
+    FS_TRY_STATUS(checkOutputsAreRetained(next, built, job.edge.schema, sinks));
     next.cluster.say("the new job has caught up: stopping the old job's sources");
     // The new job shares nothing with the old one, whose workers the switch fences.
     if (!next.task || !next.task->replacesFailingJob) FS_TRY_STATUS(preparation.stopSources());

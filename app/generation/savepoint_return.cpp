@@ -1,5 +1,6 @@
 #include "app/backup/cluster_restore.h"
 #include "app/generation/generation_switch.h"
+#include "app/generation/sink_history.h"
 #include "app/host/pipeline_options.h"
 #include "app/partition/partition_options.h"
 #include "engine/connectors/drivers/sinks.h"
@@ -13,11 +14,15 @@
 namespace foreshard {
 namespace {
 
-// Tables of results can be filled from the state, but other sinks need the earlier records.
-Result<bool> sinksNeedHistory(const NextGeneration& next)
+// One sink for each need.
+Result<std::map<SinkHistory, SinkUri>> sinksNeedingHistory(const NextGeneration& next)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
-    return !std::ranges::all_of(sinkSettingsOf(job).sinks, holdsResults);
+    std::map<SinkHistory, SinkUri> sinks;
+    for (const SinkUri& sink : sinkSettingsOf(job).sinks)
+        sinks.emplace(historyForSink(job.edge.schema, sink), sink);
+    sinks.erase(SinkHistory::kNotNeeded);
+    return sinks;
 }
 
 Result<SavedJob> copyEndedGeneration(const NextGeneration& next, const EndedGeneration& ended,
@@ -27,7 +32,8 @@ Result<SavedJob> copyEndedGeneration(const NextGeneration& next, const EndedGene
     copy.here.roster = ended.roster;
     copy.words = next.words;
     copy.to = folder;
-    FS_TRY(copy.withHistory, sinksNeedHistory(next));
+    FS_TRY(const auto sinks, sinksNeedingHistory(next));
+    copy.withHistory = !sinks.empty();
     Result<SavedJob> job = copyLogs(copy, ended.cut);
     if (job.ok() || !std::exchange(copy.withHistory, false)) return job;
     FS_TRY_STATUS(removeTree(folder));
@@ -38,9 +44,11 @@ Result<bool> hasEarlierOutputs(const NextGeneration& next, const EndedGeneration
                                const std::string& folder)
 {
     FS_TRY(const SavedJob job, copyEndedGeneration(next, ended, folder));
-    FS_TRY(const bool needsHistory, sinksNeedHistory(next));
-    for (std::size_t i = 0; needsHistory && i < job.folders.size(); ++i) {
+    FS_TRY(const auto sinks, sinksNeedingHistory(next));
+    for (std::size_t i = 0; !sinks.empty() && i < job.folders.size(); ++i) {
         FS_TRY(const bool isWhole, hasAllOutputs(*job.disks[i], job.folders[i].path()));
+        if (!isWhole && sinks.contains(SinkHistory::kRequired))
+            return lacksInsertHistory(sinks.at(SinkHistory::kRequired));
         if (!isWhole) return false;
     }
     return true;

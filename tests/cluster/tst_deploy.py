@@ -22,10 +22,11 @@ class Deploy(ProgramTest):
         self.orders.send(60)
         self.cluster = self.folder / "c"
         self.machine = "m0"
+        self.output = "INSERT INTO shops"
         self.addCleanup(self.call, "cluster", "down", "--data", self.cluster)
 
-    def up(self, machines=1, partitions=1):
-        self.append("settings.toml", "[run]", 'predictor = "off"')
+    def up(self, *settings, machines=1, partitions=1):
+        self.append("settings.toml", "[run]", 'predictor = "off"', *settings)
         self.call("cluster", "up", "--no-job", "--data", self.cluster, "--config", "settings.toml",
                   "--machines", machines, "--partitions", partitions)
 
@@ -47,7 +48,7 @@ class Deploy(ProgramTest):
                 url = '{self.orders.server.address}', subject = '{self.orders.subjects}'{options});
             CREATE TABLE shops (shop TEXT PRIMARY KEY, n BIGINT)
                 WITH (connector = 'sqlite', path = '{self.folder}/out.db');
-            INSERT INTO shops SELECT shop, {aggregate}(total) FROM t GROUP BY shop; {more}""")
+            {self.output} SELECT shop, {aggregate}(total) AS n FROM t GROUP BY shop; {more}""")
         return "job.sql"
 
     def sink(self):
@@ -98,9 +99,13 @@ class Deploy(ProgramTest):
                                           ("roll back to version 1", "ctl")])
         audit = self.call("history", "--data", self.cluster / self.machine, "--kind", "command")
         self.assertIn("roll back to version 1", audit.stdout)
+        self.orders.client.api("STREAM.PURGE.ORDERS")
+        self.assertRegex(self.refusal("roll-back", 2, "--reprocess"),
+                         "savepoint of that version cannot be used.*--accept-partial")
 
     def test_a_savepoint_makes_a_rollback_exact_after_the_source_has_deleted_input(self):
-        self.up(partitions=2)
+        self.output = "CREATE MATERIALIZED VIEW totals AS"
+        self.up(f'sink = "sqlite:{self.folder}/out.db?table=shops"', partitions=2)
         self.ctl("job", "deploy", self.job())
         self.assert_sink(sum)
         self.ctl("job", "deploy", self.job("count"), "--reprocess")
