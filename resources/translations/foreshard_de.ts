@@ -2169,8 +2169,6 @@
     <message><source>This partition's engine is not reachable.</source><translation>Die Engine dieser Partition ist nicht erreichbar.</translation></message>
     <message><source>Turn auto-balance off</source><translation>Automatik ausschalten</translation></message>
     <message><source>Drag a card or press M to move a partition. Double-click or press Enter to open it. A load of 100 % is one processor.</source><translation>Ziehen oder M verschiebt eine Partition, Doppelklick oder Enter öffnet sie. 100 % Last entsprechen einem Prozessor.</translation></message>
-    <message><source>Open a partition on the Shards page to see its records.</source><translation>Auf der Seite „Shards“ eine Partition öffnen, um ihre Records zu sehen.</translation></message>
-    <message><source>The console does not show the results of a partitioned cluster. Read them from the sink, or run “foreshard results” on one of its machines.</source><translation>Die Konsole zeigt die Ergebnisse eines partitionierten Clusters nicht. Sie stehen in der Senke; auf einer seiner Maschinen gibt „foreshard results“ sie aus.</translation></message>
 </context>
 <context>
     <name>engine</name>

@@ -360,8 +360,9 @@ void CorrelationView::locate(LocateCommand what)
                       .origins = {what.offset},
                       .partition = what.partition});
     sending_ = true;
-    // A preview stays out of the message bar, where an error would outlast the next search.
-    const std::uint64_t id = bridge_.send(std::move(what), what_, {.preview = true});
+    const QString text = what.byKey ? tr("Locate key %1").arg(plainText(what.key))
+                                    : tr("Locate offset %1").arg(formatOffset(what.offset));
+    const std::uint64_t id = bridge_.send(std::move(what), text);
     sending_ = false;
     if (id == 0) return;  // refused, and take() has said why
     pending_ = id;

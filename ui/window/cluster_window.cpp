@@ -34,7 +34,7 @@ void showLiveState(TreeEntry& entry, const EngineBridge& bridge, const AlertWatc
             if (!part.wrong || entry.failed) break;
             entry.failed = part.tone == HealthTone::kFailed;
             if (entry.failed) entry.state = ClusterWindow::tr("\u25B2 unhealthy");
-            if (part.tone == HealthTone::kHigh) entry.state = ClusterWindow::tr("\u25B3 high load");
+            if (part.tone == HealthTone::kHigh) entry.state = ClusterWindow::tr("\u25B3 warning");
         }
     }
     const std::size_t alerts = watch.loud();

@@ -74,6 +74,8 @@ void WindowNews::handleReply(const CommandReply& reply)
     const QString asked = bridge_.commands().text(reply.id);
     if (bridge_.commands().isPreview(reply.id)) return;  // for whoever asked
     const SentCommand* command = bridge_.commands().find(reply.id);
+    // The Correlation page shows the outcome of a search. Here an error would outlast the next one.
+    if (command != nullptr && command->asks) return;
     const auto named = [now = bridge_.newest()](const QString& text) {
         return now ? withClusterNames(*now, text) : text;
     };
@@ -86,8 +88,7 @@ void WindowNews::handleReply(const CommandReply& reply)
         parts_.messages->showError(tr("%1: %2").arg(asked, outcome), details);
         return;
     }
-    // The answers of a search belong to the correlation view.
-    if (reply.segmentsAsked > 0 || asked.isEmpty()) return;
+    if (asked.isEmpty()) return;
     // The log index is in the audit list.
     const QString answer = reply.message.empty() ? tr("done") : named(engineText(reply.message));
     parts_.messages->showNews(replyNewsText(asked, answer));

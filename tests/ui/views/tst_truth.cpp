@@ -158,6 +158,21 @@ private Q_SLOTS:
         QVERIFY(draft.open());
     }
 
+    void failedSearch_leavesNoErrorAboveTheNextOne()
+    {
+        Stage stage;
+        auto* correlation = stage.window.findChild<CorrelationView*>();
+        stage.window.showView(u"correlation"_s);
+        stage.link.engine.refuseNext(Errc::kGap, "retention deleted it");
+        correlation->searchOffset(1);
+        stage.run(1);
+        QVERIFY(showsText(*correlation, u"retention deleted it"_s));
+        correlation->searchKey("C-1017");
+        stage.run(1);
+        QVERIFY(showsText(*correlation, u"verified"_s));
+        QVERIFY(!stage.window.messages().text().contains(u"retention"));
+    }
+
     void error_hidesNoLaterOutcome_andComesBack()
     {
         const Theme theme;
