@@ -162,6 +162,7 @@ void StatusMessageBar::ask(std::function<QString()> question, const QString& ver
                            std::function<void()> act)
 {
     if (!asking()) focusBefore_ = QApplication::focusWidget();
+    timer_.stop();  // that of the news would dismiss the question
     question_ = std::move(question);
     act_ = std::move(act);
     verb_->setText(verb);

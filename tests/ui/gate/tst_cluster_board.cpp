@@ -9,6 +9,7 @@
 #include "ui/cluster/drills_view.h"
 #include "ui/inspector/inspector_panel.h"
 #include "ui/window/page_stack.h"
+#include "ui/window/status_message_bar.h"
 
 #include <QComboBox>
 #include <QTest>
@@ -115,6 +116,18 @@ private Q_SLOTS:
         QVERIFY(rig.question().warning.isEmpty());  // m5 has two processors
         rig.agree();
         QCOMPARE(rig.appliedPlan().partitions.at(0), (PartitionStep{0, {5}}));
+    }
+
+    void question_outlastsTheNewsOfThePreviousMove()
+    {
+        Theme theme;
+        StatusMessageBar asked(theme, nullptr);
+        StatusMessageBar later(theme, nullptr);
+        asked.showNews(u"Moved"_s);
+        asked.ask([] { return u"Move?"_s; }, u"Move"_s, [] {});
+        later.showNews(u"Moved"_s);
+        QTRY_VERIFY_WITH_TIMEOUT(later.text().isEmpty(), 60'000);
+        QCOMPARE(asked.text(), u"Move?"_s);
     }
 
     void partition_movesWithoutAPlan_duringARollingUpgrade()
