@@ -2135,6 +2135,7 @@
     <message><source>%1 of %2 partitions fail over and pause for about %3. The machine restarts after 3 s.</source><translation>%1 von %2 Partitionen wechseln die Maschine und pausieren etwa %3. Die Maschine startet nach 3 s neu.</translation></message>
     <message><source>Auto-balance: on</source><translation>Automatik: an</translation></message>
     <message><source>Auto-balance: off</source><translation>Automatik: aus</translation></message>
+    <message><source>failing over to %1</source><translation>wechselt auf %1</translation></message>
     <message><source>Move partition</source><translation>Partition verschieben</translation></message>
     <message><source>The new machine loads %1 of state; then the partition pauses briefly.</source><translation>Die neue Maschine lädt %1 Zustand; danach pausiert die Partition kurz.</translation></message>
     <message><source>Each partition that moves pauses briefly.</source><translation>Jede verschobene Partition pausiert kurz.</translation></message>
@@ -2159,16 +2160,6 @@
     <message><source>load %1</source><translation>Last %1</translation></message>
     <message><source>state %1</source><translation>Zustand %1</translation></message>
     <message><source>Partitions</source><translation>Partitionen</translation></message>
-    <message><source>Move…</source><translation>Verschieben…</translation></message>
-    <message><source>Rebalance</source><translation>Neu verteilen</translation></message>
-    <message><source>Turn auto-balance on</source><translation>Automatik einschalten</translation></message>
-    <message><source>One partition is open. Choose All partitions to see the whole cluster.</source><translation>Eine Partition ist geöffnet. „Alle Partitionen“ zeigt den ganzen Cluster.</translation></message>
-    <message><source>This job has no partitions. To spread a job's input over several machines, create a cluster with “foreshard cluster init --partitions N”.</source><translation>Dieser Job hat keine Partitionen. Ein mit „foreshard cluster init --partitions N“ angelegter Cluster verteilt die Eingabe auf mehrere Maschinen.</translation></message>
-    <message><source>Partitions are shown only for the present. Past moves are on the Events tab.</source><translation>Partitionen werden nur für die Gegenwart gezeigt. Frühere Umzüge stehen unter „Ereignisse“.</translation></message>
-    <message><source>Select a partition first.</source><translation>Zuerst eine Partition auswählen.</translation></message>
-    <message><source>This partition's engine is not reachable.</source><translation>Die Engine dieser Partition ist nicht erreichbar.</translation></message>
-    <message><source>Turn auto-balance off</source><translation>Automatik ausschalten</translation></message>
-    <message><source>Drag a card or press M to move a partition. Double-click or press Enter to open it. A load of 100 % is one processor.</source><translation>Ziehen oder M verschiebt eine Partition, Doppelklick oder Enter öffnet sie. 100 % Last entsprechen einem Prozessor.</translation></message>
 </context>
 <context>
     <name>engine</name>
@@ -2415,9 +2406,9 @@
     <message><source>transfer leadership to %1: started</source><translation>Übergabe der Führung an %1: gestartet</translation></message>
     <message><source>machine %1 is killed and restarts</source><translation>Maschine %1 wird hart beendet und startet neu</translation></message>
     <message><source>the worker of %1 is killed and restarts</source><translation>der Worker von %1 wird hart beendet und startet neu</translation></message>
-    <message><source>control resumed after %L1 ms</source><translation>Control lief nach %1 ms wieder</translation></message>
-    <message><source>partition %L1 resumed on %2 after %L3 ms</source><translation>Partition %1 lief nach %3 ms auf %2 wieder</translation></message>
-    <message><source>%L1 of %L2 partitions kept running</source><translation>%1 von %2 Partitionen liefen weiter</translation></message>
+    <message><source>control resumed after %L1 ms</source><translation>Control lief nach %L1 ms wieder</translation></message>
+    <message><source>partition %L1 resumed on %2 after %L3 ms</source><translation>Partition %L1 lief nach %L3 ms auf %2 wieder</translation></message>
+    <message><source>%L1 of %L2 partitions kept running</source><translation>%L1 von %L2 Partitionen liefen weiter</translation></message>
     <message><source>the leading machine is killed and restarts</source><translation>die führende Maschine wird hart beendet und startet neu</translation></message>
     <message><source>a new leader was elected after %1 ms, and control resumed after %2 ms</source><translation>ein neuer Leader war nach %1 ms gewählt, und Control lief nach %2 ms wieder</translation></message>
     <message><source>created a join token for nodes, valid for 24 hours</source><translation>Token für den Beitritt von Knoten erzeugt, 24 Stunden gültig</translation></message>

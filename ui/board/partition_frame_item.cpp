@@ -40,6 +40,9 @@ void PartitionFrameItem::setLook(const Look& look)
 
 QString PartitionFrameItem::stateText() const
 {
+    const NodeSnapshot* const node = itemWithId(style_.cluster->nodes, key_.node);
+    if (!place_.owns && node != nullptr && node->state == NodeState::kDead)
+        return QObject::tr("failing over to %1").arg(plainText(partition_.owner));
     if (!place_.owns)
         return plainText(partition_.target) == nodeName(*style_.cluster, key_.node)
                    ? QObject::tr("arriving")

@@ -84,18 +84,6 @@ std::uint64_t killWorker(EngineBridge& bridge, std::uint32_t partition)
     return bridge.send(DrillCommand{.node = NodeId{partition}, .worker = true}, {});
 }
 
-std::uint64_t locateOffset(EngineBridge& bridge, Offset offset)
-{
-    return bridge.send(LocateCommand{false, offset, {}},
-                       QObject::tr("Locate offset %1").arg(formatOffset(offset)));
-}
-
-std::uint64_t locateKey(EngineBridge& bridge, const Bytes& key)
-{
-    return bridge.send(LocateCommand{true, 0, key},
-                       QObject::tr("Locate key %1").arg(plainText(key)));
-}
-
 std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& policy)
 {
     return bridge.send(PolicyCommand{policy}, {});

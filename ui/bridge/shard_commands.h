@@ -12,8 +12,6 @@ void askBeforeSending(EngineBridge& bridge, const std::vector<CommandBody>& bodi
                       const QString& text, Sending how);
 
 void checkpointShards(EngineBridge& bridge, const std::vector<ShardId>& shards);
-std::uint64_t locateOffset(EngineBridge& bridge, Offset offset);
-std::uint64_t locateKey(EngineBridge& bridge, const Bytes& key);
 std::uint64_t moveShards(EngineBridge& bridge, std::vector<ShardId> shards, NodeId to);
 std::uint64_t movePartition(EngineBridge& bridge, const PartitionStep& step);
 std::uint64_t killWorker(EngineBridge& bridge, std::uint32_t partition);

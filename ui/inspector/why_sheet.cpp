@@ -1,5 +1,7 @@
 #include "ui/inspector/why_sheet.h"
 
+#include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
@@ -14,7 +16,8 @@ namespace {
 
 // "  topic: words" begins a paragraph, with its topic in bold; what is indented further belongs to
 // it.
-void write(QPlainTextEdit& sheet, const std::string& answer, ShardId shard)
+void write(QPlainTextEdit& sheet, const std::string& answer, ShardId shard,
+           const ClusterSnapshot& now)
 {
     constexpr int kLineMax = 1000;
     const QTextCharFormat plain;
@@ -23,10 +26,10 @@ void write(QPlainTextEdit& sheet, const std::string& answer, ShardId shard)
     sheet.clear();
     QTextCursor cursor(sheet.document());
     for (const QString& said : QString::fromStdString(answer).split(u'\n', Qt::SkipEmptyParts)) {
-        QString line = engineText(said.toStdString(), kLineMax).trimmed();
+        QString line = withClusterNames(now, engineText(said.toStdString(), kLineMax)).trimmed();
         const bool detail = said.startsWith(QStringLiteral("    "));
         const bool topic = !detail && said.startsWith(u' ') && line.contains(u':');
-        if (topic || detail) line.remove(shardName(shard) + QStringLiteral(": "));
+        if (topic || detail) line.remove(shardName(now, shard) + QStringLiteral(": "));
         if (!cursor.atStart()) cursor.insertBlock();
         if (topic) cursor.insertBlock();
         if (detail) line.prepend(QStringLiteral("\u2022 "));
@@ -61,14 +64,15 @@ void WhySheet::ask(ShardId shard, std::optional<WallMillis> at)
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!bridge_.insight().why || !snapshot) return;
     if (!at && bridge_.paused()) at = snapshot->wallMs;
-    setWindowTitle(at ? tr("Explanation of %1 at %2").arg(shardName(shard), formatDateTime(*at))
-                      : tr("Explanation of %1").arg(shardName(shard)));
+    const QString name = shardName(*snapshot, shard);
+    setWindowTitle(at ? tr("Explanation of %1 at %2").arg(name, formatDateTime(*at))
+                      : tr("Explanation of %1").arg(name));
     answer_->setAccessibleName(windowTitle());
     answer_->setPlainText(tr("Loading\u2026"));
     workAside(this, bridge_.insight().why(bridge_.history(), shard, at),
               [this, shard, asked = ++asked_](const Result<std::string>& answer) {
                   if (asked != asked_) return;
-                  if (answer.ok()) return write(*answer_, *answer, shard);
+                  if (answer.ok()) return write(*answer_, *answer, shard, *bridge_.newest());
                   answer_->setPlainText(engineText(answer.error().message));
               });
     show();

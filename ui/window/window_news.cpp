@@ -49,7 +49,9 @@ void WindowNews::refreshStanding()
         Q_EMIT parts_.window.connectRequested(bridge_.liveEndpoint());
     };
     parts_.messages->setStanding(std::move(standing));
-    parts_.messages->setQuiet(quietTextOf(bridge_.history()));
+    const QString latest = quietTextOf(bridge_.history());
+    parts_.messages->setQuiet(bridge_.newest() ? withClusterNames(*bridge_.newest(), latest)
+                                               : latest);
 }
 
 // No engine checks the files of a stopped job, so damage would otherwise surface much later.
