@@ -18,7 +18,10 @@ constexpr char kViewsKey[] = "window/views";  // the page of each open entry
 
 std::unique_ptr<ui::ClusterWindow> makeWindow(ui::Theme& theme, const Console::Options& options)
 {
-    const QSettings kept = ui::consoleSettings();
+    QSettings kept = ui::consoleSettings();
+    // Otherwise the first view would bring back the theme that it was closed with.
+    if (options.view.persist && options.theme)
+        kept.setValue(kThemeKey, ui::themeKindName(*options.theme));
     const QString keptTheme = options.view.persist ? kept.value(kThemeKey).toString() : QString();
     theme.apply(*qApp,
                 options.theme.value_or(keptTheme.isEmpty() ? ui::ThemeKind::kSystem
@@ -71,8 +74,6 @@ Status Console::start(const std::optional<ui::SavedCluster>& named)
     }
     if (named) FS_TRY_STATUS(outcome);
     if (!outcome.ok()) window_->showError(ui::engineText(outcome.error().message));
-    // A view brings back the theme that it was closed with.
-    if (options_.theme && theme_.kind() != *options_.theme) theme_.apply(*qApp, *options_.theme);
     refreshTree();
     return {};
 }

@@ -140,6 +140,7 @@ Status EntryActions::connectTo(const ui::ConnectRequest& request, const ui::Save
                          .toStdString()};
     }
     FS_TRY_STATUS(open_.open(cluster));
+    if (cluster.name.isEmpty()) cluster.name = open_.find(cluster)->cluster.name;
     // open() has filled the default settings with the remembered ones.
     FS_TRY_STATUS(open_.update(cluster));
     if (!ui::isSameEntry(before, cluster)) {

@@ -13,7 +13,7 @@ QString jobLineOf(const ClusterSnapshot& snapshot)
     QString rate = ui::formatRate(snapshot.recordsPerSecond);
     switch (snapshot.job.phase) {
         case JobPhase::kNoJob:
-            return QObject::tr("No job yet");
+            return QObject::tr("Machines: %1").arg(snapshot.machines.size());
         case JobPhase::kStopped:
             return QObject::tr("Job stopped");
         case JobPhase::kRunning:

@@ -9,6 +9,7 @@
 #include "ui/window/status_panels.h"
 
 #include <QApplication>
+#include <QDir>
 #include <QMenu>
 
 namespace foreshard {
@@ -75,6 +76,8 @@ OpenEntry* OpenEntries::find(const ui::SavedCluster& cluster)
 Status OpenEntries::open(ui::SavedCluster cluster, const QString& startView)
 {
     cluster = ui::asRemembered(cluster);
+    if (const auto folder = localFolderOf(cluster); folder && cluster.name.isEmpty())
+        cluster.name = QDir(QString::fromStdString(folder->path)).dirName();
     if (cluster.kind == ui::ClusterKind::kStream) {
         FS_TRY(cluster, startAsJob(cluster));
     }
@@ -97,8 +100,10 @@ Status OpenEntries::open(ui::SavedCluster cluster, const QString& startView)
     if (!options_.persist) return {};
     // Opening it read-only once does not change the saved mode.
     if (cluster.kind != ui::ClusterKind::kLocalCluster)
-        ui::saveCluster(
-            ui::asRemembered({.kind = cluster.kind, .where = cluster.where, .keys = cluster.keys}));
+        ui::saveCluster(ui::asRemembered({.kind = cluster.kind,
+                                          .where = cluster.where,
+                                          .name = cluster.name,
+                                          .keys = cluster.keys}));
     return {};
 }
 

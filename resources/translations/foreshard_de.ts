@@ -209,6 +209,7 @@
     <message><source>Clusters</source><translation>Cluster</translation></message>
     <message><source>Confirm the change in the main window.</source><translation>Die Änderung im Hauptfenster bestätigen.</translation></message>
     <message><source>Connecting…</source><translation>Verbindet…</translation></message>
+    <message><source>Machines: %1</source><translation>Maschinen: %1</translation></message>
     <message><source>The job is not running</source><translation>Der Job läuft nicht</translation></message>
     <message><source>Version %1.</source><translation>Version %1.</translation></message>
     <message><source>Connections</source><translation>Verbindungen</translation></message>
@@ -256,7 +257,6 @@
     <message><source>New cluster</source><translation>Neuer Cluster</translation></message>
     <message><source>New cluster…</source><translation>Neuer Cluster…</translation></message>
     <message><source>New or open</source><translation>Neu oder öffnen</translation></message>
-    <message><source>No job yet</source><translation>Noch kein Job</translation></message>
     <message><source>No line matches the filter.</source><translation>Keine Zeile passt zum Filter.</translation></message>
     <message><source>Nothing listens at this address. Check the address, the firewall, and that the engine is running.</source><translation>An dieser Adresse nimmt nichts Verbindungen an. Adresse und Firewall prüfen, und ob die Engine läuft.</translation></message>
     <message><source>On several computers</source><translation>Auf mehreren Rechnern</translation></message>

@@ -88,8 +88,12 @@ void refreshWhileVisible(QWidget* view, EngineBridge& bridge, const Theme& theme
 QString changeObstacle(const EngineBridge& bridge)
 {
     const SnapshotPtr& newest = bridge.newest();
-    if (!newest || bridge.newestSight() != EngineSight::kLive
-        || newest->state != EngineState::kRunning)
+    // A cluster counts as starting while no partition runs, but its machines can be managed.
+    const bool runs =
+        newest
+        && (newest->state == EngineState::kRunning
+            || (newest->state == EngineState::kStarting && !newest->machines.empty()));
+    if (!runs || bridge.newestSight() != EngineSight::kLive)
         return QObject::tr("Changes need a connection to a running engine.");
     if (bridge.readOnly()) return QObject::tr("This connection does not allow changes.");
     if (bridge.rewound() || bridge.showsFuture())

@@ -13,7 +13,8 @@ namespace {
 QString contactText(const MachineSnapshot& machine, bool silent)
 {
     if (machine.leads) return QObject::tr("leader");
-    if (machine.lastHeardMs < 0)
+    // The history records that a machine was silent, but not for how long.
+    if (machine.lastHeardMs < 0 || machine.lastHeardMs == kMachineSilentAfterMs + 1)
         return silent ? QObject::tr("\u2715 unreachable") : QObject::tr("no contact yet");
     if (silent) return QObject::tr("\u2715 unreachable for %1").arg(formatAge(machine.lastHeardMs));
     return QObject::tr("reachable");

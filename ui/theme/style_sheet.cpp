@@ -102,6 +102,8 @@ QScrollBar::handle:hover { background: @textFaint; }
 QScrollBar::add-line, QScrollBar::sub-line { width: 0; height: 0; }
 QScrollBar::add-page, QScrollBar::sub-page { background: transparent; }
 QCheckBox { spacing: 8px; }
+QRadioButton::indicator:unchecked { width: 12px; height: 12px; border: 1px solid @textFaint;
+    border-radius: 7px; }
 QSplitter::handle { background: @line; }
 QSplitter::handle:horizontal { width: 1px; }
 QSplitter::handle:vertical { height: 1px; }

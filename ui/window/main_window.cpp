@@ -33,6 +33,7 @@
 #include <QStackedWidget>
 #include <QStatusBar>
 #include <QVBoxLayout>
+#include <QWidgetAction>
 
 #include <chrono>
 
@@ -172,6 +173,11 @@ void MainWindow::refresh()
     strip_->refresh();
     header_->refresh();
     parts_.empty->refresh();
+    // Both would say "connecting" beside a cluster that is known to be stopped.
+    const bool explained = !bridge_.snapshot() && parts_.empty->isExplained();
+    statusBar()->setHidden(explained);
+    for (auto* holder : header_->parentWidget()->findChildren<QWidgetAction*>())
+        if (holder->defaultWidget() == header_) holder->setVisible(!explained);
     parts_.time->refresh();
     if (bridge_.property("demoStory").isValid()) {
         // The demo's story has its own clock.

@@ -23,7 +23,8 @@ QWidget* makeNavigationBar(PageStack& stack, const Theme& theme, QWidget* parent
     int number = 0;
     for (const Page& page : pages()) {
         auto* button = new QToolButton(bar);
-        button->setText(page.title);
+        button->setText(QStringLiteral("  ") + page.title);  // no style rule sets this gap
+        button->setAccessibleName(page.title);
         button->setFont(theme.label());
         setThemedIcon(button, page.iconName(), theme);
         button->setCheckable(true);

@@ -19,7 +19,7 @@ namespace foreshard::ui {
 namespace {
 
 // A path may be longer than the window, which it must not widen.
-constexpr int kLinkWidthMax = 420;
+constexpr int kLinkWidthMax = 260;
 constexpr int kPageWidthMax = 380;
 
 QString whereText(const EngineBridge& bridge, const QLabel* label, int widthMax)
@@ -190,7 +190,7 @@ void StatusEmptyPage::refresh()
     text_->setToolTip(tipCell(bridge_.linkDescription()));
     remedy_->setText(explanation_.remedy);
     remedy_->setVisible(!explanation_.remedy.isEmpty());
-    if (!explanation_.title.isEmpty()) {
+    if (isExplained()) {
         title_->setText(explanation_.title);
         text_->setText(explanation_.text);
     } else if (bridge_.linkState() == LinkState::kLost) {

@@ -45,6 +45,7 @@ public:
     void refresh();
     void applyTheme();
     void explain(Explanation explanation);
+    bool isExplained() const { return !explanation_.title.isEmpty(); }
 
 Q_SIGNALS:
     void remedyRequested();

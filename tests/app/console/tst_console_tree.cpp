@@ -171,7 +171,7 @@ private Q_SLOTS:
     {
         ConsoleRig rig;
         const SavedCluster cluster = rig.localCluster();
-        QVERIFY(createCluster(rig, 4) && rig.treeSays(cluster, "No job yet"));
+        QVERIFY(createCluster(rig, 4) && rig.treeSays(cluster, "no job yet"));
         const SavedCluster socket{ClusterKind::kConnect,
                                   u"ipc://%1/m0/ctl.sock"_qs.arg(cluster.where)};
         rig.reopen(socket);
@@ -201,7 +201,7 @@ private Q_SLOTS:
         QVERIFY(rig.choose(cluster, "Stop the cluster") && rig.press("Stop"));
         QVERIFY(rig.says("The cluster is stopped") && rig.choose(cluster, "Guarded"));
         QVERIFY(rig.press("Start the cluster") && rig.says("Start the cluster local?"));
-        QVERIFY(rig.press("Start") && connects(rig, cluster) && rig.treeSays(cluster, "No job"));
+        QVERIFY(rig.press("Start") && connects(rig, cluster) && rig.treeSays(cluster, "no job"));
         QVERIFY(rig.choose(cluster, "Delete the cluster") && rig.press("Cancel"));
         QVERIFY(rig.choose(cluster, "Delete the cluster") && rig.press("Delete"));
         QVERIFY(rig.says("Welcome to Foreshard") && !QFile::exists(cluster.where));
