@@ -3,9 +3,11 @@
 #include "app/cli/run_settings.h"
 #include "app/deploy/version_log.h"
 #include "app/generation/generation_note.h"
+#include "app/partition/partition_options.h"
 #include "app/settings/config_line.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 #include <sstream>
 
@@ -158,6 +160,34 @@ Status deleteExpiredGeneration(const JobDeployment& job)
     return note.deleteGeneration(job.here.roster);
 }
 
+Result<std::vector<NamedOutput>> outputsOfSettings(const Bytes& settings, const Roster& roster)
+{
+    FS_TRY(const RunWords words, runWordsOf(settings));
+    FS_TRY(const EngineHostOptions options, partitionedJobOptions(words, roster));
+    FS_TRY(JobDescription description, describeJob(options.edge.schema));
+    return std::move(description.outputs);
+}
+
+// For a method that keeps no output.
+Status noteOutputs(const JobDeployment& job, JobChangePlan& plan)
+{
+    const Roster& roster = job.here.roster;
+    FS_TRY(const Bytes settings, wantedSettings(job));
+    FS_TRY(const auto outputs, outputsOfSettings(settings + kCurrentRulesLine, roster));
+    const char* const fate = plan.method == JobMethod::kSavepoint
+                                 ? " is restored from the savepoint"
+                                 : " is computed from the sources";
+    auto place = plan.notes.begin();
+    for (const NamedOutput& output : outputs)
+        place = plan.notes.insert(place, output.name + fate) + 1;
+    if (roster.awaitsJob) return {};
+    FS_TRY(const auto before, outputsOfSettings(roster.settings, roster));
+    for (const NamedOutput& output : before)
+        if (std::ranges::count(outputs, output.name, &NamedOutput::name) == 0)
+            place = plan.notes.insert(place, output.name + " is removed") + 1;
+    return {};
+}
+
 }  // namespace
 
 Result<JobChangePlan> JobDeployment::plan() const
@@ -166,6 +196,8 @@ Result<JobChangePlan> JobDeployment::plan() const
     FS_TRY(JobChangePlan made, here.roster.awaitsJob ? tryMethod(*this, JobMethod::kStart)
                                : rescales            ? tryMethod(*this, JobMethod::kRepartition)
                                                      : planReplacement(*this));
+    const auto keepNothing = {JobMethod::kStart, JobMethod::kReprocess, JobMethod::kSavepoint};
+    if (std::ranges::count(keepNothing, made.method) > 0) FS_TRY_STATUS(noteOutputs(*this, made));
     if (isUndivided(here.roster) && made.method >= JobMethod::kEdit)
         made.notes.emplace_back(
             "the job becomes partitioned: every node receives its settings, and files and NATS "

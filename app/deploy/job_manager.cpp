@@ -7,6 +7,7 @@
 #include "engine/common/model/peer_key.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/control/view/command_reply.h"
+#include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 
 #include <deque>
@@ -48,7 +49,7 @@ Status checkArguments(const ManageJobCommand& command)
     if (command.task == 0 || command.method >= kNames<JobMethod>.size())
         return Error{Errc::kInvalid, "the command is invalid: upgrade the client"};
     if (command.sql.size() > BlobWritten::kValueBytesMax
-        || (command.action == JobAction::kDeploy && command.sql.empty()))
+        || (command.action == JobAction::kDeploy && sql::wordsOfSql(command.sql).empty()))
         return Error{Errc::kInvalid, "the SQL is empty or larger than 64 KiB: correct the job"};
     if (const std::string option = sql::optionWithPassword(command.sql); !option.empty())
         return Error{Errc::kInvalid, "the table option '" + option + "' contains a password"}
@@ -112,10 +113,10 @@ public:
         status.job = {phase(), versions_.current().shown.number, roster().partitions,
                       port_.view.table().generation, task_.shown};
         if (hasNoJob_) status.partitions.clear();
-        if (!stop().ends_with(kOperatorStop)) return;
+        if (stop().empty() || (!stop().ends_with(kOperatorStop) && !isRunning())) return;
         // An intended stop is not a problem.
         for (PartitionSnapshot& row : status.partitions)
-            if (row.problem == kStoppedByBackup) row.problem.clear();
+            row.problem = port_.view.describe(row.id).problem;
         if (status.source.problem == kStoppedByBackup) status.source.problem.clear();
     }
 
@@ -228,7 +229,7 @@ private:
     {
         const std::string title = taskTitle(asked);
         if (asked.task != 0 && asked.task == task_.shown.id) {
-            reply(client, command, "started: " + title);
+            reply(client, command, "accepted");
             return {};
         }
         if (!command.dryRun) port_.audit(title, command.actor);
@@ -250,7 +251,7 @@ private:
         auto done = [this, client, command](const Result<ControlLog::Applied>& stored) {
             if (!stored.ok()) return finish(false, stored.error().message);
             run_.isCommitting = false;
-            reply(client, command, "started: " + task_.title);
+            reply(client, command, "accepted");
         };
         port_.log.propose(BlobWritten{kJobTaskKey, encodeFields(task_)}, 0,
                           lifetime_.guard(std::move(done)));

@@ -18,6 +18,7 @@
     <message><source>That version continues from the savepoint at which it ended, and reads the input that has arrived since. The current job keeps running until it has caught up.</source><translation>Diese Version wird ab ihrem letzten Savepoint fortgesetzt und liest die seither eingetroffenen Eingaben. Der aktuelle Job läuft weiter, bis sie aufgeholt hat.</translation></message>
     <message><source>The job pauses while its state is divided. All results are kept.</source><translation>Der Job pausiert, während sein Zustand aufgeteilt wird. Alle Ergebnisse bleiben erhalten.</translation></message>
     <message><source>Some input may no longer be retained. The new results will not include it.</source><translation>Ein Teil der Eingaben ist womöglich nicht mehr vorhanden. Er fehlt dann in den neuen Ergebnissen.</translation></message>
+    <message><source>Enter another number of partitions.</source><translation>Geben Sie eine andere Zahl von Partitionen ein.</translation></message>
     <message><source>Deploy the job</source><translation>Job bereitstellen</translation></message>
     <message><source>Deploy</source><translation>Bereitstellen</translation></message>
     <message><source>Roll back to version %1</source><translation>Auf Version %1 zurückrollen</translation></message>

@@ -43,7 +43,7 @@ DeployDialog::DeployDialog(EngineBridge& bridge, ManageJobCommand command, Done 
 {
     setObjectName(QStringLiteral("deployDialog"));
     setWindowTitle(describeJobCommand(command_).title);
-    resize(620, 340);
+    resize(620, 260);
     build();
     connect(&bridge, &QObject::destroyed, this, [this] { end(false); });
     connect(&bridge, &EngineBridge::replyArrived, this, [this](const CommandReply& reply) {
@@ -69,10 +69,11 @@ void DeployDialog::build()
         column->addLayout(form);
         form->addRow(tr("Partitions"), partitions_ = new QSpinBox(this));
         partitions_->setAccessibleName(tr("Partitions"));
+        partitions_->setButtonSymbols(QAbstractSpinBox::NoButtons);
         partitions_->setRange(1, PartitionShare::kCountMax);
         partitions_->setValue(static_cast<int>(clusterJobOf(bridge_).partitions));
         connect(partitions_, &QSpinBox::valueChanged, this, &DeployDialog::check);
-        resize(width(), 200);
+        resize(width(), 150);
     }
     text_ = addDialogText(tr("State of the change"), *column);
     warning_ = addDialogText(tr("Warning"), *column);
@@ -87,9 +88,9 @@ void DeployDialog::build()
     column->addStretch();
     auto* buttons = new QHBoxLayout;
     column->addLayout(buttons);
-    buttons->addStretch(1);
     for (QPushButton** button : {&other_, &confirm_, &close_})
         buttons->addWidget(*button = new QPushButton(this));
+    buttons->insertStretch(1, 1);  // so that a double click cannot confirm and cancel
     confirm_->setText(describeJobCommand(command_).verb);
     close_->setDefault(true);
     connect(confirm_, &QPushButton::clicked, this, &DeployDialog::confirm);
@@ -163,7 +164,8 @@ void DeployDialog::review(const JobChangePlan& plan)
 {
     plan_ = plan;
     const Change change = describeJobCommand(command_, plan);
-    enter(Step::kReviewing, change.cost);
+    const bool needsNumber = partitions_ != nullptr && plan.method == JobMethod::kNothing;
+    enter(Step::kReviewing, needsNumber ? tr("Enter another number of partitions.") : change.cost);
     QStringList lines;
     for (const std::string& note : plan.notes)
         lines << QStringLiteral("\u2022 ") + engineText(note);

@@ -14,6 +14,9 @@ QStringList diffLines(const QString& before, const QString& after)
 {
     const QStringList old = before.trimmed().split(u'\n');
     const QStringList now = after.trimmed().split(u'\n');
+    const auto isSame = [&](qsizetype i, qsizetype j) {
+        return QStringView(old[i]).trimmed() == QStringView(now[j]).trimmed();
+    };
     // The lengths of the longest common subsequences of all suffixes.
     const qsizetype width = now.size() + 1;
     const qsizetype cells = (old.size() + 1) * width;
@@ -22,13 +25,13 @@ QStringList diffLines(const QString& before, const QString& after)
     for (qsizetype i = old.size() - 1; i >= 0 && !common.isEmpty(); --i) {
         for (qsizetype j = now.size() - 1; j >= 0; --j)
             common[i * width + j] =
-                old[i] == now[j] ? at(i + 1, j + 1) + 1 : std::max(at(i + 1, j), at(i, j + 1));
+                isSame(i, j) ? at(i + 1, j + 1) + 1 : std::max(at(i + 1, j), at(i, j + 1));
     }
     QStringList lines;
     for (qsizetype i = 0, j = 0; i < old.size() || j < now.size();) {
-        if (i < old.size() && j < now.size() && old[i] == now[j]) {
-            lines << QStringLiteral("  ") + old[i++];
-            ++j;
+        if (i < old.size() && j < now.size() && isSame(i, j)) {
+            lines << QStringLiteral("  ") + now[j++];
+            ++i;
         } else if (i < old.size() && (j == now.size() || at(i + 1, j) >= at(i, j + 1))) {
             lines << QStringLiteral("- ") + old[i++];
         } else {

@@ -65,6 +65,8 @@ VersionsView::VersionsView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     model_->setHorizontalHeaderLabels(
         {tr("Version"), tr("Time (UTC)"), tr("Actor"), tr("Partitions"), tr("Change")});
     empty_->setTextFormat(Qt::PlainText);
+    table_->horizontalHeader()->setDefaultAlignment(Qt::AlignLeft | Qt::AlignVCenter);
+    table_->horizontalHeader()->setStretchLastSection(true);
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     text_->setAccessibleName(tr("Definition of the version"));
     text_->setReadOnly(true);

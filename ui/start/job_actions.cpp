@@ -119,6 +119,8 @@ void JobActions::setTarget(const JobStatus& target)
 void JobActions::enableForCluster(const JobSnapshot& job)
 {
     const bool isBusy = job.task.state == JobTaskState::kRunning;
+    if (std::exchange(wasBusy_, isBusy) && job.task.state == JobTaskState::kDone)
+        Q_EMIT noted(jobTaskText(job.task), false);
     const bool isFree = engine_->takesCommands() && !isBusy;
     const bool hasJob = job.phase != JobPhase::kNoJob;
     action(JobAct::kStart)->setIconText(tr("Resume"));

@@ -89,6 +89,7 @@ private:
     EngineBridge* engine_ = nullptr;
     JobStatus target_;
     bool planning_ = false;
+    bool wasBusy_ = false;  // the cluster, with a task
     JobButtons* buttons_ = nullptr;
     VersionsView* versions_ = nullptr;
     std::uint32_t editedVersion_ = 0;  // of the cluster, when its SQL was opened

@@ -10,8 +10,7 @@
 namespace foreshard::ui {
 namespace {
 
-// How long the outcome of a task is shown.
-constexpr std::int64_t kOutcomeMs = 5'000;
+// How long a failure or the place of a backup is shown.
 constexpr std::int64_t kImportantOutcomeMs = 3'600'000;
 
 }  // namespace
@@ -76,8 +75,8 @@ JobBar::Content JobBar::contentOf(const JobSnapshot& job) const
     const bool isStopped = job.phase == JobPhase::kStopped;
     if (isStopped) content.buttons = {JobAct::kStart};
     const bool isImportant = content.failed || task.action == JobAction::kBackUp;
-    if (task.id != dismissedNews_ && task.id != 0 && (isImportant || !isStopped)
-        && actions_.msSinceTaskEnded() < (isImportant ? kImportantOutcomeMs : kOutcomeMs))
+    if (task.id != dismissedNews_ && isImportant
+        && actions_.msSinceTaskEnded() < kImportantOutcomeMs)
         content.news = task.id;
     else
         content.text = isStopped ? tr("The job is stopped, and reads no input.") : QString();
