@@ -207,7 +207,11 @@ private Q_SLOTS:
         Milestone cause{MilestoneKind::kMachineFailure, 1000, 2100, 4000, "a", {1}};
         QCOMPARE(attributed(start, {cause})->totalMs, 2900);
         QCOMPARE(attributed(start, {cause})->detectMs, 1100);
+        RecoverySnapshot ofGuest = start;
+        ofGuest.cause = RestoreCause::kNodeSilent;
+        QCOMPARE(attributed(ofGuest, {cause})->totalMs, 2900);
         cause.kind = MilestoneKind::kDeployment;
+        QVERIFY(attributed(ofGuest, {cause}) == ofGuest);
         QVERIFY(!attributed(start, {cause}));
         cause.partitions = {0};
         QVERIFY(attributed(start, {cause}) == start);
