@@ -2675,7 +2675,6 @@
     <message><source>a field used in arithmetic is not numeric</source><translation>ein Ausdruck rechnet mit einem Feld, das keine Zahl ist</translation></message>
     <message><source>an expression is null, e.g. after a division by zero</source><translation>ein Ausdruck hat keinen Wert, etwa nach einer Division durch null</translation></message>
     <message><source>an expression failed: overflow, text too long, or invalid JSON</source><translation>ein Ausdruck schlug fehl: ein Überlauf, ein zu langer Text oder kein JSON</translation></message>
-    <message><source>records need a key: choose a field</source><translation>Records brauchen einen Schlüssel: ein Feld wählen</translation></message>
     <message><source>csv column '%1' not found: the file has %2: did you mean '%3'?</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: ist '%3' gemeint?</translation></message>
     <message><source>csv column '%1' not found: the file has %2: use one of these</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: eine davon nennen</translation></message>
     <message><source>%1: write it as in SQL, such as total &gt; 100 AND country = 'DE'</source><translation>%1: wie in SQL schreiben, etwa total &gt; 100 AND country = 'DE'</translation></message>

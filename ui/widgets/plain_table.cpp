@@ -48,6 +48,7 @@ QTableView* makePlainTable(QAbstractItemModel* model, const QString& accessibleN
 void fitColumns(QTableView& table)
 {
     constexpr int kRowsMeasured = 1000;
+    constexpr int kRowsInView = 20;  // a shorter text can be wider
     constexpr int kWidthMax = 320;
     // The style's own hint counts the padding twice.
     constexpr int kPadding = 4 * space::kInCard;
@@ -57,8 +58,8 @@ void fitColumns(QTableView& table)
         qsizetype longest = 0;
         for (int row = 0; row < std::min(model.rowCount(), kRowsMeasured); ++row) {
             const QString text = model.index(row, column).data().toString();
-            if (text.size() <= longest) continue;
-            longest = text.size();
+            if (text.size() <= longest && row >= kRowsInView) continue;
+            longest = std::max(longest, text.size());
             width = std::max(width, table.fontMetrics().horizontalAdvance(text) + kPadding);
         }
         table.setColumnWidth(column, std::min(width, kWidthMax));

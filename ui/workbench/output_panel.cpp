@@ -186,11 +186,18 @@ void OutputPanel::showRows()
     tabs_->setTabEnabled(tabs_->indexOf(chart_), hasChart);
     ResultTexts texts = textsOf(shown);
     model_->setNumberColumns(texts.numbers);
-    if (std::exchange(headers_, texts.headers) == texts.headers && !headers_.isEmpty()
-        && model_->rowCount() > 0)
-        return model_->setRows(std::move(texts.rows));
-    model_->setTable(std::move(texts.headers), std::move(texts.rows));
+    // Growing values widen their columns, but a refresh never narrows one.
+    QList<int> widths;
+    if (std::exchange(headers_, texts.headers) == texts.headers && !headers_.isEmpty()) {
+        for (int column = 0; column < headers_.size(); ++column)
+            widths << table_->columnWidth(column);
+        model_->setRows(std::move(texts.rows));
+    } else {
+        model_->setTable(std::move(texts.headers), std::move(texts.rows));
+    }
     fitColumns(*table_);
+    for (int column = 0; column < widths.size(); ++column)
+        table_->setColumnWidth(column, std::max(widths[column], table_->columnWidth(column)));
 }
 
 void OutputPanel::showSummary()

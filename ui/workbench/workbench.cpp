@@ -354,7 +354,9 @@ void Workbench::followWorld()
         if (chosen) place.setCurrentIndex(place.findData(chosen->where));
     }
     const QString& file = opened_.job.file;
-    const bool active = !file.isEmpty() && jobs_.status({ClusterKind::kJob, file}).active();
+    const JobStatus status = file.isEmpty() ? JobStatus{} : jobs_.status({ClusterKind::kJob, file});
+    const bool active = status.active();
+    opened_.resumes = file.isEmpty() ? !opened_.job.data.empty() : status.state != JobState::kNew;
     if (std::exchange(opened_.active, active) != active) listing_.start(0);
     showButtons();
 }
@@ -421,10 +423,10 @@ void Workbench::showButtons()
     const bool ready =
         target ? target->mode != ClusterMode::kReadOnly && !editor_->job().document()->isEmpty()
                : editor_->check() != Check::kInvalid;
-    header_.primary->setText(target                     ? tr("Deploy")
-                             : opened_.active           ? tr("Save and restart")
-                             : opened_.job.data.empty() ? tr("Save and start")
-                                                        : tr("Save and resume"));
+    header_.primary->setText(target             ? tr("Deploy")
+                             : opened_.active   ? tr("Save and restart")
+                             : !opened_.resumes ? tr("Save and start")
+                                                : tr("Save and resume"));
     header_.save->setVisible(!target && !opened_.active);
     header_.name->setEnabled(!target);
     if (target) header_.reprocess->hide();

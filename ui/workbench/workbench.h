@@ -55,6 +55,7 @@ private:
         QString sql = {};      // of `job`, as the editor has it
         JobDraft stored = {};  // what typedDraft() gave when nothing was unsaved
         bool active = false;
+        bool resumes = false;
     };
 
     QLayout* buildHeader();
