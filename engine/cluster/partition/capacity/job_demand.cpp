@@ -59,7 +59,14 @@ void JobDemand::addBackfill(const LoadSeries& part, Partition& from)
 
 LoadSeries JobDemand::takeBackfill()
 {
-    if (!std::exchange(backfillGrew_, false)) return {};
+    if (!backfillGrew_) return {};
+    // A partial sum would pass for the load of the whole job.
+    for (std::uint32_t id = 0; id < partitions_.size(); ++id) {
+        if (partitions_[id].backfillEnd != 0) continue;
+        const PartitionSnapshot row = view_.describe(id);
+        if (row.inputCount > 0 || row.state != PartitionState::kRunning) return {};
+    }
+    backfillGrew_ = false;
     // A shift by whole weeks may drop one.
     const Minute oldest = backfill_.rbegin()->first - kLoadHistoryMinutes - 7 * kMinutesPerDay;
     backfill_.erase(backfill_.begin(), backfill_.lower_bound(oldest));

@@ -30,7 +30,7 @@ public:
     Totals totals() const;
     // Since the previous call.
     LateCounter::Counts takeCounts() { return std::exchange(counts_, {}); }
-    // The sum of the partitions' backfills, once after each has been added. Otherwise empty.
+    // The sum of the partitions' backfills, once all with input have reported. Otherwise empty.
     LoadSeries takeBackfill();
     // Of the job's load, for the partition's operators.
     Ppm shareOf(std::uint32_t partition) const;

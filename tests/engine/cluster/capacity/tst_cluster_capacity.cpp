@@ -96,7 +96,9 @@ private Q_SLOTS:
     {
         SizedCluster cluster;
         const PartitionDemand report{.backfill = {100, {{.load = 3, .recordsPerSecond = 2}}}};
-        for (const std::uint32_t partition : {0U, 1U, 1U})
+        cluster.demand.heard(0, report);
+        QVERIFY(cluster.demand.takeBackfill().minutes.empty());
+        for (const std::uint32_t partition : {0U, 1U})
             cluster.demand.heard(partition, report);
         const LoadSeries sum{100, {{.load = 6, .recordsPerSecond = 4}}};
         QVERIFY(cluster.demand.takeBackfill() == sum);
