@@ -63,7 +63,7 @@ Status startStory(bool onCluster, Backend& backend)
         FS_TRY(cluster, DemoCluster::start(folder, shop_evening::sql(endpoints.input)));
         FS_TRY(backend.link, NetworkLink::remote(endpoints.control, false));
     } else {
-        FS_TRY(RunWords words, shop_evening::runWords(endpoints.input));
+        FS_TRY(RunWords words, shop_evening::runWords(endpoints.input, folder + "/data"));
         words.listen = endpoints.control;
         FS_TRY_STATUS(startDemoEngine(std::move(words), backend));
     }

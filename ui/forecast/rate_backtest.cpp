@@ -92,7 +92,7 @@ RateBacktest secondsBacktest(const SnapshotHistory& history, WallMillis nowMs)
 {
     RateBacktest backtest{kHorizonMs[kOneSecond]};
     const std::vector<RateMoment> moments =
-        rateMomentsIn(history, {nowMs - kBacktestMinuteMs, nowMs});
+        rateMomentsIn(history, {nowMs - kBacktestMinuteMs / 2, nowMs});
     for (const RateMoment& moment : moments) {
         RateBacktest::Step& step = backtest.steps.emplace_back();
         step = {moment.wallMs, moment.rate};

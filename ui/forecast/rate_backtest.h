@@ -27,7 +27,7 @@ struct BacktestScore {
     std::optional<double> yesterday = {};
 };
 
-// The shard forecast in the minute before `nowMs`.
+// The shard forecast in the 30 s before `nowMs`.
 RateBacktest secondsBacktest(const SnapshotHistory& history, WallMillis nowMs);
 // On the capacity clock. Has only arrivals until the predictor answers.
 RateBacktest historyBacktest(const CapacitySnapshot& capacity);

@@ -38,10 +38,10 @@ RunSettings settings()
             {"retain-bytes", {"256000000"}}};
 }
 
-Result<RunWords> runWords(const std::string& input)
+Result<RunWords> runWords(const std::string& input, const std::string& data)
 {
     RunSettings all = settings();
-    all.insert({{"query", {sql(input)}}, {"nodes", {"2"}}, {"members", {"3"}}});
+    all.insert({{"query", {sql(input)}}, {"data", {data}}, {"nodes", {"2"}}, {"members", {"3"}}});
     return parseEngineOptions(all);
 }
 

@@ -19,7 +19,7 @@ inline constexpr Minute kHistoryMinutes = 12 * kMinutesPerDay;
 std::string sql(const std::string& input);
 RunSettings settings();
 // Both, for an embedded engine.
-Result<RunWords> runWords(const std::string& input);
+Result<RunWords> runWords(const std::string& input, const std::string& data);
 
 // Records per second of real time. Each day's peak has its own height and time.
 double rateAt(Minute minute);

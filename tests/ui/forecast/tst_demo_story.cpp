@@ -118,9 +118,8 @@ private Q_SLOTS:
         const QTemporaryDir folder;
         const std::string path = folder.path().toStdString();
         const DemoPlayer::Endpoints endpoints{"ipc://" + path + "/c", "ipc://" + path + "/i"};
-        RunWords words = shop_evening::runWords(endpoints.input).value();
+        RunWords words = shop_evening::runWords(endpoints.input, path + "/data").value();
         words.listen = endpoints.control;
-        words.data = path + "/data";
         EngineHostOptions options = engineOptions(words).value();
         options.modulePaths.clear();
         options.predictorWaits = true;
