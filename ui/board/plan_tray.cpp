@@ -74,6 +74,17 @@ bool canBeTakenBack(const PlanTableModel::Row& row)
     return row.underWay || (row.plan != 0 && row.obstacle.isEmpty());
 }
 
+// A cluster may start a worker before it lists a plan. Until then, Undo would hit an older one.
+bool mayUndoNow(const EngineBridge& bridge)
+{
+    const auto waits = [](const SentCommand& one) {
+        return !one.asks && one.outcome == CommandOutcome::kWaiting;
+    };
+    return bridge.takesCommands()
+           && !(isWholeCluster(bridge.newest().get())
+                && std::ranges::any_of(bridge.commands().commands(), waits));
+}
+
 }  // namespace
 
 void PlanTableModel::show(const ClusterSnapshot& snapshot)
@@ -191,6 +202,7 @@ PlanTray::PlanTray(EngineBridge& bridge, QWidget* parent) : QWidget(parent), bri
     });
     connect(undo_, &QPushButton::clicked, this, &PlanTray::undo);
     connect(&bridge_, &EngineBridge::snapshotChanged, this, &PlanTray::refresh);
+    connect(&bridge_, &EngineBridge::replyArrived, this, &PlanTray::showChosen);
     connect(&bridge_, &EngineBridge::linkChanged, this, &PlanTray::showChosen);
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
             &PlanTray::showChosen);
@@ -255,7 +267,7 @@ void PlanTray::showChosen()
     undo_->setText(can && row->underWay ? tr("Cancel")
                    : older              ? tr("Undo plan %1").arg(row->number)
                                         : tr("Undo"));
-    undo_->setEnabled(can && bridge_.takesCommands());
+    undo_->setEnabled(can && mayUndoNow(bridge_));
     const QString tip = row == nullptr ? tr("No plan can be undone")
                         : can          ? row->what
                                        : row->obstacle;
@@ -265,7 +277,7 @@ void PlanTray::showChosen()
 
 void PlanTray::undo()
 {
-    if (!bridge_.takesCommands()) return;
+    if (!mayUndoNow(bridge_)) return;
     const PlanTableModel::Row* row = target();
     if (row != nullptr && row->underWay) {
         row->moving == kNoShard ? cancelPlan(bridge_, row->plan) : cancelMove(bridge_, row->moving);

@@ -193,6 +193,8 @@ private Q_SLOTS:
         rig.link.now.plans[0].left = 0;
         rig.link.publish();
         shownButton(rig.view, u"Undo"_s).click();
+        shownButton(rig.view, u"Undo"_s).click();  // before the reply
+        QCOMPARE(rig.link.applied.size(), 2U);
         QCOMPARE(std::get<UndoCommand>(rig.link.applied.at(1)).plan, kPlan);
         QCOMPARE(withClusterNames(rig.link.now, u"plan 256000001: shard 3, 'node 2', shard 12 %"_s),
                  u"plan C.1: shard 0.3, 'node 2', shard 12 %"_s);

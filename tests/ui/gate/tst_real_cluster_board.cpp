@@ -163,6 +163,7 @@ private Q_SLOTS:
         QVERIFY(settles([&] { return owner(0) == away && now().plans.back().obstacle.empty(); }));
         QCOMPARE(now().plans.size(), 2U);
         QVERIFY(placement()[{2}] == owner(2) && placement()[{1'000'003}] == owner(2));
+        QVERIFY(settles([&] { return shownButton(view, u"Undo"_s).isEnabled(); }));
         shownButton(view, u"Undo"_s).click();
         QVERIFY(settles([&] { return owner(0) == home && placement() == before; }));
         QVERIFY(accepts(UndoCommand{}));
