@@ -38,8 +38,10 @@ void MachineProcessButtons::refresh()
 {
     const auto& hooks = bridge_.hooks();
     const bool offered = hooks && hooks->isMachineRunning && !bridge_.readOnly();
-    kill_->setVisible(offered);
-    start_->setVisible(offered);
+    for (QPushButton* button : {kill_, start_}) {
+        button->setVisible(offered);
+        if (!offered) button->setEnabled(false);
+    }
     if (!offered) return;
     const std::optional<bool> runs = hooks->isMachineRunning(machine_);
     QString locked;

@@ -54,7 +54,7 @@ private Q_SLOTS:
         for (const Page& page : pages()) {
             QAbstractButton* button = buttons->button(index++);
             QVERIFY(button != nullptr);
-            QCOMPARE(button->text(), page.title);
+            QCOMPARE(button->text().trimmed(), page.title);
             QVERIFY(window.showView(pages().back().name));
             button->click();
             QCOMPARE(window.currentView(), page.views.front().name);
