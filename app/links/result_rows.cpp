@@ -312,7 +312,7 @@ Result<ui::ResultRows> fetchResultRows(const ui::AskEngine& ask, const ui::Resul
     OperatorPlan plan;
     plan.name = question.name;
     ui::ResultRows answer = resultRowsOf(*table, plan, question);
-    if (hasMore) answer.all = ui::kMoreRows;
+    answer.hasMore = hasMore;
     addViewNames(fetched.remote.viewNames(), question.name, answer);
     return answer;
 }

@@ -4,9 +4,6 @@
 
 namespace foreshard::ui {
 
-// As ResultRows::all: only the first rows were read.
-inline constexpr std::uint64_t kMoreRows = UINT64_MAX;
-
 // A multiple of `grainMs`, so that each bar has as many windows; a round one if there is such.
 std::int64_t barStepFor(std::int64_t spanMs, std::int64_t grainMs);
 

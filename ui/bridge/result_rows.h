@@ -21,7 +21,6 @@ struct ResultQuestion {
     std::string name = {};    // of the operator; empty or unknown: the first one
     std::string where = {};        // a SQL condition
     bool withOpenWindows = false;  // as if the input ended now
-    std::int64_t streamTimeMs = kNoTime;  // of a whole cluster
 };
 
 enum class ColumnKind : std::uint8_t {
@@ -66,9 +65,9 @@ struct ResultRows {
     ResultBars overTime;                      // of all that fit
     std::vector<OperatorSnapshot> operators;  // all of the stream
     std::size_t member = 0;                   // whose rows these are
-    std::vector<Bytes> cellsOfRow = {};  // packed; they identify a view's row for a trace
+    std::vector<Bytes> cellsOfRow = {};  // for a trace: JSON values, each followed by a zero byte
     bool isView = false;
-    std::uint64_t charted = 0;  // rows in `overTime`
+    bool hasMore = false;  // only the first rows were read and counted
 };
 
 }  // namespace foreshard::ui

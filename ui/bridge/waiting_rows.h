@@ -27,10 +27,13 @@ inline QStringList stallingTables(const ClusterSnapshot& snapshot, std::size_t i
     constexpr std::int64_t kQuietMs = 10'000;
     const SourceSnapshot& source = snapshot.source;
     QStringList names;
-    for (std::size_t i = 0; i < std::min(source.tables.size(), source.sight.times.size()); ++i) {
+    for (std::size_t i = 0; i < source.tables.size(); ++i) {
         const TableSnapshot& table = source.tables[i];
-        if (table.idleMs == 0 && source.sight.times[i].quietMs >= kQuietMs
-            && reachesStage(table.name, snapshot.stages, index))
+        // A data directory has no times.
+        const std::vector<TableTime>& times = source.sight.times;
+        const bool isQuiet =
+            i < times.size() ? times[i].quietMs >= kQuietMs : snapshot.state == EngineState::kDone;
+        if (table.idleMs == 0 && isQuiet && reachesStage(table.name, snapshot.stages, index))
             names << plainText(table.name, 40);
     }
     return names;

@@ -40,7 +40,8 @@ WaitingNotice::WaitingNotice(EngineBridge& bridge, QWidget* parent) : QFrame(par
     row->addWidget(edit);
     const auto refresh = [this, &bridge, text, edit] {
         const SnapshotPtr& shown = bridge.snapshot();
-        const auto part = shown && !bridge.rewound() ? stalledRowsOf(*shown) : std::nullopt;
+        const bool isCurrent = !bridge.rewound() && bridge.sight() != EngineSight::kElsewhere;
+        const auto part = shown && isCurrent ? stalledRowsOf(*shown) : std::nullopt;
         setVisible(part.has_value());
         if (!part) return;
         text->setText(QStringLiteral("\u25B3 %1. %2").arg(part->text, part->why));

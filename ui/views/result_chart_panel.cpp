@@ -101,7 +101,7 @@ bool ResultChartPanel::showRows(const ResultRows& rows)
         setBars(overTime);
     }
     const std::uint64_t charted = hasBars ? rows.fitting : rows.rows.size();
-    if (rows.all == kMoreRows || charted < rows.fitting)
+    if (rows.hasMore || charted < rows.fitting)
         title_->setText(tr("%1, first %2 rows").arg(title_->text(), formatCount(charted)));
     return !bars_.series.empty();
 }

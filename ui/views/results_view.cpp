@@ -2,7 +2,6 @@
 
 #include "engine/common/model/job_traits.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/result_bars.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/overview/waiting_notice.h"
@@ -59,14 +58,14 @@ QString resultsSummary(const ResultQuestion& question, const ResultRows& answer)
     const QString count = formatCount(answer.fitting);
     QString text = QObject::tr("%1 of %2 rows").arg(count, formatCount(answer.all));
     if (!question.where.empty()) text = QObject::tr("Matching rows: %1").arg(count);
-    if (answer.all == kMoreRows) text = QObject::tr("More than %1 rows").arg(count);
+    if (answer.hasMore) text = QObject::tr("More than %1 rows").arg(count);
     const QString at = formatTime(QDateTime::currentMSecsSinceEpoch()).left(8);
     text += u", ";
     text += question.asOf ? QObject::tr("as of offset %1, the displayed moment")
                                 .arg(formatOffset(*question.asOf))
                           : QObject::tr("read at %1 UTC").arg(at);
     text += u'.';
-    if (answer.all == kMoreRows || answer.rows.size() < answer.fitting)
+    if (answer.hasMore || answer.rows.size() < answer.fitting)
         text += u' ' + QObject::tr("The first %1 are shown.").arg(formatCount(answer.rows.size()));
     if (question.withOpenWindows)
         text += u' ' + QObject::tr("Rows of open windows may still change.");

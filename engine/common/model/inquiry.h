@@ -81,7 +81,6 @@ struct ListedRow {
     std::string reason = {};
     std::int64_t timeMs = kNoTime;
     std::int64_t watermarkMs = kNoTime;  // at a late row's arrival, or awaited by a waiting one
-    std::uint64_t count = 1;             // above 1: a partial row
 };
 
 struct Findings {

@@ -4,7 +4,6 @@
 #include "engine/job/archive/record_trace.h"
 #include "engine/job/archive/rejects.h"
 #include "engine/job/archive/row_deadlines.h"
-#include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/steps/source_rows.h"
 
 namespace foreshard {
@@ -73,12 +72,12 @@ Result<Findings> listStageRows(const InquiryScope& scope)
         const std::int64_t markMs = wantsLate ? row.rows().watermarks[row.row] : times.releaseMs;
         if (wantsLate) found.lateByMs = std::max(found.lateByMs, markMs - times.ownMs);
         if (found.rows.size() >= rowsMax) return;
-        found.rows.push_back({row.text(stage),
-                              {},
-                              {},
-                              times.ownMs,
-                              markMs,
-                              sql::representedRows(stage, stage.inputs[row.input], row.alone())});
+        // The members of a partial row look alike.
+        const bool isMember = row.chunk->inputs[row.input].hasOnlyKey[row.row];
+        const std::string text = row.text(stage) + (isMember ? " (pre-aggregated)" : "");
+        if (!isMember || found.rows.empty() || found.rows.back().text != text
+            || found.rows.back().timeMs != times.ownMs)
+            found.rows.push_back({text, {}, {}, times.ownMs, markMs});
     };
     FS_TRY_STATUS(stored.scan([&](const SharedChunk& chunk) {
         for (StoredRow row{chunk}; row.input < chunk->inputs.size(); ++row.input)

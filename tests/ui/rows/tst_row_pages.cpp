@@ -2,7 +2,6 @@
 #include "app/links/archive_link.h"
 #include "tests/engine/cluster/replica/nats_rig.h"
 #include "tests/ui/rows/rows_rig.h"
-#include "ui/bridge/result_bars.h"
 #include "ui/bridge/waiting_rows.h"
 #include "ui/overview/rows_view.h"
 #include "ui/views/correlation_view.h"
@@ -291,6 +290,7 @@ private Q_SLOTS:
         QVERIFY(rig_.engine.waitForFinished(kRowsPatienceMs));
         const auto stored = ArchiveLink::open(rig_.at("d")).value();
         QVERIFY(comesTrue([&] { return stored->latest() != nullptr; }));
+        QVERIFY(stalledRowsOf(*stored->latest()).has_value());
         QVERIFY(accountOf(stored->latest()->source.tables.at(0)) == (RowAccount{102, 0, 0, 1}));
         QVERIFY(accountOf(stored->latest()->stages.at(0).figures) == (RowAccount{90, 10, 1, 0, 1}));
     }
@@ -313,7 +313,7 @@ private Q_SLOTS:
         QCOMPARE(sourcesOf(rig.inquire({InquiryKind::kKey, "a"})), u"t.csv line 25000"_s);
         const ResultRows highest =
             rig.bridge->insight().results({.by = 0, .name = "ids"})({}).value();
-        QVERIFY(highest.all == kMoreRows && highest.rows.at(0).at(0) == "24999");
+        QVERIFY(highest.hasMore && highest.rows.at(0).at(0) == "24999");
     }
 
     void windowedJoin_onACluster_isCountedAndTraced_alsoAfterMoves()
