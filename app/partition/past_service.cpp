@@ -5,12 +5,14 @@
 
 #include <filesystem>
 #include <mutex>
+#include <thread>
 
 namespace foreshard {
 namespace {
 
 constexpr Nanos kPastIsCurrentFor = 1min;
 constexpr Nanos kPastIsKeptFor = 15min;
+constexpr Nanos kPastPatience = 20s;
 constexpr Offset kPastRecordsMax = 5'000'000;
 
 class PastService final : public WorkerService {
@@ -69,7 +71,14 @@ private:
         remove();
         copiedAt_.reset();
         mayExist_ = true;
-        FS_TRY_STATUS(copy().during("read earlier records from the partition log"));
+        const auto deadline = Clock::now() + kPastPatience;
+        Status copied = copy();
+        while (!copied.ok() && copied.error().code == Errc::kUnavailable
+               && Clock::now() < deadline) {
+            std::this_thread::sleep_for(200ms);
+            copied = copy();
+        }
+        FS_TRY_STATUS(copied.during("read earlier records from the partition log"));
         copiedAt_ = Clock::now();
         return directory();
     }

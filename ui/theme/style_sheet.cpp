@@ -102,6 +102,8 @@ QScrollBar::handle:hover { background: @textFaint; }
 QScrollBar::add-line, QScrollBar::sub-line { width: 0; height: 0; }
 QScrollBar::add-page, QScrollBar::sub-page { background: transparent; }
 QCheckBox { spacing: 8px; }
+QCheckBox::indicator:unchecked { width: 12px; height: 12px; background: @surface2;
+    border: 1px solid @textFaint; }
 QRadioButton::indicator:unchecked { width: 12px; height: 12px; border: 1px solid @textFaint;
     border-radius: 7px; }
 QSplitter::handle { background: @line; }

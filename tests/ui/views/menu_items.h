@@ -37,6 +37,7 @@ constexpr Tested kTested[] = {
     {"Raft", kTabsTest},
     {"Correlation", kPagesTest},
     {"Streams", kTabsTest},
+    {"Rows", kTabsTest},
     {"Operators", kTabsTest},
     {"Results", kPagesTest},
     {"Events", kTabsTest},
