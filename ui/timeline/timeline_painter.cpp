@@ -70,8 +70,12 @@ QString laneStageName(const QStringList& stages, std::uint32_t stage)
     return stages.value(stage, QObject::tr("earlier stage %1").arg(stage));
 }
 
-void drawElided(QPainter& painter, const QRectF& box, const QString& text)
+// A stage's title that does not fit loses the name of its view first.
+void drawElided(QPainter& painter, const QRectF& box, QString text)
 {
+    const qsizetype colon = text.indexOf(QStringLiteral(": "));
+    if (colon >= 0 && painter.fontMetrics().horizontalAdvance(text) > box.width())
+        text.remove(0, colon + 2);
     painter.drawText(box, Qt::AlignLeft | Qt::AlignVCenter,
                      painter.fontMetrics().elidedText(text, Qt::ElideMiddle, qRound(box.width())));
 }
@@ -200,9 +204,9 @@ void TimelinePainter::paintHeadline(QPainter& painter, const TimelineRow& head, 
     const QString name = state_.arrangement.order == TimelineOrder::kStage
                              ? laneStageName(stages_, head.group)
                              : nodeName(*state_.newest, NodeId{head.group});
+    drawElided(painter, label, head.folded ? QStringLiteral("\u25B8") : QStringLiteral("\u25BE"));
     drawElided(painter,
-               label.adjusted(0, 0, -painter.fontMetrics().horizontalAdvance(count) - 6, 0),
-               (head.folded ? QStringLiteral("\u25B8 ") : QStringLiteral("\u25BE ")) + name);
+               label.adjusted(11, 0, -painter.fontMetrics().horizontalAdvance(count) - 6, 0), name);
     if (!head.folded) return;
     const QRectF box = row.adjusted(strip().left(), 0, 0, -1);
     const double bottom = box.bottom() - kLaneGap;

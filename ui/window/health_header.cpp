@@ -236,8 +236,8 @@ QString HealthHeader::figures() const
     else
         words << tr("%1 records applied").arg(formatCount(snapshot->recordsApplied))
               << tr("%1 checkpoints retained").arg(formatCount(snapshot->checkpointCount));
-    // Without a history nobody tells of moves.
-    if (bridge_.live() || !snapshot->events.empty())
+    // Without a history nobody tells of moves. A cluster's count of them falls with its leader.
+    if (snapshot->machines.empty() && (bridge_.live() || !snapshot->events.empty()))
         words << (snapshot->movesDone == 1
                       ? tr("1 move done")
                       : tr("%1 moves done").arg(formatCount(snapshot->movesDone)));
