@@ -103,10 +103,13 @@ QString demoModelText(const ClusterSnapshot& now)
 ForecastScene demoScene(const DemoState& state, const ClusterSnapshot& now)
 {
     const std::int64_t nowMs = now.capacity.nowMs;
-    ForecastScene scene = capacityScene(now, nowMs - state.evening.fromMs,
-                                        std::max<std::int64_t>(0, state.evening.toMs - nowMs));
-    if (nowMs == 0) scene.emptyText = QObject::tr("The job is starting.");
-    scene.range = {state.evening.fromMs, std::max(state.evening.toMs, nowMs)};
+    // Until there is a forecast, the chart shows the last day that the model learns from.
+    const bool isLearning = nowMs <= state.evening.fromMs && now.capacity.advice.curve.empty();
+    const WallRange range{state.evening.fromMs - (isLearning ? 24h / 1ms : 0),
+                          std::max(state.evening.toMs, nowMs)};
+    ForecastScene scene = capacityScene(now, nowMs - range.fromMs, range.toMs - nowMs);
+    if (now.capacity.past.empty()) scene.emptyText = QObject::tr("The job is starting.");
+    scene.range = range;
     scene.leastTop = 6 * kOneNode;
     scene.leadMs = 0;
     scene.planned.clear();

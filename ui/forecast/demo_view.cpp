@@ -126,10 +126,12 @@ void DemoView::showEvent(QShowEvent* event)
 
 void DemoView::refresh()
 {
-    if (!isVisible()) return;
-    const ClusterSnapshot none;
-    const ClusterSnapshot& now = bridge_.newest() ? *bridge_.newest() : none;
     const DemoState state = story_.state();
+    if (!result_ && state.clock == DemoClock::kEnded) result_ = bridge_.newest();
+    if (!isVisible()) return;
+    const SnapshotPtr& shown = result_ ? result_ : bridge_.newest();
+    const ClusterSnapshot none;
+    const ClusterSnapshot& now = shown ? *shown : none;
     clock_->setText(clockMinuteText(std::max(now.capacity.nowMs, state.evening.fromMs)));
     status_->setText(demoStatusText(state));
     setLabelRole(status_, state.problem.empty() ? "" : "failed");

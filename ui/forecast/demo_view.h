@@ -45,6 +45,7 @@ private:
     FigureLabels late_;
     FigureLabels used_;
     FigureLabels saved_;
+    SnapshotPtr result_;  // kept, because a new leader starts the comparison again
 };
 
 }  // namespace foreshard::ui

@@ -52,7 +52,8 @@ std::vector<Page> pages()
          QObject::tr("Forecast"),
          {
              {QStringLiteral("forecast"), QObject::tr("Forecast"), make<ForecastView>},
-         }},
+         },
+         false},
         {QStringLiteral("checkpoints"),
          QObject::tr("Checkpoints"),
          {
