@@ -34,6 +34,9 @@
     <message><source>Resume the job</source><translation>Job fortsetzen</translation></message>
     <message><source>Cancel the change of the job</source><translation>Änderung des Jobs abbrechen</translation></message>
     <message><source>Cancel the change</source><translation>Änderung abbrechen</translation></message>
+    <message><source>The job may pause, and its results may be replaced.</source><translation>Der Job kann pausieren, und seine Ergebnisse können ersetzt werden.</translation></message>
+    <message><source>Deploying to %1…</source><translation>Bereitstellung auf %1…</translation></message>
+    <message><source>Changed SQL:</source><translation>Geändertes SQL:</translation></message>
     <message><source>Change the job</source><translation>Job ändern</translation></message>
     <message><source>In progress: %1</source><translation>Läuft: %1</translation></message>
     <message><source>Not completed: %1</source><translation>Nicht abgeschlossen: %1</translation></message>

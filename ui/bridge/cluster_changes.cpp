@@ -173,7 +173,8 @@ Change changeFor(const TransferLeaderCommand& transfer, const ClusterSnapshot& s
 Change changeFor(const ManageJobCommand& /*manage*/, const ClusterSnapshot& /*snapshot*/)
 {
     const QString title = QObject::tr("Change the job");
-    return {title, title, {}, {}, true};
+    return {
+        title, title, QObject::tr("The job may pause, and its results may be replaced."), {}, true};
 }
 
 Change changeFor(const InvitationCommand& invitation, const ClusterSnapshot& /*snapshot*/)

@@ -3,6 +3,7 @@
 #include "engine/common/base/partition_share.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/deploy/deploy_texts.h"
+#include "ui/deploy/line_diff.h"
 #include "ui/theme/formatting.h"
 
 #include <QBoxLayout>
@@ -31,6 +32,19 @@ QLabel* addDialogText(const QString& name, QBoxLayout& column)
     return label;
 }
 
+// The lines of the current SQL that the command removes or adds.
+QStringList changedSqlLines(const JobVersions& versions, const ManageJobCommand& command)
+{
+    const auto target = std::ranges::find(versions, command.version, &JobVersion::number);
+    const std::string& sql = target != versions.end() ? target->sql : command.sql;
+    if (versions.empty() || sql.empty()) return {};
+    QStringList changed;
+    for (const QString& line :
+         diffLines(QString::fromStdString(versions.back().sql), QString::fromStdString(sql)))
+        if (!line.startsWith(u' ')) changed << plainText(line.simplified().toStdString());
+    return changed;
+}
+
 }  // namespace
 
 DeployDialog::DeployDialog(EngineBridge& bridge, ManageJobCommand command, Done done,
@@ -43,7 +57,7 @@ DeployDialog::DeployDialog(EngineBridge& bridge, ManageJobCommand command, Done 
 {
     setObjectName(QStringLiteral("deployDialog"));
     setWindowTitle(describeJobCommand(command_).title);
-    resize(620, 260);
+    resize(620, 300);
     build();
     connect(&bridge, &QObject::destroyed, this, [this] { end(false); });
     connect(&bridge, &EngineBridge::replyArrived, this, [this](const CommandReply& reply) {
@@ -180,13 +194,23 @@ void DeployDialog::review(const JobChangePlan& plan)
     confirm_->setProperty("role",
                           warning.isEmpty() ? QStringLiteral("primary") : QStringLiteral("danger"));
     confirm_->style()->polish(confirm_);
+    const auto addDifference = [this, lines, task = command_.task](const Result<JobVersions>& all) {
+        if (!all.ok() || task != command_.task || step_ != Step::kReviewing) return;
+        const QStringList changed = changedSqlLines(*all, command_);
+        if (changed.isEmpty()) return;
+        const QStringList heading = {QString(), tr("Changed SQL:")};
+        notes_->setPlainText((lines + heading + changed).join(u'\n').trimmed());
+        notes_->show();
+    };
+    if (partitions_ == nullptr) workAside(this, fetchJobVersions(bridge_), addDifference);
 }
 
 void DeployDialog::confirm()
 {
     enter(Step::kRunning, tr("Waiting for the cluster\u2026"));
     sent_ = 0;
-    sent_ = bridge_.send(withPlan(command_, plan_), windowTitle(), {.confirmed = true});
+    sent_ = bridge_.send(withPlan(command_, plan_), describeJobCommand(command_).title,
+                         {.confirmed = true});
 }
 
 void DeployDialog::follow()

@@ -38,6 +38,12 @@ JobAction clusterActionOf(JobAct act)
     return act == JobAct::kBackUp ? JobAction::kBackUp : JobAction::kCancel;
 }
 
+void openForCluster(DeployDialog* dialog, const SavedCluster& cluster)
+{
+    dialog->setWindowTitle(QStringLiteral("%1: %2").arg(dialog->windowTitle(), titleOf(cluster)));
+    dialog->open();
+}
+
 }  // namespace
 
 JobActions::JobActions(JobContext context, Access access, QWidget* owner)
@@ -228,7 +234,8 @@ void JobActions::performOnCluster(JobAct act)
         });
     }
     const ManageJobCommand command = newJobCommand(clusterActionOf(act));
-    if (act == JobAct::kRescale) return (new DeployDialog(*engine_, command, {}, owner_))->open();
+    if (act == JobAct::kRescale)
+        return openForCluster(new DeployDialog(*engine_, command, {}, owner_), target_.entry);
     const Change change = describeJobCommand(command);
     confirm(change, false, [this, command, title = change.title] {
         engine_->send(command, title, {.confirmed = true});
@@ -250,7 +257,7 @@ void JobActions::deploy(const JobDraft& draft, QWidget* over,
         if (self && deployed.ok() && *deployed) self->editedVersion_ = self->clusterJob().version;
         done(deployed);
     };
-    (new DeployDialog(*engine_, command, ended, over))->open();
+    openForCluster(new DeployDialog(*engine_, command, ended, over), target_.entry);
 }
 
 Result<JobDraft> JobActions::localVersion(std::uint32_t number) const
@@ -279,7 +286,7 @@ void JobActions::rollBack(std::uint32_t number)
 {
     const ManageJobCommand command{.action = JobAction::kRollBack, .version = number};
     if (clusterJob().phase != JobPhase::kUnmanaged)
-        return (new DeployDialog(*engine_, command, {}, owner_))->open();
+        return openForCluster(new DeployDialog(*engine_, command, {}, owner_), target_.entry);
     const Result<JobDraft> draft = localVersion(number);
     if (!draft.ok()) return report(draft.error());
     planning_ = true;

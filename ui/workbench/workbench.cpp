@@ -509,7 +509,7 @@ void Workbench::deploy(const SavedCluster& target)
     if (!host_.deploy) return;
     submitting_ = true;
     showButtons();
-    showNote(*header_.verdict, tr("Checking the job\u2026"));
+    showNote(*header_.verdict, tr("Deploying to %1\u2026").arg(titleOf(target)));
     host_.deploy(
         target, draft(), this,
         [this, target, typed = typedDraft(), loads = loads_](const Result<bool>& done) {

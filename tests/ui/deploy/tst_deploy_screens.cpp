@@ -157,8 +157,10 @@ private Q_SLOTS:
                  u"  SELECT\n- sum(x)\n+ max(x)");
 
         w.versions().findChild<QTableView*>()->selectRow(1);
-        QVERIFY(w.click(u"Roll back\u2026") && w.shows(u"no longer be retained")
-                && w.click(u"Roll back"));
+        QVERIFY(w.click(u"Roll back\u2026") && w.shows(u"no longer be retained"));
+        const auto* plan = w.window.findChild<DeployDialog*>()->findChild<QPlainTextEdit*>();
+        QVERIFY(w.until([plan] { return plan->toPlainText().endsWith(u"- max(x)\n+ sum(x)"); }));
+        QVERIFY(w.click(u"Roll back"));
 
         const ManageJobCommand sent = w.link.sent.at(0);
         QVERIFY(sent.version == 1 && sent.fromVersion == 2 && sent.acceptPartial);
