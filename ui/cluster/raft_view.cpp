@@ -1,6 +1,7 @@
 #include "ui/cluster/raft_view.h"
 
 #include "ui/bridge/cluster_marks.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/cluster/drill_texts.h"
 #include "ui/cluster/leader_rules.h"
 #include "ui/cluster/member_panel.h"
@@ -14,6 +15,8 @@
 #include "ui/widgets/shard_lanes.h"
 
 #include <QEvent>
+#include <QIdentityProxyModel>
+#include <QRegularExpression>
 #include <QStackedWidget>
 
 #include <algorithm>
@@ -36,6 +39,35 @@ WallRange laneRange(const EngineBridge& bridge)
     range.fromMs = std::max(range.fromMs, bridge.time().chosen().fromMs);
     return range;
 }
+
+// Shows "m1" where an entry says "node 1". Tool tips keep the number, which commands use.
+class MachineNamesModel final : public QIdentityProxyModel {
+public:
+    MachineNamesModel(const EngineBridge& bridge, QObject* parent)
+        : QIdentityProxyModel(parent), bridge_(bridge)
+    {
+    }
+
+    QVariant data(const QModelIndex& cell, int role) const override
+    {
+        QVariant value = QIdentityProxyModel::data(cell, role);
+        const SnapshotPtr& newest = bridge_.newest();
+        if (role != Qt::DisplayRole || !newest || newest->machines.empty()) return value;
+        const QString text = value.toString();
+        QString shown;
+        qsizetype done = 0;
+        for (const QRegularExpressionMatch& found : node_.globalMatch(text)) {
+            shown += text.mid(done, found.capturedStart() - done);
+            shown += nodeName(*newest, NodeId{found.captured(1).toUInt()});
+            done = found.capturedEnd();
+        }
+        return shown.append(text.mid(done));
+    }
+
+private:
+    const EngineBridge& bridge_;
+    QRegularExpression node_{QStringLiteral(R"(\b(?:%1) (\d{1,9})\b)").arg(nodeWords().join(u'|'))};
+};
 
 }  // namespace
 
@@ -113,7 +145,9 @@ QWidget* RaftView::buildLeaders()
 QWidget* RaftView::buildLog()
 {
     logPanel_ = new ClusterPanel{theme_, tr("Control log"), this};
-    logTable_ = makePlainTable(log_, tr("Control log, newest first"), logPanel_);
+    auto* named = new MachineNamesModel{bridge_, this};
+    named->setSourceModel(log_);
+    logTable_ = makePlainTable(named, tr("Control log, newest first"), logPanel_);
     logTable_->setColumnWidth(RaftLogModel::kIndex, 72);
     logTable_->setColumnWidth(RaftLogModel::kTerm, 64);
     logTable_->setColumnWidth(RaftLogModel::kKind, 140);
@@ -176,7 +210,7 @@ void RaftView::showMap(const ClusterSnapshot& snapshot)
     std::vector<QStringList> rows;
     for (const ShardSnapshot& shard : snapshot.shards) {
         const LogIndex index = changedAt[shard.id];
-        rows.push_back({QString::number(shard.id.value), nodeName(shard.node),
+        rows.push_back({QString::number(shard.id.value), nodeName(snapshot, shard.node),
                         formatCount(shard.epoch.value),
                         index == 0 ? unknownText() : QString::number(index)});
     }

@@ -105,6 +105,10 @@ std::vector<DrawerRow> auditRows(const ClusterSnapshot& snapshot, const Snapshot
     std::set<LogIndex> ours;
     for (const SentCommand& command : commands.commands()) {
         if (command.asks) continue;
+        // A partitioned cluster lists every request itself, but not that it has failed.
+        const bool failed = command.outcome == CommandOutcome::kRefused
+                            || command.outcome == CommandOutcome::kUnknown;
+        if (!snapshot.partitions.empty() && !failed) continue;
         if (command.index != 0) ours.insert(command.index);
         rows.push_back(
             rowOf(command.wallMs, command.text, tr("this console: %1").arg(outcomeText(command))));

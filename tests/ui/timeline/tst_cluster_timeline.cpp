@@ -4,13 +4,17 @@
 #include "ui/bridge/happenings.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/cluster/leader_rules.h"
+#include "ui/cluster/raft_view.h"
 #include "ui/models/checkpoint_status.h"
+#include "ui/models/raft_log_model.h"
 #include "ui/models/raft_member_model.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
+#include "ui/window/drawer_rows.h"
 
 #include <QAbstractButton>
 #include <QLabel>
+#include <QTableView>
 #include <QtTest>
 
 using namespace foreshard;
@@ -187,6 +191,32 @@ private Q_SLOTS:
         page.now.events.insert(page.now.events.begin(), {1, page.now.wallMs, {}, {}, "new"});
         page.loseLeader();
         QCOMPARE(std::ssize(page.bridge.history().events()), 2);
+    }
+
+    void audit_listsACommandOfThisConsoleOnce()
+    {
+        ClusterPage page;
+        const std::uint64_t id = page.bridge.send(CheckpointCommand{}, u"Checkpoint"_s);
+        QVERIFY(id != 0);
+        page.now.events = {{1, page.now.wallMs, {}, {}, "checkpoint", EventCode::kCommandReceived}};
+        page.link.publish();
+        CommandReply reply;
+        reply.id = id;
+        page.bridge.commands().answered(reply);
+        QCOMPARE(std::ssize(auditRows(page.now, page.bridge.history(), page.bridge.commands())), 1);
+    }
+
+    void controlLog_namesMachines()
+    {
+        ClusterPage page;
+        page.now.partitions.clear();
+        page.now.raft.recent.emplace_back().reason = "from node 1 to node 2, not node 12";
+        page.link.publish();
+        RaftView raft(page.bridge, page.theme);
+        raft.show();
+        const QAbstractItemModel& log = *namedIn<QTableView>(raft, u"Control log"_s).model();
+        QCOMPARE(log.index(0, RaftLogModel::kReason).data().toString(),
+                 u"from m1 to m2, not node 12"_s);
     }
 
     void deadMember_isNoFollower_andNoReserve()
