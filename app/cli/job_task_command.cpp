@@ -7,9 +7,11 @@
 #include "app/deploy/task_folder.h"
 #include "app/machine/machine_setup.h"
 #include "app/settings/add_option.h"
+#include "app/sql/login_files.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/env/real/private_file.h"
 #include "engine/common/model/event_time.h"
+#include "engine/common/model/plain_text.h"
 
 #include <mutex>
 #include <unistd.h>
@@ -71,6 +73,22 @@ Result<std::string> stopOrResume(const JobDeployment& job, bool stops)
     return std::string("the job has stopped");
 }
 
+// A console keeps passwords in files on its own computer, and does not send them.
+Result<std::vector<std::string>> checkLoginFiles(const JobDeployment& job)
+{
+    std::vector<std::string> notes;
+    for (const std::string& file : loginFilesOf(job.request.command.sql)) {
+        const std::string what = "the login file " + printable(file);
+        if (::access(file.c_str(), R_OK) != 0)
+            return Error{Errc::kNotFound, what + " cannot be read on machine " + job.here.self.name}
+                .withAdvice(
+                    "copy it to that path on every machine, readable only by the service's user, "
+                    "or write password = '${NAME}' instead and set that variable there");
+        notes.push_back("every machine needs " + what);
+    }
+    return notes;
+}
+
 Result<JobReport> runJobTask(const TaskFolder& folder)
 {
     std::mutex reporting;
@@ -88,8 +106,10 @@ Result<JobReport> runJobTask(const TaskFolder& folder)
     };
     JobReport report{folder.task, JobTaskState::kDone, "the job is unchanged"};
     const JobAction action = job.request.command.action;
+    FS_TRY(const std::vector<std::string> logins, checkLoginFiles(job));
     if (createsVersion(action) && job.request.isDryRun) {
         FS_TRY(report.plan, job.plan());
+        report.plan.notes.insert(report.plan.notes.end(), logins.begin(), logins.end());
     } else if (createsVersion(action)) {
         FS_TRY_STATUS(job.apply());
     } else if (!job.request.isDryRun) {

@@ -182,6 +182,8 @@ class Deploy(ProgramTest):
             return self.call("ctl", "--connect", address, "--keys", role, *words, code=code)
         self.assertIn("contains a password", self.refusal(
             "deploy", self.job(options=", user = 'reader', password = 'hunter2'")))
+        self.assertIn("copy it to that path on every machine", self.refusal(
+            "deploy", self.job(options=", settings = '/missing/login.secret'")))
         self.job(options=", user = 'reader', password = '${HOME}'")
         self.assertIn("read-only", remote("viewer", "job", "deploy", "job.sql", code=None).stderr)
         remote("operator", "job", "deploy", "job.sql")

@@ -1,4 +1,5 @@
 // The workbench without widgets: the catalog, generated tables, the form's SQL and live queries.
+#include "app/sql/login_files.h"
 #include "engine/connectors/broker/kafka_client.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 #include "engine/connectors/sink/real/sqlite_connection.h"
@@ -268,6 +269,8 @@ private Q_SLOTS:
                 .address;
         QCOMPARE(orDie(s.sql->items(address)), (Words{"cheap", "prices"}));
         const std::string changes = s.declare(address, "prices").statement;
+        const auto logins = loginFilesOf(changes + "SELECT 1 WHERE settings = '/other'");
+        QVERIFY(logins.size() == 1 && std::ifstream(*logins.begin()).good());
         QVERIFY(has(changes, "'postgres-cdc'") && !has(address + changes, "sesame"));
         QCOMPARE(s.cells(changes + s.declare(address, "out", TableRole::kSink).statement
                          + "INSERT INTO out_sink SELECT * FROM prices"),
