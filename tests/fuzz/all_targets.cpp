@@ -10,6 +10,7 @@ std::vector<FuzzTarget> allTargets()
         all.insert(all.end(), more.begin(), more.end());
     all.push_back(pgoutputTarget());
     all.push_back(historyTarget());
+    all.push_back(editorTarget());
     return all;
 }
 

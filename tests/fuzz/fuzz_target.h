@@ -28,6 +28,7 @@ std::vector<FuzzTarget> sqlTargets();      // SQL text, stored plans and stage r
 std::vector<FuzzTarget> stageTargets();    // those, parcels, partition logs and spill manifests
 
 FuzzTarget pgoutputTarget();  // PostgreSQL's replication stream
+FuzzTarget editorTarget();    // unfinished SQL in the console
 FuzzTarget historyTarget();   // the blobs and messages of a cluster's history
 
 std::vector<FuzzTarget> allTargets();
