@@ -65,6 +65,14 @@ std::string madeUpFile()
     return file;
 }
 
+struct Start {
+    bool readOnly = false;
+    bool empty = false;
+    std::uint32_t nodes = 4;
+    std::uint32_t shards = 16;
+    bool windows = false;
+};
+
 class Gallery {
 public:
     Gallery(QString directory, QSize size, ThemeKind kind, QString only)
@@ -167,14 +175,6 @@ private:
     }
 
 private:
-    struct Start {
-        bool readOnly = false;
-        bool empty = false;
-        std::uint32_t nodes = 4;
-        std::uint32_t shards = 16;
-        bool windows = false;
-    };
-
     void shootOperators()
     {
         shot(QStringLiteral("streams-files"),

@@ -179,7 +179,8 @@ QLayout* Workbench::buildHeader()
     connect(header_.reprocess, &QCheckBox::toggled, this, &Workbench::followChange);
     connect(header_.place, &QComboBox::currentIndexChanged, this, [this] {
         listing_.start(0);
-        followChange();
+        // An ad hoc query may be reading the views of the previous place.
+        editor_->showsJob() ? followChange() : editor_->refresh();
     });
     connect(header_.save, &QPushButton::clicked, this, [this] { submit(false); });
     connect(header_.primary, &QPushButton::clicked, this, [this] { submit(true); });

@@ -6,6 +6,7 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/job/directory/job_switch.h"
+#include "tests/support/job_watchdog.h"
 #include "ui/start/job_texts.h"
 
 #include <QDir>
@@ -57,6 +58,7 @@ QByteArray outputOf(const QString& program, const QStringList& arguments)
 
 struct Desk {
     QTemporaryDir folder;
+    test::JobWatchdog watchdog{folder.path()};
     std::optional<LocalJobs> jobs;
     JobDraft draft{.text = "[run]\npredictor = \"off\"\nnodes = 1\nshards = 2\n",
                    .name = "Daily",

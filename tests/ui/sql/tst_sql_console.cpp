@@ -5,6 +5,7 @@
 #include "app/links/console_insight.h"
 #include "app/links/result_rows.h"
 #include "tests/support/console_bench.h"
+#include "tests/support/job_watchdog.h"
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
 #include "ui/board/shard_board.h"
@@ -36,6 +37,7 @@ bool says(const QWidget& widget, const char* text)
 
 struct SqlDesk {
     QTemporaryDir folder;
+    test::JobWatchdog watchdog{folder.path()};
     Theme theme;
     LocalJobs jobs{{folder.path(), QStringLiteral(FORESHARD_BIN_DIR "/foreshard")}};
     std::string table =

@@ -3,6 +3,7 @@
 #include "app/links/network_link.h"
 #include "engine/connectors/sink/real/sqlite_connection.h"
 #include "tests/support/fake_jobs.h"
+#include "tests/support/job_watchdog.h"
 #include "tests/support/shown_words.h"
 #include "tests/ui/workbench/sql_folder.h"
 #include "ui/theme/formatting.h"
@@ -14,6 +15,7 @@
 #include <QComboBox>
 #include <QCompleter>
 #include <QLineEdit>
+#include <QMenu>
 #include <QPushButton>
 #include <QSettings>
 #include <QTableView>
@@ -30,6 +32,7 @@ constexpr char kSmallEngine[] = "[run]\npredictor = \"off\"\nnodes = 1\nshards =
 
 struct Bench : test::SqlFolder {
     Theme theme;
+    test::JobWatchdog watchdog{folder.path()};
     FakeJobs fake;
     LocalJobs jobs{{folder.path(), QStringLiteral(FORESHARD_BIN_DIR "/foreshard")}};
     std::unique_ptr<EngineLink> link;
@@ -105,6 +108,14 @@ struct Bench : test::SqlFolder {
         QTest::mouseClick(tree.viewport(), Qt::LeftButton, {}, at);
         QTest::mouseDClick(tree.viewport(), Qt::LeftButton, {}, at);
         return true;
+    }
+    void trigger(const char* text) const
+    {
+        for (QMenu* menu : page->findChildren<QMenu*>()) {
+            for (QAction* action : menu->actions())
+                if (action->text() == QLatin1String(text)) action->trigger();
+            menu->close();
+        }
     }
     bool submit(const char* text) const
     {
@@ -188,6 +199,15 @@ private Q_SLOTS:
         QVERIFY(b.says("Result rows: 1.") && b.shows("1"));
         b.ask("SELECT * FROM reviews_sumary");
         QVERIFY(b.says("Line 1, column 15"));
+
+        const AskEngine smallReplies = [ask = b.link->asker()](Command command,
+                                                               std::chrono::milliseconds patience) {
+            auto& question = std::get<ResultsCommand>(command.body);
+            if (question.limit == ResultsCommand::kAll) question.bytesMax = 100;
+            return ask(command, patience);
+        };
+        const PreparedQuery cut = b.sql->prepareOnViews("TABLE reviews_summary", smallReplies);
+        QVERIFY(cut.query && cut.query(0)->coverage == QueryRows::Coverage::kPartOfViews);
     }
 
     void streams_areListed_joinedByTheForm_followed_andDeployed()
@@ -226,6 +246,22 @@ private Q_SLOTS:
         QVERIFY(b.press("Deploy") && b.says("no leader yet") && b.page->isModified());
         QVERIFY(b.press("Deploy") && !b.page->isModified() && b.fake.calls.isEmpty());
         QVERIFY(deployed.find("JOIN tumble(payments") != std::string::npos);
+    }
+
+    void removedServer_isReadOnlyOnRequest()
+    {
+        const test::NatsServer server;
+        test::publishTo(server, "CHANGES", {R"({"op":"c","source":{},"after":{"n":7}})"});
+        Bench b;
+        const std::string address =
+            b.sql->add("nats:" + test::urlOf(server.port) + "/any")->address;
+        b.open(b.fake, {.query = b.sql->declare({address, "CHANGES"}, {})->statement});
+        QVERIFY(b.shows("7") && b.page->draft().query.find("'debezium'") != std::string::npos);
+        auto& tree = b.control<QTreeWidget>("Catalog");
+        Q_EMIT tree.customContextMenuRequested(tree.visualItemRect(tree.topLevelItem(0)).center());
+        b.trigger("Remove from the catalog");
+        b.ask("SELECT n + 1 FROM changes");
+        QVERIFY(b.says("not contacted") && b.press("Connect and read") && b.shows("8"));
     }
 
     void lateRowsAndOpenWindows_areReported_andRepairedWithOneClick()
@@ -286,6 +322,9 @@ private Q_SLOTS:
         QVERIFY(b.says("continues from its current position") && b.press("Save")
                 && b.says("The job is saved"));
         QVERIFY(savedClusters().empty());
+        b.trigger("Copy to a SQL job");
+        QVERIFY(b.soon([&] { return b.page->draft().usesSql(); }) && b.says(resultRows(2)));
+        QVERIFY(b.page->draft().file.isEmpty() && b.page->draft().data != job.data);
     }
 
     void job_keepsWhatTheUserDoesNotTouch()
