@@ -170,7 +170,7 @@ set(CPACK_DEBIAN_CONSOLE_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_DEPENDS "libqt6svg6, qt6-svg-plugins | libqt6svg6 (<< 6.5)")
 # The engine's package contains the RocksDB module, which the console needs for spilled state, and
 # the bundled librdkafka.
-set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard, foreshard-predictor, fonts-dejavu-core")
+set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard, foreshard-predictor, fonts-dejavu-core, nats-server")
 set(CPACK_DEBIAN_CONSOLE_DESCRIPTION "desktop console for Foreshard stream processing
 The console is a live view of a Foreshard engine's shards, nodes, predicted and
 actual load, checkpoint timelines and control log. Shards can be moved between

@@ -150,7 +150,7 @@ class Desktop:
     def choose(self, current, wanted):
         """A combo box has the name of its current item."""
         self.click(current, "combo box")
-        self.type(wanted[0] + "\n")
+        self.press(wanted[0], "Return")
         self.find(wanted, "combo box")
 
     def drag(self, start, end):

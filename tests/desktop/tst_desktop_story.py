@@ -111,7 +111,8 @@ class DesktopStory(ProgramTest):
 
     def trace_key(self):
         self.page("Correlation")
-        self.user.fill("Key to find", "north\n")
+        self.user.fill("Key to find", "north")
+        self.user.click("Find records")
         source = self.user.find("orders: ORDERS offset")
         order = json.loads(source.description.splitlines()[0])
         self.assertEqual(order["shop"], "north")
