@@ -2140,6 +2140,7 @@
     <message><source>Auto-balance: on</source><translation>Automatik: an</translation></message>
     <message><source>Auto-balance: off</source><translation>Automatik: aus</translation></message>
     <message><source>failing over to %1</source><translation>wechselt auf %1</translation></message>
+    <message><source>The target covers only the restore, not detection and failover.</source><translation>Das Ziel gilt nur für die Wiederherstellung, nicht für Erkennung und Failover.</translation></message>
     <message><source>Move partition</source><translation>Partition verschieben</translation></message>
     <message><source>The new machine loads %1 of state; then the partition pauses briefly.</source><translation>Die neue Maschine lädt %1 Zustand; danach pausiert die Partition kurz.</translation></message>
     <message><source>Each partition that moves pauses briefly.</source><translation>Jede verschobene Partition pausiert kurz.</translation></message>

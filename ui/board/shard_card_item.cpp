@@ -242,8 +242,10 @@ void ShardCardItem::paintRow(QPainter& painter, const QRectF& line) const
 void ShardCardItem::paintStage(QPainter& painter, const QRectF& room) const
 {
     QString title = style_.stages.value(shard_.stage);
-    // "revenue: shuffle orders" gives up its view first.
-    if (painter.fontMetrics().horizontalAdvance(title) > room.width())
+    // "revenue: join" keeps its view only if the job has several, and there is room.
+    const auto views = std::ranges::count_if(style_.cluster->stages,
+                                             [](auto& stage) { return !stage.output.empty(); });
+    if (views == 1 || painter.fontMetrics().horizontalAdvance(title) > room.width())
         title = title.section(QStringLiteral(": "), -1);
     painter.setPen(style_.tokens().text);
     paintElided(painter, room, title, Qt::AlignLeft);

@@ -53,6 +53,9 @@ QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
             u'\n'
             + QObject::tr("If %1 failed now, the shard would recover in %2, replaying %3 records.")
                   .arg(node, away, formatCount(shard.bufferedRecords));
+    if (!snapshot.partitions.empty() && snapshot.policy.kind == PolicyKind::kPromise)
+        text += u' '
+                + QObject::tr("The target covers only the restore, not detection and failover.");
     if (!shard.promiseKept)
         text += u'\n'
                 + QObject::tr(

@@ -41,6 +41,7 @@ QStatusBar { background: @surface0; border-top: 1px solid @line; }
 QStatusBar::item { border: 0; }
 QStatusBar QLabel { color: @textSoft; padding: 2px 8px; }
 QDockWidget { titlebar-close-icon: url(:/icons/close-@scheme.svg); titlebar-normal-icon: none; }
+QDockWidget::close-button { subcontrol-position: right center; right: 8px; }
 QDockWidget::title { background: @surface1; padding: 8px 16px; text-align: left;
                      border-bottom: 1px solid @line; }
 QPushButton { background: @surface2; border: 1px solid @lineStrong; border-radius: 4px;

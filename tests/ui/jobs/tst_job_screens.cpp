@@ -121,6 +121,9 @@ private Q_SLOTS:
         const QString asked = QStringLiteral("Move shard 10 to node 1");
         QCOMPARE(replyNewsText(asked, QStringLiteral("shard 10: node 0 to node 1, replaying 7")),
                  QStringLiteral("Move shard 10 to node 1: replaying 7"));
+        QCOMPARE(replyNewsText(QStringLiteral("Move shard 0.5 to m1"),
+                               QStringLiteral("shard 0.5: m0 to m1, replaying 7")),
+                 QStringLiteral("Move shard 0.5 to m1: replaying 7"));
         QVERIFY(replyNewsText(asked, QStringLiteral("shard 1: busy")).endsWith(u"shard 1: busy"));
     }
 
