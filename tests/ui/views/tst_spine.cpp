@@ -244,7 +244,7 @@ private Q_SLOTS:
              stage.window.findChild<InspectorPanel*>()->findChildren<QPushButton*>())
             QVERIFY(!act->isVisible() || act->visibleRegion() == QRegion(act->rect()));
         for (const auto* log : stage.window.findChildren<QTableView*>()) {
-            if (dynamic_cast<RaftLogModel*>(log->model()) == nullptr) continue;
+            if (!log->accessibleName().startsWith(u"Control log")) continue;
             const QModelIndex cell = log->model()->index(0, RaftLogModel::kPayload);
             const QRect room = log->visualRect(cell).adjusted(0, 0, -3 * space::kInCard, 0);
             QVERIFY(room.contains(
