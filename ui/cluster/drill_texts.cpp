@@ -92,7 +92,7 @@ std::vector<DrillCommand> offeredDrills(bool partitioned)
         if (!partitioned || (kind != DrillKind::kPartitionLeader && kind != DrillKind::kSlowDisk))
             drills.push_back({kind, {}});
     }
-    if (partitioned) drills.insert(drills.begin() + 1, {.node = {}, .worker = true});
+    if (partitioned) drills.insert(drills.begin() + 1, DrillCommand{.node = {}, .worker = true});
     return drills;
 }
 
