@@ -145,7 +145,7 @@ QString replyNewsText(const QString& asked, QString answer)
     if (answer.startsWith(asked, Qt::CaseInsensitive)) return asked + answer.mid(asked.size());
     // "shard 0: ", then possibly "node 0 to node 1, " or "m0 to m1, ", in any language.
     static const QRegularExpression kSubject(
-        QStringLiteral(R"(^(\w+ [\d.]+): (?:\S+(?: \d+)? [a-z]{2,4} \S+(?: \d+)?, )?)"));
+        QStringLiteral(R"(^(\w+ [\d.]+): (?:\S+(?: \d+)? \S{1,2} \S+(?: \d+)?, )?)"));
     const QRegularExpressionMatch subject = kSubject.match(answer);
     if (subject.hasMatch()
         && QString(asked + u' ').contains(QString(subject.captured(1) + u' '), Qt::CaseInsensitive))
