@@ -361,7 +361,7 @@ void NodePool::State::plan(Instant now, Effects& effects)
         if (shard.into.there()) continue;
         const MoveCore* const move = parts_.ownership.activeMove(id);
         shards.push_back({id, move != nullptr ? move->to() : shard.node,
-                          static_cast<double>(parts_.loads.planned(id).p50)});
+                          static_cast<double>(parts_.loads.planned(id).p50), shard.stage});
     }
     std::erase_if(unfilled_, [&nodes](NodeId id) { return nodes.fresh.contains(id); });
     AssignmentEntry entry;

@@ -19,17 +19,23 @@ NodeId lightestOf(const std::set<NodeId>& nodes, const NodeWeights& weights)
 }
 
 // The shard whose move lowers the sum of the squared node weights most. Null: none lowers it.
+// Among equals, it is from the stage of which `to` has fewest, because stages differ in cost.
 PlacedShard* bestDonation(std::vector<PlacedShard>& shards, const NodeWeights& weights, NodeId to,
                           const std::set<ShardId>& moved)
 {
     PlacedShard* best = nullptr;
     double bestGain = 0;
     const double target = weights.at(to);
+    std::map<std::uint32_t, int> owned;
+    for (const PlacedShard& shard : shards)
+        if (shard.node == to) ++owned[shard.stage];
     for (PlacedShard& shard : shards) {
         const auto from = weights.find(shard.node);
         if (from == weights.end()) continue;
         const double gain = shard.load * (from->second - target - shard.load - kRoundingPpm);
-        if (gain <= bestGain || moved.contains(shard.shard)) continue;
+        const bool spreads = best != nullptr && gain == bestGain && shard.stage != best->stage
+                             && owned[shard.stage] < owned[best->stage];
+        if ((gain <= bestGain && !spreads) || moved.contains(shard.shard)) continue;
         best = &shard;
         bestGain = gain;
     }

@@ -11,6 +11,7 @@ struct PlacedShard {
     ShardId shard;
     NodeId node;
     double load = 0;  // in ppm
+    std::uint32_t stage = 0;
 };
 
 struct PoolNodes {
@@ -20,7 +21,7 @@ struct PoolNodes {
 };
 
 // Every move starts on a draining node or ends on a fresh one, and no shard moves twice. Idle
-// shards are spread by count, because nodes are ordered before the load arrives.
+// shards are spread evenly by stage, because nodes are ordered before the load arrives.
 std::vector<PlanStep> poolMoves(std::vector<PlacedShard> shards, const PoolNodes& nodes);
 
 }  // namespace foreshard

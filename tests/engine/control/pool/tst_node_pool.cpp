@@ -128,6 +128,17 @@ class NodePoolTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void newNode_ofAnIdlePipeline_getsAShareOfEveryStage()
+    {
+        std::vector<PlacedShard> shards;
+        for (std::uint32_t id = 0; id < 16; ++id)
+            shards.push_back({ShardId{id}, NodeId{0}, 0, id / 8});
+        std::array<int, 2> moved{};
+        for (const PlanStep& step : poolMoves(shards, {{NodeId{0}, NodeId{1}}, {NodeId{1}}, {}}))
+            ++moved.at(step.shard.value / 8);
+        QCOMPARE(moved, (std::array{4, 4}));
+    }
+
     void joiningNode_withoutLoad_getsItsShare()
     {
         PoolRig rig;
