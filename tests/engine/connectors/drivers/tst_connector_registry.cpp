@@ -134,7 +134,7 @@ private Q_SLOTS:
     void driver_hasTheFunctionsThatItsDescriptorNeeds()
     {
         for (const Connector& connector : allConnectors()) {
-            const auto& [source, sink, storeSecrets] = driverOf(connector);
+            const auto& [source, sink, storeSecrets, catalog] = driverOf(connector);
             const bool onServer = connector.location == ConnectorLocation::kServer;
             QCOMPARE(source.test != nullptr, connector.source.has_value());
             QCOMPARE(sink.test != nullptr, connector.sink.has_value());
