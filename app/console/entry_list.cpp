@@ -10,18 +10,17 @@ namespace {
 
 QString jobLineOf(const ClusterSnapshot& snapshot)
 {
-    QString rate = ui::formatRate(snapshot.recordsPerSecond);
     switch (snapshot.job.phase) {
         case JobPhase::kNoJob:
             return QObject::tr("Machines: %1").arg(snapshot.machines.size());
         case JobPhase::kStopped:
             return QObject::tr("Job stopped");
         case JobPhase::kRunning:
-            return QObject::tr("Job v%1, %2").arg(std::max(1U, snapshot.job.version)).arg(rate);
+            return QObject::tr("Job version %1").arg(std::max(1U, snapshot.job.version));
         case JobPhase::kUnmanaged:
             break;
     }
-    return rate;
+    return {};
 }
 
 QString taskTextOf(const ui::LocalClusterStatus& status)
@@ -135,6 +134,7 @@ void EntryList::describeEngine(ui::TreeEntry& entry, const ClusterSnapshot& snap
 {
     if (!snapshot.machines.empty()) clusterAddresses_.insert(entry.cluster.where);
     entry.job = jobLineOf(snapshot);
+    entry.details += u'\n' + ui::formatRate(snapshot.recordsPerSecond);
     entry.details += u'\n' + QObject::tr("Lag: %1").arg(ui::sourceLagText(snapshot));
     entry.failed = std::ranges::any_of(snapshot.machines, [&snapshot](const MachineSnapshot& one) {
         return isSilent(one, snapshot.uptimeSeconds);

@@ -209,6 +209,7 @@
     <message><source>Broker</source><translation>Broker</translation></message>
     <message><source>CPU %1 of %2 %, memory %3 of %4, disk %5 free of %6.</source><translation>CPU %1 von %2 %, Speicher %3 von %4, Platte %5 frei von %6.</translation></message>
     <message><source>Checkpoint storage</source><translation>Checkpoint-Speicher</translation></message>
+    <message><source>Job version %1</source><translation>Job-Version %1</translation></message>
     <message><source>Cluster name</source><translation>Name des Clusters</translation></message>
     <message><source>Clusters</source><translation>Cluster</translation></message>
     <message><source>Confirm the change in the main window.</source><translation>Die Änderung im Hauptfenster bestätigen.</translation></message>
@@ -246,7 +247,6 @@
     <message><source>Its machines on this computer stop, and %1 is deleted with the job, its state and its results. This cannot be undone.</source><translation>Seine Maschinen auf diesem Rechner stoppen, und %1 wird mit dem Job, seinem Zustand und seinen Ergebnissen gelöscht. Das lässt sich nicht rückgängig machen.</translation></message>
     <message><source>Its machines on this computer stop. The job and its state are kept, and continue at the next start.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job und sein Zustand bleiben erhalten und werden beim nächsten Start fortgesetzt.</translation></message>
     <message><source>Job stopped</source><translation>Job gestoppt</translation></message>
-    <message><source>Job v%1, %2</source><translation>Job v%1, %2</translation></message>
     <message><source>Jobs</source><translation>Jobs</translation></message>
     <message><source>Key folder</source><translation>Schlüsselordner</translation></message>
     <message><source>Kill</source><translation>Hart beenden</translation></message>
