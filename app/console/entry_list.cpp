@@ -16,7 +16,7 @@ QString jobLineOf(const ClusterSnapshot& snapshot)
         case JobPhase::kStopped:
             return QObject::tr("Job stopped");
         case JobPhase::kRunning:
-            return QObject::tr("Job version %1").arg(std::max(1U, snapshot.job.version));
+            return QObject::tr("Job v%1").arg(std::max(1U, snapshot.job.version));
         case JobPhase::kUnmanaged:
             break;
     }

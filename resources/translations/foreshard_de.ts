@@ -209,7 +209,7 @@
     <message><source>Broker</source><translation>Broker</translation></message>
     <message><source>CPU %1 of %2 %, memory %3 of %4, disk %5 free of %6.</source><translation>CPU %1 von %2 %, Speicher %3 von %4, Platte %5 frei von %6.</translation></message>
     <message><source>Checkpoint storage</source><translation>Checkpoint-Speicher</translation></message>
-    <message><source>Job version %1</source><translation>Job-Version %1</translation></message>
+    <message><source>Job v%1</source><translation>Job v%1</translation></message>
     <message><source>Cluster name</source><translation>Name des Clusters</translation></message>
     <message><source>Clusters</source><translation>Cluster</translation></message>
     <message><source>Confirm the change in the main window.</source><translation>Die Änderung im Hauptfenster bestätigen.</translation></message>
