@@ -306,7 +306,9 @@ void NodeColumnItem::paintFigures(QPainter& painter, const QRectF& rect) const
            t.predicted);
     if (style_.forecast) return;
     figure(tr("Load"), node_.load, Qt::AlignLeft, t.text);
-    if (rect.width() >= kWidthWithCpu) figure(tr("CPU"), node_.cpu, Qt::AlignHCenter, t.textSoft);
+    // A machine uses more than its node does: see the inspector and the Machines tab.
+    if (rect.width() >= kWidthWithCpu && style_.cluster->machines.empty())
+        figure(tr("CPU"), node_.cpu, Qt::AlignHCenter, t.textSoft);
 }
 
 // ---------------------------------------------------------------------------------- ghost

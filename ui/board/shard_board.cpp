@@ -296,7 +296,10 @@ void ShardBoard::refreshPreview()
     if (drag.state() == ShardDragController::State::kChoosing && plan)
         at = mapToScene(columnRect(plan->to).topLeft())
              + QPointF(space::kInCard, BoardLayout::kHeaderHeight);
-    label.setPos(at);
+    const QSizeF size = label.boundingRect().size();
+    const QRectF room = mapToScene(viewport()->rect()).boundingRect();
+    label.setPos(std::max(room.left(), std::min(at.x(), room.right() - size.width())),
+                 std::max(room.top(), std::min(at.y(), room.bottom() - size.height())));
     Q_EMIT previewChanged(plan ? movePlanText(*plan) : tr("%1: drop on a node to move").arg(text),
                           harmless);
 }

@@ -445,10 +445,14 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
     const auto ofNow = [&](const QString& text) {
         return bridge_.rewound() ? unknownText() : measured(text);
     };
+    MachineUsage usage;
+    for (const MachineSnapshot& machine : bridge_.wholeSnapshot()->machines)
+        if (machine.node == node.id.value) usage = machine.usage;
     const QStringList values = {
         measured(formatPercent(node.predicted)),
-        measured(formatPercent(node.cpu)),
-        ofNow(formatBytes(node.rssBytes)),
+        usage.cores == 0 ? measured(formatPercent(node.cpu))
+                         : ofNow(formatPercent(clampPpm(usage.cpuMillicores * 1e3))),
+        ofNow(formatBytes(usage.cores == 0 ? node.rssBytes : usage.memoryBytes)),
         ofNow(formatBytes(node.netBytes)),
         formatCount(node.shards),
         live && node.state != NodeState::kDead

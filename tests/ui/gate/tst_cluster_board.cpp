@@ -239,6 +239,7 @@ private Q_SLOTS:
         panel.show();
         rig.guest().hottestKey = "ann";
         rig.guest().hottestShare = 330'000;
+        rig.link.now.machines[2].usage.cpuMillicores = 770;
         rig.link.publish();
         rig.bridge.selectShard(kGuestShard);
         for (const QString& text : {u"shard 1.3"_s, u"1000003"_s, u"key is ann, with 33 %"_s})
@@ -247,6 +248,7 @@ private Q_SLOTS:
         QVERIFY(showsText(panel, u"If m2 failed now, the partition would pause for about 1.5"_s));
         rig.bridge.selectNode({5});
         QVERIFY(showsText(panel, u"Busiest shards: shard 2."_s));
+        QVERIFY(showsText(panel, u"77 %"_s));
     }
 
     void drill_tellsItsEffectOnPartitions_beforeAndAfter()
