@@ -44,13 +44,14 @@ const LoadSample* BoardStyle::newestOf(ShardId shard) const
 
 void BoardStyle::fitScale(const ClusterSnapshot& snapshot)
 {
-    // Neighbouring samples overlap, as each is the mean of a second.
-    constexpr std::size_t kStride = 5;
+    // Neighbouring samples overlap, as each is the mean of a second. Of many shards, fewer
+    // samples find the scale as well.
+    const std::size_t stride = std::max<std::size_t>(5, snapshot.shards.size() / 50);
     double most = 0;
     for (const auto& shard : snapshot.shards) {
         const auto& samples = history.samples(shard.id);
         const std::size_t end = countOf(samples);
-        for (std::size_t i = end - std::min(end, kSparklineSamples); i < end; i += kStride) {
+        for (std::size_t i = end - std::min(end, kSparklineSamples); i < end; i += stride) {
             most = std::max(most, metricOf(metric, samples[i]));
             if (metric == ShardMetric::kLoad)
                 most = std::max(most, static_cast<double>(samples[i].predicted));
@@ -124,6 +125,7 @@ void NodeColumnItem::show(const NodeSnapshot& node)
 {
     const bool changes = node.state != node_.state || node.cordoned != node_.cordoned;
     node_ = node;
+    if (!changes && !style_.cluster->partitions.empty() && !style_.isTurnOf(node.id)) return;
     // What lies below the head would be drawn again with it.
     changes ? update() : update(QRectF(0, 0, size_.width(), BoardLayout::kHeaderHeight - 8));
 }

@@ -11,6 +11,7 @@
 #include <QStyle>
 
 #include <algorithm>
+#include <tuple>
 
 namespace foreshard::ui {
 namespace {
@@ -20,6 +21,17 @@ MovePlan planWish(const ClusterSnapshot& snapshot, const ShardDragController::Wi
 {
     return wish.partition ? planPartitionMove(snapshot, {*wish.partition, wish.to}, staged)
                           : planMove(snapshot, wish.shards, wish.to, staged);
+}
+
+bool hasSamePlaces(const ClusterSnapshot& a, const ClusterSnapshot& b)
+{
+    const auto same = [](const auto& before, const auto& after, auto key) {
+        return std::ranges::equal(before, after, {}, key, key);
+    };
+    return a.stages.size() == b.stages.size() && same(a.nodes, b.nodes, &NodeSnapshot::id)
+           && same(a.partitions, b.partitions, &PartitionSnapshot::owner)
+           && same(a.machines, b.machines, [](auto& one) { return std::tie(one.name, one.node); })
+           && same(a.shards, b.shards, [](auto& s) { return std::tie(s.id, s.node, s.stage); });
 }
 
 }  // namespace
@@ -166,6 +178,9 @@ void ShardBoard::showSnapshot()
     style_.forecast = bridge_.showsFuture();
     style_.until = snapshot->wallMs;
     style_.stages = stageNamesOf(*snapshot);
+    const bool keepsLayout = !layoutOwed_ && !choice_.byClass && choice_.words.isEmpty()
+                             && choice_.partition == bridge_.partitionFilter()
+                             && hasSamePlaces(*style_.cluster, *snapshot);
     style_.cluster = snapshot;
     ++style_.tick;
     if (std::abs(snapshot->wallMs - scaledMs_) >= kRescaleMs) {
@@ -179,14 +194,14 @@ void ShardBoard::showSnapshot()
     if (choice_.byClass && !underMouse()) ranks_ = ranksByClass(*snapshot);
     refreshLooks();
     if (gestureUnderWay() || stepCount(staged_) > 0) refreshPreview();
-    layOut(true);
+    keepsLayout ? showStrip() : layOut(true);
     Q_EMIT shown();
 }
 
 void ShardBoard::layOut(bool animated)
 {
-    layoutOwed_ = gestureUnderWay();
-    if (!bridge_.snapshot() || layoutOwed_ || !isVisible()) return;
+    layoutOwed_ = gestureUnderWay() || !bridge_.snapshot() || !isVisible();
+    if (layoutOwed_) return;
     choice_.partition = bridge_.partitionFilter();
     BoardExtras extras{.ghosts = {}, .fitHeight = static_cast<double>(fitHeight_)};
     for (const LoadTransfer& transfer : draft_.transfers)
