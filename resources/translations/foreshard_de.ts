@@ -898,6 +898,12 @@
     <message><source>Key slots</source><translation>Schlüssel-Slots</translation></message>
     <message><source>Starts</source><translation>Starts</translation></message>
     <message><source>Checkpoint every %1.</source><translation>Checkpoint alle %1.</translation></message>
+    <message><source>Rows of both sides, with or without a partner. The join has produced %1 rows; an inner join produces none for a row without a partner.</source><translation>Zeilen beider Seiten, mit oder ohne Partner. Der Join hat %1 Zeilen erzeugt; ein Inner Join erzeugt keine für eine Zeile ohne Partner.</translation></message>
+    <message><source>To list the rows without a partner, add a view with a LEFT JOIN where the other side's key IS NULL.</source><translation>Eine View mit einem LEFT JOIN und IS NULL für den Schlüssel der anderen Seite listet die Zeilen ohne Partner.</translation></message>
+    <message><source>Joined or unmatched</source><translation>Mit oder ohne Partner</translation></message>
+    <message><source>Newest rows at %1 UTC: %2. The list does not refresh by itself.</source><translation>Neueste Zeilen um %1 UTC: %2. Die Liste aktualisiert sich nicht selbst.</translation></message>
+    <message><source>Record number in the job: 0, 1, 2…</source><translation>Record-Nummer im Job: 0, 1, 2…</translation></message>
+    <message><source>Reads %1: %2. Events and commands call this stage %3.</source><translation>Liest %1: %2. Ereignisse und Befehle nennen diese Stufe %3.</translation></message>
     <message><source>Buffer boxes and checkpoints need disk space; the engine pauses before the disk is full. Free some space, or shorten the retention.</source><translation>Pufferboxen und Checkpoints brauchen Speicherplatz; die Engine pausiert, bevor die Platte voll ist. Platz freigeben oder die Aufbewahrung verkürzen.</translation></message>
     <message><source>%1 is at %2 load</source><translation>%1 hat %2 Last</translation></message>
     <message><source>%1 would miss the %2 recovery target</source><translation>%1 würde das Wiederherstellungsziel von %2 verfehlen</translation></message>
@@ -1076,7 +1082,6 @@
     <message><source>In open windows: %1. Queued for a shard: %2.</source><translation>In offenen Fenstern: %1. In der Warteschlange eines Shards: %2.</translation></message>
     <message><source>The watermark (UTC) is %1; the next rows leave at %2.</source><translation>Die Watermark (UTC) steht bei %1; die nächsten Zeilen folgen bei %2.</translation></message>
     <message><source>Rows from %1. A pre-aggregated row counts as the rows that it stands for. Copies for further windows, array elements or lookup matches: %2.</source><translation>Zeilen aus %1. Eine voraggregierte Zeile zählt wie die Zeilen, für die sie steht. Kopien für weitere Fenster, Array-Elemente oder Lookup-Treffer: %2.</translation></message>
-    <message><source>Rows that have been joined with all their partners so far, including rows that had none. The join has produced %1 rows.</source><translation>Zeilen, die mit allen bisherigen Partnern verbunden wurden, auch solche ohne Partner. Der Join hat %1 Zeilen erzeugt.</translation></message>
     <message><source>Rows that the stage's output reflects.</source><translation>Zeilen, die in der Ausgabe der Stufe berücksichtigt sind.</translation></message>
     <message><source>Rows that a condition or a top-N excludes, or that have no time or join key.</source><translation>Zeilen, die eine Bedingung oder ein Top-N ausschließt oder denen die Zeit oder der Join-Schlüssel fehlt.</translation></message>
     <message><source>If these rows should count, check the WHERE and ON clauses. A comparison with NULL is never true.</source><translation>Falls diese Zeilen zählen sollen, die WHERE- und ON-Klauseln prüfen. Ein Vergleich mit NULL ist nie wahr.</translation></message>
@@ -1098,7 +1103,6 @@
     <message><source>Watermark on arrival</source><translation>Watermark bei Ankunft</translation></message>
     <message><source>Waits for watermark</source><translation>Wartet auf Watermark</translation></message>
     <message><source>The buffer boxes retain none of these rows.</source><translation>Die Pufferboxen enthalten keine dieser Zeilen mehr.</translation></message>
-    <message><source>Newest retained rows: %1</source><translation>Neueste aufbewahrte Zeilen: %1</translation></message>
     <message><source>Partition</source><translation>Partition</translation></message>
     <message><source>Waits until the watermark reaches %1 UTC.</source><translation>Wartet, bis die Watermark %1 UTC erreicht.</translation></message>
     <message><source>Dropped: the row arrived after its window had closed.</source><translation>Verworfen: Die Zeile traf nach dem Abschluss ihres Fensters ein.</translation></message>
@@ -1510,7 +1514,6 @@
     <message><source>Stored data is damaged. Verify the data directory before you continue.</source><translation>Gespeicherte Daten sind beschädigt. Erst das Datenverzeichnis prüfen (verify).</translation></message>
     <message><source>Stream offset</source><translation>Offset im Stream</translation></message>
     <message><source>Stream offset to find</source><translation>Gesuchter Offset</translation></message>
-    <message><source>Stream offset: 0, 1, 2…</source><translation>Offset im Stream: 0, 1, 2…</translation></message>
     <message><source>Streams</source><translation>Streams</translation></message>
     <message><source>T: back to the board</source><translation>T: zurück zum Board</translation></message>
     <message><source>Tasks</source><translation>Aufgaben</translation></message>
@@ -2085,7 +2088,6 @@
     <message><source>Rows out/s</source><translation>Zeilen aus/s</translation></message>
     <message><source>State size, MB</source><translation>Zustandsgröße, MB</translation></message>
     <message><source>Backpressure, %</source><translation>Rückstau, %</translation></message>
-    <message><source>%1 reads %2: %3</source><translation>%1 liest %2: %3</translation></message>
     <message><source>The watermark waits for %1.</source><translation>Die Wassermarke wartet auf %1.</translation></message>
     <message><source>The watermark of %1 waits for %2.</source><translation>Die Wassermarke von %1 wartet auf %2.</translation></message>
     <message><source>△ Ignored retractions of unknown rows: %1</source><translation>△ Ignorierte Rücknahmen unbekannter Zeilen: %1</translation></message>

@@ -117,12 +117,13 @@ AccountNote explainStage(const ClusterSnapshot& snapshot, std::size_t index, Acc
                     "Copies for further windows, array elements or lookup matches: %2.")
                     .arg(stageInputsText(snapshot.stages, stage), formatCount(counts.steps.added))};
         case AccountPart::kEmitted:
+            if (!stage.joins) return {QObject::tr("Rows that the stage's output reflects.")};
             return {
-                stage.joins
-                    ? QObject::tr("Rows that have been joined with all their partners so far, "
-                                  "including rows that had none. The join has produced %1 rows.")
-                          .arg(formatCount(counts.rowsOut))
-                    : QObject::tr("Rows that the stage's output reflects.")};
+                QObject::tr("Rows of both sides, with or without a partner. The join has produced "
+                            "%1 rows; an inner join produces none for a row without a partner.")
+                    .arg(formatCount(counts.rowsOut)),
+                QObject::tr("To list the rows without a partner, add a view with a LEFT JOIN where "
+                            "the other side's key IS NULL.")};
         case AccountPart::kFiltered:
             return {
                 QObject::tr(
@@ -177,6 +178,7 @@ std::vector<AccountLine> accountLinesOf(const ClusterSnapshot& snapshot, bool is
         lines.push_back({titles[static_cast<qsizetype>(i)], false, i,
                          countsOf(accountOf(counts), counts.rowsOut)});
         lines.back().holdsOutput = snapshot.stages[i].holdsOutput;
+        lines.back().joins = snapshot.stages[i].joins;
         if (!hasAccount(snapshot.stages[i]))
             lines.back().counts = {{counts.rowsIn, {}, {}, counts.late, 0, {}, counts.rowsOut}};
     }

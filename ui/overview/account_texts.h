@@ -28,6 +28,7 @@ struct AccountLine {
     std::size_t index = 0;  // of the table, the stage or the operator
     std::array<std::optional<std::uint64_t>, kAccountParts> counts = {};  // nothing: not known
     bool holdsOutput = false;  // results lack its waiting rows
+    bool joins = false;        // kEmitted includes the rows without a partner
 
     std::uint64_t count(AccountPart part) const
     {

@@ -157,9 +157,10 @@ void addAccount(const AccountLine& line, std::vector<StageFigure>& figures)
     for (const P part : {P::kEmitted, P::kFiltered, P::kLate, P::kRejected, P::kWaiting}) {
         const std::uint64_t rows = line.count(part);
         if (rows == 0 && (part != P::kEmitted || !line.counts[1])) continue;
+        const QString title = line.joins && part == P::kEmitted ? QObject::tr("Joined or unmatched")
+                                                                : titles[static_cast<int>(part)];
         const bool isLoss = part == P::kLate || part == P::kRejected;
-        figures.push_back(
-            {titles[static_cast<int>(part)], formatCount(rows), isLoss && isMany(rows, input)});
+        figures.push_back({title, formatCount(rows), isLoss && isMany(rows, input)});
     }
 }
 

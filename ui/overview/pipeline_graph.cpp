@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 
 namespace foreshard::ui {
 namespace {
@@ -76,8 +77,17 @@ int PipelineGraph::placeCards(int cardWidth, int gap)
         tallest =
             std::max(tallest, heights[nodes_[i].column] += cards_[i]->height() + space::kInCard);
     }
+    // Sources follow the order of their readers, so that their links do not cross.
+    std::vector<std::size_t> order(nodes_.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    std::ranges::stable_sort(order, {}, [this](std::size_t i) {
+        const auto reads = [i](const PipelineNode& node) {
+            return std::ranges::count(node.inputs, i) > 0;
+        };
+        return nodes_[i].column == 0 ? std::ranges::find_if(nodes_, reads) - nodes_.begin() : 0;
+    });
     std::map<int, int> used;
-    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    for (const std::size_t i : order) {
         const int column = nodes_[i].column;
         cards_[i]->move(column * (cardWidth + gap), (tallest - heights[column]) / 2 + used[column]);
         used[column] += cards_[i]->height() + space::kInCard;

@@ -8,6 +8,7 @@
 
 #include <QAction>
 #include <QBoxLayout>
+#include <QDateTime>
 #include <QLabel>
 #include <QPushButton>
 
@@ -39,7 +40,7 @@ RowsView::RowsView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     account_->setSelectionBehavior(QAbstractItemView::SelectItems);
     account_->setSelectionMode(QAbstractItemView::SingleSelection);
     account_->horizontalHeader()->setSectionResizeMode(QHeaderView::ResizeToContents);
-    account_->horizontalHeader()->setMinimumSectionSize(4 * space::kRowHeight);
+    account_->horizontalHeader()->setMinimumSectionSize(3 * space::kRowHeight);
     account_->horizontalHeader()->setSectionResizeMode(0, QHeaderView::Stretch);
     connect(account_->selectionModel(), &QItemSelectionModel::currentChanged, this,
             &RowsView::listRows);
@@ -96,7 +97,9 @@ QWidget* RowsView::buildNote(const Theme& theme)
 void RowsView::showEvent(QShowEvent* event)
 {
     QWidget::showEvent(event);
+    const bool hadChoice = account_->currentIndex().isValid();
     refresh();
+    if (hadChoice) listRows();
 }
 
 void RowsView::refresh()
@@ -108,6 +111,9 @@ void RowsView::refresh()
         QStringList& row = rows.emplace_back(line.title);
         for (const std::optional<std::uint64_t>& count : line.counts)
             row << (count ? formatCount(*count) : unknownText());
+        constexpr int kEmitted = static_cast<int>(AccountPart::kEmitted);
+        if (line.joins && line.counts[kEmitted])
+            row[kEmitted + 1].prepend(tr("Joined or unmatched") + QStringLiteral(": "));
     }
     counts_->setRows(std::move(rows));
     account_->setFixedHeight(
@@ -191,8 +197,11 @@ void RowsView::showFindings(InquiryKind kind, const Findings& found)
     list_->resizeColumnToContents(0);
     list_->resizeColumnToContents(1);
     list_->setVisible(!found.rows.empty());
-    QStringList texts{found.rows.empty() ? tr("The buffer boxes retain none of these rows.")
-                                         : tr("Newest retained rows: %1").arg(found.rows.size())};
+    QStringList texts{found.rows.empty()
+                          ? tr("The buffer boxes retain none of these rows.")
+                          : tr("Newest rows at %1 UTC: %2. The list does not refresh by itself.")
+                                .arg(formatTime(QDateTime::currentMSecsSinceEpoch()).left(8))
+                                .arg(found.rows.size())};
     for (const std::string& note : found.notes)
         texts << engineText(note);
     listed_->setText(texts.join(u'\n'));

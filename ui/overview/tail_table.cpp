@@ -24,7 +24,7 @@ QString readableCell(QString cell)
 
 TailTable inputTable(const std::vector<TailRow>& rows, bool withPartitions)
 {
-    TailTable table{{QObject::tr("Offset"), QObject::tr("Record")}, {}};
+    TailTable table{{QObject::tr("Record"), QObject::tr("Text")}, {}};
     for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
         const QString text = plainText(row->text);
         table.rows.push_back({formatOffset(row->offset),

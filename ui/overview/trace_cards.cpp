@@ -77,7 +77,7 @@ TraceCard cardOfStep(const TraceStep& step, const ClusterSnapshot& now)
         card.state = step.stage == 0 ? QObject::tr("record %1").arg(formatOffset(step.offset))
                                      : formatTime(step.wallMs);
     }
-    if (step.alike > 1)
+    if (step.alike > step.rows.size())
         card.state = QObject::tr("one of %1 retained rows").arg(formatCount(step.alike));
     if (step.fate != RowFate::kPassed) card.details << QStringLiteral("\u25B3 ") + fateText(step);
     card.failed = step.fate == RowFate::kLate || step.fate == RowFate::kRejected;
@@ -85,7 +85,7 @@ TraceCard cardOfStep(const TraceStep& step, const ClusterSnapshot& now)
 }
 
 // `stage` is null in a job made of flags.
-TraceCard cardOfOutput(const Inquiry& asked, const TraceStep& step, const StageSnapshot* stage,
+TraceCard cardOfOutput(const TraceStep& step, const StageSnapshot* stage,
                        const ClusterSnapshot& now)
 {
     TraceCard made;
@@ -95,10 +95,7 @@ TraceCard cardOfOutput(const Inquiry& asked, const TraceStep& step, const StageS
                      ? QObject::tr("Results")
                      : (stage->materialized ? QObject::tr("View %1") : QObject::tr("Table %1"))
                            .arg(plainText(stage->output, 40));
-    QStringList values;
-    for (const std::string& value : asked.values)
-        values << plainText(value, 60);
-    if (!values.isEmpty()) card.details << values.join(QStringLiteral(", "));
+    if (!step.output.empty()) card.details << plainText(step.output);
     if (!made.isReached) card.state = QObject::tr("not reached");
     if (!made.isReached || now.sink.uri.empty()
         || (stage != nullptr && !writesToSink(*stage, now.sink)))
@@ -131,8 +128,7 @@ void assignLevels(std::vector<TraceCard>& cards)
 
 }  // namespace
 
-std::vector<TraceCard> traceCardsOf(const Inquiry& asked, const std::vector<TraceStep>& steps,
-                                    const ClusterSnapshot& now)
+std::vector<TraceCard> traceCardsOf(const std::vector<TraceStep>& steps, const ClusterSnapshot& now)
 {
     std::vector<TraceCard> cards;
     cards.reserve(2 * steps.size());
@@ -143,7 +139,7 @@ std::vector<TraceCard> traceCardsOf(const Inquiry& asked, const std::vector<Trac
         const StageSnapshot* const stage =
             number > 0 && number <= now.stages.size() ? &now.stages[number - 1] : nullptr;
         if (stage == nullptr ? now.stages.empty() : !stage->output.empty())
-            cards.emplace_back(cardOfOutput(asked, steps[i], stage, now)).inputs = {i};
+            cards.emplace_back(cardOfOutput(steps[i], stage, now)).inputs = {i};
     }
     assignLevels(cards);
     return cards;

@@ -15,7 +15,7 @@ struct TraceCard {
 };
 
 // REQUIRES: the steps form a tree in which each is linked to an earlier one.
-std::vector<TraceCard> traceCardsOf(const Inquiry& asked, const std::vector<TraceStep>& steps,
+std::vector<TraceCard> traceCardsOf(const std::vector<TraceStep>& steps,
                                     const ClusterSnapshot& now);
 
 }  // namespace foreshard::ui

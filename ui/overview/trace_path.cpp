@@ -43,7 +43,6 @@ void TracePath::start()
               [this, request = next_](const Result<Findings>& found) {
                   isRunning_ = false;
                   if (request != next_) return start();
-                  asked_ = request->inquiry;
                   steps_ = found.ok() ? found->steps : std::vector<TraceStep>();
                   refresh();
                   request->done(found);
@@ -59,7 +58,7 @@ void TracePath::resizeEvent(QResizeEvent* event)
 void TracePath::refresh()
 {
     if (!bridge_.newest()) return;
-    texts_ = traceCardsOf(asked_, steps_, *bridge_.newest());
+    texts_ = traceCardsOf(steps_, *bridge_.newest());
     for (; cards_.size() > texts_.size(); cards_.pop_back())
         delete cards_.back();
     std::map<int, std::vector<StageCard*>> levels;

@@ -38,7 +38,6 @@ private:
     const Theme& theme_;
     std::shared_ptr<const Request> next_;
     bool isRunning_ = false;
-    Inquiry asked_;
     std::vector<TraceStep> steps_;
     std::vector<TraceCard> texts_;
     std::vector<StageCard*> cards_;

@@ -171,11 +171,19 @@ void CorrelationStart::showEvent(QShowEvent* event)
 void CorrelationStart::resizeEvent(QResizeEvent* event)
 {
     QWidget::resizeEvent(event);
+    arrange();
+}
+
+// The keys and stage titles of a SQL job need the whole width.
+void CorrelationStart::arrange()
+{
+    const bool hasStages = bridge_.snapshot() && !bridge_.snapshot()->stages.empty();
     const bool large = width() >= kLanesFrom && height() >= ShardLanes::kPageHeightMin;
-    lanes_->setVisible(large);
-    tables_->setDirection(large ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
+    lanes_->setVisible(large && !hasStages);
+    tables_->setDirection(large || hasStages ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
     tables_->setStretch(0, 4);
-    tables_->setStretch(1, large ? 8 : 7);
+    tables_->setStretch(1, hasStages ? 4 : large ? 8 : 5);
+    if (hasStages) findChild<QTableView*>()->setColumnWidth(0, width() / 2);
 }
 
 void CorrelationStart::refresh()
@@ -185,6 +193,7 @@ void CorrelationStart::refresh()
     const bool byKey = traitsOfStages(snapshot->stages.size()).recordsHaveKey;
     findChild<QLabel*>()->setText(introduction(byKey));
     findChildren<QTableView*>().at(1)->setColumnHidden(boxes_->columnCount() - 1, byKey);
+    arrange();
     const bool can = static_cast<bool>(bridge_.insight().verify);
     if (can != check_->isVisibleTo(this)) {
         check_->setVisible(can);

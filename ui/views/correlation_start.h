@@ -36,6 +36,7 @@ protected:
 private:
     QWidget* buildPanel(const QString& title, TextRowsModel* rows, const std::vector<int>& widths);
     QWidget* buildCheck();
+    void arrange();
     void refresh();
     // `doing`: says how far it is, with %1 for the percentage.
     void work(Work<std::string> work, const QString& doing);

@@ -301,7 +301,7 @@ void CorrelationView::modeChanged()
 {
     const bool byKey = mode_->currentIndex() == kKeyMode;
     input_->setPlaceholderText(byKey ? tr("Key, exactly as in the stream")
-                                     : tr("Stream offset: 0, 1, 2\u2026"));
+                                     : tr("Record number in the job: 0, 1, 2\u2026"));
     input_->setAccessibleName(byKey ? tr("Key to find") : tr("Stream offset to find"));
     followJob();
     checkInput();

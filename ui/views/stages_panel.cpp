@@ -54,9 +54,9 @@ QStringList stageRow(const QString& title, const StageSnapshot& stage, bool live
 QString stageDetails(std::span<const StageSnapshot> stages, const StageSnapshot& stage)
 {
     const StageFigures& figures = stage.figures;
-    QStringList lines{QObject::tr("%1 reads %2: %3")
-                          .arg(plainText(stage.name, 40), stageInputsText(stages, stage),
-                               plainText(stage.summary))};
+    QStringList lines{QObject::tr("Reads %1: %2. Events and commands call this stage %3.")
+                          .arg(stageInputsText(stages, stage), plainText(stage.summary),
+                               plainText(stage.name, 40))};
     if (figures.late > 0)
         lines << QObject::tr("\u25B3 Late rows: %1. A longer interval in WATERMARK includes them.")
                      .arg(formatCount(figures.late));

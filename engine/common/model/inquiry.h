@@ -62,8 +62,9 @@ struct TraceStep {
     std::string table = {};
     std::string place = {};              // in the source: "orders/3 offset 17", "line 12"
     std::vector<std::string> rows = {};  // as text; two for the sides of a join
-    std::uint64_t alike = 0;             // rows of the stage that have the key or feed the result
-    std::int64_t dueMs = kNoTime;        // the watermark that a waiting row needs
+    std::string output = {};       // of the last stage: the values that the row gives its result
+    std::uint64_t alike = 0;       // rows of the stage that have the key or feed the result
+    std::int64_t dueMs = kNoTime;  // the watermark that a waiting row needs
     Offset offset = 0;
     std::uint32_t partition = kNoPartition;
     ShardId shard = kNoShard;

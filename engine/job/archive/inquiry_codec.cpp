@@ -55,8 +55,8 @@ struct InquiryStream {
     }
     void one(TraceStep& m)
     {
-        all(m.stage, m.fate, m.table, m.place, m.rows, m.alike, m.dueMs, m.offset, m.shard.value,
-            m.box.value, m.frame, m.checkpoint.value, m.wallMs);
+        all(m.stage, m.fate, m.table, m.place, m.rows, m.output, m.alike, m.dueMs, m.offset,
+            m.shard.value, m.box.value, m.frame, m.checkpoint.value, m.wallMs);
     }
     void one(ListedRow& m) { all(m.text, m.place, m.reason, m.timeMs, m.watermarkMs); }
     void one(Findings& m) { all(m.steps, m.leads, m.rank, m.rows, m.lateByMs, m.hasLog, m.notes); }

@@ -245,6 +245,12 @@ private:
         step.fate = fateOf(times);
         step.dueMs = times.firstOutputMs;
         step.rows = {row_->text(stage_)};
+        if (stage_.output) {
+            const RowTerms terms = termsOf(row_->input, partner_ ? &*partner_ : nullptr);
+            const auto values = wanted_.empty() ? terms.valuesOf(row_->alone()) : wanted_;
+            if (values)
+                step.output = namedValues(scope_.plan.outputs[*stage_.output].columns, *values);
+        }
         found_.rank = partner_ ? wanted_.size() + 1 : testsOf(*row_);
         if (!partner_) return step;
         step.rows.push_back(partner_->text(stage_));

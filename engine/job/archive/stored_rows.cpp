@@ -55,14 +55,22 @@ std::vector<std::string> StoredRow::values(const sql::Stage& stage) const
     return all;
 }
 
+std::string namedValues(const sql::Fields& fields, const std::vector<std::string>& values)
+{
+    std::set<std::string> seen;
+    std::string out;
+    for (std::size_t i = 0; i < std::min(fields.size(), values.size()); ++i) {
+        const std::string one = fields[i].name + '=' + values[i];
+        if (!values[i].empty() && seen.insert(one).second)
+            out.append(out.empty() ? "" : ", ") += one;
+    }
+    return shownRecord(out);
+}
+
 std::string StoredRow::text(const sql::Stage& stage) const
 {
-    const std::vector<std::string> all = values(stage);
-    std::string out;
-    for (std::size_t i = 0; i < all.size(); ++i)
-        if (!all[i].empty())
-            out += (out.empty() ? "" : ", ") + stage.inputs[input].columns[i].name + '=' + all[i];
-    return shownRecord((rows().retracts[row] != 0 ? "delete " : "") + out);
+    return (rows().retracts[row] != 0 ? "delete " : "")
+           + namedValues(stage.inputs[input].columns, values(stage));
 }
 
 SharedChunk StoredRows::load(std::span<const FrameEntry> entries)

@@ -38,6 +38,8 @@ struct StoredRow {
     std::string text(const sql::Stage& stage) const;
 };
 
+// Leaves out unknown and repeated values.
+std::string namedValues(const sql::Fields& fields, const std::vector<std::string>& values);
 // As in Inquiry::values.
 std::string jsonValueOf(const sql::Column& column, std::size_t row);
 

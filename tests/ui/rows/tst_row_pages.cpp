@@ -17,6 +17,7 @@
 #include <QPushButton>
 #include <QTableView>
 
+#include <filesystem>
 #include <nats/nats.h>
 
 using namespace foreshard;
@@ -145,10 +146,17 @@ bool movesAllPartitions(RowsRig& rig)
 {
     const std::vector<PartitionSnapshot> before = rig.now().partitions;
     return std::ranges::all_of(before, [&rig](const PartitionSnapshot& old) {
-        return rig.run("ctl --connect ipc://d/m0/ctl.sock move-partition " + std::to_string(old.id))
+        // An earlier owner may still have the frames.
+        const std::string id = std::to_string(old.id);
+        std::string target;
+        for (const char* machine : {"m0", "m1", "m2"})
+            if (!std::filesystem::exists(std::filesystem::path(rig.at("d")) / machine / "partitions"
+                                         / id))
+                target = machine;
+        return rig.run("ctl --connect ipc://d/m0/ctl.sock move-partition " + id + ' ' + target)
                && comesTrue([&] {
                       const PartitionSnapshot& moved = rig.now().partitions.at(old.id);
-                      return moved.owner != old.owner && moved.state == PartitionState::kRunning;
+                      return moved.epoch != old.epoch && moved.state == PartitionState::kRunning;
                   });
     });
 }
@@ -253,7 +261,7 @@ private Q_SLOTS:
         page.searchOffset(96);
         QVERIFY(draws(page, u"Waits until the watermark reaches 2024-05-17 10:01:40"_s));
         page.searchKey("42");
-        QVERIFY(draws(page, u"t.csv line 44"_s) && cardTexts(page).contains(u"View pairs"));
+        QVERIFY(draws(page, u"t.csv line 44"_s) && cardTexts(page).contains(u"View pairs\nn="));
         QVERIFY(!showsText(*rig_.window, u"was not found"_s));
         QVERIFY(!rig_.window->messages().text().contains(u"ffset"));
     }
@@ -336,14 +344,17 @@ private Q_SLOTS:
         QVERIFY(draws(overview, u"paid: shuffle orders"_s));
         QVERIFY(draws(overview,
                       QString::fromStdString("payments\nnats:" + topics.url() + "/PAYMENTS")));
-        QVERIFY(comesTrue(
-            [&] { return namedChild<QTableView>(overview, "Recent input")->isVisible(); }));
         const auto& results = rig.show<ResultsView>("results");
         QVERIFY(says(results, u"18 of 18 rows"_s));
         const Inquiry byKey{InquiryKind::kKey, "42"};
         QCOMPARE(sourcesOf(rig.inquire(byKey)), u"ORDERS offset 42, PAYMENTS offset 42"_s);
 
-        QVERIFY(outdatesFrames(rig, topics) && movesAllPartitions(rig));
+        // The tail has only what the present owner has read, and a new cluster rebalances itself.
+        QVERIFY(outdatesFrames(rig, topics));
+        rig.show<OverviewView>("overview");
+        QVERIFY(comesTrue(
+            [&] { return namedChild<QTableView>(overview, "Recent input")->isVisible(); }));
+        QVERIFY(movesAllPartitions(rig));
 
         QTRY_COMPARE_WITH_TIMEOUT(rig.account("paid"), (Counts{129, 0, 0, 0, 10, 0}),
                                   kRowsPatienceMs);
