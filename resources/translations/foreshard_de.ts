@@ -511,7 +511,9 @@
     <message><source>%1 lost</source><translation>%1 verloren</translation></message>
     <message><source>○ no job yet</source><translation>○ noch kein Job</translation></message>
     <message><source>The load covers all threads of the worker, and 100 % is one processor. If the lag grows, look for a hot key among its shards.</source><translation>Die Last umfasst alle Threads des Workers; 100 % sind ein Prozessor. Wächst der Rückstand, suchen Sie in seinen Shards nach einem heißen Schlüssel.</translation></message>
-    <message><source>recovery ≈%1, last time %2</source><translation>Wiederherstellung ≈%1, zuletzt %2</translation></message>
+    <message><source>last recovery: %1</source><translation>letzte Wiederherstellung: %1</translation></message>
+    <message><source>resolved</source><translation>behoben</translation></message>
+    <message><source>Shard changes have indexes in their partition's own log.</source><translation>Änderungen an Shards haben Indizes im eigenen Log ihrer Partition.</translation></message>
     <message><source>%1, %2 moving</source><translation>%1, %2 im Umzug</translation></message>
     <message><source>no spare control machine</source><translation>keine Control-Maschine in Reserve</translation></message>
     <message><source>If a control machine fails now, the others have no majority, and its work waits until a machine returns.</source><translation>Fällt jetzt eine Control-Maschine aus, fehlt den übrigen die Mehrheit, und ihre Arbeit wartet, bis eine Maschine zurückkehrt.</translation></message>

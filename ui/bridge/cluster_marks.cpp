@@ -179,6 +179,16 @@ bool movesWithItsPartition(const MoveSnapshot& move, const std::vector<Milestone
     });
 }
 
+// A new generation restarts every machine, so its election is no event of its own.
+bool beganWithDeployment(const LeaderTerm& term, const std::vector<Milestone>& milestones)
+{
+    constexpr WallMillis kSameStartMs = 1000;
+    return std::ranges::any_of(milestones, [&term](const Milestone& one) {
+        return one.kind == MilestoneKind::kDeployment && !one.detail.empty()
+               && std::abs(one.wallMs - term.fromMs) < kSameStartMs;
+    });
+}
+
 }  // namespace
 
 std::vector<ClusterMark> machineMarks(const ClusterSnapshot& newest, WallRange range)
@@ -192,7 +202,7 @@ std::vector<ClusterMark> machineMarks(const ClusterSnapshot& newest, WallRange r
     }
     const std::vector<LeaderTerm>& terms = newest.raft.terms;
     for (std::size_t i = 1; i < terms.size(); ++i)
-        if (range.has(terms[i].fromMs))
+        if (range.has(terms[i].fromMs) && !beganWithDeployment(terms[i], newest.milestones))
             marks.push_back(electionMark(newest, terms[i - 1], terms[i]));
     std::ranges::stable_sort(marks, {}, [](const ClusterMark& one) { return one.time.fromMs; });
     return marks;

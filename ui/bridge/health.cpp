@@ -146,6 +146,22 @@ void addPartitions(const ClusterSnapshot& snapshot, const HealthLimits& limits,
     parts.push_back(failure(text, target, {"partitions", why}));
 }
 
+// A deployment stops the job at a savepoint and restarts every shard. That is no fault, unless it
+// takes long.
+bool isRestartPlanned(const ClusterSnapshot& snapshot)
+{
+    constexpr WallMillis kRestartMaxMs = 30'000;
+    constexpr WallMillis kShardsLagMs = 2000;  // behind the states of their partitions
+    return std::ranges::any_of(snapshot.milestones, [&snapshot](const Milestone& one) {
+        if (snapshot.wallMs < one.wallMs || snapshot.wallMs > one.wallMs + kRestartMaxMs)
+            return false;
+        if (one.kind == MilestoneKind::kSavepoint)
+            return snapshot.job.task.state == JobTaskState::kRunning;
+        return one.kind == MilestoneKind::kDeployment
+               && (one.endedMs == 0 || snapshot.wallMs < one.endedMs + kShardsLagMs);
+    });
+}
+
 void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
 {
     const ShardSnapshot* down = nullptr;
@@ -162,7 +178,7 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
         ++highs;
         if (hottest == nullptr || shard.predicted > hottest->predicted) hottest = &shard;
     }
-    if (down != nullptr)
+    if (down != nullptr && !isRestartPlanned(snapshot))
         parts.push_back(failure(
             downs == 1
                 ? tr("%1 is %2").arg(shardName(snapshot, down->id), shardStateText(down->state))
@@ -277,10 +293,9 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
     if (slowest == nullptr || slowest->recoveryEstimateMs <= 0) return;
     const std::int64_t estimateMs = slowest->recoveryEstimateMs + leaderLossMs(snapshot);
     QString text = tr("worst-case recovery: %1").arg(formatMillis(static_cast<double>(estimateMs)));
-    if (const std::int64_t tookMs = measuredRecoveryMs(snapshot); tookMs > estimateMs)
-        text = tr("recovery \u2248%1, last time %2")
-                   .arg(formatMillis(static_cast<double>(estimateMs)),
-                        formatMillis(static_cast<double>(tookMs)));
+    const bool exceeds = limits.recoveryMs > 0 && estimateMs > limits.recoveryMs;
+    if (const std::int64_t tookMs = measuredRecoveryMs(snapshot); tookMs > estimateMs && !exceeds)
+        text = tr("last recovery: %1").arg(formatMillis(static_cast<double>(tookMs)));
     if (!snapshot.machines.empty() && !snapshot.raft.etcd && !snapshot.raft.members.empty()
         && quorumOf(snapshot.raft).spare() < 1) {
         parts.push_back({tr("no spare control machine"),
@@ -293,7 +308,7 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
     }
     parts.push_back({text,
                      HealthTone::kPlain,
-                     limits.recoveryMs > 0 && estimateMs > limits.recoveryMs,
+                     exceeds,
                      {.node = slowest->node, .page = boardPage()},
                      QStringLiteral("recovery"),
                      tr("Shorter checkpoint intervals or a standby reduce this time.")});

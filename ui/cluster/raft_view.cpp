@@ -234,7 +234,10 @@ void RaftView::showNumbers(const ClusterSnapshot& snapshot)
     const auto machine = std::ranges::find(snapshot.machines, true, &MachineSnapshot::leads);
     if (machine != snapshot.machines.end())
         numbers_[kLeader]->setText(plainText(machine->name, 16));
-    quorum_->setText(membershipText(raft));
+    QString note = membershipText(raft);
+    if (!snapshot.partitions.empty())
+        note += u' ' + tr("Shard changes have indexes in their partition's own log.");
+    quorum_->setText(note);
     failover_->setText(lastFailoverText(snapshot.drills));
 }
 

@@ -38,10 +38,16 @@ void HeatmapGrid::show(const SnapshotHistory& history, Shown shown)
     while (columns_.size() < wanted)
         columns_.push_back(cut(history, first_ + static_cast<std::int64_t>(columns_.size())));
     outages_ = history.outages();
-    float highest = shown_.forecast.empty() ? 0 : std::ranges::max(shown_.forecast);
+    const float forecast = shown_.forecast.empty() ? 0 : std::ranges::max(shown_.forecast);
+    std::vector<float> peaks;
     for (const Column& column : columns_)
-        if (!column.empty()) highest = std::max(highest, std::ranges::max(column));
-    highest_ = highest;
+        if (!column.empty()) peaks.push_back(std::ranges::max(column));
+    std::erase_if(peaks, [](float peak) { return peak <= 0; });
+    std::ranges::sort(peaks);
+    highest_ = scaleTop_ = forecast;
+    if (peaks.empty()) return;
+    highest_ = std::max(forecast, peaks.back());
+    scaleTop_ = std::max(forecast, std::min(peaks.back(), 2 * peaks[peaks.size() * 9 / 10]));
 }
 
 HeatmapGrid::Column HeatmapGrid::cut(const SnapshotHistory& history, std::int64_t number) const

@@ -36,6 +36,8 @@ public:
     // Nothing: no sample is known.
     std::optional<double> at(std::size_t row, std::size_t column) const;
     double highest() const { return highest_; }
+    // Lower than highest() if a brief spike would leave all other cells pale.
+    double scaleTop() const { return scaleTop_; }
     const std::vector<Outage>& outages() const { return outages_; }
 
     using Column = std::vector<float>;  // below zero: unknown
@@ -51,6 +53,7 @@ private:
     std::deque<Column> columns_;
     std::vector<Outage> outages_;
     float highest_ = 0;
+    float scaleTop_ = 0;
 };
 
 }  // namespace foreshard::ui

@@ -15,7 +15,7 @@ namespace foreshard::ui {
 
 double topOf(const HeatmapGrid& grid)
 {
-    return std::max(grid.highest(), metricLeast(grid.shown().metric));
+    return std::max(grid.scaleTop(), metricLeast(grid.shown().metric));
 }
 
 QImage cellImage(const HeatmapGrid& grid, const Tokens& tokens)

@@ -235,7 +235,8 @@ void HeatmapView::refresh()
                         order_->currentIndex() == kHighestFirst ? metric_->currentIndex() + 1 : 0);
     map_->show(grid_);
     const ShardMetric metric = grid_.shown().metric;
-    legend_->setEnds(metricText(metric, 0), metricText(metric, topOf(grid_)));
+    const QString orMore = topOf(grid_) < grid_.highest() ? QStringLiteral("\u2265 ") : QString();
+    legend_->setEnds(metricText(metric, 0), orMore + metricText(metric, topOf(grid_)));
     all_->setVisible(bridge_.time().isAbsolute());
     if (asTable_->isChecked()) fillTable();
 }

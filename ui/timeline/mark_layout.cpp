@@ -7,19 +7,17 @@
 namespace foreshard::ui {
 namespace {
 
-// A label begins or ends at its time.
+// A label begins at its time. Only near the right edge does it end there.
 std::optional<PlacedMark> freePlace(const std::vector<PlacedMark>& placed, double x, double width,
                                     double stripWidth)
 {
-    for (const double left : {x, x - width}) {
-        if (left < 0 || left + width > stripWidth) continue;
-        for (int line = 0; line < PlacedMark::kLines; ++line) {
-            const auto collides = [&](const PlacedMark& other) {
-                return other.line == line && left < other.left + other.width
-                       && other.left < left + width;
-            };
-            if (std::ranges::none_of(placed, collides)) return PlacedMark{line, left, width, {}};
-        }
+    const double left = x + width <= stripWidth ? x : x - width;
+    for (int line = 0; line < PlacedMark::kLines; ++line) {
+        const auto collides = [&](const PlacedMark& other) {
+            return other.line == line && left < other.left + other.width
+                   && other.left < left + width;
+        };
+        if (std::ranges::none_of(placed, collides)) return PlacedMark{line, left, width, {}};
     }
     return std::nullopt;
 }

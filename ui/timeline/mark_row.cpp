@@ -61,11 +61,17 @@ protected:
         painter.fillRect(endsAtItsTime_ ? width() - 3 : 0, 0, 3, height(), painter.pen().color());
         painter.setFont(theme_.label());
         painter.setPen(mark_.kind == MarkKind::kFailure ? tokens.failed : tokens.text);
-        const QString more = others_ == 0 ? QString() : QStringLiteral(" +%1").arg(others_);
+        const QString more = QStringLiteral("+%1").arg(others_);
         const QFontMetrics metrics = painter.fontMetrics();
-        const int room = width() - kMarkPadding - metrics.horizontalAdvance(more);
-        painter.drawText(rect(), Qt::AlignCenter,
-                         metrics.elidedText(captionOf(mark_), Qt::ElideRight, room) + more);
+        const int badgeWidth = others_ == 0 ? 0 : metrics.horizontalAdvance(more) + kMarkPadding;
+        const QRect room = rect().adjusted(kMarkPadding, 0, -badgeWidth, 0);
+        painter.drawText(room, Qt::AlignCenter,
+                         metrics.elidedText(captionOf(mark_), Qt::ElideRight, room.width()));
+        if (others_ == 0) return;
+        const QRect badge(width() - badgeWidth, 0, badgeWidth, height());
+        painter.fillRect(badge, tokens.textSoft);
+        painter.setPen(tokens.surface1);
+        painter.drawText(badge, Qt::AlignCenter, more);
     }
 
 private:
@@ -98,7 +104,7 @@ void MarkRow::setMarks(std::vector<ClusterMark> marks)
 void MarkRow::arrange()
 {
     const QFontMetrics metrics(theme_.label());
-    const int spare = metrics.horizontalAdvance(QStringLiteral(" +9")) + kMarkPadding + 2;
+    const int spare = metrics.horizontalAdvance(QStringLiteral(" +9")) + 2 * kMarkPadding + 2;
     std::vector<std::size_t> shown;
     std::vector<MarkRequest> requests;
     for (std::size_t i = 0; i < marks_.size(); ++i) {

@@ -40,6 +40,57 @@ void addEvents(const SnapshotHistory& history, EventSeverity least, std::vector<
     }
 }
 
+// The times of the samples in which every machine was up and every partition ran.
+struct HealthyTimes {
+    std::vector<WallMillis> machines;
+    std::vector<WallMillis> partitions;
+};
+
+HealthyTimes healthyTimes(const SnapshotHistory& history)
+{
+    std::set<WallMillis> down;
+    for (const auto& [node, samples] : history.nodeSamples())
+        for (const NodeSample& sample : samples)
+            if (sample.state != NodeState::kUp) down.insert(sample.wallMs);
+    const auto runs = [](const PartitionSample& one) {
+        return one.state == PartitionState::kRunning || one.state == PartitionState::kDone;
+    };
+    HealthyTimes times;
+    for (const ClusterSample& sample : history.cluster()) {
+        if (sample.silentMembers.empty() && !down.contains(sample.wallMs))
+            times.machines.push_back(sample.wallMs);
+        if (!sample.partitions.empty() && std::ranges::all_of(sample.partitions, runs))
+            times.partitions.push_back(sample.wallMs);
+    }
+    return times;
+}
+
+// Each new leader reports an absent machine again, but one outage gets one row.
+void addWarnings(const SnapshotHistory& history, std::vector<DrawerRow>& rows)
+{
+    constexpr WallMillis kSettledAfterMs = 1000;
+    const HealthyTimes healthy = healthyTimes(history);
+    std::map<std::pair<std::string, std::ptrdiff_t>, std::size_t> outages;  // to their rows
+    const auto& events = history.events();
+    for (auto event = events.rbegin(); event != events.rend(); ++event) {
+        if (event->severity == EventSeverity::kInfo) continue;
+        if (rows.size() >= kDrawerRowsMax) return;
+        DrawerRow row =
+            rowOf(event->wallMs, engineText(event->text), severityText(event->severity));
+        const bool ofMachine = event->code == EventCode::kNodeFailed;
+        const auto& times = ofMachine ? healthy.machines : healthy.partitions;
+        const auto end = std::ranges::upper_bound(times, event->wallMs + kSettledAfterMs);
+        const bool ends = ofMachine || event->code == EventCode::kPartitionFailover
+                          || event->code == EventCode::kWorkerFailed;
+        if (ends && end != times.end()) row.state = tr("resolved");
+        std::size_t place = rows.size();
+        if (ofMachine)
+            place = outages.try_emplace({event->text, end - times.begin()}, place).first->second;
+        if (place == rows.size()) rows.emplace_back();
+        rows[place] = std::move(row);
+    }
+}
+
 }  // namespace
 
 std::vector<DrawerRow> alertRows(const std::vector<Alert>& active, WallMillis nowMs,
@@ -54,7 +105,9 @@ std::vector<DrawerRow> alertRows(const std::vector<Alert>& active, WallMillis no
         rows.push_back(
             {0, alert.text + QStringLiteral(". ") + alert.why, state, alert.target, alert.id});
     }
-    addEvents(history, EventSeverity::kWarning, rows);
+    addWarnings(history, rows);
+    std::stable_sort(rows.begin() + std::ssize(active), rows.end(),
+                     [](const DrawerRow& a, const DrawerRow& b) { return a.wallMs > b.wallMs; });
     return rows;
 }
 

@@ -5,6 +5,7 @@
 #include "ui/bridge/stage_names.h"
 #include "ui/cluster/leader_rules.h"
 #include "ui/cluster/raft_view.h"
+#include "ui/heatmap/heatmap_grid.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/models/raft_log_model.h"
 #include "ui/models/raft_member_model.h"
@@ -219,6 +220,48 @@ private Q_SLOTS:
                  u"from m1 to m2, not node 12"_s);
     }
 
+    void outage_thatTwoLeadersReport_isOneAlert_untilItIsResolved()
+    {
+        ClusterPage page;
+        page.loseLeader();
+        for (const std::uint64_t seq : {1U, 2U}) {
+            page.now.events = {
+                {seq, page.now.wallMs, EventSeverity::kWarning, {}, "m0", EventCode::kNodeFailed}};
+            page.link.publish(2000);
+        }
+        const auto rows = [&page] { return alertRows({}, 0, page.bridge.history()); };
+        QCOMPARE(std::ssize(rows()), 1);
+        QCOMPARE(rows().at(0).state, u"warning"_s);
+        page.now.nodes[0].state = NodeState::kUp;
+        page.now.raft.members[0].lastHeardMs = 0;
+        page.link.publish();
+        QCOMPARE(rows().at(0).state, u"resolved"_s);
+    }
+
+    void restartOfADeployment_isNoAlert_unlessItTakesLong()
+    {
+        ClusterPage page;
+        page.now.milestones = {{MilestoneKind::kDeployment, page.now.wallMs}};
+        page.now.shards[0].state = ShardState::kRestoring;
+        page.link.publish();
+        QVERIFY(!page.health().contains(u"restoring"));
+        page.link.publish(60'000);
+        QVERIFY(page.health().contains(u"restoring"));
+    }
+
+    void heatmapScale_ignoresABriefSpike()
+    {
+        ClusterPage page;
+        for (int second = 0; second < 30; ++second) {
+            page.now.shards[0].actual = second == 10 ? kOneNode : kOneNode / 100;
+            page.link.publish();
+        }
+        HeatmapGrid grid;
+        grid.show(page.bridge.history(),
+                  {{ShardId{}}, ShardMetric::kLoad, page.now.wallMs - 30'000, page.now.wallMs});
+        QVERIFY(grid.scaleTop() > 0 && grid.scaleTop() < grid.highest() / 10);
+    }
+
     void deadMember_isNoFollower_andNoReserve()
     {
         ClusterPage page;
@@ -237,7 +280,7 @@ private Q_SLOTS:
     {
         ClusterPage page;
         page.loseLeader();
-        QVERIFY2(page.health().contains(u"last time 2.9"), qPrintable(page.health()));
+        QVERIFY2(page.health().contains(u"last recovery: 2.9"), qPrintable(page.health()));
         page.now.milestones.clear();
         page.now.partitions.clear();
         page.link.publish();
