@@ -32,6 +32,29 @@
 #include <algorithm>
 
 namespace foreshard::ui {
+namespace {
+
+// An engine stores its commands and changes of the predictor, but omits them from its status. The
+// bridge merges the answers into its history.
+void pollStoredEvents(QWidget* view, EngineBridge& bridge)
+{
+    constexpr int kPollEveryMs = 3000;
+    constexpr WallMillis kOverlapMs = 10'000;
+    auto* timer = new QTimer{view};
+    const auto poll = [view, &bridge, askedMs = WallMillis{0}]() mutable {
+        const SnapshotPtr& newest = bridge.newest();
+        if (!view->isVisible() || !newest || !newest->partitions.empty()) return;
+        if (!bridge.live() || bridge.paused() || bridge.time().loading()) return;
+        const WallMillis sinceMs = std::exchange(askedMs, newest->wallMs);
+        if (sinceMs >= askedMs) return;
+        const WallMillis fromMs = std::max(bridge.time().chosen().fromMs, sinceMs - kOverlapMs);
+        bridge.link().requestHistory({fromMs, askedMs, 0});
+    };
+    QObject::connect(timer, &QTimer::timeout, view, poll);
+    timer->start(kPollEveryMs);
+}
+
+}  // namespace
 
 EventsView::EventsView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QWidget(parent),
@@ -42,6 +65,7 @@ EventsView::EventsView(EngineBridge& bridge, const Theme& theme, QWidget* parent
       recoveries_(new EventRecoveryModel{this}),
       tabs_(new QTabWidget{this})
 {
+    pollStoredEvents(this, bridge);
     filter_->setSourceModel(events_);
     tabs_->setDocumentMode(true);
     tabs_->tabBar()->setDrawBase(false);

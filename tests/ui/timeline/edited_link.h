@@ -19,6 +19,15 @@ public:
     LinkState state() const override { return LinkState::kConnected; }
     std::string description() const override { return "test"; }
     bool readOnly() const override { return false; }
+    bool requestHistory(const HistoryCommand& /*request*/) override
+    {
+        if (stored) answer_.emplace(*stored);
+        return stored.has_value();
+    }
+    std::optional<Result<HistoryPeriod>> takeHistory() override
+    {
+        return std::exchange(answer_, std::nullopt);
+    }
 
     void publish(WallMillis laterMs = 1000)
     {
@@ -31,11 +40,13 @@ public:
     }
 
     ClusterSnapshot now;
+    std::optional<HistoryPeriod> stored;
     std::vector<CommandBody> sent;
 
 private:
     std::function<void()> wake_;
     SnapshotPtr latest_;
+    std::optional<Result<HistoryPeriod>> answer_;
 };
 
 }  // namespace foreshard::ui

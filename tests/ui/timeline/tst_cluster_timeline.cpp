@@ -11,6 +11,7 @@
 #include "ui/models/raft_member_model.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
+#include "ui/views/events_view.h"
 #include "ui/window/drawer_rows.h"
 
 #include <QAbstractButton>
@@ -260,6 +261,21 @@ private Q_SLOTS:
         grid.show(page.bridge.history(),
                   {{ShardId{}}, ShardMetric::kLoad, page.now.wallMs - 30'000, page.now.wallMs});
         QVERIFY(grid.scaleTop() > 0 && grid.scaleTop() < grid.highest() / 10);
+    }
+
+    void events_thatAreOnlyStored_appearWithoutReconnecting()
+    {
+        ClusterPage page;
+        page.now.partitions.clear();
+        page.link.stored.emplace().events = {{1, page.now.wallMs, {}, {}, "the model is new"}};
+        const auto listed = [&page] {
+            page.link.publish(1);
+            return std::ssize(page.bridge.history().events());
+        };
+        QCOMPARE(listed(), 0);
+        EventsView events(page.bridge, page.theme);
+        events.show();
+        QTRY_COMPARE_WITH_TIMEOUT(listed(), 1, 60'000);
     }
 
     void deadMember_isNoFollower_andNoReserve()
