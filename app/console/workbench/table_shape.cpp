@@ -5,6 +5,7 @@
 #include "app/sql/column_inference.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/source/file_names.h"
 #include "engine/query/pipeline/table/table_options.h"
 
 #include <QDirIterator>
@@ -89,10 +90,12 @@ sql::TableSample sampleOfMessages(const Bytes& messages, bool& isChangelog)
 Result<TableShape> shapeOfFiles(const std::string& path)
 {
     const Result<SourceSample> first = testSource("lines:" + path);
-    if (first.ok() ? fileStartsWith(QString::fromStdString(first->file), "PAR1")
-                   : QDirIterator(QString::fromStdString(path), {QStringLiteral("*.parquet")},
-                                  QDir::Files, QDirIterator::Subdirectories)
-                         .hasNext())
+    // Spark writes files such as _SUCCESS and _metadata beside its data.
+    const bool hasData = first.ok() && !fileNameOf(first->file).starts_with('_');
+    if (hasData ? fileStartsWith(QString::fromStdString(first->file), "PAR1")
+                : QDirIterator(QString::fromStdString(path), {QStringLiteral("*.parquet")},
+                               QDir::Files, QDirIterator::Subdirectories)
+                      .hasNext())
         return shapeOfParquet(path);
     if (!first.ok()) return first.error();
     FS_TRY(const auto preview, previewStream(first->file.empty() ? path : first->file));

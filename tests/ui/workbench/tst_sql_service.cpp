@@ -1,6 +1,7 @@
 // The workbench without widgets: the catalog, generated tables, the form's SQL and live queries.
 #include "app/sql/login_files.h"
 #include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/parquet/parquet_library.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 #include "engine/connectors/sink/real/sqlite_connection.h"
 #include "tests/engine/connectors/drivers/scripted_service.h"
@@ -9,6 +10,7 @@
 #include "ui/workbench/query_texts.h"
 #include "ui/workbench/sql_statements.h"
 
+#include <QDirIterator>
 #include <QTest>
 
 #include <librdkafka/rdkafka_mock.h>
@@ -170,6 +172,28 @@ private Q_SLOTS:
                          + "SELECT n * rate FROM " + files.name + " f JOIN rates ON rates.k = f.k"),
                  Cells{{"14"}});
         QVERIFY(!s.sql->add(s.at("missing.csv")).ok());
+    }
+
+    void parquet_isDeclaredAsAFileOrAPartitionedFolder()
+    {
+        if (!parquetLibrary().ok()) QSKIP("the Parquet module is not built");
+        const Service s;
+        const std::string job =
+            "CREATE TABLE t WITH (path = '"
+            + s.append("a.csv", "k,at\na,2024-05-17 10:05\na,2024-05-17 10:00\n")
+            + "'); CREATE TABLE o WITH (format = 'parquet', partition_by = 'k', path = '"
+            + s.at("lake") + "'); INSERT INTO o SELECT * FROM t";
+        QStringList arguments =
+            QStringLiteral("run --until-end --predictor off --shards 1 --data").split(u' ');
+        arguments << QString::fromStdString(s.at("d")) << QStringLiteral("--query")
+                  << QString::fromStdString(job);
+        QCOMPARE(QProcess::execute(QStringLiteral(FORESHARD_BIN_DIR "/foreshard"), arguments), 0);
+        QDirIterator files(QString::fromStdString(s.at("lake/k=a")), QDir::Files);
+        for (const std::string& path : {s.at("lake"), files.next().toStdString()}) {
+            const DeclaredTable table = s.declare(path);
+            QCOMPARE(table.survey.delayMs, 360'000);
+            QCOMPARE(s.cells(table.statement + "SELECT at FROM " + table.name).size(), 2U);
+        }
     }
 
     void catalogFile_ofVersion1IsRead_andANewerOneIsKept()
