@@ -87,6 +87,11 @@ ui::Workbench& Console::workbench()
         const OpenEntry* entry = open_.find(cluster);
         return entry != nullptr ? entry->backend->link->asker() : ui::AskEngine();
     };
+    host.version = [this](const ui::SavedCluster& cluster) {
+        const OpenEntry* entry = open_.find(cluster);
+        const auto snapshot = entry != nullptr ? entry->backend->bridge->newest() : nullptr;
+        return snapshot ? snapshot->job.version : 0U;
+    };
     host.deploy = [this](const ui::SavedCluster& cluster, const ui::JobDraft& draft, QWidget* owner,
                          const ui::WorkbenchHost::Deployed& done) {
         const Status opened = open_.open(cluster);

@@ -2082,6 +2082,9 @@
     <message><source>Deploy with late rows</source><translation>Mit verspäteten Zeilen bereitstellen</translation></message>
     <message><source>Continue</source><translation>Fortfahren</translation></message>
     <message><source>The job is saved.</source><translation>Der Job ist gespeichert.</translation></message>
+    <message><source>Newer version</source><translation>Neuere Version</translation></message>
+    <message><source>The cluster has since changed to version %1. Choose Edit on its Overview to open that SQL.</source><translation>Der Cluster läuft inzwischen mit Version %1. Bearbeiten in seiner Übersicht öffnet deren SQL.</translation></message>
+    <message><source>The job has since changed. Choose Edit in its menu to open the current version.</source><translation>Der Job wurde inzwischen geändert. Bearbeiten in seinem Menü öffnet die aktuelle Version.</translation></message>
     <message><source>Query plan</source><translation>Abfrageplan</translation></message>
     <message><source>%1 is unreadable or larger than 256 KiB. Choose another file.</source><translation>%1 ist nicht lesbar oder größer als 256 KiB. Eine andere Datei wählen.</translation></message>
     <message><source>Line %1, column %2: %3</source><translation>Zeile %1, Spalte %2: %3</translation></message>

@@ -188,6 +188,7 @@ QLayout* Workbench::buildHeader()
     both->setContentsMargins(space::kInCard, space::kInCard, space::kInCard, space::kInCard);
     both->setSpacing(space::kInCard);
     both->addLayout(row);
+    both->addWidget(header_.outdated = makeNote(tr("Newer version"), this));
     both->addLayout(below);
     return both;
 }
@@ -243,6 +244,7 @@ void Workbench::load(const JobDraft& job, const std::optional<SavedCluster>& ori
     ++loads_;
     submitting_ = false;
     opened_ = {job, origin};
+    if (origin && host_.version) opened_.versions[origin->where] = host_.version(*origin);
     const Result<QString> text = job.sqlFile.empty()
                                      ? QString::fromStdString(job.query)
                                      : readSqlFile(QString::fromStdString(job.sqlFile), {});
@@ -359,7 +361,24 @@ void Workbench::followWorld()
     const bool active = status.active();
     opened_.resumes = file.isEmpty() ? !opened_.job.data.empty() : status.state != JobState::kNew;
     if (std::exchange(opened_.active, active) != active) listing_.start(0);
+    showNote(*header_.outdated, submitting_ ? QString() : outdatedText(), true);
     showButtons();
+}
+
+QString Workbench::outdatedText() const
+{
+    if (const std::optional<SavedCluster> target = cluster()) {
+        const auto known = opened_.versions.find(target->where);
+        const std::uint32_t now = known != opened_.versions.end() ? host_.version(*target) : 0;
+        if (now == 0 || now <= known->second) return {};
+        return tr("The cluster has since changed to version %1. Choose Edit on its Overview to "
+                  "open that SQL.")
+            .arg(now);
+    }
+    if (opened_.job.file.isEmpty()) return {};
+    const Result<JobDraft> now = jobs_.load({ClusterKind::kJob, opened_.job.file});
+    if (!now.ok() || now->text == opened_.job.text) return {};
+    return tr("The job has since changed. Choose Edit in its menu to open the current version.");
 }
 
 // Asking makes the job read its first view, so it is rarely repeated.
@@ -526,6 +545,7 @@ void Workbench::deploy(const SavedCluster& target)
             }
             if (!*done) return;
             opened_.stored = typed;
+            if (host_.version) opened_.versions[target.where] = host_.version(target);
             listing_.start(0);
             Q_EMIT deployed(target);
         });

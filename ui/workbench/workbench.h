@@ -6,6 +6,8 @@
 #include <QTimer>
 #include <QWidget>
 
+#include <map>
+
 class QCheckBox;
 class QComboBox;
 class QLabel;
@@ -46,6 +48,7 @@ private:
         QComboBox* place = nullptr;
         QPushButton* save = nullptr;
         QPushButton* primary = nullptr;
+        QLabel* outdated = nullptr;
         QLabel* verdict = nullptr;
         QCheckBox* reprocess = nullptr;
     };
@@ -56,6 +59,8 @@ private:
         JobDraft stored = {};  // what typedDraft() gave when nothing was unsaved
         bool active = false;
         bool resumes = false;
+        // By cluster: what it ran when the text was opened or deployed.
+        std::map<QString, std::uint32_t> versions = {};
     };
 
     QLayout* buildHeader();
@@ -69,6 +74,8 @@ private:
     std::optional<SavedCluster> cluster() const;
     AskEngine runningJob() const;
     void followWorld();
+    // Empty unless the job was changed elsewhere, as by a rollback.
+    QString outdatedText() const;
     void listViews();
     void followChange();
     void showButtons();

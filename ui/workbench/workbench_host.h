@@ -18,6 +18,8 @@ struct WorkbenchHost {
     std::function<std::vector<SavedCluster>()> clusters = {};
     // For queries over the views of a job or cluster. Returns an empty function if it is not open.
     std::function<AskEngine(const SavedCluster&)> asker = {};
+    // The number of the version that a cluster runs; 0: none, or unknown.
+    std::function<std::uint32_t(const SavedCluster&)> version = {};
     // Checks the job, asks for confirmation over `owner`, and deploys it. Calls `done` once, unless
     // `owner` is gone.
     std::function<void(const SavedCluster&, const JobDraft&, QWidget* owner, Deployed done)>

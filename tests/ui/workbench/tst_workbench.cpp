@@ -350,6 +350,22 @@ private Q_SLOTS:
         QCOMPARE(b.page->draft(), job);
     }
 
+    void text_isMarkedAsOutdated_afterARollback()
+    {
+        Bench b;
+        std::uint32_t version = 2;
+        b.host.version = [&version](const SavedCluster&) { return version; };
+        b.open(b.fake, b.fake.job);
+        QVERIFY(!showsText(*b.page, QStringLiteral("since changed")));
+        b.fake.job.text += "\nnodes = 2";
+        QVERIFY(b.says("The job has since changed"));
+        QVERIFY(b.page->edit({.query = "SELECT 2"},
+                             SavedCluster{ClusterKind::kConnect, QStringLiteral("ipc://c")}));
+        QVERIFY(!showsText(*b.page, QStringLiteral("since changed")));
+        version = 3;
+        QVERIFY(b.says("changed to version 3"));
+    }
+
     void tabKey_followsTheLayout()
     {
         Bench b;
