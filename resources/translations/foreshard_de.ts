@@ -1291,7 +1291,7 @@
     <message><source>Input is forecast at %1 for the next %2.</source><translation>Erwartet werden %1 für die nächsten %2.</translation></message>
     <message><source>Forecast, %1 ahead</source><translation>Prognose, %1 voraus</translation></message>
     <message><source>Forecast error</source><translation>Prognosefehler</translation></message>
-    <message><source>Forecast by the linear model: LibTorch is not available.</source><translation>Prognose des linearen Modells: LibTorch ist nicht verfügbar.</translation></message>
+    <message><source>Forecast by the linear model: LibTorch or its network is missing.</source><translation>Prognose des linearen Modells: LibTorch oder sein Netz fehlt.</translation></message>
     <message><source>Forecast by the linear model, which beat the TorchScript network.</source><translation>Prognose des linearen Modells, das besser war als das TorchScript-Netz.</translation></message>
     <message><source>Forecast by the TorchScript network.</source><translation>Prognose des TorchScript-Netzes.</translation></message>
     <message><source>Fixed at %1</source><translation>Fest: %1</translation></message>

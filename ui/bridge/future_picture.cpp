@@ -31,24 +31,39 @@ FutureCurve secondsCurve(const ShardSnapshot& shard, WallMillis now)
     return curve;
 }
 
-// In a cluster, a node's load also includes reading, shuffling and writing. Those are assumed to
-// grow with the load of the shards. Returns the factor from that load to the whole.
-double workerFactor(const ClusterSnapshot& now, std::optional<NodeId> node = {})
+// In a cluster, a node's load also includes reading, shuffling and writing. That rest is assumed to
+// stay the same for seconds, and to grow with the load of the shards over longer periods.
+struct LoadParts {
+    double shards = 0;
+    double rest = 0;
+
+    double factor() const { return shards > 0 ? 1 + rest / shards : 1; }
+};
+
+LoadParts loadPartsOf(const ClusterSnapshot& now, std::optional<NodeId> node = {})
 {
-    if (now.partitions.empty()) return 1;
+    if (now.partitions.empty()) return {};
     double shards = 0;
     double whole = 0;
     for (const ShardSnapshot& shard : now.shards)
         if (!node || shard.node == node) shards += shard.actual;
     for (const NodeSnapshot& one : now.nodes)
         if (!node || one.id == node) whole += one.load;
-    return shards > 0 ? std::max(1.0, whole / shards) : 1;
+    return {shards, std::max(0.0, whole - shards)};
+}
+
+FutureCurve raisedCurve(FutureCurve curve, double load)
+{
+    for (FuturePoint& point : curve)
+        for (Ppm* quantile : {&point.p10, &point.p50, &point.p90})
+            *quantile = clampPpm(*quantile + load);
+    return curve;
 }
 
 // The part of the job's offered load that its shards have.
 double operatorShare(const ClusterSnapshot& now)
 {
-    return now.partitions.size() > 1 ? 1 / workerFactor(now) : 1;
+    return now.partitions.size() > 1 ? 1 / loadPartsOf(now).factor() : 1;
 }
 
 FutureCurve scaledCurve(FutureCurve curve, double factor)
@@ -67,8 +82,10 @@ bool usesSeconds(const ClusterSnapshot& now, ForecastReach reach)
 FutureCurve summedSeconds(const ClusterSnapshot& now, const ShardFilter& includes)
 {
     FutureCurve sum{{now.wallMs}};
-    for (const std::int32_t aheadMs : kHorizonMs)
-        sum.push_back({now.wallMs + aheadMs});
+    // Measured load is the mean of a second. The median of a shorter period is not comparable: it
+    // is zero for input that arrives in batches.
+    for (const std::uint8_t horizon : {kOneSecond, kThreeSeconds})
+        sum.push_back({now.wallMs + kHorizonMs[horizon]});
     for (const ShardSnapshot& shard : now.shards) {
         if (!includes(shard)) continue;
         const FutureCurve curve = secondsCurve(shard, now.wallMs);
@@ -220,15 +237,15 @@ WallMillis forecastEnd(const ClusterSnapshot& now)
 
 FutureCurve clusterFuture(const ClusterSnapshot& now, ForecastReach reach)
 {
-    return scaledCurve(futureOfShards(now, reach, [](const ShardSnapshot&) { return true; }),
-                       usesSeconds(now, reach) ? workerFactor(now) : 1);
+    return raisedCurve(futureOfShards(now, reach, [](const ShardSnapshot&) { return true; }),
+                       usesSeconds(now, reach) ? loadPartsOf(now).rest : 0);
 }
 
 FutureCurve nodeFuture(const ClusterSnapshot& now, NodeId node, ForecastReach reach)
 {
     const auto isOwned = [node](const ShardSnapshot& one) { return one.node == node; };
-    return scaledCurve(futureOfShards(now, reach, isOwned),
-                       usesSeconds(now, reach) ? workerFactor(now, node) : 1);
+    return raisedCurve(futureOfShards(now, reach, isOwned),
+                       usesSeconds(now, reach) ? loadPartsOf(now, node).rest : 0);
 }
 
 FutureCurve shardFuture(const ClusterSnapshot& now, ShardId shard, ForecastReach reach)
@@ -307,7 +324,9 @@ ClusterSnapshot futurePicture(const ClusterSnapshot& now, WallMillis at)
     double after = 0;
     for (NodeSnapshot& node : then.nodes) {
         before += node.load;
-        node.load = node.predicted = clampPpm(loads[node.id] * workerFactor(now, node.id));
+        const LoadParts parts = loadPartsOf(now, node.id);
+        node.load = node.predicted =
+            clampPpm(distant ? loads[node.id] * parts.factor() : loads[node.id] + parts.rest);
         node.cpu = std::min(node.load, kOneNode);
         after += node.load;
     }

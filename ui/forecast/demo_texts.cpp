@@ -95,9 +95,9 @@ QString demoModelText(const ClusterSnapshot& now)
     if (advice.gate != CapacityGate::kOpen)
         return QObject::tr("The engine is not following the forecast at the moment.");
     if (advice.model != "linear") return QObject::tr("Forecast by the TorchScript network.");
-    return advice.problem.empty() && now.predictor.gateCode != GateCode::kNoModel
+    return advice.problem.empty()
                ? QObject::tr("Forecast by the linear model, which beat the TorchScript network.")
-               : QObject::tr("Forecast by the linear model: LibTorch is not available.");
+               : QObject::tr("Forecast by the linear model: LibTorch or its network is missing.");
 }
 
 ForecastScene demoScene(const DemoState& state, const ClusterSnapshot& now)

@@ -152,12 +152,15 @@ void orderByLoad(std::vector<BudgetShare>& shares)
 
 bool isClearlyHigher(double load, double other) { return load > 1.25 * other + 0.01; }
 
+// A reason is not renewed for smaller changes, so more digits would soon be wrong.
+std::string quotedLoadText(double load) { return load < 0.01 ? "<1 %" : loadShareText(load); }
+
 std::string budgetReason(const IntervalPolicySetting& policy, const NodeAhead& node,
                          double medianLoad, const BudgetShare& share, bool isReachable)
 {
     const double target = policy.backWithinMs / 1000.0;
-    std::string ahead = "node load forecast " + loadShareText(medianLoad) + ", this shard "
-                        + loadShareText(share.shard->load);
+    std::string ahead = "node load forecast " + quotedLoadText(medianLoad) + ", this shard "
+                        + quotedLoadText(share.shard->load);
     if (node.queued > kNoticedBacklog)
         ahead += "; " + budgetSecondsText(node.queued) + " of backlog";
     if (*share.limit != '\0') ahead += std::string("; ") + share.limit;

@@ -122,6 +122,7 @@ private Q_SLOTS:
         words.listen = endpoints.control;
         EngineHostOptions options = engineOptions(words).value();
         options.modulePaths.clear();
+        options.capacityModelPath = path + "/missing.pt";
         options.predictorWaits = true;
         const auto engine = EngineHost::start(std::move(options)).value();
         const auto player = DemoPlayer::start(endpoints, nullptr).value();
@@ -131,7 +132,7 @@ private Q_SLOTS:
         QVERIFY(engine->startPredictor().ok());
         QTRY_VERIFY_WITH_TIMEOUT(engine->snapshot().capacity.nowMs > startMs, 240'000);
         QCOMPARE(engine->snapshot().source.recordsRejected, 0U);
-        QVERIFY(demoModelText(engine->snapshot()).contains(u"LibTorch is not available"));
+        QVERIFY(demoModelText(engine->snapshot()).contains(u"its network is missing"));
     }
 
     void score_ofAnOverloadedRun_showsTheMeasuredLatenessLargest()

@@ -257,6 +257,22 @@ private Q_SLOTS:
         QVERIFY(showsText(stage.view, u"Repeating the last value"_s));
     }
 
+    void forecast_ofInputInBatches_doesNotDropToZero()
+    {
+        ClusterSnapshot now;
+        now.state = EngineState::kRunning;
+        now.recordsPerSecond = 60;
+        ShardSnapshot& shard = now.shards.emplace_back();
+        shard.actual = 200;
+        shard.ahead = {{.horizon = 0}, {.horizon = 1}, {.p50 = 200, .horizon = kOneSecond}};
+        QCOMPARE(futureAt(clusterFuture(now), 300).p50, 200);
+        // In a cluster, such shards are a negligible part of the load.
+        shard.ahead.clear();
+        now.partitions.resize(2);
+        now.nodes.emplace_back().load = 50'000;
+        QVERIFY(nextExpectedText(now).contains(u"≈60 rec/s"));
+    }
+
     void sparseHistory_isShownInRecordsPerSecond_besideNaiveRivals()
     {
         const ForecastStage stage([](ClusterSnapshot& now) {
