@@ -1325,6 +1325,8 @@
     <message><source>The job is not keeping up. Records that still wait are not counted yet.</source><translation>Der Job kommt nicht nach. Wartende Records sind noch nicht gezählt.</translation></message>
     <message><source>Nodes take time to start, so they must be ordered early.</source><translation>Knoten brauchen Zeit zum Starten und müssen daher früh bestellt werden.</translation></message>
     <message><source>Demand will quadruple, and a node will be killed.</source><translation>Die Nachfrage wird sich vervierfachen, und ein Knoten wird beendet.</translation></message>
+    <message><source>Any old or imported input is shown whole weeks later.</source><translation>Alte oder importierte Eingaben erscheinen um ganze Wochen verschoben.</translation></message>
+    <message><source>%1 (%2 checkpoints/s, highest recovery estimate %3)</source><translation>%1 (%2 Checkpoints/s, höchste geschätzte Wiederherstellungszeit %3)</translation></message>
     <message><source>Horizon</source><translation>Horizont</translation></message>
     <message><source>Load, forecast and capacity appear here while the job is running.</source><translation>Last, Prognose und Kapazität erscheinen hier, solange der Job läuft.</translation></message>
     <message><source>Incidents</source><translation>Vorfälle</translation></message>
@@ -1727,7 +1729,6 @@
     <message><source>This is the log of member 0. Other members' logs are not read.</source><translation>Dies ist das Log von Mitglied 0. Die anderer Mitglieder werden nicht gelesen.</translation></message>
     <message><source>no data</source><translation>keine Daten</translation></message>
     <message><source>By class</source><translation>Nach Klasse</translation></message>
-    <message><source>%1 (%2 checkpoints/s, worst-case recovery %3)</source><translation>%1 (%2 Checkpoints/s, längste Wiederherstellung %3)</translation></message>
     <message><source>; previously: </source><translation>; zuvor: </translation></message>
     <message><source>Words in the key</source><translation>Wörter im Schlüssel</translation></message>
     <message><source>processing the remaining records</source><translation>der Rest wird abgearbeitet</translation></message>

@@ -193,7 +193,7 @@ QString nextExpectedText(const ClusterSnapshot& now)
         const double growth =
             curve.front().p50 > 0 ? 1.0 * curve.back().p50 / curve.front().p50 : 1;
         return QObject::tr("Input is forecast at %1 for the next %2.")
-            .arg(estimateText(fineRateText(growth * now.recordsPerSecond)),
+            .arg(estimateText(fineRateText(std::min(growth, 2.0) * now.recordsPerSecond)),
                  roundedSpanText(kHorizonMs.back()));
     }
     const auto [low, high] = std::ranges::minmax(future, {}, &RatePoint::p50);

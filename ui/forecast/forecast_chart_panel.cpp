@@ -82,7 +82,12 @@ void ForecastChartPanel::refresh(SnapshotPtr now)
     if (now_ && !unitChosen_ && !unit_->view()->isVisible())
         unit_->setCurrentIndex(forecastsRate(*now_) ? 0 : 1);
     band_->setScene(buildScene());
-    title_->setText(showsRate() ? QString() : band_->scene().title);
+    const bool predatesRun =
+        now_ && reach() == ForecastReach::kLongest && now_->capacity.clockSpeed <= 1
+        && 60 * static_cast<double>(now_->capacity.historyMinutes - 1) > now_->uptimeSeconds;
+    const QString note =
+        predatesRun ? tr("Any old or imported input is shown whole weeks later.") : QString();
+    title_->setText(showsRate() ? note : band_->scene().title);
 }
 
 bool ForecastChartPanel::showsRate() const { return unit_->currentIndex() == 0; }

@@ -25,7 +25,7 @@ QString policiesText(const ClusterSnapshot& snapshot, const SnapshotHistory& his
     for (auto one = scores.begin(); one != scores.end() && said.size() < kNamed; ++one) {
         const double rate =
             1000 * static_cast<double>(one->checkpoints) / static_cast<double>(one->spanMs);
-        said << QObject::tr("%1 (%2 checkpoints/s, worst-case recovery %3)")
+        said << QObject::tr("%1 (%2 checkpoints/s, highest recovery estimate %3)")
                     .arg(policyText(one->policy), formatNumber(std::round(10 * rate) / 10),
                          estimateText(formatMillis(static_cast<double>(one->awayMs))));
     }

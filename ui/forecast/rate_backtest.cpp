@@ -42,12 +42,16 @@ double forecastRateOf(std::span<const RateMoment> moments)
     constexpr WallMillis kCostPeriodMs = 5000;
     const RateMoment& last = moments.back();
     RateMoment sum;
+    double highest = 0;
     for (auto one = moments.rbegin(); one != moments.rend(); ++one) {
         if (last.wallMs - one->wallMs > kCostPeriodMs) break;
         sum.rate += one->rate;
         sum.load += one->load;
+        highest = std::max(highest, one->rate);
     }
-    return sum.load > 0 ? last.predicted * sum.rate / sum.load : last.rate;
+    // Closing windows is load too, but brings no records.
+    if (sum.load <= 0 || last.rate <= 0) return last.rate;
+    return std::min(last.predicted * sum.rate / sum.load, 2 * highest);
 }
 
 struct FutureRate {
@@ -170,7 +174,7 @@ ForecastScene secondsRateScene(const ClusterSnapshot& now, const SnapshotHistory
     std::vector<FutureRate> future;
     for (const FuturePoint& one : loads) {
         const auto rate = [&now, present = loads.front().p50](double load) {
-            return now.recordsPerSecond * (present > 0 ? load / present : 1);
+            return now.recordsPerSecond * (present > 0 ? std::min(load / present, 2.0) : 1);
         };
         future.push_back({one.wallMs, {rate(one.p10), rate(one.p50), rate(one.p90)}});
     }

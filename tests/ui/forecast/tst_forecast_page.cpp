@@ -6,6 +6,7 @@
 #include "ui/forecast/card_list.h"
 #include "ui/forecast/forecast_chart_panel.h"
 #include "ui/forecast/forecast_view.h"
+#include "ui/forecast/rate_backtest.h"
 #include "ui/theme/unit_wrap.h"
 
 #include <QAction>
@@ -271,6 +272,21 @@ private Q_SLOTS:
         now.partitions.resize(2);
         now.nodes.emplace_back().load = 50'000;
         QVERIFY(nextExpectedText(now).contains(u"≈60 rec/s"));
+    }
+
+    void closingWindows_withoutInput_forecastNoRecords()
+    {
+        SnapshotHistory history;
+        ClusterSnapshot now = noonSnapshot();
+        for (const double rate : {100'000, 0, 0}) {
+            ++now.seq;
+            now.wallMs += 1000;
+            now.uptimeSeconds += 1;
+            now.recordsPerSecond = rate;
+            now.nodes.front().predicted = kOneNode;
+            history.add(now);
+        }
+        QCOMPARE(secondsBacktest(history, now.wallMs).steps.at(2).forecast, 0.0);
     }
 
     void sparseHistory_isShownInRecordsPerSecond_besideNaiveRivals()
