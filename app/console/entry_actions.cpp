@@ -38,10 +38,10 @@ ui::Change clusterStop(const QString& name)
 ui::Change clusterDeletion(const ui::SavedCluster& cluster)
 {
     return {QObject::tr("Delete the cluster %1").arg(ui::titleOf(cluster)), QObject::tr("Delete"),
-            QObject::tr("Sources, sinks and backups outside that folder stay, as do machines on "
-                        "other computers and streams in your own broker."),
-            QObject::tr("Its machines on this computer stop, and %1 is deleted with the job, its "
-                        "state and its results. This cannot be undone.")
+            QObject::tr("Backups and your own files stay, as do sources, sinks, machines on other "
+                        "computers and streams in your own broker."),
+            QObject::tr("Its machines on this computer stop. The job, its state and its results "
+                        "are deleted from %1. This cannot be undone.")
                 .arg(cluster.where),
             true};
 }

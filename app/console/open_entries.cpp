@@ -19,6 +19,7 @@ namespace {
 constexpr std::uint64_t kSnapshotsBeforeModel = 3;
 // Longer than an election, or the restart of the machines for a new job.
 constexpr qint64 kExplainSilenceAfterMs = 8000;
+constexpr qint64 kExplainRemoteSilenceAfterMs = 2500;  // its key may have been revoked
 
 // The engine of a running job, or else its directory. Nothing while it changes between the two.
 std::optional<ui::SavedCluster> linkOf(const ui::JobStatus& job)
@@ -35,6 +36,12 @@ bool mayDeleteViews()
     return QApplication::activeModalWidget() == nullptr
            && QApplication::activePopupWidget() == nullptr
            && QApplication::mouseButtons() == Qt::NoButton;
+}
+
+// The folder remains if it has backups or the user's files.
+bool isDeleted(const LocalFolder& folder)
+{
+    return !QFile::exists(QString::fromStdString(folder.path)) || !folder.isInUse().ok();
 }
 
 void startWaitingModel(Backend& backend)
@@ -271,7 +278,7 @@ void OpenEntries::followConnection(OpenEntry& entry)
     if (const auto folder = localFolderOf(entry.cluster)) local = list_.clusters().status(*folder);
     if (mayDeleteViews()) {
         if (entry.cluster.kind == ui::ClusterKind::kLocalCluster
-            && !QFile::exists(entry.cluster.where))
+            && isDeleted({entry.cluster.where.toStdString()}))
             return close(entry.cluster);
         const bool hasStopped = local && local->isStopped() && bridge.newest();
         // The machines that have joined since are dialled only when the others are lost.
@@ -291,7 +298,8 @@ void OpenEntries::explainSilence(OpenEntry& entry,
     const bool stopped = local && local->isStopped();
     const bool silent = !bridge.newest()
                         || (ui::conditionOf(bridge) == ui::Condition::kLost
-                            && bridge.dataAgeMs() > kExplainSilenceAfterMs);
+                            && bridge.dataAgeMs() > (local ? kExplainSilenceAfterMs
+                                                           : kExplainRemoteSilenceAfterMs));
     QString problem = local ? ui::engineText(local->error, 1000) : QString();
     if (problem.isEmpty() && silent && !busy && !stopped)
         problem = list_.whyNoAnswer(entry.cluster);

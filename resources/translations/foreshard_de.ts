@@ -201,7 +201,6 @@
     <message><source>Time range</source><translation>Zeitraum</translation></message>
     <message><source>%1 (operator)</source><translation>%1 (Operator)</translation></message>
     <message><source>%1 (viewer)</source><translation>%1 (Betrachter)</translation></message>
-    <message><source>A cluster named %1 already exists. Choose another name.</source><translation>Einen Cluster namens %1 gibt es schon. Einen anderen Namen wählen.</translation></message>
     <message><source>A machine's address from "foreshard cluster status" needs an invitation: create one with "foreshard cluster invite".</source><translation>Die Adresse einer Maschine aus „foreshard cluster status“ braucht eine Einladung: mit „foreshard cluster invite“ erstellen.</translation></message>
     <message><source>A name has up to 32 letters, digits, hyphens and underscores.</source><translation>Ein Name hat bis zu 32 Buchstaben, Ziffern, Binde- und Unterstriche.</translation></message>
     <message><source>Address of this computer</source><translation>Adresse dieses Rechners</translation></message>
@@ -210,6 +209,9 @@
     <message><source>CPU %1 of %2 %, memory %3 of %4, disk %5 free of %6.</source><translation>CPU %1 von %2 %, Speicher %3 von %4, Platte %5 frei von %6.</translation></message>
     <message><source>Checkpoint storage</source><translation>Checkpoint-Speicher</translation></message>
     <message><source>Job v%1</source><translation>Job v%1</translation></message>
+    <message><source>Backups and your own files stay, as do sources, sinks, machines on other computers and streams in your own broker.</source><translation>Sicherungen und eigene Dateien bleiben, ebenso Quellen, Senken, Maschinen auf anderen Rechnern und Streams im eigenen Broker.</translation></message>
+    <message><source>Its machines on this computer stop. The job, its state and its results are deleted from %1. This cannot be undone.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job, sein Zustand und seine Ergebnisse werden aus %1 gelöscht. Das lässt sich nicht rückgängig machen.</translation></message>
+    <message><source>The folder %1 already exists. Choose another name.</source><translation>Den Ordner %1 gibt es schon. Einen anderen Namen wählen.</translation></message>
     <message><source>Cluster name</source><translation>Name des Clusters</translation></message>
     <message><source>Clusters</source><translation>Cluster</translation></message>
     <message><source>Confirm the change in the main window.</source><translation>Die Änderung im Hauptfenster bestätigen.</translation></message>
@@ -244,7 +246,6 @@
     <message><source>Invite…</source><translation>Einladen…</translation></message>
     <message><source>It ends at once, as in a crash, and stays down until you start it. The others take over if they have a quorum.</source><translation>Sie endet sofort, wie bei einem Absturz, und bleibt bis zum nächsten Start aus. Die anderen übernehmen, wenn sie ein Quorum haben.</translation></message>
     <message><source>Its invitation is deleted from this computer, but is not revoked.</source><translation>Ihre Einladung wird von diesem Rechner gelöscht, aber nicht widerrufen.</translation></message>
-    <message><source>Its machines on this computer stop, and %1 is deleted with the job, its state and its results. This cannot be undone.</source><translation>Seine Maschinen auf diesem Rechner stoppen, und %1 wird mit dem Job, seinem Zustand und seinen Ergebnissen gelöscht. Das lässt sich nicht rückgängig machen.</translation></message>
     <message><source>Its machines on this computer stop. The job and its state are kept, and continue at the next start.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job und sein Zustand bleiben erhalten und werden beim nächsten Start fortgesetzt.</translation></message>
     <message><source>Job stopped</source><translation>Job gestoppt</translation></message>
     <message><source>Jobs</source><translation>Jobs</translation></message>
@@ -279,7 +280,6 @@
     <message><source>Select a machine, and run its command on its computer. To choose its address, first set ADDRESS=HOST:PORT there. The token is a secret and is valid for 24 hours.</source><translation>Eine Maschine auswählen und ihren Befehl auf ihrem Rechner ausführen. Für eine bestimmte Adresse dort zuerst ADDRESS=HOST:PORT setzen. Das Token ist geheim und gilt 24 Stunden.</translation></message>
     <message><source>Show the log</source><translation>Log anzeigen</translation></message>
     <message><source>Something listens at this address, but it is frozen or is not Foreshard. Check the port and the process.</source><translation>An dieser Adresse läuft ein Programm, aber es hängt oder ist nicht Foreshard. Port und Prozess prüfen.</translation></message>
-    <message><source>Sources, sinks and backups outside that folder stay, as do machines on other computers and streams in your own broker.</source><translation>Quellen, Senken und Sicherungen außerhalb dieses Ordners bleiben, ebenso Maschinen auf anderen Rechnern und Streams im eigenen Broker.</translation></message>
     <message><source>Start machine %1</source><translation>Maschine %1 starten</translation></message>
     <message><source>Start machines on this computer or on several, and deploy a job to them.</source><translation>Maschinen auf diesem oder mehreren Rechnern starten und einen Job darauf bereitstellen.</translation></message>
     <message><source>Start the cluster</source><translation>Cluster starten</translation></message>

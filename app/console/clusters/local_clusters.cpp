@@ -14,6 +14,44 @@
 #include <filesystem>
 
 namespace foreshard {
+namespace {
+
+// What a cluster creates, besides backups. A name that is missing here is left behind.
+constexpr char kMachineFiles[] =
+    "FORMAT LOCK LEFT DRILL ask.sock ctl.sock control raft roster member.begun joining "
+    "stream.partitioned partitions generations log.ends next next.lock tasks provisioner "
+    "history.sqlite history.sqlite-shm history.sqlite-wal machine.log machine.log.1 "
+    "next.generation predictor.log keys";
+// The mark of a cluster's folder comes last, so that an interrupted deletion can be repeated.
+constexpr char kClusterFiles[] =
+    "nats nats.conf nats.pid nats.log nats.log.1 checkpoints console layout up.lock";
+
+// Also deletes the folder if it is then empty.
+Status deleteNamed(const std::string& folder, const QString& names)
+{
+    for (const QString& name : names.split(QLatin1Char(' '))) {
+        const std::string path = folder + '/' + name.toStdString();
+        std::error_code error;
+        std::filesystem::remove_all(path, error);
+        if (error) return posixError(error.value(), "delete", path);
+    }
+    ::rmdir(folder.c_str());
+    return {};
+}
+
+Status deleteOwnFiles(const LocalFolder& folder)
+{
+    for (std::uint32_t index = 0; index < LocalLayout::kMostMachines; ++index) {
+        const MachineFolder machine = folder.machine(index);
+        if (!QFileInfo::exists(QString::fromStdString(machine.keys().secretFile()))) continue;
+        const QString name = QString::fromStdString(LocalFolder::machineName(index));
+        FS_TRY_STATUS(deleteNamed(folder.path, QStringLiteral("%1.log %1.log.1").arg(name)));
+        FS_TRY_STATUS(deleteNamed(machine.path, QLatin1String(kMachineFiles)));
+    }
+    return deleteNamed(folder.path, QLatin1String(kClusterFiles));
+}
+
+}  // namespace
 
 // Runs the commands of one task, on that task's thread.
 class LocalClusters::Runner {
@@ -45,9 +83,7 @@ public:
     Outcome remove() const
     {
         FS_TRY_STATUS(onCluster({"down"}));
-        std::error_code error;
-        std::filesystem::remove_all(folder_.path, error);
-        if (error) return posixError(error.value(), "delete", folder_.path);
+        FS_TRY_STATUS(deleteOwnFiles(folder_));
         return std::string();
     }
 
@@ -173,8 +209,7 @@ Result<ui::SavedCluster> LocalClusters::create(const ui::NewCluster& wanted)
                             "login into a settings file on each computer."));
     const QString path = QDir(root_).filePath(wanted.name);
     if (QFileInfo::exists(path))
-        return refusal(QObject::tr("A cluster named %1 already exists. Choose another name.")
-                           .arg(wanted.name));
+        return refusal(QObject::tr("The folder %1 already exists. Choose another name.").arg(path));
     PosixDisk disk;
     disk.keepPrivate(root_.toStdString());
     FS_TRY_STATUS(disk.createDirectories(path.toStdString()));

@@ -24,7 +24,7 @@ public:
     Result<ui::SavedCluster> create(const ui::NewCluster& wanted);
     void start(const LocalFolder& folder);
     void stop(const LocalFolder& folder);
-    // Stops the cluster, and deletes its folder. REQUIRES: list() has it.
+    // Stops the cluster, and deletes its files except backups. REQUIRES: list() has it.
     void remove(const LocalFolder& folder);
 
 private:

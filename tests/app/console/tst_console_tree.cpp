@@ -12,6 +12,7 @@
 
 #include <QClipboard>
 #include <QComboBox>
+#include <QDirIterator>
 #include <QListWidget>
 #include <QPlainTextEdit>
 #include <QSpinBox>
@@ -202,9 +203,21 @@ private Q_SLOTS:
         QVERIFY(rig.says("The cluster is stopped") && rig.choose(cluster, "Guarded"));
         QVERIFY(rig.press("Start the cluster") && rig.says("Start the cluster local?"));
         QVERIFY(rig.press("Start") && connects(rig, cluster) && rig.treeSays(cluster, "no job"));
+        const QDir folder(cluster.where);
+        const QSet<QString> kept{u"notes.txt"_qs, u"m0/out.db"_qs, u"m0/backups/1.sql"_qs};
+        QVERIFY(folder.mkpath(u"m0/backups"_qs));
+        for (const QString& name : kept)
+            QVERIFY(QFile(folder.filePath(name)).open(QIODevice::WriteOnly));
         QVERIFY(rig.choose(cluster, "Delete the cluster") && rig.press("Cancel"));
         QVERIFY(rig.choose(cluster, "Delete the cluster") && rig.press("Delete"));
-        QVERIFY(rig.says("Welcome to Foreshard") && !QFile::exists(cluster.where));
+        QVERIFY(rig.says("Welcome to Foreshard"));
+        QSet<QString> left;
+        for (QDirIterator files(cluster.where, QDir::Files | QDir::System,
+                                QDirIterator::Subdirectories);
+             files.hasNext();)
+            left << folder.relativeFilePath(files.next());
+        QCOMPARE(left, kept);
+        QVERIFY(eventually([&] { return rig.window().tree().itemOf(cluster) == nullptr; }));
     }
 
     void invitation_connectsToAllMachines_inItsRole_untilItIsRevoked()
@@ -240,6 +253,8 @@ private Q_SLOTS:
         QCOMPARE(rig.run(invite), u"viewer   ann"_qs);
         rig.run(invite + u" ann --revoke"_qs);
         QVERIFY(eventually([&] { return rig.bridge(invited).linkState() == LinkState::kLost; }));
+        rig.click(invited);
+        QVERIFY(rig.says("the invitation was revoked"));
         rig.reopen(invited);
         QVERIFY(rig.says("the invitation was revoked"));
     }
