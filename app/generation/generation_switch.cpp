@@ -8,6 +8,7 @@
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/base/crash_point.h"
+#include "engine/common/env/repository.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/job/migration/migration.h"
 
@@ -52,9 +53,12 @@ public:
             if (const Status done = step(); !done.ok()) cluster_.say(done.error().message);
         // The next command ignores the note of another previous generation.
         static_cast<void>(GenerationNote::remove(cluster_.folder));
+        if (next_.task) {
+            cluster_.say("the machines restart with the new version");
+            return {};
+        }
         cluster_.say("the cluster has switched to generation "
                      + generationName(next_.roster.generation));
-        if (next_.task) return {};
         FS_TRY_STATUS(awaitPartitions());
         sayUnused(storageOf(old_));
         return {};

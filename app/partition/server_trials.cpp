@@ -42,7 +42,8 @@ void tryBrokers(const Roster& roster, const EngineHostOptions& job, ServerAnswer
             if (shared) return;
         } else if (*replicas == 1 && roster.partitions != 0) {
             answers.warnings.emplace_back(
-                "the partition logs get a replication factor of 1: the broker has only one copy");
+                "the partition logs get a replication factor of 1: the broker that stores the "
+                "cluster's state has only one copy of it");
         }
     }
     noteAnswer(answers, "the checkpoint repository",

@@ -95,8 +95,9 @@ class Deploy(ProgramTest):
         self.assert_sink(len)
         self.ctl("job", "roll-back", 1, "--reprocess")
         self.assert_sink(sum)
-        self.assertEqual([change for change, _ in self.changes()],
-                         ["first version", "change query", "roll back to version 1"])
+        self.assertEqual([(change, actor.split()[0]) for change, actor in self.changes()],
+                         [("first version", "ctl"), ("change query", "ctl"),
+                          ("roll back to version 1", "ctl")])
         audit = self.call("history", "--data", self.cluster / self.machine, "--kind", "command")
         self.assertIn("roll back to version 1", audit.stdout)
         self.orders.client.api("STREAM.PURGE.ORDERS")

@@ -128,6 +128,8 @@ std::vector<DrawerRow> taskRows(const ClusterSnapshot& snapshot, const CommandLe
         if (command.outcome == CommandOutcome::kWaiting)
             rows.push_back(rowOf(command.wallMs, command.text, outcomeText(command)));
     }
+    if (const JobTask& task = snapshot.job.task; task.state == JobTaskState::kRunning)
+        rows.push_back(rowOf(task.startedMs, engineText(task.text), tr("in progress")));
     for (const PlanSnapshot& plan : snapshot.plans) {
         if (plan.left == 0) continue;
         rows.push_back(

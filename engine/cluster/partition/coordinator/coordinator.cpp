@@ -2,6 +2,7 @@
 
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/membership/partition_count.h"
+#include "engine/cluster/membership/roster_core.h"
 #include "engine/common/model/event_logging.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/version_skew.h"
@@ -50,6 +51,17 @@ bool hasJob(const Roster& roster, const PartitionTable& table)
     return !roster.awaitsJob
            && (roster.generation == table.generation
                || roster.change.step != GenerationStep::kNone);
+}
+
+// A control machine forwards the commands of its own socket under its key.
+std::string actorOf(const Command& command, const std::optional<PeerKey>& peer,
+                    const Roster& roster)
+{
+    std::string declared = command.actor.substr(0, kActorBytesMax);
+    if (!peer) return declared;
+    const bool isForwarded =
+        peer->role == PeerRole::kOperator && machineWithKey(roster, peer->key) != nullptr;
+    return isForwarded ? declared + " via " + describe(*peer) : describe(*peer);
 }
 
 // Empty for queries and dry runs.
@@ -265,7 +277,7 @@ void Coordinator::fromClient(const std::string& from, const char* door, const Sh
 Status Coordinator::authorize(const std::string& from, Command& command)
 {
     const std::optional<PeerKey> peer = provenKey(from);
-    command.actor = peer ? describe(*peer) : command.actor.substr(0, kActorBytesMax);
+    command.actor = actorOf(command, peer, keeper_.roster());
     if (onlyAsks(command)) return {};
     if (peer && peer->role != PeerRole::kOperator) {
         refused(command.actor + " sent a command that requires the operator role");
