@@ -898,6 +898,9 @@
     <message><source>Taken (UTC)</source><translation>Erstellt (UTC)</translation></message>
     <message><source>Records applied</source><translation>Verarbeitet</translation></message>
     <message><source>Key slots</source><translation>Schlüssel-Slots</translation></message>
+    <message><source>Records that the job has read, without headers and blank lines. All counts begin again when the number of partitions changes.</source><translation>Vom Job gelesene Records, ohne Kopf- und Leerzeilen. Alle Zahlen beginnen neu, wenn sich die Zahl der Partitionen ändert.</translation></message>
+    <message><source>%1 as %2 rows</source><translation>%1 als %2 Zeilen</translation></message>
+    <message><source>Buffered since the last checkpoint</source><translation>Seit dem letzten Checkpoint gepuffert</translation></message>
     <message><source>Starts</source><translation>Starts</translation></message>
     <message><source>Checkpoint every %1.</source><translation>Checkpoint alle %1.</translation></message>
     <message><source>Rows of both sides, with or without a partner. The join has produced %1 rows; an inner join produces none for a row without a partner.</source><translation>Zeilen beider Seiten, mit oder ohne Partner. Der Join hat %1 Zeilen erzeugt; ein Inner Join erzeugt keine für eine Zeile ohne Partner.</translation></message>
@@ -1069,7 +1072,6 @@
     <message><source>Rows wait in open windows</source><translation>Zeilen warten in offenen Fenstern</translation></message>
     <message><source>A longer interval in WATERMARK includes such rows.</source><translation>Ein längeres Intervall in WATERMARK bezieht solche Zeilen ein.</translation></message>
     <message><source>They were up to %1 behind the watermark. This includes them, and delays results by as much:</source><translation>Sie lagen bis zu %1 hinter der Watermark. Dies bezieht sie ein und verzögert die Ergebnisse entsprechend:</translation></message>
-    <message><source>Records that the job has read, without headers and blank lines.</source><translation>Vom Job gelesene Records, ohne Kopf- und Leerzeilen.</translation></message>
     <message><source>Records that the job has read since start-up.</source><translation>Seit dem Start gelesene Records.</translation></message>
     <message><source>Records that are not rows of the job, such as tombstones, changes of other tables, or those that the source's filter excludes.</source><translation>Records, die keine Zeilen des Jobs sind, etwa Tombstones, Änderungen anderer Tabellen oder vom Filter der Quelle ausgeschlossene.</translation></message>
     <message><source>Records that could not be parsed, or whose values do not fit their columns. They are missing from the results.</source><translation>Records, die nicht lesbar waren oder deren Werte nicht zu ihren Spalten passen. Sie fehlen in den Ergebnissen.</translation></message>
@@ -1696,7 +1698,6 @@
     <message><source>Type a note; Enter saves it</source><translation>Notiz eingeben; Enter speichert sie</translation></message>
     <message><source>Metric</source><translation>Kennzahl</translation></message>
     <message><source>read from its files</source><translation>aus ihren Dateien gelesen</translation></message>
-    <message><source>Buffer box contents</source><translation>Inhalt der Pufferboxen</translation></message>
     <message><source>Metric shown on the cards</source><translation>Kennzahl auf den Karten</translation></message>
     <message><source>Preview of the change</source><translation>Vorschau der Änderung</translation></message>
     <message><source>Metric of the bottom chart</source><translation>Kennzahl des untersten Diagramms</translation></message>

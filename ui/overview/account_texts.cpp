@@ -53,7 +53,8 @@ AccountNote explainSource(const ClusterSnapshot& snapshot, const AccountLine& li
     const bool ofTable = countsTables(snapshot);
     if (part == AccountPart::kInput)
         return {ofTable
-                    ? QObject::tr("Records that the job has read, without headers and blank lines.")
+                    ? QObject::tr("Records that the job has read, without headers and blank lines. "
+                                  "All counts begin again when the number of partitions changes.")
                     : QObject::tr("Records that the job has read since start-up.")};
     if (part == AccountPart::kFiltered)
         return {

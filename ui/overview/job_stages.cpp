@@ -1,5 +1,6 @@
 #include "ui/overview/job_stages.h"
 
+#include "engine/common/model/row_account.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/overview/account_texts.h"
@@ -170,13 +171,18 @@ std::vector<StageFigure> pipelineFigures(const StageSnapshot& stage, AccountLine
     const auto& counts = stage.figures;
     std::vector<StageFigure> figures = {
         {QObject::tr("In/s"), formatNumber(std::round(stage.rowsInPerSecond))}};
-    if (moment == StageMoment::kStored)
-        figures = {{QObject::tr("Rows out"), formatCount(counts.rowsOut)}};
+    if (moment == StageMoment::kStored) figures.clear();
     // The few rows that are always in flight would make the card's height flicker.
     if (counts.held == 0
         && static_cast<double>(line.count(AccountPart::kWaiting)) <= stage.rowsInPerSecond)
         line.counts[static_cast<std::size_t>(AccountPart::kWaiting)].reset();
+    const std::size_t emitted = figures.size();
     addAccount(line, figures);
+    if (!hasAccount(stage) || stage.joins)
+        figures.push_back({QObject::tr("Rows out"), formatCount(counts.rowsOut)});
+    else if (line.count(AccountPart::kEmitted) != counts.rowsOut)
+        figures[emitted].value =
+            QObject::tr("%1 as %2 rows").arg(figures[emitted].value, formatCount(counts.rowsOut));
     if (counts.stateEntries > 0)
         figures.push_back({QObject::tr("State size"), formatBytes(counts.stateBytes)});
     if (counts.valueErrors > 0)

@@ -47,8 +47,8 @@ LiveTail::LiveTail(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(0, 0, 0, 0);
     row->setSpacing(space::kBetweenCards);
-    row->addWidget(input_, 1);
-    row->addWidget(output_, 1);
+    row->addWidget(input_, 4);
+    row->addWidget(output_, 5);
     connect(&bridge_, &EngineBridge::figuresChanged, this, &LiveTail::refresh);
     connect(&bridge_, &EngineBridge::replyArrived, this, &LiveTail::takeReply);
     connect(&bridge_, &EngineBridge::linkChanged, this, [this] { askedMs_.reset(); });

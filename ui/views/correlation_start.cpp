@@ -92,7 +92,8 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
     text->setProperty("role", QStringLiteral("soft"));
     tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
     tables_->addWidget(buildPanel(tr("Recent searches and hot keys"), keys_, {96, 96}), 1);
-    tables_->addWidget(buildPanel(tr("Buffer box contents"), boxes_, {52, 104, 80, 76, 100}), 1);
+    tables_->addWidget(buildPanel(tr("Buffered since the last checkpoint"), boxes_,
+                                  {52, 104, 80, 76, 100}), 1);
     lanes_ = new ShardLanes(ShardLanes::Kind::kReplay, bridge_, theme_, this);
     auto* panels = new QHBoxLayout;
     panels->setSpacing(space::kBetweenCards);
