@@ -36,6 +36,7 @@ struct GenerationFlags {
     bool dryRun = false;
     JobChangePlan* plan = nullptr;  // if set, a dry run stores its result instead of printing it
     std::optional<GenerationTask> task;
+    std::vector<std::uint64_t> earlierStreams;  // see NextGeneration
 };
 
 struct FoundedCluster {

@@ -121,6 +121,7 @@ Result<NextGeneration> beginGeneration(const InitFlags& flags, const GenerationF
     next.cluster.say = [](const std::string& text) { say(text); };
     if (asked.task) next.cluster.say = asked.task->say;
     next.task = asked.task;
+    next.earlierStreams = asked.earlierStreams;
     next.acceptsPartial = asked.acceptPartial;
     next.checkRejects = checkFewRejects;
     return next;

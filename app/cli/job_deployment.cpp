@@ -3,13 +3,16 @@
 #include "app/cli/run_settings.h"
 #include "app/deploy/version_log.h"
 #include "app/generation/generation_note.h"
+#include "app/host/pipeline_options.h"
 #include "app/partition/partition_options.h"
 #include "app/settings/config_line.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
 #include <sstream>
+#include <sys/stat.h>
 
 namespace foreshard {
 namespace {
@@ -65,11 +68,52 @@ bool hasSavepoint(const StoredVersion& version)
     return !version.cut.empty() && version.cut.size() == version.shown.partitions;
 }
 
+// Reprocessing takes a single file for complete, because the running job would notice a change.
+// That proves nothing while the job fails, or for the time of an earlier version.
+Result<std::vector<std::string>> doubtsAboutFiles(const JobDeployment& job)
+{
+    const JobVersion& target = job.request.target.shown;
+    FS_TRY(const Bytes settings, wantedSettings(job));
+    FS_TRY(const RunWords words, runWordsOf(settings));
+    FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
+    std::vector<std::string> doubts;
+    for (const std::string& source : sources) {
+        const Result<SourceUri> uri = parseSourceUri(source);
+        struct stat file = {};
+        if (!uri.ok() || uri->kind != SourceKind::kFile || ::stat(uri->path.c_str(), &file) != 0
+            || !S_ISREG(file.st_mode))
+            continue;
+        const WallMillis changedMs = file.st_ctim.tv_sec * 1000 + file.st_ctim.tv_nsec / 1'000'000;
+        if (target.number != 0 && changedMs > target.createdMs)
+            doubts.push_back(
+                uri->path + " has changed since that version was deployed, and may have lost rows");
+        else if (target.number == 0 && job.request.isFailing)
+            doubts.push_back(uri->path
+                             + " may have lost rows, which the failing job cannot rule out");
+    }
+    return doubts;
+}
+
+Status reprocessAll(const JobDeployment& job, const InitFlags& flags, GenerationFlags asked,
+                    Nanos patience)
+{
+    FS_TRY(const std::vector<std::string> doubts, doubtsAboutFiles(job));
+    if (!doubts.empty() && !asked.acceptPartial)
+        return Error{Errc::kGap, doubts.front()}.withAdvice("review the plan again");
+    asked.reprocess = true;
+    FS_TRY_STATUS(startGeneration(flags, asked, job.here, patience));
+    if (asked.plan == nullptr || doubts.empty()) return {};
+    asked.plan->isPartial = true;
+    asked.plan->notes.insert(asked.plan->notes.end(), doubts.begin(), doubts.end());
+    return {};
+}
+
 Status runMethod(const JobDeployment& job, JobMethod method, GenerationFlags asked)
 {
     const TaskRequest& request = job.request;
     const Nanos patience = request.isDryRun ? kPlanPatience : kDeployPatience;
     const Error stale{Errc::kStale, "the plan does not fit the job: try again"};
+    asked.earlierStreams = request.sinkStreams;
     InitFlags flags;
     flags.folder = job.folder;
     flags.configFile = [] { return std::string(); };
@@ -88,8 +132,7 @@ Status runMethod(const JobDeployment& job, JobMethod method, GenerationFlags ask
             return isEdit || asked.dryRun ? Status{} : stale;
         }
         case JobMethod::kReprocess:
-            asked.reprocess = true;
-            return startGeneration(flags, asked, job.here, patience);
+            return reprocessAll(job, flags, asked, patience);
         case JobMethod::kSavepoint:
             if (!hasSavepoint(request.target)) return stale;
             flags.roster = rosterOfVersion(job.here.roster, request.target);

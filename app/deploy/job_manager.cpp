@@ -1,6 +1,7 @@
 #include "app/deploy/job_manager.h"
 
 #include "app/deploy/version_log.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/overview/command_routes.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/base/partition_share.h"
@@ -220,6 +221,12 @@ private:
                 request.isFailing = true;
         if (asked.action == JobAction::kRollBack) {
             FS_TRY(request.target, versions_.rollbackTarget(asked.version));
+        }
+        Roster earlier = roster();
+        for (const StoredVersion& version : versions_.all()) {
+            earlier.partitions = version.shown.partitions;
+            earlier.runStream = version.runStream;
+            request.sinkStreams.push_back(outputStreamOf(earlier, 0));
         }
         if (!isDryRun) request.expired = versions_.expiring();
         return encodeFields(std::move(request));

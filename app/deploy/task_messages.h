@@ -26,10 +26,11 @@ struct TaskRequest {
     ManageJobCommand command = {};
     bool isDryRun = false;
     std::uint64_t rosterVersion = 0;
-    std::uint32_t version = 0;   // the current one
-    bool isFailing = false;      // a partition cannot take part in a savepoint
-    StoredVersion target = {};   // of kRollBack
-    StoredVersion expired = {};  // whose generation a switch may delete
+    std::uint32_t version = 0;                    // the current one
+    bool isFailing = false;                       // a partition cannot take part in a savepoint
+    StoredVersion target = {};                    // of kRollBack
+    StoredVersion expired = {};                   // whose generation a switch may delete
+    std::vector<std::uint64_t> sinkStreams = {};  // of all versions
 };
 
 struct TaskOrder {
@@ -53,7 +54,7 @@ inline auto fieldsOf(TaskRequest& v)
     ManageJobCommand& c = v.command;
     return std::tie(c.action, c.task, c.sql, c.version, c.partitions, c.reprocess, c.acceptPartial,
                     c.method, v.isDryRun, v.rosterVersion, v.version, v.isFailing, v.target,
-                    v.expired);
+                    v.expired, v.sinkStreams);
 }
 inline auto fieldsOf(TaskOrder& v) { return std::tie(v.task, v.cancels, v.request); }
 

@@ -28,6 +28,7 @@ public:
     std::vector<BlobWritten> reword(const ControlState& state);
 
     const StoredVersion& current() const { return versions_.empty() ? none_ : versions_.back(); }
+    const std::vector<StoredVersion>& all() const { return versions_; }
     // Hiding also removes the comments.
     JobVersions list(bool hidesConnections) const;
     // The newest version with the same settings and a savepoint, or else that version itself.

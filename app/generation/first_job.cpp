@@ -10,6 +10,16 @@
 
 namespace foreshard {
 
+Status checkFileExists(const NextGeneration& next, const SourceUri& uri)
+{
+    const bool isPath = uri.kind == SourceKind::kFile && !uri.isColumnar()
+                        && uri.path.find_first_of("*?[{") == std::string::npos;
+    std::error_code unknown;
+    if (!isPath || next.words.follow || std::filesystem::exists(uri.path, unknown)) return {};
+    return Error{Errc::kNotFound, "it does not exist on machine " + next.cluster.here.self.name}
+        .withAdvice("use a path that every machine can read");
+}
+
 Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
@@ -19,13 +29,7 @@ Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next)
         const std::string name = "source " + sourceText(job.edge.schema, i);
         FS_TRY(const SourceUri uri, parseSourceUri(sourceText(job.edge.schema, i)));
         if (uri.kind == SourceKind::kServer) FS_TRY_STATUS(testSource(uris[i]).during(name));
-        std::error_code unknown;
-        const bool isPath = uri.kind == SourceKind::kFile && !uri.isColumnar()
-                            && uri.path.find_first_of("*?[{") == std::string::npos;
-        if (isPath && !next.words.follow && !std::filesystem::exists(uri.path, unknown))
-            return Error{Errc::kNotFound,
-                         name + " does not exist on machine " + next.cluster.here.self.name}
-                .withAdvice("use a path that every machine can read");
+        FS_TRY_STATUS(checkFileExists(next, uri).during(name));
         notes.push_back("the job reads " + name);
     }
     FS_TRY_STATUS(checkUnusedSinkFiles(job, next.roster));

@@ -8,6 +8,7 @@
 namespace foreshard {
 
 struct JobEdit;
+struct SourceUri;
 
 // Of a change that the leader runs for a client. The leader then waits for the new partitions.
 struct GenerationTask {
@@ -24,6 +25,8 @@ struct NextGeneration {
     // Keeps the running generation if the new one has rejected too many rows.
     std::function<Status(const SourceSnapshot&)> checkRejects;
     std::optional<GenerationTask> task;
+    // Roster::runStream of earlier versions, whose detached sinks reprocessing may rewrite.
+    std::vector<std::uint64_t> earlierStreams;
 };
 
 // What a preparation may use.
@@ -42,6 +45,8 @@ struct GenerationWork {
 Status switchToGeneration(const NextGeneration& next,
                           const std::function<Status(const GenerationWork&)>& prepare);
 
+// Accepts every source that is not one file or folder.
+Status checkFileExists(const NextGeneration& next, const SourceUri& uri);
 // For a cluster without a job. The check tries the sources and sinks, and describes them.
 Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next);
 Status switchToFirstJob(const NextGeneration& next);

@@ -8,6 +8,7 @@
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/resink.h"
+#include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/unused_directory.h"
 #include "engine/job/migration/migration.h"
 
@@ -104,6 +105,38 @@ Status rewriteTables(const GenerationWork& preparation, const TemporaryCluster& 
     return {};
 }
 
+// Empties a sink that an earlier version has left, and gives it to the running generation, from
+// which the switch then takes it like any other.
+Status reclaimSink(const NextGeneration& next, const TemporaryCluster& built,
+                   const SinkSettings& settings, const SinkUri& sink)
+{
+    const std::uint64_t running = sinkClusterOf(next.cluster.here.roster);
+    PosixDisk disk;
+    for (std::uint32_t i = 0; i < PartitionShare::kCountMax; ++i) {
+        const SinkUri own = sinkOfPartition(sink, running, i);
+        std::error_code unknown;
+        // Partition 0 stands for all in a table, and an earlier version may have had more files.
+        if (own.partition != 0 || (i >= next.roster.partitions && sink.kind != SinkKind::kFile))
+            break;
+        if (sink.kind == SinkKind::kFile && !std::filesystem::exists(own.target, unknown)) continue;
+        FS_TRY(const std::uint64_t owner, ownerOfSink(disk, settings, own));
+        const auto isOwner = [&](std::uint64_t earlier) {
+            return sinkClusterOf(earlier) != running
+                   && partitionStream(sinkClusterOf(earlier), i) == owner;
+        };
+        if (std::ranges::none_of(next.earlierStreams, isOwner)) continue;
+        std::unique_ptr<Store> rewrite;
+        const SinkFilling filling{.stream = partitionStream(running, i),
+                                  .owner = owner,
+                                  .content = SinkFilling::Content::kNothing,
+                                  .lastStep = SinkFilling::Step::kClear,
+                                  .rewrite = &rewrite};
+        FS_TRY_STATUS(fillSink(disk, {partitionFolder(built.folder().path, 0), {}}, own, filling));
+        if (rewrite) FS_TRY_STATUS(rewrite->endRewrite(true));
+    }
+    return {};
+}
+
 // The first worker of each partition then treats every sink as an added one.
 Status recordJobWithoutSinks(const Roster& roster, const StreamSchema& schema)
 {
@@ -133,6 +166,12 @@ Status buildFromSources(const GenerationWork& preparation)
     if (!next.task || !next.task->replacesFailingJob) FS_TRY_STATUS(preparation.stopSources());
     FS_TRY_STATUS(built.catchUp(next.cluster.patience));
     FS_TRY_STATUS(built.stop());
+    for (const SinkUri& sink : sinks) {
+        if (next.earlierStreams.empty() || sink.kind == SinkKind::kBroker) continue;
+        const auto reclaim = [&] { return reclaimSink(next, built, sinkSettingsOf(job), sink); };
+        FS_TRY_STATUS(
+            repeatWhile({Errc::kUnavailable, Errc::kBusy}, reclaim).during("sink " + sink.uri));
+    }
     FS_TRY_STATUS(rewriteTables(preparation, built, sinks));
     return sinks.empty() ? Status{} : recordJobWithoutSinks(next.roster, job.edge.schema);
 }

@@ -73,6 +73,7 @@ Result<std::string> findMissingInput(const NextGeneration& next, const StreamSch
                                      const std::vector<std::string>& uris, std::size_t source)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, source)));
+    FS_TRY_STATUS(checkFileExists(next, uri));
     std::error_code unknown;
     if (uri.kind == SourceKind::kFile)
         return std::string(std::filesystem::is_regular_file(uri.path, unknown) && !next.words.follow
@@ -131,9 +132,10 @@ Status checkRewritable(const NextGeneration& next, const SinkSettings& settings,
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         const SinkUri own = sinkOfPartition(sink, after, i);
         if (own.partition != 0) break;  // partition 0 stands for all in a table or topic
-        FS_TRY(std::string deletions,
-               previewFilling(disk, settings, own,
-                              {partitionStream(before, i), partitionStream(after, i)}));
+        std::vector<std::uint64_t> owners = {partitionStream(before, i), partitionStream(after, i)};
+        for (const std::uint64_t earlier : next.earlierStreams)
+            owners.insert(owners.begin(), partitionStream(sinkClusterOf(earlier), i));
+        FS_TRY(std::string deletions, previewFilling(disk, settings, own, owners));
         if (!deletions.empty()) notes.push_back(std::move(deletions));
     }
     return {};

@@ -9,6 +9,7 @@
 #include "engine/job/directory/resink.h"
 #include "engine/job/migration/migration.h"
 
+#include <filesystem>
 #include <unistd.h>
 
 namespace foreshard {
@@ -65,8 +66,15 @@ Result<JobChangePlan> checkSavepointReturn(const NextGeneration& next, const End
     FS_TRY(const EngineHostOptions job, partitionOptions(next.words, next.roster, 0));
     if (sourceOfKind(job.edge.schema, SourceKind::kPushed))
         return Error{Errc::kUnsupported, "producers do not send their input again"};
+    // The job compares a single file with what it has read, and fails if that has changed.
+    const auto mayLoseFiles = [&next](const std::string& source) {
+        const Result<SourceUri> uri = parseSourceUri(source);
+        std::error_code unknown;
+        return uri.ok() && uri->kind == SourceKind::kFile
+               && (next.words.follow || !std::filesystem::is_regular_file(uri->path, unknown));
+    };
     JobChangePlan plan{JobMethod::kSavepoint, true};
-    if (job.edge.skipsLostInput || sourceOfKind(job.edge.schema, SourceKind::kFile)) {
+    if (job.edge.skipsLostInput || std::ranges::any_of(uris, mayLoseFiles)) {
         plan.isPartial = true;
         plan.notes.emplace_back("input that has arrived and been deleted since then is skipped");
     }

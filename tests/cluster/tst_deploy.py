@@ -160,6 +160,35 @@ class Deploy(ProgramTest):
 
         self.assert_sink(len)
 
+    def test_a_rollback_rewrites_detached_sinks_and_notices_a_truncated_file(self):
+        def job(name, source="in.csv"):
+            (self.folder / "job.sql").write_text(f"""
+                CREATE TABLE t (shop TEXT, n BIGINT) WITH (path = '{self.folder}/{source}');
+                CREATE TABLE {name} (shop TEXT PRIMARY KEY, n BIGINT)
+                    WITH (connector = 'sqlite', path = '{self.folder}/out.db');
+                CREATE TABLE f (n BIGINT) WITH (path = '{self.folder}/{name}.csv');
+                INSERT INTO {name} SELECT shop, sum(n * {len(name)}) FROM t GROUP BY shop;
+                INSERT INTO f SELECT n * {len(name)} FROM t;""")
+            return "job.sql"
+        self.append("in.csv", "shop,n", "a,1", "a,2")
+        self.up(partitions=2)
+        self.ctl("job", "deploy", job("shops"))
+        self.wait_for(lambda: self.sink() == {"a": 15})
+        self.assertIn("does not exist", self.refusal("deploy", job("x", "no.csv"), "--reprocess"))
+        self.ctl("job", "deploy", job("x"), "--reprocess")
+        self.append("in.csv", "a,3")
+
+        self.ctl("job", "roll-back", 1, "--reprocess")
+
+        self.wait_for(lambda: self.sink() == {"a": 30})
+        self.wait_for(lambda: len((self.folder / "shops.p0.csv").read_text().splitlines()) == 4)
+        (self.folder / "in.csv").write_text("shop,n\na,3\n")
+        self.wait_for(lambda: "failing" in self.ctl("partitions", code=None).stdout)
+        for change in ("roll-back", 2, "--no-savepoint"), ("deploy", job("x")):
+            self.assertRegex(self.refusal(*change, "--reprocess"), "lost rows.*--accept-partial")
+        self.assertIn("has changed since", self.refusal("roll-back", 2, "--reprocess"))
+        self.assertEqual(self.sink(), {"a": 30})
+
     def serve(self, *flags):
         self.kill("m0")
         machine = self.enterContext(subprocess.Popen([PROGRAM, "serve", "--data", "c/m0", *flags],

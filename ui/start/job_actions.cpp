@@ -164,9 +164,9 @@ void JobActions::enableForLocalJob()
         ->setIconText(target.state == JobState::kNew ? tr("Start") : tr("Resume"));
     action(JobAct::kStart)->setEnabled(known && !target.active() && !planning_);
     action(JobAct::kStop)
-        ->setEnabled(engine_ != nullptr
-                         ? engine_->takesCommands() && !isPartitioned(engine_->newest().get())
-                         : job && target.active());
+        ->setEnabled(engine_ != nullptr ? engine_->newest() && engine_->takesCommands()
+                                              && !isPartitioned(engine_->newest().get())
+                                        : job && target.active());
     action(JobAct::kEdit)->setEnabled(job || (known && !target.active()));
     action(JobAct::kDuplicate)->setEnabled(known);
     action(JobAct::kCopy)->setEnabled(job || directory);
