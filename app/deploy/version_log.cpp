@@ -148,7 +148,8 @@ Result<StoredVersion> VersionLog::rollbackTarget(std::uint32_t number) const
 {
     const StoredVersion* target = nullptr;
     for (const StoredVersion& version : versions_) {
-        const bool isLaterRun = target != nullptr && !version.cut.empty()
+        // A later return to the same job may have started from partial input.
+        const bool isLaterRun = target != nullptr && &version == target + 1 && !version.cut.empty()
                                 && valuesOf(version.settings) == valuesOf(target->settings);
         if (version.shown.number == number || isLaterRun) target = &version;
     }

@@ -31,7 +31,7 @@ public:
     const std::vector<StoredVersion>& all() const { return versions_; }
     // Hiding also removes the comments.
     JobVersions list(bool hidesConnections) const;
-    // The newest version with the same settings and a savepoint, or else that version itself.
+    // That version, or the last one with a savepoint that continued it with the same settings.
     Result<StoredVersion> rollbackTarget(std::uint32_t number) const;
     // A version of the generation that the next switch pushes out of those kept.
     StoredVersion expiring() const;

@@ -63,10 +63,10 @@ private Q_SLOTS:
         QVERIFY(log.follow(cluster.roster, cluster.state, {}, 2).empty());
     }
 
-    void rollback_usesTheNewestSavepointOfTheSameJob()
+    void rollback_usesTheNewestSavepointOfTheSameRun()
     {
         VersionedCluster cluster;
-        for (const char* query : {"SELECT 1", "SELECT 1", "SELECT 2"})
+        for (const char* query : {"SELECT 1", "SELECT 1", "SELECT 2", "SELECT 1", "SELECT 3"})
             cluster.switchTo(query);
 
         const StoredVersion target = VersionLog(cluster.state).rollbackTarget(1).value();
