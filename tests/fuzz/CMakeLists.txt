@@ -4,10 +4,15 @@ target_link_libraries(fs_fuzz_stage_targets
     PUBLIC fs_engine_wire
     PRIVATE fs_common fs_engine_broker fs_engine_pipeline_stage fs_engine_sql fs_partition_cuts fs_partition_log)
 
-# The preset `fuzz` has no console, and these two files need only Qt Core.
-add_library(fs_fuzz_editor_target STATIC editor_target.cpp ${PROJECT_SOURCE_DIR}/ui/workbench/sql_statements.cpp
-    ${PROJECT_SOURCE_DIR}/ui/workbench/sql_tokens.cpp)
+add_library(fs_fuzz_editor_target STATIC editor_target.cpp)
 target_link_libraries(fs_fuzz_editor_target PRIVATE fs_common fs_qt_common fs_engine_model Qt6::Core)
+if(FORESHARD_WITH_CONSOLE)
+    target_link_libraries(fs_fuzz_editor_target PRIVATE fs_ui_workbench)
+else()
+    # As in the preset `fuzz`. These two files need only Qt Core.
+    target_sources(fs_fuzz_editor_target PRIVATE ${PROJECT_SOURCE_DIR}/ui/workbench/sql_statements.cpp
+        ${PROJECT_SOURCE_DIR}/ui/workbench/sql_tokens.cpp)
+endif()
 
 add_library(fs_fuzz_targets STATIC all_targets.cpp message_targets.cpp mutator.cpp store_targets.cpp text_targets.cpp
     history_target.cpp pgoutput_target.cpp pgwire_targets.cpp wire_targets.cpp)
