@@ -69,10 +69,11 @@ Status Console::start(const std::optional<ui::SavedCluster>& named)
     Status outcome;
     for (const ui::SavedCluster& one : named ? std::vector{*named} : ui::clustersLeftOpen()) {
         const QString& asked = options_.view.startView;
-        Status opened = open_.open(one, asked.isEmpty() ? views[one.where].toString() : asked);
-        if (!opened.ok()) outcome = std::move(opened);
+        const Status opened =
+            open_.open(one, asked.isEmpty() ? views[one.where].toString() : asked);
+        if (!opened.ok()) outcome = opened;
     }
-    if (named) FS_TRY_STATUS(outcome);
+    if (named && !outcome.ok()) return outcome;
     if (!outcome.ok()) window_->showError(ui::engineText(outcome.error().message));
     refreshTree();
     return {};
