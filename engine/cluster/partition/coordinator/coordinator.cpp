@@ -64,6 +64,20 @@ std::string actorOf(const Command& command, const std::optional<PeerKey>& peer,
     return isForwarded ? declared + " via " + describe(*peer) : describe(*peer);
 }
 
+// After a power cut during a handover, only the previous owner knows where the partition log ends.
+// A machine that has just started therefore gives the others a moment to report their copies.
+bool awaitsLogEnds(const CoordinatorView& view, const CoordinatorView::Host& host)
+{
+    if (host.report.term != 0 || view.now() >= CoordinatorView::kLostAfter || view.isUndivided())
+        return false;
+    const auto isInherited = [&host](const PartitionAssignment& row) {
+        return row.owner == host.machine.name && row.epoch > Epoch{1};
+    };
+    const auto isUnheard = [](const auto& one) { return one.second.report.process == 0; };
+    return std::ranges::any_of(view.table().rows, isInherited)
+           && std::ranges::any_of(view.hosts(), isUnheard);
+}
+
 // Empty for queries and dry runs.
 std::string auditText(const Command& command)
 {
@@ -214,6 +228,7 @@ void Coordinator::commit(const std::function<void()>& then)
 
 void Coordinator::sendTable(const CoordinatorView::Host& host)
 {
+    if (awaitsLogEnds(view_, host)) return;
     TableUpdate update = view_.updateFor(host);
     const AgentReport& has = host.report;
     // An agent of an older version reports no log ends.
