@@ -25,8 +25,8 @@ public:
     struct Parts {
         const Theme& theme;
         std::shared_ptr<const SqlService> sql;
-        FlagPanel* flags;  // these two become tabs
-        QWidget* settings;
+        FlagPanel* flags = nullptr;  // these two become tabs
+        QWidget* settings = nullptr;
         OutputPanel& output;
         std::function<JobDraft()> draft;
         std::function<AskEngine()> runningJob;
