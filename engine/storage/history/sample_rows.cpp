@@ -22,6 +22,46 @@ struct SampleLayout {
     std::vector<SampleColumn> columns;  // in the order in which rows are written and read
 };
 
+SampleLayout layoutOfTotals()
+{
+    return {"sample_total",
+            {{"wall_ms"},
+             {"records_applied"},
+             {"records_per_second", "REAL"},
+             {"bytes_per_second", "REAL"},
+             {"box_bytes"},
+             {"disk_free_bytes"},
+             {"latency_p99_us"},
+             {"latency_p50_us"},
+             {"lag"},
+             {"source_lag"},
+             {"buffered_bytes"},
+             {"recovery_ms"},
+             {"term"},
+             {"leader"},
+             {"commit_index"},
+             {"next_offset"},
+             {"records_filtered"},
+             {"stream_time_ms"},
+             {"operators", "TEXT"},
+             {"read_per_second"},
+             {"written_per_second"},
+             {"lag_ms"},
+             {"unread_records"},
+             {"source_blocked_ppm"},
+             {"shards_blocked"},
+             {"stages", "TEXT"},
+             {"partitions", "TEXT"},
+             {"silent_members", "TEXT"},
+             {"records_in"},
+             {"records_rejected"},
+             {"sink_rows"},
+             {"checkpoints"},
+             {"checkpoint_bytes"},
+             {"recoveries"},
+             {"moves"}}};
+}
+
 SampleLayout layoutOf(SampleTable table)
 {
     switch (table) {
@@ -56,42 +96,7 @@ SampleLayout layoutOf(SampleTable table)
                      {"load_ppm"},
                      {"predicted_ppm"}}};
         case SampleTable::kTotal:
-            return {"sample_total",
-                    {{"wall_ms"},
-                     {"records_applied"},
-                     {"records_per_second", "REAL"},
-                     {"bytes_per_second", "REAL"},
-                     {"box_bytes"},
-                     {"disk_free_bytes"},
-                     {"latency_p99_us"},
-                     {"latency_p50_us"},
-                     {"lag"},
-                     {"source_lag"},
-                     {"buffered_bytes"},
-                     {"recovery_ms"},
-                     {"term"},
-                     {"leader"},
-                     {"commit_index"},
-                     {"next_offset"},
-                     {"records_filtered"},
-                     {"stream_time_ms"},
-                     {"operators", "TEXT"},
-                     {"read_per_second"},
-                     {"written_per_second"},
-                     {"lag_ms"},
-                     {"unread_records"},
-                     {"source_blocked_ppm"},
-                     {"shards_blocked"},
-                     {"stages", "TEXT"},
-                     {"partitions", "TEXT"},
-                     {"silent_members", "TEXT"},
-                     {"records_in"},
-                     {"records_rejected"},
-                     {"sink_rows"},
-                     {"checkpoints"},
-                     {"checkpoint_bytes"},
-                     {"recoveries"},
-                     {"moves"}}};
+            return layoutOfTotals();
     }
     return {};
 }
