@@ -29,6 +29,7 @@ constexpr Tested kTested[] = {
     {"Cluster", kPagesTest},
     {"Machines", kTabsTest},
     {"Drills", kTabsTest},
+    {"Versions", kTabsTest},
     {"Board", kTabsTest},
     {"Timeline", kTabsTest},
     {"Heatmap", kTabsTest},
