@@ -209,6 +209,7 @@
     <message><source>CPU %1 of %2 %, memory %3 of %4, disk %5 free of %6.</source><translation>CPU %1 von %2 %, Speicher %3 von %4, Platte %5 frei von %6.</translation></message>
     <message><source>Checkpoint storage</source><translation>Checkpoint-Speicher</translation></message>
     <message><source>Job v%1</source><translation>Job v%1</translation></message>
+    <message><source>Anyone who has the invitation can connect until you revoke it.</source><translation>Wer die Einladung hat, kann sich bis zum Widerruf verbinden.</translation></message>
     <message><source>Backups and your own files stay, as do sources, sinks, machines on other computers and streams in your own broker.</source><translation>Sicherungen und eigene Dateien bleiben, ebenso Quellen, Senken, Maschinen auf anderen Rechnern und Streams im eigenen Broker.</translation></message>
     <message><source>Its machines on this computer stop. The job, its state and its results are deleted from %1. This cannot be undone.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job, sein Zustand und seine Ergebnisse werden aus %1 gelöscht. Das lässt sich nicht rückgängig machen.</translation></message>
     <message><source>The folder %1 already exists. Choose another name.</source><translation>Den Ordner %1 gibt es schon. Einen anderen Namen wählen.</translation></message>

@@ -188,7 +188,8 @@ Change changeFor(const InvitationCommand& invitation, const ClusterSnapshot& /*s
                 true};
     const QString title = invitation.isOperator ? QObject::tr("Invite %1 as an operator")
                                                 : QObject::tr("Invite %1 as a viewer");
-    return {title.arg(name), QObject::tr("Invite")};
+    return {title.arg(name), QObject::tr("Invite"),
+            QObject::tr("Anyone who has the invitation can connect until you revoke it.")};
 }
 
 Change changeFor(const InviteMachineCommand& /*invite*/, const ClusterSnapshot& /*snapshot*/)
