@@ -265,7 +265,9 @@ private Q_SLOTS:
         now.recordsPerSecond = 60;
         ShardSnapshot& shard = now.shards.emplace_back();
         shard.actual = 200;
-        shard.ahead = {{.horizon = 0}, {.horizon = 1}, {.p50 = 200, .horizon = kOneSecond}};
+        shard.ahead = {{.shard = {}, .horizon = 0},
+                       {.shard = {}, .horizon = 1},
+                       {.shard = {}, .p50 = 200, .horizon = kOneSecond}};
         QCOMPARE(futureAt(clusterFuture(now), 300).p50, 200);
         // In a cluster, such shards are a negligible part of the load.
         shard.ahead.clear();
