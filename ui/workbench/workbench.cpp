@@ -84,6 +84,24 @@ QString lateRowsWarning()
     return QObject::tr("Rows in the preview are late, and will be missing from the results.");
 }
 
+QString newerVersionText(std::uint32_t opened, std::uint32_t now)
+{
+    if (now <= opened) return {};
+    return QObject::tr(
+               "The cluster has since changed to version %1. Choose Edit on its Overview "
+               "to open that SQL.")
+        .arg(now);
+}
+
+QString changedJobText(JobService& jobs, const JobDraft& opened)
+{
+    if (opened.file.isEmpty()) return {};
+    const Result<JobDraft> now = jobs.load({ClusterKind::kJob, opened.file});
+    if (!now.ok() || now->text == opened.text) return {};
+    return QObject::tr(
+        "The job has since changed. Choose Edit in its menu to open the current version.");
+}
+
 void openSqlReference(const Theme& theme, QWidget* owner)
 {
     auto* handbook = owner->findChild<Handbook*>();
@@ -361,24 +379,13 @@ void Workbench::followWorld()
     const bool active = status.active();
     opened_.resumes = file.isEmpty() ? !opened_.job.data.empty() : status.state != JobState::kNew;
     if (std::exchange(opened_.active, active) != active) listing_.start(0);
-    showNote(*header_.outdated, submitting_ ? QString() : outdatedText(), true);
+    QString outdated;
+    if (!chosen)
+        outdated = changedJobText(jobs_, opened_.job);
+    else if (opened_.versions.contains(chosen->where))
+        outdated = newerVersionText(opened_.versions[chosen->where], host_.version(*chosen));
+    showNote(*header_.outdated, submitting_ ? QString() : outdated, true);
     showButtons();
-}
-
-QString Workbench::outdatedText() const
-{
-    if (const std::optional<SavedCluster> target = cluster()) {
-        const auto known = opened_.versions.find(target->where);
-        const std::uint32_t now = known != opened_.versions.end() ? host_.version(*target) : 0;
-        if (now == 0 || now <= known->second) return {};
-        return tr("The cluster has since changed to version %1. Choose Edit on its Overview to "
-                  "open that SQL.")
-            .arg(now);
-    }
-    if (opened_.job.file.isEmpty()) return {};
-    const Result<JobDraft> now = jobs_.load({ClusterKind::kJob, opened_.job.file});
-    if (!now.ok() || now->text == opened_.job.text) return {};
-    return tr("The job has since changed. Choose Edit in its menu to open the current version.");
 }
 
 // Asking makes the job read its first view, so it is rarely repeated.

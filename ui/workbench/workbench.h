@@ -74,8 +74,6 @@ private:
     std::optional<SavedCluster> cluster() const;
     AskEngine runningJob() const;
     void followWorld();
-    // Empty unless the job was changed elsewhere, as by a rollback.
-    QString outdatedText() const;
     void listViews();
     void followChange();
     void showButtons();
