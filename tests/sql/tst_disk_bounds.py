@@ -44,6 +44,14 @@ class DiskBounds(ProgramTest):
         self.assert_exact()
         self.assertEqual(self.call("rebuild", "--data", "data").stdout, self.read("in.csv"))
 
+    def test_a_slow_stream_through_three_stages_takes_at_most_four_times_its_size(self):
+        self.append("in.csv", *(f"{self.chance.randbytes(40).hex()},{self.chance.randrange(300)}"
+                                for _ in range(1500)))
+        self.finish("--rate", "100", "--query", TABLE + """SELECT n, count(*) AS c FROM
+            (SELECT v, count(*) AS n FROM t GROUP BY v) GROUP BY n ORDER BY c DESC, n LIMIT 5""")
+        self.assertLessEqual(sum(path.stat().st_size for path in self.segments()),
+                             4 * len(self.read("in.csv")))
+
     def test_idle_shards_do_not_suspend_retention(self):
         self.feed(10)
         self.start("--query", TABLE + "SELECT max(k) FROM t", "--retain-bytes", "300kB", "--nodes",

@@ -19,6 +19,8 @@ constexpr BytesView kMagic{
     8};
 constexpr BytesView kEndMagic{"FSPACKED", 8};
 constexpr std::uint32_t kVersion = 1;
+constexpr std::uint32_t kVersionWithMaskedChecksums = 2;
+constexpr std::size_t kShortEnvelopeBytes = 1024;
 constexpr std::size_t kHeadBytes = 16;
 constexpr std::size_t kFootBytes = 24;
 constexpr std::size_t kEntryBytes = 8;
@@ -43,10 +45,38 @@ Number numberAt(const char* at)
     return value;
 }
 
-Bytes encodeHead()
+// Turns the valid checksums of the block's envelopes into zeros, which compress. A second call
+// restores any block. Returns the number of envelopes.
+std::size_t toggleChecksums(Bytes& block)
+{
+    constexpr std::size_t kAlignment = 8;
+    constexpr std::size_t kTypeAt = 4;
+    constexpr std::size_t kLengthAt = 8;
+    constexpr std::size_t kCrcAt = 12;
+    constexpr std::size_t kPayloadAt = 16;
+    std::size_t count = 0;
+    for (std::size_t at = 0; at + kPayloadAt <= block.size();) {
+        const BytesView rest = BytesView(block).substr(at);
+        const auto length = numberAt<std::uint32_t>(rest.data() + kLengthAt);
+        if (!rest.starts_with("FSV1") || length % kAlignment != 0
+            || length > rest.size() - kPayloadAt) {
+            at += kAlignment;
+            continue;
+        }
+        const std::uint32_t head = crc32c(rest.substr(kTypeAt, kCrcAt - kTypeAt));
+        const std::uint32_t toggled = numberAt<std::uint32_t>(rest.data() + kCrcAt)
+                                      ^ crc32c(rest.substr(kPayloadAt, length), head);
+        std::memcpy(block.data() + at + kCrcAt, &toggled, sizeof toggled);
+        at += kPayloadAt + length;
+        ++count;
+    }
+    return count;
+}
+
+Bytes encodeHead(std::uint32_t version)
 {
     Bytes head(kMagic);
-    appendNumber(head, kVersion);
+    appendNumber(head, version);
     appendNumber(head, std::uint32_t{0});
     return head;
 }
@@ -87,7 +117,9 @@ bool isCompressed(int fd)
 Result<std::uint64_t> compressFile(int from, int to, const std::string& path,
                                    const std::function<bool()>& goOn)
 {
-    const Bytes head = encodeHead();
+    FS_TRY(Bytes sample, readAt(from, 0, kCompressedBlockBytes, path));
+    const bool masks = toggleChecksums(sample) > sample.size() / kShortEnvelopeBytes;
+    const Bytes head = encodeHead(masks ? kVersionWithMaskedChecksums : kVersion);
     FS_TRY_STATUS(writeAt(to, head, 0, path));
     const std::unique_ptr<ZSTD_CCtx, std::size_t (*)(ZSTD_CCtx*)> packer(ZSTD_createCCtx(),
                                                                          ZSTD_freeCCtx);
@@ -98,8 +130,9 @@ Result<std::uint64_t> compressFile(int from, int to, const std::string& path,
     for (;;) {
         if (!packer || !goOn())
             return Error{Errc::kUnavailable, "compress " + path + ": cancelled"};
-        FS_TRY(const Bytes block, readAt(from, size, kCompressedBlockBytes, path));
+        FS_TRY(Bytes block, readAt(from, size, kCompressedBlockBytes, path));
         if (block.empty()) break;
+        if (masks) toggleChecksums(block);
         const std::size_t length = ZSTD_compressCCtx(packer.get(), packed.data(), packed.size(),
                                                      block.data(), block.size(), kLevel);
         if (ZSTD_isError(length) != 0U)
@@ -150,7 +183,8 @@ Status CompressedFile::readTable()
     const auto version = numberAt<std::uint32_t>(head.data() + kMagic.size());
     if (foot != encodeFoot(size, head, table))
         return damaged(path_, tableAt, "the checksum of its table is invalid");
-    if (version != kVersion) {
+    masksChecksums_ = version == kVersionWithMaskedChecksums;
+    if (version != kVersion && !masksChecksums_) {
         return Error{Errc::kUnsupported, path_ + ": it is compressed in format "
                                              + std::to_string(version)
                                              + ": a newer version wrote it"}
@@ -194,6 +228,7 @@ Status CompressedFile::load(std::size_t block) const
         loaded_.clear();
         return damaged(path_, place.begin, "a block has unexpected content");
     }
+    if (masksChecksums_) toggleChecksums(loaded_);
     loadedBlock_ = block;
     return {};
 }

@@ -60,6 +60,7 @@ private:
     const std::string path_;
     std::uint64_t size_ = 0;
     std::vector<Block> blocks_;
+    bool masksChecksums_ = false;
 
     mutable std::mutex mutex_;  // guards the three below
     mutable std::unique_ptr<ZSTD_DCtx_s, Unpacker> unpacker_;

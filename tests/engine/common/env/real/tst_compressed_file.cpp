@@ -48,6 +48,15 @@ Bytes noise(std::size_t length)
     return text;
 }
 
+Bytes envelopeOf(const Bytes& payload)
+{
+    Bytes head("FSV1\1\0\0\0\0\0\0\0\0\0\0\0", 16);
+    head[8] = static_cast<char>(payload.size());
+    const std::uint32_t crc = crc32c(head.substr(4, 8) + payload);
+    std::memcpy(head.data() + 12, &crc, sizeof crc);
+    return head + payload;
+}
+
 struct Fixture {
     std::string at(const std::string& name) const
     {
@@ -96,6 +105,8 @@ private Q_SLOTS:
     void reads_atEveryBorder_giveWhatWasThere();
     void reads_anywhere_giveWhatWasThere();
     void file_withAnyBitChanged_isRefusedOrSeenToBeAnother();
+    void shortEnvelopes_needNoRoomForChecksums_andKeepTheirDamage();
+    void file_ofVersion2_staysReadable();
     void file_cutAnywhere_isRefused();
     void file_thatNamesAbsurdSizes_isRefusedAtOnce();
     void file_ofANewerFormat_isRefusedAsSuch();
@@ -171,6 +182,33 @@ void CompressedFileTest::file_withAnyBitChanged_isRefusedOrSeenToBeAnother()
     }
 }
 
+void CompressedFileTest::shortEnvelopes_needNoRoomForChecksums_andKeepTheirDamage()
+{
+    constexpr std::size_t kCount = 30'000;
+    Fixture f;
+    Bytes content;
+    for (std::size_t i = 0; i < kCount; ++i)
+        content += envelopeOf(std::to_string(10'000'000 + i));
+    QVERIFY(Fixture::raw(f.writeShrunk("a", content)).size() < 4 * kCount);
+    content.insert(0, envelopeOf(envelopeOf("a nested")));
+    SplitMix64 random(1);
+    for (int i = 0; i < 5000; ++i)
+        content[random.below(content.size())] = static_cast<char>(random.below(256));
+    content.resize(content.size() - 3);
+    const std::string path = f.writeShrunk("b", content);
+    QCOMPARE(Fixture::raw(path)[8], '\2');
+    QVERIFY(f.disk.readWhole(path).value() == content);
+}
+
+void CompressedFileTest::file_ofVersion2_staysReadable()
+{
+    Fixture f;
+    const QByteArray stored = QByteArray::fromHex(
+        "8946535041434b0a020000000000000028b52ffd2018c1000046535631010000000800000000000000"
+        "31323334353637382100000075e21582180000000000000000000400bb0cc31646535041434b4544");
+    QVERIFY(f.disk.readWhole(f.write("a", stored.toStdString())).value() == envelopeOf("12345678"));
+}
+
 void CompressedFileTest::file_cutAnywhere_isRefused()
 {
     Fixture f;
@@ -201,7 +239,7 @@ void CompressedFileTest::file_ofANewerFormat_isRefusedAsSuch()
 {
     Fixture f;
     Bytes changed = Fixture::raw(f.writeShrunk("a", rows(1000)));
-    changed[8] = 2;
+    changed[8] = 3;
     const std::size_t foot = changed.size() - kFootBytes;
     const BytesView all = changed;
     const std::uint32_t crc =
