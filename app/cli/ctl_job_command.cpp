@@ -128,6 +128,8 @@ Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags
             return unconfirmed.withAdvice("confirm that with --reprocess");
         say(jobPlanLine(plan));
         command = withPlan(command, plan);
+        // Only the catch-up shows whether a file sink can get all earlier outputs.
+        command.acceptPartial = flags.command.acceptPartial;
     }
     FS_TRY(const CommandReply reply, askAboutJob(ctl, command, ctl.dryRun));
     std::string text = ctl.dryRun ? "dry run: the command would be accepted" : reply.message;

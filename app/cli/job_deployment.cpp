@@ -3,6 +3,7 @@
 #include "app/cli/run_settings.h"
 #include "app/deploy/version_log.h"
 #include "app/generation/generation_note.h"
+#include "app/generation/sink_history.h"
 #include "app/host/pipeline_options.h"
 #include "app/partition/partition_options.h"
 #include "app/settings/config_line.h"
@@ -94,6 +95,19 @@ Result<std::vector<std::string>> doubtsAboutFiles(const JobDeployment& job)
     return doubts;
 }
 
+// The confirmation of a partial plan also accepts this.
+Status noteSinkHistory(const JobDeployment& job, JobChangePlan& plan)
+{
+    FS_TRY(const Bytes settings, wantedSettings(job));
+    FS_TRY(const RunWords words, runWordsOf(settings + kCurrentRulesLine));
+    FS_TRY(const EngineHostOptions options, partitionedJobOptions(words, job.here.roster));
+    for (const SinkUri& sink : sinkSettingsOf(options).sinks)
+        if (historyForSink(options.edge.schema, sink) == SinkHistory::kOptional)
+            plan.notes.push_back("sink " + sink.uri
+                                 + " receives only new outputs if the input exceeds retain-bytes");
+    return {};
+}
+
 Status reprocessAll(const JobDeployment& job, const InitFlags& flags, GenerationFlags asked,
                     Nanos patience)
 {
@@ -102,10 +116,10 @@ Status reprocessAll(const JobDeployment& job, const InitFlags& flags, Generation
         return Error{Errc::kGap, doubts.front()}.withAdvice("review the plan again");
     asked.reprocess = true;
     FS_TRY_STATUS(startGeneration(flags, asked, job.here, patience));
-    if (asked.plan == nullptr || doubts.empty()) return {};
+    if (asked.plan == nullptr || (doubts.empty() && !asked.plan->isPartial)) return {};
     asked.plan->isPartial = true;
     asked.plan->notes.insert(asked.plan->notes.end(), doubts.begin(), doubts.end());
-    return {};
+    return noteSinkHistory(job, *asked.plan);
 }
 
 Status runMethod(const JobDeployment& job, JobMethod method, GenerationFlags asked)

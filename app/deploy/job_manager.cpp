@@ -203,7 +203,8 @@ private:
                 "wait for it, or cancel it");
         if (hasNoJob_ && asked.action != JobAction::kDeploy) return noJobYet();
         if (!createsVersion(asked.action)) return {};
-        if (phase() == JobPhase::kStopped)
+        // A failing partition cannot resume.
+        if (phase() == JobPhase::kStopped && !hasFailingPartition(port_.view))
             return Error{Errc::kInvalid, "the job is stopped"}.withAdvice("resume it first");
         const JobVersion& current = versions_.current().shown;
         if (asked.fromVersion == current.number) return {};
@@ -216,9 +217,7 @@ private:
         FS_TRY_STATUS(checkArguments(asked));
         FS_TRY_STATUS(checkState(asked));
         TaskRequest request{asked, isDryRun, roster().version, versions_.current().shown.number};
-        for (const PartitionAssignment& row : port_.view.table().rows)
-            if (port_.view.workerState(row.partition) == PartitionState::kFailing)
-                request.isFailing = true;
+        request.isFailing = hasFailingPartition(port_.view);
         if (asked.action == JobAction::kRollBack) {
             FS_TRY(request.target, versions_.rollbackTarget(asked.version));
         }
@@ -227,6 +226,8 @@ private:
             earlier.partitions = version.shown.partitions;
             earlier.runStream = version.runStream;
             request.sinkStreams.push_back(outputStreamOf(earlier, 0));
+            // The owner of a table that this version has emptied, but never filled.
+            request.sinkStreams.push_back(outputStreamOf(earlier, PartitionShare::kCountMax));
         }
         if (!isDryRun) request.expired = versions_.expiring();
         return encodeFields(std::move(request));

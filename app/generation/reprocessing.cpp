@@ -1,8 +1,10 @@
 #include "app/generation/sink_history.h"
 #include "app/generation/temporary_cluster.h"
+#include "app/machine/checkpoint_upload.h"
 #include "app/partition/blocking_calls.h"
 #include "app/partition/connectors/job_record.h"
 #include "app/partition/partition_options.h"
+#include "app/partition/predecessor.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
@@ -50,6 +52,18 @@ Status checkOutputsAreRetained(const NextGeneration& next, const TemporaryCluste
     return {};
 }
 
+// As sinkClusterOf(): the earlier version that has left the table behind, or else the running one.
+Result<std::uint64_t> writerOfTable(const NextGeneration& next, const SinkSettings& settings,
+                                    const SinkUri& sink)
+{
+    const std::uint64_t running = sinkClusterOf(next.cluster.here.roster);
+    if (next.earlierStreams.empty()) return running;
+    PosixDisk disk;
+    FS_TRY(const std::uint64_t owner,
+           ownerOfSink(disk, settings, sinkOfPartition(sink, running, 0)));
+    return std::ranges::count(next.earlierStreams, owner) > 0 ? sinkClusterOf(owner) : running;
+}
+
 // Writes the outputs of all partitions in one transaction, which is committed after the switch.
 // Unless `mayCommit`, the transaction is only a check, and the new workers fill the table.
 Status rewriteTable(const GenerationWork& preparation, const TemporaryCluster& built,
@@ -61,13 +75,14 @@ Status rewriteTable(const GenerationWork& preparation, const TemporaryCluster& b
     const std::uint64_t cluster = sinkClusterOf(next.roster);
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
     const bool isInState = historyForSink(job.edge.schema, sink) == SinkHistory::kNotNeeded;
+    FS_TRY(const std::uint64_t writer, writerOfTable(next, sinkSettingsOf(job), sink));
     std::unique_ptr<Store> rewrite;
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         const std::string data = partitionFolder(built.folder().path, i);
         PosixDisk disk;
         FS_TRY_STATUS(attachRepository(disk, data));
         SinkFilling filling{.stream = partitionStream(cluster, i),
-                            .owner = partitionStream(sinkClusterOf(next.cluster.here.roster), i),
+                            .owner = partitionStream(writer, i),
                             .rewrite = &rewrite};
         FS_TRY(const bool isWhole, hasAllOutputs(disk, data));
         if (!isWhole) filling.content = SinkFilling::Content::kResults;
@@ -105,41 +120,14 @@ Status rewriteTables(const GenerationWork& preparation, const TemporaryCluster& 
     return {};
 }
 
-// Empties a sink that an earlier version has left, and gives it to the running generation, from
-// which the switch then takes it like any other.
-Status reclaimSink(const NextGeneration& next, const TemporaryCluster& built,
-                   const SinkSettings& settings, const SinkUri& sink)
-{
-    const std::uint64_t running = sinkClusterOf(next.cluster.here.roster);
-    PosixDisk disk;
-    for (std::uint32_t i = 0; i < PartitionShare::kCountMax; ++i) {
-        const SinkUri own = sinkOfPartition(sink, running, i);
-        std::error_code unknown;
-        // Partition 0 stands for all in a table, and an earlier version may have had more files.
-        if (own.partition != 0 || (i >= next.roster.partitions && sink.kind != SinkKind::kFile))
-            break;
-        if (sink.kind == SinkKind::kFile && !std::filesystem::exists(own.target, unknown)) continue;
-        FS_TRY(const std::uint64_t owner, ownerOfSink(disk, settings, own));
-        const auto isOwner = [&](std::uint64_t earlier) {
-            return sinkClusterOf(earlier) != running
-                   && partitionStream(sinkClusterOf(earlier), i) == owner;
-        };
-        if (std::ranges::none_of(next.earlierStreams, isOwner)) continue;
-        std::unique_ptr<Store> rewrite;
-        const SinkFilling filling{.stream = partitionStream(running, i),
-                                  .owner = owner,
-                                  .content = SinkFilling::Content::kNothing,
-                                  .lastStep = SinkFilling::Step::kClear,
-                                  .rewrite = &rewrite};
-        FS_TRY_STATUS(fillSink(disk, {partitionFolder(built.folder().path, 0), {}}, own, filling));
-        if (rewrite) FS_TRY_STATUS(rewrite->endRewrite(true));
-    }
-    return {};
-}
-
 // The first worker of each partition then treats every sink as an added one.
-Status recordJobWithoutSinks(const Roster& roster, const StreamSchema& schema)
+Status recordJobWithoutSinks(const NextGeneration& next, const StreamSchema& schema)
 {
+    const Roster& roster = next.roster;
+    Bytes earlier;
+    for (const std::uint64_t stream : next.earlierStreams)
+        if (sinkClusterOf(stream) != sinkClusterOf(roster))
+            earlier += std::to_string(stream) + '\n';
     StrandThread strand("fs-record");
     JobRecord record;
     record.schema = schema;
@@ -147,6 +135,9 @@ Status recordJobWithoutSinks(const Roster& roster, const StreamSchema& schema)
         FS_TRY(const auto repository,
                openRepository(roster.checkpoints, partitionStream(storageOf(roster), i)));
         FS_TRY_STATUS(writeJobRecord(*repository, strand, record));
+        if (earlier.empty()) continue;
+        FS_TRY_STATUS(
+            putAndWait(*repository, strand, kEarlierStreamsObject, {SharedBytes(Bytes(earlier))}));
     }
     return {};
 }
@@ -166,14 +157,8 @@ Status buildFromSources(const GenerationWork& preparation)
     if (!next.task || !next.task->replacesFailingJob) FS_TRY_STATUS(preparation.stopSources());
     FS_TRY_STATUS(built.catchUp(next.cluster.patience));
     FS_TRY_STATUS(built.stop());
-    for (const SinkUri& sink : sinks) {
-        if (next.earlierStreams.empty() || sink.kind == SinkKind::kBroker) continue;
-        const auto reclaim = [&] { return reclaimSink(next, built, sinkSettingsOf(job), sink); };
-        FS_TRY_STATUS(
-            repeatWhile({Errc::kUnavailable, Errc::kBusy}, reclaim).during("sink " + sink.uri));
-    }
     FS_TRY_STATUS(rewriteTables(preparation, built, sinks));
-    return sinks.empty() ? Status{} : recordJobWithoutSinks(next.roster, job.edge.schema);
+    return sinks.empty() ? Status{} : recordJobWithoutSinks(next, job.edge.schema);
 }
 
 }  // namespace

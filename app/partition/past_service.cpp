@@ -68,6 +68,8 @@ private:
     {
         const std::lock_guard lock(mutex_);
         if (isNewerThan(kPastIsCurrentFor)) return directory();
+        // Searches share a thread with the verification of checkpoints, so few may wait.
+        if (!failure_.ok() && Clock::now() < retriesAt_) return failure_.error();
         remove();
         copiedAt_.reset();
         mayExist_ = true;
@@ -78,7 +80,9 @@ private:
             std::this_thread::sleep_for(200ms);
             copied = copy();
         }
-        FS_TRY_STATUS(copied.during("read earlier records from the partition log"));
+        failure_ = copied.during("read earlier records from the partition log");
+        retriesAt_ = Clock::now() + kPastPatience;
+        FS_TRY_STATUS(failure_);
         copiedAt_ = Clock::now();
         return directory();
     }
@@ -87,6 +91,8 @@ private:
     EngineHostOptions options_;
     std::mutex mutex_;
     std::optional<Clock::time_point> copiedAt_;
+    Status failure_;
+    Clock::time_point retriesAt_;
     bool mayExist_ = true;  // an earlier worker may have left a copy
 };
 

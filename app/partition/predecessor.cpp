@@ -36,12 +36,17 @@ Result<std::uint64_t> streamInSink(Disk& disk, const StreamSchema& schema, const
     return progress.stream;
 }
 
-// Empty if there are none. A worker's repository takes a missing object for a loss.
-Result<Bytes> readReplacedSinks(Repository& repository)
+// Empty if there is no such object. A worker's repository takes a missing object for a loss.
+Result<Bytes> readLineList(Repository& repository, const std::string& object)
 {
     FS_TRY(const std::vector<std::string> objects, repository.list());
-    if (std::ranges::count(objects, kReplacedSinksObject) == 0) return Bytes();
-    return repository.get(kReplacedSinksObject);
+    if (std::ranges::count(objects, object) == 0) return Bytes();
+    return repository.get(object);
+}
+
+bool listsLine(const Bytes& list, const std::string& line)
+{
+    return ('\n' + list).find('\n' + line + '\n') != Bytes::npos;
 }
 
 class PredecessorService final : public WorkerService {
@@ -50,30 +55,45 @@ public:
 
     Status configure(EngineHostOptions& options) override
     {
-        if (roster_.change.step != GenerationStep::kSwitched) return {};
-        FS_TRY_STATUS(retireLogs().during("fence the previous generation"));
-        const bool replacesAll = sinkClusterOf(roster_.change.sinkStream) != sinkClusterOf(roster_);
+        if (roster_.generation == 0) return {};
+        if (isSwitched()) FS_TRY_STATUS(retireLogs().during("fence the previous generation"));
         Repository& repository = *port_.disk.repository();
         Bytes replaced;
         FS_TRY_STATUS(whileBusy([&]() -> Status {
-            FS_TRY(replaced, readReplacedSinks(repository));
+            // An attempt to replace a failing job ends the switch, but this list remains.
+            FS_TRY(earlierStreams_, readLineList(repository, kEarlierStreamsObject));
+            if (!isSwitched()) return {};
+            FS_TRY(replaced, readLineList(repository, kReplacedSinksObject));
             return {};
         }));
+        const bool replacesAll =
+            isSwitched() ? sinkClusterOf(roster_.change.sinkStream) != sinkClusterOf(roster_)
+                         : !earlierStreams_.empty();
         if (!replacesAll && replaced.empty()) return {};
         if (!replacesAll) FS_TRY_STATUS(whileBusy([this] { return awaitSharedSinks(); }));
         FS_TRY(const RunWords words, port_.machine.readSettings(roster_.settings));
         FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster_));
         for (const SinkUri& sink : sinkSettingsOf(job).sinks) {
-            if (!replacesAll && ('\n' + replaced).find('\n' + sink.uri + '\n') == Bytes::npos)
-                continue;
+            if (!replacesAll && !listsLine(replaced, sink.uri)) continue;
             FS_TRY_STATUS(whileBusy([&] {
                               return clear(options, sink);
                           }).during("delete the previous job's rows from sink " + sink.uri));
         }
+        if (!earlierStreams_.empty()) FS_TRY_STATUS(repository.remove(kEarlierStreamsObject));
         return replacesAll ? Status{} : repository.remove(kReplacedSinksObject);
     }
 
 private:
+    bool isSwitched() const { return roster_.change.step == GenerationStep::kSwitched; }
+
+    bool isReplaced(std::uint64_t stream, std::uint32_t partition) const
+    {
+        const std::uint64_t old = sinkClusterOf(roster_.change.sinkStream);
+        const std::uint64_t step = partitionStream(0, partition) - partitionStream(0, 0);
+        return (isSwitched() && stream == partitionStream(old, partition))
+               || listsLine(earlierStreams_, std::to_string(stream - step));
+    }
+
     // An edit keeps the stream ids, so a table's progress does not show that it has been emptied.
     Status awaitSharedSinks() const
     {
@@ -123,10 +143,8 @@ private:
                      std::uint32_t partition) const
     {
         const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster_), partition);
-        const std::uint64_t old =
-            partitionStream(sinkClusterOf(roster_.change.sinkStream), partition);
         FS_TRY(const std::uint64_t found, streamInSink(port_.disk, options.edge.schema, own));
-        if (found != old) return {};
+        if (!isReplaced(found, partition)) return {};
         if (own.partition != 0)
             return Error{Errc::kBusy, "partition 0 has not emptied the sink yet"};
         std::unique_ptr<Store> rewrite;
@@ -136,7 +154,7 @@ private:
             partitionStream(sinkClusterOf(roster_),
                             sink.kind == SinkKind::kFile ? partition : PartitionShare::kCountMax);
         const SinkFilling filling{.stream = stream,
-                                  .owner = old,
+                                  .owner = found,
                                   .content = SinkFilling::Content::kNothing,
                                   .lastStep = SinkFilling::Step::kClear,
                                   .rewrite = &rewrite};
@@ -149,6 +167,7 @@ private:
 
     WorkerPort port_;
     const Roster& roster_;
+    Bytes earlierStreams_;
 };
 
 }  // namespace

@@ -7,6 +7,8 @@ namespace foreshard {
 
 // In a partition's repository: the sinks whose rows an edit of the job replaces, one per line.
 inline constexpr char kReplacedSinksObject[] = "replaced-sinks";
+// Likewise: the first output stream of each earlier version whose rows a reprocessed job replaces.
+inline constexpr char kEarlierStreamsObject[] = "earlier-streams";
 
 // Until all partitions have run, a starting worker fences the previous generation's logs, and
 // deletes the rows of a replaced job from its sinks. Must precede the service that fills sinks.

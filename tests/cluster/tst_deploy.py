@@ -8,6 +8,7 @@ import signal
 import sqlite3
 import subprocess
 import unittest
+from unittest import mock
 
 from partitioned import NatsOrders
 from program import PROGRAM, ProgramTest, reserve_port
@@ -160,16 +161,43 @@ class Deploy(ProgramTest):
 
         self.assert_sink(len)
 
+    def file_job(self, name, source="in.csv"):
+        (self.folder / "job.sql").write_text(f"""
+            CREATE TABLE t (shop TEXT, n BIGINT) WITH (path = '{self.folder}/{source}');
+            CREATE TABLE {name} (shop TEXT PRIMARY KEY, n BIGINT)
+                WITH (connector = 'sqlite', path = '{self.folder}/out.db');
+            CREATE TABLE f (n BIGINT) WITH (path = '{self.folder}/{name}.csv');
+            INSERT INTO {name} SELECT shop, sum(n * {len(name)}) FROM t GROUP BY shop;
+            INSERT INTO f SELECT n * {len(name)} FROM t;""")
+        return "job.sql"
+
+    def test_a_stopped_job_that_fails_is_replaced_and_a_blocked_rollback_completes_later(self):
+        self.append("in.csv", "shop,n", "a,1")
+        self.up()
+        self.ctl("job", "deploy", self.file_job("shops"))
+        self.wait_for(lambda: self.sink() == {"a": 5})
+        self.ctl("job", "stop")
+        lock, = self.folder.glob("shops*.csv.lock")
+        lock.unlink()
+        lock.mkdir()
+        self.serve()
+        self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)
+
+        replace = "--reprocess", "--accept-partial"
+        said = self.ctl("job", "deploy", self.file_job("x"), *replace).stderr
+        self.assertIn("x.csv receives only new outputs if", said)
+        self.append("in.csv", "a,2")
+        self.refusal("roll-back", 1, "--no-savepoint", *replace)
+        self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)
+        self.refusal("rescale", 2)
+        lock.rmdir()
+
+        self.await_partitions(lambda row: row["state"] == "running")
+        self.wait_for(lambda: len(self.read(lock.stem).splitlines()) == 3)
+        self.assertEqual(self.sink(), {"a": 15})
+
     def test_a_rollback_rewrites_detached_sinks_and_notices_a_truncated_file(self):
-        def job(name, source="in.csv"):
-            (self.folder / "job.sql").write_text(f"""
-                CREATE TABLE t (shop TEXT, n BIGINT) WITH (path = '{self.folder}/{source}');
-                CREATE TABLE {name} (shop TEXT PRIMARY KEY, n BIGINT)
-                    WITH (connector = 'sqlite', path = '{self.folder}/out.db');
-                CREATE TABLE f (n BIGINT) WITH (path = '{self.folder}/{name}.csv');
-                INSERT INTO {name} SELECT shop, sum(n * {len(name)}) FROM t GROUP BY shop;
-                INSERT INTO f SELECT n * {len(name)} FROM t;""")
-            return "job.sql"
+        job = self.file_job
         self.append("in.csv", "shop,n", "a,1", "a,2")
         self.up(partitions=2)
         self.ctl("job", "deploy", job("shops"))
@@ -177,6 +205,14 @@ class Deploy(ProgramTest):
         self.assertIn("does not exist", self.refusal("deploy", job("x", "no.csv"), "--reprocess"))
         self.ctl("job", "deploy", job("x"), "--reprocess")
         self.append("in.csv", "a,3")
+        detached = self.read("shops.p0.csv")
+        with mock.patch.dict(os.environ, FORESHARD_CRASH_AT="change.built:1"):
+            self.serve()
+        self.await_partitions(lambda row: row["state"] == "running")
+        self.assertIn("interrupted", self.refusal("roll-back", 1, "--reprocess"))
+        self.assertEqual((self.sink(), self.read("shops.p0.csv")), ({"a": 15}, detached))
+        self.serve()
+        self.await_partitions(lambda row: row["state"] == "running")
 
         self.ctl("job", "roll-back", 1, "--reprocess")
 

@@ -93,7 +93,8 @@ Result<bool> GenerationCoordinator::take(const std::string& client, const Comman
     if (creates && asked->name.starts_with(kSwitchSavepointPrefix)) {
         if (!isPrepared || asked->name != switchSavepoint(change_.generation))
             return Error{Errc::kStale, "the leader has abandoned the change: repeat the command"};
-        if (isStoppedByBackup())
+        // A failing job is replaced without a savepoint.
+        if (isStoppedByBackup() && !(command.dryRun && hasFailingPartition(port_.view)))
             return Error{Errc::kInvalid,
                          "`cluster backup --stop` has stopped the sources: run `foreshard cluster "
                          "resume` first"};
@@ -120,6 +121,13 @@ void GenerationCoordinator::complete(ClusterSnapshot& status)
             if (row.problem.empty()) row.problem = "`cluster settings` has stopped the source";
     }
     savepoints_.complete(status);
+}
+
+bool hasFailingPartition(const CoordinatorView& view)
+{
+    return std::ranges::any_of(view.table().rows, [&view](const PartitionAssignment& row) {
+        return view.workerState(row.partition) == PartitionState::kFailing;
+    });
 }
 
 }  // namespace foreshard

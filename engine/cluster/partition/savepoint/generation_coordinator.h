@@ -41,4 +41,6 @@ private:
     Lifetime lifetime_;
 };
 
+bool hasFailingPartition(const CoordinatorView& view);
+
 }  // namespace foreshard
