@@ -182,6 +182,8 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
         before.problem = row.problem;
         return;
     }
+    // A position in the input, which a new worker reports only after its first batch.
+    summary.source.bytesIn = std::max(summary.source.bytesIn, partition.summary.source.bytesIn);
     if (std::exchange(partition.replaced, false)) {
         addCounters(retired_, partition.summary);
         partition.lastEvent = 0;

@@ -134,7 +134,7 @@ void mergeTableTime(TableTime& total, TableTime one)
 void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
 {
     using S = SourceSnapshot;
-    addMembers(total, one, &S::nextOffset, &S::startOffset);
+    addMembers(total, one, &S::bytesIn, &S::nextOffset, &S::startOffset);
     maxMembers(total, one, &S::blockedNanos);
     total.end = total.end && one.end;
     keepEarlier(total.streamTimeMs, one.streamTimeMs);
@@ -281,7 +281,7 @@ void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one)
                &C::movesDone, &C::refusedMessages);
     addMembers(total.sink, one.sink, &SinkSnapshot::rows, &SinkSnapshot::bytes);
     using S = SourceSnapshot;
-    addMembers(total.source, one.source, &S::bytesIn, &S::recordsIn, &S::recordsRejected,
+    addMembers(total.source, one.source, &S::recordsIn, &S::recordsRejected,
                &S::bytesInvalidUtf8, &S::rejectedLines, &S::blankLines, &S::timesUnreadable,
                &S::recordsFiltered, &S::slowRows);
     total.source.sight.shuffle.bytesSent += one.source.sight.shuffle.bytesSent;

@@ -169,7 +169,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         made.state = EngineState::kRunning;
         made.uptimeSeconds = 1;
         made.recordsApplied = 100;
-        made.source.recordsIn = 10;
+        made.source.recordsIn = made.source.bytesIn = 10;
         made.sink.rows = script.sinkRows;
         made.recoveriesDone = 1;
         made.latency.p99 = partition;

@@ -95,6 +95,7 @@ private Q_SLOTS:
         rig.crash('d');
         rig.world.runFor(3s);
         QCOMPARE(rig.status().source.recordsIn, 120U);
+        QCOMPARE(rig.status().source.bytesIn, 80U);
         QCOMPARE(rig.status().recoveriesDone, 3U);
     }
 
