@@ -93,12 +93,13 @@ ui::Workbench& Console::workbench()
         const auto snapshot = entry != nullptr ? entry->backend->bridge->newest() : nullptr;
         return snapshot ? snapshot->job.version : 0U;
     };
-    host.deploy = [this](const ui::SavedCluster& cluster, const ui::JobDraft& draft, QWidget* owner,
+    host.deploy = [this](const ui::SavedCluster& cluster, const ui::JobDraft& draft,
+                         std::uint32_t edited, QWidget* owner,
                          const ui::WorkbenchHost::Deployed& done) {
         const Status opened = open_.open(cluster);
         window_->showWorkbench(*workbench_);
         if (!opened.ok()) return done(opened.error());
-        open_.find(cluster)->actions->deploy(draft, owner, done);
+        open_.find(cluster)->actions->deploy(draft, edited, owner, done);
     };
     workbench_ = new ui::Workbench(theme_, list_.jobs(), std::move(host), window_.get());
     window_->setCloseCheck([this] { return workbench_->confirmDiscard(); });

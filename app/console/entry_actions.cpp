@@ -131,6 +131,12 @@ Status EntryActions::connectTo(const ui::ConnectRequest& request, const ui::Save
     ui::SavedCluster cluster = request.cluster;
     if (!request.invitation.empty()) {
         FS_TRY(cluster, acceptInvitation(request.invitation, cluster, list_.invitationRoot()));
+        if (before.where.isEmpty()) {
+            // A renewed invitation keeps the connection's name, mode and colour.
+            const QString address = std::exchange(cluster.name, request.cluster.name);
+            cluster = ui::asRemembered(cluster);
+            if (cluster.name.isEmpty()) cluster.name = address;
+        }
     } else if (before.where.isEmpty()) {
         cluster = ui::asRemembered(cluster);
     } else if (ownsKeys(cluster) && cluster.where != before.where) {

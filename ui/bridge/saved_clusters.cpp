@@ -133,7 +133,8 @@ void saveCluster(const SavedCluster& cluster)
     clusters.insert(clusters.begin(), cluster);
     // Keys and modes cannot be found again, so only other entries make room.
     const auto oldest = std::find_if(clusters.rbegin(), clusters.rend() - 1, [](const auto& one) {
-        return one.keys.isEmpty() && one.kind != ClusterKind::kLocalCluster;
+        return one.keys.isEmpty() && one.kind != ClusterKind::kLocalCluster
+               && (one.kind != ClusterKind::kConnect || one.mode == ClusterMode::kFree);
     });
     if (clusters.size() > kSavedClustersMax && oldest != clusters.rend() - 1)
         clusters.erase(oldest.base() - 1);

@@ -14,7 +14,6 @@
 #include <QGuiApplication>
 #include <QMainWindow>
 #include <QMenu>
-#include <QPointer>
 
 namespace foreshard::ui {
 namespace {
@@ -243,7 +242,7 @@ void JobActions::performOnCluster(JobAct act)
     });
 }
 
-void JobActions::deploy(const JobDraft& draft, QWidget* over,
+void JobActions::deploy(const JobDraft& draft, std::uint32_t edited, QWidget* over,
                         const std::function<void(const Result<bool>&)>& done)
 {
     if (access_.readOnly)
@@ -252,12 +251,8 @@ void JobActions::deploy(const JobDraft& draft, QWidget* over,
     if (engine_ == nullptr || draft.query.empty() || !draft.sinks.empty())
         return done(Error{Errc::kUnsupported,
                           "only SQL can be deployed: write the query and its sinks as statements"});
-    const ManageJobCommand command{.sql = draft.query, .fromVersion = editedVersion_};
-    const auto ended = [self = QPointer(this), done](const Result<bool>& deployed) {
-        if (self && deployed.ok() && *deployed) self->editedVersion_ = self->clusterJob().version;
-        done(deployed);
-    };
-    openForCluster(new DeployDialog(*engine_, command, ended, over), target_.entry);
+    const ManageJobCommand command{.sql = draft.query, .fromVersion = edited};
+    openForCluster(new DeployDialog(*engine_, command, done, over), target_.entry);
 }
 
 Result<JobDraft> JobActions::localVersion(std::uint32_t number) const
@@ -278,7 +273,6 @@ void JobActions::editVersion(const JobVersion& version)
                      true);
         return;
     }
-    editedVersion_ = clusterJob().version;
     openForm({.name = titleOf(target_.entry).toStdString(), .query = version.sql}, true);
 }
 

@@ -57,8 +57,8 @@ public:
     // By the cluster's clock. REQUIRES: clusterJob() has a task.
     std::int64_t msSinceTaskEnded() const;
     // Plans, confirms and follows the deployment of the draft's SQL on the cluster. False: the user
-    // has cancelled.
-    void deploy(const JobDraft& draft, QWidget* over,
+    // has cancelled. `edited` is the version on which the draft is based, or 0.
+    void deploy(const JobDraft& draft, std::uint32_t edited, QWidget* over,
                 const std::function<void(const Result<bool>&)>& done);
 
 Q_SIGNALS:
@@ -92,7 +92,6 @@ private:
     bool wasBusy_ = false;  // the cluster, with a task
     JobButtons* buttons_ = nullptr;
     VersionsView* versions_ = nullptr;
-    std::uint32_t editedVersion_ = 0;  // of the cluster, when its SQL was opened
     std::array<QAction*, 11> actions_{};
 };
 

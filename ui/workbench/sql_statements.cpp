@@ -7,10 +7,12 @@ namespace {
 
 using StatementKind = EditorStatement::Kind;
 
-// Empty after the end.
+// Empty after the end. A name in backticks gets standard quotes.
 QString wordAt(const EditorStatement& statement, std::size_t i)
 {
-    return i < statement.tokens.size() ? statement.tokens[i].text.toString() : QString();
+    QString word = i < statement.tokens.size() ? statement.tokens[i].text.toString() : QString();
+    if (word.startsWith(u'`')) word.replace(u'`', QLatin1Char('"'));
+    return word;
 }
 
 bool isWordAt(const EditorStatement& statement, std::size_t i,
@@ -47,10 +49,7 @@ void classify(EditorStatement& one)
                                                          : StatementKind::kView;
     i += isWordAt(one, i + 1, {u"if"}) ? 4U : 1U;
     one.name = wordAt(one, i);
-    if (one.name == u"`") one.name = QLatin1Char('"') + wordAt(one, i + 1) + QLatin1Char('"');
-    i = afterWords(one, u"watermark", u"for");
-    one.time = wordAt(one, i) == u"`" ? QLatin1Char('"') + wordAt(one, i + 1) + QLatin1Char('"')
-                                      : wordAt(one, i);
+    one.time = wordAt(one, afterWords(one, u"watermark", u"for"));
 }
 
 void blankRange(QString& sql, qsizetype begin, qsizetype end)
@@ -97,15 +96,13 @@ std::vector<EditorStatement> statementsOf(QStringView sql)
 {
     std::vector<EditorStatement> statements;
     bool open = false;
-    bool inBody = false;  // of a function, between $$ and $$
     for (const SqlToken& token : tokensOfSql(sql)) {
         if (token.kind == SqlToken::Kind::kComment || (!open && token.text == u";")) continue;
         const qsizetype at = token.text.data() - sql.data();
         if (!open) statements.push_back({.begin = at});
         statements.back().tokens.push_back(token);
         statements.back().end = at + token.text.size();
-        if (sql.mid(at).startsWith(u"$$")) inBody = !inBody;
-        open = inBody || token.text != u";";
+        open = token.text != u";";
     }
     std::ranges::for_each(statements, classify);
     return statements;

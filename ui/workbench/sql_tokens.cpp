@@ -14,8 +14,31 @@ SqlToken enclosedToken(QStringView sql, SqlKind kind, qsizetype from)
     return {kind, end < 0 ? sql : sql.first(end + closing.size()), end < 0};
 }
 
+// The length of E'...', $$...$$, $tag$...$tag$ or `...`; 0 if `sql` begins with no complete one.
+qsizetype specialQuoteLength(QStringView sql)
+{
+    if (sql[0] == u'`') return sql.indexOf(u'`', 1) + 1;
+    if (sql.startsWith(u"e'", Qt::CaseInsensitive)) {
+        for (qsizetype at = 2; at < sql.size(); ++at) {
+            if (sql[at] == u'\\' || sql.mid(at).startsWith(u"''"))
+                ++at;
+            else if (sql[at] == u'\'')
+                return at + 1;
+        }
+    }
+    if (sql[0] != u'$') return 0;
+    qsizetype size = 1;
+    while (size < sql.size() && (sql[size].isLetterOrNumber() || sql[size] == u'_'))
+        ++size;
+    if (!sql.mid(size++).startsWith(u'$')) return 0;
+    const qsizetype end = sql.indexOf(sql.first(size), size);
+    return end < 0 ? 0 : end + size;
+}
+
 SqlToken firstToken(QStringView sql)
 {
+    if (const qsizetype length = specialQuoteLength(sql); length > 0)
+        return {sql[0] == u'`' ? SqlKind::kQuotedName : SqlKind::kText, sql.first(length)};
     if (sql.startsWith(u"--")) return {SqlKind::kComment, sql.left(sql.indexOf(u'\n'))};
     if (sql.startsWith(u"/*")) return enclosedToken(sql, SqlKind::kComment, 2);
     if (sql[0] == u'\'') return enclosedToken(sql, SqlKind::kText, 1);
@@ -64,7 +87,7 @@ QString withAbsolutePaths(const QString& sql, const QDir& folder)
         const QStringView text = tokens[i].text;
         if (text == u"(" || text == u")")
             inOptions = tokens[i - 1].text.compare(u"with", Qt::CaseInsensitive) == 0;
-        if (!inOptions || tokens[i].kind != SqlKind::kText || tokens[i - 1].text != u"=") continue;
+        if (!inOptions || !text.startsWith(u'\'') || tokens[i - 1].text != u"=") continue;
         const QStringView path = relativePathIn(tokens[i - 2].text, text);
         if (path.isEmpty()) continue;
         const bool atHome = path.startsWith(u"~/");

@@ -338,6 +338,11 @@ JobDraft Workbench::draft() const
         job.sqlFile.clear();
         job.query = withAbsolutePaths(editor_->job().sql(), {}).toStdString();
     }
+    // Relative paths in a cluster's own job are relative to its machines' working directories.
+    const std::optional<SavedCluster> target = cluster();
+    if (target && opened_.origin && opened_.origin->where == target->where
+        && withAbsolutePaths(opened_.sql, {}) != opened_.sql)
+        job.query = editor_->job().sql().toStdString();
     return job;
 }
 
@@ -537,9 +542,11 @@ void Workbench::deploy(const SavedCluster& target)
     submitting_ = true;
     showButtons();
     showNote(*header_.verdict, tr("Deploying to %1\u2026").arg(titleOf(target)));
+    const auto edited = opened_.versions.find(target.where);
     host_.deploy(
-        target, draft(), this,
-        [this, target, typed = typedDraft(), loads = loads_](const Result<bool>& done) {
+        target, draft(), edited == opened_.versions.end() ? 0 : edited->second, this,
+        [this, target, typed = typedDraft(), adHoc = editor_->scratch().sql(),
+         loads = loads_](const Result<bool>& done) {
             if (loads != loads_) return;
             submitting_ = false;
             followChange();
@@ -554,7 +561,9 @@ void Workbench::deploy(const SavedCluster& target)
             opened_.stored = typed;
             if (host_.version) opened_.versions[target.where] = host_.version(target);
             listing_.start(0);
-            Q_EMIT deployed(target);
+            // On another page, the keys of someone who is still typing would be commands.
+            if (isVisible() && typedDraft() == typed && editor_->scratch().sql() == adHoc)
+                Q_EMIT deployed(target);
         });
 }
 

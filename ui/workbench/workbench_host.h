@@ -21,8 +21,9 @@ struct WorkbenchHost {
     // The number of the version that a cluster runs; 0: none, or unknown.
     std::function<std::uint32_t(const SavedCluster&)> version = {};
     // Checks the job, asks for confirmation over `owner`, and deploys it. Calls `done` once, unless
-    // `owner` is gone.
-    std::function<void(const SavedCluster&, const JobDraft&, QWidget* owner, Deployed done)>
+    // `owner` is gone. `edited` is the cluster's version when the text was opened, or 0.
+    std::function<void(const SavedCluster&, const JobDraft&, std::uint32_t edited, QWidget* owner,
+                       Deployed done)>
         deploy = {};
 };
 

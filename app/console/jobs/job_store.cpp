@@ -150,8 +150,9 @@ Result<QString> JobStore::save(const ui::JobDraft& draft) const
             job.file = folder() + u'/' + fileStemOf(job.name, attempt) + QStringLiteral(".toml");
         QFile::remove(logFileOf(job.file));
         QDir(versionsFolderOf(job.file)).removeRecursively();
-    } else if (QFile::exists(logFileOf(job.file)) && !QFile::exists(versionsFolderOf(job.file))) {
-        // An earlier release has run the job.
+    } else if ((QFile::exists(logFileOf(job.file)) && !QFile::exists(versionsFolderOf(job.file)))
+               || isRollback(job)) {
+        // An earlier release has run the job, or its saved definition may never have been started.
         FS_TRY(const ui::JobDraft before, readJobFile(job.file));
         if (checkHasNoSecrets(before).ok()) FS_TRY_STATUS(recordJobVersion(before));
     }

@@ -75,6 +75,13 @@ std::vector<ui::LocalVersion> readJobVersions(const ui::JobDraft& job)
     return versions;
 }
 
+bool isRollback(const ui::JobDraft& job)
+{
+    const std::vector<ui::LocalVersion> versions = readJobVersions(job);
+    return std::ranges::count(versions, job, &ui::LocalVersion::draft) > 0
+           && versions.back().draft != job;
+}
+
 Status recordJobVersion(const ui::JobDraft& job)
 {
     ui::JobDraft version = withDefinition({.text = "[run]\n"}, job);

@@ -240,7 +240,13 @@ private Q_SLOTS:
         QVERIFY(rig.press("Connect") && rig.says("invalid or incomplete"));
         rig.type("Invitation", invitation);
         QVERIFY(rig.press("Test") && rig.says("Machines: 3") && rig.press("Connect"));
-        const SavedCluster invited = savedClusters().at(0);
+        SavedCluster invited = savedClusters().at(0);
+        invited.name = u"prod"_qs;
+        invited.colour = ClusterColour::kProduction;
+        saveCluster(invited);
+        rig.window().consoleActions().connectTo->trigger();
+        rig.type("Invitation", invitation);
+        QVERIFY(rig.press("Connect") && savedClusters().at(0) == invited);
         QVERIFY(connects(rig, invited) && rig.bridge(invited).readOnly());
         QCOMPARE(ask(rig.bridge(invited), MachineLogCommand{"m1"}).error().code, Errc::kReadOnly);
         QCOMPARE(ask(rig.bridge(invited), InvitationCommand{"bob"}).error().code, Errc::kReadOnly);

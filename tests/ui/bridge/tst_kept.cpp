@@ -112,9 +112,11 @@ private Q_SLOTS:
         QCOMPARE(savedClusters().front(), production);
         forgetCluster(production);
         QCOMPARE(savedClusters().size(), std::size_t{1});
+        saveCluster(production);
         for (int i = 0; i < 30; ++i)
             saveCluster({ClusterKind::kOpen, QString::number(i)});
         QCOMPARE(savedClusters().size(), kSavedClustersMax);
+        QCOMPARE(savedClusters().back(), production);
     }
 
     void clusters_leftOpen_comeBack_butNoEngineIsStarted()

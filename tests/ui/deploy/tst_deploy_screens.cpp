@@ -107,7 +107,7 @@ struct JobWindow {
     }
     void deploy()
     {
-        actions.deploy({.query = "SELECT 1"}, &window,
+        actions.deploy({.query = "SELECT 1"}, 0, &window,
                        [this](const Result<bool>& outcome) { deployed = outcome; });
     }
     VersionsView& versions() const { return *window.findChild<VersionsView*>(); }

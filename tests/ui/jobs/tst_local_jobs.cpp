@@ -419,11 +419,14 @@ private Q_SLOTS:
         QVERIFY(desk.starts(JobNeed::kStart) && desk.sinkGetsAllWindows("\"count\":3"));
         desk.draft.job.where = "n = 3";
         QVERIFY(desk.starts(JobNeed::kReprocess) && desk.sinkGetsAllWindows("\"count\":2"));
+        desk.draft.job.where = "n = 4";
+        QVERIFY(desk.save().ok());
 
         desk.draft = desk.jobs->versions(desk.entry.where).at(0).draft;
 
         QVERIFY(desk.starts(JobNeed::kReprocess) && desk.sinkGetsAllWindows("\"count\":3"));
-        QCOMPARE(desk.jobs->versions(desk.entry.where).at(2).shown.summary,
+        QCOMPARE(desk.jobs->versions(desk.entry.where).at(2).draft.job.where, "n = 4");
+        QCOMPARE(desk.jobs->versions(desk.entry.where).at(3).shown.summary,
                  "roll back to version 1");
     }
 

@@ -366,6 +366,17 @@ private Q_SLOTS:
         }
     }
 
+    void statements_followTheEnginesQuotes()
+    {
+        const auto sql = QStringLiteral(
+            "CREATE TABLE `my-t` (WATERMARK FOR `event time` AS `event time`);"
+            "CREATE VIEW v AS SELECT E'it\\'s;', $$';$$, $a$;$$'$a$; SELECT 1");
+        const std::vector<EditorStatement> all = statementsOf(sql);
+        QCOMPARE(all.size(), 3U);
+        QCOMPARE(unquotedName(all.front().name + all.front().time), u"my-tevent time");
+        QVERIFY(all.back().isOutput());
+    }
+
     void paths_areResolvedOnlyInTableOptions()
     {
         const auto sql = QStringLiteral(

@@ -18,6 +18,7 @@
 #include <QMenu>
 #include <QPushButton>
 #include <QSettings>
+#include <QSignalSpy>
 #include <QTableView>
 #include <QTest>
 #include <QTextBrowser>
@@ -223,7 +224,7 @@ private Q_SLOTS:
             return std::vector{SavedCluster{ClusterKind::kConnect, QStringLiteral("ipc://c"),
                                             QStringLiteral("shop")}};
         };
-        b.host.deploy = [&](const SavedCluster&, const JobDraft& job, QWidget*,
+        b.host.deploy = [&](const SavedCluster&, const JobDraft& job, std::uint32_t, QWidget*,
                             const WorkbenchHost::Deployed& done) {
             done(std::exchange(deployed, job.query).empty() ? Error{Errc::kBusy, "no leader yet"}
                                                             : Result<bool>(true));
@@ -364,6 +365,38 @@ private Q_SLOTS:
         QVERIFY(!showsText(*b.page, QStringLiteral("since changed")));
         version = 3;
         QVERIFY(b.says("changed to version 3"));
+    }
+
+    void clusterJob_keepsItsRelativePaths_andItsEditorKeepsTheFocus()
+    {
+        Bench b;
+        std::uint32_t version = 2;
+        std::pair<std::string, std::uint32_t> sent;
+        WorkbenchHost::Deployed finish;
+        b.host.version = [&version](const SavedCluster&) { return version; };
+        b.host.deploy = [&](const SavedCluster&, const JobDraft& job, std::uint32_t edited,
+                            QWidget*, const WorkbenchHost::Deployed& done) {
+            sent = {job.query, edited};
+            finish = done;
+        };
+        b.open(b.fake);
+        const std::string sql = b.table()
+                                + "CREATE TABLE o (n BIGINT) WITH (path = 'o.csv');"
+                                  "INSERT INTO o SELECT 1 FROM t";
+        QVERIFY(b.page->edit({.query = sql},
+                             SavedCluster{ClusterKind::kConnect, QStringLiteral("ipc://c")}));
+        const QSignalSpy leaves(&*b.page, &Workbench::deployed);
+        version = 3;
+
+        QVERIFY(b.press("Deploy"));
+        QCOMPARE(sent, std::pair(sql, 2U));
+        b.ask("SELECT 1");
+        finish(true);
+
+        QCOMPARE(leaves.size(), 0);
+        QVERIFY(b.press("Deploy"));
+        finish(true);
+        QCOMPARE(leaves.size(), 1);
     }
 
     void tabKey_followsTheLayout()
