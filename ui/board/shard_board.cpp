@@ -1,6 +1,7 @@
 #include "ui/board/shard_board.h"
 
 #include "ui/board/board_accessible.h"
+#include "ui/bridge/paced_redraw.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/bridge/stage_names.h"
@@ -68,7 +69,7 @@ ShardBoard::ShardBoard(EngineBridge& bridge, const Theme& theme, QWidget* parent
     };
     recolour();
     connect(&theme, &Theme::changed, this, recolour);
-    connect(&bridge, &EngineBridge::snapshotChanged, this, &ShardBoard::showSnapshot);
+    redrawWithSnapshots(bridge, this, [this] { showSnapshot(); });
     connect(&bridge, &EngineBridge::linkChanged, this, [this] {
         style_.sight = bridge_.sight();
         viewport()->update();

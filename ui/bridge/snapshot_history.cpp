@@ -52,20 +52,33 @@ auto identityOf(const MoveSnapshot& one)
     return std::tuple(one.plan, one.shard, one.startedWallMs);
 }
 
+template <class T>
+WallMillis newestUnnumbered(const std::deque<T>& all)
+{
+    WallMillis newest = 0;
+    for (const T& one : all)
+        if (one.seq == 0) newest = std::max(newest, one.wallMs);
+    return newest;
+}
+
 // Appends the entries numbered after `lastSeq`, unless the stored history has supplied them.
 template <class T>
 std::uint64_t keepNumbered(std::deque<T>& all, const std::vector<T>& fresh, std::uint64_t& lastSeq,
                            std::size_t max)
 {
     std::uint64_t dropped = 0;
+    std::optional<WallMillis> storedUpToMs;
     for (const T& one : fresh) {
         if (one.seq != 0 && one.seq <= lastSeq) continue;
         lastSeq = std::max(lastSeq, one.seq);
+        if (!storedUpToMs) storedUpToMs = newestUnnumbered(all);
         // The entries of several machines are not quite ordered by time.
-        const bool known = std::any_of(all.rbegin(), all.rend(), [&one](const T& old) {
+        const auto isSame = [&one](const T& old) {
             return old.wallMs == one.wallMs && old.seq == 0 && identityOf(old) == identityOf(one);
-        });
-        if (!known) dropped += keep(all, one, max);
+        };
+        const bool mayBeKnown = one.seq == 0 || one.wallMs <= *storedUpToMs;
+        if (!mayBeKnown || std::none_of(all.rbegin(), all.rend(), isSame))
+            dropped += keep(all, one, max);
     }
     return dropped;
 }

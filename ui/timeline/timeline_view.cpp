@@ -1,6 +1,7 @@
 #include "ui/timeline/timeline_view.h"
 
 #include "ui/bridge/checkpoint_effect.h"
+#include "ui/bridge/paced_redraw.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/models/checkpoint_table_model.h"
 #include "ui/theme/formatting.h"
@@ -190,7 +191,7 @@ void TimelineView::buildPages()
 
 void TimelineView::connectBridge()
 {
-    connect(&bridge_, &EngineBridge::snapshotChanged, this, [this] { refresh(); });
+    redrawWithSnapshots(bridge_, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::pausedChanged, this,
             [this](bool paused) { timeline_->setLive(!paused); });
     connect(&bridge_, &EngineBridge::selectionChanged, this, [this] {
@@ -279,7 +280,7 @@ void TimelineView::refreshRetained()
         bridge_.takesCommands());
     incomplete_->setText(incompleteText(*timeline_, bridge_.history()));
     incomplete_->setVisible(!incomplete_->text().isEmpty() && !tableButton_->isChecked());
-    const SnapshotPtr& shown = bridge_.snapshot();
+    const SnapshotPtr& shown = bridge_.wholeSnapshot();
     gain_->setText(shown ? checkpointEffectText(*shown, bridge_.history()) : QString());
     gain_->setVisible(!gain_->text().isEmpty());
 }

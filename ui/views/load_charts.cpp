@@ -264,12 +264,13 @@ void LoadChartsView::slide()
         bridge_.live() && !bridge_.paused() && bridge_.snapshot()->state == EngineState::kRunning;
     const WallMillis nowMs = live ? bridge_.snapshot()->wallMs : 0;
     const WallMillis passedMs = nowMs - std::exchange(slidMs_, nowMs);
-    if (passedMs <= 0 || passedMs > kSteadyMs || !outdated_.empty() || !panels_.job->isVisible())
-        return refresh();
+    if (passedMs <= 0 || passedMs > kSteadyMs || !panels_.job->isVisible()) return refresh();
     refreshChooser(*bridge_.snapshot());
     model_->observe(bridge_.history(), shard_, bridge_.time().chosen());
-    outdated_ = panels();
-    drawNext();
+    if (outdated_.empty()) {
+        outdated_ = panels();
+        drawNext();
+    }
     showWords();
 }
 

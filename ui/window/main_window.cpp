@@ -10,6 +10,7 @@
 #include "ui/widgets/named_labels.h"
 #include "ui/window/command_palette.h"
 #include "ui/window/drawer.h"
+#include "ui/window/filling_stack.h"
 #include "ui/window/gate_question.h"
 #include "ui/window/health_header.h"
 #include "ui/window/keeping_acts.h"
@@ -117,7 +118,7 @@ void MainWindow::buildCentre()
     bars->addWidget(parts_.messages, 1);
     parts_.pages = new PageStack(bridge_, theme_, centre);
     parts_.board = parts_.pages->view<BoardView>();
-    centre_ = new QStackedWidget(centre);
+    centre_ = new FillingStack(centre);
     parts_.empty = new StatusEmptyPage(bridge_, theme_, centre_);
     centre_->addWidget(parts_.empty);
     centre_->addWidget(parts_.pages);

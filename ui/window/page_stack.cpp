@@ -3,6 +3,7 @@
 #include "ui/deploy/job_panels.h"
 #include "ui/deploy/versions_view.h"
 #include "ui/widgets/dim_layer.h"
+#include "ui/window/filling_stack.h"
 #include "ui/window/partition_filter.h"
 
 #include <QGridLayout>
@@ -13,7 +14,7 @@
 namespace foreshard::ui {
 
 PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
-    : QWidget(parent), stack_(new QStackedWidget(this))
+    : QWidget(parent), stack_(new FillingStack(this))
 {
     for (const Page& page : pages_)
         addPage(page, bridge, theme);
@@ -46,7 +47,7 @@ PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
 void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& theme)
 {
     auto* frame = new QWidget(stack_);
-    const Tabs tabs{new QTabBar(frame), new QStackedWidget(frame)};
+    const Tabs tabs{new QTabBar(frame), new FillingStack(frame)};
     tabs.bar->setObjectName(page.name + QStringLiteral("Tabs"));
     tabs.bar->setAccessibleName(page.title);
     tabs.bar->setProperty("role", QStringLiteral("page"));

@@ -2,6 +2,7 @@
 #include "tests/support/paint_counter.h"
 #include "tests/ui/timeline/edited_link.h"
 #include "ui/bridge/happenings.h"
+#include "ui/bridge/paced_redraw.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/cluster/leader_rules.h"
 #include "ui/cluster/raft_view.h"
@@ -112,6 +113,33 @@ Widget& namedIn(const QWidget& parent, const QString& start)
 class ClusterTimelineTest : public QObject {
     Q_OBJECT
 private Q_SLOTS:
+    void largeCluster_isRedrawn_alsoIfNoSnapshotFollows()
+    {
+        EditedLink link;
+        EngineBridge bridge{link};
+        WallMillis drawnMs = 0;
+        redrawWithSnapshots(bridge, &bridge, [&] { drawnMs = bridge.snapshot()->wallMs; });
+        link.now.shards.resize(2000);
+        for (const int passedMs : {1000, 100, 1000}) {
+            link.publish(passedMs);
+            QTRY_COMPARE(drawnMs, link.now.wallMs);
+        }
+    }
+
+    void recoveryOfTheJob_ignoresThePartitionFilter()
+    {
+        ClusterPage page;
+        IntervalGain& gain = page.now.intervalGain;
+        gain.singleIntervalMs = 1000;
+        gain.singleBytesPerSecond = gain.singleCheckpointsPerSecond = 1;
+        page.now.shards[2].recoveryEstimateMs = page.now.partitions[1].recoveryEstimateMs = 2000;
+        page.bridge.setPartitionFilter(0);
+        page.link.publish();
+        QVERIFY(std::ranges::any_of(page.view.findChildren<QLabel*>(), [](const QLabel* label) {
+            return label->text().startsWith(u"This job") && label->text().contains(u"270");
+        }));
+    }
+
     void lanes_coverAllPartitions_andNameTheirStageAndMachine()
     {
         ClusterPage page;
