@@ -1085,7 +1085,7 @@
     <message><source>Only SQL jobs count this. The results of an operator include its open windows.</source><translation>Nur SQL-Jobs zählen dies. Die Ergebnisse eines Operators enthalten seine offenen Fenster.</translation></message>
     <message><source>In the join's buffer, where further partners can find them: %1. Queued for a shard: %2.</source><translation>Im Puffer des Joins, wo weitere Partner sie finden können: %1. In der Warteschlange eines Shards: %2.</translation></message>
     <message><source>In open windows: %1. Queued for a shard: %2.</source><translation>In offenen Fenstern: %1. In der Warteschlange eines Shards: %2.</translation></message>
-    <message><source>The watermark (UTC) is %1; the next rows leave at %2.</source><translation>Die Watermark (UTC) steht bei %1; die nächsten Zeilen folgen bei %2.</translation></message>
+    <message><source>The watermark (UTC) is %1; the next rows leave when it reaches %2.</source><translation>Die Watermark (UTC) steht bei %1; die nächsten Zeilen folgen bei %2.</translation></message>
     <message><source>Rows from %1. A pre-aggregated row counts as the rows that it stands for. Copies for further windows, array elements or lookup matches: %2.</source><translation>Zeilen aus %1. Eine voraggregierte Zeile zählt wie die Zeilen, für die sie steht. Kopien für weitere Fenster, Array-Elemente oder Lookup-Treffer: %2.</translation></message>
     <message><source>Rows that the stage's output reflects.</source><translation>Zeilen, die in der Ausgabe der Stufe berücksichtigt sind.</translation></message>
     <message><source>Rows that a condition or a top-N excludes, or that have no time or join key.</source><translation>Zeilen, die eine Bedingung oder ein Top-N ausschließt oder denen die Zeit oder der Join-Schlüssel fehlt.</translation></message>
@@ -1109,6 +1109,7 @@
     <message><source>Waits for watermark</source><translation>Wartet auf Watermark</translation></message>
     <message><source>The buffer boxes retain none of these rows.</source><translation>Die Pufferboxen enthalten keine dieser Zeilen mehr.</translation></message>
     <message><source>Partition</source><translation>Partition</translation></message>
+    <message><source>The watermark has released the row since this search.</source><translation>Die Watermark hat die Zeile seit dieser Suche freigegeben.</translation></message>
     <message><source>Waits until the watermark reaches %1 UTC.</source><translation>Wartet, bis die Watermark %1 UTC erreicht.</translation></message>
     <message><source>Dropped: the row arrived after its window had closed.</source><translation>Verworfen: Die Zeile traf nach dem Abschluss ihres Fensters ein.</translation></message>
     <message><source>Filtered out.</source><translation>Herausgefiltert.</translation></message>
@@ -2150,6 +2151,7 @@
     <message><source>Auto-balance: on</source><translation>Automatik: an</translation></message>
     <message><source>Auto-balance: off</source><translation>Automatik: aus</translation></message>
     <message><source>failing over to %1</source><translation>wechselt auf %1</translation></message>
+    <message><source>These loads exclude reading and writing.</source><translation>Diese Lasten enthalten Lesen und Schreiben nicht.</translation></message>
     <message><source>The target covers only the restore, not detection and failover.</source><translation>Das Ziel gilt nur für die Wiederherstellung, nicht für Erkennung und Failover.</translation></message>
     <message><source>Move partition</source><translation>Partition verschieben</translation></message>
     <message><source>The new machine loads %1 of state; then the partition pauses briefly.</source><translation>Die neue Maschine lädt %1 Zustand; danach pausiert die Partition kurz.</translation></message>

@@ -27,10 +27,16 @@ inline QString workOfStage(const StageSnapshot& stage)
 // "daily: window", "paid: shuffle orders". Stage n is at index n - 1. No two titles are equal.
 inline QStringList stageTitles(std::span<const StageSnapshot> stages)
 {
+    constexpr qsizetype kTitleMax = 26;  // what the tables have room for
+    const bool hasOneView =
+        std::ranges::count_if(stages, [](const auto& one) { return !one.output.empty(); }) == 1;
     QStringList plain;
     for (std::size_t i = 0; i < stages.size(); ++i) {
         const QString view = plainText(viewOfStage(stages, i), 32);
-        plain << (view.isEmpty() ? view : view + QStringLiteral(": ")) + workOfStage(stages[i]);
+        const QString work = workOfStage(stages[i]);
+        const QString title = view + QStringLiteral(": ") + work;
+        const bool isTooLong = hasOneView && stages[i].output.empty() && title.size() > kTitleMax;
+        plain << (view.isEmpty() || isTooLong ? work : title);
     }
     QStringList titles = plain;
     for (qsizetype i = 0; i < plain.size(); ++i)

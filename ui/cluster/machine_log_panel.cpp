@@ -7,6 +7,7 @@
 #include <QLineEdit>
 #include <QPlainTextEdit>
 #include <QScrollBar>
+#include <QTextBlock>
 
 namespace foreshard::ui {
 
@@ -85,6 +86,9 @@ void MachineLogPanel::showLines(const QString& lines, const QString& placeholder
     const int position = bar.value();
     const bool follows = position == bar.maximum();
     text_->setPlainText(lines);
+    // The scroll range counts a wrapped line only once that is laid out.
+    for (QTextBlock line = text_->document()->begin(); line.isValid(); line = line.next())
+        text_->document()->documentLayout()->blockBoundingRect(line);
     if (follows) text_->moveCursor(QTextCursor::End);
     bar.setValue(follows ? bar.maximum() : position);
 }

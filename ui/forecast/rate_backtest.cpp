@@ -59,6 +59,21 @@ struct FutureRate {
     std::array<double, 3> quantiles = {};
 };
 
+// The model's band is that of the load, whose fixed costs vary less than the arrivals do.
+void widenByErrors(const RateBacktest& backtest, std::vector<FutureRate>& future)
+{
+    std::vector<double> errors;
+    for (const RateBacktest::Step& step : backtest.steps)
+        if (step.forecast >= 0 && step.arrived >= 0) errors.push_back(step.arrived - step.forecast);
+    const std::size_t tenth = errors.size() / 10;
+    std::ranges::sort(errors);
+    for (std::size_t i = 1; tenth > 0 && i < future.size(); ++i) {
+        auto& [low, median, high] = future[i].quantiles;
+        low = std::min(low, std::max(0.0, median + errors[tenth]));
+        high = std::max(high, median + errors[errors.size() - 1 - tenth]);
+    }
+}
+
 void plotRates(const RateBacktest& backtest, const std::vector<FutureRate>& future,
                ForecastScene& scene)
 {
@@ -178,6 +193,7 @@ ForecastScene secondsRateScene(const ClusterSnapshot& now, const SnapshotHistory
         };
         future.push_back({one.wallMs, {rate(one.p10), rate(one.p50), rate(one.p90)}});
     }
+    widenByErrors(backtest, future);
     plotRates(backtest, future, scene);
     return scene;
 }

@@ -31,6 +31,8 @@ QString intervalSentences(const ShardSnapshot& shard)
 QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
 {
     QString text = intervalSentences(shard);
+    if (!snapshot.partitions.empty() && shard.intervalReason.find("node load") != std::string::npos)
+        text += u' ' + QObject::tr("These loads exclude reading and writing.");
     const QString node = nodeName(snapshot, shard.node);
     const bool dead = std::ranges::any_of(snapshot.nodes, [&shard](const NodeSnapshot& one) {
         return one.id == shard.node && one.state == NodeState::kDead;

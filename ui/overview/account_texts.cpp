@@ -98,7 +98,7 @@ AccountNote explainWaiting(const ClusterSnapshot& snapshot, std::size_t index)
     if (stage.timed && isEventTime(stage.figures.nextTimerMs))
         note.meaning +=
             u' '
-            + QObject::tr("The watermark (UTC) is %1; the next rows leave at %2.")
+            + QObject::tr("The watermark (UTC) is %1; the next rows leave when it reaches %2.")
                   .arg(stageWatermarkText(stage), formatEventTime(stage.figures.nextTimerMs));
     const QStringList quiet = stallingTables(snapshot, index);
     if (stage.holdsOutput && !quiet.isEmpty()) note.remedy = idleAdvice(quiet);
@@ -180,6 +180,7 @@ std::vector<AccountLine> accountLinesOf(const ClusterSnapshot& snapshot, bool is
                          countsOf(accountOf(counts), counts.rowsOut)});
         lines.back().holdsOutput = snapshot.stages[i].holdsOutput;
         lines.back().joins = snapshot.stages[i].joins;
+        lines.back().shuffles = workOfStage(snapshot.stages[i]).startsWith(u"shuffle");
         if (!hasAccount(snapshot.stages[i]))
             lines.back().counts = {{counts.rowsIn, {}, {}, counts.late, 0, {}, counts.rowsOut}};
     }

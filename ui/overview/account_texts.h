@@ -29,6 +29,7 @@ struct AccountLine {
     std::array<std::optional<std::uint64_t>, kAccountParts> counts = {};  // nothing: not known
     bool holdsOutput = false;  // results lack its waiting rows
     bool joins = false;        // kEmitted includes the rows without a partner
+    bool shuffles = false;
 
     std::uint64_t count(AccountPart part) const
     {

@@ -114,6 +114,9 @@ void RowsView::refresh()
         constexpr int kEmitted = static_cast<int>(AccountPart::kEmitted);
         if (line.joins && line.counts[kEmitted])
             row[kEmitted + 1].prepend(tr("Joined or unmatched") + QStringLiteral(": "));
+        // The next stage counts a pre-aggregated row as the rows that it stands for.
+        if (line.shuffles && line.count(AccountPart::kOutput) < line.count(AccountPart::kEmitted))
+            row.back() = tr("%1 as %2 rows").arg(row[kEmitted + 1], row.back());
     }
     counts_->setRows(std::move(rows));
     account_->setFixedHeight(

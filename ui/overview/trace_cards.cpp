@@ -12,8 +12,17 @@ const ShardSnapshot* shardOfStep(const TraceStep& step, const ClusterSnapshot& n
     return found == now.shards.end() ? nullptr : &*found;
 }
 
-QString fateText(const TraceStep& step)
+// Since the search.
+bool hasStoppedWaiting(const TraceStep& step, const ClusterSnapshot& now)
 {
+    return step.fate == RowFate::kWaiting && step.stage > 0 && step.stage <= now.stages.size()
+           && now.stages[step.stage - 1].watermarkMs >= step.dueMs;
+}
+
+QString fateText(const TraceStep& step, const ClusterSnapshot& now)
+{
+    if (hasStoppedWaiting(step, now))
+        return QObject::tr("The watermark has released the row since this search.");
     switch (step.fate) {
         case RowFate::kPassed:
             break;
@@ -79,7 +88,8 @@ TraceCard cardOfStep(const TraceStep& step, const ClusterSnapshot& now)
     }
     if (step.alike > step.rows.size())
         card.state = QObject::tr("one of %1 retained rows").arg(formatCount(step.alike));
-    if (step.fate != RowFate::kPassed) card.details << QStringLiteral("\u25B3 ") + fateText(step);
+    if (step.fate != RowFate::kPassed)
+        card.details << QStringLiteral("\u25B3 ") + fateText(step, now);
     card.failed = step.fate == RowFate::kLate || step.fate == RowFate::kRejected;
     return made;
 }
@@ -96,7 +106,7 @@ TraceCard cardOfOutput(const TraceStep& step, const StageSnapshot* stage,
                      : (stage->materialized ? QObject::tr("View %1") : QObject::tr("Table %1"))
                            .arg(plainText(stage->output, 40));
     if (!step.output.empty()) card.details << plainText(step.output);
-    if (!made.isReached) card.state = QObject::tr("not reached");
+    if (!made.isReached && !hasStoppedWaiting(step, now)) card.state = QObject::tr("not reached");
     if (!made.isReached || now.sink.uri.empty()
         || (stage != nullptr && !writesToSink(*stage, now.sink)))
         return made;

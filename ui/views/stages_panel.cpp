@@ -40,6 +40,8 @@ std::vector<StageChart> stageCharts()
 QStringList stageRow(const QString& title, const StageSnapshot& stage, bool live)
 {
     const StageFigures& figures = stage.figures;
+    const QString latency =
+        stage.latencyMicros > 0 ? formatMicros(stage.latencyMicros) : QObject::tr("caught up");
     return {title,
             stageWatermarkText(stage),
             formatCount(stage.shards),
@@ -48,7 +50,7 @@ QStringList stageRow(const QString& title, const StageSnapshot& stage, bool live
             formatCount(figures.valueErrors),
             formatBytes(figures.stateBytes),
             live ? formatPercent(stage.load) : unknownText(),
-            live && stage.latencyMicros > 0 ? formatMicros(stage.latencyMicros) : unknownText()};
+            live ? latency : unknownText()};
 }
 
 QString stageDetails(std::span<const StageSnapshot> stages, const StageSnapshot& stage)

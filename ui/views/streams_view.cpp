@@ -189,10 +189,17 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
 {
     const SourceSnapshot& source = snapshot.source;
     const bool live = bridge_.live();
+    // The tables' counts survive the restart of a worker.
+    std::uint64_t accepted = 0;
+    for (const TableSnapshot& table : source.tables)
+        accepted += table.accepted;
+    const QString records = accepted > source.recordsIn && !bridge_.rewound()
+                                ? formatCount(accepted)
+                                : tr("%1 since start-up").arg(formatCount(source.recordsIn));
     source_->setFigures(
         {addressesOf(source), stateOf(snapshot, live), lagOf(source.sight),
          live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
-         tr("%1 since start-up").arg(formatCount(source.recordsIn)), offsetsOf(snapshot),
+         records, offsetsOf(snapshot),
          bridge_.rewound() ? QString() : shuffleOf(source.sight.shuffle), engineText(source.note),
          formatCount(snapshot.deadLetters)});
     constexpr int kSentenceMax = 800;
