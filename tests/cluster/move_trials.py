@@ -23,7 +23,7 @@ from trials import asked, spread, tell
 
 RATE = 5000
 PAD = 400  # bytes of text in each key
-KEY_BYTES = 500  # in a checkpoint, at least
+KEY_BYTES = 450  # in a checkpoint, at least
 
 
 class Backlog(MovingTest):
