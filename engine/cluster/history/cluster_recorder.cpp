@@ -75,6 +75,11 @@ public:
             status.restoresDone += planned;
             return;
         }
+        // No worker measures how long the input of a failed partition waits.
+        for (const Milestone& one : status.milestones)
+            if (one.endedMs == 0 && isFailure(one) && !one.partitions.empty())
+                status.flow.lagMs =
+                    std::max(status.flow.lagMs, port_.env.strand.wallNow() - one.wallMs);
         status.recoveries.assign(recoveries_.begin(), recoveries_.end());
         updateCounters(counters_, port_.view);
         showCounters(counters_, status);

@@ -281,9 +281,9 @@ void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one)
                &C::movesDone, &C::refusedMessages);
     addMembers(total.sink, one.sink, &SinkSnapshot::rows, &SinkSnapshot::bytes);
     using S = SourceSnapshot;
-    addMembers(total.source, one.source, &S::recordsIn, &S::recordsRejected,
-               &S::bytesInvalidUtf8, &S::rejectedLines, &S::blankLines, &S::timesUnreadable,
-               &S::recordsFiltered, &S::slowRows);
+    addMembers(total.source, one.source, &S::recordsIn, &S::recordsRejected, &S::bytesInvalidUtf8,
+               &S::rejectedLines, &S::blankLines, &S::timesUnreadable, &S::recordsFiltered,
+               &S::slowRows);
     total.source.sight.shuffle.bytesSent += one.source.sight.shuffle.bytesSent;
     std::vector<std::uint64_t>& rejects = total.source.rejectsByReason;
     rejects.resize(std::max(rejects.size(), one.source.rejectsByReason.size()));

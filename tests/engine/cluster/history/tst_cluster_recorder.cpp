@@ -82,6 +82,20 @@ private Q_SLOTS:
         QCOMPARE(rig.all(MilestoneKind::kPartitionMove).back().targets.at(0), failure.machine);
     }
 
+    void lag_coversTheOutageOfAPartition()
+    {
+        RecordedRig rig;
+        rig.crash('d');
+        std::int64_t mostMs = 0;
+        for (int i = 0; i < 100; ++i) {
+            rig.world.runFor(50ms);
+            mostMs = std::max(mostMs, rig.status().flow.lagMs);
+        }
+        const Milestone failure = rig.all(MilestoneKind::kMachineFailure).at(0);
+        QVERIFY(mostMs >= failure.detectedMs - failure.wallMs && mostMs > 0);
+        QCOMPARE(rig.status().flow.lagMs, 0);
+    }
+
     void machine_thatRestartsBeforeItIsMissed_hasFailed()
     {
         RecordedRig rig;
