@@ -36,22 +36,10 @@ std::vector<RateMoment> rateMomentsIn(const SnapshotHistory& history, WallRange 
     return moments;
 }
 
-// The engine forecasts load. Converts the last forecast at the mean cost of a record before it.
-double forecastRateOf(std::span<const RateMoment> moments)
+// The engine forecasts load. Closing windows is load too, but brings no records.
+double rateAtLoad(const RateMoment& now, double load)
 {
-    constexpr WallMillis kCostPeriodMs = 5000;
-    const RateMoment& last = moments.back();
-    RateMoment sum;
-    double highest = 0;
-    for (auto one = moments.rbegin(); one != moments.rend(); ++one) {
-        if (last.wallMs - one->wallMs > kCostPeriodMs) break;
-        sum.rate += one->rate;
-        sum.load += one->load;
-        highest = std::max(highest, one->rate);
-    }
-    // Closing windows is load too, but brings no records.
-    if (sum.load <= 0 || last.rate <= 0) return last.rate;
-    return std::min(last.predicted * sum.rate / sum.load, 2 * highest);
+    return now.rate * (now.load > 0 ? std::min(load / now.load, 2.0) : 1);
 }
 
 struct FutureRate {
@@ -120,7 +108,7 @@ RateBacktest secondsBacktest(const SnapshotHistory& history, WallMillis nowMs)
         if (later == moments.begin()) continue;
         const RateMoment& then = *std::prev(later);
         if (moment.wallMs - then.wallMs > 3 * backtest.horizonMs) continue;
-        step.forecast = forecastRateOf({moments.begin(), later});
+        step.forecast = rateAtLoad(then, then.predicted);
         step.lastValue = then.rate;
     }
     return backtest;
@@ -188,9 +176,8 @@ ForecastScene secondsRateScene(const ClusterSnapshot& now, const SnapshotHistory
     const FutureCurve loads = clusterFuture(now, ForecastReach::kSeconds);
     std::vector<FutureRate> future;
     for (const FuturePoint& one : loads) {
-        const auto rate = [&now, present = loads.front().p50](double load) {
-            return now.recordsPerSecond * (present > 0 ? std::min(load / present, 2.0) : 1);
-        };
+        const RateMoment present{now.wallMs, now.recordsPerSecond, 1.0 * loads.front().p50};
+        const auto rate = [&present](double load) { return rateAtLoad(present, load); };
         future.push_back({one.wallMs, {rate(one.p10), rate(one.p50), rate(one.p90)}});
     }
     widenByErrors(backtest, future);
