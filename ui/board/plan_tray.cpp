@@ -10,6 +10,7 @@
 #include <QHBoxLayout>
 #include <QLabel>
 #include <QPushButton>
+#include <QRegularExpression>
 
 #include <algorithm>
 
@@ -222,9 +223,12 @@ void PlanTray::refresh()
     if (!isVisible()) return;
     if (bridge_.snapshot()) model_->show(*bridge_.wholeSnapshot());
     const std::vector<PlanTableModel::Row>& rows = model_->rows();
-    const QString line =
+    QString line =
         rows.empty() ? tr("No plans yet")
                      : tr("Latest plan: %1 \u00B7 %2").arg(rows.front().what, rows.front().state);
+    // The list of plans has the forecasts too.
+    static const QRegularExpression kForecasts(QStringLiteral(R"( \([^)]*\))"));
+    if (newest_->fontMetrics().horizontalAdvance(line) > newest_->width()) line.remove(kForecasts);
     newest_->setText(newest_->fontMetrics().elidedText(line, Qt::ElideRight, newest_->width()));
     open_->setText(open_->isChecked() ? tr("Hide plans") : tr("All plans (%1)").arg(rows.size()));
     showChosen();

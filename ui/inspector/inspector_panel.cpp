@@ -1,5 +1,6 @@
 #include "ui/inspector/inspector_panel.h"
 
+#include "ui/bridge/paced_redraw.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/bridge/shard_names.h"
@@ -117,7 +118,7 @@ InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget
     applyTheme();
     connect(pages_, &QStackedWidget::currentChanged, this, &InspectorPanel::contentChanged);
     fadeWhileLost(*this, bridge_);
-    connect(&bridge_, &EngineBridge::figuresChanged, this, [this] { refresh(); });
+    redrawWithFigures(bridge_, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::linkChanged, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::selectionChanged, this, &InspectorPanel::refresh);
     refresh();

@@ -118,7 +118,9 @@ private Q_SLOTS:
         EditedLink link;
         EngineBridge bridge{link};
         WallMillis drawnMs = 0;
-        redrawWithSnapshots(bridge, &bridge, [&] { drawnMs = bridge.snapshot()->wallMs; });
+        QWidget view;
+        view.show();
+        redrawWithSnapshots(bridge, &view, [&] { drawnMs = bridge.snapshot()->wallMs; });
         link.now.shards.resize(2000);
         for (const int passedMs : {1000, 100, 1000}) {
             link.publish(passedMs);
@@ -135,7 +137,7 @@ private Q_SLOTS:
         page.now.shards[2].recoveryEstimateMs = page.now.partitions[1].recoveryEstimateMs = 2000;
         page.bridge.setPartitionFilter(0);
         page.link.publish();
-        QVERIFY(std::ranges::any_of(page.view.findChildren<QLabel*>(), [](const QLabel* label) {
+        QTRY_VERIFY(std::ranges::any_of(page.view.findChildren<QLabel*>(), [](const QLabel* label) {
             return label->text().startsWith(u"This job") && label->text().contains(u"270");
         }));
     }
