@@ -219,7 +219,8 @@ class Deploy(ProgramTest):
         self.wait_for(lambda: self.sink() == {"a": 30})
         self.wait_for(lambda: len((self.folder / "shops.p0.csv").read_text().splitlines()) == 4)
         (self.folder / "in.csv").write_text("shop,n\na,3\n")
-        self.wait_for(lambda: "failing" in self.ctl("partitions", code=None).stdout)
+        self.wait_for(lambda: any(row["state"] == "failing" and row["restarts"] > 1
+                                  for row in self.json("status").get("partitions", [])))
         for change in ("roll-back", 2, "--no-savepoint"), ("deploy", job("x")):
             self.assertRegex(self.refusal(*change, "--reprocess"), "lost rows.*--accept-partial")
         self.assertIn("has changed since", self.refusal("roll-back", 2, "--reprocess"))
