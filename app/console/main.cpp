@@ -8,12 +8,15 @@
 #include "ui/start/form_parts.h"
 #include "ui/theme/theme.h"
 #include "ui/theme/translation.h"
+#include "ui/widgets/named_labels.h"
+#include "ui/widgets/scroll_area_accessible.h"
 #include "ui/widgets/wheel_guard.h"
 
 #include <QApplication>
 #include <QCommandLineParser>
 #include <QLocale>
 #include <QRegularExpression>
+#include <QThreadPool>
 
 #include <clocale>
 #include <csignal>
@@ -181,6 +184,16 @@ int usage(const QString& what)
     return 2;
 }
 
+void adaptQt()
+{
+    ui::installWheelGuard();
+    ui::installNamedLabels();
+    ui::installScrollAreaAccessibility();
+    // Qt paints large areas on this pool, whose threads may be waiting for a dead machine.
+    constexpr int kWaitingThreads = 16;
+    QThreadPool::globalInstance()->setMaxThreadCount(QThread::idealThreadCount() + kWaitingThreads);
+}
+
 // Saves the window and ends with 0, or 1 when the picture cannot be written.
 void takePicture(QWidget& window, const QString& path)
 {
@@ -260,7 +273,7 @@ int main(int argc, char** argv)
             QStringLiteral("unknown language '%1'").arg(parser.value(QStringLiteral("language"))));
     ui::speak(*language);
 
-    ui::installWheelGuard();
+    adaptQt();
     const QString keys = parser.value(QStringLiteral("keys"));
     Console console({userJobOptions(keys.isEmpty() ? qEnvironmentVariable("FORESHARD_KEYS") : keys),
                      options, parser.isSet(QStringLiteral("theme")) ? kind : std::nullopt});

@@ -69,6 +69,7 @@ class Desktop:
         import pyatspi  # connects to the bus
         self.atspi = pyatspi
         self.patience = PATIENCE
+        self.program = None  # a Popen whose exit ends every wait
         pyatspi.setTimeout(30_000, 30_000)
 
     def _below(self, node):
@@ -106,7 +107,11 @@ class Desktop:
                          for one in self.controls() if one.name)
 
     def wait(self, probe, what):
-        return until(probe, lambda: f"timeout: {what}; the screen has\n{self.screen()}",
+        def while_running():
+            code = self.program and self.program.poll()
+            assert code is None, f"the program has exited with {code}, while waiting for {what}"
+            return probe()
+        return until(while_running, lambda: f"timeout: {what}; the screen has\n{self.screen()}",
                      self.patience)
 
     def matching(self, name, role=None, within=None):

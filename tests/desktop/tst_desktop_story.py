@@ -43,6 +43,7 @@ class DesktopStory(ProgramTest):
                                     "--size", f"{WIDTH}x{HEIGHT}"])
         self.addCleanup(console.wait)
         self.addCleanup(console.kill)
+        self.user.program = console
         return console
 
     def page(self, name):
