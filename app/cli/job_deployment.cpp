@@ -70,7 +70,7 @@ bool hasSavepoint(const StoredVersion& version)
 }
 
 // Reprocessing takes a single file for complete, because the running job would notice a change.
-// That proves nothing while the job fails, or for the time of an earlier version.
+// That proves nothing after the job has failed, or for the time of an earlier version.
 Result<std::vector<std::string>> doubtsAboutFiles(const JobDeployment& job)
 {
     const JobVersion& target = job.request.target.shown;
@@ -88,9 +88,9 @@ Result<std::vector<std::string>> doubtsAboutFiles(const JobDeployment& job)
         if (target.number != 0 && changedMs > target.createdMs)
             doubts.push_back(
                 uri->path + " has changed since that version was deployed, and may have lost rows");
-        else if (target.number == 0 && job.request.isFailing)
+        else if (target.number == 0 && job.request.hasFailed)
             doubts.push_back(uri->path
-                             + " may have lost rows, which the failing job cannot rule out");
+                             + " may have lost rows, which a failure of the job leaves unchecked");
     }
     return doubts;
 }
@@ -113,7 +113,8 @@ Status reprocessAll(const JobDeployment& job, const InitFlags& flags, Generation
 {
     FS_TRY(const std::vector<std::string> doubts, doubtsAboutFiles(job));
     if (!doubts.empty() && !asked.acceptPartial)
-        return Error{Errc::kGap, doubts.front()}.withAdvice("review the plan again");
+        return Error{Errc::kGap, doubts.front(), ErrorReason::kNeedsPartial}.withAdvice(
+            "review the plan again");
     asked.reprocess = true;
     FS_TRY_STATUS(startGeneration(flags, asked, job.here, patience));
     if (asked.plan == nullptr || (doubts.empty() && !asked.plan->isPartial)) return {};

@@ -9,6 +9,7 @@
 #include "app/settings/add_option.h"
 #include "app/sql/login_files.h"
 #include "engine/cluster/membership/partition_count.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/private_file.h"
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/plain_text.h"
@@ -120,6 +121,13 @@ Result<JobReport> runJobTask(const TaskFolder& folder)
     return report;
 }
 
+JobReport reportOfFailure(std::uint64_t task, const Error& error)
+{
+    JobReport report = JobReport::failure(task, error);
+    report.plan.isPartial = error.reason == ErrorReason::kNeedsPartial;
+    return report;
+}
+
 }  // namespace
 
 void addJobTaskCommand(CLI::App& cluster, int& exitCode)
@@ -133,7 +141,7 @@ void addJobTaskCommand(CLI::App& cluster, int& exitCode)
     command.callback([folder, &exitCode] {
         const Result<JobReport> report = runJobTask(*folder);
         const Status written =
-            folder->write(report.ok() ? *report : JobReport::failure(folder->task, report.error()));
+            folder->write(report.ok() ? *report : reportOfFailure(folder->task, report.error()));
         const Status outcome = report.ok() ? written : report.error();
         exitCode = outcome.ok() ? 0 : reportError(outcome.error());
     });

@@ -63,6 +63,14 @@ Status checkArguments(const ManageJobCommand& command)
     return {};
 }
 
+// A worker that has been restarted once does not count as failing yet.
+bool hasRecentWorkerFailure(const CoordinatorView& view)
+{
+    return std::ranges::any_of(view.partitions(), [](const auto& partition) {
+        return partition.worker.failures > 0 || !partition.worker.problem.empty();
+    });
+}
+
 class JobManager final : public CoordinatorService {
 public:
     explicit JobManager(CoordinatorPort port)
@@ -218,6 +226,7 @@ private:
         FS_TRY_STATUS(checkState(asked));
         TaskRequest request{asked, isDryRun, roster().version, versions_.current().shown.number};
         request.isFailing = hasFailingPartition(port_.view);
+        request.hasFailed = request.isFailing || hasRecentWorkerFailure(port_.view);
         if (asked.action == JobAction::kRollBack) {
             FS_TRY(request.target, versions_.rollbackTarget(asked.version));
         }
@@ -321,6 +330,7 @@ private:
                 for (BlobWritten& blob : versions_.reword(port_.log.state()))
                     store(std::move(blob));
             }
+            task_.shown.needsPartial = !isDone && report.plan.isPartial;
             return finish(isDone, report.text);
         }
         run_.switchedAt = port_.view.now();

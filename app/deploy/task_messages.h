@@ -31,6 +31,7 @@ struct TaskRequest {
     StoredVersion target = {};                    // of kRollBack
     StoredVersion expired = {};                   // whose generation a switch may delete
     std::vector<std::uint64_t> sinkStreams = {};  // of all versions
+    bool hasFailed = false;                       // now or recently, perhaps because of a source
 };
 
 struct TaskOrder {
@@ -54,7 +55,7 @@ inline auto fieldsOf(TaskRequest& v)
     ManageJobCommand& c = v.command;
     return std::tie(c.action, c.task, c.sql, c.version, c.partitions, c.reprocess, c.acceptPartial,
                     c.method, v.isDryRun, v.rosterVersion, v.version, v.isFailing, v.target,
-                    v.expired, v.sinkStreams);
+                    v.expired, v.sinkStreams, v.hasFailed);
 }
 inline auto fieldsOf(TaskOrder& v) { return std::tie(v.task, v.cancels, v.request); }
 

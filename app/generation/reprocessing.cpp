@@ -5,6 +5,7 @@
 #include "app/partition/connectors/job_record.h"
 #include "app/partition/partition_options.h"
 #include "app/partition/predecessor.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
@@ -44,9 +45,11 @@ Status checkOutputsAreRetained(const NextGeneration& next, const TemporaryCluste
         if (!isWhole && need == SinkHistory::kRequired)
             return lacksInsertHistory(*sink).withAdvice("raise retain-bytes");
         if (!isWhole)
-            return Error{Errc::kGap, "sink " + sink->uri
-                                         + " would receive only new outputs: the partition logs "
-                                           "do not retain all input"}
+            return Error{Errc::kGap,
+                         "sink " + sink->uri
+                             + " would receive only new outputs: the partition logs do not retain "
+                               "all input",
+                         ErrorReason::kNeedsPartial}
                 .withAdvice("raise retain-bytes, or confirm that with --accept-partial");
     }
     return {};

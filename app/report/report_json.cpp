@@ -258,7 +258,8 @@ Json jobJson(const JobSnapshot& job)
     Json json = {{"phase", nameOf(job.phase)}, {"version", job.version}};
     if (task.state != JobTaskState::kNone)
         json["task"] = {{"action", nameOf(task.action)}, {"state", nameOf(task.state)},
-                        {"actor", task.actor}, {"machine", task.machine}, {"text", task.text}};
+                        {"actor", task.actor}, {"machine", task.machine}, {"text", task.text},
+                        {"needs_partial", task.needsPartial}};
     return json;
 }
 

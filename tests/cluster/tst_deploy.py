@@ -7,10 +7,11 @@ import pathlib
 import signal
 import sqlite3
 import subprocess
+import types
 import unittest
 from unittest import mock
 
-from partitioned import NatsOrders
+from partitioned import NatsOrders, worker_pids
 from program import PROGRAM, ProgramTest, reserve_port
 
 
@@ -219,12 +220,42 @@ class Deploy(ProgramTest):
         self.wait_for(lambda: self.sink() == {"a": 30})
         self.wait_for(lambda: len((self.folder / "shops.p0.csv").read_text().splitlines()) == 4)
         (self.folder / "in.csv").write_text("shop,n\na,3\n")
-        self.wait_for(lambda: any(row["state"] == "failing" and row["restarts"] > 1
-                                  for row in self.json("status").get("partitions", [])))
-        for change in ("roll-back", 2, "--no-savepoint"), ("deploy", job("x")):
+        self.wait_for(lambda: "failing" in self.ctl("partitions", code=None).stdout)
+        for change in ("deploy", job("x")), ("roll-back", 2, "--no-savepoint"):
             self.assertRegex(self.refusal(*change, "--reprocess"), "lost rows.*--accept-partial")
         self.assertIn("has changed since", self.refusal("roll-back", 2, "--reprocess"))
         self.assertEqual(self.sink(), {"a": 30})
+
+    def test_a_file_is_in_doubt_after_a_single_exit_of_its_worker(self):
+        self.append("in.csv", "shop,n", "a,1")
+        self.up()
+        self.ctl("job", "deploy", self.file_job("shops"))
+        plan = "--dry-run", "job", "deploy", self.file_job("x"), "--reprocess"
+        self.assertNotIn("lost rows", str(self.ctl(*plan)))
+
+        os.kill(worker_pids(types.SimpleNamespace(data=self.cluster / "m0"))[0], signal.SIGKILL)
+        self.await_partitions(lambda row: row["restarts"] > 0)
+
+        self.assertIn("in.csv may have lost rows", str(self.ctl(*plan)))
+
+    def test_a_change_that_a_file_sink_cannot_follow_asks_for_confirmation(self):
+        def job(factor):
+            (self.folder / "job.sql").write_text(f"""
+                CREATE TABLE t (n BIGINT) WITH (path = '{self.folder}/in.csv');
+                CREATE TABLE f (n BIGINT) WITH (path = '{self.folder}/out.csv');
+                INSERT INTO f SELECT n * {factor} FROM t;""")
+            return "job.sql"
+        self.append("in.csv", "n", *["1"] * 1000)
+        # The rate lets the new job trim its partition log before it has caught up.
+        self.up("retain-bytes = 1", "rate = 100", 'policy = "fixed:100"')
+        self.ctl("job", "deploy", job(2))
+
+        self.assertIn("only new outputs", self.refusal("deploy", job(3), "--reprocess"))
+
+        kept = self.json("status")["job"]
+        self.assertEqual((kept["version"], kept["task"]["needs_partial"]), (1, True))
+        done = self.ctl("job", "deploy", job(3), "--reprocess", "--accept-partial")
+        self.assertEqual(done.stdout, "version 2 is running\n")
 
     def serve(self, *flags):
         self.kill("m0")

@@ -227,8 +227,20 @@ void DeployDialog::follow()
         return;
     }
     if (task.state == JobTaskState::kDone) return end(true);
+    if (task.needsPartial && !plan_.isPartial) return reviewAsPartial(task.text);
     if (task.state == JobTaskState::kFailed) return fail({Errc::kIo, task.text});
     text_->setText(jobTaskText(task));
+}
+
+// Some losses are known only after the new job has caught up. The current job is still running.
+void DeployDialog::reviewAsPartial(const std::string& loss)
+{
+    command_.task = newJobCommand(command_.action).task;
+    JobChangePlan plan = plan_;
+    plan.isPartial = true;
+    plan.notes.insert(plan.notes.begin(), loss);
+    review(plan);
+    show();
 }
 
 void DeployDialog::fail(const Error& error)

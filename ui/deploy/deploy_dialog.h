@@ -43,6 +43,7 @@ private:
     void review(const JobChangePlan& plan);
     void confirm();
     void follow();
+    void reviewAsPartial(const std::string& loss);
     void fail(const Error& error);
     void end(const Result<bool>& outcome);
 

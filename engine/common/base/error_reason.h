@@ -19,10 +19,11 @@ enum class ErrorReason : std::uint8_t {
     kBrokerRefused = 6,  // a broker's limit, policy or permission forbids the request
     kNoCredentials = 7,  // a login without a password has failed; another environment may have one
     kBrokerLoss = 8,     // a partition log lacks acknowledged messages
+    kNeedsPartial = 9,   // a change would lose rows, which `--accept-partial` permits
 };
 template <>
 inline constexpr std::array kNames<ErrorReason> = {
     "unspecified",   "different-job",  "file-lost",      "needs-resink", "fenced",
-    "loss-accepted", "broker-refused", "no-credentials", "broker-loss"};
+    "loss-accepted", "broker-refused", "no-credentials", "broker-loss",  "needs-partial"};
 
 }  // namespace foreshard

@@ -50,6 +50,7 @@ FS_DESCRIBE(JobTask)
     FS_DETAIL(text, Text);
     FS_DETAIL(startedMs, StartedMs);
     FS_DETAIL(endedMs, EndedMs);
+    FS_DETAIL(needsPartial, NeedsPartial);
 }
 
 FS_DESCRIBE(JobSnapshot)

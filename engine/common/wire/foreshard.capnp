@@ -2164,6 +2164,7 @@ struct JobTask {
   text @5 :Text;
   startedMs @6 :Int64;
   endedMs @7 :Int64;
+  needsPartial @8 :Bool;
 }
 
 struct JobSnapshot {

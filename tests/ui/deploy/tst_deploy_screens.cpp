@@ -169,6 +169,25 @@ private Q_SLOTS:
         QVERIFY(w.shows(u"Disk full") && w.click(u"Close") && w.shows(u"Not completed: disk full"));
     }
 
+    void lossFoundDuringTheChange_isReviewed_andCanBeAccepted()
+    {
+        JobWindow w(JobPhase::kRunning);
+        w.link.plan.plan = {JobMethod::kReprocess, true, false};
+        w.deploy();
+        QVERIFY(w.click(u"Deploy") && !w.link.sent.at(0).acceptPartial);
+
+        w.link.status.job.task = {.id = w.link.sent.at(0).task,
+                                  .state = JobTaskState::kFailed,
+                                  .text = "sink csv:a would receive only new outputs",
+                                  .needsPartial = true};
+
+        QVERIFY(w.shows(u"no longer be retained") && !w.deployed);
+        const auto* plan = w.window.findChild<DeployDialog*>()->findChild<QPlainTextEdit*>();
+        QVERIFY(plan->toPlainText().contains(u"sink csv:a would receive only new outputs"));
+        QVERIFY(w.click(u"Deploy") && w.link.sent.at(1).acceptPartial);
+        QVERIFY(w.link.sent.at(1).task != w.link.sent.at(0).task);
+    }
+
     void guardedConsole_asksBeforeResuming()
     {
         std::function<void()> agree;

@@ -63,6 +63,7 @@ struct JobTask {
     std::string text = {};     // the current step, or the outcome
     WallMillis startedMs = 0;
     WallMillis endedMs = 0;
+    bool needsPartial = false;  // it has failed only because `acceptPartial` was not set
     friend bool operator==(const JobTask&, const JobTask&) = default;
 };
 

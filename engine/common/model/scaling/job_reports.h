@@ -33,7 +33,7 @@ struct JobReport {
     std::string text = {};
     Errc code = Errc::kInvalid;  // of kFailed
     TextPosition position = {};  // in the SQL
-    JobChangePlan plan = {};
+    JobChangePlan plan = {};     // of kFailed: only `isPartial`, if confirming that would help
 
     static JobReport failure(std::uint64_t task, const Error& error)
     {
