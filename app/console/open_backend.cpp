@@ -8,12 +8,22 @@
 #include "app/links/recording.h"
 #include "engine/common/model/endpoint_list.h"
 
+#include <QDeadlineTimer>
 #include <QVariant>
 
 #include <filesystem>
+#include <thread>
 
 namespace foreshard {
 namespace {
+
+// The machines that a demo's cluster has added exit a moment after its first one.
+void removeDemoFolder(QTemporaryDir& folder)
+{
+    const QDeadlineTimer deadline(5s);
+    while (!folder.remove() && !deadline.hasExpired())
+        std::this_thread::sleep_for(50ms);
+}
 
 Status openLink(const ui::SavedCluster& cluster, const QString& keys, Backend& backend)
 {
@@ -69,6 +79,7 @@ bool closeBackend(Backend& backend)
     backend.story.reset();
     backend.scenario.reset();
     const bool closed = !backend.engine || backend.engine->close();
+    if (backend.folder) removeDemoFolder(*backend.folder);
     backend.folder.reset();
     return closed;
 }
