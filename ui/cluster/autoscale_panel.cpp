@@ -194,14 +194,17 @@ void AutoscalePanel::updateButtons()
     problem_->setVisible(!problem_->text().isEmpty());
 }
 
-void AutoscalePanel::refresh()
+bool AutoscalePanel::hasFigures() const
 {
     const SnapshotPtr& snapshot = bridge_.newest();
-    // Neither a data directory nor the history has these figures.
-    const bool known = snapshot && bridge_.live() && !bridge_.rewound() && !bridge_.showsFuture()
-                       && !isOnePartition(snapshot.get()) && !lacksShards(snapshot.get());
-    setVisible(known);
-    if (!known) return;
+    return snapshot && bridge_.live() && !bridge_.rewound() && !bridge_.showsFuture()
+           && !isOnePartition(snapshot.get()) && !lacksShards(snapshot.get());
+}
+
+void AutoscalePanel::refresh()
+{
+    if (!hasFigures()) return;
+    const SnapshotPtr& snapshot = bridge_.newest();
     if (const AutoscaleSettings now = settingsOf(*snapshot); now != engine_) {
         engine_ = now;
         fillForm();

@@ -14,6 +14,8 @@ namespace foreshard::ui {
 class AutoscalePanel final : public ClusterPanel {
 public:
     AutoscalePanel(EngineBridge& bridge, const Theme& theme, QWidget* parent);
+    // Neither a data directory nor the history has the panel's figures.
+    bool hasFigures() const;
     void refresh();
 
 private:

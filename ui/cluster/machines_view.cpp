@@ -24,6 +24,7 @@ MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       panel_(new ClusterPanel(theme, tr("Machines"), this)),
       model_(new TextRowsModel(machineHeaders(), this)),
       table_(makePlainTable(model_, tr("Machines of the cluster"), panel_)),
+      tabs_(new QTabWidget(this)),
       log_(new MachineLogPanel(bridge, theme, this)),
       autoscale_(new AutoscalePanel(bridge, theme, this))
 {
@@ -42,15 +43,14 @@ MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     QVBoxLayout* column = makePageColumn(this);
     column->setSpacing(space::kUnit);
     column->addWidget(panel_);
-    auto* tabs = new QTabWidget(this);
-    tabs->setObjectName(QStringLiteral("machineTabs"));
-    tabs->setDocumentMode(true);
-    tabs->tabBar()->setDrawBase(false);
-    tabs->tabBar()->setAccessibleName(tr("Details"));
-    tabs->addTab(log_, tr("Log"));
-    tabs->addTab(autoscale_, tr("Autoscaling"));
+    tabs_->setObjectName(QStringLiteral("machineTabs"));
+    tabs_->setDocumentMode(true);
+    tabs_->tabBar()->setDrawBase(false);
+    tabs_->tabBar()->setAccessibleName(tr("Details"));
+    tabs_->addTab(log_, tr("Log"));
+    tabs_->addTab(autoscale_, tr("Autoscaling"));
     autoscale_->column().addStretch(1);
-    column->addWidget(tabs, 1);
+    column->addWidget(tabs_, 1);
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
             [this] { updateButtons(); });
     connect(table_, &QTableView::activated, this, [this] {
@@ -191,6 +191,7 @@ void MachinesView::refresh()
     panel_->setTitle(snapshot && snapshot->machines.empty() ? tr("Nodes") : tr("Machines"));
     showRows(snapshot ? machineRows(*snapshot, bridge_.live()) : std::vector<MachineRow>());
     updateButtons();
+    tabs_->setTabVisible(tabs_->indexOf(autoscale_), autoscale_->hasFigures());
     autoscale_->refresh();
 }
 

@@ -4,6 +4,7 @@
 #include "ui/cluster/cluster_panel.h"
 #include "ui/cluster/machine_rows.h"
 
+class QTabWidget;
 class QTableView;
 
 namespace foreshard::ui {
@@ -35,6 +36,7 @@ private:
     ClusterPanel* panel_;
     TextRowsModel* model_;
     QTableView* table_;
+    QTabWidget* tabs_;
     MachineLogPanel* log_;
     AutoscalePanel* autoscale_;
     MachineProcessButtons* process_ = nullptr;

@@ -284,6 +284,18 @@ private Q_SLOTS:
         QVERIFY(page.sentBy<AutoscaleCommand>(u"Accept proposal"_s).accept);
     }
 
+    void autoscaling_isHiddenWhileTheLogIsShown_andHasNoTabInThePast()
+    {
+        PageBench<MachinesView> page;
+        const auto* tabs = page.view.findChild<QTabWidget*>();
+        QVERIFY(tabs->isTabVisible(1) && !page.button(u"Apply settings"_s).isVisible());
+
+        page.bridge.rewind(page.bridge.newest()->wallMs - 500);
+        page.run(10);
+
+        QVERIFY(!tabs->isTabVisible(1));
+    }
+
     void partitionHealth_reportsOverloadAndFailure_alsoForThePast()
     {
         const PageBench<MachinesView> page([](ClusterSnapshot& snapshot) {
