@@ -99,6 +99,8 @@ public:
     bool rewound() const { return rewound_; }
     // snapshot() is a forecast. The console then counts as paused, but not as rewound.
     bool showsFuture() const { return moment_.future; }
+    // The time of the snapshot that a visible view has offered to skip; see paced_redraw.h.
+    WallMillis& skippedMs() { return moment_.skippedMs; }
 
     // Returns the command's id; its answer comes as replyArrived() with that id: kTimeout when
     // none came in time, which a late one may still correct. What cannot be sent has the id 0, and
@@ -155,6 +157,7 @@ private:
         WallMillis leadMs = 0;     // the future moment stays at least this far ahead
         WallMillis figuresMs = 0;  // of the newest snapshot at the last figuresChanged()
         SnapshotPtr whole = {};    // null unless shown_ is narrowed
+        WallMillis skippedMs = 0;
     } moment_;
     bool rewound_ = false;
     Access access_;

@@ -3,7 +3,6 @@
 #include "ui/bridge/engine_bridge.h"
 
 #include <QTimer>
-#include <QVariant>
 #include <QWidget>
 
 namespace foreshard::ui {
@@ -14,9 +13,6 @@ inline bool followsLargeCluster(const EngineBridge& bridge)
     return !bridge.paused() && bridge.snapshot() && bridge.snapshot()->shards.size() > kManyShards;
 }
 
-// A property of the bridge: the time of the snapshot that a visible view has offered to skip.
-inline constexpr char kSkippedSnapshotMs[] = "skippedSnapshotMs";
-
 // In a large cluster, redraws one snapshot later, unless the page itself does that.
 inline void redrawWithFigures(EngineBridge& bridge, QWidget* view,
                               const std::function<void()>& redraw)
@@ -24,7 +20,7 @@ inline void redrawWithFigures(EngineBridge& bridge, QWidget* view,
     QObject::connect(&bridge, &EngineBridge::figuresChanged, view, [&bridge, view, redraw] {
         if (!followsLargeCluster(bridge) || !bridge.live()
             || bridge.snapshot()->state != EngineState::kRunning
-            || bridge.property(kSkippedSnapshotMs).toLongLong() == bridge.snapshot()->wallMs)
+            || bridge.skippedMs() == bridge.snapshot()->wallMs)
             return redraw();
         QObject::connect(&bridge, &EngineBridge::snapshotChanged, view, redraw,
                          Qt::SingleShotConnection);
@@ -41,7 +37,7 @@ inline void redrawWithSnapshots(EngineBridge& bridge, QWidget* view,
     QObject::connect(owed, &QTimer::timeout, view, redraw);
     QObject::connect(&bridge, &EngineBridge::snapshotChanged, view, [&bridge, view, owed, redraw] {
         if (followsLargeCluster(bridge) && view->isVisible() && !owed->isActive()) {
-            bridge.setProperty(kSkippedSnapshotMs, qint64{bridge.snapshot()->wallMs});
+            bridge.skippedMs() = bridge.snapshot()->wallMs;
             return owed->start(0);
         }
         owed->stop();
