@@ -108,10 +108,13 @@ class PartitionAutoscale(MovingTest):
         self.sized(3)
         first.ctl("move-partition", 0, "autoscale-0")
         self.until(lambda status: "autoscale-0" in owners(status))
+        # An overloaded host may have had an election meanwhile.
+        first, second = sorted((first, second), key=lambda one: one is not self.leader())
         request.unlink()
         member = next(one["member"] for one in self.until(bool)["machines"]
                       if one["name"] == second.name)
-        first.ctl("transfer-leader", member)
+        self.until(lambda status: status["raft"]["leader"] == member
+                   or not first.ctl("transfer-leader", member, check=False))
         self.assertIn(str(second.data), requested(1))
         history = rows_of(second.ctl("load-history", "export").stdout)
         self.assertEqual(sum(row[1] != "" and float(row[1]) == 0.25 for row in history[1:]), 120)
