@@ -1110,6 +1110,8 @@
     <message><source>The buffer boxes retain none of these rows.</source><translation>Die Pufferboxen enthalten keine dieser Zeilen mehr.</translation></message>
     <message><source>Partition</source><translation>Partition</translation></message>
     <message><source>The watermark has released the row since this search.</source><translation>Die Watermark hat die Zeile seit dieser Suche freigegeben.</translation></message>
+    <message><source>△ These rows are newer than the displayed moment.</source><translation>△ Diese Zeilen sind neuer als der gezeigte Zeitpunkt.</translation></message>
+    <message><source>At this stage it is %1.</source><translation>In dieser Stufe steht sie bei %1.</translation></message>
     <message><source>Waits until the watermark reaches %1 UTC.</source><translation>Wartet, bis die Watermark %1 UTC erreicht.</translation></message>
     <message><source>Dropped: the row arrived after its window had closed.</source><translation>Verworfen: Die Zeile traf nach dem Abschluss ihres Fensters ein.</translation></message>
     <message><source>Filtered out.</source><translation>Herausgefiltert.</translation></message>
@@ -2268,6 +2270,7 @@
     <message><source>%1 takes over the slots and the state of %2</source><translation>%1 übernimmt Slots und Zustand von %2</translation></message>
     <message><source>%1 has since been changed by a later plan or a recovery: undo the later change first, or move the shard</source><translation>%1 wurde seither geändert, durch einen späteren Plan oder eine Wiederherstellung: erst das Spätere rückgängig machen, oder den Shard verschieben</translation></message>
     <message><source>%1 was restarted (%2), %3 shards are being restored</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
+    <message><source>%1 was restarted (%2), 1 shard is being restored</source><translation>%1 wurde neu gestartet (%2), 1 Shard wird geladen</translation></message>
     <message><source>%1 was restarted (%2), and has no shards to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
     <message><source>%1 was restarted: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
     <message><source>recent restores took %1 before any replay; the target is %2: check the checkpoint storage, raise the target, or add standbys (not with --partitions)</source><translation>die letzten Wiederherstellungen brauchten schon ohne Nachspielen %1; das Ziel ist %2: den Checkpoint-Speicher prüfen, das Ziel anheben oder Standbys hinzufügen (nicht mit --partitions)</translation></message>

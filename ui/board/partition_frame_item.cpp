@@ -59,10 +59,12 @@ QStringList PartitionFrameItem::details() const
     if (style_.forecast)
         return {QObject::tr("forecast %1").arg(formatPercent(partition_.forecast))};
     if (partition_.state == PartitionState::kStarting || needsAction(partition_)) return {};
-    return {formatRate(partition_.recordsPerSecond),
-            QObject::tr("lag %1").arg(formatAge(partition_.lagMs)),
-            QObject::tr("load %1").arg(formatPercent(partition_.load)),
-            QObject::tr("state %1").arg(formatBytes(partition_.stateBytes))};
+    QStringList figures{formatRate(partition_.recordsPerSecond),
+                        QObject::tr("lag %1").arg(formatAge(partition_.lagMs)),
+                        QObject::tr("load %1").arg(formatPercent(partition_.load))};
+    if (partition_.stateBytes > 0)  // the history does not record it
+        figures << QObject::tr("state %1").arg(formatBytes(partition_.stateBytes));
+    return figures;
 }
 
 QString PartitionFrameItem::spokenText() const

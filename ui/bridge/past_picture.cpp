@@ -31,6 +31,22 @@ const typename Samples::value_type* sampleFor(const SnapshotHistory& history,
     return cutOff ? &*after : &*std::prev(after);
 }
 
+// A cluster takes no samples during an election. Once the new leader's term has begun, its first
+// sample is closer to the truth than the last one of the failed leader.
+WallMillis sampledMoment(const SnapshotHistory& history, const ClusterSnapshot& newest,
+                         WallMillis at)
+{
+    const auto& samples = history.cluster();
+    const auto after = std::ranges::upper_bound(samples, at, {}, &ClusterSample::wallMs);
+    if (after == samples.begin() || after == samples.end()
+        || crossesOutage(history.outages(), at, after->wallMs))
+        return at;
+    const auto term = std::ranges::find(newest.raft.terms, after->term, &LeaderTerm::term);
+    const bool hasBegun = term != newest.raft.terms.end() && term->fromMs <= at
+                          && term->fromMs > std::prev(after)->wallMs;
+    return hasBegun ? after->wallMs : at;
+}
+
 // How many have happened since.
 template <class T>
 std::ptrdiff_t countAfter(const std::deque<T>& all, WallMillis at)
@@ -78,7 +94,8 @@ ShardSnapshot shardAt(ShardSnapshot shard, const LoadSample& sample)
     return shard;
 }
 
-void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, ClusterSnapshot& then)
+void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, WallMillis moment,
+               ClusterSnapshot& then)
 {
     then.shards.clear();
     std::map<ShardId, ShardSnapshot> known;
@@ -98,7 +115,7 @@ void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, Cl
     // All shards are sampled together, so a shard without a sample at that time did not exist.
     WallMillis sampledMs = 0;
     for (const auto& [id, samples] : history.shardSamples()) {
-        const LoadSample* sample = sampleFor(history, samples, then.wallMs);
+        const LoadSample* sample = sampleFor(history, samples, moment);
         if (sample == nullptr || sample->wallMs < sampledMs) continue;
         if (std::exchange(sampledMs, sample->wallMs) < sample->wallMs) then.shards.clear();
         known[id].id = id;
@@ -122,11 +139,12 @@ void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, Cl
     }
 }
 
-void addNodes(const SnapshotHistory& history, WallMillis sampledMs, ClusterSnapshot& then)
+void addNodes(const SnapshotHistory& history, WallMillis moment, WallMillis sampledMs,
+              ClusterSnapshot& then)
 {
     std::vector<NodeSnapshot> nodes;
     for (const auto& [id, samples] : history.nodeSamples()) {
-        const NodeSample* sample = sampleFor(history, samples, then.wallMs);
+        const NodeSample* sample = sampleFor(history, samples, moment);
         if (sample == nullptr || sample->wallMs < sampledMs) continue;
         const auto known = std::ranges::find(then.nodes, id, &NodeSnapshot::id);
         NodeSnapshot node = known == then.nodes.end() ? NodeSnapshot{} : *known;
@@ -274,7 +292,8 @@ void addOperators(const ClusterSample& total, ClusterSnapshot& then)
 std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
                                                  const ClusterSnapshot& newest, WallMillis at)
 {
-    const ClusterSample* total = sampleFor(history, history.cluster(), at);
+    const WallMillis moment = sampledMoment(history, newest, at);
+    const ClusterSample* total = sampleFor(history, history.cluster(), moment);
     if (total == nullptr) return nullptr;
     const Outage* outage = outageAt(history.outages(), at);
     ClusterSample blank{.wallMs = at, .latency = {}};
@@ -309,9 +328,9 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     addPlans(history, *then);
     addRaft(*total, *then);
     addOperators(*total, *then);
-    addShards(history, newest, *then);
+    addShards(history, newest, moment, *then);
     if (outage != nullptr) then->shards.clear();
-    addNodes(history, total->wallMs, *then);
+    addNodes(history, moment, total->wallMs, *then);
     addMachines(*total, *then);
     addPartitions(*total, *then);
     return then;

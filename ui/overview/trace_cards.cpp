@@ -19,6 +19,17 @@ bool hasStoppedWaiting(const TraceStep& step, const ClusterSnapshot& now)
            && now.stages[step.stage - 1].watermarkMs >= step.dueMs;
 }
 
+// A stage's watermark can trail that of the source, for example by one window after a join.
+QString waitText(const TraceStep& step, const ClusterSnapshot& now)
+{
+    QString text =
+        QObject::tr("Waits until the watermark reaches %1 UTC.").arg(formatEventTime(step.dueMs));
+    if (step.stage == 0 || step.stage > now.stages.size()) return text;
+    const std::int64_t watermarkMs = now.stages[step.stage - 1].watermarkMs;
+    if (watermarkMs < kNoTime / 2) return text;
+    return text + u' ' + QObject::tr("At this stage it is %1.").arg(formatEventTime(watermarkMs));
+}
+
 QString fateText(const TraceStep& step, const ClusterSnapshot& now)
 {
     if (hasStoppedWaiting(step, now))
@@ -27,8 +38,7 @@ QString fateText(const TraceStep& step, const ClusterSnapshot& now)
         case RowFate::kPassed:
             break;
         case RowFate::kWaiting:
-            return QObject::tr("Waits until the watermark reaches %1 UTC.")
-                .arg(formatEventTime(step.dueMs));
+            return waitText(step, now);
         case RowFate::kLate:
             return QObject::tr("Dropped: the row arrived after its window had closed.");
         case RowFate::kFiltered:

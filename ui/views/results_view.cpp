@@ -180,6 +180,11 @@ QWidget* ResultsView::buildStatus()
     row->setContentsMargins(0, 0, 0, 0);
     row->setSpacing(space::kInCard);
     row->addWidget(state_, 1);
+    auto* newer = new QLabel(tr("\u25B3 These rows are newer than the displayed moment."), status);
+    newer->hide();
+    connect(&bridge_, &EngineBridge::figuresChanged, newer,
+            [this, newer] { newer->setVisible(bridge_.rewound() && !shownOffset()); });
+    row->addWidget(newer);
     row->addWidget(trace_);
     auto* save = new QPushButton(tr("Export all rows\u2026"), status);
     connect(save, &QPushButton::clicked, this, [this] {

@@ -159,7 +159,7 @@ std::vector<DrawerRow> Drawer::rowsOf(Tab tab) const
         case kAudit:
             return auditRows(*snapshot, bridge_.history(), bridge_.commands());
         case kEvents:
-            return eventRows(bridge_.history());
+            return eventRows(*snapshot, bridge_.history());
         case kTabs:
             return {};
     }

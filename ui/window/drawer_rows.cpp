@@ -1,5 +1,6 @@
 #include "ui/window/drawer_rows.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
@@ -195,10 +196,12 @@ std::vector<DrawerRow> auditRows(const ClusterSnapshot& snapshot, const Snapshot
     return rows;
 }
 
-std::vector<DrawerRow> eventRows(const SnapshotHistory& history)
+std::vector<DrawerRow> eventRows(const ClusterSnapshot& snapshot, const SnapshotHistory& history)
 {
     std::vector<DrawerRow> rows;
     addEvents(history, EventSeverity::kInfo, rows);
+    for (DrawerRow& row : rows)
+        row.text = withClusterNames(snapshot, row.text);
     return rows;
 }
 

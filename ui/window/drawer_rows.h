@@ -32,6 +32,6 @@ std::vector<DrawerRow> taskRows(const ClusterSnapshot& snapshot, const CommandLe
 // Who has asked for what, and what became of it.
 std::vector<DrawerRow> auditRows(const ClusterSnapshot& snapshot, const SnapshotHistory& history,
                                  const CommandLedger& commands);
-std::vector<DrawerRow> eventRows(const SnapshotHistory& history);
+std::vector<DrawerRow> eventRows(const ClusterSnapshot& snapshot, const SnapshotHistory& history);
 
 }  // namespace foreshard::ui

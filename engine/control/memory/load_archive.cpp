@@ -88,7 +88,8 @@ void LoadArchive::seedBackfill(LoadSeries loads, Effects& effects)
     if (taken == 0) return;
     effects.say(EventSeverity::kInfo, EventCode::kLoadHistorySeeded,
                 "the load history was seeded with " + std::to_string(taken)
-                    + " minutes from the event times of the backfill");
+                    + (taken == 1 ? " minute" : " minutes")
+                    + " from the event times of the backfill");
 }
 
 bool LoadArchive::take(const EngineLife& life, const std::string& from, const Command& command,

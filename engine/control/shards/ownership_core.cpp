@@ -12,6 +12,11 @@
 namespace foreshard {
 namespace {
 
+std::string restoringText(std::size_t shards)
+{
+    return std::to_string(shards) + (shards == 1 ? " shard is" : " shards are") + " being restored";
+}
+
 constexpr Nanos kAssignAgain = 200ms;
 
 std::int64_t millis(Nanos span) { return static_cast<std::int64_t>(toMillis(span)); }
@@ -170,7 +175,7 @@ std::pair<RestoreCause, std::string> whySpread(const ControlView& view, const Pl
     const std::string where =
         to.size() == 1 ? nameOf(*to.begin()) : std::to_string(to.size()) + " other nodes";
     return {cause, nameOf(*from.begin()) + stay + " unavailable (" + causeText(cause, true) + "): "
-                       + std::to_string(homes.size()) + " shards are being restored on " + where};
+                       + restoringText(homes.size()) + " on " + where};
 }
 
 }  // namespace
@@ -318,8 +323,7 @@ void OwnershipCore::nodeReturned(Instant now, const NodeTable::Return& back, Eff
     const std::string again = nameOf(back.node) + " was restarted";
     effects.say(EventSeverity::kWarning, EventCode::kNodeRestarted,
                 again + " (" + causeText(back.cause, placement_.spreads()) + "), "
-                    + (lost.empty() ? "and has no shards to restore"
-                                    : std::to_string(lost.size()) + " shards are being restored"));
+                    + (lost.empty() ? "and has no shards to restore" : restoringText(lost.size())));
     takeOver(std::move(lost), back.cause, again + ": " + nameOf(back.cause), effects);
 }
 

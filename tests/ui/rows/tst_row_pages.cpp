@@ -239,6 +239,19 @@ private Q_SLOTS:
         page.search({});
     }
 
+    void results_underAPastMoment_sayThatTheyAreNewer()
+    {
+        auto& page = rig_.show<ResultsView>("results");
+        QVERIFY(!showsText(page, u"newer than the displayed moment"_s));
+        const WallMillis then = rig_.bridge->newest()->wallMs;
+        QVERIFY(comesTrue([&] { return rig_.bridge->newest()->wallMs > then; }));
+
+        rig_.bridge->rewind(then);
+
+        QVERIFY(says(page, u"newer than the displayed moment"_s));
+        rig_.bridge->setPaused(false);
+    }
+
     void resultRow_leadsToItsRecords()
     {
         const auto sources = [this](const char* view, std::vector<std::string> values) {
@@ -260,6 +273,7 @@ private Q_SLOTS:
         QVERIFY(draws(page, u"Dropped: the row arrived after"_s));
         page.searchOffset(96);
         QVERIFY(draws(page, u"Waits until the watermark reaches 2024-05-17 10:01:40"_s));
+        QVERIFY(draws(page, u"At this stage it is 2024-05-17 10:01:"_s));
         page.searchKey("42");
         QVERIFY(draws(page, u"t.csv line 44"_s) && cardTexts(page).contains(u"View pairs\nn="));
         QVERIFY(!showsText(*rig_.window, u"was not found"_s));

@@ -215,6 +215,21 @@ private Q_SLOTS:
         QVERIFY(page.health().contains(u"machine m0 is unreachable"));
     }
 
+    void rewinding_toJustAfterAnElection_showsTheNewLeader()
+    {
+        ClusterPage page;
+        const WallMillis failed = page.now.wallMs;
+        page.loseLeader();
+        page.link.publish();
+
+        page.bridge.rewind(failed + 1500);
+
+        QCOMPARE(page.bridge.snapshot()->wallMs, failed + 1500);
+        QVERIFY(page.bridge.snapshot()->machines.at(1).leads);
+        QCOMPARE(page.bridge.snapshot()->shards.size(), 6U);
+        QVERIFY(page.health().contains(u"machine m0 is unreachable"));
+    }
+
     void events_ofANewLeader_areListedOnce_whateverTheirNumbers()
     {
         ClusterPage page;
@@ -267,6 +282,15 @@ private Q_SLOTS:
         page.now.raft.members[0].lastHeardMs = 0;
         page.link.publish();
         QCOMPARE(rows().at(0).state, u"resolved"_s);
+    }
+
+    void drawerEvents_nameShardsAndMachinesAsTheBoardDoes()
+    {
+        ClusterPage page;
+        page.now.events = {{1, page.now.wallMs, {}, {}, "shard 2000001: node 0 to node 2"}};
+        page.link.publish();
+
+        QCOMPARE(eventRows(page.now, page.bridge.history()).at(0).text, u"shard 2.1: m0 to m2"_s);
     }
 
     void restartOfADeployment_isNoAlert_unlessItTakesLong()
