@@ -25,6 +25,7 @@ struct UpFlags {
     std::string natsServer;
     std::string pgListen;
     std::uint32_t timeout = 60;
+    bool keepsFailing = false;
 };
 
 Result<LocalFolder> localFolderOf(const UpFlags& flags)
@@ -40,7 +41,7 @@ LocalControls localControlsOf(const UpFlags& flags)
 {
     return {std::chrono::seconds(flags.timeout),
             [](const std::string& text) { say(text, Tone::kWarning); },
-            [] { return waitForSignal(0) != 0; }, flags.pgListen};
+            [] { return waitForSignal(0) != 0; }, flags.pgListen, flags.keepsFailing};
 }
 
 // Leaves the replica empty if the job needs a private broker.
@@ -208,6 +209,8 @@ void addUpOptions(CLI::App& command, UpFlags& flags)
               "program of the private broker (default: nats-server on the PATH or in /usr/sbin)");
     addOption(command, "--pg-listen ADDRESS:PORT", flags.pgListen,
               "serve the views to PostgreSQL clients on this loopback address");
+    command.add_flag("--keep-failing", flags.keepsFailing,
+                     "only warn if a partition fails, so that its job can be replaced");
     command.add_flag("--ignore-refusals", flags.job.ignoreRefusals,
                      "only warn if the broker or a sink refuses what the cluster needs");
 }

@@ -143,6 +143,7 @@ private:
             spreadBy_.reset();
             if (obstacle->isProblem && !std::exchange(warned_, true))
                 controls_.warn(obstacle->text);
+            if (obstacle->isProblem && controls_.keepsFailing) return {};
             for (const std::uint32_t other : indexes_)
                 if (LocalFolder::machineName(other) == obstacle->machine)
                     return Launcher::waitingFor(folder_.machineService(other), obstacle->text);

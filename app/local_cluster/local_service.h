@@ -17,6 +17,7 @@ struct LocalControls {
     std::function<void(const std::string&)> warn;
     std::function<bool()> stopAsked;  // does not wait
     std::string pgListen = {};        // for the first machine
+    bool keepsFailing = false;        // a failing partition does not fail the start
 };
 
 struct LocalService {

@@ -220,8 +220,9 @@ Result<ui::SavedCluster> LocalClusters::create(const ui::NewCluster& wanted)
 
 void LocalClusters::start(const LocalFolder& folder)
 {
-    begin(folder, ui::ClusterTask::kStarting,
-          [](const Runner& runner) { return runner.onCluster({"up"}); });
+    begin(folder, ui::ClusterTask::kStarting, [](const Runner& runner) {
+        return runner.onCluster({"up", "--keep-failing"});
+    });
 }
 
 void LocalClusters::stop(const LocalFolder& folder)
