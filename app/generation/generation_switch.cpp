@@ -200,7 +200,13 @@ private:
 
 Result<SavepointCut> GenerationWork::stopSources() const
 {
-    return takeSavepoint(stop, switchSavepoint(next.roster.generation));
+    ClusterBackup request = stop;
+    // The savepoint of a failing partition is repeated until the patience ends.
+    request.ask = [this](const Command& command) -> Result<CommandReply> {
+        if (isAbandoned) return Error{Errc::kStale, "the change was abandoned: repeat the command"};
+        return stop.ask(command);
+    };
+    return takeSavepoint(request, switchSavepoint(next.roster.generation));
 }
 
 Status switchToGeneration(const NextGeneration& next,

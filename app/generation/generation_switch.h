@@ -57,6 +57,8 @@ Status repartition(const NextGeneration& next);
 // Says what reprocess() would delete from the sinks and miss of the input, or why it would refuse.
 // Changes nothing.
 Result<JobChangePlan> checkReprocessing(const NextGeneration& next);
+// Repeats its check of single files, once the new job has opened them.
+Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& schema);
 // Its part that concerns the sinks.
 Status checkSinkRewrites(const NextGeneration& next, std::vector<std::string>& notes);
 // Runs the new job over the retained input while the old one serves. REQUIRES: checkReprocessing().

@@ -153,6 +153,7 @@ Status buildFromSources(const GenerationWork& preparation)
     next.cluster.say("the new job is reading the retained input, and the old one keeps running");
     FS_TRY(TemporaryCluster built, TemporaryCluster::start(preparation));
     FS_TRY(const ClusterSnapshot caughtUp, built.catchUp(std::nullopt));
+    FS_TRY_STATUS(checkFilesHaveNotShrunk(next, job.edge.schema));
     FS_TRY_STATUS(next.checkRejects(caughtUp.source));
     FS_TRY_STATUS(checkOutputsAreRetained(next, built, job.edge.schema, sinks));
     next.cluster.say("the new job has caught up: stopping the old job's sources");

@@ -1,7 +1,9 @@
 #include "app/generation/generation_switch.h"
 #include "app/host/pipeline_options.h"
+#include "app/machine/cluster_client.h"
 #include "app/partition/connectors/job_record.h"
 #include "app/partition/partition_options.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/connectors/broker/feed_options.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
@@ -19,6 +21,7 @@ namespace {
 
 // A feed reports a loss with its first look at the broker.
 constexpr Nanos kLossShowsWithin = 500ms;
+constexpr Nanos kOldJobAnswersWithin = 10s;
 
 Error cannotReprocess(const std::string& cause)
 {
@@ -68,17 +71,36 @@ Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema
     return Error{Errc::kUnavailable, trouble};
 }
 
+// The running job notices that only after it has reached the end of the file that it has open.
+bool isShorterThanRead(const NextGeneration& next, const std::string& source,
+                       const std::string& path)
+{
+    std::error_code unknown;
+    const Result<ClusterSnapshot> status = askStatus(next.cluster.folder, kOldJobAnswersWithin);
+    const std::uintmax_t size = std::filesystem::file_size(path, unknown);
+    return status.ok() && !unknown
+           && std::ranges::any_of(status->source.sight.parts, [&](const SourcePart& part) {
+                  return part.name == source && part.position > size;
+              });
+}
+
+std::string findMissingRows(const NextGeneration& next, const std::string& source,
+                            const SourceUri& uri)
+{
+    std::error_code unknown;
+    if (!std::filesystem::is_regular_file(uri.path, unknown) || next.words.follow)
+        return "may have lost files";
+    return isShorterThanRead(next, source, uri.path) ? "has lost rows that the job has read" : "";
+}
+
 // Why the source may lack rows that the old job has read; empty if it has all.
 Result<std::string> findMissingInput(const NextGeneration& next, const StreamSchema& schema,
                                      const std::vector<std::string>& uris, std::size_t source)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, source)));
     FS_TRY_STATUS(checkFileExists(next, uri));
-    std::error_code unknown;
     if (uri.kind == SourceKind::kFile)
-        return std::string(std::filesystem::is_regular_file(uri.path, unknown) && !next.words.follow
-                               ? ""
-                               : "may have lost files");
+        return findMissingRows(next, sourceText(schema, source), uri);
     if (uri.kind != SourceKind::kServer)
         return cannotReprocess("only brokers and files can be read again");
     if (uris[source].starts_with(kDatabaseLogPrefix)) {
@@ -100,6 +122,12 @@ Result<std::string> findMissingInput(const NextGeneration& next, const StreamSch
     return std::string(isWhole ? "" : "has deleted messages");
 }
 
+Error unconfirmedLoss(const std::string& loss)
+{
+    return Error{Errc::kGap, "the job was not reprocessed: " + loss, ErrorReason::kNeedsPartial}
+        .withAdvice("confirm that with --accept-partial");
+}
+
 Status checkInput(const NextGeneration& next, const StreamSchema& schema, JobChangePlan& plan)
 {
     std::vector<std::string>& notes = plan.notes;
@@ -113,9 +141,7 @@ Status checkInput(const NextGeneration& next, const StreamSchema& schema, JobCha
         if (missing.empty()) continue;
         std::string note = name;
         note.append(" ").append(missing).append(", so the new state counts only what remains");
-        if (!next.acceptsPartial)
-            return Error{Errc::kGap, "the job was not reprocessed: " + note}.withAdvice(
-                "confirm that with --accept-partial");
+        if (!next.acceptsPartial) return unconfirmedLoss(note);
         notes.push_back(std::move(note));
         plan.isPartial = true;
     }
@@ -150,6 +176,17 @@ Result<JobChangePlan> checkReprocessing(const NextGeneration& next)
     FS_TRY_STATUS(checkInput(next, job.edge.schema, plan));
     FS_TRY_STATUS(checkSinkRewrites(next, plan.notes));
     return plan;
+}
+
+Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& schema)
+{
+    for (std::size_t i = 0; !next.acceptsPartial && (i == 0 || i < schema.sources.size()); ++i) {
+        const std::string& source = sourceText(schema, i);
+        FS_TRY(const SourceUri uri, parseSourceUri(source));
+        if (uri.kind == SourceKind::kFile && isShorterThanRead(next, source, uri.path))
+            return unconfirmedLoss("source " + source + " has lost rows during the change");
+    }
+    return {};
 }
 
 Status checkSinkRewrites(const NextGeneration& next, std::vector<std::string>& notes)

@@ -238,6 +238,35 @@ class Deploy(ProgramTest):
 
         self.assertIn("in.csv may have lost rows", str(self.ctl(*plan)))
 
+    def test_a_file_that_is_replaced_before_its_worker_notices_loses_no_rows(self):
+        self.append("in.csv", "shop,n", "a,1", "a,2")
+        self.up("rate = 1")
+        self.append("in.csv", *["b,0"] * 1000)  # a backlog, which the worker reads first
+        self.ctl("job", "deploy", self.file_job("shops"))
+        self.wait_for(lambda: self.json("status").get("records_applied", 0) > 3)
+        self.append("new.csv", "shop,n", "c,1")
+        (self.folder / "new.csv").replace(self.folder / "in.csv")
+
+        refusal = self.refusal("deploy", self.file_job("x"), "--reprocess")
+
+        self.assertRegex(refusal, "has lost rows that the job has read.*--accept-partial")
+        self.assertEqual(self.json("status")["job"]["version"], 1)
+
+    def test_a_cluster_starts_with_a_failing_job_so_that_it_can_be_replaced(self):
+        self.append("in.csv", "shop,n", "a,1", "a,2")
+        self.up()
+        self.ctl("job", "deploy", self.file_job("shops"))
+        self.wait_for(lambda: self.sink() == {"a": 15})
+        self.call("cluster", "down", "--data", self.cluster)
+        (self.folder / "in.csv").write_text("shop,n\na,4\n")
+
+        started = self.call("cluster", "up", "--keep-failing", "--data", self.cluster)
+
+        self.assertIn("in.csv has changed", started.stderr)
+        self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)
+        self.ctl("job", "deploy", self.file_job("x"), "--reprocess", "--accept-partial")
+        self.await_partitions(lambda row: row["state"] == "running")
+
     def test_a_change_that_a_file_sink_cannot_follow_asks_for_confirmation(self):
         def job(factor):
             (self.folder / "job.sql").write_text(f"""

@@ -4,10 +4,12 @@ import os
 import random
 import re
 import shutil
+import subprocess
 import time
 import unittest
 
 from counting import CountingTest, rows
+from program import PROGRAM
 
 ROTATIONS = int(os.environ.get("FORESHARD_ROTATIONS", 40))
 SEED = int(os.environ.get("FORESHARD_SEED", 1))
@@ -19,6 +21,16 @@ class Files(CountingTest):
 
     def move(self, old, new):
         os.rename(self.folder / old, self.folder / new)
+
+    def test_a_replaced_file_is_reported_before_the_job_fails(self):
+        self.table("in.csv", "a", 1)
+        self.table("new.csv", "b", 2)
+        with open(self.folder / "log", "w") as log, subprocess.Popen(
+                [PROGRAM, "run", "--data", "data", "--source", "csv:in.csv", "--key", "k",
+                 "--predictor", "off", "--listen", self.endpoint], cwd=self.folder, stderr=log):
+            self.wait_for(lambda: (self.status() or {}).get("records_applied"))
+            self.move("new.csv", "in.csv")
+        self.assertRegex(self.read("log"), "(?s)in.csv was renamed.*now refers to a different file")
 
     def test_many_files_are_read_in_order_and_once(self):
         for i in range(300):

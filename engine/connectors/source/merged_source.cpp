@@ -19,6 +19,7 @@ struct Feed {
     SourcePosition position;  // behind what was taken; `latestMs` is its own
     TimeCheck check;
     SourcePart part;
+    std::string waitingFor;
     bool timed = true;
     bool ended = false;
 
@@ -84,7 +85,10 @@ Result<MergeInputs::Rows> MergedSource::readInput(std::uint64_t input, std::size
 {
     Feed& feed = feeds_[input];
     FS_TRY(Batch batch, feed.source->read(bytesMax, now_));
-    if (batch.sight) feed.part = batch.sight->parts.front();
+    if (batch.sight) {
+        feed.part = batch.sight->parts.front();
+        feed.waitingFor = batch.sight->waitingFor;
+    }
     feed.ended = batch.end;
     const bool empty = batch.parsed.records.empty();
     const Next next = batch.end || (empty && !waits_) ? Next::kCaughtUp
@@ -155,6 +159,7 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
         feed.position.hash = feed.stored.fingerprint.hash();
         appendSourceCursor(position_.cursor, {feed.position, merge_.queue(i).insideLongLine()});
         batch.sight->parts.push_back(feed.part);
+        if (batch.sight->waitingFor.empty()) batch.sight->waitingFor = feed.waitingFor;
         if (help_.time.limitsByStage) batch.limitsMs.push_back(limitMs(i));
     }
     std::move(rows).finish(batch.parsed, help_.deferBytesMin);

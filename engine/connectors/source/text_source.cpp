@@ -168,10 +168,13 @@ SourceSight TextSource::sight()
     const char* const state = !caughtUp_                    ? "reading"
                               : parser().pendingBytes() > 0 ? "its last row is incomplete"
                                                             : "at its end";
-    return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes",
-        cutOff ? parts_.uri
-        + " ends inside its JSON array: it is truncated or still being written: a later run "
-          "reads further items, but rejects one that was cut in two" : ""};
+    std::string trouble;
+    if (movedSince_) trouble = parts_.uri + " was renamed, deleted or replaced";
+    if (cutOff)
+        trouble = parts_.uri
+                  + " ends inside its JSON array: it is truncated or still being written: a later "
+                    "run reads further items, but rejects one that was cut in two";
+    return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes", trouble};
 }
 
 bool TextSource::holdsItsPlace()
