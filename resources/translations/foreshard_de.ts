@@ -986,6 +986,7 @@
     <message><source>Loaded</source><translation>Geladen</translation></message>
     <message><source>Locate key %1</source><translation>Schlüssel %1 suchen</translation></message>
     <message><source>Locate offset %1</source><translation>Offset %1 suchen</translation></message>
+    <message><source>Duration with preparation</source><translation>Dauer mit Vorbereitung</translation></message>
     <message><source>Duration</source><translation>Dauer</translation></message>
     <message><source>Longest wait</source><translation>Längste Wartezeit</translation></message>
     <message><source>Zoom in; reset the zoom</source><translation>Vergrößern; Zoom zurücksetzen</translation></message>

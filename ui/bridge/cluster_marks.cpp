@@ -86,7 +86,7 @@ ClusterMark partitionMoveMark(const Milestone& one)
             {partitionsFact(one),
              {tr("From"), plainText(one.machine)},
              {tr("To"), to},
-             {tr("Duration"), durationOf(one)}}};
+             {tr("Duration with preparation"), durationOf(one)}}};
 }
 
 ClusterMark milestoneMark(const Milestone& one, bool isPartitioned)

@@ -28,7 +28,8 @@ InspectorDock::InspectorDock(EngineBridge& bridge, const Theme& theme, QWidget* 
     retry_.setSingleShot(true);
     retry_.setInterval(kRetryMs);
     connect(&retry_, &QTimer::timeout, this, &InspectorDock::followSelection);
-    connect(allow_, &QAction::toggled, this, &InspectorDock::followSelection);
+    connect(allow_, &QAction::toggled, this, [this] { setSuspended(false); });
+    connect(&bridge, &EngineBridge::selectionChanged, this, [this] { setSuspended(false); });
     connect(panel_, &InspectorPanel::contentChanged, this, &InspectorDock::followSelection);
     connect(&theme, &Theme::changed, panel_, &InspectorPanel::applyTheme);
     setVisible(panel_->hasContent());
@@ -40,13 +41,19 @@ void InspectorDock::setAllowed(bool allowed)
     followSelection();
 }
 
+void InspectorDock::setSuspended(bool suspended)
+{
+    suspended_ = suspended;
+    followSelection();
+}
+
 void InspectorDock::followSelection()
 {
     // Resizing the page would move a card from under a press that may become a drag.
     const bool pointerBusy = QApplication::mouseButtons() != Qt::NoButton
                              || QApplication::activePopupWidget() != nullptr;
     if (pointerBusy && window()->isVisible()) return retry_.start();
-    setVisible(allow_->isChecked() && panel_->hasContent());
+    setVisible(allow_->isChecked() && !suspended_ && panel_->hasContent());
 }
 
 void InspectorDock::closeEvent(QCloseEvent* event)

@@ -23,6 +23,8 @@ public:
     QAction* allowAction() const { return allow_; }
     // Also call this after QMainWindow::restoreState(), which overrides the visibility.
     void setAllowed(bool allowed);
+    // Hides the dock for a page that needs the whole width, until the selection changes.
+    void setSuspended(bool suspended);
 
 protected:
     // Clears the selection, so that the next one opens the dock again.
@@ -35,6 +37,7 @@ private:
     InspectorPanel* panel_ = nullptr;
     QAction* allow_ = nullptr;
     QTimer retry_;
+    bool suspended_ = false;
 };
 
 }  // namespace foreshard::ui

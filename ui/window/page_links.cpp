@@ -39,6 +39,11 @@ void linkInspector(const WindowParts& parts)
                      [&parts](NodeId node) { draftDrain(parts, node); });
     QObject::connect(inspector, &InspectorPanel::cordonRequested, window,
                      [&parts](NodeId node) { toggleCordon(parts.bridge, node); });
+    const auto followPage = [&parts, shown = parts.pages->currentPage().name]() mutable {
+        const QString& page = parts.pages->currentPage().name;
+        if (std::exchange(shown, page) != page) parts.inspector->setSuspended(page == u"overview");
+    };
+    QObject::connect(parts.pages, &PageStack::pageChanged, parts.inspector, followPage);
 }
 
 void linkOverview(const WindowParts& parts)

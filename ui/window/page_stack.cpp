@@ -53,6 +53,7 @@ void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& the
     tabs.bar->setProperty("role", QStringLiteral("page"));
     tabs.bar->setExpanding(false);
     tabs.bar->setDrawBase(false);
+    tabs.bar->setElideMode(Qt::ElideRight);  // so that a narrow page still offers every tab
     for (const PageView& one : page.views) {
         tabs.bar->addTab(one.title);
         tabs.views->addWidget(one.make(bridge, theme, tabs.views));

@@ -222,6 +222,21 @@ private Q_SLOTS:
         QVERIFY(dock.isVisible());
     }
 
+    void inspector_leavesTheOverviewItsWidth_untilTheNextSelection()
+    {
+        Shell shell(QStringLiteral("board"));
+        const auto& dock = *shell.window.findChild<InspectorDock*>();
+        shell.bench.bridge.selectShard({3});
+
+        shell.window.showView(QStringLiteral("overview"));
+        QVERIFY(!dock.isVisible() && shell.bench.bridge.selectedShard());
+        shell.window.showView(QStringLiteral("timeline"));
+        QVERIFY(dock.isVisible());
+        shell.window.showView(QStringLiteral("events"));
+        shell.bench.bridge.selectShard({4});
+        QVERIFY(dock.isVisible());
+    }
+
     void newProposal_goesBeforeAnOldError_whichIsKept()
     {
         Shell shell;
