@@ -228,7 +228,8 @@ void ResultsView::followInsight()
                                             : tr("Words in the key, or =key"));
     const SnapshotPtr& now = bridge_.newest();
     open_->setVisible(now && std::ranges::any_of(now->stages, &StageSnapshot::holdsOutput));
-    if (can && asked_ == 0) return read();
+    const bool lacksRows = bridge_.rewound() && !refresh_.progress && refresh_.due.hasExpired();
+    if (can && (asked_ == 0 || lacksRows)) return read();
     const bool isBusy = QApplication::activePopupWidget() != nullptr || window()->isMinimized();
     if (!can || !now || isBusy || bridge_.paused() || bridge_.linkState() == LinkState::kLost)
         return;

@@ -247,8 +247,10 @@ private Q_SLOTS:
         QVERIFY(comesTrue([&] { return rig_.bridge->newest()->wallMs > then; }));
 
         rig_.bridge->rewind(then);
+        Q_EMIT rig_.bridge->clusterReplaced();  // as by a deployment while the page was hidden
+        rig_.bridge->rewind(then);
 
-        QVERIFY(says(page, u"newer than the displayed moment"_s));
+        QVERIFY(says(page, u"newer than the displayed moment"_s) && says(page, u"16 of 16 rows"_s));
         rig_.bridge->setPaused(false);
     }
 
