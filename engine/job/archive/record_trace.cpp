@@ -23,14 +23,14 @@ std::vector<LogPartition> brokerPlaces(const StreamSchema& schema, BytesView cur
     return places.ok() ? *places : std::vector<LogPartition>();
 }
 
-// Empty at the start of the stream. Nothing: the earlier batch is gone.
-std::optional<Bytes> cursorBefore(const Archive& archive, std::uint64_t batch)
+// That of the stream's start if the earlier batch is gone, which only widens the ranges.
+Bytes cursorBefore(const Archive& archive, std::uint64_t batch)
 {
-    if (batch <= 1) return Bytes();
+    if (batch <= 1) return {};
     const auto frames = archive.catalog().framesOfBatches(batch - 1, batch - 1);
-    if (!frames.ok() || frames->empty()) return std::nullopt;
+    if (!frames.ok() || frames->empty()) return {};
     const Result<Frame> last = archive.read(frames->back());
-    return last.ok() ? std::optional(last->header.sourceAfter.cursor) : std::nullopt;
+    return last.ok() ? last->header.sourceAfter.cursor : Bytes();
 }
 
 // Only the positions after each batch are stored. They give a message's exact offset if the batch
@@ -49,8 +49,8 @@ std::string placeAtBroker(const InquiryScope& scope, const StoredBatch& batch,
         ++messages;
         if (one.offset < record.offset) ++earlier;
     }
-    const std::optional<Bytes> cursor = cursorBefore(scope.archive, batch.frames[0].header.batch);
-    const auto before = brokerPlaces(scope.schema, cursor.value_or(""), record.source);
+    const Bytes cursor = cursorBefore(scope.archive, batch.frames[0].header.batch);
+    const auto before = brokerPlaces(scope.schema, cursor, record.source);
     std::string ranges;
     std::string exact;
     for (const LogPartition& one :
@@ -61,8 +61,7 @@ std::string placeAtBroker(const InquiryScope& scope, const StoredBatch& batch,
         const std::uint64_t end = one.place.behindLast;
         if (end <= first) continue;
         const std::string name = one.id.name() + " offset ";
-        const bool isExact =
-            cursor && ranges.empty() && (end - first == messages || earlier + 1 == messages);
+        const bool isExact = ranges.empty() && (end - first == messages || earlier + 1 == messages);
         exact = isExact ? name + std::to_string(end - messages + earlier) : "";
         ranges.append(ranges.empty() ? "" : " or ").append(name) += std::to_string(first);
         if (end > first + 1) ranges += " to " + std::to_string(end - 1);
