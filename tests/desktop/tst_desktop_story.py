@@ -2,6 +2,7 @@
 import json
 import re
 import subprocess
+import time
 import unittest
 
 from brokers import NatsServer
@@ -66,6 +67,15 @@ class DesktopStory(ProgramTest):
         self.user.click("Create")
         self.user.click("Write its job")
 
+    def declare(self, table):
+        def has_begun():
+            """On a busy machine, the two clicks can be too far apart."""
+            self.user.click(table.upper(), "table cell", times=2)
+            time.sleep(1)
+            return any(self.user.matching(rf".*(Reading the data|rows, {table}\.ts)", "label"))
+        self.user.wait(has_begun, f"the declaration of {table}")
+        self.user.find(table + "$", "table cell")
+
     def deploy_join(self):
         user = self.user
         user.click("Add server")
@@ -73,8 +83,7 @@ class DesktopStory(ProgramTest):
         user.fill("Server address", self.broker.address)
         user.click("Test and add")
         for table in ("orders", "payments"):
-            user.click(table.upper(), "table cell", times=2)
-            user.find(table + "$", "table cell")
+            self.declare(table)
         user.click("Build a query")
         user.choose("No join", "payments")
         user.fill("Group by", "shop")
