@@ -126,9 +126,7 @@ class DesktopStory(ProgramTest):
         source = self.user.find("orders: ORDERS offset")
         order = json.loads(source.description.splitlines()[0])
         self.assertEqual(order["shop"], "north")
-        # After a failover, a range is possible. tst_row_pages checks exact offsets.
-        place = re.fullmatch(r"orders: ORDERS offset (\d+)(?: to (\d+))?", source.name)
-        self.assertIn(order["id"] + 1, range(int(place[1]), int(place[2] or place[1]) + 1))
+        self.assertEqual(source.name, f"orders: ORDERS offset {order['id'] + 1}")
         self.assertRegex(self.user.find("orders_payments: join").description,
                          r"buffer box \d.* shard \d\.\d+ on m\d")
         self.user.find("View orders_payments")
