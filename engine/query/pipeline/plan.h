@@ -225,6 +225,12 @@ struct Output {
 // False for a blackhole table, whose rows are never sent.
 bool goesToSink(const Output& output);
 
+// Of SET dialect.
+enum class SqlDialect : std::uint8_t {
+    kDefault,
+    kPostgres
+};
+
 struct Plan {
     static constexpr std::size_t kStagesMax = 32;
     std::string text;  // the SQL
@@ -233,6 +239,7 @@ struct Plan {
     std::vector<Output> outputs;
     // Once the clocks are this far past the last row, every window has closed. 0: no stage has one.
     std::int64_t reachMs = 0;
+    SqlDialect dialect = SqlDialect::kDefault;
 };
 
 }  // namespace foreshard::sql

@@ -11,7 +11,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 8;
+constexpr std::int64_t kPlanVersion = 9;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -23,6 +23,7 @@ struct PlanStream {
     std::size_t depth = 0;
     std::int64_t version = 0;
     bool needsVersion6 = false;  // of what was written
+    bool needsVersion9 = false;
 
     std::int64_t number(std::int64_t value)
     {
@@ -60,6 +61,8 @@ template <>
 constexpr auto kLastValue<Envelope> = Envelope::kUpsert;
 template <>
 constexpr auto kLastValue<Clock> = Clock::kWall;
+template <>
+constexpr auto kLastValue<SqlDialect> = SqlDialect::kPostgres;
 
 template <class T>
 void transfer(PlanStream& stream, T& value)
@@ -118,6 +121,13 @@ void transferSince6(PlanStream& stream, bool isUsed, T&... values)
 {
     stream.needsVersion6 = stream.needsVersion6 || isUsed;
     if (stream.version >= 6) transferAll(stream, values...);
+}
+
+template <class... T>
+void transferSince9(PlanStream& stream, bool isUsed, T&... values)
+{
+    stream.needsVersion9 = stream.needsVersion9 || isUsed;
+    if (stream.version >= 9) transferAll(stream, values...);
 }
 
 void transfer(PlanStream& stream, Options& options)
@@ -310,8 +320,9 @@ void transfer(PlanStream& stream, Output& value)
 
 void transfer(PlanStream& stream, Plan& value)
 {
-    auto& [text, sources, stages, outputs, reach] = value;
+    auto& [text, sources, stages, outputs, reach, dialect] = value;
     transferAll(stream, text, sources, stages, outputs, reach);
+    transferSince9(stream, dialect != SqlDialect::kDefault, dialect);
 }
 
 Error damagedPlan(const std::string& cause)
@@ -380,10 +391,11 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
+    PlanStream newest = encode(9);
+    if (newest.needsVersion9) return std::move(newest.written);
     if (std::ranges::any_of(plan.outputs, &Output::isConsistent)) return encode(8).written;
     if (std::ranges::any_of(plan.stages, &Stage::isRevised)) return encode(7).written;
-    PlanStream newest = encode(6);
-    return newest.needsVersion6 ? std::move(newest.written) : encode(lowestVersionOf(plan)).written;
+    return encode(newest.needsVersion6 ? 6 : lowestVersionOf(plan)).written;
 }
 
 Result<Plan> decodePlan(std::string_view text)

@@ -145,17 +145,31 @@ Status bindInsert(const Syntax& insert, Catalog& catalog)
                    arranged, name.at, catalog);
 }
 
+Status bindDialect(const Syntax& value, Catalog& catalog)
+{
+    const std::string name = lowerCase(value["sval"].text);
+    if (name != "postgresql" && name != "default")
+        return invalidAt(value.at, "this dialect is unknown: use 'postgresql' or 'default'");
+    if (!catalog.entries.empty() || !catalog.functions.empty() || !catalog.graph.roots.empty())
+        return invalidAt(value.at,
+                         "the dialect applies to the whole job: move SET dialect before "
+                         "the first CREATE or SELECT");
+    catalog.dialect = name == "postgresql" ? SqlDialect::kPostgres : SqlDialect::kDefault;
+    return {};
+}
+
 Status bindSetting(const Syntax& setting, Catalog& catalog)
 {
     const std::vector<Syntax>& values = setting["args"].items;
     const std::string name = lowerCase(setting["name"].text);
+    if (name == "dialect" && values.size() == 1) return bindDialect(values[0], catalog);
     const bool setsZone =
         name == "time_zone" || name == "timezone" || name == "table.local-time-zone";
     const bool setsTtl = name == "state_ttl" || name == "table.exec.state.ttl";
     if ((!setsZone && !setsTtl && name != "join_ttl" && name != "consistency")
         || values.size() != 1)
         return refusedAt(setting.at, "the setting '" + setting["name"].text + "'",
-                         "set consistency, time_zone, state_ttl or join_ttl to one value");
+                         "set dialect, consistency, time_zone, state_ttl or join_ttl to one value");
     if (name == "consistency") {
         const std::string level = lowerCase(values[0]["sval"].text);
         catalog.isConsistent = level == "prefix";

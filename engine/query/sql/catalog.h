@@ -25,7 +25,9 @@ struct Catalog {
     ColumnSet arrivals = {};                         // the columns that hold proctime()
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
     std::map<std::string, std::shared_ptr<const SqlFunction>> functions = {};
+    SqlDialect dialect = SqlDialect::kDefault;
 
+    bool isPostgres() const { return dialect == SqlDialect::kPostgres; }
     Result<CatalogEntry*> find(const std::string& name, TextPosition at);
     // The zone that all declared tables with the option time_zone have; otherwise empty.
     std::string zoneOfTables() const;

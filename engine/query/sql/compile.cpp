@@ -36,6 +36,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     markNeededColumns(graph, clocks.eventTime || options.keepsEventTime);
     FS_TRY(Plan plan, buildStages(graph, clocks.reachMs));
     plan.text = text;
+    plan.dialect = catalog.dialect;
     return plan;
 }
 

@@ -136,6 +136,7 @@ Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope)
 {
     const CompileOptions options;
     planner::Catalog catalog{options};
+    catalog.dialect = scope.dialect;
     catalog.timeZone = scope.timeZone;
     for (const Output& table : scope.tables)
         catalog.entries.push_back({table.name, planner::scanOfTable(table, catalog)});

@@ -8,6 +8,7 @@ struct QueryScope {
     std::vector<Output> tables = {};
     std::vector<planner::Tokens> declarations = {};  // CREATE VIEW and CREATE FUNCTION
     std::string timeZone = {};
+    SqlDialect dialect = SqlDialect::kDefault;
 };
 
 struct QueryPlan {
