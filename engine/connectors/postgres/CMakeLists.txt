@@ -1,6 +1,7 @@
 # PostgreSQL as a source. The first library is pure.
 fs_add_module(engine_postgres_decoding
-    SOURCES change_decoder.cpp database_table.cpp pgoutput.cpp row_json.cpp stream_position.cpp
+    SOURCES change_decoder.cpp column_types.cpp database_table.cpp pgoutput.cpp row_json.cpp
+        stream_position.cpp
     DEPENDS fs_engine_source)
 fs_add_module(engine_postgres_source
     SOURCES change_queue.cpp change_reader.cpp postgres_source.cpp replication_slots.cpp session.cpp

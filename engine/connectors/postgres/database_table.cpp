@@ -3,6 +3,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/wire/little_endian.h"
+#include "engine/connectors/postgres/column_types.h"
 
 #include <algorithm>
 #include <cctype>
@@ -13,28 +14,6 @@ namespace {
 constexpr char kChangedTableAdvice[] =
     "change it back, or run the job with --reprocess; if the stored rows no longer fit, add "
     "--on-bad-change skip --max-rejects 100% for that run";
-
-std::string sqlTypeOf(const TableColumn& column)
-{
-    static const std::map<std::string, std::string> kTypes = {
-        {"bool", "BOOLEAN"},      {"int2", "INTEGER"},
-        {"int4", "INTEGER"},      {"int8", "BIGINT"},
-        {"oid", "BIGINT"},        {"float4", "DOUBLE"},
-        {"float8", "DOUBLE"},     {"numeric", "NUMERIC"},
-        {"date", "DATE"},         {"time", "TIME"},
-        {"interval", "INTERVAL"}, {"timestamptz", "TIMESTAMP"},
-        {"bpchar", "BPCHAR"},     {"timestamp", "TIMESTAMP_NTZ"},
-        {"uuid", "UUID"},         {"bytea", "BYTEA"},
-        {"json", "JSON"},         {"jsonb", "JSONB"}};
-    constexpr std::int64_t kModifierOffset = 4;
-    constexpr std::int64_t kScaleMax = 76;
-    std::string type = kTypes.contains(column.baseType) ? kTypes.at(column.baseType) : "TEXT";
-    const std::int64_t digits = (column.modifier - kModifierOffset) / 0x10000;
-    const std::int64_t scale = (column.modifier - kModifierOffset) % 0x10000;
-    if (type == "NUMERIC" && digits > 0 && scale <= kScaleMax)
-        type += '(' + std::to_string(digits) + ", " + std::to_string(scale) + ')';
-    return column.isArray ? type + "[]" : type;
-}
 
 bool isSameColumnName(BytesView one, BytesView other)
 {
@@ -47,15 +26,33 @@ bool hasColumnName(const std::vector<std::string>& names, BytesView name)
     return std::ranges::any_of(names, [name](auto& one) { return isSameColumnName(one, name); });
 }
 
-// All integers are stored with 64 bits.
+// The type after the column's name in a definition(); empty if the name is missing.
+std::string typeInDefinition(const std::string& definition, const std::string& name)
+{
+    const std::string label = sqlQuoted(name, '"') + ' ';
+    std::size_t start = 0;
+    int depth = 0;
+    char quote = 0;
+    for (std::size_t at = 0; at <= definition.size(); ++at) {
+        const char c = at < definition.size() ? definition[at] : ',';
+        if (quote != 0) {
+            if (c == quote) quote = 0;
+            continue;
+        }
+        if (c == '"' || c == '\'') quote = c;
+        if (c == '(' || c == ')') depth += c == '(' ? 1 : -1;
+        if (c != ',' || depth > 0 || at < start) continue;
+        const BytesView element = BytesView(definition).substr(start, at - start);
+        if (element.starts_with(label)) return std::string(element.substr(label.size()));
+        start = at + 2;
+    }
+    return {};
+}
+
 bool hasInferredType(const TableColumn& column, const std::string& definition)
 {
-    const auto declares = [&](const std::string& type) {
-        const std::string entry = sqlQuoted(column.name, '"') + ' ' + type + ',';
-        return (definition + ',').find(entry) != std::string::npos;
-    };
-    const std::string type = sqlTypeOf(column);
-    return definition.empty() || declares(type) || (type == "BIGINT" && declares("INTEGER"));
+    return definition.empty()
+           || fitsInferredType(column, typeInDefinition(definition, column.name));
 }
 
 bool usesInferredKey(const TableUse& use)

@@ -1,6 +1,7 @@
 #pragma once
 // A table as PostgreSQL's catalog describes it, and whether a job can read it. Pure.
 #include "engine/connectors/postgres/stream_position.h"
+#include "engine/connectors/postgres/table_column.h"
 
 #include <map>
 
@@ -11,18 +12,6 @@ struct TableUse {
     std::vector<std::string> columns = {};
     std::vector<std::string> key = {};
     std::string definition = {};  // DatabaseTable::definition() when the job inferred its columns
-};
-
-struct TableColumn {
-    std::string name;
-    std::uint32_t type = 0;
-    std::string baseType = {};  // the name, after domains and arrays are resolved
-    std::int64_t modifier = -1;
-    std::string version = {};  // changes with every ALTER of the column
-    bool isArray = false;
-    bool isGenerated = false;
-    bool isKey = false;  // in the replica identity's index, or else in the primary key
-    bool isUsed = false;
 };
 
 struct DatabaseTable {

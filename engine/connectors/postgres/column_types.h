@@ -1,0 +1,12 @@
+#pragma once
+// The SQL types of PostgreSQL's columns. Pure.
+#include "engine/connectors/postgres/table_column.h"
+
+namespace foreshard::cdc {
+
+// As in Foreshard's CREATE TABLE.
+std::string sqlTypeOf(const TableColumn& column);
+// Whether a job can still read the column. `inferred` is an earlier result of sqlTypeOf().
+bool fitsInferredType(const TableColumn& column, const std::string& inferred);
+
+}  // namespace foreshard::cdc
