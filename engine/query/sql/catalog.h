@@ -28,6 +28,8 @@ struct Catalog {
     SqlDialect dialect = SqlDialect::kDefault;
 
     bool isPostgres() const { return dialect == SqlDialect::kPostgres; }
+    // See CompileOptions::warn.
+    void warn(TextPosition at, const std::string& problem, const std::string& advice) const;
     Result<CatalogEntry*> find(const std::string& name, TextPosition at);
     // The zone that all declared tables with the option time_zone have; otherwise empty.
     std::string zoneOfTables() const;

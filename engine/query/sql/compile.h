@@ -23,6 +23,9 @@ struct CompileOptions {
     // Replaces inferColumns for a table in a database's log. Returns its columns and primary key as
     // the list of a CREATE TABLE. May be empty.
     std::function<Result<std::string>(const std::string& name, const Options&)> describeTable = {};
+    // Gets "ORIGIN:LINE:COLUMN: problem: advice" for SQL that runs, but may not mean what its
+    // author expects. May be empty.
+    std::function<void(const std::string&)> warn = {};
 };
 
 // kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".
