@@ -56,6 +56,9 @@ function(fs_add_module name)
     endif()
 endfunction()
 
+# No test may ask the metadata service of a cloud instance.
+set(FORESHARD_TEST_ENVIRONMENT OPENBLAS_NUM_THREADS=1 OMP_NUM_THREADS=1 AWS_EC2_METADATA_DISABLED=true)
+
 # fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 180] [ALONE])
 # A Qt Test, run without a display. The tests of a layer share one program, and tests/NAME in the
 # build folder is a link to it. ALONE gives a test a program of its own. Tests with a longer
@@ -74,7 +77,7 @@ function(fs_add_test name)
     endif()
     add_test(NAME ${name} COMMAND ${CMAKE_BINARY_DIR}/tests/${name})
     set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT} COST ${ARG_TIMEOUT}
-        ENVIRONMENT "QT_QPA_PLATFORM=offscreen;OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
+        ENVIRONMENT "QT_QPA_PLATFORM=offscreen;${FORESHARD_TEST_ENVIRONMENT}")
 endfunction()
 
 # fs_add_python_tests([INTERPRETER])
@@ -89,7 +92,7 @@ function(fs_add_python_tests)
         get_filename_component(test ${script} NAME_WE)
         add_test(NAME ${test} COMMAND ${python} -B ${script} -v)
         set_tests_properties(${test} PROPERTIES TIMEOUT 1800 COST 300 ENVIRONMENT
-            "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${helpers};OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
+            "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${helpers};${FORESHARD_TEST_ENVIRONMENT}")
     endforeach()
 endfunction()
 

@@ -4,6 +4,7 @@
 #include "app/machine/take_over.h"
 #include "app/partition/connectors/job_record.h"
 #include "app/provision/provisioner_spec.h"
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/partition/coordinator/coordinator_view.h"
 #include "engine/common/env/repository.h"
@@ -146,6 +147,14 @@ Status detachSinks(EngineHostOptions& options)
     return {};
 }
 
+void limitDataFormat(EngineHostOptions& options, std::uint32_t format)
+{
+    options.edge.doors->dataFormat = format;
+    options.sink.dataFormat = format;
+    for (SinkUri& sink : options.moreSinks)
+        sink.dataFormat = format;
+}
+
 }  // namespace
 
 std::string generationFolder(const std::string& machineData, const Roster& roster)
@@ -203,6 +212,7 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
     words.provisioner = RunWords{}.provisioner;
     FS_TRY(EngineHostOptions options, engineOptions(words));
     FS_TRY_STATUS(checkConnectors(options, roster.partitions));
+    limitDataFormat(options, formatMeant(roster.dataFormat));
     // The cluster has one predictor, and the coordinator autoscales.
     options.predictor = false;
     options.control.autoscale = {};

@@ -2,7 +2,7 @@
 
 `./dev cluster Move...` runs one. Variables: FORESHARD_MEGABYTES of state in the partition,
 FORESHARD_RUNS, and FORESHARD_CAP, the share of a processor that each machine gets.
-MoveUpgrade needs FORESHARD_OLD, the path of a foreshard of data format 3.
+MoveUpgrade needs FORESHARD_OLD, the path of a foreshard of data format 3 or 4.
 """
 import itertools
 import json
@@ -183,8 +183,10 @@ class MoveUpgrade(MovingTest):
     def test_a_partitioned_cluster_upgrades_one_machine_at_a_time(self):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
         self.start_job(("edge", "edge", "edge", "node"), partitions=4)
+        old_format = self.running()["data_format"]
+        self.assertIn(old_format, (3, 4))
         for machine in self.machines:
-            self.assertEqual(self.running()["data_format"], 3)
+            self.assertEqual(self.running()["data_format"], old_format)
             self.assertEqual(machine.end(signal.SIGTERM), 0, machine.said()[-2000:])
             self.progresses()
             machine.command[0] = PROGRAM
@@ -192,7 +194,7 @@ class MoveUpgrade(MovingTest):
             self.until(lambda status: all(0 <= (one["last_heard_ms"] or 0) < 500
                                           for one in status["machines"]))
             self.progresses()
-        self.running(lambda status: status["data_format"] == 4)
+        self.running(lambda status: status["data_format"] == 5)
         self.move(0)
         self.assert_all_counted()
         tell(f"{len(self.orders.lines)} records exact")

@@ -379,7 +379,7 @@ class Upgrade(ClusterTest):
         joined = late.call("cluster", "join", "--token", "-", *late.identity(), input=self.token,
                            check=False)
         self.assertEqual(joined.returncode, 2, joined.stderr)
-        self.assertIn("the cluster writes format 4: upgrade foreshard", joined.stderr)
+        self.assertIn("the cluster writes format 5: upgrade foreshard", joined.stderr)
 
     def start_with_the_old_program(self):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
@@ -402,12 +402,12 @@ class Upgrade(ClusterTest):
         began = time.monotonic()
         self.restart(first, PROGRAM)
         tell(f"the leader is upgraded, and the job runs again after {time.monotonic() - began:.1f} s")
-        self.wait_for(lambda: all(self.format_seen_by(one) == 4 for one in self.machines))
-        tell("the cluster writes format 4; its leader is killed")
+        self.wait_for(lambda: all(self.format_seen_by(one) == 5 for one in self.machines))
+        tell("the cluster writes format 5; its leader is killed")
         leader = self.leader()
         leader.end()
         self.goes_on()
-        self.assertEqual(self.format_seen_by(self.leader()), 4)
+        self.assertEqual(self.format_seen_by(self.leader()), 5)
         if old_format == 2:
             self.assert_old_program_is_refused(leader)
         self.restart(leader, PROGRAM)
@@ -415,13 +415,15 @@ class Upgrade(ClusterTest):
 
     def test_the_edges_first(self):
         feed = self.start_with_the_old_program()
+        if self.goes_on().get("data_format", 2) >= 4:
+            self.skipTest("only a cluster that is converted switches without its nodes")
         *edges, node = self.machines
         for machine in reversed(edges[1:]):
             self.restart(machine, PROGRAM)
         self.assertEqual(edges[0].end(signal.SIGTERM), 0)
         edges[0].command[0] = PROGRAM
         edges[0].start()
-        self.wait_for(lambda: self.format_seen_by(edges[0]) == 4)
+        self.wait_for(lambda: self.format_seen_by(edges[0]) == 5)
         self.goes_on(without=[node])
         self.restart(node, PROGRAM)
         self.assert_exact_in_the_sink(feed)

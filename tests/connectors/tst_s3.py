@@ -27,7 +27,8 @@ class Credentials(S3Test):
     def setUp(self):
         super().setUp()
         self.server = FaultyS3(self)
-        for name in [name for name in os.environ if name.startswith("AWS_")]:
+        for name in [name for name in os.environ if name.startswith("AWS_")
+                     and name != "AWS_EC2_METADATA_DISABLED"]:
             del os.environ[name]
         os.environ["HOME"] = str(self.folder)
 

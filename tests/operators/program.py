@@ -14,6 +14,8 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("FORESHARD", ROOT / "build/bin/foreshard"))
 THOROUGH = os.environ.get("FORESHARD_THOROUGH") == "1"
+# No test may ask the metadata service of a cloud instance, also if it is run without ctest.
+os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
 
 
 def reserve_port():

@@ -2,6 +2,7 @@
 // Where outputs go, in the words of `--sink`. Pure.
 #include "engine/common/base/result.h"
 #include "engine/common/model/connectors/connector.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/common/model/output.h"
 
 #include <map>
@@ -21,6 +22,9 @@ struct SinkUri {
     // Of a table or topic that the partitions of a cluster share; see sinkOfPartition().
     std::uint32_t partition = 0;
     std::uint64_t firstStream = 0;  // of partition 0
+    // The newest data format that the sink may store. It is older than kDataFormat during a
+    // cluster's rolling upgrade.
+    std::uint32_t dataFormat = kDataFormat;
 
     const Connector& connector() const;
     std::string parameter(const char* name, const char* fallback = "") const;

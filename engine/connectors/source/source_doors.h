@@ -4,6 +4,7 @@
 #include "engine/common/base/names.h"
 #include "engine/common/base/partition_share.h"
 #include "engine/common/env/file_tree.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/connectors/source/shares/input_trace.h"
 #include "engine/connectors/source/source.h"
 
@@ -20,6 +21,10 @@ struct SourceRequest {
     bool finishAtEnd = false;
     SourceHelp help;
     Disk* disk = nullptr;
+
+    // The newest data format that the source may store. It is older than kDataFormat during a
+    // cluster's rolling upgrade.
+    std::uint32_t dataFormat() const;
 };
 
 enum class FileOrder : std::uint8_t {
@@ -52,6 +57,12 @@ struct SourceDoors {
     // Traces may become unreadable sooner than expected, so checkpoints should cover their batches
     // now. Called on any thread; may be empty.
     std::function<void()> onTracesAtRisk = {};
+    std::uint32_t dataFormat = kDataFormat;  // see SourceRequest
 };
+
+inline std::uint32_t SourceRequest::dataFormat() const
+{
+    return help.doors != nullptr ? help.doors->dataFormat : kDataFormat;
+}
 
 }  // namespace foreshard
