@@ -58,6 +58,9 @@ struct OutputColumn {
     bool primary = false;   // part of the primary key of a pipeline's output
     // Of a kDecimal whose values all have one scale. Not part of a packed StreamDescription.
     std::uint8_t scale = UINT8_MAX;
+    // Of a kJson that a sink may store with its types: the members of a row, or the unnamed element
+    // of an array. Not packed either.
+    std::vector<OutputColumn> parts = {};
 };
 
 struct OperatorLayout {

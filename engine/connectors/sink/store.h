@@ -66,6 +66,8 @@ public:
     // `progress` has the frames of the batches already, and gets the store's marks. REQUIRES: the
     // batches are sound, and follow what was read or committed last.
     virtual Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) = 0;
+    // What the user should know about the commits since the last call.
+    virtual std::vector<std::string> takeWarnings() { return {}; }
 
     // A rewrite is one transaction for everything that the returned stores do, one store for each
     // SinkUri::writerSuffix(). Null: the store has no such transactions.
