@@ -1,5 +1,5 @@
 # The plan of a pipeline and the rows that flow through it.
 fs_add_module(engine_pipeline
-    SOURCES batch_codec.cpp change_rows.cpp packed_row.cpp row_batch.cpp stage_frame.cpp
+    SOURCES batch_codec.cpp change_rows.cpp data_type.cpp packed_row.cpp row_batch.cpp stage_frame.cpp
         plan_check.cpp plan_codec.cpp plan_layout.cpp stage_snapshots.cpp
     DEPENDS fs_engine_wire)

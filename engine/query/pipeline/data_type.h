@@ -1,6 +1,6 @@
 #pragma once
 // The column types of a pipeline. A value is a 64-bit cell or a text, in a form that is the same
-// for equal values. Texts of one type are ordered by their bytes.
+// for equal values. Texts of one type are ordered by their bytes, unless it hasOwnOrder().
 #include "engine/common/base/names.h"
 
 #include <bit>
@@ -31,11 +31,12 @@ enum class TypeKind : std::uint8_t {
 // Types of one kind that have the same functions, but differ in how they are read or compared.
 enum class TypeForm : std::uint8_t {
     kPlain,
-    kLocal,  // a timestamp without a time zone
-    kUuid,   // a text in lower case, with hyphens
-    kChar,   // a text without trailing blanks
-    kJsonb,  // see json::appendCanonical()
-    kArray   // JSON without white space
+    kLocal,   // a timestamp without a time zone
+    kUuid,    // a text in lower case, with hyphens
+    kChar,    // a text without trailing blanks
+    kJsonb,   // see json::appendCanonical()
+    kArray,   // JSON without white space; see scalar/array_values.h
+    kForeign  // the text of a source database's type that has its own order or equality
 };
 
 // The scale of a time in microseconds. With 0, a time is in milliseconds.
@@ -44,6 +45,9 @@ inline constexpr std::uint8_t kNumericScaleMax = 76;
 // Of a plain NUMERIC, whose values have their own scales.
 inline constexpr std::uint8_t kAnyScale = 255;
 
+struct TypeDetail;
+bool isSameDetail(const TypeDetail* a, const TypeDetail* b);
+
 struct DataType {
     TypeKind kind = TypeKind::kNull;
     std::uint8_t scale = 0;  // of a decimal, at most 18
@@ -51,7 +55,16 @@ struct DataType {
     // How many digits a BIGINT or DECIMAL is expected to have; 0: unknown. The planner chooses the
     // types of results by it. It is neither enforced, stored nor compared.
     std::uint8_t digits = 0;
+    // Of an element of a computed array: the value also converts implicitly, as JSON does. Like
+    // `digits`, this is neither stored nor compared.
+    bool isLoose = false;
+    const TypeDetail* detail = nullptr;  // set by withDetail()
 
+    constexpr bool isArray() const { return form == TypeForm::kArray; }
+    // Plans before version 9 have only arrays without an element type.
+    constexpr bool isTypedArray() const { return isArray() && detail != nullptr; }
+    // Its texts are ordered by appendOrderedText() of scalar/value_order.h.
+    constexpr bool hasOwnOrder() const { return detail != nullptr || form > TypeForm::kArray; }
     constexpr bool isText() const { return kind >= TypeKind::kText && kind <= TypeKind::kBytes; }
     // Its text is readable as it is.
     constexpr bool isString() const { return kind == TypeKind::kText || kind == TypeKind::kJson; }
@@ -68,7 +81,8 @@ struct DataType {
     }
     friend constexpr bool operator==(DataType a, DataType b)
     {
-        return a.kind == b.kind && a.scale == b.scale && a.form == b.form;
+        return a.kind == b.kind && a.scale == b.scale && a.form == b.form
+               && (a.detail == b.detail || isSameDetail(a.detail, b.detail));
     }
 };
 
@@ -85,6 +99,30 @@ struct Field {
     DataType type;
 };
 using Fields = std::vector<Field>;
+
+// The parts of a nested or enumerated type.
+struct TypeDetail {
+    static constexpr std::size_t kDepthMax = 32;
+    // Of an array. Of plain JSON: the declared type of the ROW member that the value was read from.
+    DataType element = {};
+    Fields members = {};                   // of a ROW, which is plain JSON
+    std::vector<std::string> labels = {};  // of kForeign: its name, then an enum's labels
+};
+
+// Each distinct detail is kept once, until the process ends, so that kernels can copy a DataType
+// like a number. Thread-safe.
+DataType withDetail(DataType type, TypeDetail detail);
+// Empty if the type has none.
+const TypeDetail& detailOf(DataType type);
+// An array of NULL or of plain JSON has no element type.
+DataType arrayOf(DataType element);
+DataType rowOf(Fields members);
+// Plain JSON unless the type is a typed array.
+DataType elementOf(DataType array);
+// The element type below all dimensions. A type that is no array is returned unchanged.
+DataType innermostOf(DataType type);
+// The number of details within each other.
+std::size_t depthOf(DataType type);
 
 // Positions of columns in a row.
 using ColumnList = std::vector<std::size_t>;

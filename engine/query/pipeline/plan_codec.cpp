@@ -21,6 +21,7 @@ struct PlanStream {
     std::string written = {};
     bool ok = true;
     std::size_t depth = 0;
+    std::size_t typeDepth = 0;
     std::int64_t version = 0;
     bool needsVersion6 = false;  // of what was written
     bool needsVersion9 = false;
@@ -50,7 +51,7 @@ constexpr T kLastValue = std::numeric_limits<T>::max();
 template <>
 constexpr auto kLastValue<TypeKind> = TypeKind::kTime;
 template <>
-constexpr auto kLastValue<TypeForm> = TypeForm::kArray;
+constexpr auto kLastValue<TypeForm> = TypeForm::kForeign;
 template <>
 constexpr auto kLastValue<Scalar::Kind> = Scalar::Kind::kCall;
 template <>
@@ -149,12 +150,24 @@ bool hasValidScale(DataType type)
            || (type.scale == 0 && type.kind != TypeKind::kTime);
 }
 
+void transfer(PlanStream& stream, TypeDetail& value)
+{
+    auto& [element, members, labels] = value;
+    if (++stream.typeDepth > TypeDetail::kDepthMax && stream.reads) stream.ok = false;
+    transferAll(stream, element, members, labels);
+    --stream.typeDepth;
+}
+
 // The structured bindings stop compiling when a struct gains a member that is not stored.
 void transfer(PlanStream& stream, DataType& value)
 {
-    [[maybe_unused]] auto& [kind, scale, form, unstoredDigits] = value;
+    [[maybe_unused]] auto& [kind, scale, form, unstoredDigits, unstoredIsLoose, detail] = value;
     transferAll(stream, kind, scale);
     if (stream.version >= 6) transfer(stream, form);
+    std::optional<TypeDetail> parts;
+    if (detail != nullptr) parts = *detail;
+    transferSince9(stream, parts || form > TypeForm::kArray, parts);
+    if (stream.reads && stream.ok && parts) value = withDetail(value, std::move(*parts));
     stream.ok = stream.ok && (!stream.reads || hasValidScale(value));
     stream.needsVersion6 = stream.needsVersion6 || kind > TypeKind::kJson
                            || form != TypeForm::kPlain || (value.isTemporal() && scale > 0);
@@ -396,6 +409,21 @@ std::string encodePlan(const Plan& plan)
     if (std::ranges::any_of(plan.outputs, &Output::isConsistent)) return encode(8).written;
     if (std::ranges::any_of(plan.stages, &Stage::isRevised)) return encode(7).written;
     return encode(newest.needsVersion6 ? 6 : lowestVersionOf(plan)).written;
+}
+
+std::string encodeType(DataType type)
+{
+    PlanStream stream{.version = kPlanVersion};
+    transfer(stream, type);
+    return std::move(stream.written);
+}
+
+std::optional<DataType> decodeType(std::string_view text)
+{
+    PlanStream stream{.reads = true, .rest = text, .version = kPlanVersion};
+    DataType type;
+    transfer(stream, type);
+    return stream.ok && stream.rest.empty() ? std::optional(type) : std::nullopt;
 }
 
 Result<Plan> decodePlan(std::string_view text)

@@ -14,6 +14,10 @@ Result<Plan> decodePlan(std::string_view text);
 // Null for a job that is not a pipeline.
 Result<std::shared_ptr<const Plan>> planOf(const StreamSchema& schema);
 
+// A type as the newest plans store it. Equal types have equal texts. Nothing: the text is damaged.
+std::string encodeType(DataType type);
+std::optional<DataType> decodeType(std::string_view text);
+
 // What plans before version 5 do not do.
 bool keepsEmptyGroups(const Plan& plan);
 bool ordersViews(const Plan& plan);
