@@ -25,6 +25,7 @@
 #include "engine/common/env/real/environment.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/connectors/format/source_uri.h"
+#include "engine/connectors/source/source_doors.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
@@ -157,6 +158,17 @@ LogSink logFor(const RunFlags& flags, const std::shared_ptr<ErrorLog>& errors)
         errors->take(level, line);
         const bool news = level == LogLevel::kWarning || line.topic == LogTopic::kDrill;
         if (tells && news) logLine(level, line.text);
+    };
+}
+
+void connectLogs(const RunFlags& flags, const std::shared_ptr<RunProgress>& progress,
+                 const std::shared_ptr<ErrorLog>& errors, EngineHostOptions& options)
+{
+    options.control.log = logFor(flags, errors);
+    options.edge.doors->runsAlone = true;
+    options.edge.doors->log = [progress](LogLevel level, LogLine line) {
+        const Tone tone = level == LogLevel::kWarning ? Tone::kWarning : Tone::kNote;
+        progress->line().aside([&] { say(line.text, tone); });
     };
 }
 
@@ -423,7 +435,7 @@ int run(RunFlags& flags)
         options->edge.schema.sources.empty() ? options->edge.schema.source : flags.words.source,
         seen ? errorScreen() : ProgressLine::Screen{});
     const auto errors = std::make_shared<ErrorLog>(progress);
-    options->control.log = logFor(flags, errors);
+    connectLogs(flags, progress, errors, *options);
     const Status report = flags.report.empty() || flags.report == "-"
                               ? Status{}
                               : refuseTheSource(options->edge.schema, flags.report, "report");

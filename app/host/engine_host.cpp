@@ -167,6 +167,8 @@ Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
 
 Status EngineHost::openDoors()
 {
+    if (const auto& doors = options_.edge.doors; doors && !doors->runsAlone)
+        doors->log = options_.control.log;
     if (const PartitionHooks* const worker = options_.partition) {
         disk_ = worker->disk;
         network_ = worker->wires;

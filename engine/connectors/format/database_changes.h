@@ -13,6 +13,8 @@ inline constexpr BytesView kDatabaseLogPrefix = "postgres-cdc:";
 inline constexpr BytesView kUnchangedValue("\0unchanged", 10);
 // The table option under which a plan stores the columns that it took from the catalog.
 inline constexpr char kCatalogColumnsOption[] = "$columns";
+// Likewise for the names of declared columns, each followed by a line feed.
+inline constexpr char kDeclaredColumnsOption[] = "$declared";
 
 inline bool readsDatabaseLog(const std::map<std::string, std::string>& options)
 {

@@ -1,6 +1,7 @@
 #pragma once
 // What sources reach beyond one file of the Disk. The program opens these doors; a simulation has
 // none.
+#include "engine/common/base/log.h"
 #include "engine/common/base/names.h"
 #include "engine/common/base/partition_share.h"
 #include "engine/common/env/file_tree.h"
@@ -58,6 +59,8 @@ struct SourceDoors {
     // now. Called on any thread; may be empty.
     std::function<void()> onTracesAtRisk = {};
     std::uint32_t dataFormat = kDataFormat;  // see SourceRequest
+    LogSink log = {};        // for what a source creates or leaves on a server; may be empty
+    bool runsAlone = false;  // no other process can take the source over
 };
 
 inline std::uint32_t SourceRequest::dataFormat() const

@@ -272,6 +272,10 @@ Result<Relation> TableDefinition::scan(Catalog& catalog) const
         return invalidAt(at_,
                          "the upsert table " + table.name + " has no key: add PRIMARY KEY (...)");
     FS_TRY(ChangeRules rules, located(at_, changeRulesOf(table)));
+    if (readsDatabaseLog(table.options) && !table.options.contains(kCatalogColumnsOption))
+        for (std::size_t i = 0; i < table.columns.size(); ++i)
+            if (!metadata_.contains(i))
+                table.options[kDeclaredColumnsOption] += table.columns[i].name + '\n';
     rules.timeDigits = timeDigits_;
     rules.timeDigits.resize(table.columns.size());
     if (table.envelope != Envelope::kNone) table.rules = std::move(rules);

@@ -107,7 +107,9 @@ bool mustBeHidden(const std::string& name, const std::string& value)
         return locationOfUri(value) != ConnectorLocation::kPath && !value.starts_with("null:");
     for (const Connector& connector : allConnectors())
         if (connector.isSecret(name)) return true;
-    if (name == "path" || name == "pattern" || name == kCatalogColumnsOption) return false;
+    if (name == "path" || name == "pattern" || name == kCatalogColumnsOption
+        || name == kDeclaredColumnsOption)
+        return false;
     return name == "url" || name.find('.') != std::string::npos || mentionsSecret(name)
            || mayContainPassword(value);
 }

@@ -14,7 +14,8 @@ Result<NamedSource> sourceOfTable(const Options& options)
     NamedSource source{{}, reader.address()};
     reader.choose("envelope", {"none", "debezium", "upsert"}, "none");
     reader.take("idle");
-    if (options.contains(kCatalogColumnsOption)) reader.take(kCatalogColumnsOption);
+    for (const char* const name : {kCatalogColumnsOption, kDeclaredColumnsOption})
+        if (options.contains(name)) reader.take(name);
     for (const char* name : {"source-table", "state", "unavailable-value", "offset-gaps"})
         reader.take(name);
     const auto add = [&source](const std::string& name, const std::string& value) {
