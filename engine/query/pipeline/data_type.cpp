@@ -15,9 +15,10 @@ std::string internKeyOf(const TypeDetail& detail)
         key.append(std::to_string(text.size())).append(":").append(text);
     };
     const auto addType = [&](DataType type) {
-        key += {static_cast<char>(type.kind), static_cast<char>(type.scale),
-                static_cast<char>(type.form), static_cast<char>(type.digits),
-                static_cast<char>(type.isLoose)};
+        key += {static_cast<char>(type.kind),    static_cast<char>(type.scale),
+                static_cast<char>(type.form),    static_cast<char>(type.digits),
+                static_cast<char>(type.isLoose), static_cast<char>(type.differsInPostgres)};
+        addText(std::to_string(type.modifier));
         addText(std::to_string(std::bit_cast<std::uintptr_t>(type.detail)));
     };
     addType(detail.element);

@@ -161,9 +161,11 @@ void transfer(PlanStream& stream, TypeDetail& value)
 // The structured bindings stop compiling when a struct gains a member that is not stored.
 void transfer(PlanStream& stream, DataType& value)
 {
-    [[maybe_unused]] auto& [kind, scale, form, unstoredDigits, unstoredIsLoose, detail] = value;
+    [[maybe_unused]] auto& [kind, scale, form, unstoredDigits, unstoredIsLoose, unstoredDiffers,
+                            modifier, detail] = value;
     transferAll(stream, kind, scale);
     if (stream.version >= 6) transfer(stream, form);
+    transferSince9(stream, modifier != 0, modifier);
     std::optional<TypeDetail> parts;
     if (detail != nullptr) parts = *detail;
     transferSince9(stream, parts || form > TypeForm::kArray, parts);
