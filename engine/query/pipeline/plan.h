@@ -72,6 +72,9 @@ struct JoinOperator {
     bool isTemporal = false;
     // Of side 1 of a temporal join: the column that UpsertOperator::emitsVersions appends.
     std::optional<std::size_t> deletedAt = {};
+    // A temporal join whose side 0 retracts. The join keeps all rows and versions, emits a row at
+    // once, and corrects the row when its version changes.
+    bool corrects = false;
 };
 enum class RankKind : std::uint8_t {
     kRowNumber,
@@ -109,6 +112,8 @@ struct ChangeTable {
     bool isSharded = false;
     bool hasOneSource = false;         // changes of a second database table are faults
     std::uint64_t deletedKeysMax = 0;  // that a bucket remembers, to detect repeated events
+    // Of an insert-only table, whose stage never retracts: the columns that must not change.
+    std::optional<ColumnList> fixedColumns = {};
 };
 // Keeps the newest row of each key and retracts the one that it replaces. A retraction deletes
 // the key's row, whatever its other columns hold.
@@ -124,6 +129,9 @@ struct UpsertOperator {
 struct ClockOperator {
     std::optional<Scalar> begins = {};
     std::optional<Scalar> lasts = {};
+    // In place of those: conditions of the same kind, whose current values are appended to each
+    // row.
+    std::vector<Scalar> tests = {};
 };
 // Appends the latest time that is late at the row's arrival.
 struct WatermarkOperator {};
@@ -147,6 +155,8 @@ struct ChangeRules {
     std::vector<std::uint8_t> timeDigits = {};   // by column: its declared precision, or 0
     // Above 0, the table's last columns are those of change_rows.h, and it feeds a ChangeTable.
     std::uint32_t buckets = 0;
+    bool hasClock = false;  // the database's heartbeats set the stream time, and rows do not
+    bool isInsertOnly = false;
 };
 
 struct SourceTable {
@@ -189,6 +199,7 @@ struct StageInput {
     std::uint8_t side = 0;  // of a join. Inputs of one side are a union: same columns, key and time
     // In place of a table's rows, the steps get one row without columns for each block of records.
     bool isSeed = false;
+    bool isPortioned = false;  // the edge cuts frames for each portion of rows that the steps make
 };
 
 // A stage feeds either later stages or one output.

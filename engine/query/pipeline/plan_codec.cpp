@@ -251,9 +251,10 @@ void transfer(PlanStream& stream, GroupOperator& value)
 
 void transfer(PlanStream& stream, JoinOperator& value)
 {
-    auto& [kind, condition, lower, upper, ttl, isTemporal, deletedAt] = value;
+    auto& [kind, condition, lower, upper, ttl, isTemporal, deletedAt, corrects] = value;
     transferAll(stream, kind, condition, lower, upper, ttl);
     transferSince6(stream, isTemporal, isTemporal, deletedAt);
+    transferSince9(stream, corrects, corrects);
 }
 
 void transfer(PlanStream& stream, TopOperator& value)
@@ -271,8 +272,9 @@ void transfer(PlanStream& stream, OverOperator& value)
 
 void transfer(PlanStream& stream, ChangeTable& value)
 {
-    auto& [name, key, isSharded, hasOneSource, deletedKeysMax] = value;
+    auto& [name, key, isSharded, hasOneSource, deletedKeysMax, fixedColumns] = value;
     transferAll(stream, name, key, isSharded, hasOneSource, deletedKeysMax);
+    transferSince9(stream, fixedColumns.has_value(), fixedColumns);
 }
 
 void transfer(PlanStream& stream, UpsertOperator& value)
@@ -284,16 +286,18 @@ void transfer(PlanStream& stream, UpsertOperator& value)
 
 void transfer(PlanStream& stream, ClockOperator& value)
 {
-    auto& [begins, lasts] = value;
+    auto& [begins, lasts, tests] = value;
     transferSince6(stream, true, begins, lasts);
+    transferSince9(stream, !tests.empty(), tests);
 }
 
 void transfer(PlanStream& stream, WatermarkOperator& /*value*/) { stream.needsVersion6 = true; }
 
 void transfer(PlanStream& stream, ChangeRules& value)
 {
-    auto& [tables, placeholders, timeDigits, buckets] = value;
+    auto& [tables, placeholders, timeDigits, buckets, hasClock, isInsertOnly] = value;
     transferAll(stream, tables, placeholders, timeDigits, buckets);
+    transferSince9(stream, hasClock || isInsertOnly, hasClock, isInsertOnly);
 }
 
 void transfer(PlanStream& stream, SourceTable& value)
@@ -308,10 +312,11 @@ void transfer(PlanStream& stream, SourceTable& value)
 
 void transfer(PlanStream& stream, StageInput& value)
 {
-    auto& [fromSource, from, steps, columns, key, time, delay, clock, retracts, side, isSeed] =
-        value;
+    auto& [fromSource, from, steps, columns, key, time, delay, clock, retracts, side, isSeed,
+           isPortioned] = value;
     transferAll(stream, fromSource, from, steps, columns, key, time, delay, clock, retracts, side);
     if (stream.version >= 5) transfer(stream, isSeed);
+    transferSince9(stream, isPortioned, isPortioned);
 }
 
 void transfer(PlanStream& stream, Stage& value)

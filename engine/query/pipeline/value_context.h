@@ -23,6 +23,15 @@ struct ValueContext {
     ByteArena texts = {};
     ValueErrors errors = {};
     std::uint64_t addedRows = 0;  // further copies of rows that steps have made
+    // A step that would make more rows sets `hasTooManyRows`, and leaves its batch unchanged.
+    std::size_t rowsMax = SIZE_MAX;
+    bool hasTooManyRows = false;
+
+    bool admitsRows(std::size_t count)
+    {
+        if (count > rowsMax) hasTooManyRows = true;
+        return !hasTooManyRows;
+    }
 
     // Unlike ByteArena::store(), this keeps an empty text apart from NULL.
     BytesView keep(BytesView text) { return text.empty() ? kZeroLengthText : texts.store(text); }
