@@ -2,7 +2,7 @@
 fs_add_module(engine_format
     SOURCES column_shaper.cpp csv_columns.cpp form_detection.cpp csv_format.cpp csv_header.cpp
         csv_syntax.cpp decompressor.cpp dialect.cpp field_forms.cpp field_values.cpp json_columns.cpp json_scan.cpp jsonl_format.cpp
-        connect_json.cpp let_budget.cpp long_row.cpp
+        connect_json.cpp json_items.cpp let_budget.cpp long_row.cpp
         lines_format.cpp nearest_name.cpp readable.cpp record_parser.cpp row_reader.cpp row_scan.cpp
         row_shaper.cpp source_uri.cpp table_fields.cpp text_check.cpp text_decoder.cpp utf8.cpp value_fields.cpp
     DEPENDS fs_engine_model fs_engine_wire fs_engine_expression fs_engine_encoding

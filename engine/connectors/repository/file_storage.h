@@ -42,6 +42,9 @@ public:
 
 // Paths are absolute.
 std::unique_ptr<FileStorage> localFileStorage();
+// Creates `path`, unless it exists, with the group and the permissions of the folder `model`.
+// kUnsupported: files could not be renamed from one to the other, or a stranger owns `path`.
+Status createFolderLike(const std::string& path, const std::string& model);
 // `bucketUrl` is http[s]://HOST/BUCKET?region=REGION. Sends no request. kInvalid: the URL is wrong,
 // or no credentials are configured. Above 64 MiB, create() replaces an existing object.
 Result<std::unique_ptr<FileStorage>> s3FileStorage(const std::string& bucketUrl);

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <set>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 namespace foreshard {
@@ -34,6 +35,28 @@ Result<bool> writeAndRename(const std::string& temporary, const std::string& pat
     if (!isNew && errno != EEXIST) return posixError(errno, "create", path);
     FS_TRY_STATUS(syncFolder(folderOf(path)));
     return isNew;
+}
+
+Result<struct statx> folderStatus(const std::string& path, int flags = 0)
+{
+    struct statx info = {};
+    if (::statx(AT_FDCWD, path.c_str(), flags, STATX_BASIC_STATS | STATX_MNT_ID, &info) != 0)
+        return posixError(errno, "inspect", path);
+    return info;
+}
+
+Status copyAccessLists(const std::string& model, const std::string& path)
+{
+    Bytes list(64U << 10U, '\0');
+    for (const char* name : {"system.posix_acl_access", "system.posix_acl_default"}) {
+        const ssize_t size = ::getxattr(model.c_str(), name, list.data(), list.size());
+        if (size <= 0)
+            ::removexattr(path.c_str(), name);
+        else if (::setxattr(path.c_str(), name, list.data(), static_cast<std::size_t>(size), 0)
+                 != 0)
+            return posixError(errno, "set the permissions of", path);
+    }
+    return {};
 }
 
 class LocalFileStorage final : public FileStorage {
@@ -108,5 +131,28 @@ private:
 }  // namespace
 
 std::unique_ptr<FileStorage> localFileStorage() { return std::make_unique<LocalFileStorage>(); }
+
+Status createFolderLike(const std::string& path, const std::string& model)
+{
+    FS_TRY(const struct statx wanted, folderStatus(model));
+    FS_TRY(const struct statx parent, folderStatus(folderOf(path)));
+    if (wanted.stx_mnt_id != parent.stx_mnt_id || wanted.stx_dev_major != parent.stx_dev_major
+        || wanted.stx_dev_minor != parent.stx_dev_minor)
+        return Error{Errc::kUnsupported, model + " is a mount point"};
+    if (::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST)
+        return posixError(errno, "create", path);
+    FS_TRY(const struct statx found, folderStatus(path, AT_SYMLINK_NOFOLLOW));
+    if (!S_ISDIR(found.stx_mode)
+        || (found.stx_uid != ::geteuid() && found.stx_uid != wanted.stx_uid))
+        return Error{Errc::kUnsupported, path + " is not a folder of this user"};
+    // Only root can also set the owner.
+    const bool hasGroup = ::chown(path.c_str(), wanted.stx_uid, wanted.stx_gid) == 0
+                          || ::chown(path.c_str(), found.stx_uid, wanted.stx_gid) == 0;
+    FS_TRY_STATUS(copyAccessLists(model, path));
+    const mode_t mode = wanted.stx_mode & (hasGroup ? ALLPERMS : S_IRWXU);
+    if (found.stx_mode != wanted.stx_mode && ::chmod(path.c_str(), mode) != 0)
+        return posixError(errno, "set the permissions of", path);
+    return syncFolder(folderOf(path));
+}
 
 }  // namespace foreshard

@@ -19,6 +19,7 @@ public:
     Result<std::string> read() override { return own_->read(); }
     Status fence() override { return own_->fence(); }
     Status compare(StoreProgress& progress) override { return own_->compare(progress); }
+    std::vector<std::string> takeWarnings() override { return own_->takeWarnings(); }
 
     Status begin(Clearing /*clearing*/) override
     {

@@ -41,6 +41,7 @@ public:
     // What is committed.
     const ShardFrames& frames() const { return progress_.frames; }
     std::uint64_t refusedRows() const;
+    std::vector<std::string> takeWarnings() { return store_->takeWarnings(); }
 
 private:
     Status open();

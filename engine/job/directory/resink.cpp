@@ -237,6 +237,8 @@ Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& 
         FS_TRY_STATUS(session->commit(batches));
         if (const std::uint64_t now = session->refusedRows(); now > before && options.log)
             options.log(LogLevel::kWarning, "sink " + uri.uri + ": " + refusedRowsNote(now));
+        for (const std::string& warning : session->takeWarnings())
+            if (options.log) options.log(LogLevel::kWarning, "sink " + uri.uri + ": " + warning);
         return {};
     });
 }

@@ -153,7 +153,9 @@ public:
     Result<SinkOutput> sinkOutput(const std::string& name) const override
     {
         if (const std::uint32_t stage = stageOfOutput(plan_->plan(), name); stage > 0)
-            return SinkOutput{sql::layoutOfOutput(*plan_->compiled(stage).output()), stage};
+            return SinkOutput{
+                sql::layoutOfOutput(*plan_->compiled(stage).output(), plan_->plan().dialect),
+                stage};
         return Error{Errc::kInvalid, "the stored job has no output " + name
                                          + ": use --reprocess (replaces the sinks' rows)"};
     }

@@ -35,6 +35,7 @@ struct Shared {
     std::uint64_t underWayBytes = 0;
     ShardFrames durable;
     std::uint64_t refusedRows = 0;
+    std::vector<std::string> warnings;
     SinkStatus status;
     std::optional<Clock::time_point> busySince;
     std::optional<Error> failure;
@@ -90,6 +91,7 @@ void serve(Shared& shared, StoreSession& session)
         shared.open = true;
         shared.durable = session.frames();
         shared.refusedRows = session.refusedRows();
+        std::ranges::move(session.takeWarnings(), std::back_inserter(shared.warnings));
         shared.status.rows += work.rows;
         shared.status.bytes += work.bytes;
         shared.underWayBytes -= work.bytes;
@@ -243,19 +245,23 @@ private:
     void onNews()
     {
         if (const Status there = stillThere(); !there.ok()) return fail(there.error());
-        warnOfRefusedRows();
+        logWarnings();
         events_.onDurable();
     }
-    // Whenever their number has doubled.
-    void warnOfRefusedRows()
+    // Refused rows are reported whenever their number has doubled.
+    void logWarnings()
     {
         std::unique_lock lock(shared_->mutex);
         const std::uint64_t refused = shared_->refusedRows;
+        std::vector<std::string> warnings = std::exchange(shared_->warnings, {});
         lock.unlock();
-        if (refused < nextWarning_ || !log_) return;
-        nextWarning_ = 2 * refused;
-        log_(LogLevel::kWarning,
-             {LogTopic::kSink, "sink " + name_ + ": " + refusedRowsNote(refused)});
+        if (!log_) return;
+        if (refused >= nextWarning_) {
+            nextWarning_ = 2 * refused;
+            warnings.push_back(refusedRowsNote(refused));
+        }
+        for (const std::string& warning : warnings)
+            log_(LogLevel::kWarning, {LogTopic::kSink, "sink " + name_ + ": " + warning});
     }
 
     Env& env_;

@@ -8,38 +8,6 @@
 namespace foreshard::sql::json {
 namespace {
 
-bool isWhiteSpace(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
-
-void skipWhiteSpace(BytesView& text)
-{
-    while (!text.empty() && isWhiteSpace(text[0]))
-        text.remove_prefix(1);
-}
-
-// Removes the first value and the white space around it.
-BytesView takeValue(BytesView& text)
-{
-    skipWhiteSpace(text);
-    std::size_t end = 0;
-    for (std::size_t depth = 0; end < text.size(); ++end) {
-        const char c = text[end];
-        if (c == '"') {
-            for (++end; end < text.size() && text[end] != '"'; ++end)
-                if (text[end] == '\\') ++end;
-        } else if (c == '[' || c == '{') {
-            ++depth;
-        } else if (c == ']' || c == '}') {
-            if (depth-- == 0) break;
-        } else if (depth == 0 && (c == ',' || c == ':' || isWhiteSpace(c))) {
-            break;
-        }
-    }
-    const BytesView value = text.substr(0, end);
-    text.remove_prefix(value.size());
-    skipWhiteSpace(text);
-    return value;
-}
-
 // JsonScan reads only objects.
 BytesView asMemberV(Bytes& line, BytesView value)
 {
@@ -47,25 +15,6 @@ BytesView asMemberV(Bytes& line, BytesView value)
 }
 
 }  // namespace
-
-Items::Items(BytesView container) : rest_(container)
-{
-    skipWhiteSpace(rest_);
-    if (rest_.starts_with('[') || rest_.starts_with('{')) opening_ = rest_[0];
-}
-
-bool Items::next()
-{
-    if (opening_ == 0 || !rest_.starts_with(isNull(value_) ? opening_ : ',')) return false;
-    rest_.remove_prefix(1);
-    if (isObject()) {
-        name_ = takeValue(rest_);
-        if (!rest_.starts_with(':')) return false;
-        rest_.remove_prefix(1);
-    }
-    value_ = takeValue(rest_);
-    return !value_.empty();
-}
 
 BytesView member(BytesView object, BytesView name, ValueContext& context)
 {
@@ -127,7 +76,7 @@ void appendValue(Bytes& out, const Operand& values, std::size_t row)
 
 BytesView Validator::valueOf(BytesView text)
 {
-    const BytesView value = takeValue(text);
+    const BytesView value = takeJsonValue(text);
     return text.empty() && scan_.read(asMemberV(line_, value)) ? value : kNullText;
 }
 

@@ -1,28 +1,13 @@
 #pragma once
 // Finds the parts of a JSON value as views of its text, without building a tree or recursing.
 // Malformed text is safe, but only Validator detects it.
+#include "engine/connectors/format/json_items.h"
 #include "engine/connectors/format/json_scan.h"
 #include "engine/query/pipeline/scalar/kernel.h"
 
 namespace foreshard::sql::json {
 
-// Visits the elements of an array or the members of an object. Other values have none.
-class Items {
-public:
-    explicit Items(BytesView container);
-
-    bool isArray() const { return opening_ == '['; }
-    bool isObject() const { return opening_ == '{'; }
-    bool next();
-    BytesView name() const { return name_; }  // as a JSON string
-    BytesView value() const { return value_; }
-
-private:
-    BytesView rest_;
-    char opening_ = 0;
-    BytesView name_;
-    BytesView value_;
-};
+using Items = JsonItems;
 
 // These return NULL if there is no such part. A negative index counts from the end.
 BytesView member(BytesView object, BytesView name, ValueContext& context);

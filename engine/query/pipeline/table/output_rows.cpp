@@ -40,6 +40,15 @@ CellType cellTypeOf(DataType type)
     return CellType::kText;
 }
 
+std::vector<OutputColumn> partsOfType(DataType type)
+{
+    const Fields fields = type.isArray() ? Fields{{"", elementOf(type)}} : detailOf(type).members;
+    std::vector<OutputColumn> parts;
+    for (const auto& [name, part] : fields)
+        parts.push_back({name, cellTypeOf(part), 0, false, part.scale, partsOfType(part)});
+    return parts;
+}
+
 Cell cellOfNumeric(const Numeric& number, ByteArena& texts)
 {
     const std::optional<std::int64_t> digits = number.digits.cell();
@@ -87,7 +96,7 @@ Cell cellOf(const Column& column, std::size_t row, ByteArena& texts)
     return texts.store(text);
 }
 
-OutputLayout layoutOfOutput(const Output& output)
+OutputLayout layoutOfOutput(const Output& output, SqlDialect dialect)
 {
     OutputLayout layout;
     layout.output = printable(output.name);
@@ -97,6 +106,7 @@ OutputLayout layoutOfOutput(const Output& output)
         const bool primary = std::ranges::count(output.primaryKey, rows.columns.size()) > 0;
         rows.columns.push_back({printable(field.name), cellTypeOf(field.type), layout.cells.size(),
                                 primary, field.type.scale});
+        if (dialect == SqlDialect::kPostgres) rows.columns.back().parts = partsOfType(field.type);
         layout.cells.push_back(rows.columns.back().name);
     }
     layout.operators.push_back(std::move(rows));

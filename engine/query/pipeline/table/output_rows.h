@@ -11,8 +11,9 @@ namespace foreshard::sql {
 // Dates and intervals become text, which is stored in `texts`.
 Cell cellOf(const Column& column, std::size_t row, ByteArena& texts);
 
-// Its cellLines() are the OutputBatch::columns of the output.
-OutputLayout layoutOfOutput(const Output& output);
+// Its cellLines() are the OutputBatch::columns of the output. Only in PostgreSQL's dialect do
+// arrays and rows have OutputColumn::parts.
+OutputLayout layoutOfOutput(const Output& output, SqlDialect dialect = SqlDialect::kDefault);
 // Adds all rows with the cells of layoutOfOutput(). The offset is the origin; the key is empty.
 void packSinkRows(const Output& output, const RowBatch& rows, OutputPacker& packer);
 
