@@ -61,6 +61,7 @@ struct EngineHostOptions {
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
     PartitionHooks* partition = nullptr;        // set: the engine runs one partition
     std::vector<std::string> tableNotes;  // SqlJob::notes, for a new data directory
+    std::vector<std::string> sqlWarnings;  // SqlJob::warnings
     std::uint64_t stateMemory = 0;              // --state-memory; 0: no limit
     std::function<Network&(Network&)> wrapEdgeNetwork;  // see ViewFeed::tap(); may be empty
 };
