@@ -1,6 +1,7 @@
 #include "engine/connectors/repository/s3_address.h"
 
 #include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/repository/aws_config.h"
 
 #include <algorithm>
 
@@ -20,6 +21,36 @@ bool consistsOf(std::string_view text, std::string_view more)
 bool S3Address::looksVirtualHosted() const
 {
     return host.find(".s3.") != std::string::npos || host.find(".s3-") != std::string::npos;
+}
+
+std::string S3Address::regionOfHost() const
+{
+    if (!host.ends_with(".amazonaws.com") && !host.ends_with(".amazonaws.com.cn")) return {};
+    const std::string before = host.substr(0, host.rfind(".amazonaws.com"));
+    const std::string label = before.substr(before.rfind('.') + 1);
+    if (label == "s3") return kDefaultAwsRegion;
+    return label.starts_with("s3-") || label == "vpce" ? "" : label;
+}
+
+S3Address S3Address::inRegion(const std::string& other) const
+{
+    S3Address moved = *this;
+    if (!consistsOf(other, "-_")) return moved;
+    moved.region = other;
+    const std::string regional = amazonHost("s3", region);
+    if (host.ends_with(regional))
+        moved.host.replace(host.size() - regional.size(), regional.size(), amazonHost("s3", other));
+    return moved;
+}
+
+std::string s3BucketUrl(const std::string& bucket, const std::string& region,
+                        const std::string& endpoint)
+{
+    const AwsConfig config = AwsConfig::ofProcess();
+    std::string url = endpoint;
+    if (url.empty()) url = config.endpoint("s3", region.empty() ? config.region() : region);
+    if (!url.ends_with('/')) url += '/';
+    return url + bucket + (region.empty() ? "" : "?region=" + region);
 }
 
 Result<S3Address> parseS3Address(std::string_view url)

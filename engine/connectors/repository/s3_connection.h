@@ -2,13 +2,12 @@
 // S3Connection signs and sends one request at a time over a persistent connection. It knows nothing
 // of buckets and objects. One thread at a time; internal to this folder.
 #include "engine/common/base/shared_bytes.h"
-#include "engine/connectors/broker/handle.h"
+#include "engine/connectors/repository/aws_http_client.h"
 #include "engine/connectors/repository/s3_address.h"
 #include "engine/connectors/repository/s3_credentials.h"
 #include "engine/connectors/repository/s3_reply.h"
 
 #include <atomic>
-#include <curl/curl.h>
 #include <memory>
 #include <string>
 
@@ -28,20 +27,20 @@ public:
                  const std::atomic<bool>& ending);
 
     // Call this before the first request. kInvalid: no credentials are configured.
-    static Status prepare();
-    // Succeeds if a complete reply arrived, whatever its status.
+    static Result<std::shared_ptr<S3CredentialSource>> prepare();
+    // Succeeds if a complete reply arrived, whatever its status. If the address has no region, the
+    // server may correct the default one.
     Result<S3Reply> send(const S3Call& call);
     static Error refusal(const std::string& request, const S3Reply& reply);
 
 private:
-    Result<S3Reply> perform(const S3Call& call, curl_slist* headers);
-    void adaptStallLimit(CURLcode outcome);
+    Result<S3Reply> sendTo(const S3Address& address, const S3Call& call);
 
-    const S3Address address_;
+    S3Address address_;
+    const bool isRegionGiven_;
     const std::shared_ptr<S3CredentialSource> credentials_;
     const std::atomic<bool>& ending_;
-    Handle<CURL, curl_easy_cleanup> curl_;
-    long writeStallSeconds_;
+    AwsHttpClient http_;
 };
 
 }  // namespace foreshard

@@ -1,7 +1,9 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/time.h"
+#include "engine/common/env/real/system_random.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/format/field_values.h"
+#include "engine/connectors/repository/backoff.h"
 #include "engine/connectors/repository/file_storage.h"
 #include "engine/connectors/repository/s3_upload.h"
 
@@ -10,6 +12,31 @@
 
 namespace foreshard {
 namespace {
+
+constexpr Nanos kRetryPauseMax = 5s;
+constexpr Nanos kOverloadPatience = 30s;  // S3 throttles while it scales
+constexpr Nanos kOutagePatience = 5s;
+constexpr int kAttemptsMin = 3;
+
+// How long a request with this outcome is retried.
+Nanos patienceAfter(const Error& error)
+{
+    if (error.code == Errc::kBusy) return kOverloadPatience;
+    return error.code == Errc::kUnavailable ? kOutagePatience : 0s;
+}
+
+Nanos patienceAfter(const Status& status)
+{
+    return status.ok() ? 0s : patienceAfter(status.error());
+}
+
+Nanos patienceAfter(const Result<S3Reply>& reply)
+{
+    if (!reply.ok()) return patienceAfter(reply.error());
+    if (reply->isTransient()) return kOverloadPatience;
+    const bool hasExpired = reply->status >= 400 && reply->text("Code") == "ExpiredToken";
+    return hasExpired && S3CredentialSource::isRenewable() ? kOutagePatience : 0s;
+}
 
 // A listing and a header may quote the tag differently.
 std::uint64_t versionOfTag(std::string tag)
@@ -38,9 +65,9 @@ Status appendListed(const S3Reply& page, std::vector<StoredFile>& files)
 
 class S3FileStorage final : public FileStorage {
 public:
-    explicit S3FileStorage(const S3Address& address)
+    S3FileStorage(const S3Address& address, std::shared_ptr<S3CredentialSource> credentials)
         : bucket_(address.path.substr(0, address.path.size() - 1)),
-          connection_(address, std::make_shared<S3CredentialSource>(), ending_)
+          connection_(address, std::move(credentials), ending_)
     {
     }
 
@@ -83,7 +110,8 @@ public:
                         const std::string& /*scratch*/) override
     {
         if (content.size() > S3Upload::kSinglePutBytesMax) {
-            FS_TRY_STATUS(S3Upload(connection_, urlPathOf(path)).resume({content}));
+            S3Upload upload(connection_, urlPathOf(path));
+            FS_TRY_STATUS(withRetries([&] { return upload.resume({content}); }));
             return true;
         }
         FS_TRY(const S3Reply reply,
@@ -111,17 +139,32 @@ private:
         return path;
     }
 
-    // Single failures are normal on S3, and must not end a run that reads to the end.
-    Result<S3Reply> send(const S3Call& call)
+    // Failures are normal on S3, and must not end a run that reads to the end. A caller that comes
+    // back after a failure retries by itself, and is not blocked for so long again.
+    template <class Attempt>
+    std::invoke_result_t<Attempt> withRetries(const Attempt& attempt)
     {
-        for (const Nanos pause : {50ms, 400ms}) {
-            Result<S3Reply> reply = connection_.send(call);
-            if (reply.ok() && reply->status < 500) return reply;
-            std::this_thread::sleep_for(pause);
+        const auto began = std::chrono::steady_clock::now();
+        Backoff backoff(random_);
+        for (int attempts = 1;; ++attempts) {
+            auto outcome = attempt();
+            const Nanos patience = patienceAfter(outcome);
+            const bool isLate = hasGivenUp_ || std::chrono::steady_clock::now() - began > patience;
+            if (patience == 0s || (isLate && attempts >= kAttemptsMin)) {
+                hasGivenUp_ = patience > 0s;
+                return outcome;
+            }
+            std::this_thread::sleep_for(backoff.next(kRetryPauseMax));
         }
-        return connection_.send(call);
     }
 
+    Result<S3Reply> send(const S3Call& call)
+    {
+        return withRetries([&] { return connection_.send(call); });
+    }
+
+    SystemRandom random_;
+    bool hasGivenUp_ = false;  // on the last request
     const std::atomic<bool> ending_ = false;
     const std::string bucket_;
     S3Connection connection_;
@@ -132,8 +175,8 @@ private:
 Result<std::unique_ptr<FileStorage>> s3FileStorage(const std::string& bucketUrl)
 {
     FS_TRY(const S3Address address, parseS3Address(bucketUrl));
-    FS_TRY_STATUS(S3Connection::prepare());
-    return {std::make_unique<S3FileStorage>(address)};
+    FS_TRY(auto credentials, S3Connection::prepare());
+    return {std::make_unique<S3FileStorage>(address, std::move(credentials))};
 }
 
 }  // namespace foreshard

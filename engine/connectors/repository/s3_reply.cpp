@@ -63,9 +63,10 @@ Error s3Advice(const S3Reply& reply, const std::string& code, bool renewable)
     }
     if (code == "ExpiredToken" || code == "InvalidToken" || code == "InvalidAccessKeyId"
         || code == "SignatureDoesNotMatch") {
-        return {Errc::kBusy, std::string("the credentials are wrong or have expired: ")
-                                 + (renewable ? "renew those of the profile; no restart is needed"
-                                              : "correct the AWS_ variables and restart")};
+        return {Errc::kBusy,
+                std::string("the credentials are wrong or have expired: ")
+                    + (renewable ? "renew those of the profile or role; no restart is needed"
+                                 : "correct the AWS_ variables and restart")};
     }
     if (code == "RequestTimeTooSkewed")
         return {Errc::kBusy, "this machine's clock differs from the server's: synchronise both"};
@@ -75,8 +76,8 @@ Error s3Advice(const S3Reply& reply, const std::string& code, bool renewable)
         return {Errc::kBusy, "the server has discarded the parts: the upload starts again"};
     if (code == "SlowDown" || reply.status == 429) {
         return {Errc::kBusy,
-                "the server limits the request rate: if this persists, checkpoint "
-                "less often with `foreshard ctl policy`"};
+                "the server limits the request rate: if this persists, use larger files, or "
+                "checkpoint less often with `foreshard ctl policy`"};
     }
     if (code == "QuotaExceeded" || reply.status == 507)
         return {Errc::kBusy, "the storage is full: free some space or raise the quota"};
@@ -112,12 +113,32 @@ std::string S3Reply::text(const std::string& element) const
     return all.empty() ? std::string{} : all.front();
 }
 
+bool S3Reply::isTransient() const
+{
+    if (status < 400) return false;
+    const std::string code = text("Code");
+    return (status >= 500 && status != 501 && status != 507) || status == 408 || status == 429
+           || code == "RequestTimeout" || code == "SlowDown" || code.starts_with("Throttling")
+           || code == "ConditionalRequestConflict" || code == "IDPCommunicationError";
+}
+
+bool S3Reply::refusesRegion() const
+{
+    return status == 301 || (status == 400 && text("Code") == "AuthorizationHeaderMalformed");
+}
+
+std::string describeStatus(long status, const std::string& code, const std::string& reason)
+{
+    return std::to_string(status) + (code.empty() ? "" : " " + readable(code))
+           + (reason.empty() ? "" : " (\"" + readable(reason, 500) + "\")");
+}
+
 Error s3Refusal(const std::string& request, const S3Reply& reply, bool renewable)
 {
     const std::string code = reply.text("Code");
     return s3Advice(reply, code, renewable)
-        .during(request + " is refused with " + std::to_string(reply.status)
-                + (code.empty() ? "" : " " + readable(code)));
+        .during(request + " is refused with "
+                + describeStatus(reply.status, code, reply.text("Message")));
 }
 
 }  // namespace foreshard

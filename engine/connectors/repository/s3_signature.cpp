@@ -3,6 +3,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/common/base/sha256.h"
 
+#include <algorithm>
 #include <sodium.h>
 #include <utility>
 
@@ -22,6 +23,12 @@ Bytes hmac(BytesView key, BytesView text)
 
 }  // namespace
 
+bool S3Credentials::areUsable() const
+{
+    return !keyId.empty() && !secret.empty()
+           && std::ranges::all_of(keyId + token, [](char c) { return c > ' ' && c <= '~'; });
+}
+
 std::vector<std::string> signedHeaders(const S3Request& request, const S3Credentials& credentials)
 {
     const std::string payload = toHex(request.payloadHash);
@@ -38,8 +45,8 @@ std::vector<std::string> signedHeaders(const S3Request& request, const S3Credent
     }
     canonical += "\n" + names + "\n" + payload;
     const std::string day = request.time.substr(0, request.time.find('T'));
-    const std::string scope = day + "/" + request.region + "/s3/aws4_request";
-    const Bytes key = hmac(hmac(hmac(hmac("AWS4" + credentials.secret, day), request.region), "s3"),
+    const std::string scope = day + "/" + request.region + "/" + request.service + "/aws4_request";
+    const Bytes key = hmac(hmac(hmac(hmac("AWS4" + credentials.secret, day), request.region), request.service),
                            "aws4_request");
     const Bytes signature = hmac(key, "AWS4-HMAC-SHA256\n" + request.time + "\n" + scope + "\n"
                                           + toHex(Sha256().add(canonical).digest()));

@@ -1,5 +1,5 @@
 #pragma once
-// AWS Signature Version 4, for S3. Pure. libcurl's own does not put a
+// AWS Signature Version 4, for S3 and STS. Pure. libcurl's own does not put a
 // query into its canonical form before 8.3.
 #include "engine/common/base/bytes.h"
 
@@ -12,6 +12,10 @@ struct S3Credentials {
     std::string keyId;
     std::string secret;
     std::string token;  // empty: none
+
+    // The key id and the token must be valid in HTTP headers.
+    bool areUsable() const;
+    bool operator==(const S3Credentials&) const = default;
 };
 
 struct S3Request {
@@ -22,6 +26,7 @@ struct S3Request {
     std::string region;
     std::string time;  // 20261225T215134Z
     Bytes payloadHash;
+    std::string service = "s3";
 };
 
 // The lines "name: value" that the request must carry.

@@ -112,9 +112,8 @@ private:
 
 Result<MakeStore> s3Store(S3Address address, const std::string& cluster)
 {
-    FS_TRY_STATUS(S3Connection::prepare());
+    FS_TRY(const auto credentials, S3Connection::prepare());
     address.path += cluster + "/";
-    const auto credentials = std::make_shared<S3CredentialSource>();
     return MakeStore([address, credentials](const std::atomic<bool>& ending) {
         return std::make_unique<S3Store>(address, credentials, ending);
     });

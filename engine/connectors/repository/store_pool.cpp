@@ -1,5 +1,7 @@
 #include "engine/connectors/repository/store_pool.h"
 
+#include "engine/common/env/real/system_random.h"
+#include "engine/connectors/repository/backoff.h"
 #include "engine/common/env/real/background_priority.h"
 #include "engine/common/env/real/helper_thread.h"
 
@@ -26,7 +28,6 @@ constexpr std::size_t kIdleMax = 6;  // connections that are kept for readers
 constexpr std::size_t kWaitingMax = 1U << 18U;
 constexpr std::uint64_t kWaitingBytesMax = 4ULL << 30U;
 constexpr std::uint64_t kStuckBytesMax = 256ULL << 20U;
-constexpr Nanos kPauseMin = 50ms;
 constexpr Nanos kPauseMax = 500ms;
 constexpr Nanos kRefusedPauseMax = 5s;
 constexpr int kPermanentRefusalsMax = 3;  // in a row
@@ -250,7 +251,7 @@ private:
                           std::unique_lock<std::mutex>& lock)
     {
         int refusals = 0;
-        for (Nanos pause = kPauseMin;; pause *= 2) {
+        for (Backoff backoff(random_);;) {
             lock.unlock();
             Status status = store.put(put.name, put.data);
             lock.lock();
@@ -259,7 +260,7 @@ private:
             refusals = code == Errc::kUnsupported ? refusals + 1 : 0;
             if (refusals == kPermanentRefusalsMax) return status.during(place_);
             why = unavailable(status.error().message).message;
-            pause = std::min(pause, code == Errc::kBusy ? kRefusedPauseMax : kPauseMax);
+            const Nanos pause = backoff.next(code == Errc::kBusy ? kRefusedPauseMax : kPauseMax);
             if (ends_.wait_for(lock, pause, [this] { return ending_.load(); })) return status;
         }
     }
@@ -279,6 +280,7 @@ private:
 
     const std::string place_;
     const MakeStore make_;
+    SystemRandom random_;
 
     mutable std::mutex mutex_;  // guards all below it
     std::atomic<bool> ending_ = false;
