@@ -67,13 +67,15 @@ Result<sql::Plan> planToResume(const RunWords& words)
     return sql::decodePlan(job.storedPlan);
 }
 
-// With these columns, a job also starts while its database is down. Null if there are none.
+// Null unless compiling depends on the stored plan. With its catalog columns, a job also starts
+// while its database is down.
 std::unique_ptr<sql::Plan> planWithCatalogColumns(const RunWords& words)
 {
     if (words.rereadsCatalog || (words.data.empty() && words.storedPlan.empty())) return nullptr;
     const auto plan = planToResume(words);
     const auto hasThem = [](const auto& table) { return !catalogColumnsOf(table).empty(); };
-    if (!plan.ok() || std::ranges::none_of(plan->sources, hasThem)) return nullptr;
+    if (!plan.ok() || (std::ranges::none_of(plan->sources, hasThem) && !callsFlagSums(*plan)))
+        return nullptr;
     return std::make_unique<sql::Plan>(*plan);
 }
 
@@ -92,7 +94,7 @@ Result<SqlJob> compileFlags(RunWords words)
     FS_TRY(StreamSchema flags, streamSchema(words));
     flags.source = splitName(words.source).second;
     FS_TRY(const std::string text, queryOfFlags(flags, unnest, envelope));
-    Result<SqlJob> job = compileSqlJob(text, "SQL", {}, words.keepsEventTime);
+    Result<SqlJob> job = compileFlagsAsSql(text, words.keepsEventTime);
     if (job.ok()) return job;
     // A position in SQL that the user has not written would not help.
     return job.error().withoutPosition().during(

@@ -126,13 +126,13 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
     return job;
 }
 
-}  // namespace
-
-Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
-                             const std::string& folder, bool keepsEventTime,
-                             const sql::Plan* stored, const TablePermit& permit)
+Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOptions& settings,
+                                 const std::string& folder, const sql::Plan* stored,
+                                 const TablePermit& permit)
 {
-    sql::CompileOptions compile{.origin = origin, .keepsEventTime = keepsEventTime};
+    sql::CompileOptions compile = settings;
+    // Release 0.4.0 accepted the SQL that `explain` shows for flags.
+    if (stored != nullptr && callsFlagSums(*stored)) compile.allowsFlagSums = true;
     compile.checkTable = [&folder](const sql::Options& written, sql::TableUse use) -> Status {
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
         return checkTableOptions(options, use);
@@ -152,15 +152,37 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
     };
     Result<sql::Plan> compiled = sql::compileSql(text, compile);
     if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))
-        return compileSqlJob(text, origin, folder, keepsEventTime, nullptr, permit);
+        return compileWithTables(text, settings, folder, nullptr, permit);
     if (!compiled.ok()) return withInferenceDoubts(compiled.error(), inferred);
     sql::Plan plan = std::move(compiled).value();
     for (sql::Options* options : sql::tableOptionsOf(plan)) {
         FS_TRY(*options, resolvedOptions(*options, folder));
     }
     Result<SqlJob> job = jobOfPlan(std::move(plan), inferred);
-    if (!job.ok()) return job.error().withPosition({}, origin + ": ");
+    if (!job.ok()) return job.error().withPosition({}, settings.origin + ": ");
     return job;
+}
+
+}  // namespace
+
+Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
+                             const std::string& folder, bool keepsEventTime,
+                             const sql::Plan* stored, const TablePermit& permit)
+{
+    return compileWithTables(text, {.origin = origin, .keepsEventTime = keepsEventTime}, folder,
+                             stored, permit);
+}
+
+Result<SqlJob> compileFlagsAsSql(const std::string& text, bool keepsEventTime)
+{
+    return compileWithTables(text, {.keepsEventTime = keepsEventTime, .allowsFlagSums = true}, {},
+                             nullptr, {});
+}
+
+bool callsFlagSums(const sql::Plan& plan)
+{
+    return plan.text.find("\"$sum\"") != std::string::npos
+           || plan.text.find("\"$avg\"") != std::string::npos;
 }
 
 }  // namespace foreshard

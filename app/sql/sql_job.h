@@ -24,5 +24,8 @@ using TablePermit = std::function<Status(const sql::Options&)>;
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
                              const std::string& folder = {}, bool keepsEventTime = false,
                              const sql::Plan* stored = nullptr, const TablePermit& permit = {});
+// For the SQL of queryOfFlags(), which alone may call `$sum` and `$avg`.
+Result<SqlJob> compileFlagsAsSql(const std::string& text, bool keepsEventTime);
+bool callsFlagSums(const sql::Plan& plan);
 
 }  // namespace foreshard

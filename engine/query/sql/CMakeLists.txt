@@ -9,6 +9,6 @@ fs_add_module(engine_sql
         dialect.cpp explain.cpp fuse_stages.cpp graph.cpp grouping_sets.cpp needed_columns.cpp
         order_joins.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp sql_function.cpp
         subquery.cpp supported_syntax.cpp syntax.cpp table_definition.cpp terms.cpp timeline.cpp
-        tokens.cpp
+        parameter_types.cpp tokens.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -7,6 +7,7 @@
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
 #include "engine/query/sql/job_zone.h"
+#include "engine/query/sql/parameter_types.h"
 
 #include <algorithm>
 
@@ -84,6 +85,10 @@ Result<Scalar> chooseByNumber(TextPosition at, const Scalar& number, const Scala
 
 Result<Scalar> ExpressionBinder::bind(const Syntax& node)
 {
+    if (ParameterTypes* const parameters = catalog_.parameters) {
+        if (node.type == "ParamRef") return parameters->sampleOf(node);
+        parameters->inferOperands(node, *this);
+    }
     FS_TRY(Scalar value, bindNode(node));
     if (termCount(value) > kExpressionTermsMax) return expressionTooLarge(node.at);
     return value;
@@ -300,6 +305,10 @@ Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
     const std::string name = calledName(node);
     const auto declared = catalog_.functions.find(name);
     const bool isDeclared = declared != catalog_.functions.end();
+    // The parser has refused the other names with a $.
+    if (name.starts_with('$') ? reductionOf(name) && !catalog_.options.allowsFlagSums
+                              : !isDeclared && isInternalFunction(name))
+        return unknownFunction(node.at, name);
     if (!isDeclared && isWindowBoundCall(name) && onCall_) return onCall_(node);
     if (!isDeclared && (reductionOf(name) || name == "lead")) {
         if (onCall_) return onCall_(node);
@@ -348,6 +357,9 @@ Result<Scalar> ExpressionBinder::bindSubquery(const Syntax& node)
     if (subquery.kind != kExists && subquery.rows.columns.size() != width)
         return invalidAt(node.at, "the subquery has " + std::to_string(subquery.rows.columns.size())
                                       + " columns: select " + std::to_string(width));
+    if (catalog_.parameters != nullptr && subquery.operands.size() == 1)
+        catalog_.parameters->suggest(node["testexpr"],
+                                     catalog_.graph.field(subquery.rows.columns[0].id).type);
     return addSubquery(std::move(subquery), *subqueries_, catalog_.graph);
 }
 

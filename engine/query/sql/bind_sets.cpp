@@ -1,6 +1,8 @@
 // UNION, INTERSECT, EXCEPT and VALUES.
+#include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
+#include "engine/query/sql/parameter_types.h"
 
 namespace foreshard::sql::planner {
 namespace {
@@ -74,6 +76,15 @@ Result<Relation> compareSides(Relation rows, const Scalar& isLeft, const Syntax&
     return rows;
 }
 
+// A parameter in a select list or in a row of VALUES has the type of its column.
+void suggestColumnTypes(const Syntax& list, const Relation& rows, const Catalog& catalog)
+{
+    if (catalog.parameters == nullptr || list.items.size() != rows.columns.size()) return;
+    for (std::size_t i = 0; const Syntax& item : list.items)
+        catalog.parameters->suggest(item.type == "ResTarget" ? item["val"] : item,
+                                    catalog.graph.field(rows.columns[i++].id).type);
+}
+
 }  // namespace
 
 Result<Relation> bindSetOperation(const Syntax& select, Catalog& catalog)
@@ -82,6 +93,8 @@ Result<Relation> bindSetOperation(const Syntax& select, Catalog& catalog)
     FS_TRY(const Relation left, bindQuery(select["larg"], catalog));
     FS_TRY(const Relation right, bindQuery(select["rarg"], catalog));
     FS_TRY(Relation rows, commonColumns(left, right, select, graph));
+    for (const char* side : {"larg", "rarg"})
+        suggestColumnTypes(select[side]["targetList"], rows, catalog);
     FS_TRY(Node * first, catalog.convert(left, rows.ids(), select.at));
     FS_TRY(Node * second, catalog.convert(right, rows.ids(), select.at));
     if (select["op"].text == "SETOP_UNION") {
@@ -117,6 +130,8 @@ Result<Relation> bindValues(const Syntax& lists, Catalog& catalog)
         rows.columns.push_back({name, graph.addColumn({name, value.type})});
         values[rows.columns.back().id] = value;
     }
+    for (const Syntax& list : lists.items)
+        suggestColumnTypes(list["items"], rows, catalog);
     rows.node = graph.extend(copies.node, std::move(values));
     return rows;
 }

@@ -7,6 +7,8 @@
 
 namespace foreshard::sql::planner {
 
+class ParameterTypes;
+
 // A table, a view or a query of WITH.
 struct CatalogEntry {
     std::string name;
@@ -26,6 +28,7 @@ struct Catalog {
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
     std::map<std::string, std::shared_ptr<const SqlFunction>> functions = {};
     SqlDialect dialect = SqlDialect::kDefault;
+    ParameterTypes* parameters = nullptr;  // only while their types are inferred
 
     bool isPostgres() const { return dialect == SqlDialect::kPostgres; }
     // See CompileOptions::warn.

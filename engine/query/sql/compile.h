@@ -26,6 +26,10 @@ struct CompileOptions {
     // Gets "ORIGIN:LINE:COLUMN: problem: advice" for SQL that runs, but may not mean what its
     // author expects. May be empty.
     std::function<void(const std::string&)> warn = {};
+    // The text may call `$sum` and `$avg`, because it was generated from flags.
+    bool allowsFlagSums = false;
+    // Gets each enum on whose order the plan depends. May be empty.
+    std::function<void(DataType)> noteOrderedEnum = {};
 };
 
 // kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".

@@ -3,6 +3,7 @@
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_statement.h"
+#include "engine/query/sql/parameter_types.h"
 
 #include <algorithm>
 
@@ -129,6 +130,19 @@ Result<QueryPlan> planSelect(Syntax select, Catalog& catalog)
     return query;
 }
 
+Status declareScope(const QueryScope& scope, Catalog& catalog)
+{
+    catalog.dialect = scope.dialect;
+    catalog.timeZone = scope.timeZone;
+    for (const Output& table : scope.tables)
+        catalog.entries.push_back({table.name, scanOfTable(table, catalog)});
+    for (const Tokens& tokens : scope.declarations) {
+        FS_TRY(const Syntax declaration, parseStatement(tokens));
+        FS_TRY_STATUS(bindStatement(declaration, catalog));
+    }
+    return {};
+}
+
 }  // namespace
 }  // namespace planner
 
@@ -136,16 +150,23 @@ Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope)
 {
     const CompileOptions options;
     planner::Catalog catalog{options};
-    catalog.dialect = scope.dialect;
-    catalog.timeZone = scope.timeZone;
-    for (const Output& table : scope.tables)
-        catalog.entries.push_back({table.name, planner::scanOfTable(table, catalog)});
-    for (const planner::Tokens& tokens : scope.declarations) {
-        FS_TRY(const planner::Syntax declaration, planner::parseStatement(tokens));
-        FS_TRY_STATUS(planner::bindStatement(declaration, catalog));
-    }
+    FS_TRY_STATUS(planner::declareScope(scope, catalog));
     FS_TRY(planner::Syntax select, planner::parseStatement(std::move(query)));
     return planner::planSelect(std::move(select), catalog);
+}
+
+Result<std::vector<DataType>> inferParameterTypes(planner::Tokens query, const QueryScope& scope,
+                                                  std::vector<DataType> declared)
+{
+    const CompileOptions options;
+    planner::Catalog catalog{options};
+    FS_TRY_STATUS(planner::declareScope(scope, catalog));
+    FS_TRY(const planner::Syntax select, planner::parseStatement(std::move(query)));
+    planner::ParameterTypes parameters(std::move(declared));
+    catalog.parameters = &parameters;
+    // A query may be valid only with the values themselves, so compileQuery() reports the errors.
+    if (select.type == "SelectStmt") static_cast<void>(planner::bindQuery(select, catalog));
+    return parameters.types();
 }
 
 }  // namespace foreshard::sql

@@ -18,9 +18,13 @@ struct QueryPlan {
     // To be applied after sorting.
     std::int64_t offset = 0;
     std::int64_t limit = INT64_MAX / 2;
+    std::vector<DataType> orderedEnums = {};  // the plan depends on the order of their labels
 };
 
 // kInvalid or kUnsupported, with a position.
 Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope);
+// The types of $1, $2 ... Those of the kind kNull are inferred, unless no use suggests a type.
+Result<std::vector<DataType>> inferParameterTypes(planner::Tokens query, const QueryScope& scope,
+                                                  std::vector<DataType> declared);
 
 }  // namespace foreshard::sql

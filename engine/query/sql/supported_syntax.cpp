@@ -44,6 +44,7 @@ constexpr auto kNodeForms = std::to_array<NodeForm>({
     {"WindowDef", "name partitionClause orderClause frameOptions startOffset endOffset"},
     {"ColumnRef", "fields"},
     {"A_Const", "ival fval sval boolval isnull"},
+    {"ParamRef", "number"},
     {"A_Expr", "kind name lexpr rexpr"},
     {"A_ArrayExpr", "elements"},
     {"A_Indirection", "arg indirection"},

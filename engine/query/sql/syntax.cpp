@@ -206,6 +206,14 @@ private:
         if (field == "ival" && value.text.empty()) value.text = integerBelowOne(token);
     }
 
+    // Whether the call at this token is one that rewriteDialect() has inserted.
+    bool isRewrittenCall(const std::string& name, std::size_t token) const
+    {
+        const Token& first = tokens_[token];
+        return first.sql.find(inQuotes(name, '"')) != std::string::npos
+               && first.text.find(name) == std::string::npos;
+    }
+
     Status convert(const Json& json, Syntax& out, std::size_t token, std::size_t depth)
     {
         out.at = tokens_[token].at;
@@ -244,6 +252,12 @@ private:
             FS_TRY_STATUS(convert(*entry, value, token, depth + 1));
             restoreText(out.type, value, token);
         }
+        // The binder decides on the two aggregates of flags.
+        if (const std::string name = calledName(out); name.starts_with('$') && name != "$sum"
+                                                      && name != "$avg"
+                                                      && !isRewrittenCall(name, token))
+            return refusedAt(out.at, "the function '" + name + "'",
+                             "see docs/reference/sql/functions.md");
         // libpg_query 15 demands an alias, which runParser() supplies. Later versions do not.
         if (out.type == "RangeSubselect" && !out.has("alias")) {
             const Json alias = {{"aliasname", "$" + std::to_string(unnamedSubqueries_++)}};

@@ -404,13 +404,19 @@ Scalar inWholeMillis(Scalar value)
     return value;
 }
 
+bool isInternalFunction(const std::string& name)
+{
+    return name.empty() || name[0] < 'a' || name[0] > 'z'
+           || isAmong(name, {"and", "or", "not", "in", "case", "negate", "is_null", "is_true",
+                             "is_distinct", "field_of", "fractional_second", "to_instant"});
+}
+
 std::vector<std::string> functionNames()
 {
     std::vector<std::string> names = FunctionTable::builtIn().names();
     std::erase_if(names, [](const std::string& name) {
-        return name[0] < 'a' || name[0] > 'z' || name.starts_with("is_")
-               || name.ends_with("_escape")
-               || isAmong(name, {"negate", "not", "in", "like", "ilike", "fractional_second"});
+        return isInternalFunction(name) || name.ends_with("_escape")
+               || isAmong(name, {"like", "ilike"});
     });
     names.insert(names.end(), {"coalesce", "if", "ifnull", "nvl"});
     std::ranges::sort(names);

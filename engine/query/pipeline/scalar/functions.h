@@ -13,6 +13,8 @@ Result<Scalar> makeCall(const std::string& name, std::vector<Scalar> arguments);
 Result<Scalar> makeCast(Scalar value, DataType type);
 // A constant time without microseconds gets the unit of watermarks. Other values stay as they are.
 Scalar inWholeMillis(Scalar value);
+// An operator, or a function that only the planner may call.
+bool isInternalFunction(const std::string& name);
 std::vector<std::string> functionNames();
 // As SQL, for `explain`.
 std::string scalarText(const Scalar& scalar, const Fields& columns);
