@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/operators/accumulator.h"
 
 #include "engine/query/operator/stored_sum.h"
+#include "engine/query/pipeline/scalar/value_order.h"
 
 #include <cmath>
 
@@ -104,7 +105,8 @@ void Accumulator::addCell(std::int64_t cell, std::int64_t weight)
 void Accumulator::addText(BytesView text, std::int64_t weight)
 {
     if (storage_ == Storage::kText) {
-        if (prefers(text <=> BytesView(text_))) text_ = text;
+        if (prefers((isExtreme() && count_ != 0 ? compareTexts(text, text_, type_) : 0) <=> 0))
+            text_ = text;
     } else if (storage_ == Storage::kNumericSum) {
         const Numeric value = Numeric::load(text, type_);
         numerics_ = numerics_ + (weight < 0 ? -value : value);
@@ -254,7 +256,7 @@ Status Accumulators::check(const std::vector<Aggregation>& calls, const Fields& 
     for (const Aggregation& call : calls) {
         std::vector<DataType> arguments;
         for (const std::size_t column : call.arguments)
-            arguments.push_back({input.at(column).type.kind, input.at(column).type.scale});
+            arguments.emplace_back(input.at(column).type).digits = 0;
         const Result<DataType> type = aggregateType(call.function, arguments, call.distinct, over);
         if (!type.ok()) return type.error();
         // The result of a sum depends on digits that no plan stores, and before version 6 an

@@ -80,7 +80,8 @@ Result<DataType> aggregateType(const std::string& function, const std::vector<Da
     };
     if ((function.starts_with("bool_") || function == "every") && type.kind != TypeKind::kBoolean)
         return takes("a BOOLEAN");
-    if ((reduction == kMin || reduction == kMax) && type.kind == TypeKind::kJson)
+    if ((reduction == kMin || reduction == kMax) && type.kind == TypeKind::kJson
+        && !type.isTypedArray())
         return takes("a value that can be ordered");
     if (reduction == kPercentile && type.kind != TypeKind::kDouble) return takes("a number");
     if (reduction == kStringAgg && type.kind != TypeKind::kText) return takes("a text");

@@ -1,26 +1,9 @@
 #include "engine/query/pipeline/operators/sort_key.h"
 
 #include "engine/common/wire/little_endian.h"
+#include "engine/query/pipeline/scalar/value_order.h"
 
 namespace foreshard::sql {
-namespace {
-
-void appendSortableText(BytesView text, Bytes& out)
-{
-    for (const char byte : text) {
-        out.push_back(byte);
-        if (byte == '\0') out.push_back('\1');
-    }
-    out.append(2, '\0');
-}
-
-std::uint64_t sortableCell(std::int64_t cell, DataType type)
-{
-    return static_cast<std::uint64_t>(
-        type.kind == TypeKind::kDouble && cell < 0 ? ~cell : cell ^ kNullCell);
-}
-
-}  // namespace
 
 void appendSortable(std::uint64_t number, Bytes& out)
 {
@@ -47,9 +30,10 @@ int compareRows(const RowBatch& batch, std::size_t a, std::size_t b, std::span<c
         if (column.isEqualAt(a, b)) continue;
         if (column.isNullAt(a) || column.isNullAt(b))
             return column.isNullAt(a) == key.nullsFirst ? -1 : 1;
-        const bool less = column.type.isText() ? column.texts[a] < column.texts[b]
-                                               : sortableCell(column.cells[a], column.type)
-                                                     < sortableCell(column.cells[b], column.type);
+        const bool less = column.type.isText()
+                              ? compareTexts(column.texts[a], column.texts[b], column.type) < 0
+                              : sortableCell(column.cells[a], column.type)
+                                    < sortableCell(column.cells[b], column.type);
         return less != key.descending ? -1 : 1;
     }
     return 0;
@@ -69,7 +53,7 @@ void appendSortKey(const RowBatch& batch, std::size_t row, std::span<const SortK
             continue;
         }
         std::size_t at = out.size();
-        appendSortableText(column.texts[row], out);
+        appendOrderedText(out, column.texts[row], column.type);
         for (; key.descending && at < out.size(); ++at)
             out[at] = static_cast<char>(~out[at]);
     }

@@ -1,6 +1,7 @@
 # SQL expressions: their types, and their evaluation on columns.
 fs_add_module(engine_pipeline_scalar
-    SOURCES big_integer.cpp byte_functions.cpp casts.cpp comparisons.cpp container_functions.cpp
+    SOURCES array_calls.cpp array_functions.cpp array_values.cpp value_order.cpp
+        big_integer.cpp byte_functions.cpp casts.cpp comparisons.cpp container_functions.cpp
         evaluator.cpp function_table.cpp functions.cpp json_forms.cpp json_functions.cpp json_view.cpp
         kernel.cpp lua_functions.cpp number_functions.cpp numeric.cpp numeric_functions.cpp pattern_functions.cpp
         result_types.cpp scalar_text.cpp stored_text.cpp text_functions.cpp text_memo.cpp

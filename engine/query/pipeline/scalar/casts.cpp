@@ -1,4 +1,5 @@
 #include "engine/connectors/format/field_values.h"
+#include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/json_forms.h"
@@ -129,6 +130,18 @@ void castFromText(KernelCall& c)
     });
 }
 
+// In PostgreSQL's form of an array, a JSONB element is a quoted text.
+BytesView literalArrayResult(KernelCall& c, BytesView array, json::Validator& validator)
+{
+    if (innermostOf(c.out.type).form != TypeForm::kJsonb) return storedResult(c, array);
+    Bytes unquoted;
+    rewriteElements(unquoted, array, c.out.type, [&](BytesView element) {
+        const BytesView value = validator.valueOf(json::textOf(element, c.context));
+        unquoted += isNull(value) ? element : value;
+    });
+    return storedResult(c, unquoted);
+}
+
 void castToJson(KernelCall& c)
 {
     json::Validator validator;
@@ -138,7 +151,8 @@ void castToJson(KernelCall& c)
             return storedResult(c, c.ofScratch());
         }
         if (c.out.type.form == TypeForm::kArray)
-            if (const auto array = json::arrayOfLiteral(c.text(0))) return c.context.keep(*array);
+            if (const auto array = json::arrayOfLiteral(c.text(0)))
+                return literalArrayResult(c, *array, validator);
         const BytesView value = validator.valueOf(c.text(0));
         return isNull(value) ? c.failText("is not valid JSON", c.text(0)) : storedResult(c, value);
     });

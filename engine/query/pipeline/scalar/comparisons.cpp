@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/function_table.h"
+#include "engine/query/pipeline/scalar/value_order.h"
 
 #include <algorithm>
 
@@ -24,7 +25,8 @@ void compareColumns(KernelCall& c, unsigned outcomes)
     if (left.isText() && (outcomes == kIfEqual || outcomes == (kIfLess | kIfGreater))) {
         c.forEachRow([&] { return (c.text(0) == c.text(1)) == (outcomes == kIfEqual); });
     } else if (left.isText()) {
-        c.forEachRow([&] { return holdsFor(outcomes, c.text(0).compare(c.text(1)), 0); });
+        c.forEachRow(
+            [&] { return holdsFor(outcomes, compareTexts(c.text(0), c.text(1), left), 0); });
     } else if (left.kind == TypeKind::kDouble) {
         c.forEachPair(
             [=](auto a, auto b) { return holdsFor(outcomes, doubleOfCell(a), doubleOfCell(b)); });
@@ -48,7 +50,7 @@ bool sameAt(const Operand& a, const Operand& b, std::size_t row)
 
 bool lessAt(const Operand& a, const Operand& b, std::size_t row)
 {
-    if (a.type.isText()) return a.text(row) < b.text(row);
+    if (a.type.isText()) return compareTexts(a.text(row), b.text(row), a.type) < 0;
     if (a.type.kind != TypeKind::kDouble) return a.cell(row) < b.cell(row);
     return doubleOfCell(a.cell(row)) < doubleOfCell(b.cell(row));
 }

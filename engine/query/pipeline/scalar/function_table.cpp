@@ -127,6 +127,7 @@ const FunctionTable& FunctionTable::builtIn()
         addTimeFunctions(table);
         addJsonFunctions(table);
         addContainerFunctions(table);
+        addTypedArrayFunctions(table);
         addByteFunctions(table);
         addLuaFunctions(table);
         return table;

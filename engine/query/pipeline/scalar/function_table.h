@@ -59,6 +59,7 @@ void addPatternFunctions(FunctionTable& table);
 void addTimeFunctions(FunctionTable& table);
 void addJsonFunctions(FunctionTable& table);
 void addContainerFunctions(FunctionTable& table);
+void addTypedArrayFunctions(FunctionTable& table);
 void addNumericFunctions(FunctionTable& table);
 void addTimeArithmetic(FunctionTable& table);
 void addByteFunctions(FunctionTable& table);

@@ -1,5 +1,6 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/format/field_values.h"
+#include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -101,17 +102,6 @@ BytesView jsonTypeName(KernelCall& c)
     return parseNumber(value) ? "number" : "string";
 }
 
-// As for a column, the exact name has priority over one in another letter case.
-BytesView jsonField(KernelCall& c)
-{
-    BytesView part = json::member(c.text(0), c.text(1), c.context);
-    for (json::Items items(c.text(0)); isNull(part) && items.isObject() && items.next();)
-        if (std::ranges::equal(json::textOf(items.name(), c.context), c.text(1), {},
-                               JsonRules::folded, JsonRules::folded))
-            part = items.value();
-    return part == "null" ? kNullText : part;
-}
-
 BytesView jsonSubscript(KernelCall& c)
 {
     const BytesView part = c.in[1].type.isText() ? json::member(c.text(0), c.text(1), c.context)
@@ -128,19 +118,6 @@ BytesView joinElements(KernelCall& c)
         if (!isNull(text)) c.scratch.append(std::exchange(separator, c.text(1))).append(text);
         if (c.scratch.size() > c.text(0).size() + kTextGrowthMax) return c.tooLong();
     }
-    return c.ofScratch();
-}
-
-BytesView splitToArray(KernelCall& c)
-{
-    const BytesView text = c.text(0);
-    const BytesView delimiter = c.text(1);
-    if (text.empty()) return "[]";
-    for (std::size_t at = 0, end = 0; end != BytesView::npos; at = end + delimiter.size()) {
-        end = delimiter.empty() ? BytesView::npos : text.find(delimiter, at);
-        c.scratch.append(at == 0 ? "[" : ",").append(jsonString(text.substr(at, end - at)));
-    }
-    c.scratch += ']';
     return c.ofScratch();
 }
 
@@ -188,7 +165,8 @@ void addJsonFunctions(FunctionTable& table)
         table.add("->>(JSON, " + key + ") TEXT", jsonAtKey);
         table.add("element_at(JSON, " + key + ") JSON", jsonSubscript);
     }
-    table.add("field_of(JSON, TEXT) JSON", jsonField);
+    table.add("field_of(JSON, TEXT) JSON",
+              [](KernelCall& c) { return memberOfRow(c.text(0), c.text(1), c.context); });
     table.add("json_extract_path jsonb_extract_path(JSON, TEXT*) JSON", jsonAtSteps);
     table.add("json_extract_path_text jsonb_extract_path_text(JSON, TEXT*) TEXT", jsonAtSteps);
     table.add("#> json_query json_extract(JSON, TEXT!) JSON", prepareJsonPath);
@@ -206,7 +184,6 @@ void addJsonFunctions(FunctionTable& table)
         return c.fail("is not an array", c.text(0));
     });
     table.add("array_to_string array_join(JSON, TEXT) TEXT", joinElements);
-    table.add("string_to_array split(TEXT, TEXT) JSON", splitToArray);
     table.add("json_array json_build_array jsonb_build_array(ANY*) JSON",
               [](KernelCall& c) { buildContainers(c, false); });
     table.add("json_build_object jsonb_build_object(ANY*) JSON", prepareJsonObject);

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/scalar/result_types.h"
 
+#include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
@@ -63,7 +64,7 @@ DataType jsonResultType(const std::string& name, const std::vector<Scalar>& argu
                                                         "map_values"};
     const bool makesArray = name.starts_with("array_") || name.ends_with("_to_array")
                             || std::ranges::count(kArrayMakers, name) > 0;
-    if (makesArray) return {TypeKind::kJson, 0, TypeForm::kArray};
+    if (makesArray) return arrayResultType(name, arguments);
     // A part of a canonical value is canonical.
     const bool isPart = name == "->" || name == "#>" || name == "element_at" || name == "json_query"
                         || name.find("_extract") != std::string::npos;
@@ -104,12 +105,16 @@ std::optional<DataType> commonType(DataType a, DataType b)
     if (a.isExact() && b.isExact()) return commonExactType(a, b);
     if (a == b || a.kind == TypeKind::kNull) return b;
     if (a.isNumber() && b.isNumber()) return DataType{TypeKind::kDouble};
+    if (a.isArray() && b.isArray()) return commonElementType(a, b).value_or(arrayOf({}));
     if (a.kind == b.kind)
         return DataType{a.kind, std::max(a.scale, b.scale),
                         a.form == b.form ? a.form : TypeForm::kPlain};
     if (a.kind == TypeKind::kTimestamp && b.kind == TypeKind::kDate) return a;
-    if (a.kind == TypeKind::kJson) std::swap(a, b);
-    if (b.kind != TypeKind::kJson) return std::nullopt;
+    const auto converts = [](DataType one) {
+        return one.kind == TypeKind::kJson || (one.kind == TypeKind::kText && one.isLoose);
+    };
+    if (converts(a) && b.kind != TypeKind::kJson) std::swap(a, b);
+    if (!converts(b)) return std::nullopt;
     if (a.isExact() && a.kind != TypeKind::kBigint) return DataType{TypeKind::kDouble};
     DataType type = preciseType(a.kind);
     if (a.kind != TypeKind::kText) type.form = a.form;

@@ -107,7 +107,8 @@ std::string scalarText(const Scalar& scalar, const Fields& columns)
                                          : "$" + std::to_string(position + 1);
     }
     if (scalar.text == "case") return caseSql(scalar, columns);
-    if (scalar.text == "cast")
+    if (scalar.text == "$element" || scalar.text == "$operand") return scalar.text;
+    if (scalar.text == "cast" || scalar.text == "$cast_elements")
         return "CAST(" + scalarText(scalar.arguments[0], columns) + " AS " + typeText(scalar.type)
                + ")";
     if (syntaxOf(scalar).binding < kTightestBinding) return operatorSql(scalar, columns);

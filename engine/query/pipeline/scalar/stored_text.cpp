@@ -3,6 +3,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/utf8.h"
+#include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/json_forms.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/numeric_functions.h"
@@ -79,6 +80,10 @@ bool appendStoredText(Bytes& out, BytesView written, DataType type)
         appendUuid(out, written);
     else if (type.form == TypeForm::kJsonb)
         json::appendCanonical(out, written);
+    else if (type.isTypedArray())
+        rewriteElements(out, written, type, [&](BytesView element) {
+            appendStoredElement(out, element, innermostOf(type));
+        });
     else if (type.form == TypeForm::kArray)
         json::appendCompact(out, written);
     else

@@ -158,6 +158,18 @@ bool namesMicroseconds(BytesView word)
         [word](BytesView known) { return unicode::equalIgnoringAsciiCase(word, known); });
 }
 
+std::string rowTypeText(const Fields& members)
+{
+    std::string text;
+    for (const Field& member : members) {
+        text += text.empty() ? "ROW<\"" : ", \"";
+        for (const char c : member.name)
+            text.append(c == '"' ? 2 : 1, c);
+        text.append("\" ").append(typeText(member.type));
+    }
+    return text + '>';
+}
+
 }  // namespace
 
 std::optional<CalendarSpan> parseCalendarSpan(BytesView text)
@@ -263,6 +275,8 @@ Bytes isoTimestamp(std::int64_t cell, DataType type)
 
 std::string typeText(DataType type)
 {
+    if (type.isTypedArray()) return typeText(elementOf(type)) + "[]";
+    if (!detailOf(type).members.empty()) return rowTypeText(type.detail->members);
     static constexpr std::array kFormNames = {
         "", "TIMESTAMP WITHOUT TIME ZONE", "UUID", "CHAR", "JSONB", "JSON[]"};
     if (type.form != TypeForm::kPlain) return kFormNames.at(static_cast<std::size_t>(type.form));

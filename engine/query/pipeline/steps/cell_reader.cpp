@@ -2,6 +2,8 @@
 
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/connectors/format/short_numbers.h"
+#include "engine/query/pipeline/scalar/array_values.h"
+#include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -172,6 +174,23 @@ void CellReader::addMicros(const TextColumn& texts, Column& out) const
     }
 }
 
+// Times and bytes are written as in the source's other columns.
+void CellReader::readArray(BytesView text, DataType type, bool isJson, Bytes& out) const
+{
+    const DataType of = innermostOf(type);
+    const bool isTime = of.kind == TypeKind::kTimestamp || of.kind == TypeKind::kDate;
+    rewriteElements(out, text, type, [&](BytesView element) {
+        if (!element.starts_with('"') || (!isTime && of.kind != TypeKind::kBytes))
+            return appendStoredElement(out, element, of);
+        ValueContext context;
+        Column one{of};
+        const BytesView written = json::textOf(element, context);
+        const bool isValid = isTime ? append(written, context.texts, one)
+                                    : readTexts({written}, isJson, context.texts, one).empty();
+        isValid ? json::appendValue(out, Operand::of(one), 0) : void(out += element);
+    });
+}
+
 std::vector<std::size_t> CellReader::readTexts(const TextColumn& texts, bool isJson,
                                                ByteArena& arena, Column& out) const
 {
@@ -182,6 +201,10 @@ std::vector<std::size_t> CellReader::readTexts(const TextColumn& texts, bool isJ
             const std::optional<Bytes> bytes = fromBase64(text);
             stored = bytes.value_or("");
             return bytes.has_value();
+        }
+        if (type.isTypedArray()) {
+            readArray(text, type, isJson, stored);
+            return true;
         }
         if (type.kind != TypeKind::kNumeric) return appendStoredText(stored, text, type);
         if (!forms_.hasPlainNumbers())

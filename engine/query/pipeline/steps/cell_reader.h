@@ -24,6 +24,7 @@ public:
 
 private:
     const FieldForms& formsOf(DataType type) const;
+    void readArray(BytesView text, DataType type, bool isJson, Bytes& out) const;
     void addMicros(const TextColumn& texts, Column& out) const;
     std::optional<std::int64_t> readUnusual(BytesView text, DataType type, ByteArena& arena) const;
 

@@ -195,6 +195,10 @@ std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, Te
     else if (!isStoredAsWritten(type))
         std::ranges::copy(cells.readTexts(from, isJson(), block.arena, column),
                           std::back_inserter(invalid));
+    // The table's operator must still recognise Debezium's placeholder.
+    if (type.isTypedArray() && envelope == Envelope::kUpsert && rules)
+        for (std::size_t row = 0; row < from.size(); ++row)
+            if (isPlaceholder(from[row], rules->placeholders)) column.texts[row] = from[row];
     if (isInferred && (type.kind == TypeKind::kDate || (type.isNumber() && !isJson())))
         addChangedValues(from, type, invalid);
     // Only release 0.3.0 made traces of such a source, and it rejected these values.
