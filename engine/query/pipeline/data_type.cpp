@@ -62,7 +62,9 @@ DataType withDetail(DataType type, TypeDetail detail)
     static DetailPool pool;
     const bool isEmpty =
         detail.element.kind == TypeKind::kNull && detail.members.empty() && detail.labels.empty();
-    type.detail = isEmpty ? nullptr : pool.intern(std::move(detail));
+    // No plan could store a deeper type.
+    const bool isTooDeep = depthOf({.detail = &detail}) > TypeDetail::kDepthMax;
+    type.detail = isEmpty || isTooDeep ? nullptr : pool.intern(std::move(detail));
     return type;
 }
 

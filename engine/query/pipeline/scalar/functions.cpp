@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 
 #include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/json_view.h"
@@ -66,9 +67,9 @@ bool isJsonLiteral(const Scalar& value, BytesView openings)
 DataType adaptedType(const Scalar& literal, DataType other)
 {
     if (other.form == TypeForm::kJsonb && isJsonLiteral(literal, "{[\"")) return other;
-    if (other.form == TypeForm::kArray && literal.text.find_first_of("{[") == 0
-        && makeCast(literal, other).ok())
-        return other;
+    if (other.isArray() && literal.text.find_first_of("{[") == 0)
+        for (const DataType array : {literalArrayType(literal, other), arrayOf({})})
+            if (makeCast(literal, array).ok()) return array;
     if (other.kind == TypeKind::kNull || other.kind == TypeKind::kJson) return literal.type;
     if (other.isExact()) return typeOfNumeral(literal.text).value_or(other);
     if (!other.isTemporal()) return other;
@@ -175,6 +176,7 @@ DataType parameterType(const std::string& name, const Scalars& arguments, std::s
 // Calls the overload that needs the cheapest conversions.
 Result<Scalar> resolveCall(const std::string& name, Scalars arguments)
 {
+    adaptArrayArguments(name, arguments);
     const Overload* best = nullptr;
     std::int64_t bestCost = kNoConversion;
     for (const Overload& overload : FunctionTable::builtIn().overloads(name)) {
@@ -225,13 +227,20 @@ Result<Scalar> conditionalCall(const std::string& name, Scalars arguments)
 
 Result<Scalar> comparisonCall(const std::string& name, Scalars pair)
 {
+    if (pair[0].type.isArray() && pair[1].type.isArray()) adaptArrayArguments("=", pair);
     // An equality of two columns may become a join key, which needs one type.
     const bool mayBeKey = name == "=" && !isLiteral(pair[0]) && !isLiteral(pair[1]);
     for (std::size_t i = 0; i < 2 && name != "=" && name != "<>"; ++i) {
         const DataType other = pair[1 - i].type;
-        if (pair[i].type.form == TypeForm::kArray)
-            return Error{Errc::kUnsupported,
-                         name + " does not order arrays: compare their elements"};
+        if (pair[i].type.isArray() || other.isArray()) {
+            FS_TRY_STATUS(unifyAll(name, pair));
+            if (pair[i].type.isTypedArray()) break;
+            return Error{
+                Errc::kUnsupported,
+                name
+                    + " orders only arrays of one element type: cast both, for example to "
+                      "BIGINT[]"};
+        }
         if (pair[i].type.kind == TypeKind::kJson
             && (other.isNumber() || other.kind == TypeKind::kJson))
             FS_TRY_STATUS(convert(pair[i], {TypeKind::kDouble}));
@@ -296,7 +305,10 @@ Result<Scalar> concatenation(Scalars pair)
     const DataType b = pair[1].type;
     const bool areJson = a.kind == TypeKind::kJson && b.kind == a.kind;
     if (a.form == TypeForm::kArray || b.form == TypeForm::kArray) {
-        const bool joins = areJson || a.kind == TypeKind::kNull || b.kind == TypeKind::kNull;
+        const bool isElement =
+            (a.isTypedArray() && innermostOf(a) == b) || (b.isTypedArray() && innermostOf(b) == a);
+        const bool joins =
+            (areJson && !isElement) || a.kind == TypeKind::kNull || b.kind == TypeKind::kNull;
         return resolveCall(joins                        ? "array_cat"
                            : a.form == TypeForm::kArray ? "array_append"
                                                         : "array_prepend",
@@ -345,9 +357,7 @@ const char* literalAdvice(TypeKind kind)
     return kind == TypeKind::kDate ? "write it like '2024-05-17'" : "correct the value or the type";
 }
 
-}  // namespace
-
-Result<Scalar> makeCall(const std::string& name, std::vector<Scalar> arguments)
+Result<Scalar> rewrittenCall(const std::string& name, Scalars arguments)
 {
     if (isAmong(name, {"and", "or", "case", "coalesce"}))
         return conditionalCall(name, std::move(arguments));
@@ -375,10 +385,20 @@ Result<Scalar> makeCall(const std::string& name, std::vector<Scalar> arguments)
     return resolveCall(name, std::move(arguments));
 }
 
+}  // namespace
+
+Result<Scalar> makeCall(const std::string& name, std::vector<Scalar> arguments)
+{
+    return callOnNestedParts(name, std::move(arguments), rewrittenCall);
+}
+
 Result<Scalar> makeCast(Scalar value, DataType type)
 {
+    value.type.isLoose = type.isLoose;
     if (value.type == type) return value;
     if (value.type.kind == TypeKind::kNull) return Scalar{Scalar::Kind::kLiteral, type};
+    if (castsElements(value.type, type))
+        return castElements(std::move(value), type, [](Scalar element) { return element; });
     if (castKernel(value.type.kind, type.kind) == nullptr) {
         return Error{Errc::kInvalid,
                      "cannot cast " + typeText(value.type) + " to " + typeText(type)
