@@ -58,6 +58,7 @@ struct UnnestRunner {
             while (items.isArray() && items.next())
                 add(items.value(), ++count);
             if (count == 0 && outer) add(kNullText, kNullCell);
+            if (!context.admitsRows(rows.size())) return {};
         }
         expandRows(batch, rows, std::span(added).first(ordinal ? 2 : 1), context);
         return {};
@@ -94,6 +95,7 @@ struct WindowRunner {
                 added[0].cells.push_back(start);
                 added[1].cells.push_back(end);
             }
+            if (!context.admitsRows(rows.size())) return {};
         }
         expandRows(batch, rows, added, context);
         return {};
@@ -136,6 +138,7 @@ public:
             keys.columns.push_back(key.evaluate(batch, context));
         if (numbers_) hideRetractions(batch, keys.columns.front());
         FS_TRY(Matches matches, table_->find(keys, context));
+        if (!context.admitsRows(matches.rows.size())) return {};
         if (condition_) applyCondition(batch, matches, context);
         if (numbers_) numberMatches(matches);
         if (outer_) addUnmatched(batch.size(), matches);
@@ -210,6 +213,17 @@ private:
 };
 
 }  // namespace
+
+bool multipliesRows(const Step& step)
+{
+    constexpr std::size_t kShortArrayBytes = 16;
+    if (const auto* const unnest = std::get_if<UnnestStep>(&step))
+        return unnest->array.kind != Scalar::Kind::kLiteral
+               || unnest->array.text.size() > kShortArrayBytes;
+    if (const auto* const window = std::get_if<WindowStep>(&step))
+        return window->window.overlap() > 1;
+    return std::holds_alternative<LookupStep>(step);
+}
 
 Result<StepChain> StepChain::compile(const std::vector<Step>& steps, const OpenLookup& open)
 {

@@ -18,10 +18,14 @@ public:
         std::vector<Column> columns;      // LookupStep::columns of each match
     };
     virtual ~LookupTable() = default;
+    // May stop once the matches exceed ValueContext::rowsMax.
     // kUnavailable: the call may be repeated later.
     virtual Result<Matches> find(const RowBatch& keys, ValueContext& context) = 0;
 };
 using OpenLookup = std::function<Result<std::shared_ptr<LookupTable>>(const LookupStep&)>;
+
+// Whether the step can make many rows of one.
+bool multipliesRows(const Step& step);
 
 class StepChain {
 public:
@@ -31,6 +35,8 @@ public:
     Status run(RowBatch& batch, ValueContext& context, std::int64_t arrivalMs = 0) const;
 
 private:
+    friend class StepPortions;
+
     std::vector<std::function<Status(RowBatch&, ValueContext&, std::int64_t)>> steps_;
 };
 
