@@ -18,6 +18,11 @@ from typing import Any, Callable
 from brokers import NATS_SERVER
 
 HOME = pathlib.Path("/var/local")
+HOME_OF_096060B0 = pathlib.Path("/srv/orders")
+# Links keep the rest of /srv visible, because the checkout may be there.
+MOUNTS = f"""mount -t tmpfs tmpfs {HOME}; mkdir {HOME}/.srv; mount --rbind /srv {HOME}/.srv
+    mount -t tmpfs tmpfs /srv; mkdir {HOME_OF_096060B0}
+    find {HOME}/.srv -mindepth 1 -maxdepth 1 ! -name orders -exec ln -s {{}} /srv ';'"""
 MACHINES = "abc"
 NATS_PORT = 4222
 
@@ -28,7 +33,7 @@ def enter_namespaces() -> bool:
         return True
     isolated = ["unshare", *(["--map-root-user"] if os.getuid() else []), "--mount", "--net",
                 "sh", "-ec", "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up; "
-                f'mount -t tmpfs tmpfs {HOME}; exec "$@"', "sh"]
+                f'{MOUNTS}; exec "$@"', "sh"]
     if subprocess.run([*isolated, "true"]).returncode != 0:
         return False
     os.execvpe("unshare", [*isolated, sys.executable, "-B", *sys.argv],
@@ -38,9 +43,9 @@ def enter_namespaces() -> bool:
 class ArchivedCluster(contextlib.ExitStack):
     """Leaving its context kills the machines and then stops the broker."""
 
-    def __init__(self, program: pathlib.Path, name: str) -> None:
+    def __init__(self, program: pathlib.Path, name: str, home: pathlib.Path = HOME) -> None:
         super().__init__()
-        self.program, self.folder = program, HOME / name
+        self.program, self.folder = program, home / name
         self.processes: list[subprocess.Popen[bytes]] = []
 
     def spawn(self, ending: signal.Signals, *command: Any) -> None:
@@ -86,6 +91,12 @@ class ArchivedCluster(contextlib.ExitStack):
     def leader(self) -> str:
         return self.wait_for("a leader", lambda: next(
             (one["name"] for one in self.status().get("machines", []) if one["leads"]), ""))
+
+    def job(self, *arguments: str) -> str:
+        """The output of `ctl job`."""
+        done = self.call("ctl", "--connect", f"ipc://{self.leader()}/ctl.sock", "job", *arguments)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
 
     def view_rows(self) -> list[list[int]]:
         lines = self.call("results", "--data", self.leader()).stdout.splitlines()

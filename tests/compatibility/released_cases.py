@@ -55,7 +55,7 @@ class ReleasedTest(unittest.TestCase):
         subprocess.run(["cp", "-a", extracted(archive) / name, scratch], check=True)
         self.folder, self.data = scratch / name, scratch / name / "d"
         self.input = next(self.folder.glob("in.*"))
-        self.arguments = (self.folder / "args").read_text().splitlines()
+        self.arguments = self.read("args").replace("--predictor\noff\n", "").splitlines()
 
     def call(self, *arguments: str, code: Optional[int] = 0, crash_at: str = "",
              **how: Any) -> subprocess.CompletedProcess[str]:
@@ -86,14 +86,21 @@ class ReleasedTest(unittest.TestCase):
         self.assertEqual(self.read("d/FORMAT"), STAMP)
         self.call("verify")
         self.assertEqual(self.call("results").stdout, self.read("results.csv"))
-        for view in self.folder.glob("*.view"):
-            self.assertEqual(self.call("results", "--view", view.stem).stdout, view.read_text())
+        for view in *self.folder.glob("*.view"), *self.folder.glob("view.*.csv"):
+            self.assertEqual(self.call("results", "--view", view.stem.removeprefix("view.")).stdout,
+                             view.read_text())
+        if (self.folder / "table.sql").exists():
+            with contextlib.closing(sqlite3.connect(self.folder / "out.db")) as database:
+                self.assertEqual(list(map(str, database.execute(self.read("table.sql")))),
+                                 self.read("table.txt").splitlines())
         if (self.folder / "partial").exists():
             begin = self.call("rebuild", code=3).stderr.split("--from ")[1].split()[0]
             self.assertEqual(self.call("rebuild", "--from", begin).stdout.splitlines(),
                              self.input.read_text().splitlines()[int(begin):])
         else:
-            self.assertEqual(self.call("rebuild").stdout, self.input.read_text())
+            flags = self.folder / "rebuild.args"
+            source = flags.read_text().split() if flags.exists() else []
+            self.assertEqual(self.call("rebuild", *source).stdout, self.input.read_text())
         if (self.folder / "sink.count").exists():
             self.assert_sink_is_exact()
         if (self.folder / "expected.json").exists():
@@ -131,15 +138,30 @@ class ReleasedTest(unittest.TestCase):
         results = list(map(json.loads, lines))
         self.assertCountEqual([{name: row[name] for name in results[0]} for row in rows], results)
 
+    def assert_rows_are_those_of_a_new_job(self, name: str, rows: list[Any]) -> None:
+        def content(row: dict[str, Any]) -> str:
+            return str([cell for cell in row.items()
+                        if cell[0].lstrip("_") not in ("shard", "n", "i", "of", "crc")])
+        fresh = shutil.copytree(self.folder, self.folder.with_name("fresh"),
+                                ignore=shutil.ignore_patterns("d", "out.*"))
+        subprocess.run([PROGRAM, "run", "--data", "d", *self.arguments, "--until-end",
+                        "--predictor", "off"], cwd=fresh, check=True, capture_output=True)
+        expected = map(json.loads, (fresh / name).read_text().splitlines())
+        self.assertCountEqual(map(content, rows), map(content, expected))
+
     def assert_sink_is_exact(self, more_rows: int = 0) -> None:
         name = "out.jsonl" if (self.folder / "out.jsonl").exists() else "out.csv"
         lines = self.read(name).splitlines()
         self.assertEqual(len(lines), int(self.read("sink.count")) + more_rows)
         rows = list(map(json.loads, lines) if name == "out.jsonl" else csv.DictReader(lines))
-        if "window_start" in rows[0]:
+        if "window_start" in rows[0] and "shard" in rows[0]:
             self.assert_windows_are_the_results(rows)
-        else:
+        elif "count" in rows[0]:
             self.assert_rows_count_up(rows)
+        else:
+            self.assert_rows_are_those_of_a_new_job(name, rows)
+        if (self.folder / f"{name}.progress").exists() and not {"crc", "_crc"} & set(rows[0]):
+            return  # a plain file has no checksums
         checked = subprocess.run([PROGRAM, "sink", "--verify", name], cwd=self.folder,
                                  capture_output=True, text=True)
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)

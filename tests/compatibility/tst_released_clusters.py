@@ -1,14 +1,25 @@
 """Every cluster in released/clusters resumes, and delivers each result exactly once."""
+import contextlib
 import json
 import shutil
 import subprocess
 import unittest
 
-from archived_cluster import HOME, MACHINES, ArchivedCluster, enter_namespaces
+from archived_cluster import HOME, HOME_OF_096060B0, MACHINES, ArchivedCluster, enter_namespaces
 from program import PROGRAM
 from released_cases import RELEASED
 
 ISOLATED = __name__ == "__main__" and enter_namespaces()
+
+
+@contextlib.contextmanager
+def unpacked(archive, name):
+    home = HOME_OF_096060B0 if archive == "clusters/096060b0.tar.xz" else HOME
+    with ArchivedCluster(PROGRAM.resolve(), name, home) as cluster:
+        subprocess.run(["tar", "-xJf", RELEASED / archive, "-C", home, "--no-same-owner",
+                        "--no-anchored", name], check=True)
+        cluster.callback(shutil.rmtree, cluster.folder, ignore_errors=True)
+        yield cluster
 
 
 @unittest.skipUnless(ISOLATED, "mount and network namespaces are not available")
@@ -16,9 +27,11 @@ class ReleasedClusters(unittest.TestCase):
     def assert_resumes(self, cluster):
         expected = json.loads((cluster.folder / "expected.json").read_text())
         self.assertTrue(0 < len(cluster.sink_rows()) < len(expected["minutes"]))
-        cluster.start_broker()
+        if (cluster.folder / "js").exists():
+            cluster.start_broker()
         for machine in MACHINES:
             cluster.serve(machine)
+        cluster.wait_for("the new format", lambda: cluster.status().get("data_format") == 5)
         cluster.wait_for("the view", lambda: cluster.view_rows() == expected["sizes"])
         cluster.wait_for("the sink", lambda: len(cluster.sink_rows()) >= len(expected["minutes"]))
         cluster.wait_for("verify to pass",
@@ -28,22 +41,17 @@ class ReleasedClusters(unittest.TestCase):
 
     def assert_each_release_resumes(self, name):
         archives = sorted(RELEASED.glob("clusters/*.tar.xz"))
-        self.assertLessEqual({"cc1581b7.tar.xz", "format-4.tar.xz"}, {one.name for one in archives})
+        self.assertLessEqual({"cc1581b7.tar.xz", "format-4.tar.xz", "096060b0.tar.xz"},
+                             {one.name for one in archives})
         for archive in archives:
-            with self.subTest(archive.name), ArchivedCluster(PROGRAM.resolve(), name) as cluster:
-                subprocess.run(["tar", "-xJf", archive, "-C", HOME, "--no-same-owner", name],
-                               check=True)
-                cluster.callback(shutil.rmtree, cluster.folder, ignore_errors=True)
+            with self.subTest(archive.name), unpacked(f"clusters/{archive.name}", name) as cluster:
                 self.assert_resumes(cluster)
 
     def test_a_cluster_with_a_single_reader_resumes(self):
         self.assert_each_release_resumes("single-reader")
 
     def test_a_single_readers_input_is_imported_from_the_replica_if_no_edge_has_it(self):
-        with ArchivedCluster(PROGRAM.resolve(), "single-reader") as cluster:
-            subprocess.run(["tar", "-xJf", RELEASED / "clusters/cc1581b7.tar.xz", "-C", HOME,
-                            "--no-same-owner", "single-reader"], check=True)
-            cluster.callback(shutil.rmtree, cluster.folder, ignore_errors=True)
+        with unpacked("clusters/cc1581b7.tar.xz", "single-reader") as cluster:
             for machine in MACHINES:
                 shutil.rmtree(cluster.folder / machine / "box")
             self.assert_resumes(cluster)
@@ -53,6 +61,25 @@ class ReleasedClusters(unittest.TestCase):
 
     def test_a_partitioned_cluster_resumes(self):
         self.assert_each_release_resumes("partitioned")
+
+    def test_a_killed_cluster_and_one_without_a_broker_resume(self):
+        for name in "partitioned-killed", "no-broker":
+            with self.subTest(name), unpacked("clusters/096060b0.tar.xz", name) as cluster:
+                self.assert_resumes(cluster)
+
+    def test_a_cluster_keeps_its_versions_and_rolls_back(self):
+        archives = sorted(RELEASED.glob("versions/*.tar.xz"))
+        self.assertTrue(archives)
+        for archive in archives:
+            with self.subTest(archive.name), unpacked(archive, "versions") as cluster:
+                self.assert_resumes(cluster)
+                self.assertEqual(json.loads(cluster.job("versions", "--json")),
+                                 json.loads((cluster.folder / "versions.json").read_text()))
+                expected = json.loads((cluster.folder / "expected.json").read_text())
+                cluster.job("roll-back", "2", "--reprocess")
+                doubled = [[size, 2 * count, cents] for size, count, cents in expected["sizes"]]
+                cluster.wait_for("the earlier view", lambda: cluster.view_rows() == doubled)
+                cluster.wait_for("the sink", lambda: cluster.sink_rows() == expected["minutes"])
 
 
 if __name__ == "__main__":

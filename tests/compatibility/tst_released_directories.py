@@ -25,7 +25,7 @@ class ReleasedDirectories(ReleasedTest):
                               "plan-3/decimal-sums-killed", "format-4/sql-changes-killed",
                               "plan-4/sql-overall-killed", "plan-5/sql-subqueries-killed",
                               "plan-6/sql-types-killed", "plan-7/sql-revised-killed",
-                              "plan-8/pipeline-killed"},
+                              "plan-8/pipeline-killed", "096060b0/sql-edited"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
@@ -63,7 +63,12 @@ class ReleasedDirectories(ReleasedTest):
                          (self.folder / "copied.view").read_text())
 
     def test_stored_savepoint_restores(self):
-        self.unpack("format-3-savepoint/savepoint-killed")
+        for case in "format-3-savepoint/savepoint-killed", "096060b0/sql-savepoint":
+            with self.subTest(case):
+                self.unpack(case)
+                self.assert_savepoint_restores()
+
+    def assert_savepoint_restores(self):
         restore = [PROGRAM, "ctl", "--connect", "ipc://ctl", "savepoint", "restore", "early"]
         with subprocess.Popen([PROGRAM, "run", "--data", "d", *self.arguments, "--adopt-source",
                                "--predictor", "off", "--listen", "ipc://ctl"],

@@ -7,6 +7,9 @@ A case is a folder with the data directory `d`, the input `in.csv`, the flags `a
 with, and `partial` marks a stream whose start retention has removed. `NAME.view` has the results
 of a further view of a SQL job, and `expected.json` the rows that SQLite computes for its outputs.
 A case that reads JSON has `in.jsonl` instead of `in.csv`.
+
+The archive of 096060b0 has views as `view.NAME.csv`, the flags of `rebuild` in `rebuild.args`, and
+the rows of the query `table.sql` on `out.db` in `table.txt`.
 """
 import json
 import pathlib

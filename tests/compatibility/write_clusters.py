@@ -1,10 +1,11 @@
 """Writes clusters with a released program, for tst_released_clusters.
 
-Usage: PYTHONPATH=../operators:../connectors write_clusters.py FORESHARD ARCHIVE.tar.xz
+Usage: PYTHONPATH=../operators:../connectors write_clusters.py FORESHARD ARCHIVE.tar.xz [KIND...]
 
 A cluster is a folder with the machines `a`, `b` and `c`, the JetStream store `js`, the sink
 `out.db`, and `expected.json`, which is computed here. The machines are killed with windows open,
-and half of the input is published afterwards.
+and half of the input is published afterwards. The kind `versions` has run two earlier versions of
+the job, which `versions.json` lists.
 """
 import collections
 import contextlib
@@ -18,7 +19,8 @@ from typing import Any
 from archived_cluster import MACHINES, NATS_PORT, ArchivedCluster, enter_namespaces
 from brokers import NatsClient
 
-KINDS = {"single-reader": [], "partitioned": ["--partitions", "3"]}
+KINDS = {"single-reader": [], "partitioned": ["--partitions", "3"],
+         "versions": ["--partitions", "3"]}
 ORDERS = 1200
 START = 1_772_359_200
 JOB = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, cents BIGINT,
@@ -63,8 +65,22 @@ def publish(client: NatsClient, orders: list[Any]) -> None:
         client.publish(f"orders.{n % 3}", json.dumps(order))
 
 
+def write_job(cluster: ArchivedCluster, factor: int) -> None:
+    """The view counts each customer `factor` times."""
+    sql = JOB.format(port=NATS_PORT, folder=cluster.folder)
+    if factor > 1:
+        sql = sql.replace("count(*) AS customers", f"{factor} * count(*) AS customers")
+    (cluster.folder / "job.sql").write_text(sql)
+
+
+def deploy_versions(cluster: ArchivedCluster) -> None:
+    for factor in 2, 1:
+        write_job(cluster, factor)
+        cluster.job("deploy", "job.sql", "--reprocess")
+    (cluster.folder / "versions.json").write_text(cluster.job("versions", "--json"))
+
+
 def start_machines(cluster: ArchivedCluster, flags: list[str]) -> None:
-    (cluster.folder / "job.sql").write_text(JOB.format(port=NATS_PORT, folder=cluster.folder))
     (cluster.folder / "job.toml").write_text(
         '[run]\nsql = "job.sql"\npredictor = "off"\nshards = 2\npolicy = "fixed:500"\n')
     command = ["init", "--config", "job.toml", "--replica", f"jetstream:127.0.0.1:{NATS_PORT}",
@@ -101,7 +117,10 @@ def write_cluster(program: pathlib.Path, name: str) -> pathlib.Path:
             client.stream(f"ORDERS{n}", f"orders.{n}")
         publish(client, first[:30])
         with ArchivedCluster(program, name) as cluster:
+            write_job(cluster, 3 if name == "versions" else 1)
             start_machines(cluster, KINDS[name])
+            if name == "versions":
+                deploy_versions(cluster)
             publish(client, first[30:])
             cluster.wait_for("the view", lambda: cluster.view_rows() == sizes_of(first))
             cluster.wait_for("a row in the sink", cluster.sink_rows)
@@ -112,15 +131,15 @@ def write_cluster(program: pathlib.Path, name: str) -> pathlib.Path:
     return broker.folder
 
 
-def main(program: str, archive: str) -> None:
+def main(program: str, archive: str, *kinds: str) -> None:
     if not enter_namespaces():
         sys.exit("write clusters: namespaces are not available: run this script as root")
     with tarfile.open(archive, "w:xz") as tar:
-        for name in KINDS:
+        for name in kinds or ("single-reader", "partitioned"):
             tar.add(write_cluster(pathlib.Path(program).resolve(), name), name)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3:
         sys.exit(__doc__)
     main(*sys.argv[1:])
