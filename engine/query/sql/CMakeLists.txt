@@ -10,5 +10,7 @@ fs_add_module(engine_sql
         order_joins.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp sql_function.cpp
         subquery.cpp supported_syntax.cpp syntax.cpp table_definition.cpp terms.cpp timeline.cpp
         parameter_types.cpp tokens.cpp
+        bind_call.cpp dialect_warnings.cpp postgres_aggregates.cpp postgres_calls.cpp
+        postgres_casts.cpp postgres_times.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -4,6 +4,7 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
 #include "engine/query/sql/job_zone.h"
@@ -20,10 +21,10 @@ Result<Scalar> negatedIf(bool negates, TextPosition at, Result<Scalar> test)
     return callAt(at, "not", {std::move(test).value()});
 }
 
-Result<Scalar> betweenOf(TextPosition at, const Scalars& operands)
+Result<Scalar> betweenOf(const Catalog& catalog, TextPosition at, const Scalars& operands)
 {
-    FS_TRY(const Scalar low, callAt(at, ">=", {operands[0], operands[1]}));
-    FS_TRY(const Scalar high, callAt(at, "<=", {operands[0], operands[2]}));
+    FS_TRY(const Scalar low, bindCall(catalog, at, ">=", {operands[0], operands[1]}));
+    FS_TRY(const Scalar high, bindCall(catalog, at, "<=", {operands[0], operands[2]}));
     return callAt(at, "and", {low, high});
 }
 
@@ -147,10 +148,7 @@ Result<Scalar> ExpressionBinder::callOn(const std::string& name, const Syntax& l
                                         TextPosition at)
 {
     FS_TRY(Scalars arguments, bindAll(list));
-    if (auto call = callInZone(name, arguments, catalog_.timeZone))
-        return located(at, std::move(*call));
-    FS_TRY(arguments, located(at, argumentsInZone(name, std::move(arguments), catalog_.timeZone)));
-    return callAt(at, name, std::move(arguments));
+    return bindCall(catalog_, at, name, std::move(arguments));
 }
 
 Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
@@ -173,9 +171,7 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
     }
     if (type == "TypeCast") {
         FS_TRY(Scalar value, bind(node["arg"]));
-        FS_TRY(const DataType target, bindType(node["typeName"]));
-        FS_TRY(value, located(node.at, operandInZone(std::move(value), target, catalog_.timeZone)));
-        return bindCast(std::move(value), node["typeName"]);
+        return bindConversion(catalog_, std::move(value), node["typeName"]);
     }
     if (type == "SQLValueFunction") return bindNow(node);
     if (type == "SubLink") return bindSubquery(node);
@@ -232,20 +228,18 @@ Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
         FS_TRY(Scalar operand, bindOperand(node[side], symbol));
         operands.insert(operands.begin(), std::move(operand));
     }
-    if (auto call = callInZone(symbol, operands, catalog_.timeZone))
-        return located(at, std::move(*call));
-    FS_TRY(operands, located(at, argumentsInZone(kind.ends_with("BETWEEN") ? "between" : symbol,
-                                                 std::move(operands), catalog_.timeZone)));
+    const auto call = [&](const std::string& name) {
+        return bindCall(catalog_, at, name, operands);
+    };
     if (operands.size() == 1 && symbol == "+") return operands[0];
-    if (operands.size() == 1 && symbol == "-") return callAt(at, "negate", operands);
+    if (operands.size() == 1 && symbol == "-") return call("negate");
     if (kind == "AEXPR_OP" || kind == "AEXPR_SIMILAR" || kind.ends_with("LIKE"))
-        return callAt(at, symbol, operands);
-    if (kind == "AEXPR_NULLIF") return callAt(at, "nullif", operands);
-    if (kind == "AEXPR_IN") return negatedIf(symbol != "=", at, callAt(at, "in", operands));
+        return call(symbol);
+    if (kind == "AEXPR_NULLIF") return call("nullif");
+    if (kind == "AEXPR_IN") return negatedIf(symbol != "=", at, call("in"));
     const bool negates = kind.starts_with("AEXPR_NOT_");
-    if (kind.ends_with("DISTINCT"))
-        return negatedIf(negates, at, callAt(at, "is_distinct", operands));
-    if (kind.ends_with("BETWEEN")) return negatedIf(negates, at, betweenOf(at, operands));
+    if (kind.ends_with("DISTINCT")) return negatedIf(negates, at, call("is_distinct"));
+    if (kind.ends_with("BETWEEN")) return negatedIf(negates, at, betweenOf(catalog_, at, operands));
     if (kind == "AEXPR_OP_ANY" && symbol == "=")
         return callAt(at, "array_contains", {operands[1], operands[0]});
     if (kind.ends_with("_SYM")) return refusedAt(at, symbol, "use least() and greatest()");
@@ -271,11 +265,12 @@ Result<Scalar> ExpressionBinder::bindCase(const Syntax& node)
     Scalars arguments;
     for (const Syntax& when : node["args"].items) {
         FS_TRY(const Scalar test, compares ? bind(when["expr"]) : bindCondition(when["expr"]));
-        FS_TRY(arguments.emplace_back(), compares ? callAt(when.at, "=", {subject, test}) : test);
+        FS_TRY(arguments.emplace_back(),
+               compares ? bindCall(catalog_, when.at, "=", {subject, test}) : test);
         FS_TRY(arguments.emplace_back(), bind(when["result"]));
     }
     FS_TRY(arguments.emplace_back(), node.has("defresult") ? bind(node["defresult"]) : Scalar{});
-    return callAt(node.at, "case", std::move(arguments));
+    return bindCall(catalog_, node.at, "case", std::move(arguments));
 }
 
 Result<Scalar> ExpressionBinder::bindElement(const Syntax& node)
@@ -294,7 +289,8 @@ Result<Scalar> ExpressionBinder::bindElement(const Syntax& node)
         }
         FS_TRY(const Scalar index, part.has("uidx") ? bind(part["uidx"]) : textLiteral(part.text));
         FS_TRY(Scalar element,
-               callAt(node.at, part.has("uidx") ? "element_at" : "field_of", {value, index}));
+               bindCall(catalog_, node.at, part.has("uidx") ? "element_at" : "field_of",
+                        {value, index}));
         FS_TRY(value, catalog_.typedElement(value, std::move(element), node.at));
     }
     return value;
@@ -324,7 +320,7 @@ Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
     }
     if (isDeclared) {
         FS_TRY(Scalars arguments, bindAll(node["args"]));
-        return declared->second->call(std::move(arguments), node.at);
+        return declared->second->call(std::move(arguments), node.at, catalog_);
     }
     if (name == "now" && !node.has("args")) return bindNow(node);
     if (name == "current_watermark") return bindWatermark(node);

@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/postgres_rules.h"
 #include "engine/query/sql/query_calls.h"
 
 #include <algorithm>
@@ -28,6 +29,7 @@ std::string impliedName(const Syntax& node, const Relation& rows)
     }
     if (node.type != "ColumnRef") return calledName(node);
     const std::string& name = node["fields"].items.back().text;
+    if (node.dialect == SqlDialect::kPostgres) return name;
     for (const NamedColumn& column : rows.columns)
         if (sameName(column.name, name)) return column.name;
     return name;
@@ -54,6 +56,7 @@ public:
             order_.push_back(orderOf(std::move(value), key));
         }
         FS_TRY(Scalars firstOf, bindDistinctOn());
+        if (catalog_.isPostgres()) FS_TRY_STATUS(useJsonbOrder(firstOf));
         FS_TRY(Scalars having, bindHaving());
         for (Target& target : targets_)
             FS_TRY_STATUS(calls_.regroup(target.value, target.at));
@@ -88,6 +91,20 @@ private:
                                                 : Relation{graph_.unit(select_.at)});
         if (!select_.has("whereClause")) return {};
         return bindWhere(select_["whereClause"], rows_, catalog_);
+    }
+
+    // The result is ordered by its own columns, so these get the sort keys' types too.
+    Status useJsonbOrder(Scalars& firstOf)
+    {
+        for (BoundOrder& key : order_) {
+            FS_TRY(const Scalar ordered, postgresSortKey(key.value));
+            if (ordered == key.value) continue;
+            for (Target& target : targets_)
+                if (target.value == key.value) target.value = ordered;
+            std::ranges::replace(firstOf, key.value, ordered);
+            key.value = ordered;
+        }
+        return {};
     }
 
     Status bindTargetsAndGroups()

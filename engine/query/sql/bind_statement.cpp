@@ -2,8 +2,10 @@
 
 #include "engine/common/model/time_zone.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/postgres_functions.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
+#include "engine/query/sql/dialect_warnings.h"
 
 namespace foreshard::sql::planner {
 namespace {
@@ -145,6 +147,22 @@ Status bindInsert(const Syntax& insert, Catalog& catalog)
                    arranged, name.at, catalog);
 }
 
+// PostgreSQL counts plain hours eastwards, and other offsets westwards.
+bool isPosixOffset(const std::string& zone)
+{
+    return withOppositeOffset(zone) != zone && zone.find_first_of(":T") != std::string::npos;
+}
+
+Status bindZone(const std::string& setting, const Syntax& value, Catalog& catalog)
+{
+    const std::string& zone = value["sval"].text;
+    FS_TRY_STATUS(located(value.at, TimeZone::named(zone).during(setting)));
+    const bool isPosix = isPosixOffset(zone) && setting != "table.local-time-zone";
+    if (isPosix && !catalog.isPostgres()) warnAboutZone(catalog, value.at, zone);
+    catalog.timeZone = isPosix && catalog.isPostgres() ? withOppositeOffset(zone) : zone;
+    return {};
+}
+
 Status bindDialect(const Syntax& value, Catalog& catalog)
 {
     const std::string name = lowerCase(value["sval"].text);
@@ -154,6 +172,8 @@ Status bindDialect(const Syntax& value, Catalog& catalog)
         return invalidAt(value.at,
                          "the dialect applies to the whole job: move SET dialect before "
                          "the first CREATE or SELECT");
+    if (isPosixOffset(catalog.timeZone))
+        return invalidAt(value.at, "the dialect decides the sign of the time zone: set it first");
     catalog.dialect = name == "postgresql" ? SqlDialect::kPostgres : SqlDialect::kDefault;
     return {};
 }
@@ -176,11 +196,7 @@ Status bindSetting(const Syntax& setting, Catalog& catalog)
         if (catalog.isConsistent || level == "eventual") return {};
         return invalidAt(values[0].at, "this consistency is unknown: use 'prefix' or 'eventual'");
     }
-    if (setsZone) {
-        catalog.timeZone = values[0]["sval"].text;
-        FS_TRY_STATUS(located(values[0].at, TimeZone::named(catalog.timeZone).during(name)));
-        return {};
-    }
+    if (setsZone) return bindZone(name, values[0], catalog);
     Relation none;
     std::int64_t& ms = setsTtl ? catalog.graph.ttlMs : catalog.joinTtlMs;
     FS_TRY(ms, ExpressionBinder(catalog, none).bindSpan(values[0]));

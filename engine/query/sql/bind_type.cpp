@@ -2,8 +2,10 @@
 
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/numeric.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
-#include "engine/query/sql/terms.h"
+#include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
 
@@ -63,6 +65,45 @@ Result<DataType> withSizes(DataType type, const Syntax& typeName)
     return type;
 }
 
+std::uint16_t modifierOf(const std::string& name, DataType type, const Syntax& typeName)
+{
+    if (name == "int4") return kIntBits;
+    if (name == "int2") return kSmallintBits;
+    if (name == "float4") return kRealBits;
+    if (name == "uuid" || name == "date") return kStrictInput;
+    if (!typeName.has("typmods")) return type.form == TypeForm::kLocal ? kFullTimePrecision : 0;
+    const std::int64_t size = sizeAt(typeName, 0);
+    if (type.isTemporal())
+        return static_cast<std::uint16_t>(std::clamp<std::int64_t>(size, 0, 6) + 1);
+    const bool isLimited =
+        isListedIn(" numeric varchar bpchar ", name) && size > 0 && size <= UINT16_MAX;
+    return static_cast<std::uint16_t>(isLimited ? size : 0);
+}
+
+Result<DataType> inDialect(const std::string& name, DataType type, const Syntax& typeName)
+{
+    FS_TRY(type, typeName.has("typmods") ? withSizes(type, typeName) : type);
+    if (typeName.dialect == SqlDialect::kDefault) {
+        type.differsInPostgres = name == "timestamp";
+        return type;
+    }
+    if (name == "timestamp") type.form = TypeForm::kLocal;
+    if (type.kind == TypeKind::kTimestamp) type.scale = kMicrosScale;
+    type.modifier = modifierOf(name, type, typeName);
+    return type;
+}
+
+// In PostgreSQL, 1e3 is exact, and a small integer is an INT.
+std::optional<DataType> postgresTypeOfNumeral(const std::string& text)
+{
+    std::optional<DataType> type = typeOfNumeral(text);
+    if (type && type->kind == TypeKind::kBigint
+        && std::in_range<std::int32_t>(parseCell(text, *type).value_or(kNullCell)))
+        type->modifier = kIntBits;
+    const std::optional<Numeric> number = type ? std::nullopt : Numeric::parse(text);
+    return number ? typeOfNumeral(number->text() + (number->scale == 0 ? "." : "")) : type;
+}
+
 }  // namespace
 
 Result<DataType> bindElementType(const Syntax& typeName)
@@ -72,7 +113,7 @@ Result<DataType> bindElementType(const Syntax& typeName)
     for (const auto& [type, spellings] : kTypeSpellings) {
         if (type.form != TypeForm::kLocal && type.digits == 0) known.push_back(typeText(type));
         if (spellings.find(" " + name + " ") == std::string_view::npos) continue;
-        return typeName.has("typmods") ? withSizes(type, typeName) : type;
+        return inDialect(name, type, typeName);
     }
     return refusedAt(typeName.at, "the type " + upperCase(name),
                      "Foreshard " + nameAdvice(name, known));
@@ -103,8 +144,10 @@ Result<Scalar> bindLiteral(const Syntax& constant)
     if (constant.has("boolval"))
         return literalOf(TypeKind::kBoolean, constant["boolval"].text.empty() ? 0 : 1);
     const std::string text = constant["ival"].text + constant["fval"].text;
-    Result<Scalar> number =
-        makeCast(textLiteral(text), typeOfNumeral(text).value_or(DataType{TypeKind::kDouble}));
+    const std::optional<DataType> type = constant.dialect == SqlDialect::kPostgres
+                                             ? postgresTypeOfNumeral(text)
+                                             : typeOfNumeral(text);
+    Result<Scalar> number = makeCast(textLiteral(text), type.value_or(DataType{TypeKind::kDouble}));
     if (number.ok()) return number;
     return invalidAt(constant.at,
                      "'" + text + "' is not a number in the range of DOUBLE: correct it");

@@ -2,6 +2,7 @@
 
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/bind_call.h"
 
 namespace foreshard::sql::planner {
 
@@ -56,7 +57,8 @@ Result<Node*> Catalog::convert(const Relation& rows, const ColumnList& ids, Text
     Definitions values;
     for (std::size_t i = 0; i < ids.size(); ++i) {
         const ColumnId from = rows.columns[i].id;
-        FS_TRY(values[ids[i]], located(at, makeCast(graph.column(from), graph.field(ids[i]).type)));
+        FS_TRY(values[ids[i]],
+               bindAssignment(*this, at, graph.column(from), graph.field(ids[i]).type));
         if (elementTypes.contains(from)) elementTypes[ids[i]] = elementTypes[from];
         if (arrivals.contains(from)) arrivals.insert(ids[i]);
     }

@@ -17,7 +17,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     TextPosition end{1, 1};
     for (Tokens& tokens : statements) {
         end = tokens.back().at;
-        FS_TRY(const Syntax statement, parseStatement(std::move(tokens)));
+        FS_TRY(const Syntax statement, parseStatement(std::move(tokens), catalog.dialect));
         FS_TRY_STATUS(bindStatement(statement, catalog));
     }
     Graph& graph = catalog.graph;

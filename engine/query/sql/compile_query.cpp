@@ -137,7 +137,7 @@ Status declareScope(const QueryScope& scope, Catalog& catalog)
     for (const Output& table : scope.tables)
         catalog.entries.push_back({table.name, scanOfTable(table, catalog)});
     for (const Tokens& tokens : scope.declarations) {
-        FS_TRY(const Syntax declaration, parseStatement(tokens));
+        FS_TRY(const Syntax declaration, parseStatement(tokens, scope.dialect));
         FS_TRY_STATUS(bindStatement(declaration, catalog));
     }
     return {};
@@ -151,7 +151,7 @@ Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope)
     const CompileOptions options;
     planner::Catalog catalog{options};
     FS_TRY_STATUS(planner::declareScope(scope, catalog));
-    FS_TRY(planner::Syntax select, planner::parseStatement(std::move(query)));
+    FS_TRY(planner::Syntax select, planner::parseStatement(std::move(query), scope.dialect));
     return planner::planSelect(std::move(select), catalog);
 }
 

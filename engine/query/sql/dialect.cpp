@@ -85,15 +85,21 @@ private:
             erase(close - 2, close);
         }
         const bool isObject = token(name).is("json_object");
-        if (isObject) token(name).sql = "json_build_object";
+        // Without VALUE, one or two arguments may be PostgreSQL's arrays.
+        if (isObject
+            && (close == name + 2
+                || (itemEnd(name + 2) < close && itemEnd(itemEnd(name + 2) + 1) < close)))
+            token(name).sql = "json_build_object";
         for (std::size_t i = name + 2; i < close && (isObject || token(name).is("json_value"));
              ++i) {
             if (token(i).depth != token(name).depth + 1) continue;
             const bool isFirst = i == name + 2 || token(i - 1).sql == ",";
             if (isObject && isFirst && token(i).is("key") && !isAny(i + 1, {"value", ",", "."}))
                 erase(i, i + 1);
-            if (isObject && !isFirst && token(i).is("value") && !token(i - 1).is("."))
+            if (isObject && !isFirst && token(i).is("value") && !token(i - 1).is(".")) {
                 token(i).sql = ",";
+                token(name).sql = "json_build_object";
+            }
             if (isObject || !token(i).is("returning")) continue;
             token(name).sql = "cast(json_value";
             token(i).sql = ") as";

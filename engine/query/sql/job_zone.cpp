@@ -1,5 +1,6 @@
 #include "engine/query/sql/job_zone.h"
 
+#include "engine/common/model/event_time.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/time_format.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -9,20 +10,10 @@
 namespace foreshard::sql::planner {
 namespace {
 
-bool isInstant(DataType type)
-{
-    return type.kind == TypeKind::kTimestamp && type.form != TypeForm::kLocal;
-}
-
 bool isCalendarTime(DataType type)
 {
     return type.kind == TypeKind::kDate || type.kind == TypeKind::kTime
            || type.form == TypeForm::kLocal;
-}
-
-bool isListedIn(std::string_view words, const std::string& function)
-{
-    return words.find(' ' + function + ' ') != std::string_view::npos;
 }
 
 // Calls the function on local times, and reads a resulting time on the zone's clock.
@@ -82,8 +73,7 @@ Result<Scalar> textInZone(const Scalar& instant, const std::string& zone)
     return makeCall("||", {std::move(local), std::move(offset)});
 }
 
-}  // namespace
-
+// The call, if its result depends on the zone in a way that its arguments cannot express.
 std::optional<Result<Scalar>> callInZone(const std::string& function, const Scalars& arguments,
                                          const std::string& zone)
 {
@@ -109,6 +99,52 @@ std::optional<Result<Scalar>> callInZone(const std::string& function, const Scal
     return std::nullopt;
 }
 
+Result<Scalars> argumentsInZone(const std::string& function, Scalars arguments,
+                                const std::string& zone)
+{
+    constexpr std::string_view kOfCalendar =
+        " extract date_part year quarter month week day hour minute dayofyear dayofmonth dayofweek"
+        " date ";
+    if (zone.empty() || std::ranges::none_of(arguments, isInstant, &Scalar::type)) return arguments;
+    if (function == "date_trunc" && arguments.size() == 2) arguments.push_back(textLiteral(zone));
+    const bool isLocal =
+        isListedIn(kOfCalendar, function) && lowerCase(arguments[0].text) != "epoch";
+    if (!isLocal && !takesOneType(function)) return arguments;
+    for (Scalar& argument : arguments) {
+        if (argument.type.kind == TypeKind::kText && !isLiteral(argument)) continue;
+        FS_TRY(argument,
+               operandInZone(argument, {isLocal ? TypeKind::kDate : TypeKind::kTimestamp}, zone));
+    }
+    return arguments;
+}
+
+}  // namespace
+
+bool isListedIn(std::string_view words, const std::string& function)
+{
+    return words.find(' ' + function + ' ') != std::string_view::npos;
+}
+
+bool takesOneType(const std::string& function)
+{
+    return isListedIn(" = <> != < <= > >= in is_distinct nullif case coalesce least greatest ",
+                      function);
+}
+
+bool hasClockChanges(const std::string& zone)
+{
+    return !zone.empty() && zone[0] != '+' && zone[0] != '-' && !zone.starts_with("UTC")
+           && !zone.starts_with("GMT") && !zone.starts_with("Etc/");
+}
+
+Result<Scalar> makeCallInZone(const std::string& function, Scalars arguments,
+                              const std::string& zone)
+{
+    if (auto call = callInZone(function, arguments, zone)) return std::move(*call);
+    FS_TRY(arguments, argumentsInZone(function, std::move(arguments), zone));
+    return makeCall(function, std::move(arguments));
+}
+
 Result<Scalar> operandInZone(Scalar value, DataType type, const std::string& zone)
 {
     if (zone.empty()) return value;
@@ -125,26 +161,6 @@ Result<Scalar> operandInZone(Scalar value, DataType type, const std::string& zon
     const bool converts = isInstant(type) ? value.type.form == TypeForm::kLocal
                                           : isCalendarTime(type) && isInstant(value.type);
     return converts ? makeCall("timezone", {textLiteral(zone), std::move(value)}) : value;
-}
-
-Result<Scalars> argumentsInZone(const std::string& function, Scalars arguments,
-                                const std::string& zone)
-{
-    constexpr std::string_view kOfCalendar =
-        " extract date_part year quarter month week day hour minute dayofyear dayofmonth dayofweek"
-        " date ";
-    constexpr std::string_view kOfOneType = " = <> != < <= > >= between coalesce least greatest ";
-    if (zone.empty() || std::ranges::none_of(arguments, isInstant, &Scalar::type)) return arguments;
-    if (function == "date_trunc" && arguments.size() == 2) arguments.push_back(textLiteral(zone));
-    const bool isLocal =
-        isListedIn(kOfCalendar, function) && lowerCase(arguments[0].text) != "epoch";
-    if (!isLocal && !isListedIn(kOfOneType, function)) return arguments;
-    for (Scalar& argument : arguments) {
-        if (argument.type.kind == TypeKind::kText && !isLiteral(argument)) continue;
-        FS_TRY(argument,
-               operandInZone(argument, {isLocal ? TypeKind::kDate : TypeKind::kTimestamp}, zone));
-    }
-    return arguments;
 }
 
 }  // namespace foreshard::sql::planner

@@ -5,6 +5,8 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/collecting_calls.h"
 #include "engine/query/sql/decorrelate.h"
+#include "engine/query/sql/dialect_warnings.h"
+#include "engine/query/sql/postgres_rules.h"
 
 #include <algorithm>
 #include <utility>
@@ -167,17 +169,25 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
     if (!over && call.function == "lead")
         return invalidAt(node.at, "lead is a window function: add OVER (...)");
     const DataType element = call.arguments.empty() ? DataType{} : call.arguments[0].type;
+    if (catalog_.isPostgres())
+        FS_TRY_STATUS(located(node.at, convertAggregateInput(call, catalog_.timeZone)));
     FS_TRY_STATUS(adaptCollectingCall(call, node.has("agg_within_group")));
     if (!over) {
         const bool isArray = call.function == "array_agg" && element.kind != TypeKind::kNull;
-        FS_TRY(const Scalar result, record(std::move(call), std::nullopt));
+        FS_TRY(const Scalar result, recordInDialect(std::move(call), std::nullopt));
         if (isArray) catalog_.elementTypes[idOf(result)] = element;
         return result;
     }
     FS_TRY(Frame frame, bindFrame(node["over"]));
     const bool shifts = (call.function == "lag" || call.function == "lead") && !call.distinct;
     return shifts ? addShift(node, std::move(call), std::move(frame))
-                  : record(std::move(call), std::move(frame));
+                  : recordInDialect(std::move(call), frame);
+}
+
+Result<Scalar> QueryCalls::recordInDialect(BoundCall call, const std::optional<Frame>& frame)
+{
+    const auto add = [&](BoundCall part) { return record(std::move(part), frame); };
+    return catalog_.isPostgres() ? postgresAggregate(std::move(call), add) : add(std::move(call));
 }
 
 // lead() is lag() in the opposite order. A longer lag is the first value of a full frame.
@@ -212,8 +222,9 @@ Result<Scalar> QueryCalls::record(BoundCall call, std::optional<Frame> frame)
     std::vector<DataType> types;
     for (const Scalar& argument : call.arguments)
         types.push_back(argument.type);
-    FS_TRY(const DataType type,
+    FS_TRY(DataType type,
            located(call.at, aggregateType(call.function, types, call.distinct, frame.has_value())));
+    type.differsInPostgres = resultDiffersInPostgres(call.function, call.arguments);
     std::vector<BoundCall>& calls =
         frame ? callsOver(std::move(*frame), call.function) : group_.calls;
     for (const BoundCall& other : calls)
@@ -239,6 +250,7 @@ Result<Frame> QueryCalls::bindFrame(const Syntax& over)
     FS_TRY(frame.partition, inner.bindAll((*window)["partitionClause"]));
     for (const Syntax& key : (*window)["orderClause"].items) {
         FS_TRY(Scalar value, inner.bind(key["node"]));
+        FS_TRY(value, catalog_.isPostgres() ? postgresSortKey(value) : value);
         frame.order.push_back(orderOf(std::move(value), key));
     }
     const int start = (std::stoi((*window)["frameOptions"].text) & ~kFrameSpelling) ^ kToCurrent;

@@ -32,6 +32,7 @@ private:
     Result<Scalar> addShift(const Syntax& node, BoundCall call, Frame frame);
     // `frame`: of a window function.
     Result<Scalar> record(BoundCall call, std::optional<Frame> frame);
+    Result<Scalar> recordInDialect(BoundCall call, const std::optional<Frame>& frame);
     Result<Scalar> addGrouping(const Syntax& node);
     Result<Scalar> windowBoundOf(const Syntax& node);
     Status bindArguments(const Syntax& node, BoundCall& call);

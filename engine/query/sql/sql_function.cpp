@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
 
@@ -26,7 +27,7 @@ Result<Syntax> parseBody(const Syntax& text)
     if (statements.size() != 1) return unusable;
     for (Token& token : statements[0])
         token.at = text.at;
-    FS_TRY(const Syntax select, parseStatement(std::move(statements[0])));
+    FS_TRY(const Syntax select, parseStatement(std::move(statements[0]), text.dialect));
     const auto isPlain = [](const Syntax& part) {
         return part.field == "targetList" || part.field == "op" || part.field == "limitOption";
     };
@@ -116,8 +117,10 @@ Status SqlFunction::declare(const Syntax& statement, Catalog& catalog)
     FS_TRY(const Definition definition, definitionOf(statement, at));
     if (!statement.has("returnType"))
         return invalidAt(at, "the function has no result type: add RETURNS");
-    Catalog scratch{
-        .options = catalog.options, .timeZone = catalog.timeZone, .functions = catalog.functions};
+    Catalog scratch{.options = catalog.options,
+                    .timeZone = catalog.timeZone,
+                    .functions = catalog.functions,
+                    .dialect = catalog.dialect};
     Relation parameters;
     Scalars nullTests;
     for (const Syntax& parameter : statement["parameters"].items) {
@@ -132,7 +135,7 @@ Status SqlFunction::declare(const Syntax& statement, Catalog& catalog)
            definition.isLua ? located(
                at, luaCallOf(function.name_, function.parameters_, type, definition.body.text))
                             : ExpressionBinder(scratch, parameters).bind(definition.body));
-    FS_TRY(function.body_, located(definition.body.at, makeCast(body, type)));
+    FS_TRY(function.body_, bindAssignment(catalog, definition.body.at, body, type));
     if (definition.isStrict && !nullTests.empty()) {
         FS_TRY(const Scalar hasNull, callAt(at, "or", std::move(nullTests)));
         FS_TRY(function.body_, callAt(at, "case", {hasNull, Scalar{.type = type}, function.body_}));
@@ -143,7 +146,7 @@ Status SqlFunction::declare(const Syntax& statement, Catalog& catalog)
     return {};
 }
 
-Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at) const
+Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at, const Catalog& catalog) const
 {
     if (arguments.size() != parameters_.size())
         return invalidAt(at, name_ + "() has " + std::to_string(arguments.size())
@@ -160,7 +163,7 @@ Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at) const
             return invalidAt(at, "argument " + std::to_string(i + 1) + " of " + name_ + "() is "
                                      + typeText(argument.type) + ": cast it to " + typeText(type));
         if (termCount(argument) > kCallTermsMax) return tooLarge;
-        FS_TRY(values[i], located(at, makeCast(std::move(argument), type)));
+        FS_TRY(values[i], bindAssignment(catalog, at, std::move(argument), type));
     }
     Scalar value = substituted(body_, values);
     if (termCount(value) > kCallTermsMax) return tooLarge;

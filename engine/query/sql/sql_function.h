@@ -13,7 +13,7 @@ public:
     // Adds it to the catalog.
     static Status declare(const Syntax& statement, Catalog& catalog);
 
-    Result<Scalar> call(Scalars arguments, TextPosition at) const;
+    Result<Scalar> call(Scalars arguments, TextPosition at, const Catalog& catalog) const;
 
 private:
     std::string name_;

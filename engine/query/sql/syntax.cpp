@@ -70,7 +70,10 @@ bool mayBeSecret(const Tokens& tokens, std::size_t index)
 
 class StatementParser {
 public:
-    explicit StatementParser(Tokens tokens) : tokens_(std::move(tokens)) {}
+    StatementParser(Tokens tokens, SqlDialect dialect)
+        : tokens_(std::move(tokens)), dialect_(dialect)
+    {
+    }
 
     Result<Syntax> parse()
     {
@@ -184,7 +187,8 @@ private:
     void respell(Syntax& name, std::size_t from, bool endsTarget = false) const
     {
         const Token& token = tokens_[findName(name.text, from, endsTarget)];
-        if (sameName(token.text, name.text)) name.text = token.text;
+        if (dialect_ == SqlDialect::kDefault && sameName(token.text, name.text))
+            name.text = token.text;
         name.at = token.at;
     }
 
@@ -217,6 +221,7 @@ private:
     Status convert(const Json& json, Syntax& out, std::size_t token, std::size_t depth)
     {
         out.at = tokens_[token].at;
+        out.dialect = dialect_;
         if (json.is_array()) {
             for (const Json& item : json)
                 FS_TRY_STATUS(convert(item, out.items.emplace_back(), token, depth));
@@ -273,6 +278,7 @@ private:
     }
 
     Tokens tokens_;
+    SqlDialect dialect_;
     std::string sql_;
     std::vector<std::size_t> starts_;  // of each token in sql_
     std::size_t unnamedSubqueries_ = 0;
@@ -297,7 +303,10 @@ std::vector<std::string> Syntax::texts() const
     return all;
 }
 
-Result<Syntax> parseStatement(Tokens tokens) { return StatementParser(std::move(tokens)).parse(); }
+Result<Syntax> parseStatement(Tokens tokens, SqlDialect dialect)
+{
+    return StatementParser(std::move(tokens), dialect).parse();
+}
 
 std::string calledName(const Syntax& node)
 {

@@ -8,9 +8,10 @@ namespace foreshard::sql::planner {
 struct Syntax {
     std::string type = {};   // of a node
     std::string field = {};  // in its parent; empty in a list
-    std::string text = {};   // of a value. Names have the user's spelling.
+    std::string text = {};   // of a value. By default, names keep their spelling.
     TextPosition at = {};
     std::vector<Syntax> items = {};
+    SqlDialect dialect = SqlDialect::kDefault;  // decides what a type name or a number means
 
     // An empty value if the field is absent.
     const Syntax& operator[](std::string_view name) const;
@@ -20,7 +21,7 @@ struct Syntax {
 };
 
 // The tree has only what supported_syntax.h allows.
-Result<Syntax> parseStatement(Tokens tokens);
+Result<Syntax> parseStatement(Tokens tokens, SqlDialect dialect = SqlDialect::kDefault);
 // In lower case; empty unless `node` is a call.
 std::string calledName(const Syntax& node);
 std::vector<std::string> sqlKeywords();

@@ -4,10 +4,10 @@
 #include "engine/common/model/password_text.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
 #include "engine/query/sql/change_rules.h"
-#include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
 #include <utility>
@@ -25,9 +25,7 @@ Result<Scalar> bindComputed(const Syntax& column, Relation& stored, Catalog& cat
     FS_TRY(Scalar value,
            ExpressionBinder(catalog, stored).bind(column["constraints"].items[0]["raw_expr"]));
     if (column["typeName"]["names"].items[0].text == "$computed") return value;
-    FS_TRY(const DataType type, bindType(column["typeName"]));
-    FS_TRY(value, located(column.at, operandInZone(std::move(value), type, catalog.timeZone)));
-    return bindCast(std::move(value), column["typeName"]);
+    return bindConversion(catalog, std::move(value), column["typeName"]);
 }
 
 std::uint8_t timeDigitsOf(const Syntax& typeName, DataType type)
@@ -69,8 +67,10 @@ Result<TableDefinition> TableDefinition::declare(const Syntax& statement, Catalo
     FS_TRY_STATUS(table.addElements(statement));
     if (table.table_.columns.empty()) return table;
     // Mistakes are reported even if no query reads the table.
-    Catalog scratch{
-        .options = catalog.options, .timeZone = catalog.timeZone, .functions = catalog.functions};
+    Catalog scratch{.options = catalog.options,
+                    .timeZone = catalog.timeZone,
+                    .functions = catalog.functions,
+                    .dialect = catalog.dialect};
     FS_TRY_STATUS(table.scanOf(table.table_, scratch));
     return table;
 }
@@ -95,7 +95,7 @@ void TableDefinition::applyZoneToEventTime(Fields& columns) const
 }
 
 // A declared key replaces that of the catalog, and computed columns come last.
-Status TableDefinition::addCatalogColumns(const CompileOptions& options)
+Status TableDefinition::addCatalogColumns(const CompileOptions& options, SqlDialect dialect)
 {
     if (options.checkTable) FS_TRY_STATUS(options.checkTable(table_.options, TableUse::kSource));
     FS_TRY(const std::string list, options.describeTable(table_.name, table_.options));
@@ -103,7 +103,7 @@ Status TableDefinition::addCatalogColumns(const CompileOptions& options)
     table_.options[kCatalogColumnsOption] = list;
     std::vector<Tokens> statements;
     FS_TRY_STATUS(splitStatements("CREATE TABLE t (" + list + ')', statements));
-    FS_TRY(const Syntax statement, parseStatement(std::move(statements.front())));
+    FS_TRY(const Syntax statement, parseStatement(std::move(statements.front()), dialect));
     const std::vector<Syntax> declaredKey = std::exchange(key_, {});
     FS_TRY_STATUS(addElements(statement));
     if (!declaredKey.empty()) key_ = declaredKey;
@@ -263,7 +263,7 @@ Result<Relation> TableDefinition::scan(Catalog& catalog) const
     if (table_.columns.empty() && readsDatabaseLog(table_.options)
         && catalog.options.describeTable) {
         TableDefinition described = *this;
-        const Status added = described.addCatalogColumns(catalog.options);
+        const Status added = described.addCatalogColumns(catalog.options, catalog.dialect);
         if (!added.ok()) return located(at_, added.error().during("table " + table_.name));
         return described.scan(catalog);
     }
@@ -340,7 +340,11 @@ Status TableDefinition::bindWatermark(Node& source, Relation& rows, Definitions&
     if (!isColumn(time) || time.type.kind != TypeKind::kTimestamp)
         return invalidAt(watermark_[0].at,
                          "the watermark's column is not a TIMESTAMP: change its type");
-    FS_TRY(const Scalar watermark, binder.bind(watermark_[1]));
+    // A day of the delay has 24 hours in every zone.
+    const std::string zone = std::exchange(catalog.timeZone, {});
+    Result<Scalar> delayed = binder.bind(watermark_[1]);
+    catalog.timeZone = zone;
+    FS_TRY(const Scalar watermark, std::move(delayed));
     const auto shift = shiftOf(watermark);
     if (!shift || shift->column != idOf(time) || shift->byMs > 0)
         return refusedAt(watermark_[1].at, "this watermark expression",

@@ -24,7 +24,7 @@ private:
     Status addOption(const Syntax& option);
     Status chooseEnvelope();
     Status addElements(const Syntax& statement);
-    Status addCatalogColumns(const CompileOptions& options);
+    Status addCatalogColumns(const CompileOptions& options, SqlDialect dialect);
     void applyZoneToEventTime(Fields& columns) const;
     Status addColumn(const Syntax& column);
     Status addConstraint(const Syntax& constraint, const Syntax& column);

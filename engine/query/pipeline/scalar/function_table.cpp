@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/scalar/function_table.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/query/pipeline/scalar/postgres_functions.h"
 
 #include <algorithm>
 
@@ -130,6 +131,7 @@ const FunctionTable& FunctionTable::builtIn()
         addTypedArrayFunctions(table);
         addByteFunctions(table);
         addLuaFunctions(table);
+        addPostgresFunctions(table);
         return table;
     }();
     return kBuiltIn;

@@ -1,5 +1,6 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/scalar/function_table.h"
+#include "engine/query/pipeline/scalar/posix_regex.h"
 #include "engine/query/pipeline/scalar/text_memo.h"
 #include "engine/query/pipeline/scalar/unicode_text.h"
 
@@ -11,13 +12,22 @@ namespace {
 using Regex = std::shared_ptr<const RE2>;
 using RegexGroups = std::vector<re2::StringPiece>;
 
-Result<Regex> compileRegex(const std::string& pattern, BytesView flags)
+// `onlyTests`: the caller does not ask where a match is.
+Result<Regex> compileRegex(std::string pattern, BytesView flags, bool onlyTests = false)
 {
     if (flags.find_first_not_of("gic") != BytesView::npos)
         return Error{Errc::kInvalid, "unknown flag in '" + printable(flags) + "': use g, i or c"};
     RE2::Options options(RE2::Quiet);
     options.set_dot_nl(true);
     options.set_case_sensitive(flags.find('i') == BytesView::npos);
+    if (pattern.starts_with(kPosixRegexPrefix)) {
+        PosixRegex posix = translatePosixRegex(BytesView(pattern).substr(kPosixRegexPrefix.size()));
+        if (posix.match == PosixRegex::Match::kUnknown && !onlyTests)
+            return Error{Errc::kInvalid, "the pattern has a greedy part after a non-greedy one"}
+                .withAdvice("make all quantifiers alike, or end the pattern with $");
+        options.set_longest_match(posix.match == PosixRegex::Match::kLongest);
+        pattern = std::move(posix.pattern);
+    }
     Regex regex = std::make_shared<const RE2>(pattern, options);
     if (regex->ok()) return regex;
     return Error{Errc::kInvalid,
@@ -52,7 +62,7 @@ void forEachMatch(const RE2& regex, BytesView text, RegexGroups& groups, Visit v
 
 Result<Kernel> matchKernel(const std::string& pattern, BytesView flags)
 {
-    FS_TRY(const Regex regex, compileRegex(pattern, flags));
+    FS_TRY(const Regex regex, compileRegex(pattern, flags, true));
     return Kernel([regex](KernelCall& c) {
         c.forEachRow([&] { return findMatch(*regex, c.text(0), 0, {}); });
     });
@@ -116,13 +126,19 @@ BytesView regexOfSimilarTo(KernelCall& c)
 {
     const BytesView escape = c.has(1) ? c.text(1) : "\\";
     bool inBrackets = false;
+    int markers = 0;
     c.scratch += "^(?:";
     for (BytesView rest = c.text(0); !rest.empty();) {
         const BytesView character = unicode::takeFirst(rest);
-        if (character == escape && !rest.empty()) {
+        if (character == escape && rest.starts_with('"') && !inBrackets) {
+            // Such a marker matches nothing, but separates the parts of the pattern.
+            if (++markers > 2) return c.failText("has more than two markers", c.text(0));
+            c.scratch += ")(?:";
+            rest.remove_prefix(1);
+        } else if (character == escape && !rest.empty()) {
             c.scratch.append("\\").append(unicode::takeFirst(rest));
         } else if (inBrackets || character == "[") {
-            c.scratch += character;
+            c.scratch += character == "\\" ? "\\\\" : character;
             inBrackets = character != "]";
         } else {
             if (character.find_first_of("\\.^$") == 0) c.scratch += '\\';

@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
@@ -73,6 +74,28 @@ DataType jsonResultType(const std::string& name, const std::vector<Scalar>& argu
     return {TypeKind::kJson, 0, isCanonical ? TypeForm::kJsonb : TypeForm::kPlain};
 }
 
+std::optional<DataType> commonPlainType(DataType a, DataType b)
+{
+    if (a.kind > b.kind) std::swap(a, b);
+    if (a.isExact() && b.isExact()) return commonExactType(a, b);
+    if (a == b || a.kind == TypeKind::kNull) return b;
+    if (a.isNumber() && b.isNumber()) return DataType{TypeKind::kDouble};
+    if (a.isArray() && b.isArray()) return commonElementType(a, b).value_or(arrayOf({}));
+    if (a.kind == b.kind)
+        return DataType{a.kind, std::max(a.scale, b.scale),
+                        a.form == b.form ? a.form : TypeForm::kPlain};
+    if (a.kind == TypeKind::kTimestamp && b.kind == TypeKind::kDate) return a;
+    const auto converts = [](DataType one) {
+        return one.kind == TypeKind::kJson || (one.kind == TypeKind::kText && one.isLoose);
+    };
+    if (converts(a) && b.kind != TypeKind::kJson) std::swap(a, b);
+    if (!converts(b)) return std::nullopt;
+    if (a.isExact() && a.kind != TypeKind::kBigint) return DataType{TypeKind::kDouble};
+    DataType type = preciseType(a.kind);
+    if (a.kind != TypeKind::kText) type.form = a.form;
+    return type;
+}
+
 }  // namespace
 
 DataType decimalType(int wholeDigits, int scale)
@@ -101,23 +124,10 @@ std::optional<DataType> typeOfNumeral(std::string_view text)
 
 std::optional<DataType> commonType(DataType a, DataType b)
 {
-    if (a.kind > b.kind) std::swap(a, b);
-    if (a.isExact() && b.isExact()) return commonExactType(a, b);
-    if (a == b || a.kind == TypeKind::kNull) return b;
-    if (a.isNumber() && b.isNumber()) return DataType{TypeKind::kDouble};
-    if (a.isArray() && b.isArray()) return commonElementType(a, b).value_or(arrayOf({}));
-    if (a.kind == b.kind)
-        return DataType{a.kind, std::max(a.scale, b.scale),
-                        a.form == b.form ? a.form : TypeForm::kPlain};
-    if (a.kind == TypeKind::kTimestamp && b.kind == TypeKind::kDate) return a;
-    const auto converts = [](DataType one) {
-        return one.kind == TypeKind::kJson || (one.kind == TypeKind::kText && one.isLoose);
-    };
-    if (converts(a) && b.kind != TypeKind::kJson) std::swap(a, b);
-    if (!converts(b)) return std::nullopt;
-    if (a.isExact() && a.kind != TypeKind::kBigint) return DataType{TypeKind::kDouble};
-    DataType type = preciseType(a.kind);
-    if (a.kind != TypeKind::kText) type.form = a.form;
+    std::optional<DataType> type = commonPlainType(a, b);
+    if (!type) return type;
+    type->modifier = commonModifier(a, b);
+    type->differsInPostgres = a.differsInPostgres || b.differsInPostgres;
     return type;
 }
 

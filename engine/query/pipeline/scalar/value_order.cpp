@@ -2,6 +2,7 @@
 
 #include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/scalar/array_values.h"
+#include "engine/query/pipeline/scalar/postgres_functions.h"
 
 namespace foreshard::sql {
 namespace {
@@ -24,6 +25,7 @@ void appendOrderedParts(Bytes& out, const Column& parts)
 
 void appendOrderedJson(Bytes& out, BytesView text, DataType type)
 {
+    if (type.form == TypeForm::kJsonb) return appendOrderedJsonb(out, text);
     ValueContext context;
     const auto appendPart = [&](BytesView part, DataType of) {
         Column one{of};
