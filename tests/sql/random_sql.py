@@ -58,8 +58,36 @@ FORMS = {
     "doc": "jsonb_build_object('z', {whole}, 'a', {word}); to_jsonb({list})",
     "list": "ARRAY[{whole}, {whole}]; array_remove({list}, 2::bigint)",
 }
-ORDERED = [name for name in COLUMNS if name not in ("doc", "list")]
-EXTREMES = [name for name in ORDERED if name not in ("flag", "token", "blob")]
+# The dialect postgresql adds these columns and forms, and needs no casts to hide a difference.
+POSTGRES_COLUMNS = {
+    "narrow": ("INT", [0, 1, -3, 7, 150]),
+    "single": ("REAL", [0, 0.1, -2.5, 1.2345678, 100]),
+    "wall": ("TIMESTAMP", [*MOMENTS, "2024-02-29T12:00:00+01:00"]),
+}
+POSTGRES_FORMS = {
+    "flag": "{doc} < {doc}; {single} > {cents}; {single} = {approx}; code LIKE 'a %';"
+            "{wall} <= {instant}; {word} SIMILAR TO '(a|A)_%'",
+    "narrow": "{narrow} + {narrow}; {narrow} * 3; {narrow} / 2; length({word}); octet_length(code);"
+              "{dated} - {dated}; cardinality({list}); {single}::int",
+    "single": "{single} + {single}; {single} * {single}; -{single}; {cents}::real",
+    "whole": "{narrow} + {whole}",
+    "exact": "extract(epoch FROM {instant}); extract(month FROM {dated}) / 7; {whole} / 3e1;"
+             "extract(second FROM {clock}); extract(milliseconds FROM {wall}); {single}::numeric",
+    "approx": "round({approx}); date_part('day', {instant}) / 4; floor({narrow}) / 2;"
+              "sign({approx}) / 2",
+    "word": "{instant}::text; {wall}::text; {clock}::text; {single}::text; concat({flag}, code);"
+            "substring({word} FROM 'a|a,b'); ({doc} -> 'a')::text",
+    "clock": "{clock}::time(3)",
+    "instant": "{dated}::timestamp AT TIME ZONE 'Europe/Madrid'; {wall} AT TIME ZONE '+05:30';"
+               "{instant}::timestamptz(2); date_trunc('month', {dated})",
+    "wall": "{instant}::timestamp; {wall}::timestamp(0); {dated} + {clock}; {dated} + {span}",
+    "doc": "jsonb_build_array({instant}, {wall}, {single}) - 1",
+}
+POSTGRES_AGGREGATES = """sum({whole}) / nullif(count(*), 0); sum({narrow}) / nullif(count(*), 0);
+    avg({whole}); avg({narrow}); variance({narrow}); stddev({whole}); var_pop(cents);
+    stddev_pop(DISTINCT {whole})"""
+UNORDERED = ("doc", "list")
+WITHOUT_EXTREMES = ("flag", "token", "blob")
 AGGREGATES = """count(*); count({any}); count(DISTINCT {any}); min({extreme}); max({extreme});
     sum({whole}); sum({cents}); sum({wide}); sum({exact}); sum({approx}); sum({span});
     round(avg({cents}), 6); bool_or({flag}); sum({exact}) FILTER (WHERE {flag});
@@ -80,44 +108,61 @@ QUERIES = [
     "SELECT {same} FROM t WHERE id % 3 = 0 EXCEPT ALL SELECT {same} FROM t WHERE id % 7 = 1",
     "SELECT id FROM t WHERE {same} IN (SELECT {same} FROM t WHERE id < 4)",
 ]
-GROUPS = {"any": list(COLUMNS), "ordered": ORDERED, "extreme": EXTREMES}
 
 
-def draw_row(chance, key):
-    return {"id": key} | {name: chance.choice([None, *values])
-                          for name, (_, values) in COLUMNS.items()}
+class Grammar:
+    """The columns and forms of one dialect, drawn with the random generator `chance`."""
 
+    def __init__(self, chance, is_postgres=False):
+        self.chance = chance
+        self.columns = COLUMNS | (POSTGRES_COLUMNS if is_postgres else {})
+        self.forms = {name: forms.split(";") for name, forms in FORMS.items()}
+        self.aggregates = AGGREGATES.split(";")
+        if is_postgres:
+            for name, forms in POSTGRES_FORMS.items():
+                self.forms.setdefault(name, []).extend(forms.split(";"))
+            self.aggregates += POSTGRES_AGGREGATES.split(";")
+        ordered = [name for name in self.columns if name not in UNORDERED]
+        self.groups = {"any": list(self.columns), "ordered": ordered,
+                       "extreme": [name for name in ordered if name not in WITHOUT_EXTREMES]}
 
-def draw_expression(chance, column, depth):
-    if depth == 0 or chance.random() < 0.3:
-        return column
-    own = "{" + column + "}"
-    forms = [f"coalesce({own}, {own})", f"CASE WHEN {{flag}} THEN {own} ELSE {own} END"]
-    if column in ORDERED:
-        forms.append(f"greatest({own}, {own})")
-    if column == "flag":
-        forms = [f"{{same}} {test} {{same}}" for test in ("=", "IS DISTINCT FROM")]
-        forms.append("{0} < {0}".format("{" + chance.choice(ORDERED) + "}"))
-    form = chance.choice(forms if chance.random() < 0.3 else FORMS[column].split(";"))
-    return f"({filled(chance, form.strip(), depth - 1)})"
+    def declaration(self):
+        return "id BIGINT PRIMARY KEY" + "".join(
+            f", {name} {kind}" for name, (kind, _) in self.columns.items())
 
+    def row(self, key):
+        return {"id": key} | {name: self.chance.choice([None, *values])
+                              for name, (_, values) in self.columns.items()}
 
-def filled(chance, form, depth=2):
-    same = chance.choice(list(COLUMNS))
+    def expression(self, column, depth):
+        chance, ordered = self.chance, self.groups["ordered"]
+        if depth == 0 or chance.random() < 0.3:
+            return column
+        own = "{" + column + "}"
+        forms = [f"coalesce({own}, {own})", f"CASE WHEN {{flag}} THEN {own} ELSE {own} END"]
+        if column in ordered:
+            forms.append(f"greatest({own}, {own})")
+        if column == "flag":
+            forms = [f"{{same}} {test} {{same}}" for test in ("=", "IS DISTINCT FROM")]
+            forms.append("{0} < {0}".format("{" + chance.choice(ordered) + "}"))
+        form = chance.choice(forms if chance.random() < 0.3 else self.forms[column])
+        return f"({self.filled(form.strip(), depth - 1)})"
 
-    def draw(match):
-        name = same if match[1] == "same" else match[1]
-        if name == "aggregate":
-            return filled(chance, chance.choice(AGGREGATES.split(";")).strip(), 1)
-        return draw_expression(chance, chance.choice(GROUPS.get(name, [name])), depth)
-    return re.sub(r"{(\w+)}", draw, form)
+    def filled(self, form, depth=2):
+        same = self.chance.choice(list(self.columns))
 
+        def draw(match):
+            name = same if match[1] == "same" else match[1]
+            if name == "aggregate":
+                return self.filled(self.chance.choice(self.aggregates).strip(), 1)
+            return self.expression(self.chance.choice(self.groups.get(name, [name])), depth)
+        return re.sub(r"{(\w+)}", draw, form)
 
-def draw_query(chance, form):
-    """Names the columns c0, c1 and so on."""
-    count, level = 1, 0
-    for character in form[:form.index(" FROM")]:
-        level += (character == "(") - (character == ")")
-        count += character == "," and level == 0
-    names = ", ".join(f"c{n}" for n in range(count))
-    return f"SELECT * FROM ({filled(chance, form)}) q ({names})"
+    def query(self, form):
+        """Names the columns c0, c1 and so on."""
+        count, level = 1, 0
+        for character in form[:form.index(" FROM")]:
+            level += (character == "(") - (character == ")")
+            count += character == "," and level == 0
+        names = ", ".join(f"c{n}" for n in range(count))
+        return f"SELECT * FROM ({self.filled(form)}) q ({names})"

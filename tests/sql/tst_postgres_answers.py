@@ -12,10 +12,9 @@ from unittest import mock
 
 from postgres import Postgres
 from program import THOROUGH, ProgramTest
-from random_sql import COLUMNS, QUERIES, draw_query, draw_row
+from random_sql import QUERIES, Grammar
 
 FIRST, LAST = map(int, os.environ.get("FORESHARD_SEEDS", "1-40" if THOROUGH else "1-3").split("-"))
-DECLARED = "id BIGINT PRIMARY KEY" + "".join(f", {name} {one[0]}" for name, one in COLUMNS.items())
 # PostgreSQL reads our rows into the types of its own answer, so spellings do not matter.
 DIFFERENCE = """CREATE TEMP TABLE expected{n} AS {query};
     WITH found AS (SELECT * FROM json_populate_recordset(NULL::expected{n}, $j$[{rows}]$j$))
@@ -33,7 +32,7 @@ class RandomQueries(ProgramTest):
     def write_rows(self, count):
         for _ in range(count):
             key = self.chance.randrange(60) if self.changes else len(self.table)
-            line = self.table[key] = draw_row(self.chance, key)
+            line = self.table[key] = self.grammar.row(key)
             if self.changes and self.chance.random() < 0.2:
                 del self.table[key]
                 line = {"_key": json.dumps({"id": key}), "_tombstone": True}
@@ -54,9 +53,11 @@ class RandomQueries(ProgramTest):
         self.chance, self.table = random.Random(f"{seed} {self.changes}"), {}
         shutil.rmtree(self.folder / "data", ignore_errors=True)
         (self.folder / "t.jsonl").unlink(missing_ok=True)
-        queries = [draw_query(self.chance, form) for form in QUERIES]
+        self.grammar = Grammar(self.chance, is_postgres=bool(self.setting))
+        queries = [self.grammar.query(form) for form in QUERIES]
         envelope = ", envelope = 'upsert'" if self.changes else ""
-        job = ("--query", f"CREATE TABLE t ({DECLARED}) WITH (path = 't.jsonl'{envelope});\n"
+        job = ("--query", f"{self.setting}CREATE TABLE t ({self.grammar.declaration()}) "
+               f"WITH (path = 't.jsonl'{envelope});\n"
                + "".join(f"CREATE MATERIALIZED VIEW v{n} AS {query};\n"
                          for n, query in enumerate(queries)),
                "--shards", "1", "--nodes", "2", "--policy", "fixed:20")
@@ -72,7 +73,7 @@ class RandomQueries(ProgramTest):
 
     def compare(self, queries):
         script = f"""SET timezone = 'UTC'; SET intervalstyle = 'postgres';
-            CREATE TEMP TABLE t ({DECLARED.replace('TEXT', 'TEXT COLLATE "C"')});
+            CREATE TEMP TABLE t ({self.grammar.declaration().replace('TEXT', 'TEXT COLLATE "C"')});
             INSERT INTO t SELECT * FROM json_populate_recordset(
                 NULL::t, $j${json.dumps(list(self.table.values()))}$j$);"""
         for n, query in enumerate(queries):
@@ -83,8 +84,8 @@ class RandomQueries(ProgramTest):
         wrong = [f"{line}\n  {queries[int(line.split()[0][1:])]}" for line in differences]
         self.assertFalse(bool(wrong), "\n".join(wrong))
 
-    def check_seeds(self, changes):
-        self.changes = changes
+    def check_seeds(self, changes, setting=""):
+        self.changes, self.setting = changes, setting
         for seed in range(FIRST, LAST + 1):
             with self.subTest(seed=seed):
                 self.check(seed)
@@ -94,6 +95,12 @@ class RandomQueries(ProgramTest):
 
     def test_changes(self):
         self.check_seeds(changes=True)
+
+    def test_inserts_in_the_dialect_postgresql(self):
+        self.check_seeds(changes=False, setting="SET dialect = 'postgresql';\n")
+
+    def test_changes_in_the_dialect_postgresql(self):
+        self.check_seeds(changes=True, setting="SET dialect = 'postgresql';\n")
 
 
 if __name__ == "__main__":
