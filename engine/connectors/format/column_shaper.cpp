@@ -170,7 +170,7 @@ void ColumnShaper::computeTimes(const Target& target)
     forFastRows(target.paths, [&](std::size_t row) {
         const std::int64_t ms = *next++;
         if (ms != kNoTime) to[row] = streamTimes[row] = ms;
-        return ms != kNoTime;
+        return ms != kNoTime || !plan_.computedTime->isRequired();
     });
 }
 

@@ -56,7 +56,12 @@ Result<TableClocks> TableClocks::of(const EdgeOptions& options, const sql::Plan*
     for (std::size_t i = 0; i < clocks.tables_.size(); ++i) {
         Table& table = clocks.tables_[i];
         if (!job.sources.empty()) table.name = job.sources[i];
-        if (plan != nullptr) table.name = plan->sources.at(i).name;
+        if (plan != nullptr) {
+            const sql::SourceTable& source = plan->sources.at(i);
+            table.name = source.name;
+            table.standsApart =
+                source.rules && source.rules->hasClock && !source.rules->isInsertOnly;
+        }
         table.uri = sourceText(schema, i);
         table.timed = job.reachMs() > 0 && mayHaveEventTime(schema, i);
         table.idleMs = clocks.rules_.idleOf(i);
@@ -145,7 +150,7 @@ void TableClocks::advanceGroup(SourceSet group, WallMillis wallMs)
     std::int64_t idleMs = 0;
     for (std::size_t i = 0; i < tables_.size(); ++i) {
         const Table& table = tables_[i];
-        if (!table.timed || !hasSource(group, i)) continue;
+        if (!table.timed || table.standsApart || !hasSource(group, i)) continue;
         if (!table.isIdle()) ms = std::min(ms, streamMs_[i]);
         raiseTime(newestMs, table.latestMs);
         raiseTime(idleMs, table.idleMs);
@@ -156,7 +161,8 @@ void TableClocks::advanceGroup(SourceSet group, WallMillis wallMs)
         ms = std::min(std::max(newestMs + quietMs, wallMs - idleMs), newestMs + reachMs_);
     }
     for (std::size_t i = 0; i < tables_.size(); ++i)
-        if (hasSource(group, i)) raiseTime(streamMs_[i], ms);
+        if (hasSource(group, i) && (!tables_[i].standsApart || tables_[i].input.ended))
+            raiseTime(streamMs_[i], ms);
 }
 
 std::int64_t TableClocks::leastMs() const
@@ -191,7 +197,7 @@ std::vector<TableTime> TableClocks::describe() const
         time = {table.name, streamMs_[i],    table.latestMs,
                 kNoTime,    table.quietMs(), table.isActive()};
         for (std::size_t other = 0; other < all.size(); ++other)
-            if (tables_[other].timed && rules_.areCombined(i, other))
+            if (tables_[other].timed && !tables_[other].standsApart && rules_.areCombined(i, other))
                 raiseTime(time.awaitedMs, tables_[other].latestMs);
         if (table.isIdle() || table.input.inputs == InputTime::Inputs::kAbsent) continue;
         const bool named = !table.input.slowest.empty();

@@ -44,6 +44,9 @@ private:
         std::string name;
         std::string uri;
         bool timed = false;
+        // The versions of a database table. Other tables do not follow its time, which is the
+        // present.
+        bool standsApart = false;
         std::int64_t idleMs = 0;
         std::int64_t holdMs = 0;
         std::int64_t latestMs = kNoTime;

@@ -204,6 +204,9 @@ RowMeaning RowMeanings::emittedBy(const Stage& stage, const std::vector<RowMeani
                                   append({term("clock", {})});
                                   byTerm(clock.begins);
                                   byTerm(clock.lasts);
+                                  for (const Scalar& test : std::exchange(clock.tests, {}))
+                                      append({termOf(test, columns)});
+                                  columns.erase(columns.begin() + std::ssize(left.columns));
                               },
                               [&](GroupOperator& group) {
                                   columns = termsAt(stage.inputs.front().key, columns);

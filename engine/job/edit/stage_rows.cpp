@@ -48,7 +48,7 @@ bool holdsItsRows(const Plan& plan, const Stage& stage)
     if (stage.ttlMs != 0) return false;
     if (stage.output) return plan.outputs[*stage.output].materialized;
     const auto* const upsert = std::get_if<UpsertOperator>(&stage.operation);
-    return viewsItsState(stage) || (upsert != nullptr && !upsert->emitsVersions);
+    return viewsItsState(stage) || (upsert != nullptr && !upsert->emitsVersions && stage.retracts);
 }
 
 Status readStageRows(const Plan& plan, const Stage& stage, const SavedPartition& saved,

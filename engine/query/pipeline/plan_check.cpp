@@ -215,7 +215,8 @@ CheckedRow upsertedRow(const UpsertOperator& upsert, const StageInput& input)
     if (!upsert.placeholders.empty())
         return rowIf(upsert.changes->key == input.key, extended(row, added));
     const CheckedRow declared = withoutChangeColumns(row);
-    if (!declared) return {};
+    if (!declared || !fitsRow(upsert.changes->fixedColumns.value_or(ColumnList{}), *declared))
+        return {};
     return rowIf(fitsRow(upsert.changes->key, *declared) && input.key == ColumnList{row.size() - 1},
                  extended(*declared, added));
 }
@@ -238,6 +239,17 @@ bool rangeFits(const OverOperator& over, const RowKinds& row)
                && !DataType{row[over.order[0].column]}.isText());
 }
 
+CheckedRow clockedRow(const ClockOperator& clock, const StageInput& input)
+{
+    const RowKinds row = kindsOf(input.columns);
+    const RowKinds timed = extended(row, {TypeKind::kTimestamp});
+    const auto fits = [&timed](const Scalar& test) { return conditionFits(test, timed); };
+    return rowIf((!clock.begins || fits(*clock.begins)) && (!clock.lasts || fits(*clock.lasts))
+                     && std::ranges::all_of(clock.tests, fits)
+                     && input.key == allColumns(row.size()),
+                 extended(row, kindsOf(clock.tests)));
+}
+
 CheckedRow emittedRow(const Operator& operation, const StageInput& left, const StageInput* right)
 {
     const RowKinds row = kindsOf(left.columns);
@@ -245,13 +257,7 @@ CheckedRow emittedRow(const Operator& operation, const StageInput& left, const S
     return std::visit(
         Overloaded{[&](const PassOperator&) { return CheckedRow(row); },
                    [&](const UpsertOperator& one) { return upsertedRow(one, left); },
-                   [&](const ClockOperator& one) {
-                       const RowKinds timed = extended(row, {TypeKind::kTimestamp});
-                       return rowIf((!one.begins || conditionFits(*one.begins, timed))
-                                        && (!one.lasts || conditionFits(*one.lasts, timed))
-                                        && left.key == allColumns(row.size()),
-                                    row);
-                   },
+                   [&](const ClockOperator& one) { return clockedRow(one, left); },
                    [&](const WatermarkOperator&) {
                        return CheckedRow(extended(row, {TypeKind::kTimestamp}));
                    },

@@ -16,7 +16,7 @@ bool holdsRowsByTime(const Stage& stage)
     if (group != nullptr) return group->window && !group->partial;
     const auto* const join = std::get_if<JoinOperator>(&stage.operation);
     if (join != nullptr)
-        return join->isTemporal
+        return (join->isTemporal && !join->corrects)
                || (join->lowerMs && join->upperMs && join->kind != JoinKind::kInner);
     return stage.inputs.front().timeColumn
            && (std::holds_alternative<TopOperator>(stage.operation)

@@ -223,9 +223,10 @@ private:
             const auto place = std::ranges::find(own, id, &NamedColumn::id) - own.begin();
             return rows.columns.at(static_cast<std::size_t>(place)).id;
         };
+        // In an insert-only table, each version has a primary key of its own.
         for (const std::size_t i : scan.table.primaryKey)
-            join.versions->key.insert(renamed(scan.columns[i]));
-        if (!scan.time || scan.table.envelope == Envelope::kNone) {
+            if (!scan.isInsertOnly()) join.versions->key.insert(renamed(scan.columns[i]));
+        if (!scan.time || !scan.retracts()) {
             if (scan.time) join.times[1] = renamed(*scan.time);
             return {};
         }

@@ -1,6 +1,7 @@
 #include "engine/query/sql/branch.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/query/pipeline/steps/step_chain.h"
 
 namespace foreshard::sql::planner {
 
@@ -65,6 +66,7 @@ StageInput Branch::finish(const Scalars& row)
     for (const Scalar& value : row)
         columns.push_back(positioned(value));
     project(std::move(columns));
+    input_.isPortioned = std::ranges::any_of(input_.steps, multipliesRows);
     return std::move(input_);
 }
 

@@ -167,7 +167,7 @@ public:
         for (ColumnList* const list : {&table.required, &table.primaryKey, &table.metadata})
             for (std::size_t& i : *list)
                 place(i);
-        if (scan.isTimed && (scan.computedTime || scan.isVersioned))
+        if (scan.isTimed && (scan.computedTime || scan.isVersioned || scan.isInsertOnly()))
             table.time = substituted(scan.computedTime.value_or(graph_.column(*scan.time)),
                                      positionsIn(row));
         else if (scan.isTimed)
@@ -295,6 +295,10 @@ public:
         ClockOperator operation{conjunctionOf(clock.begins), conjunctionOf(clock.lasts)};
         for (std::optional<Scalar>* const condition : {&operation.begins, &operation.lasts})
             if (*condition) *condition = substituted(**condition, positions);
+        for (const auto& [id, test] : clock.tests) {
+            operation.tests.push_back(substituted(test, positions));
+            row.values.push_back(graph_.column(id));
+        }
         return addStage(std::move(operation), row.values);
     }
 
@@ -442,9 +446,9 @@ private:
     {
         if (plan_.stages.size() == Plan::kStagesMax)
             return tooLargeAt(node_.at, "the job", Plan::kStagesMax, "stages");
-        Stage& stage = plan_.stages.emplace_back(planChangeStage(table, plan_.sources.size()));
+        Stage& stage = plan_.stages.emplace_back(
+            planChangeStage(table, plan_.sources.size(), scan.isVersioned));
         if (scan.isVersioned) {
-            std::get<UpsertOperator>(stage.operation).emitsVersions = true;
             if (!scan.computedTime)
                 stage.inputs[0].timeColumn = placeIn(row, graph_.column(*scan.time));
             row.push_back(graph_.column(*scan.deletedAt));
@@ -479,6 +483,7 @@ private:
             input.side = side;
             if (!time) continue;
             input.timeColumn = timeColumn;
+            if (!from.traits.times.contains(*time)) continue;  // see JoinOperator::corrects
             input.delayMs = from.traits.times.at(*time).delayMs;
             input.clock = from.traits.times.at(*time).clock;
         }

@@ -11,6 +11,7 @@ namespace foreshard::sql::planner {
 namespace {
 
 constexpr std::uint32_t kShardedBuckets = 256;
+constexpr std::uint32_t kInsertOnlyBuckets = 16;  // each gets every heartbeat
 constexpr std::uint64_t kRememberedDeletions = 1U << 18U;
 
 std::string changeOption(const SourceTable& table, std::string name)
@@ -62,6 +63,9 @@ Result<ChangeRules> changeRulesOf(const SourceTable& table)
     if (state == "none" && !table.primaryKey.empty())
         return Error{Errc::kInvalid,
                      "a table with a PRIMARY KEY keeps its rows: remove state = 'none'"};
+    rules.isInsertOnly = lowerCase(changeOption(table, "insert_only")) == "true";
+    if (rules.isInsertOnly && !readsDatabaseLog(table.options))
+        return Error{Errc::kInvalid, "the option insert_only needs postgres-cdc: remove it"};
     const std::string gaps = changeOption(table, kOffsetGapsOption);
     if (!gaps.empty() && table.envelope != Envelope::kDebezium)
         return Error{Errc::kInvalid, "the option offset_gaps needs Debezium events: remove it"};
@@ -75,20 +79,25 @@ bool keepsChangedRows(const SourceTable& table)
     return table.envelope == Envelope::kDebezium && stateOption(table) != "none";
 }
 
-Stage planChangeStage(SourceTable& table, std::size_t source)
+Stage planChangeStage(SourceTable& table, std::size_t source, bool emitsVersions)
 {
     FS_CHECK(table.rules.has_value());
     ChangeRules& rules = *table.rules;
     const std::string state = stateOption(table);
-    const bool isSharded = state.empty() ? !mayMoveUnchangedValues(table) : state == "sharded";
-    rules.buckets = isSharded ? kShardedBuckets : 1;
+    const bool isSharded =
+        state.empty() ? rules.isInsertOnly || !mayMoveUnchangedValues(table) : state == "sharded";
+    rules.buckets = !isSharded ? 1 : rules.isInsertOnly ? kInsertOnlyBuckets : kShardedBuckets;
+    rules.hasClock = readsDatabaseLog(table.options) && (emitsVersions || rules.isInsertOnly);
+    ChangeTable changes{table.name, table.primaryKey, isSharded, rules.tables.empty(),
+                        kRememberedDeletions / rules.buckets};
+    // A repeated copy has other metadata.
+    if (rules.isInsertOnly)
+        std::erase_if(changes.fixedColumns.emplace(allColumns(table.columns.size())),
+                      [&](std::size_t i) { return std::ranges::count(table.metadata, i) > 0; });
     Stage stage;
-    stage.operation =
-        UpsertOperator{{},
-                       ChangeTable{table.name, table.primaryKey, isSharded, rules.tables.empty(),
-                                   kRememberedDeletions / rules.buckets}};
+    stage.operation = UpsertOperator{{}, std::move(changes), emitsVersions};
     stage.emitted = table.columns;
-    stage.retracts = true;
+    stage.retracts = !rules.isInsertOnly;
     const Fields added = changeFields();
     table.columns.insert(table.columns.end(), added.begin(), added.end());
     stage.inputs.push_back({.fromSource = true,

@@ -17,6 +17,6 @@ bool hasTextBesidesKey(const Fields& columns, const ColumnList& key);
 // Chooses the buckets, appends the columns of a change to `table`, and returns that stage without
 // its column for faults.
 // REQUIRES: keepsChangedRows(table), and `table` has only the columns that the job uses.
-Stage planChangeStage(SourceTable& table, std::size_t source);
+Stage planChangeStage(SourceTable& table, std::size_t source, bool emitsVersions);
 
 }  // namespace foreshard::sql::planner

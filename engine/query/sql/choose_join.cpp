@@ -219,15 +219,16 @@ Status findVersionKeys(const Node& node, JoinNode& join)
         "the temporal join has no key: compare each column of the table's PRIMARY KEY with =");
 }
 
-Status chooseTemporalJoin(Node& node, JoinNode& join, Timeline& timeline)
+Status chooseTemporalJoin(Node& node, JoinNode& join, const Graph& graph, Timeline& timeline)
 {
     const Traits& left = node.inputs[0]->traits;
     Traits& right = node.inputs[1]->traits;
-    if (!left.times.contains(*join.times[0]) || !left.times.at(*join.times[0]).isEventTime)
-        return invalidAt(
-            node.at,
-            "the time after AS OF has no watermark: declare WATERMARK FOR it in a table without an "
-            "envelope, or write AS OF proctime() to look up the current row");
+    const ColumnId asOf = *join.times[0];
+    join.join.corrects = left.retracts && graph.field(asOf).type.kind == TypeKind::kTimestamp;
+    if (!join.join.corrects && (!left.times.contains(asOf) || !left.times.at(asOf).isEventTime))
+        return invalidAt(node.at,
+                         "the time after AS OF has no watermark: declare WATERMARK FOR it, or "
+                         "write AS OF proctime() to look up the current row");
     if (join.versions->deletedAt)
         right.times[*join.times[1]] = timeline.start(Clock::kEvent, join.versions->delayMs);
     for (const auto& [id, time] : right.times)
@@ -238,6 +239,13 @@ Status chooseTemporalJoin(Node& node, JoinNode& join, Timeline& timeline)
                          "WATERMARK FOR; the join itself finds the latest row of each key");
     FS_TRY_STATUS(findVersionKeys(node, join));
     join.join.isTemporal = true;
+    if (join.join.corrects) {
+        timeline.require(right.times.at(*join.times[1]));
+        // A row that changes its join key is retracted by one shard and inserted by another.
+        for (ColumnSet& key : node.traits.keys)
+            key.merge(columnsOf(join.keys[0]));
+        return {};
+    }
     const std::int64_t lagMs = std::max(inputLagMs(left.times.at(*join.times[0])),
                                         inputLagMs(right.times.at(*join.times[1])));
     node.traits = {.times = timeline.hold(left.times, *join.times[0], 0, lagMs),
@@ -249,7 +257,7 @@ Status chooseTemporalJoin(Node& node, JoinNode& join, Timeline& timeline)
 
 Status chooseJoin(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
 {
-    if (join.versions) return chooseTemporalJoin(node, join, timeline);
+    if (join.versions) return chooseTemporalJoin(node, join, graph, timeline);
     node.traits = {node.inputs[0]->traits.retracts || node.inputs[1]->traits.retracts};
     findTimeBounds(node, join);
     FS_TRY_STATUS(findKeys(node, join));

@@ -126,7 +126,7 @@ public:
 
     Status operator()(const ScanNode& scan)
     {
-        traits_.retracts = scan.table.envelope != Envelope::kNone;
+        traits_.retracts = scan.retracts();
         for (const std::size_t i : scan.table.required)
             traits_.notNull.insert(scan.columns[i]);
         if (scan.time) traits_.times[*scan.time] = timeline_.start(Clock::kEvent, scan.delayMs);
@@ -194,7 +194,7 @@ public:
     // Rows of one key are in different shards, so a key would not keep the order of its changes.
     Status operator()(const ClockNode& clock)
     {
-        traits_.retracts = traits_.retracts || !clock.lasts.empty();
+        traits_.retracts = traits_.retracts || !clock.lasts.empty() || !clock.tests.empty();
         traits_.times.clear();
         traits_.keys.clear();
         return {};

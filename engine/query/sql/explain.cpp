@@ -136,12 +136,17 @@ struct Describer {
         std::vector<std::string> tests;
         for (const std::optional<Scalar>& condition : {clock.begins, clock.lasts})
             if (condition) tests.push_back(scalarText(*condition, fields));
-        return {"clock", "filter by the clock", "each row, until the clock passes it",
-                listText(tests)};
+        for (const Scalar& test : clock.tests)
+            tests.push_back(scalarText(test, fields));
+        return {"clock", clock.tests.empty() ? "filter by the clock" : "compare with the clock",
+                "each row, until the clock passes it", listText(tests)};
     }
     Description operator()(const UpsertOperator& upsert) const
     {
         const std::optional<ChangeTable>& table = upsert.changes;
+        if (table && table->fixedColumns)
+            return {"insert", "new rows of " + table->name,
+                    "a fingerprint of each row, without expiry"};
         if (table && table->key.empty())
             return {"upsert", "rows of " + table->name, "each distinct row, until it is deleted"};
         return {"upsert", "latest row per " + (table ? namesText(input.columns, table->key) : key),
@@ -188,7 +193,8 @@ struct Describer {
                     {(side == &input ? "left." : "right.") + field.name, field.type});
         if (join.condition) tests.push_back(scalarText(*join.condition, combined));
         return {"join", name + (key.empty() ? " without a key" : " on " + key),
-                join.isTemporal
+                join.corrects ? "all versions, and rows until they are retracted"
+                : join.isTemporal
                     ? "each key's latest version, and rows until the watermark passes them"
                 : leftLife == rightLife ? "all rows, " + leftLife
                                         : "left rows " + leftLife + "; right rows " + rightLife,

@@ -37,9 +37,9 @@ bool handOverOutput(Plan& plan, const Stage& pass)
     const StageInput& input = pass.inputs[0];
     if (pass.inputs.size() > 1 || input.fromSource || consumersOf(plan, input.from).size() > 1)
         return false;
+    if (input.isPortioned) return false;  // a node runs its steps on a whole frame
     for (const Step& step : input.steps)
-        if (std::holds_alternative<ArrivalStep>(step) || std::holds_alternative<LookupStep>(step))
-            return false;
+        if (std::holds_alternative<ArrivalStep>(step)) return false;
     Stage& producer = plan.stages[input.from];
     if (changeTableOf(producer) != nullptr) return false;  // its faults must reach the edge
     producer.steps.insert(producer.steps.end(), input.steps.begin(), input.steps.end());

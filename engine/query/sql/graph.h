@@ -77,6 +77,9 @@ struct ScanNode {
     std::optional<ColumnId> deletedAt = {};
     bool isVersioned = false;  // a temporal join reads it
     bool isTimed = false;      // the job uses its time; set by markNeededColumns()
+
+    bool isInsertOnly() const { return table.rules && table.rules->isInsertOnly; }
+    bool retracts() const { return table.envelope != Envelope::kNone && !isInsertOnly(); }
 };
 // One row without columns.
 struct UnitNode {};
@@ -103,11 +106,12 @@ struct WindowNode {
 struct ArrivalNode {
     ColumnId column = 0;
 };
-// A filter on now().
+// Filters by conditions on now(), or appends their values.
 struct ClockNode {
     ColumnId clock = 0;  // stands for now() in the conditions, and is not a column of any rows
     Scalars begins = {};
     Scalars lasts = {};
+    Definitions tests = {};
 };
 struct WatermarkNode {
     ColumnId time = 0;

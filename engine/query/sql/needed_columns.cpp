@@ -37,6 +37,8 @@ struct ColumnUse {
     {
         use(clock.begins);
         use(clock.lasts);
+        for (const auto& test : clock.tests)
+            addColumns(test.second, used);
     }
 
     void operator()(const UpsertNode& upsert)
@@ -47,9 +49,8 @@ struct ColumnUse {
 
     void operator()(ScanNode& scan)
     {
-        const bool isChangelog = scan.table.envelope != Envelope::kNone;
         scan.isTimed =
-            timed && scan.time && (!isChangelog || scan.isVersioned || !scan.computedTime);
+            timed && scan.time && (!scan.retracts() || scan.isVersioned || !scan.computedTime);
         if (scan.isTimed) node.needed.insert(*scan.time);
         if (scan.computedTime && node.needed.contains(*scan.time))
             addColumns(*scan.computedTime, node.needed);

@@ -28,6 +28,8 @@ MadeOperator makeTopOperator(const Stage& stage, const TopOperator& operation);
 MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation);
 MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation);
 MadeOperator makeChangeOperator(const Stage& stage, const ChangeTable& table);
+// REQUIRES: the table has fixed columns.
+MadeOperator makeInsertOnlyOperator(const Stage& stage, const ChangeTable& table);
 MadeOperator makeTemporalJoin(const Stage& stage, const JoinOperator& operation);
 // REQUIRES: the operation emits versions.
 MadeOperator makeVersionsOperator(const Stage& stage, const UpsertOperator& operation);

@@ -99,7 +99,7 @@ bool defersRows(const Stage& stage)
 {
     const auto* const join = std::get_if<JoinOperator>(&stage.operation);
     return leadingWindowStep(stage) != nullptr || rewritesRows(stage)
-           || (stage.isRevised && join != nullptr && !join->isTemporal);
+           || (stage.isRevised && join != nullptr && (!join->isTemporal || join->corrects));
 }
 
 bool viewsItsState(const Stage& stage)

@@ -108,7 +108,8 @@ MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operat
 {
     if (operation.emitsVersions) return makeVersionsOperator(stage, operation);
     if (operation.changes && operation.placeholders.empty())
-        return makeChangeOperator(stage, *operation.changes);
+        return operation.changes->fixedColumns ? makeInsertOnlyOperator(stage, *operation.changes)
+                                               : makeChangeOperator(stage, *operation.changes);
     return std::unique_ptr<StageOperator>(
         std::make_unique<Upserts>(stage.inputs.front(), operation));
 }

@@ -1,4 +1,5 @@
 // Evaluates SourceTable::time for the parsers.
+#include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/format/computed_time.h"
 #include "engine/connectors/format/json_scan.h"
 #include "engine/connectors/format/table_fields.h"
@@ -102,6 +103,28 @@ private:
     bool isRequired_ = true;
 };
 
+// See ChangeRules::hasClock. Neither a snapshot nor the commits are ordered by a row's own time.
+class HeartbeatTimes final : public ComputedTime {
+public:
+    explicit HeartbeatTimes(std::size_t field) : fields_{field} {}
+
+    const std::vector<std::size_t>& fields() const override { return fields_; }
+    bool isRequired() const override { return false; }
+
+    std::vector<std::int64_t> timesOf(std::span<const TextColumn> texts) const override
+    {
+        std::vector<std::int64_t> times(texts[0].size());
+        std::ranges::transform(texts[0], times.begin(), [](BytesView text) {
+            const std::int64_t ms = wholeInteger(text).value_or(0);
+            return ms > 0 && isEventTime(ms) ? ms : kNoTime;
+        });
+        return times;
+    }
+
+private:
+    std::vector<std::size_t> fields_;
+};
+
 }  // namespace
 }  // namespace foreshard::sql
 
@@ -117,6 +140,11 @@ Result<std::shared_ptr<const ComputedTime>> ComputedTime::of(const StreamSchema&
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     const std::optional<TableFields> fields = TableFields::of(schema, source);
     if (!plan || !fields || !plan->sources.at(source).time) return damaged;
+    if (const auto& rules = plan->sources[source].rules; rules && rules->hasClock) {
+        const auto field = std::ranges::find(fields->names, "ts_ms");
+        if (field == fields->names.end()) return damaged;
+        return {std::make_shared<sql::HeartbeatTimes>(field - fields->names.begin())};
+    }
     const auto times = std::make_shared<sql::TableTimes>();
     FS_TRY_STATUS(times->compile(plan->sources[source], *fields, dialect));
     if (times->fields().empty() || std::ranges::max(times->fields()) >= fields->names.size())

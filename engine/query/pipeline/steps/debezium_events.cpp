@@ -49,6 +49,13 @@ std::vector<std::string> columnPaths(const Fields& columns, const std::string& p
     return paths;
 }
 
+bool hasSameValues(const EventImage& one, const EventImage& other)
+{
+    return std::ranges::equal(one, other, [](const auto& a, const auto& b) {
+        return a.text == b.text && isNull(a.text) == isNull(b.text);
+    });
+}
+
 // Never 0 or NULL.
 std::int64_t mixedHash(std::int64_t seed, BytesView text)
 {
@@ -181,6 +188,8 @@ void DebeziumEvents::read(const std::vector<std::uint32_t>& records)
                                          : RejectReason::kNone;
         if (ignored == RejectReason::kNone)
             readEvent(lastDeletions.contains(record));
+        else if (rules_.isInsertOnly && wholeInteger(field(kEventMillis)).value_or(0) > 0)
+            addToBuckets(ChangeKind::kSnapshotEnd, rules_.buckets);  // no copy spans a heartbeat
         else if (ignored != RejectReason::kTombstone || !hasKey() || isNull(field(kEventKey)))
             out_.reject(record, ignored, {});
         else if (!out_.faults.contains(record))
@@ -316,6 +325,7 @@ void DebeziumEvents::readRows(BytesView op)
     if (!hasKey() && (change_.partition == kNullCell || !isNull(field(kEventKey))))
         change_.message = 1;
     if (op == "d") {
+        if (rules_.isInsertOnly) return refuse(insertOnlyFault("a row was deleted"));
         if (!hasOldKey) readKey(field(kEventKey), before_);
         change_.oldKey = hashOfKeyChange(before_, kNewKeyHeader);
         return addRow(ChangeKind::kDelete, before_);
@@ -326,6 +336,10 @@ void DebeziumEvents::readRows(BytesView op)
     const BytesView unchanged = markUnchanged();
     const bool replaces =
         hasBefore && hasOldKey && (!hasKey() || hashOfKey(before_) != hashOfKey(after_));
+    if (replaces && rules_.isInsertOnly) {
+        if (!hasSameValues(before_, after_)) refuse(insertOnlyFault("a row was updated"));
+        return;
+    }
     if (replaces) addRow(ChangeKind::kDelete, before_);
     change_.oldKey = hashOfKeyChange(after_, kOldKeyHeader);
     change_.unchanged = unchanged;

@@ -24,4 +24,10 @@ void readDebeziumEvents(const SourceTable& table, const ChangeRules& rules, cons
 void addChangeColumns(const SourceTable& table, const ChangeRules& rules, const TableTexts& texts,
                       RowBatch& rows);
 
+// Completes the message about a change that an insert-only table must not have.
+inline std::string insertOnlyFault(const std::string& change)
+{
+    return change + ", but the table is insert-only: remove the option insert_only, and run with --reprocess";
+}
+
 }  // namespace foreshard::sql

@@ -120,6 +120,7 @@ std::string encodedStages(Plan plan)
     for (SourceTable& table : plan.sources) {
         table.readsConnectJson = table.isInferred = false;
         if (table.envelope == Envelope::kUpsert) table.rules.reset();
+        if (table.rules) table.rules->hasClock = false;
     }
     plan.text.clear();
     for (Options* options : tableOptionsOf(plan))
@@ -128,6 +129,8 @@ std::string encodedStages(Plan plan)
         output.isConsistent = false;
     for (Stage& stage : plan.stages) {
         stage.isRevised = false;
+        for (StageInput& input : stage.inputs)
+            input.isPortioned = false;
         if (auto* group = std::get_if<GroupOperator>(&stage.operation))
             for (Aggregation& call : group->calls)
                 call.function = standardAggregate(call.function);
@@ -326,7 +329,8 @@ bool readsSameChanges(const SourceTable& one, const SourceTable& other)
 {
     const ChangeRules a = one.rules.value_or(ChangeRules{});
     const ChangeRules b = other.rules.value_or(ChangeRules{});
-    if (one.envelope != other.envelope || a.tables != b.tables) return false;
+    if (one.envelope != other.envelope || a.tables != b.tables || a.isInsertOnly != b.isInsertOnly)
+        return false;
     // An edit keeps the number of buckets, whose default depends on the columns that are used.
     const auto state = [](const SourceTable& table) {
         return table.options.contains("state") ? table.options.at("state") : "";

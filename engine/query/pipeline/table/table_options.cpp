@@ -14,6 +14,7 @@ Result<NamedSource> sourceOfTable(const Options& options)
     NamedSource source{{}, reader.address()};
     reader.choose("envelope", {"none", "debezium", "upsert"}, "none");
     reader.take("idle");
+    reader.isTrue("insert-only");
     for (const char* const name : {kCatalogColumnsOption, kDeclaredColumnsOption})
         if (options.contains(name)) reader.take(name);
     for (const char* name : {"source-table", "state", "unavailable-value", "offset-gaps"})
