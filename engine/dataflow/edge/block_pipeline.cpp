@@ -26,6 +26,7 @@ Status BlockPipeline::open(BoxStore& boxes, PushQueue* pushed, TimeRules time)
     FS_TRY_STATUS(reader_.open(boxes, {.pushed = pushed,
                                        .wallNow = [this] { return strand_.wallNow(); },
                                        .time = std::move(time)}));
+    hasHadBlock_ = boxes.sourcePosition().nextOffset > 0;
     FS_TRY(placement_, PlacementCheck::of(options_.schema, options_.partition));
     FS_TRY(TimeCheck check, TimeCheck::of(options_.schema));
     check.setLatest(boxes.sourcePosition().latestMs);
@@ -44,7 +45,10 @@ void BlockPipeline::read(Routing routing)
     FS_CHECK(!reading_);
     reading_ = true;
     readArrivalMs_ = routing.arrivalMs;
-    workers_->run([this, routing = std::move(routing)] { readBlock(routing); });
+    const bool multiplies = routing.stages != nullptr && routing.stages->multiplies(std::nullopt);
+    const std::uint64_t bytes =
+        multiplies ? sizer_.limit(options_.batchBytes) : options_.batchBytes;
+    workers_->run([this, bytes, routing = std::move(routing)] { readBlock(routing, bytes); });
 }
 
 std::int64_t BlockPipeline::oldestArrivalMs() const
@@ -53,9 +57,26 @@ std::int64_t BlockPipeline::oldestArrivalMs() const
     return reading_ ? readArrivalMs_ : kNeverMs;
 }
 
-void BlockPipeline::readBlock(const Routing& routing)
+bool BlockPipeline::areSeedsDue(SourceReader::Read& read)
 {
-    SourceReader::Read read = reader_.read(strand_.now());
+    // A pipe or a producer that is just starting should not look empty.
+    constexpr Nanos kEmptyAfter = 2s;
+    Source::Batch& batch = read.batch;
+    if (!batch.parsed.records.empty() || !read.heldFor.empty()) hasHadBlock_ = true;
+    if (hasHadBlock_ || !read.status.ok()) return false;
+    batch.times = batch.takeTimes();
+    const bool waits = batch.sight && !batch.sight->waitingFor.empty();
+    if (!emptySince_ || waits || !std::ranges::all_of(batch.times, &InputTime::caughtUp))
+        emptySince_ = strand_.now();
+    hasHadBlock_ = batch.end || strand_.now() - *emptySince_ >= kEmptyAfter;
+    return hasHadBlock_;
+}
+
+void BlockPipeline::readBlock(const Routing& routing, std::uint64_t bytesMax)
+{
+    SourceReader::Read read = reader_.read(strand_.now(), bytesMax);
+    const bool seeds =
+        routing.stages != nullptr && areSeedsDue(read) && routing.stages->needsSeeds();
     const std::size_t records = read.status.ok() ? read.batch.parsed.records.size() : 0;
     ReadNews news{records,
                   read.bytes,
@@ -67,10 +88,11 @@ void BlockPipeline::readBlock(const Routing& routing)
                   read.batch.hasBacklog,
                   read.batch.due};
     std::shared_ptr<Block> block;
-    if (records > 0 || news.last)
+    if (records > 0 || news.last || seeds)
         block = std::make_shared<Block>(Block{std::move(read.batch), read.status, strand_.now()});
     else
         news.times = read.batch.takeTimes();
+    if (seeds) block->cut = routing.stages->cutSource(block->batch.parsed, routing);
     if (records > 0) crashPoint("source.taken");
     strand_.post(lifetime_.guard([this, news = std::move(news), block]() mutable {
         onRead(std::move(news), std::move(block));
@@ -93,7 +115,7 @@ void BlockPipeline::cut(const std::shared_ptr<Block>& block, const Routing& rout
 void BlockPipeline::onRead(ReadNews news, std::shared_ptr<Block> block)
 {
     const bool empty = news.records == 0;
-    if (block) blocks_.push_back({std::move(block), empty, empty, readArrivalMs_});
+    if (block) blocks_.push_back({std::move(block), empty, empty, readArrivalMs_, news.bytes});
     times_.noteRead(empty);
     reading_ = false;
     for (const Strand::Task& task : std::exchange(betweenReads_, {}))
@@ -107,6 +129,7 @@ void BlockPipeline::onCut(const Block* block)
     const auto found = std::ranges::find_if(blocks_, isIt);
     FS_CHECK(found != blocks_.end());
     found->finished = true;
+    if (block->cut.status.ok()) sizer_.note(found->bytes, block->cut);
     heard_.cut();
 }
 

@@ -6,6 +6,7 @@
 #include "engine/dataflow/edge/block_time_check.h"
 #include "engine/dataflow/edge/placement_check.h"
 #include "engine/dataflow/edge/source_reader.h"
+#include "engine/dataflow/edge/stages/block_sizer.h"
 
 #include <deque>
 #include <functional>
@@ -17,7 +18,7 @@ namespace foreshard {
 
 class BlockPipeline {
 public:
-    // A block without records is the end of the source, or its failure.
+    // A block without records is the end of the source, its failure, or has only seeds.
     struct Block {
         Source::Batch batch;
         Status status;
@@ -88,10 +89,13 @@ private:
         bool finished = false;
         bool checked = false;
         std::int64_t arrivalMs = 0;
+        std::uint64_t bytes = 0;
     };
 
     // On a worker.
-    void readBlock(const Routing& routing);
+    void readBlock(const Routing& routing, std::uint64_t bytesMax);
+    // True once, when a job that has never had a record finds all its inputs empty.
+    bool areSeedsDue(SourceReader::Read& read);
     void cut(const std::shared_ptr<Block>& block, const Routing& routing);
 
     void onRead(ReadNews news, std::shared_ptr<Block> block);
@@ -109,6 +113,10 @@ private:
     std::vector<Strand::Task> betweenReads_;
     bool reading_ = false;
     std::int64_t readArrivalMs_ = 0;
+    BlockSizer sizer_;
+    // These two belong to the worker that reads.
+    bool hasHadBlock_ = false;
+    std::optional<Instant> emptySince_;
 };
 
 }  // namespace foreshard

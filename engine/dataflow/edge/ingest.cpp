@@ -371,7 +371,7 @@ Status Ingest::append(BlockPipeline::Block& block)
     advanceClocks(reading_.clocks, time_, stages_.get(), position_, env_.strand.wallNow());
     notes_.ended(batch.end);
     if (batch.end && !options_.keepOpen) time_.end();
-    if (!hasRecords) return {};
+    if (!hasRecords && block.cut.frames.empty()) return {};
     reading_.lastBatch = boxes_.span().last + 1;
     if (stages_) {
         stages_->sourceRetry().succeeded();

@@ -51,10 +51,10 @@ Status SourceReader::open(BoxStore& boxes, SourceHelp help)
     return {};
 }
 
-Result<Source::Batch> SourceReader::next(Instant now)
+Result<Source::Batch> SourceReader::next(Instant now, std::uint64_t bytesMax)
 {
     if (held_) return *std::exchange(held_, std::nullopt);
-    Result<Source::Batch> batch = source_->read(options_.batchBytes, now);
+    Result<Source::Batch> batch = source_->read(bytesMax, now);
     if (batch.ok()) return batch;
     const Error& error = batch.error();
     const auto names = [&error](const auto& one) { return error.message.starts_with(one.uri); };
@@ -64,10 +64,10 @@ Result<Source::Batch> SourceReader::next(Instant now)
     return error.during("read " + options_.schema.source);
 }
 
-SourceReader::Read SourceReader::read(Instant now)
+SourceReader::Read SourceReader::read(Instant now, std::uint64_t bytesMax)
 {
     Read read;
-    Result<Source::Batch> batch = next(now);
+    Result<Source::Batch> batch = next(now, bytesMax);
     if (!batch.ok()) {
         read.status = batch.error();
         return read;

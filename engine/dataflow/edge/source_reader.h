@@ -36,13 +36,13 @@ public:
     bool announcesArrivals() const;
     bool replayable() const { return source_->replayable(); }
     // The batch's fields may be deferred.
-    Read read(Instant now);
+    Read read(Instant now, std::uint64_t bytesMax);
     void durable(const SourcePosition& position) { source_->durable(position); }
     // See SourceMemory::save().
     Status save() { return memory_.save(); }
 
 private:
-    Result<Source::Batch> next(Instant now);
+    Result<Source::Batch> next(Instant now, std::uint64_t bytesMax);
 
     const Env& env_;
     const EdgeOptions& options_;

@@ -92,7 +92,7 @@ bool KeyedRows::hasKey(std::size_t row, const RowBatch& keys, std::size_t keyRow
     return true;
 }
 
-KeyedRows::Pairs KeyedRows::match(const RowBatch& keys) const
+KeyedRows::Pairs KeyedRows::match(const RowBatch& keys, std::size_t pairsMax) const
 {
     std::vector<std::uint64_t> firsts = hashRows(keys, allColumns(key_.size()));
     // In a pass of their own, the cache misses overlap.
@@ -101,7 +101,7 @@ KeyedRows::Pairs KeyedRows::match(const RowBatch& keys) const
     Pairs pairs;
     pairs.keys.reserve(keys.size());
     pairs.rows.reserve(keys.size());
-    for (std::uint32_t key = 0; key < firsts.size(); ++key) {
+    for (std::uint32_t key = 0; key < firsts.size() && pairs.rows.size() <= pairsMax; ++key) {
         const auto before = std::ssize(pairs.rows);
         for (auto row = static_cast<std::uint32_t>(firsts[key]); row != kEnd; row = older_[row]) {
             if (!hasKey(row, keys, key)) continue;
@@ -116,7 +116,8 @@ KeyedRows::Pairs KeyedRows::match(const RowBatch& keys) const
 LookupTable::Matches KeyedRows::find(const RowBatch& keys, ValueContext& context,
                                      std::size_t columnsMax) const
 {
-    Pairs pairs = match(keys);
+    Pairs pairs = match(keys, context.rowsMax);
+    if (!context.admitsRows(pairs.rows.size())) return {};
     LookupTable::Matches matches{std::move(pairs.keys), rows_.select(pairs.rows).columns};
     matches.columns.resize(std::min(columnsMax, matches.columns.size()));
     for (Column& column : matches.columns)

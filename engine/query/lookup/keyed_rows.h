@@ -35,7 +35,8 @@ private:
         std::vector<std::uint32_t> keys;
         std::vector<std::uint32_t> rows;
     };
-    Pairs match(const RowBatch& keys) const;
+    // Stops after the key that exceeds `pairsMax`.
+    Pairs match(const RowBatch& keys, std::size_t pairsMax = SIZE_MAX) const;
     bool hasKey(std::size_t row, const RowBatch& keys, std::size_t keyRow) const;
 
     RowBatch rows_;

@@ -28,7 +28,8 @@ void SourceChecker::onFrame(const FrameHeader& header)
     batch.records += header.records;
     batch.firstOffset = std::min(batch.firstOffset, header.firstOffset);
     batch.lastOffset = std::max(batch.lastOffset, header.lastOffset);
-    if (batch.lastOffset >= batch.after.nextOffset)
+    // Before the first record, the last offset is -1.
+if (batch.lastOffset + 1 > batch.after.nextOffset)
         return report(header, "holds records after its source position");
     if (it != batches_.begin()) checkOrder(std::prev(it)->second, batch, header);
     if (const auto next = std::next(it); next != batches_.end())

@@ -54,6 +54,10 @@ std::shared_ptr<OutputPipeline::Block> OutputPipeline::take()
     std::shared_ptr<Block> block = std::move(blocks_.front());
     blocks_.pop_front();
     retry_.succeeded();
+    std::uint64_t bytes = 0;
+    for (const StageOutput& output : block->outputs)
+        bytes += output.packed.size() + output.rows * sizeof(Offset);
+    sizer_.note(bytes, block->cut);
     return block;
 }
 

@@ -2,6 +2,7 @@
 // OutputPipeline has workers cut the outputs of one stage into frames of later stages, and returns
 // the results in order. Lives on the edge's strand; its workers must be cancelled before it ends.
 #include "engine/common/env/workers.h"
+#include "engine/dataflow/edge/stages/block_sizer.h"
 #include "engine/dataflow/edge/stages/lookup_retry.h"
 #include "engine/dataflow/edge/stages/stage_cutter.h"
 
@@ -19,6 +20,11 @@ public:
     // `finished` runs on the strand after each cut.
     OutputPipeline(Strand& strand, Workers& workers, std::size_t stage, Strand::Task finished);
 
+    // How many bytes of outputs the next block should have.
+    std::uint64_t blockBytes(std::uint64_t usualBytes, const StageCutter& cutter) const
+    {
+        return cutter.multiplies(stage_) ? sizer_.limit(usualBytes) : usualBytes;
+    }
     void start(std::vector<StageOutput> outputs, const Routing& routing);
     // Cuts the oldest block again if its lookup has failed or the routes have changed. Returns any
     // other failure.
@@ -46,6 +52,7 @@ private:
     Lifetime lifetime_;
     std::deque<std::shared_ptr<Block>> blocks_;
     LookupRetry retry_;
+    BlockSizer sizer_;
 };
 
 }  // namespace foreshard

@@ -2,7 +2,9 @@
 
 #include "engine/common/base/split_mix.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/row_reader.h"
+#include "engine/dataflow/edge/stages/input_portions.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/change_rows.h"
@@ -137,16 +139,6 @@ std::vector<TableCounts> countTables(const sql::Plan& plan, const RecordColumns&
     return counts;
 }
 
-// Partial rows from a shuffle pass no steps, so only their number changes here.
-StepCounts countSteps(const sql::Stage& stage, const sql::StageInput& input, std::size_t offered,
-                      const sql::RowBatch& rows, sql::ValueContext& values)
-{
-    const std::uint64_t added = std::exchange(values.addedRows, 0);
-    if (input.isSeed) return {};
-    const std::uint64_t dropped = offered + added - rows.size();
-    return {sql::representedRows(stage, input, rows) + dropped - added, added, dropped};
-}
-
 }  // namespace
 
 std::vector<std::uint32_t> tablesOfStages(const sql::Plan& plan)
@@ -180,10 +172,34 @@ Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
     return cutter;
 }
 
+bool StageCutter::multiplies(std::optional<std::size_t> stage) const
+{
+    for (const sql::Stage& reader : plan_->stages)
+        for (const sql::StageInput& input : reader.inputs)
+            if ((input.fromSource ? !stage : input.from == stage)
+                && std::ranges::any_of(input.steps, sql::multipliesRows))
+                return true;
+    return false;
+}
+
+// Even an empty database has records, and no partition may answer before its snapshot.
+bool StageCutter::needsSeeds() const
+{
+    return std::ranges::none_of(plan_->sources, readsDatabaseLog, &sql::SourceTable::options)
+           && std::ranges::any_of(plan_->stages, [](const sql::Stage& stage) {
+                  return std::ranges::any_of(stage.inputs, &sql::StageInput::isSeed);
+              });
+}
+
 CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
                                 std::span<const std::int64_t> limitsMs) const
 {
     CutBlock out;
+    if (block.records.empty()) {
+        out.status = feed(std::vector<sql::RowBatch>(plan_->sources.size()), &block.records, {},
+                          routing, out);
+        return out;
+    }
     std::vector<sql::RowBatch> tables =
         sourceRows_.read(block, stopsAtBadChanges_ ? &out.status : nullptr);
     if (!out.status.ok()) {
@@ -225,39 +241,67 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
     out.steps.resize(stages);
     for (std::uint32_t index = 0; index < stages; ++index) {
         const sql::Stage& stage = plan_->stages[index];
-        // A stage that only sends drops the rows that its receiver would drop.
-        const bool sends = stage.shuffle && stage.steps.empty()
-                           && std::holds_alternative<sql::PassOperator>(stage.operation);
-        const sql::Stage* const receiver = sends ? sql::soleConsumer(*plan_, index) : nullptr;
-        sql::ValueContext values;
-        std::vector<sql::RowBatch> batches;
+        InputPortions portions(stage, fromSource);
+        std::uint64_t offered = 0;
         for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
             const sql::StageInput& input = stage.inputs[i];
             if (input.fromSource != fromSource) continue;
-            if (!input.isSeed && rows[input.from].origins.empty()) continue;
             const Input& compiled = inputs_[index][i];
-            batches.resize(stage.inputs.size());
-            sql::RowBatch& batch = batches[i];
-            if (input.isSeed)
-                batch = sql::seedRow(records->firstOffset);
-            else
-                batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
-            const std::size_t offered = batch.size();
-            FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
-            sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
-            out.steps[index].add(countSteps(stage, input, offered, batch, values));
-            if (fromSource && routing.timed && input.timeColumn && !sends && !isPartial(stage)
-                && input.clock == sql::Clock::kEvent)
-                setStreamTimes(batch, *records,
-                               leastLimitMs(limitsMs, tables_[index] & ~(1U << input.from)));
-            sql::preaggregate(stage, input, batch, values);
-            routeInput(batch, stage, input, sql::slotsOfPlanStage(*plan_, index + 1));
-            nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
+            if (input.isSeed) {
+                portions.add(i, compiled.steps, sql::seedRow(records->firstOffset));
+            } else if (sql::RowBatch& from = rows[input.from]; !from.origins.empty()) {
+                offered += from.size();
+                portions.add(i, compiled.steps, compiled.lastReader ? std::move(from) : from);
+            }
         }
-        if (!batches.empty()) addStageFrames(batches, records, routing, out);
-        out.valueErrors.push_back(std::move(values.errors));
+        out.valueErrors.emplace_back();
+        std::uint64_t kept = 0;
+        while (portions.hasMore()) {
+            FS_TRY(std::vector<sql::RowBatch> batches, portions.next(routing.arrivalMs));
+            kept += cutPortion(index, std::move(batches), records, limitsMs, routing, out);
+        }
+        const sql::ValueContext& totals = portions.totals();
+        out.steps[index].add({offered, totals.addedRows, offered + totals.addedRows - kept});
+        sql::ValueErrors& errors = out.valueErrors.back();
+        if (totals.errors.count > 0)
+            errors = {errors.count + totals.errors.count, totals.errors.first};
     }
     return {};
+}
+
+std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowBatch> batches,
+                                      const RecordColumns* records,
+                                      std::span<const std::int64_t> limitsMs,
+                                      const Routing& routing, CutBlock& out) const
+{
+    const sql::Stage& stage = plan_->stages[index];
+    // A stage that only sends drops the rows that its receiver would drop.
+    const bool sends = stage.shuffle && stage.steps.empty()
+                       && std::holds_alternative<sql::PassOperator>(stage.operation);
+    const sql::Stage* const receiver = sends ? sql::soleConsumer(*plan_, index) : nullptr;
+    sql::ValueContext values{.errors = out.valueErrors.back()};
+    std::uint64_t kept = 0;
+    for (std::size_t i = 0; i < batches.size(); ++i) {
+        const sql::StageInput& input = stage.inputs[i];
+        sql::RowBatch& batch = batches[i];
+        if (batch.origins.empty()) continue;
+        sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
+        if (!input.isSeed) {
+            kept += batch.size();
+            // A partial row from a shuffle counts as all the rows that it stands for.
+            out.steps[index].offered += sql::representedRows(stage, input, batch) - batch.size();
+        }
+        if (records != nullptr && routing.timed && input.timeColumn && !sends && !isPartial(stage)
+            && input.clock == sql::Clock::kEvent)
+            setStreamTimes(batch, *records,
+                           leastLimitMs(limitsMs, tables_[index] & ~(1U << input.from)));
+        sql::preaggregate(stage, input, batch, values);
+        routeInput(batch, stage, input, sql::slotsOfPlanStage(*plan_, index + 1));
+        nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
+    }
+    addStageFrames(batches, records, routing, out);
+    out.valueErrors.back() = std::move(values.errors);
+    return kept;
 }
 
 }  // namespace foreshard

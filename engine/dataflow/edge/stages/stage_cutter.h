@@ -20,6 +20,12 @@ public:
     // From now on, a cut fails if a changelog table cannot apply one of its changes.
     void stopAtBadChanges() { stopsAtBadChanges_ = true; }
     const sql::Plan& plan() const { return *plan_; }
+    // Whether steps multiply the outputs of this stage, or else the rows of a source.
+    bool multiplies(std::optional<std::size_t> stage) const;
+    // Whether an output can have a row although the job has no record.
+    bool needsSeeds() const;
+
+    // A block without records yields only seeds.
     // `limitsMs`: see Source::Batch. REQUIRES: block.readFields() has run.
     CutBlock cutSource(ParsedBatch& block, const Routing& routing,
                        std::span<const std::int64_t> limitsMs = {}) const;
@@ -37,6 +43,11 @@ private:
     Status feed(std::vector<sql::RowBatch> rows, const RecordColumns* records,
                 std::span<const std::int64_t> limitsMs, const Routing& routing,
                 CutBlock& out) const;
+
+    // Cuts the frames of one portion of a stage's input. Returns its number of rows, without seeds.
+    std::uint64_t cutPortion(std::uint32_t index, std::vector<sql::RowBatch> batches,
+                             const RecordColumns* records, std::span<const std::int64_t> limitsMs,
+                             const Routing& routing, CutBlock& out) const;
 
     std::shared_ptr<const sql::Plan> plan_;
     sql::SourceRows sourceRows_;

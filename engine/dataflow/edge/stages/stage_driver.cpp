@@ -228,7 +228,7 @@ Status StageDriver::cutOutputs(std::size_t stage, const Input& input, Routing ro
         FS_TRY_STATUS(pipeline.repairFront(routing));
         while (mayCut(stage)) {
             std::vector<StageOutput> outputs =
-                exchange_.take(stage, context_.options.batchBytes / 2,
+                exchange_.take(stage, pipeline.blockBytes(context_.options.batchBytes / 2, cutter_),
                                std::bind_front(&RoundCore::outputLimit, &rounds_, stage));
             if (outputs.empty()) break;
             pipeline.start(std::move(outputs), routing);
@@ -304,7 +304,7 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
         FS_TRY_STATUS(cutOutputs(stage, input, stamped));
     if (!input.over) return {};
-    // Without a first record, no shard gets the frame that would settle its stage.
+    // Without a first block, no shard gets the frame that would settle its stage.
     const bool neverHadRows = !shuffles_ && progress_.arrivalMs == kNoTime;
     const bool stagesSettled = watermarks_.settled() && rounds_.isIdle();
     const bool shufflesDrained = !shuffles_ || shuffles_->isDrained(input.stopped);
@@ -316,7 +316,7 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
 
 bool StageDriver::wantsBatch(const Routing& routing, bool diskIsIdle) const
 {
-    // A frame names the stream's newest record, so only a shuffle has any before the first record.
+    // Only a shuffle has frames before the first block.
     if (finished_ || (!shuffles_ && progress_.arrivalMs == kNoTime)) return false;
     if (shuffles_ && shuffles_->wantsBatch()) return true;
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
