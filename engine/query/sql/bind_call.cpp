@@ -1,5 +1,6 @@
 #include "engine/query/sql/bind_call.h"
 
+#include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/sql/bind_expression.h"
@@ -73,6 +74,16 @@ Result<Scalar> bindConversion(const Catalog& catalog, Scalar value, const Syntax
     FS_TRY(const DataType type, bindType(typeName));
     if (catalog.isPostgres())
         return located(typeName.at, postgresCast(std::move(value), type, catalog.timeZone, true));
+    if (castsElements(value.type, type)) {
+        Syntax elementName = typeName;
+        std::erase_if(elementName.items,
+                      [](const Syntax& part) { return part.field == "arrayBounds"; });
+        return located(typeName.at, castElements(std::move(value), type, [&](Scalar element) {
+                           Result<Scalar> cast =
+                               bindConversion(catalog, std::move(element), elementName);
+                           return cast.ok() ? cast : cast.error().withoutPosition();
+                       }));
+    }
     const bool hasDays = type.kind == TypeKind::kInterval && isConstantOf(value, TypeKind::kText)
                          && intervalDaysOfText(value.text) != kOnlyHours;
     warnAboutCast(catalog, typeName.at, value, type);

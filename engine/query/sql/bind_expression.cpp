@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_call.h"
+#include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
 #include "engine/query/sql/job_zone.h"
@@ -159,10 +160,13 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
     if (type == "A_Expr") return bindOperator(node);
     if (type == "FuncCall") return bindFunction(node);
     if (type == "CaseExpr") return bindCase(node);
-    if (type == "A_Indirection") return bindElement(node);
+    if (type == "A_Indirection") return bindPath(catalog_, node, *this);
     if (type == "NullTest" || type == "BooleanTest") return bindTest(node);
     if (type == "CoalesceExpr") return callOn("coalesce", node["args"], node.at);
-    if (type == "A_ArrayExpr") return callOn("json_array", node["elements"], node.at);
+    if (type == "A_ArrayExpr") {
+        FS_TRY(Scalars elements, bindAll(node["elements"]));
+        return bindArray(catalog_, node.at, std::move(elements));
+    }
     if (type == "MinMaxExpr")
         return callOn(node["op"].text == "IS_LEAST" ? "least" : "greatest", node["args"], node.at);
     if (type == "BoolExpr") {
@@ -198,7 +202,7 @@ Result<Scalar> ExpressionBinder::bindColumn(const Syntax& node)
         Scalar value = catalog_.graph.column(*id);
         if (!qualified && parts.size() > 1 && value.type.kind != TypeKind::kJson) continue;
         while (++next < parts.size()) {
-            FS_TRY(value, callAt(node.at, "field_of", {value, textLiteral(parts[next])}));
+            FS_TRY(value, bindMember(catalog_, node.at, value, parts[next]));
         }
         return value;
     }
@@ -240,11 +244,8 @@ Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
     const bool negates = kind.starts_with("AEXPR_NOT_");
     if (kind.ends_with("DISTINCT")) return negatedIf(negates, at, call("is_distinct"));
     if (kind.ends_with("BETWEEN")) return negatedIf(negates, at, betweenOf(catalog_, at, operands));
-    if (kind == "AEXPR_OP_ANY" && symbol == "=")
-        return callAt(at, "array_contains", {operands[1], operands[0]});
     if (kind.ends_with("_SYM")) return refusedAt(at, symbol, "use least() and greatest()");
-    return refusedAt(at, symbol + (kind == "AEXPR_OP_ANY" ? " ANY" : " ALL"),
-                     "use = ANY or UNNEST");
+    return bindQuantifier(catalog_, node, operands[0], operands[1]);
 }
 
 Result<Scalar> ExpressionBinder::bindTest(const Syntax& node)
@@ -271,29 +272,6 @@ Result<Scalar> ExpressionBinder::bindCase(const Syntax& node)
     }
     FS_TRY(arguments.emplace_back(), node.has("defresult") ? bind(node["defresult"]) : Scalar{});
     return bindCall(catalog_, node.at, "case", std::move(arguments));
-}
-
-Result<Scalar> ExpressionBinder::bindElement(const Syntax& node)
-{
-    FS_TRY(Scalar value, bind(node["arg"]));
-    for (const Syntax& part : node["indirection"].items) {
-        if (part.type == "A_Star") return refusedAt(node.at, ".* of a value", "name its fields");
-        if (part.has("is_slice")) {
-            Scalars arguments{value, literalOf(TypeKind::kBigint, 1)};
-            FS_TRY(arguments[1], part.has("lidx") ? bind(part["lidx"]) : arguments[1]);
-            if (part.has("uidx")) {
-                FS_TRY(arguments.emplace_back(), bind(part["uidx"]));
-            }
-            FS_TRY(value, callAt(node.at, "array_slice", std::move(arguments)));
-            continue;
-        }
-        FS_TRY(const Scalar index, part.has("uidx") ? bind(part["uidx"]) : textLiteral(part.text));
-        FS_TRY(Scalar element,
-               bindCall(catalog_, node.at, part.has("uidx") ? "element_at" : "field_of",
-                        {value, index}));
-        FS_TRY(value, catalog_.typedElement(value, std::move(element), node.at));
-    }
-    return value;
 }
 
 Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)

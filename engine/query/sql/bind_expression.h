@@ -37,7 +37,6 @@ private:
     Result<Scalar> bindOperand(const Syntax& node, const std::string& symbol);
     Result<Scalar> bindTest(const Syntax& node);
     Result<Scalar> bindCase(const Syntax& node);
-    Result<Scalar> bindElement(const Syntax& node);
     Result<Scalar> bindFunction(const Syntax& node);
     Result<Scalar> bindSubquery(const Syntax& node);
     Result<Scalar> bindArrival(const Syntax& node);

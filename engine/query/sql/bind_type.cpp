@@ -119,10 +119,17 @@ Result<DataType> bindElementType(const Syntax& typeName)
                      "Foreshard " + nameAdvice(name, known));
 }
 
+DataType withArrayBounds(DataType element, const Syntax& typeName)
+{
+    for (std::size_t i = 0; i < typeName["arrayBounds"].items.size(); ++i)
+        element = arrayOf(element);
+    return element;
+}
+
 Result<DataType> bindType(const Syntax& typeName)
 {
     FS_TRY(const DataType type, bindElementType(typeName));
-    return typeName.has("arrayBounds") ? DataType{TypeKind::kJson, 0, TypeForm::kArray} : type;
+    return withArrayBounds(type, typeName);
 }
 
 Result<Scalar> bindCast(Scalar value, const Syntax& typeName)

@@ -3,6 +3,7 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_call.h"
+#include "engine/query/sql/bind_nested.h"
 
 namespace foreshard::sql::planner {
 
@@ -59,7 +60,6 @@ Result<Node*> Catalog::convert(const Relation& rows, const ColumnList& ids, Text
         const ColumnId from = rows.columns[i].id;
         FS_TRY(values[ids[i]],
                bindAssignment(*this, at, graph.column(from), graph.field(ids[i]).type));
-        if (elementTypes.contains(from)) elementTypes[ids[i]] = elementTypes[from];
         if (arrivals.contains(from)) arrivals.insert(ids[i]);
     }
     return graph.add(ProjectNode{std::move(values), true}, {rows.node}, at);
@@ -67,8 +67,7 @@ Result<Node*> Catalog::convert(const Relation& rows, const ColumnList& ids, Text
 
 Result<Scalar> Catalog::typedElement(const Scalar& array, Scalar element, TextPosition at) const
 {
-    if (!isColumn(array) || !elementTypes.contains(idOf(array))) return element;
-    return located(at, makeCast(std::move(element), elementTypes.at(idOf(array))));
+    return located(at, planner::typedElement(*this, array.type, std::move(element)));
 }
 
 }  // namespace foreshard::sql::planner

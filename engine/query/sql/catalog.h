@@ -21,10 +21,9 @@ struct Catalog {
     Graph graph = {};
     std::deque<CatalogEntry> entries = {};  // a later one hides an earlier one
     std::int64_t joinTtlMs = 0;
-    bool isConsistent = true;                        // of SET consistency
-    std::string timeZone = {};                       // of SET time_zone; empty: it is not set
-    std::map<ColumnId, DataType> elementTypes = {};  // of columns that are declared as arrays
-    ColumnSet arrivals = {};                         // the columns that hold proctime()
+    bool isConsistent = true;                     // of SET consistency
+    std::string timeZone = {};                    // of SET time_zone; empty: it is not set
+    ColumnSet arrivals = {};                      // the columns that hold proctime()
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
     std::map<std::string, std::shared_ptr<const SqlFunction>> functions = {};
     SqlDialect dialect = SqlDialect::kDefault;
@@ -40,7 +39,6 @@ struct Catalog {
     Result<Relation> read(CatalogEntry& entry, TextPosition at);
     // A node with only the columns `ids`: those of `rows`, cast to their types.
     Result<Node*> convert(const Relation& rows, const ColumnList& ids, TextPosition at);
-    // Casts an element of `array` to its declared type, if there is one.
     Result<Scalar> typedElement(const Scalar& array, Scalar element, TextPosition at) const;
 };
 

@@ -1,6 +1,7 @@
 #include "engine/query/sql/collecting_calls.h"
 
 #include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_expression.h"
 
@@ -54,12 +55,38 @@ Status adaptJoinedTexts(BoundCall& call)
     return {};
 }
 
+// An aggregate that takes no JSON reads a ROW member in its declared type.
+Status convertMembers(BoundCall& call, Reduction reduction)
+{
+    using enum Reduction;
+    for (const Reduction takesJson :
+         {kCount, kDiscretePercentile, kStringAgg, kArrayAgg, kFirst, kLast, kLag})
+        if (reduction == takesJson) return {};
+    for (Scalar& value : call.arguments) {
+        FS_TRY(value, makeCast(value, declaredTypeOf(value.type)));
+    }
+    for (BoundOrder& key : call.order) {
+        FS_TRY(key.value, makeCast(key.value, declaredTypeOf(key.value.type)));
+    }
+    return {};
+}
+
+Result<Scalar> arrayOfArgument(const BoundCall& call)
+{
+    const Scalar& value = call.arguments[0];
+    if (call.function != "array_agg") return callAt(call.at, "json_array", {value});
+    DataType element = declaredTypeOf(value.type);
+    element.isLoose = element.isLoose || element != value.type;
+    return located(call.at, makeArray({value}, element));
+}
+
 }  // namespace
 
 Status adaptCollectingCall(BoundCall& call, bool isWithinGroup)
 {
     using enum Reduction;
     const Reduction reduction = reductionOf(call.function).value_or(kCount);
+    FS_TRY_STATUS(convertMembers(call, reduction));
     if (reduction == kPercentile || reduction == kDiscretePercentile)
         return adaptPercentile(call, isWithinGroup);
     if (isWithinGroup && call.function != "listagg")
@@ -79,7 +106,7 @@ Status adaptCollectingCall(BoundCall& call, bool isWithinGroup)
     if (reduction == kStringAgg) return adaptJoinedTexts(call);
     call.collects = textLiteral(",");
     // Such an array is never NULL, so the result keeps NULL elements.
-    FS_TRY(call.arguments[0], callAt(call.at, "json_array", {call.arguments[0]}));
+    FS_TRY(call.arguments[0], arrayOfArgument(call));
     return {};
 }
 

@@ -1,5 +1,7 @@
 #include "engine/query/sql/dialect.h"
 
+#include "engine/query/sql/nested_types.h"
+
 #include <algorithm>
 
 namespace foreshard::sql::planner {
@@ -213,7 +215,7 @@ private:
 
     Status rewriteElement(std::size_t first)
     {
-        if (isAny(first + 1, {"array", "map", "row"})) rewriteNestedType(first + 1);
+        if (isAny(first + 1, {"array", "map", "row"})) rewriteNestedType(tokens_, first + 1);
         const std::size_t end = itemEnd(first);
         const bool computed = token(first + 1).is("as");
         for (std::size_t i = first + 2; i < end; ++i) {
@@ -244,23 +246,6 @@ private:
                        + inQuotes(token(isNamed ? i + 2 : column).text, '\'')
                        + (isVirtual ? ", true))" : "))");
         erase(i + 1, isVirtual ? end + 1 : end);
-    }
-
-    void rewriteNestedType(std::size_t type)
-    {
-        if (!isAny(type + 1, {"<", "("})) return;
-        std::size_t end = type + 2;
-        for (int open = 1; open > 0; ++end) {
-            if (end >= last_) return;
-            open += isAny(end, {"<", "("}) ? 1 : isAny(end, {">", ")"}) ? -1 : 0;
-        }
-        if (token(type).is("array") && !isAny(type + 2, {"array", "map", "row"})) {
-            erase(type, type + 2);
-            token(end - 1).sql = "[]";
-        } else {
-            erase(type, end);
-            token(type).sql = " \"json\" ";
-        }
     }
 
     // Merges tokens that touch each other into the first one, and returns the next one.

@@ -2,6 +2,7 @@
 #include "engine/query/pipeline/scalar/posix_regex.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/sql/job_zone.h"
+#include "engine/query/sql/postgres_arrays.h"
 #include "engine/query/sql/postgres_rules.h"
 
 #include <algorithm>
@@ -185,6 +186,7 @@ bool returnsInt(const std::string& name)
 Result<Scalar> postgresCall(const std::string& name, Scalars arguments, const std::string& zone)
 {
     if (arguments.empty()) return makeCall(name, {});
+    FS_TRY_STATUS(convertArrays(name, arguments, zone));
     FS_TRY_STATUS(convertTexts(name, arguments, zone));
     FS_TRY_STATUS(convertJsonb(name, arguments));
     FS_TRY_STATUS(convertReals(name, arguments));

@@ -1,7 +1,9 @@
+#include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/sql/job_zone.h"
+#include "engine/query/sql/postgres_arrays.h"
 #include "engine/query/sql/postgres_rules.h"
 
 namespace foreshard::sql::planner {
@@ -16,6 +18,7 @@ Result<Scalar> postgresTimeText(Scalar time, const std::string& zone, bool isFor
 Result<Scalar> postgresText(Scalar value, const std::string& zone)
 {
     const DataType type = value.type;
+    if (type.isArray()) return postgresTextOfArray(std::move(value), zone);
     if (type.isTemporal()) return postgresTimeText(std::move(value), zone, false);
     if (type.kind == TypeKind::kDouble)
         return makeCall("$pg_float_text",
@@ -77,6 +80,10 @@ bool needsFitting(const Scalar& operand, DataType type)
 
 Result<Scalar> postgresCast(Scalar value, DataType type, const std::string& zone, bool isExplicit)
 {
+    if (castsElements(value.type, type))
+        return castElements(std::move(value), type, [&](Scalar element) {
+            return postgresCast(std::move(element), innermostOf(type), zone, isExplicit);
+        });
     if (isExplicit && type.scale == kAnyScale) type = numericTypeOf(value, type);
     if (type.kind == TypeKind::kInterval)
         type.modifier = isConstantOf(value, TypeKind::kText) ? intervalDaysOfText(value.text)

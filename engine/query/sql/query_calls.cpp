@@ -168,16 +168,10 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
     FS_TRY_STATUS(bindArguments(node, call));
     if (!over && call.function == "lead")
         return invalidAt(node.at, "lead is a window function: add OVER (...)");
-    const DataType element = call.arguments.empty() ? DataType{} : call.arguments[0].type;
     if (catalog_.isPostgres())
         FS_TRY_STATUS(located(node.at, convertAggregateInput(call, catalog_.timeZone)));
     FS_TRY_STATUS(adaptCollectingCall(call, node.has("agg_within_group")));
-    if (!over) {
-        const bool isArray = call.function == "array_agg" && element.kind != TypeKind::kNull;
-        FS_TRY(const Scalar result, recordInDialect(std::move(call), std::nullopt));
-        if (isArray) catalog_.elementTypes[idOf(result)] = element;
-        return result;
-    }
+    if (!over) return recordInDialect(std::move(call), std::nullopt);
     FS_TRY(Frame frame, bindFrame(node["over"]));
     const bool shifts = (call.function == "lag" || call.function == "lead") && !call.distinct;
     return shifts ? addShift(node, std::move(call), std::move(frame))

@@ -262,7 +262,7 @@ Result<Scalar> addSubquery(Subquery subquery, Subqueries& subqueries, Graph& gra
         if (row.node == nullptr) subquery.rowCount = graph.addColumn({"rows", {TypeKind::kBigint}});
     }
     // One of several rows is chosen by min(), and JSON has no order.
-    const bool asText = subquery.rowCount && type.kind == TypeKind::kJson;
+    const bool asText = subquery.rowCount && type.kind == TypeKind::kJson && !type.isTypedArray();
     subquery.result = graph.addColumn({"subquery", asText ? DataType{TypeKind::kText} : type});
     subquery.value = graph.column(subquery.result);
     // The outer expression has the check, so that a CASE can guard it.

@@ -8,6 +8,7 @@
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
 #include "engine/query/sql/change_rules.h"
+#include "engine/query/sql/nested_types.h"
 
 #include <algorithm>
 #include <utility>
@@ -168,10 +169,7 @@ Status TableDefinition::addColumn(const Syntax& column)
         computed_.emplace(table_.columns.size() + computed_.size(), column);
         return {};
     }
-    FS_TRY(const DataType type, bindType(column["typeName"]));
-    if (column["typeName"]["arrayBounds"].items.size() == 1) {
-        FS_TRY(elementTypes_[table_.columns.size()], bindElementType(column["typeName"]));
-    }
+    FS_TRY(const DataType type, bindColumnType(column["typeName"]));
     table_.columns.push_back({column["colname"].text, type});
     timeDigits_.push_back(timeDigitsOf(column["typeName"], type));
     for (const Syntax& constraint : constraints)
@@ -302,8 +300,6 @@ Result<Relation> TableDefinition::scanOf(SourceTable table, Catalog& catalog) co
         table.metadata.push_back(place);
         graph.rename(stored.columns[place].id, field);
     }
-    for (const auto& [place, type] : elementTypes_)
-        catalog.elementTypes[stored.columns[place].id] = type;
     UpsertNode upsert;
     for (const std::size_t place : table.primaryKey)
         if (table.envelope != Envelope::kNone)

@@ -39,11 +39,10 @@ private:
     std::string jobZone_;
     std::vector<std::uint8_t> timeDigits_;  // see ChangeRules
     std::vector<Syntax> key_;
-    std::vector<Syntax> watermark_;                 // the column and the expression
-    std::map<std::size_t, Syntax> computed_;        // by position among all columns
-    std::map<std::size_t, DataType> elementTypes_;  // by position among the stored ones
-    std::map<std::size_t, std::string> metadata_;   // likewise: the field that the column reads
-    std::optional<TextPosition> writesMetadata_;    // of such a column without VIRTUAL
+    std::vector<Syntax> watermark_;                // the column and the expression
+    std::map<std::size_t, Syntax> computed_;       // by position among all columns
+    std::map<std::size_t, std::string> metadata_;  // likewise: the field that the column reads
+    std::optional<TextPosition> writesMetadata_;   // of such a column without VIRTUAL
 };
 
 }  // namespace foreshard::sql::planner

@@ -130,9 +130,14 @@ DataType arrayResultType(const std::string& name, const std::vector<Scalar>& arg
     DataType array = arguments.front().type;
     DataType other = arguments.back().type;
     if (name == "array_prepend") std::swap(array, other);
-    const bool isMixed = name.ends_with("pend") ? other != elementOf(array)
-                                                : name.ends_with("cat") && other != array;
-    return isMixed || !array.isArray() ? arrayOf({}) : computedArray(array);
+    if (name.ends_with("pend"))
+        other = arrayOf(other);
+    else if (!name.ends_with("cat"))
+        other = array;
+    // Equal types may still differ in their limits, as INT and BIGINT do.
+    return array.isArray() && other == array
+               ? computedArray(commonType(array, other).value_or(array))
+               : arrayOf({});
 }
 
 DataType declaredTypeOf(DataType type)
@@ -201,7 +206,9 @@ bool castsElements(DataType from, DataType to)
     if (!to.isTypedArray()) return false;
     if (innermostOf(to).kind == TypeKind::kJson)
         return innermostOf(to).form == TypeForm::kJsonb && from == arrayOf({TypeKind::kText});
-    return from.isTypedArray() || (from.isString() && innermostOf(to) != DataType{TypeKind::kText});
+    const bool isPlainText =
+        innermostOf(to) == DataType{TypeKind::kText} && innermostOf(to).modifier == 0;
+    return from.isTypedArray() || (from.isString() && !isPlainText);
 }
 
 Result<Scalar> castElements(Scalar value, DataType type, const ElementCast& cast)

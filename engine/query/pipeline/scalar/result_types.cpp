@@ -78,9 +78,9 @@ std::optional<DataType> commonPlainType(DataType a, DataType b)
 {
     if (a.kind > b.kind) std::swap(a, b);
     if (a.isExact() && b.isExact()) return commonExactType(a, b);
+    if (a.isArray() && b.isArray()) return commonElementType(a, b).value_or(arrayOf({}));
     if (a == b || a.kind == TypeKind::kNull) return b;
     if (a.isNumber() && b.isNumber()) return DataType{TypeKind::kDouble};
-    if (a.isArray() && b.isArray()) return commonElementType(a, b).value_or(arrayOf({}));
     if (a.kind == b.kind)
         return DataType{a.kind, std::max(a.scale, b.scale),
                         a.form == b.form ? a.form : TypeForm::kPlain};

@@ -6,6 +6,7 @@
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {
@@ -180,13 +181,15 @@ void CellReader::readArray(BytesView text, DataType type, bool isJson, Bytes& ou
     const DataType of = innermostOf(type);
     const bool isTime = of.kind == TypeKind::kTimestamp || of.kind == TypeKind::kDate;
     rewriteElements(out, text, type, [&](BytesView element) {
-        if (!element.starts_with('"') || (!isTime && of.kind != TypeKind::kBytes))
-            return appendStoredElement(out, element, of);
+        const bool hasOwnForm = element.starts_with('"') && (isTime || of.kind == TypeKind::kBytes);
+        if (!hasOwnForm && !isReal(of)) return appendStoredElement(out, element, of);
         ValueContext context;
         Column one{of};
         const BytesView written = json::textOf(element, context);
-        const bool isValid = isTime ? append(written, context.texts, one)
-                                    : readTexts({written}, isJson, context.texts, one).empty();
+        bool isValid = of.isText() ? readTexts({written}, isJson, context.texts, one).empty()
+                                   : append(written, context.texts, one);
+        if (isValid && of.modifier != 0 && !one.isNullAt(0))
+            isValid = fitWrittenValue(one, 0, written);
         isValid ? json::appendValue(out, Operand::of(one), 0) : void(out += element);
     });
 }
