@@ -30,7 +30,8 @@ void addPgOptions(CLI::App& command, pg::ServerOptions& options)
               "time limit of a query (default: 60)")
         ->check(CLI::Range(1U, 86'400U));
     addOption(command, "--pg-query-memory SIZE", options.queryBytes,
-              "memory for all running queries and their results (default: 512MiB)")
+              "memory for all running queries and their results (default: 512MiB; at most a "
+              "quarter of the memory)")
         ->transform(inBytes);
     addOption(command, "--pg-view-memory SIZE", options.viewBytes,
               "largest view that is served (default: an eighth of the machine's memory)")
@@ -42,13 +43,17 @@ Result<ServedEngine> startServedEngine(EngineHostOptions options, const pg::Serv
     FS_TRY(const std::shared_ptr<pg::Server> server, pg::Server::listen(serving));
     const std::shared_ptr<ViewFeed> feed = server ? ViewFeed::make() : nullptr;
     if (feed) options.wrapEdgeNetwork = std::bind_front(&ViewFeed::tap, feed);
+    const LogSink log = options.control.log;
     const std::string directory = options.control.dataDirectory;
     FS_TRY(std::unique_ptr<EngineHost> host, EngineHost::start(std::move(options)));
     if (!server) return ServedEngine{std::move(host)};
     feed->start({host->disk(), directory, std::bind_front(&EngineHost::snapshot, host.get())});
-    server->start(1, [feed, to = server.get()](std::uint32_t partition, SharedBytes message) {
-        feed->request(std::move(message), std::bind_front(&pg::Server::receive, to, partition));
-    });
+    server->start(
+        1,
+        [feed, to = server.get()](std::uint32_t partition, SharedBytes message) {
+            feed->request(std::move(message), std::bind_front(&pg::Server::receive, to, partition));
+        },
+        log);
     // The feed stops replying before the deleter releases the server.
     return ServedEngine{std::move(host), {server.get(), [feed, server](void*) { feed->stop(); }}};
 }

@@ -53,10 +53,12 @@ std::shared_ptr<void> serveViews(const MachineOptions& machine, const Roster& ro
 {
     pg::Server* const server = machine.pgServer;
     if (server == nullptr) return {};
-    server->start(partitionCountOf(roster),
-                  [&services](std::uint32_t partition, SharedBytes asked) {
-                      services.send({{}, partition}, kViewService, std::move(asked));
-                  });
+    server->start(
+        partitionCountOf(roster),
+        [&services](std::uint32_t partition, SharedBytes asked) {
+            services.send({{}, partition}, kViewService, std::move(asked));
+        },
+        machine.log);
     return services.listen(kViewService, strand,
                            [server](const ServicePeer& from, const SharedBytes& reply) {
                                server->receive(from.partition, reply);

@@ -28,7 +28,8 @@ std::vector<Tokens> readDeclarations()
     std::string text =
         "CREATE FUNCTION format_type(id bigint, modifier bigint) RETURNS text RETURN CASE id";
     for (const PgType& type : allTypes())
-        text += " WHEN " + std::to_string(type.oid) + " THEN " + inQuotes(type.sqlName, '\'');
+        text += " WHEN " + std::to_string(type.oid) + " THEN " + inQuotes(type.sqlName, '\'')
+                + " WHEN " + std::to_string(type.arrayOid) + " THEN '" + type.sqlName + "[]'";
     std::vector<Tokens> all;
     const Status split = splitStatements(text.append(" END;").append(kPgCatalogText), all);
     FS_CHECK(split.ok());

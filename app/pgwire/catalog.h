@@ -10,6 +10,9 @@ namespace foreshard::pg {
 // lacks by equivalents for this catalog.
 Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views);
 
+// The recursive query with which asyncpg describes array types. Its parameter must be an oid[].
+bool isTypeLookup(const Tokens& query);
+
 // The views, and the system tables and declarations that a rewritten query needs. Declarations may
 // contain the settings and the current time.
 Result<sql::QueryScope> scopeOf(const Tokens& query, const std::vector<sql::Output>& views,

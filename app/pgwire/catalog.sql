@@ -36,17 +36,24 @@ CREATE VIEW pg_class AS
 
 CREATE VIEW pg_attribute AS
     SELECT relation AS attrelid, name AS attname, type AS atttypid, bytes AS attlen, number AS attnum,
-        -1 AS atttypmod, -1 AS attstattarget, 0 AS attndims, 0 AS attcollation, false AS attnotnull,
-        false AS atthasdef, false AS attisdropped, '' AS attidentity, '' AS attgenerated,
+        -1 AS atttypmod, -1 AS attstattarget, if(sql_name = 'ARRAY', 1, 0) AS attndims, 0 AS attcollation,
+        false AS attnotnull, false AS atthasdef, false AS attisdropped, '' AS attidentity, '' AS attgenerated,
         '' AS attcompression, 'p' AS attstorage
     FROM "$columns";
 
 CREATE VIEW pg_type AS
     SELECT oid, name AS typname, 11 AS typnamespace, 10 AS typowner, bytes AS typlen, 'b' AS typtype,
-        array_oid AS typarray, 0 AS typelem, 0 AS typrelid, 0 AS typbasetype, -1 AS typtypmod,
-        0 AS typcollation, false AS typnotnull, ',' AS typdelim, name || 'in' AS typinput,
-        NULL::text AS typdefault
+        array_oid AS typarray, element AS typelem, 0 AS typrelid, 0 AS typbasetype, -1 AS typtypmod,
+        0 AS typcollation, false AS typnotnull, ',' AS typdelim,
+        if(element = 0, name || 'in', 'array_in') AS typinput, NULL::text AS typdefault
     FROM "$types";
+
+-- The answer to asyncpg's lookup of types.
+CREATE VIEW "$array_types" AS
+    SELECT oid, 'pg_catalog' AS ns, name, 'b'::bytea AS kind, NULL AS basetype, element AS elemtype,
+        ','::bytea AS elemdelim, NULL AS range_subtype, NULL AS attrtypoids, NULL AS attrnames, 0 AS depth,
+        NULL AS basetype_name, substr(name, 2) AS elemtype_name, NULL AS range_subtype_name
+    FROM "$types" WHERE element <> 0;
 
 CREATE VIEW pg_description AS
     SELECT relation AS objoid, 0 AS classoid, number AS objsubid, 'key' AS description

@@ -106,6 +106,16 @@ public:
                      + " AND objsubid = " + textOf(comma + 1, end));
     }
 
+    // asyncpg expects the kind of a type as bytes, and turns JIT off while it looks types up.
+    bool typeLookup()
+    {
+        if (at_ == 0 && isTypeLookup(in_)) return replace(in_.size() - 1, "TABLE \"$array_types\"");
+        if (next(0).is("set_config") && next(1).is("(") && next(2).text == "jit")
+            return replace(closingToken(in_, at_ + 1) + 1, "'off'");
+        return next(0).is("typtype") && next(2).is("kind") && mentions(in_, "elemtype")
+               && replace(at_ + 1, "typtype::bytea");
+    }
+
     bool select()
     {
         if (!next(0).is("select")) return false;
@@ -154,7 +164,7 @@ private:
     bool replace(std::size_t end, const std::string& text)
     {
         std::vector<Tokens> statements;
-        if (!splitStatements(' ' + text, statements).ok()) return false;
+        if (!splitStatements(' ' + text, statements, true).ok()) return false;
         for (const Tokens& tokens : statements)
             for (std::size_t i = 0; i + 1 < tokens.size(); ++i)
                 out_.emplace_back(tokens[i]).at = next(0).at;
@@ -171,12 +181,17 @@ private:
 
 }  // namespace
 
+bool isTypeLookup(const Tokens& query)
+{
+    return tokenAt(query, 1).is("recursive") && tokenAt(query, 2).is("typeinfo_tree");
+}
+
 Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views)
 {
     using Rewriter = CatalogRewriter;
     const Tokens unqualified = Rewriter(query, views).rewrite({&Rewriter::schemaName});
     return Rewriter(unqualified, views)
-        .rewrite({&Rewriter::select, &Rewriter::cast, &Rewriter::call});
+        .rewrite({&Rewriter::typeLookup, &Rewriter::select, &Rewriter::cast, &Rewriter::call});
 }
 
 }  // namespace foreshard::pg

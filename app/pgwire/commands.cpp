@@ -36,6 +36,14 @@ Status checkIsolation(const Tokens& words)
                      "each statement reads the newest rows; use READ COMMITTED");
 }
 
+// Without an enclosing DECLARE, EXPLAIN or COPY.
+Tokens queryWithin(const Tokens& words)
+{
+    if (words[0].is("declare")) return statementOf(words, findWord(words, 0, {"for"}) + 1);
+    if (words[0].is("copy")) return statementOf(words, 1, findWord(words, 0, {"to"}));
+    return statementOf(words, words[0].is("explain") ? 1 : 0);
+}
+
 Error refusalOf(const Token& verb)
 {
     if (isAnyOf(verb, {"insert", "update", "delete", "merge", "truncate", "create", "alter", "drop",
@@ -133,10 +141,15 @@ Status Commands::set(const Tokens& words)
         return {};
     }
     const bool isZone = words[first].is("time");
-    const std::size_t sign = isZone ? first + 1 : findWord(words, first, {"=", "to"});
+    const bool isEncoding = words[first].is("names");
+    const std::size_t sign = isEncoding ? first
+                             : isZone   ? first + 1
+                                        : findWord(words, first, {"=", "to"});
     if (words[0].is("set") && sign + 2 >= words.size())
         return refusedAt(words[0].at, "this form of SET", "write SET name = value");
-    const std::string name = isZone ? "timezone" : lowerCase(joinedWords(words, first, sign));
+    const std::string name = isEncoding ? "client_encoding"
+                             : isZone   ? "timezone"
+                                        : lowerCase(joinedWords(words, first, sign));
     std::string value = joinedWords(words, sign + 1);
     if (words[0].is("reset") || isAnyOf(lastWord(words), {"default", "local"}))
         value = initial_.values().contains(name) ? initial_.values().at(name) : "";
@@ -237,6 +250,10 @@ void Commands::discard(Portal& portal)
 
 Status Commands::addStatement(const std::string& name, Prepared statement)
 {
+    const Tokens& words = statement.tokens;
+    FS_TRY_STATUS(addParameters(words, statement.parameters));
+    if (!std::ranges::all_of(statement.parameters, &Parameter::isDeclared))
+        FS_TRY_STATUS(selects_.inferParameters(queryWithin(words), statement.parameters));
     close(false, name);
     statement.bytes = sizeof(Prepared) + name.size() + 3 * statement.text.size()
                       + sizeof(Token) * (statement.tokens.size() + statement.parameters.size());

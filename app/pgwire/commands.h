@@ -56,6 +56,7 @@ public:
     // Closes the portals, unless a transaction is open.
     void sync();
 
+    // Also infers the types of its parameters.
     Status addStatement(const std::string& name, Prepared statement);
     Status addPortal(const std::string& name, std::shared_ptr<Portal> portal);
     Result<std::shared_ptr<Prepared>> statementNamed(const std::string& name) const;

@@ -2,6 +2,8 @@
 
 #include "app/pgwire/values.h"
 #include "engine/connectors/format/utf8.h"
+#include "engine/query/pipeline/scalar/result_types.h"
+#include "engine/query/pipeline/scalar/stored_text.h"
 
 #include <charconv>
 
@@ -29,58 +31,62 @@ bool isRowCount(const Tokens& tokens, std::size_t i)
     return isAnyOf(tokenAt(tokens, i - 1), {"limit", "offset", "first", "next"});
 }
 
-const PgType& typeOfCast(const Token& name)
+bool isValueOf(const std::string& text, sql::DataType type)
 {
-    for (const PgType& type : allTypes())
-        if (name.is(type.name) || name.is(type.sqlName)) return type;
-    using enum sql::TypeKind;
-    return pgTypeOf({name.is("int")                       ? kBigint
-                     : isAnyOf(name, {"float", "double"}) ? kDouble
-                     : name.is("decimal")                 ? kNumeric
-                                                          : kText});
+    sql::RowBatch row(sql::Fields{{"", type}});
+    sql::ValueContext values;
+    return sql::appendParsedValue(row.columns[0], text, values);
 }
 
-// By a cast, or by the column before the operator, BETWEEN, IN or ANY.
-std::int64_t guessedOid(const Tokens& tokens, std::size_t i, const sql::Fields& columns)
+// The type that the literal is cast to. Empty: it adapts to its context.
+std::string castOfParameter(const Parameter& parameter, bool hasOwnCast)
 {
-    if (isRowCount(tokens, i)) return pgTypeOf({sql::TypeKind::kBigint}).oid;
-    if (tokenAt(tokens, i + 1).is(":")) {
-        const PgType& type = typeOfCast(tokenAt(tokens, i + 3));
-        return tokenAt(tokens, i + 4).is("[") ? type.arrayOid : type.oid;
+    const sql::DataType type = dataTypeOfOid(parameter.oid);
+    const PgType& element = pgTypeOf(sql::innermostOf(type));
+    if (type.kind == sql::TypeKind::kText && type.form == sql::TypeForm::kPlain) return {};
+    if (!parameter.isDeclared && hasOwnCast) return {};
+    if (!parameter.isDeclared && parameter.value) {
+        if (&element == allTypes().data() || !isValueOf(*parameter.value, type)) return {};
+        // A decimal keeps its places, as a written constant does.
+        const auto exact = sql::typeOfNumeral(*parameter.value);
+        if (type.kind == sql::TypeKind::kNumeric && exact && exact->digits > 0)
+            return "numeric(" + std::to_string(exact->digits) + ',' + std::to_string(exact->scale)
+                   + ')';
     }
-    if (tokenAt(tokens, i - 2).is("cast")) return typeOfCast(tokenAt(tokens, i + 2)).oid;
-    const bool isArray = tokenAt(tokens, i - 2).is("any");
-    while (isAnyOf(tokenAt(tokens, i - 1), {",", "and"})
-           && tokenAt(tokens, i - 2).kind == Token::Kind::kParameter)
-        i -= 2;
-    while (isAnyOf(tokenAt(tokens, --i), {"=", "<", ">", "!", "*", "/", "%", "+", "-", "(", "in",
-                                          "not", "any", "between"})) {
-    }
-    sql::DataType type{sql::TypeKind::kText};
-    for (const sql::Field& column : columns)
-        if (sameName(column.name, tokenAt(tokens, i).text)
-            && (column.type.isNumber() || !isAnyOf(tokenAt(tokens, i + 1), {"+", "-", "*", "("})))
-            type = column.type;
-    return isArray ? pgTypeOf(type).arrayOid : pgTypeOf(type).oid;
+    return inQuotes(element.form == sql::TypeForm::kLocal ? "timestamp_ntz" : element.name, '"')
+           + (type.isArray() ? "[]" : "");
 }
 
 }  // namespace
 
-Status inferParameters(const Tokens& statement, const std::vector<sql::Output>& views,
-                       Parameters& parameters)
+Status addParameters(const Tokens& statement, Parameters& parameters)
 {
-    sql::Fields columns;
-    for (const sql::Output& view : views)
-        if (mentions(statement, view.name))
-            columns.insert(columns.end(), view.columns.begin(), view.columns.end());
-    for (std::size_t i = 0; i < statement.size(); ++i) {
-        if (statement[i].kind != Token::Kind::kParameter) continue;
-        const std::size_t index = parameterIndex(statement[i]);
-        if (index >= sql::planner::kStatementTokensMax) return noSuchParameter(statement[i]);
+    for (const Token& token : statement) {
+        if (token.kind != Token::Kind::kParameter) continue;
+        const std::size_t index = parameterIndex(token);
+        if (index >= sql::planner::kStatementTokensMax) return noSuchParameter(token);
         parameters.resize(std::max(parameters.size(), index + 1));
-        if (parameters[index].oid == 0) parameters[index].oid = guessedOid(statement, i, columns);
     }
     return {};
+}
+
+std::vector<sql::DataType> typesOfParameters(const Parameters& parameters)
+{
+    std::vector<sql::DataType> types;
+    for (const Parameter& parameter : parameters)
+        types.push_back(parameter.isDeclared ? dataTypeOfOid(parameter.oid) : sql::DataType{});
+    return types;
+}
+
+Parameters withSampleValues(Parameters parameters)
+{
+    for (Parameter& parameter : parameters) {
+        const sql::DataType type = dataTypeOfOid(parameter.oid);
+        if (type.isNumber() || type.kind == sql::TypeKind::kInterval) parameter.value = "1";
+        // This word is valid as a separator, a pattern and a field of a time.
+        if (type.kind == sql::TypeKind::kText) parameter.value = "day";
+    }
+    return parameters;
 }
 
 Result<Tokens> withParameters(Tokens statement, const Parameters& parameters)
@@ -99,14 +105,14 @@ Result<Tokens> withParameters(Tokens statement, const Parameters& parameters)
         token.kind = parameter.value ? Token::Kind::kString : Token::Kind::kWord;
         token.sql = parameter.value ? inQuotes(token.text, '\'') : token.text;
         token.afterSpace = true;
-        const PgType& given = pgTypeWithOid(parameter.oid);
-        const PgType& type = pgTypeOf({given.kind, 0, given.form});
-        const char* const cast = type.form == sql::TypeForm::kLocal ? "timestamp_ntz" : type.name;
+        const bool hasOwnCast =
+            (statement[i + 1].is(":") && statement[i + 2].is(":"))
+            || (tokenAt(statement, i - 2).is("cast") && statement[i + 1].is("as"));
         if (isRowCount(statement, i)) {
             const char* const none = statement[i - 1].is("offset") ? "0" : "2147483647";
             token.sql = '(' + (parameter.value ? token.sql : none) + "::int8)";
-        } else if ((parameter.isDeclared || !parameter.value) && &type != allTypes().data()) {
-            token.sql = '(' + token.sql + "::" + inQuotes(cast, '"') + ')';
+        } else if (const std::string cast = castOfParameter(parameter, hasOwnCast); !cast.empty()) {
+            token.sql = '(' + token.sql + "::" + cast + ')';
         }
     }
     return statement;

@@ -2,6 +2,7 @@
 
 #include "app/pgwire/catalog.h"
 #include "app/pgwire/system_tables.h"
+#include "app/pgwire/values.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 
@@ -10,21 +11,22 @@ namespace {
 
 constexpr std::size_t kCachedPlansMax = 32;
 constexpr std::size_t kCachedQueryBytesMax = 4096;
+constexpr std::int64_t kOidArray = 1028;
 
 // False unless the comparison is certain to be exact without the planner's conversions.
 bool appendKeyValue(const Token& literal, sql::Column& column, sql::ValueContext& values)
 {
     const bool isQuoted = literal.kind == Token::Kind::kString && literal.sql[0] == '\'';
-    const bool isInteger =
-        (isQuoted || literal.kind == Token::Kind::kNumber || literal.sql.ends_with("\"int8\")"))
-        && literal.text.find_first_not_of("-0123456789") == std::string::npos;
+    const bool isInteger = (isQuoted || literal.kind == Token::Kind::kNumber
+                            || literal.sql.find("::\"int") != std::string::npos)
+                           && literal.text.find_first_not_of("-0123456789") == std::string::npos;
     const bool isUuid = column.type.form == sql::TypeForm::kUuid
                         && literal.kind == Token::Kind::kString
                         && literal.sql.ends_with("\"uuid\")");
     const bool isExact = column.type.kind == sql::TypeKind::kBigint
                              ? isInteger
                              : column.type.kind == sql::TypeKind::kText && (isQuoted || isUuid);
-    return isExact && column.cells.empty() && column.texts.empty()
+    return isExact && !column.type.hasOwnOrder() && column.cells.empty() && column.texts.empty()
            && sql::appendParsedValue(column, literal.text, values);
 }
 
@@ -74,6 +76,56 @@ bool Selects::handles(const Tokens& statement)
                    {"select", "with", "values", "table", "(", "explain", "subscribe"});
 }
 
+Status Selects::refreshViews()
+{
+    FS_TRY(const ViewList views, context_.store.views(context_.mayContinue));
+    if (std::exchange(views_, views) == views) return {};
+    plans_.clear();
+    inferred_.clear();
+    return {};
+}
+
+Result<sql::QueryScope> Selects::scopeFor(const Tokens& rewritten) const
+{
+    if (rewritten.size() < 2)
+        return sql::planner::invalidAt(rewritten[0].at, "no query: add a SELECT");
+    FS_TRY(sql::QueryScope scope, scopeOf(rewritten, *views_, context_.settings));
+    scope.dialect = context_.store.dialect();
+    return scope;
+}
+
+Status Selects::inferParameters(const Tokens& query, Parameters& parameters)
+{
+    FS_TRY_STATUS(refreshViews());
+    std::string text;
+    for (const Parameter& parameter : parameters)
+        text.append(std::to_string(parameter.oid)) += ';';
+    for (const Token& token : query)
+        text.append(token.afterSpace ? " " : "").append(token.sql);
+    if (const auto cached = inferred_.find(text); cached != inferred_.end()) {
+        parameters = cached->second;
+        return {};
+    }
+    std::vector<sql::DataType> types = typesOfParameters(parameters);
+    for (sql::DataType& type : types)
+        if (context_.store.dialect() == sql::SqlDialect::kDefault) type.modifier = 0;
+    if (handles(query)) {
+        Tokens rewritten = rewriteForCatalog(query, *views_);
+        FS_TRY(const sql::QueryScope scope, scopeFor(rewritten));
+        // Some statements, such as INTERVAL $1, can be parsed only with their values.
+        if (auto found = sql::inferParameterTypes(std::move(rewritten), scope, types); found.ok())
+            types = std::move(found).value();
+    }
+    for (std::size_t i = 0; i < parameters.size(); ++i)
+        if (!parameters[i].isDeclared)
+            parameters[i].oid = isTypeLookup(query)
+                                    ? kOidArray
+                                    : wireTypeOf(types[i], sql::SqlDialect::kPostgres).oid;
+    if (inferred_.size() == kCachedPlansMax) inferred_.clear();
+    if (text.size() <= kCachedQueryBytesMax) inferred_[text] = parameters;
+    return {};
+}
+
 Result<Selects::Planned> Selects::plan(const Tokens& statement)
 {
     KeyClause clause = keyClauseOf(statement, *views_);
@@ -88,8 +140,7 @@ Result<Selects::Planned> Selects::plan(const Tokens& statement)
     query.erase(query.begin() + static_cast<std::ptrdiff_t>(clause.first),
                 query.begin() + static_cast<std::ptrdiff_t>(clause.end));
     query = rewriteForCatalog(query, *views_);
-    if (query.size() < 2) return sql::planner::invalidAt(query[0].at, "no query: add a SELECT");
-    FS_TRY(const sql::QueryScope scope, scopeOf(query, *views_, context_.settings));
+    FS_TRY(const sql::QueryScope scope, scopeFor(query));
     FS_TRY(sql::BatchQuery compiled, sql::BatchQuery::compile(std::move(query), scope));
     Planned planned{std::make_shared<sql::BatchQuery>(std::move(compiled)), std::move(clause.keys)};
     if (plans_.size() == kCachedPlansMax) plans_.clear();
@@ -101,8 +152,7 @@ Result<Selects::Planned> Selects::plan(const Tokens& statement)
 Status Selects::open(const Tokens& statement, Cursor& cursor, bool withRows)
 {
     const MayWait& mayContinue = context_.mayContinue;
-    FS_TRY(const ViewList views, context_.store.views(mayContinue));
-    if (std::exchange(views_, views) != views) plans_.clear();
+    FS_TRY_STATUS(refreshViews());
     if (statement[0].is("explain")) return explain(statementOf(statement, 1), cursor);
     if (statement[0].is("subscribe")) return subscribe(statement, cursor, withRows);
     FS_TRY(const Planned planned, plan(statement));
@@ -111,7 +161,7 @@ Status Selects::open(const Tokens& statement, Cursor& cursor, bool withRows)
     for (const sql::BatchQuery::Source& source : planned.query->sources()) {
         const sql::WantedKeys& keys = planned.keys ? planned.keys : source.keys;
         FS_TRY(tables.emplace_back(),
-               tableNamed(*views, source.table.name) != nullptr
+               tableNamed(*views_, source.table.name) != nullptr
                    ? context_.store.read(source.table, keys, mayContinue)
                    : readSystemTable(source.table, context_.store, context_.settings, mayContinue));
     }

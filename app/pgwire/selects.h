@@ -2,8 +2,8 @@
 // Selects plans and runs the statements of one connection that read views: SELECT, EXPLAIN and
 // SUBSCRIBE. It caches their plans.
 #include "app/pgwire/cursor.h"
+#include "app/pgwire/parameters.h"
 #include "app/pgwire/settings.h"
-#include "app/pgwire/words.h"
 #include "engine/query/adhoc/batch_query.h"
 
 namespace foreshard::pg {
@@ -20,6 +20,8 @@ public:
     explicit Selects(Context context) : context_(std::move(context)) {}
 
     static bool handles(const Tokens& statement);
+    // Sets the types of those that the client has not declared.
+    Status inferParameters(const Tokens& query, Parameters& parameters);
     // Without `withRows`, the cursor gets only its columns.
     Status open(const Tokens& statement, Cursor& cursor, bool withRows);
 
@@ -29,6 +31,8 @@ private:
         sql::WantedKeys keys = {};  // of the only source, if its filter is not in the plan
     };
 
+    Status refreshViews();
+    Result<sql::QueryScope> scopeFor(const Tokens& rewritten) const;
     Result<Planned> plan(const Tokens& statement);
     Status explain(const Tokens& statement, Cursor& cursor);
     Status subscribe(const Tokens& statement, Cursor& cursor, bool withRows);
@@ -36,6 +40,7 @@ private:
     Context context_;
     ViewList views_;
     std::map<std::string, std::shared_ptr<const sql::BatchQuery>> plans_;
+    std::map<std::string, Parameters> inferred_;  // by the declared types and the query
 };
 
 }  // namespace foreshard::pg

@@ -11,6 +11,7 @@
 #include "engine/common/env/zmq/peer_door.h"
 #include "engine/common/env/zmq/zmq_receiver.h"
 #include "engine/common/model/endpoint.h"
+#include "engine/common/model/plain_text.h"
 
 #include <algorithm>
 #include <list>
@@ -24,7 +25,10 @@ namespace {
 // Connections that have not logged in, beyond the limit. They include requests to cancel.
 constexpr std::size_t kSpareConnections = 32;
 constexpr Nanos kLoginTakesMax = 30s;
+constexpr std::uint64_t kQueryBytesDefault = 512U << 20U;
 constexpr int kSweepEveryMs = 1000;
+constexpr std::size_t kLoggedLoginsPerMinute = 30;
+constexpr std::size_t kLoggedNameBytes = 63;
 
 Result<Users> usersOf(const ServerOptions& options)
 {
@@ -45,7 +49,10 @@ Result<Users> usersOf(const ServerOptions& options)
 class ThreadedServer final : public Server {
 public:
     ThreadedServer(ServerOptions options, Users users)
-        : options_(std::move(options)), users_(std::move(users)), memory_{options_.queryBytes}
+        : options_(std::move(options)),
+          users_(std::move(users)),
+          memory_{options_.queryBytes > 0 ? options_.queryBytes
+                                          : std::min(kQueryBytesDefault, memoryTotalBytes() / 4)}
     {
     }
 
@@ -86,8 +93,9 @@ public:
         return {};
     }
 
-    void start(std::uint32_t partitions, Send send) override
+    void start(std::uint32_t partitions, Send send, LogSink log) override
     {
+        log_ = std::move(log);
         const auto bytesMax = options_.viewBytes > 0 ? options_.viewBytes : memoryTotalBytes() / 8;
         replicas_.emplace(ViewReplicas::Options{partitions, bytesMax, std::move(send)}).start();
         const std::lock_guard lock(mutex_);
@@ -175,26 +183,48 @@ private:
 
     Status converse(Connection& connection, Channel& channel, Wire& wire)
     {
-        const auto refuse = [&wire](const char* state, const std::string& why) {
+        FS_TRY(Startup startup, readStartup(wire, tls_ != nullptr));
+        const auto refuse = [&](const char* state, const char* cause, const std::string& why) {
+            logFailedLogin(connection, startup.parameters["user"], cause);
             wire.sendError("FATAL", state, {Errc::kInvalid, why});
             return Status{};
         };
-        FS_TRY(Startup startup, readStartup(wire, tls_ != nullptr));
         if (startup.cancelKey) {
             cancel(*startup.cancelKey);
             return {};
         }
         if (needsTls_ && !startup.isEncrypted)
-            return refuse("28000", "this address requires TLS: connect with sslmode=verify-full");
-        if (const Status login = users_.authenticate(wire, startup.parameters["user"]); !login.ok())
-            return refuse("28P01", login.error().message);
+            return refuse("28000", "no-tls",
+                          "this address requires TLS: connect with sslmode=verify-full");
+        Status login = users_.authenticate(wire, startup.parameters["user"]);
+        // psql disconnects here to ask for the password, which is no failure.
+        if (!login.ok() && login.error().code == Errc::kIo) return login;
+        if (!login.ok()) return refuse("28P01", "authentication", login.error().message);
         if (!admit(connection))
-            return refuse("53300", "too many connections: close one, or raise --pg-connections");
+            return refuse("53300", "too-many-connections",
+                          "too many connections: close one, or raise --pg-connections");
         FS_TRY(const Settings settings, Settings::of(startup.parameters));
         wire.send('K', connection.cancelKey);
         return runSession({channel, wire, *replicas_, memory_, connection.isCancelled,
                            std::chrono::seconds(options_.timeoutSeconds)},
                           settings);
+    }
+
+    void logFailedLogin(const Connection& connection, const std::string& user, const char* cause)
+    {
+        std::unique_lock lock(mutex_);
+        const auto now = std::chrono::steady_clock::now();
+        if (now >= minuteEndsAt_) {
+            minuteEndsAt_ = now + 1min;
+            failuresBeforeMinute_ = failures_;
+        }
+        if (++failures_ - failuresBeforeMinute_ > kLoggedLoginsPerMinute || !log_) return;
+        const std::string line =
+            "--pg-listen: login failed: from=" + PeerDoor::originOf(connection.socket.get())
+            + " cause=" + cause + " failures=" + std::to_string(failures_)
+            + " user=" + printable(user.substr(0, kLoggedNameBytes));
+        lock.unlock();
+        log_(LogLevel::kWarning, {LogTopic::kRefused, line});
     }
 
     bool admit(Connection& connection)
@@ -221,11 +251,15 @@ private:
     bool needsTls_ = true;
     UniqueFd listener_;
     std::optional<ViewReplicas> replicas_;
+    LogSink log_;
     std::mutex mutex_;  // guards the rest
     std::condition_variable changed_;
     std::list<Connection> connections_;  // oldest first
     std::vector<std::thread> threads_;   // the first one accepts
     bool isStopping_ = false;
+    std::size_t failures_ = 0;  // of logins
+    std::size_t failuresBeforeMinute_ = 0;
+    std::chrono::steady_clock::time_point minuteEndsAt_;
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 #pragma once
 // The server of --pg-listen. Each connection has a thread, and reads copies of the views, so that
 // no client can delay the job.
+#include "engine/common/base/log.h"
 #include "engine/common/base/result.h"
 #include "engine/common/base/shared_bytes.h"
 
@@ -15,8 +16,8 @@ struct ServerOptions {
     std::string key;
     std::uint32_t connections = 100;
     std::uint32_t timeoutSeconds = 60;
-    std::uint64_t queryBytes = 512U << 20U;
-    std::uint64_t viewBytes = 0;  // 0: an eighth of the machine's memory
+    std::uint64_t queryBytes = 0;  // 0: 512 MiB, or a quarter of the memory if that is less
+    std::uint64_t viewBytes = 0;   // 0: an eighth of the machine's memory
 };
 
 class Server {
@@ -29,7 +30,8 @@ public:
     virtual ~Server() = default;
 
     // `send` and receive() connect the server to the ViewFeed of each partition, on any thread.
-    virtual void start(std::uint32_t partitions, Send send) = 0;
+    // `log` gets the failed logins, and may be empty.
+    virtual void start(std::uint32_t partitions, Send send, LogSink log) = 0;
     // REQUIRES: start() has been called.
     virtual void receive(std::uint32_t partition, const SharedBytes& message) = 0;
 };

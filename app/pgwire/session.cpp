@@ -1,6 +1,7 @@
 #include "app/pgwire/session.h"
 
 #include "app/pgwire/commands.h"
+#include "app/pgwire/value_writer.h"
 #include "app/pgwire/values.h"
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/packed_row.h"
@@ -48,23 +49,23 @@ bool isBinaryAt(const std::vector<bool>& formats, std::size_t i)
     return !formats.empty() && formats[std::min(i, formats.size() - 1)];
 }
 
-std::vector<std::int64_t> oidsOf(const sql::Fields& columns)
+std::vector<std::int64_t> oidsOf(const sql::Fields& columns, sql::SqlDialect dialect)
 {
     std::vector<std::int64_t> oids;
     for (const sql::Field& column : columns)
-        oids.push_back(pgTypeOf(column.type).oid);
+        oids.push_back(wireTypeOf(column.type, dialect).oid);
     return oids;
 }
 
-Bytes rowDescription(const Portal& portal)
+Bytes rowDescription(const Portal& portal, sql::SqlDialect dialect, const ClientEncoding& encoding)
 {
     Bytes body;
     putNumber(body, 2, portal.rows.columns().size());
     for (std::size_t i = 0; const sql::Field& column : portal.rows.columns()) {
-        body += terminated(column.name);
+        body += terminated(encoding.encodedLossily(column.name));
         putNumber(body, 6, 0);  // the table and its column
-        putNumber(body, 4, pgTypeOf(column.type).oid);
-        putNumber(body, 2, pgTypeOf(column.type).bytes);
+        putNumber(body, 4, wireTypeOf(column.type, dialect).oid);
+        putNumber(body, 2, wireTypeOf(column.type, dialect).bytes);
         putNumber(body, 4, -1);
         putNumber(body, 2, isBinaryAt(portal.isBinary, i++));
     }
@@ -117,7 +118,7 @@ public:
                 const Error& error = status.error();
                 if (error.code == Errc::kIo) return error;
                 wire_.sendError("ERROR", sqlStateOf(error), error,
-                                characterAt(text_, error.position));
+                                characterAt(text_, error.position), encoding());
                 commands_.noteError();
             }
             skips = !status.ok() && packet.type != 'Q';
@@ -126,6 +127,9 @@ public:
     }
 
 private:
+    const ClientEncoding& encoding() const { return commands_.settings().encoding(); }
+    sql::SqlDialect dialect() const { return context_.store.dialect(); }
+
     Status handle(char type, BodyReader body)
     {
         if (type == 'S') return {};
@@ -170,7 +174,7 @@ private:
             for (const auto& [name, value] : commands_.settings().reported()) {
                 if (reported_.contains(name) && reported_[name] == value) continue;
                 reported_[name] = value;
-                wire_.send('S', terminated(name) + terminated(value));
+                wire_.send('S', terminated(name) + terminated(encoding().encodedLossily(value)));
             }
         }
         wire_.send('Z', Bytes(1, static_cast<char>(commands_.transaction())));
@@ -179,7 +183,7 @@ private:
 
     Status query(BodyReader& body)
     {
-        text_ = body.text();
+        FS_TRY(text_, encoding().decoded(body.text()));
         FS_TRY_STATUS(body.finish());
         FS_TRY(std::vector<Tokens> statements, statementsOf(text_));
         for (Tokens& statement : statements) {
@@ -195,7 +199,7 @@ private:
     Status parse(BodyReader& body)
     {
         const std::string name = body.text();
-        text_ = body.text();
+        FS_TRY(text_, encoding().decoded(body.text()));
         Prepared prepared{text_};
         for (std::size_t left = body.count(); left > 0 && body.ok(); --left) {
             const std::int64_t oid = body.number(4);
@@ -208,10 +212,6 @@ private:
             return sql::planner::invalidAt(
                 statements[1][0].at, "a prepared statement has several commands: send each alone");
         prepared.tokens = std::move(statements[0]);
-        if (std::ranges::count(prepared.tokens, Token::Kind::kParameter, &Token::kind) > 0) {
-            FS_TRY(const auto views, context_.store.views([this] { return mayContinue(true); }));
-            FS_TRY_STATUS(inferParameters(prepared.tokens, *views, prepared.parameters));
-        }
         FS_TRY_STATUS(commands_.addStatement(name, std::move(prepared)));
         wire_.send('1');
         return {};
@@ -230,8 +230,8 @@ private:
             const std::optional<BytesView> value = body.value();
             if (!value) continue;
             FS_TRY(parameters[i].value, isBinaryAt(formats, i)
-                                            ? textOfBinary(*value, parameters[i].oid)
-                                            : Bytes(*value));
+                                            ? textOfBinary(*value, parameters[i].oid, encoding())
+                                            : encoding().decoded(*value));
         }
         FS_TRY(Tokens tokens, withParameters(prepared->tokens, parameters));
         const auto portal = std::make_shared<Portal>(context_.memory, std::move(tokens));
@@ -252,7 +252,16 @@ private:
         for (const Parameter& parameter : prepared->parameters)
             putNumber(types, 4, parameter.oid);
         wire_.send('t', types);
-        FS_TRY(Tokens tokens, withParameters(prepared->tokens, prepared->parameters));
+        Status described = describeWith(prepared, prepared->parameters);
+        if (!described.ok() && described.error().position.line > 0
+            && describeWith(prepared, withSampleValues(prepared->parameters)).ok())
+            return {};
+        return described;
+    }
+
+    Status describeWith(const std::shared_ptr<Prepared>& prepared, const Parameters& parameters)
+    {
+        FS_TRY(Tokens tokens, withParameters(prepared->tokens, parameters));
         Portal portal(context_.memory, std::move(tokens));
         portal.origin = prepared;
         return describe(portal, false);
@@ -265,8 +274,8 @@ private:
             return {};
         }
         FS_TRY_STATUS(commands_.run(portal, withRows));
-        if (portal.origin) portal.origin->describedTypes = oidsOf(portal.rows.columns());
-        wire_.send('T', rowDescription(portal));
+        if (portal.origin) portal.origin->describedTypes = oidsOf(portal.rows.columns(), dialect());
+        wire_.send('T', rowDescription(portal, dialect(), encoding()));
         return {};
     }
 
@@ -275,7 +284,8 @@ private:
         const bool checksTypes =
             !portal.hasRun && portal.origin && !portal.origin->describedTypes.empty();
         FS_TRY_STATUS(commands_.run(portal));
-        if (checksTypes && portal.origin->describedTypes != oidsOf(portal.rows.columns()))
+        if (checksTypes
+            && portal.origin->describedTypes != oidsOf(portal.rows.columns(), dialect()))
             return Error{
                 Errc::kUnsupported,
                 "the result's types differ from those described: the job has changed, or a "
@@ -306,7 +316,7 @@ private:
         for (const sql::Field& column : columns)
             appendCopyField(line, &column.name, portal.copy->isCsv);
         line.back() = '\n';
-        wire_.send('d', line);
+        wire_.send('d', encoding().encodedLossily(line));
     }
 
     // With a limit, a subscription returns after each commit, so that the client sees its rows.
@@ -320,7 +330,7 @@ private:
             if (std::optional<BytesView> row = rows.next()) {
                 cells.clear();
                 sql::unpackRow(*row, cells.columns);
-                sendRow(portal, cells);
+                FS_TRY_STATUS(sendRow(portal, cells));
                 FS_TRY_STATUS(wire_.flush(Wire::kBufferBytes));
                 ++count;
                 continue;
@@ -332,27 +342,33 @@ private:
         return count;
     }
 
-    void sendRow(const Portal& portal, const sql::RowBatch& cells)
+    Status sendRow(const Portal& portal, const sql::RowBatch& cells)
     {
+        const ValueWriter writer(commands_.settings(), dialect());
         row_.clear();
         if (!portal.copy) putNumber(row_, 2, cells.columns.size());
         for (std::size_t i = 0; i < cells.columns.size(); ++i) {
             const sql::Column& column = cells.columns[i];
             const bool hasValue = !column.isNullAt(0);
             value_.clear();
-            if (hasValue && !portal.copy && isBinaryAt(portal.isBinary, i))
-                appendBinaryValue(value_, column);
-            else if (hasValue)
-                appendTextValue(value_, column, commands_.settings().zone());
+            const bool isBinary = !portal.copy && isBinaryAt(portal.isBinary, i);
+            if (hasValue)
+                FS_TRY_STATUS(isBinary ? writer.writeBinary(value_, column)
+                                       : writer.writeText(value_, column));
             if (portal.copy) {
                 appendCopyField(row_, hasValue ? &value_ : nullptr, portal.copy->isCsv);
                 continue;
             }
+            if (!isBinary && column.type.isString()) FS_TRY_STATUS(encoding().encode(value_));
             putNumber(row_, 4, hasValue ? value_.size() : SIZE_MAX);
             row_ += value_;
         }
-        if (portal.copy) row_.back() = '\n';
+        if (portal.copy) {
+            row_.back() = '\n';
+            FS_TRY_STATUS(encoding().encode(row_));
+        }
         wire_.send(portal.copy ? 'd' : 'D', row_);
+        return {};
     }
 
     const SessionContext& context_;

@@ -27,7 +27,8 @@ constexpr auto kKnownSettings = std::to_array<KnownSetting>({
     {"statement_timeout", "0"},
     {"extra_float_digits", "1"},
     {"search_path", "public, foreshard"},
-    {"client_encoding", "UTF8", true, "utf8 utf-8 'utf-8' unicode sql_ascii"},
+    {"client_encoding", "UTF8", true},
+    {"jit", "off"},
     {"DateStyle", "ISO, MDY", true, "iso"},
     {"IntervalStyle", "postgres", true, "postgres"},
     {"standard_conforming_strings", "on", true, "on true"},
@@ -91,6 +92,11 @@ Status Settings::set(const std::string& name, const std::string& value)
         return Error{
             Errc::kUnsupported,
             "consistency cannot be set here: it belongs to the job: set it in the job's SQL"};
+    if (name == "client_encoding") {
+        FS_TRY(encoding_, ClientEncoding::named(value));
+        values_[name] = encoding_.name();
+        return {};
+    }
     if (name == "timezone") {
         std::string zone = sameName(value, "UTC") || value == "Etc/UTC" ? "" : value;
         // JDBC sends POSIX names, whose offsets count westwards.

@@ -1,5 +1,6 @@
 #pragma once
 // The run-time parameters of one connection, for SET and SHOW. Names are in lower case.
+#include "app/pgwire/client_encoding.h"
 #include "engine/common/base/time.h"
 #include "engine/common/model/time_zone.h"
 
@@ -20,6 +21,7 @@ public:
     const Values& values() const { return values_; }
     // Those that clients are told of, in PostgreSQL's spelling.
     Values reported() const;
+    const ClientEncoding& encoding() const { return encoding_; }
     const TimeZone& zone() const { return zone_; }
     // For the planner; empty for UTC.
     const std::string& zoneName() const { return zoneName_; }
@@ -27,6 +29,7 @@ public:
 
 private:
     Values values_;
+    ClientEncoding encoding_;
     TimeZone zone_;
     std::string zoneName_;
     Nanos timeout_{0};

@@ -45,7 +45,7 @@ std::vector<sql::Output> declareSystemTables()
         declareTable("$columns",
                      "BIGINT relation TEXT table_name BOOLEAN is_view BIGINT number TEXT name "
                      "BIGINT type bytes TEXT type_name sql_name BOOLEAN is_key"),
-        declareTable("$types", "BIGINT oid array_oid TEXT name BIGINT bytes"),
+        declareTable("$types", "BIGINT oid array_oid TEXT name BIGINT bytes element"),
         declareTable("pg_settings", "TEXT name setting")};
     for (std::size_t i = 0; i < kStatusTables; ++i)
         tables.push_back({"foreshard." + tables[i].name, tables[i].columns});
@@ -59,7 +59,8 @@ std::vector<sql::Output> relationsOf(std::vector<sql::Output> views)
     return views;
 }
 
-TextRows describeRelations(const std::vector<sql::Output>& views, bool byColumn)
+TextRows describeRelations(const std::vector<sql::Output>& views, sql::SqlDialect dialect,
+                           bool byColumn)
 {
     TextRows rows;
     std::int64_t index = 0;
@@ -68,9 +69,11 @@ TextRows describeRelations(const std::vector<sql::Output>& views, bool byColumn)
         const std::string oid = to_string(kFirstRelationOid + index++);
         if (!byColumn) rows.push_back({oid, table.name, isView});
         for (std::size_t i = 0; byColumn && i < table.columns.size(); ++i) {
-            const PgType& type = pgTypeOf(table.columns[i].type);
+            const SentType type = wireTypeOf(table.columns[i].type, dialect);
             rows.push_back({oid, table.name, isView, to_string(i + 1), table.columns[i].name,
-                            to_string(type.oid), to_string(type.bytes), type.name, type.sqlName,
+                            to_string(type.oid), to_string(type.bytes),
+                            std::string(type.isArray ? "_" : "") + type.element->name,
+                            type.isArray ? "ARRAY" : type.element->sqlName,
                             std::ranges::count(table.primaryKey, i) > 0 ? "true" : "false"});
         }
     }
@@ -119,12 +122,15 @@ Result<sql::RowPages> readSystemTable(const sql::Output& table, ViewStore& store
         for (const auto& [name, value] : settings.values())
             rows.push_back({name, value});
     } else if (table.name == "$types") {
-        for (const PgType& type : allTypes())
+        for (const PgType& type : allTypes()) {
+            const std::string oid = to_string(type.oid);
+            rows.push_back({oid, to_string(type.arrayOid), type.name, to_string(type.bytes), "0"});
             rows.push_back(
-                {to_string(type.oid), to_string(type.arrayOid), type.name, to_string(type.bytes)});
+                {to_string(type.arrayOid), "0", '_' + std::string(type.name), "-1", oid});
+        }
     } else if (table.name.starts_with('$')) {
         FS_TRY(const ViewList views, store.views(mayWait));
-        rows = describeRelations(*views, table.name == "$columns");
+        rows = describeRelations(*views, store.dialect(), table.name == "$columns");
     } else if (!table.name.empty()) {
         FS_TRY(const auto partitions, store.status(mayWait));
         for (std::size_t i = 0; i < partitions.size(); ++i)

@@ -2,7 +2,11 @@
 
 #include "app/pgwire/wire.h"
 #include "engine/common/base/hex.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
+#include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/scalar/unicode_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
@@ -44,6 +48,7 @@ constexpr auto kPgTypes = std::to_array<PgType>({
 constexpr std::int64_t kDayMicros = 86'400'000'000;
 constexpr std::int64_t kDaysTo2000 = 10'957;  // PostgreSQL's epoch
 constexpr std::int64_t kNegativeNumeric = 0x4000;
+constexpr std::int64_t kPaddedCharOid = 1042;
 
 std::string zeroPadded(std::int64_t number, std::size_t width)
 {
@@ -72,16 +77,27 @@ void appendBinaryNumeric(Bytes& out, Bytes text)
         putNumber(out, 2, sql::parseCell(text.substr(i, 4), {TypeKind::kBigint}).value_or(0));
 }
 
+void appendBinaryInterval(Bytes& out, sql::CalendarSpan span)
+{
+    putNumber(out, 8, span.micros % kDayMicros);
+    putNumber(out, 4, span.micros / kDayMicros);
+    putNumber(out, 4, span.months);
+}
+
 std::string numericText(BodyReader& value)
 {
     std::size_t groups = value.count();
     const std::int64_t exponent = 4 * (value.number(2) + 1 - static_cast<std::int64_t>(groups));
     const std::int64_t sign = value.number(2);
-    value.number(2);
+    const std::int64_t scale = value.number(2);
     std::string text = sign == 0 ? "0" : "-0";
     for (; groups > 0 && value.ok(); --groups)
         text += zeroPadded(value.number(2), 4);
-    return sign == 0 || sign == kNegativeNumeric ? text + 'e' + std::to_string(exponent) : "NaN";
+    if (sign != 0 && sign != kNegativeNumeric) return "NaN";
+    text += 'e' + std::to_string(exponent);
+    const std::optional<sql::Numeric> number = sql::Numeric::parse(text);
+    if (!number || scale < 0 || scale > sql::kNumericScaleMax) return text;
+    return number->rescaled(static_cast<int>(scale)).text();
 }
 
 std::string floatText(std::int64_t bits, std::size_t bytes)
@@ -140,26 +156,40 @@ std::string scalarText(BodyReader& value, const PgType& type)
     return type.form == TypeForm::kUuid ? toHex(value.bytes(bytes)) : std::string(value.rest());
 }
 
-Result<std::string> arrayText(BodyReader& array, const PgType& type)
+Status appendDimension(Bytes& out, BodyReader& array, std::span<const std::int64_t> sizes,
+                       const PgType& type, const ClientEncoding& encoding)
 {
-    const std::int64_t dimensions = array.number(4);
-    array.bytes(8);
-    if (dimensions == 0) return std::string("{}");
-    if (dimensions != 1)
-        return Error{Errc::kUnsupported, "an array has several dimensions: pass it as JSON"};
-    std::int64_t left = array.number(4);
-    array.bytes(4);
-    std::string text = "{";
-    for (; left > 0 && array.ok(); --left) {
-        const std::optional<BytesView> element = array.value();
-        FS_TRY(const std::string one, element ? textOfBinary(*element, type.oid) : Bytes("NULL"));
-        const char* const quote = element && !sql::DataType{type.kind}.isNumber() ? "\"" : "";
-        text += quote;
-        for (const char c : one)
-            text.append(c == '"' || c == '\\' ? "\\" : "") += c;
-        text.append(quote).append(left > 1 ? "," : "");
+    out += '{';
+    for (std::int64_t left = sizes[0]; left > 0 && array.ok(); --left) {
+        if (sizes.size() > 1) {
+            FS_TRY_STATUS(appendDimension(out, array, sizes.subspan(1), type, encoding));
+        } else if (const std::optional<BytesView> element = array.value()) {
+            FS_TRY(const std::string text, textOfBinary(*element, type.oid, encoding));
+            // Without quotes, a text of digits could pass for a number.
+            appendArrayElement(out, text, type.kind == TypeKind::kText);
+        } else {
+            out += "NULL";
+        }
+        if (left > 1) out += ',';
     }
-    return text + '}';
+    out += '}';
+    return {};
+}
+
+Result<std::string> arrayText(BodyReader& array, const PgType& type, const ClientEncoding& encoding)
+{
+    const auto dimensions = static_cast<std::size_t>(array.number(4));
+    if (dimensions > kDimensionsMax) return protocolError("an array has too many dimensions");
+    array.bytes(8);
+    std::vector<std::int64_t> sizes(dimensions);
+    for (std::int64_t& size : sizes) {
+        size = array.number(4);
+        array.bytes(4);
+    }
+    if (sizes.empty() || std::ranges::min(sizes) <= 0) return std::string("{}");
+    std::string text;
+    FS_TRY_STATUS(appendDimension(text, array, sizes, type, encoding));
+    return text;
 }
 
 }  // namespace
@@ -169,16 +199,48 @@ std::span<const PgType> allTypes() { return kPgTypes; }
 const PgType& pgTypeOf(sql::DataType type)
 {
     if (type.kind == TypeKind::kDecimal) type.kind = TypeKind::kNumeric;
+    if (sql::hasMonths(type)) type = {TypeKind::kInterval};
+    if (sql::isPaddedChar(type)) return *std::ranges::find(kPgTypes, kPaddedCharOid, &PgType::oid);
+    // The modifier of these two kinds is their number of bits.
+    if ((type.kind == TypeKind::kBigint || type.kind == TypeKind::kDouble) && type.modifier != 0)
+        for (const PgType& one : kPgTypes)
+            if (one.kind == type.kind && 8 * one.bytes == type.modifier) return one;
     for (const TypeForm form : {type.form, TypeForm::kPlain})
         for (const PgType& one : kPgTypes)
             if (one.kind == type.kind && one.form == form) return one;
     return kPgTypes[0];
 }
 
-const PgType& pgTypeWithOid(std::int64_t oid)
+sql::DataType dataTypeOfOid(std::int64_t oid)
 {
-    const auto* const found = std::ranges::find(kPgTypes, oid, &PgType::oid);
-    return found == kPgTypes.end() ? kPgTypes[0] : *found;
+    for (const PgType& one : kPgTypes) {
+        if (oid != one.oid && oid != one.arrayOid) continue;
+        sql::DataType type = sql::preciseType(one.kind);
+        type.form = one.form;
+        if (type.isNumber() && one.bytes > 0 && one.bytes < 8)
+            type.modifier = static_cast<std::uint16_t>(8 * one.bytes);
+        return oid == one.oid ? type : sql::arrayOf(type);
+    }
+    return {TypeKind::kText};
+}
+
+SentType wireTypeOf(sql::DataType type, sql::SqlDialect dialect)
+{
+    const bool isArray = type.isArray() && dialect == sql::SqlDialect::kPostgres;
+    const PgType& element = pgTypeOf(isArray ? sql::innermostOf(type) : type);
+    return {isArray ? element.arrayOid : element.oid, isArray ? -1 : element.bytes, &element,
+            isArray};
+}
+
+void appendArrayElement(Bytes& out, BytesView text, bool alwaysQuotes)
+{
+    const bool quotes = alwaysQuotes || text.empty()
+                        || sql::unicode::equalIgnoringAsciiCase(text, "null")
+                        || text.find_first_of("{},\"\\ \t\n\r\v\f") != BytesView::npos;
+    if (quotes) out += '"';
+    for (const char c : text)
+        out.append(c == '"' || c == '\\' ? "\\" : "") += c;
+    if (quotes) out += '"';
 }
 
 void appendTextValue(Bytes& out, const sql::Column& column, const TimeZone& zone)
@@ -187,7 +249,8 @@ void appendTextValue(Bytes& out, const sql::Column& column, const TimeZone& zone
     if (type.kind == TypeKind::kBoolean) return out.push_back(column.cells[0] != 0 ? 't' : 'f');
     if (type.kind != TypeKind::kTimestamp || type.form == TypeForm::kLocal) {
         if (!type.isString()) return sql::appendValueText(out, sql::Operand::of(column), 0);
-        out += column.texts[0];
+        sql::isPaddedChar(type) ? out.append(sql::paddedText(column.texts[0], type.modifier))
+                                : out.append(column.texts[0]);
         return;
     }
     const std::int64_t offsetMs = zone.localOf(column.millisAt(0)) - column.millisAt(0);
@@ -206,8 +269,12 @@ void appendBinaryValue(Bytes& out, const sql::Column& column)
         sql::appendValueText(text, sql::Operand::of(column), 0);
         return appendBinaryNumeric(out, std::move(text));
     }
+    if (sql::hasMonths(column.type))
+        return appendBinaryInterval(
+            out, sql::parseCalendarSpan(column.texts[0]).value_or(sql::CalendarSpan{}));
     if (column.type.isText()) {
         Bytes text(column.texts[0]);
+        if (sql::isPaddedChar(column.type)) text = sql::paddedText(text, column.type.modifier);
         if (type.form == TypeForm::kJsonb) out += '\1';
         out += type.form == TypeForm::kUuid && std::erase(text, '-') > 0 ? fromHex(text) : text;
         return;
@@ -217,20 +284,19 @@ void appendBinaryValue(Bytes& out, const sql::Column& column)
         cell = std::clamp(cell, INT64_MIN / 1000, INT64_MAX / 1000) * 1000;
     if (type.kind == TypeKind::kTimestamp) cell -= kDaysTo2000 * kDayMicros;
     if (type.kind == TypeKind::kDate) cell = cell / kDayMicros - kDaysTo2000;
-    if (type.kind != TypeKind::kInterval)
-        return putNumber(out, static_cast<std::size_t>(type.bytes), cell);
-    putNumber(out, 8, cell % kDayMicros);
-    putNumber(out, 4, cell / kDayMicros);
-    putNumber(out, 4, 0);
+    if (type.kind == TypeKind::kInterval) return appendBinaryInterval(out, {.micros = cell});
+    if (sql::isReal(column.type))
+        cell = std::bit_cast<std::int32_t>(static_cast<float>(sql::doubleOfCell(cell)));
+    putNumber(out, static_cast<std::size_t>(type.bytes), cell);
 }
 
-Result<std::string> textOfBinary(BytesView value, std::int64_t oid)
+Result<std::string> textOfBinary(BytesView value, std::int64_t oid, const ClientEncoding& encoding)
 {
     BodyReader reader(value);
     for (const PgType& type : kPgTypes) {
         if (oid != type.oid && oid != type.arrayOid) continue;
-        FS_TRY(std::string text,
-               oid == type.oid ? scalarText(reader, type) : arrayText(reader, type));
+        FS_TRY(std::string text, oid == type.oid ? encoding.decoded(scalarText(reader, type))
+                                                 : arrayText(reader, type, encoding));
         FS_TRY_STATUS(reader.finish());
         return text;
     }

@@ -88,10 +88,11 @@ void Wire::send(char type, BytesView body)
 }
 
 void Wire::sendError(const char* severity, const std::string& state, const Error& error,
-                     std::size_t position)
+                     std::size_t position, const ClientEncoding& encoding)
 {
     Bytes body = 'S' + terminated(severity) + 'V' + terminated(severity) + 'C' + terminated(state)
-                 + 'M' + terminated(printable(error.withoutPosition().message));
+                 + 'M'
+                 + terminated(encoding.encodedLossily(printable(error.withoutPosition().message)));
     if (position > 0) body += 'P' + terminated(std::to_string(position));
     send('E', body + '\0');
 }

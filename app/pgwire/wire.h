@@ -1,7 +1,6 @@
 #pragma once
 // The framing of PostgreSQL's protocol 3.0, on any stream of bytes. Calls block.
-#include "engine/common/base/bytes.h"
-#include "engine/common/base/result.h"
+#include "app/pgwire/client_encoding.h"
 
 namespace foreshard::pg {
 
@@ -64,7 +63,7 @@ public:
     void send(char type, BytesView body = {});
     // `position` counts characters from 1.
     void sendError(const char* severity, const std::string& state, const Error& error,
-                   std::size_t position = 0);
+                   std::size_t position = 0, const ClientEncoding& encoding = {});
     Status flush(std::size_t fromBytes = 1);
 
     static constexpr std::size_t kBufferBytes = 64U << 10U;

@@ -151,7 +151,7 @@ private:
         FS_TRY(auto job, storedJobOf(engine_->disk, engine_->directory));
         for (const JobResult& result : job->results())
             if (result.view != nullptr) views_[encodeView(*result.view)] = &result;
-        if (!views_.empty()) {
+        if (!job->description().storedPlan.empty()) {
             FS_TRY(plan_, sql::decodePlan(job->description().storedPlan));
         }
         job_ = std::move(job);
@@ -162,8 +162,11 @@ private:
     {
         if (message.kind == ViewMessage::Kind::kRows) return answerReader(message, reply);
         if (message.kind == ViewMessage::Kind::kStatus) message.body = encode(engine_->status());
-        for (const auto& view : views_)
-            if (message.kind == ViewMessage::Kind::kViews) message.body += view.first;
+        if (message.kind == ViewMessage::Kind::kViews) {
+            message.number = static_cast<std::uint64_t>(plan_.dialect);
+            for (const auto& view : views_)
+                message.body += view.first;
+        }
         reply(encodeViewMessage(message));
     }
 

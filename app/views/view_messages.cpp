@@ -1,16 +1,36 @@
 #include "app/views/view_messages.h"
 
 #include "engine/common/wire/varint.h"
+#include "engine/query/pipeline/plan_codec.h"
 
 namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kViewProtocol = 1;
+constexpr std::uint8_t kDetailedType = 255;  // in place of a kind
 
 void appendViewName(Bytes& out, const std::string& name)
 {
     appendVarint(out, name.size());
     out += name;
+}
+
+void appendViewType(Bytes& out, sql::DataType type)
+{
+    if (type.detail != nullptr || type.form > sql::TypeForm::kArray)
+        return appendViewName(out += static_cast<char>(kDetailedType), sql::encodeType(type));
+    out +=
+        {static_cast<char>(type.kind), static_cast<char>(type.scale), static_cast<char>(type.form)};
+}
+
+std::optional<sql::DataType> takeViewType(NumberReader& reader)
+{
+    const auto kind = reader.take<std::uint8_t>();
+    if (kind == kDetailedType) return sql::decodeType(reader.takeBytes(takeVarint(reader)));
+    const sql::DataType type{sql::TypeKind{kind}, reader.take<std::uint8_t>(),
+                             sql::TypeForm{reader.take<std::uint8_t>()}};
+    if (type.kind > sql::TypeKind::kTime || type.form > sql::TypeForm::kArray) return std::nullopt;
+    return type;
 }
 
 bool takeView(NumberReader& reader, sql::Output& view)
@@ -19,10 +39,9 @@ bool takeView(NumberReader& reader, sql::Output& view)
     for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
         sql::Field& field = view.columns.emplace_back();
         field.name = reader.takeBytes(takeVarint(reader));
-        field.type = {sql::TypeKind{reader.take<std::uint8_t>()}, reader.take<std::uint8_t>(),
-                      sql::TypeForm{reader.take<std::uint8_t>()}};
-        if (field.type.kind > sql::TypeKind::kTime || field.type.form > sql::TypeForm::kArray)
-            return false;
+        const std::optional<sql::DataType> type = takeViewType(reader);
+        if (!type) return false;
+        field.type = *type;
     }
     for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left)
         if (view.primaryKey.emplace_back(takeVarint(reader)) >= view.columns.size()) return false;
@@ -66,8 +85,7 @@ Bytes encodeView(const sql::Output& view)
     appendVarint(out, view.columns.size());
     for (const auto& [name, type] : view.columns) {
         appendViewName(out, name);
-        out += {static_cast<char>(type.kind), static_cast<char>(type.scale),
-                static_cast<char>(type.form)};
+        appendViewType(out, type);
     }
     appendVarint(out, view.primaryKey.size());
     for (const std::size_t column : view.primaryKey)

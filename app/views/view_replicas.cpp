@@ -213,7 +213,11 @@ void ViewReplicas::take(std::uint32_t partition, ViewMessage message)
 {
     using Kind = ViewMessage::Kind;
     Lock lock(mutex_);
-    if (message.kind == Kind::kViews && (!views_ || encodedViews_ != message.body)) {
+    const auto dialect =
+        message.number == 0 ? sql::SqlDialect::kDefault : sql::SqlDialect::kPostgres;
+    if (message.kind == Kind::kViews
+        && (!views_ || encodedViews_ != message.body || dialect_ != dialect)) {
+        dialect_ = dialect;
         encodedViews_ = message.body;
         views_ = std::make_shared<std::vector<sql::Output>>(decodeViews(encodedViews_));
     }

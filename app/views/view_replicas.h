@@ -5,6 +5,8 @@
 #include "app/views/view_store.h"
 #include "engine/common/env/real/strand_thread.h"
 
+#include <atomic>
+
 namespace foreshard {
 
 class ViewReplicas final : public ViewStore {
@@ -23,6 +25,7 @@ public:
     void receive(std::uint32_t partition, const SharedBytes& bytes);
 
     Result<ViewList> views(const MayWait& mayWait) override;
+    sql::SqlDialect dialect() const override { return dialect_; }
     Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
                                const MayWait& mayWait) override;
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
@@ -49,6 +52,7 @@ private:
     std::condition_variable changed_;
     ViewList views_;
     Bytes encodedViews_;
+    std::atomic<sql::SqlDialect> dialect_{sql::SqlDialect::kDefault};
     std::map<Bytes, std::shared_ptr<Replica>> replicas_;  // by encodeView()
     std::uint64_t statusWanted_ = 0;                      // the number of the newest request
     std::vector<ViewMessage> statuses_ = std::vector<ViewMessage>(options_.partitions);

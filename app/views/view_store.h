@@ -21,6 +21,8 @@ public:
     virtual ~ViewStore() = default;
 
     virtual Result<ViewList> views(const MayWait& mayWait) = 0;
+    // That of the job, once views() has succeeded. Never blocks.
+    virtual sql::SqlDialect dialect() const = 0;
     virtual Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
                                        const MayWait& mayWait) = 0;
     // The subscription fails with kBusy once more than `lagBytesMax` of changes wait.

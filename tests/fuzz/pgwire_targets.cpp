@@ -40,6 +40,7 @@ sql::Output sampleView()
 class SampleStore final : public ViewStore {
 public:
     Result<ViewList> views(const MayWait& /*mayWait*/) override { return views_; }
+    sql::SqlDialect dialect() const override { return sql::SqlDialect::kPostgres; }
     Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& /*keys*/,
                                const MayWait& /*mayWait*/) override
     {
@@ -116,12 +117,14 @@ std::vector<Bytes> pgSessionSeeds()
     std::vector<Bytes> seeds = {
         "Ps\0select * from v where k = $1 limit $2\0\0\1\0\0\0\x15\nDSs\0\n"
         "B\0s\0\0\2\0\1\0\0\0\2\0\0\0\2\0\1\0\0\0\0019\0\1\0\1\n"
-        "DP\0\nE\0\0\0\0\1\nH\nCSs\0\nS\nX"s};
+        "DP\0\nE\0\0\0\0\1\nH\nCSs\0\nS\nX"s,
+        "P\0select case when $1 then d * $2 end, substr(s, $3) from v where k = any($4)\0\0\0\nDS\0"s};
     for (const char* query :
          {"select a.s, sum(b.d) from public.v a left join v b using (k) group by 1 order by "
           "min(a.t)",
           "select rank() over (order by d), (select max(k) from v) from v where k in (1, 2) offset "
           "1",
+          "set names 'sjis'; select array[array[s], array[null]], array[t], array[d] from v",
           "begin; declare c cursor for subscribe to v; fetch 1 from c; close all; rollback",
           "set local time zone 'UTC'; set a.b to 1, 2; reset a.b; show all; discard all",
           "copy (select now(), current_user) to stdout (format csv, header); copy v to stdout",

@@ -149,7 +149,9 @@ public:
             insert(table_.columns, having(RowAction::kWrite));
         } else {
             deleteByKey(changes);
-            writeByKey(having(RowAction::kWrite));
+            const RowChanges written = having(RowAction::kWrite);
+            writeByKey(written);
+            refuseMergedKeys(written);
         }
         return std::move(statements_);
     }
@@ -240,6 +242,36 @@ private:
         }
         if (table_.target.allowsOnConflict) return upsert(columns, key_, rows);
         updateOrInsert(columns, rows);
+    }
+
+    // In a citext column, two keys of the job could silently become one row.
+    void refuseMergedKeys(const RowChanges& rows)
+    {
+        std::string match, differs;
+        for (std::size_t i = 0; i < key_.size(); ++i) {
+            if (key_[i].stored.sql != "citext" && !key_[i].stored.sql.ends_with(".citext"))
+                continue;
+            differs.append(differs.empty() ? "u." : " OR u.")
+                .append(sqlName(key_[i].name))
+                .append("::text<>k.column")
+                .append(std::to_string(i + 1))
+                .append("::text");
+        }
+        if (differs.empty() || table_.target.shared) return;
+        for (std::size_t i = 0; i < key_.size(); ++i)
+            match.append(" AND u.")
+                .append(sqlName(key_[i].name))
+                .append("=k.column")
+                .append(std::to_string(i + 1));
+        const std::size_t first = statements_.size();
+        addWithValues("SELECT 1 FROM " + name_ + " AS u JOIN (", key_, rows,
+                      ") AS k ON (" + differs + ')' + match);
+        for (SqlStatement& statement : std::span(statements_).subspan(first))
+            statement.expected =
+                ExpectedRows{0,
+                             {Errc::kInvalid,
+                              "the table has this citext key in another letter case (group by a "
+                              "CITEXT or by lower() in the job)"}};
     }
 
     void appendMatch(SqlStatement& statement, const TableColumns& columns,

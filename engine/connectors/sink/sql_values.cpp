@@ -171,7 +171,11 @@ std::string bindValue(SqlStatement& statement, const SqlTable::Column& column, S
         casts = type.oid != kDoubleOid;
     } else if (!hasBinaryForm(value, type.oid)) {
         SqlTypedText typed = typedTextOf(value, column);
-        if (type.oid == kMoneyOid || (type.category == 'N' && column.type == CellType::kDecimal))
+        // A MONEY of the job has the database's own form, with its currency.
+        const bool isAmount =
+            type.oid == kMoneyOid
+            && (text == nullptr || text->find_first_not_of("+-.eE0123456789") == Bytes::npos);
+        if (isAmount || (type.category == 'N' && column.type == CellType::kDecimal))
             typed.type = kNumericOid;
         casts |= typed.type != type.oid;
         value = std::move(typed);

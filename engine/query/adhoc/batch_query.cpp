@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/stage/compiled_stage.h"
 #include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/state/state_spill.h"
@@ -69,6 +70,20 @@ Status checkValues(const ValueContext& values)
         "exclude such values with WHERE, nullif() or CASE");
 }
 
+// A job that does not depend on the order of an enum continues when the database changes its
+// labels.
+Status checkLabels(const Column& column, const std::vector<DataType>& orderedEnums)
+{
+    if (std::ranges::count(orderedEnums, column.type) == 0) return {};
+    for (const BytesView text : column.texts)
+        if (!isNull(text) && !isLabelOf(column.type, text))
+            return Error{
+                Errc::kInvalid,
+                "an enum cannot be ordered: its label '" + Bytes(text)
+                    + "' is newer than the job: cast it to TEXT, or run the job with --reprocess"};
+    return {};
+}
+
 class Execution {
 public:
     Execution(const BatchQuery& query, std::vector<RowPages> tables, const BatchQuery::Watch& watch)
@@ -109,9 +124,12 @@ public:
         RowBatch cells(table.columns);
         for (BytesView page : pages) {
             workBytes_ += page.size();
+            ValueContext spellings;
             for (CountedRow row; takeCountedRow(page, row); cells.clear()) {
                 Bytes& key = keyed.emplace_back(Bytes(), row).first;
                 unpackRow(row.packed, cells.columns);
+                for (const SortKey& by : table.order)
+                    normalizeColumn(cells.columns[by.column], spellings);
                 appendSortKey(cells, 0, table.order, key);
                 workBytes_ += key.size() + sizeof(keyed[0]);
             }
@@ -183,10 +201,12 @@ private:
         if (!input.fromSource)
             return scan(outputs_[input.from], query_.plan().stages[input.from].columns, run);
         const BatchQuery::Source& source = query_.sources()[input.from];
-        return scan(tables_[input.from], source.table.columns, [&](RowBatch& rows) {
+        return scan(tables_[input.from], source.table.columns, [&](RowBatch& rows) -> Status {
             std::vector<Column> all = std::exchange(rows.columns, {});
             for (const std::size_t column : source.used)
                 rows.columns.push_back(std::move(all[column]));
+            for (const Column& column : rows.columns)
+                FS_TRY_STATUS(checkLabels(column, query_.orderedEnums()));
             return run(rows);
         });
     }

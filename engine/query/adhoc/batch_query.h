@@ -21,6 +21,7 @@ public:
 
     static Result<BatchQuery> compile(planner::Tokens query, const QueryScope& scope);
 
+    const std::vector<DataType>& orderedEnums() const { return query_.orderedEnums; }
     const Plan& plan() const { return query_.plan; }
     const Fields& columns() const { return columns_; }
     const std::vector<Source>& sources() const { return sources_; }

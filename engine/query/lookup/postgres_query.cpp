@@ -144,10 +144,13 @@ Result<PostgresLookupQuery> PostgresLookupQuery::make(SqlConnection& connection,
     for (std::size_t i = 0; i < columns.size(); ++i) {
         const TypeKind kind = step.columns[i].type.kind;
         const bool isMoney = columns[i].type == "money";
+        // A cast to text would append /32 to an address.
+        const bool isInet = columns[i].type == "inet" && step.columns[i].type.hasOwnOrder();
         appendListed(selected, columns[i].sql()
-                                   + (kind == TypeKind::kText ? "::text"
-                                      : isMoney               ? "::numeric"
-                                                              : ""));
+                                   + (isInet                    ? ""
+                                      : kind == TypeKind::kText ? "::text"
+                                      : isMoney                 ? "::numeric"
+                                                                : ""));
         query.staysJson.push_back(kind == TypeKind::kJson && columns[i].type.starts_with("json"));
     }
     std::string casts;

@@ -134,17 +134,6 @@ bool isOfThisProcess(int fd)
     return ::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &who, &size) == 0 && who.pid == ::getpid();
 }
 
-std::string originOf(int fd)
-{
-    sockaddr_storage address = {};
-    socklen_t length = sizeof address;
-    auto* const generic = static_cast<sockaddr*>(static_cast<void*>(&address));
-    std::array<char, NI_MAXHOST> host{};
-    if (::getpeername(fd, generic, &length) == 0)
-        ::getnameinfo(generic, length, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST);
-    return host.data();
-}
-
 // As far as it has come, with `bytes`: a greeting, then a command of 168 bytes that is called so.
 bool opensWithWelcome(Bytes& opening, BytesView bytes)
 {
@@ -195,6 +184,17 @@ std::size_t PeerDoor::connectionsMax(bool ownSeats)
     const std::size_t left = files > kDescriptorsOfOthers ? files - kDescriptorsOfOthers : 0;
     return std::clamp(left / (ownSeats ? kDescriptorsWithSeat : kDescriptorsEach),
                       kConnectionsLeast, kConnectionsMost);
+}
+
+std::string PeerDoor::originOf(int fd)
+{
+    sockaddr_storage address = {};
+    socklen_t length = sizeof address;
+    auto* const generic = static_cast<sockaddr*>(static_cast<void*>(&address));
+    std::array<char, NI_MAXHOST> host{};
+    if (::getpeername(fd, generic, &length) == 0)
+        ::getnameinfo(generic, length, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST);
+    return host.data();
 }
 
 UniqueFd PeerDoor::listenAt(const std::string& endpoint)

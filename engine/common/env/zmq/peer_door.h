@@ -39,6 +39,8 @@ public:
     // A socket that listens at "ipc://path", "ipc://@name" or "tcp://address:port" (digits).
     // Throws zmq::error_t with the system's reason.
     static UniqueFd listenAt(const std::string& endpoint);
+    // The numeric address of a socket's peer; empty if it is unknown.
+    static std::string originOf(int fd);
 
     // ZeroMQ's side of one connection.
     struct Seat {

@@ -7,5 +7,6 @@ fs_add_module(engine_pipeline_scalar
         result_types.cpp scalar_text.cpp stored_text.cpp text_functions.cpp text_memo.cpp
         time_arithmetic.cpp time_fields.cpp time_format.cpp time_functions.cpp unicode_text.cpp
         jsonb_functions.cpp posix_regex.cpp postgres_functions.cpp type_modifier.cpp value_text.cpp
+        foreign_types.cpp
     DEPENDS fs_engine_pipeline fs_engine_format
     PRIVATE_DEPENDS fs_engine_encoding fs_engine_operator_user ${RE2_LIBRARY} PkgConfig::CRYPTO PkgConfig::GMP)

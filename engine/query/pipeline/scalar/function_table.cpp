@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/scalar/function_table.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/postgres_functions.h"
 
 #include <algorithm>
@@ -132,6 +133,7 @@ const FunctionTable& FunctionTable::builtIn()
         addByteFunctions(table);
         addLuaFunctions(table);
         addPostgresFunctions(table);
+        addCalendarIntervalFunctions(table);
         return table;
     }();
     return kBuiltIn;

@@ -3,6 +3,7 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -25,7 +26,8 @@ bool isLiteral(const Scalar& value) { return value.kind == Scalar::Kind::kLitera
 
 bool isTextLiteral(const Scalar& value)
 {
-    return isLiteral(value) && value.type.kind == TypeKind::kText;
+    return isLiteral(value) && value.type.kind == TypeKind::kText
+           && value.type.form != TypeForm::kForeign;
 }
 
 bool isExactCell(DataType type) { return type.isExact() && !type.isText(); }
@@ -94,11 +96,13 @@ Result<DataType> unify(const std::string& name, std::vector<Scalar*> values)
         }
         // Two spellings of a value are equal if either side says so.
         for (const DataType side : {type, own})
-            if (compares && side.isString() && side.kind == common->kind
-                && common->form == TypeForm::kPlain)
+            if (compares && side.form != TypeForm::kForeign && side.isString()
+                && side.kind == common->kind && common->form == TypeForm::kPlain)
                 common->form = side.form;
         type = *common;
     }
+    const auto isWritten = [](const Scalar* one) { return isLiteral(*one); };
+    if (compares) type = normalizedType(type, std::ranges::any_of(values, isWritten));
     for (Scalar* value : values)
         FS_TRY_STATUS(convert(*value, type));
     return type;

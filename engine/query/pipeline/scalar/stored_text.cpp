@@ -4,6 +4,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/scalar/array_values.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/json_forms.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/numeric_functions.h"
@@ -71,6 +72,7 @@ bool appendBinary(Bytes& out, BytesView written)
 
 bool appendStoredText(Bytes& out, BytesView written, DataType type)
 {
+    if (type.form == TypeForm::kForeign) return appendForeignText(out, written, type);
     if (type.kind == TypeKind::kBytes) return appendBinary(out, written);
     if (type.kind == TypeKind::kNumeric) {
         const std::optional<Numeric> number = Numeric::parse(trimmed(written));

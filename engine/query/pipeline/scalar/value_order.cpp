@@ -2,6 +2,7 @@
 
 #include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/scalar/array_values.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/postgres_functions.h"
 
 namespace foreshard::sql {
@@ -47,6 +48,8 @@ void appendOrderedText(Bytes& out, BytesView text, DataType type)
 {
     // The text follows its parts, because only equal texts are equal values.
     if (type.kind == TypeKind::kJson && type.detail != nullptr) appendOrderedJson(out, text, type);
+    if (type.form == TypeForm::kForeign)
+        appendOrderedText(out, foreignSortKey(text, type), {TypeKind::kText});
     for (const char byte : text) {
         out.push_back(byte);
         if (byte == '\0') out.push_back('\1');

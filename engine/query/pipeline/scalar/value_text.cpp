@@ -4,6 +4,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/short_numbers.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
 #include "engine/query/pipeline/scalar/unicode_text.h"
 
@@ -275,6 +276,7 @@ Bytes isoTimestamp(std::int64_t cell, DataType type)
 
 std::string typeText(DataType type)
 {
+    if (type.form == TypeForm::kForeign) return foreignTypeText(type);
     if (type.isTypedArray()) return typeText(elementOf(type)) + "[]";
     if (!detailOf(type).members.empty()) return rowTypeText(type.detail->members);
     static constexpr std::array kFormNames = {

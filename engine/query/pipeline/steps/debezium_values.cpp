@@ -3,6 +3,7 @@
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 
 #include <algorithm>
 #include <cmath>
@@ -12,7 +13,8 @@ namespace {
 
 bool holdsNumbers(TypeKind kind) { return DataType{kind}.isNumber(); }
 
-// "P1Y2M3DT4H5M6.78S". A month has 365.25 / 12 days, as in Debezium's MicroDuration.
+// "P1Y2M3DT4H5M6.78S". A month has 365.25 / 12 days, as in Debezium's MicroDuration. Plans since
+// version 9 keep the months instead.
 std::optional<std::int64_t> isoIntervalMicros(BytesView text)
 {
     constexpr BytesView kUnitLetters = "YMWDHMS";
@@ -75,7 +77,10 @@ BytesView DebeziumValues::decode(std::size_t column, const MessageKey::Part& val
     const TypeKind kind = columns_[column].type.kind;
     const BytesView text = value.text;
     if (value.isNumber && (holdsNumbers(kind) || value.type.scale)) return text;
-    if (kind == TypeKind::kInterval && columns_[column].type.scale > 0) {
+    const DataType type = columns_[column].type;
+    const bool keepsMonths = type.form == TypeForm::kForeign && hasMonths(type);
+    if (keepsMonths && !wholeInteger(text)) return text;
+    if (keepsMonths || (kind == TypeKind::kInterval && type.scale > 0)) {
         const std::int64_t perMicro = std::max<std::int64_t>(1, value.type.durationPerMs / 1000);
         const auto count = wholeInteger(text);
         if (const auto micros = count ? *count / perMicro : isoIntervalMicros(text))
