@@ -20,9 +20,14 @@ std::size_t stageWriting(const Plan& plan, std::size_t output)
         - plan.stages.begin());
 }
 
-bool hasSameForm(const Output& stored, const Output& wanted)
+// Before plan version 9, the same statements gave JSON for arrays and most of their elements.
+bool hasSameForm(const Output& stored, const Output& wanted, bool isDefinedAlike)
 {
-    return std::ranges::equal(stored.columns, wanted.columns, {}, &Field::type, &Field::type)
+    const auto isKept = [isDefinedAlike](DataType old, DataType now) {
+        return old == now
+               || (isDefinedAlike && old.kind == TypeKind::kJson && old.detail == nullptr);
+    };
+    return std::ranges::equal(stored.columns, wanted.columns, isKept, &Field::type, &Field::type)
            && stored.primaryKey == wanted.primaryKey && stored.retracts == wanted.retracts
            && stored.materialized == wanted.materialized
            && goesToSink(stored) == goesToSink(wanted);
@@ -116,16 +121,16 @@ private:
         const bool hasSameNames =
             before.name == now.name
             && std::ranges::equal(before.columns, now.columns, {}, &Field::name, &Field::name);
-        if (!isValid_[stage] || !hasSameForm(before, now)) return false;
+        const bool isDefinedAlike = hasSameNames && definesAlike(stored_, wanted_, now.name);
+        if (!isValid_[stage] || !hasSameForm(before, now, isDefinedAlike)) return false;
         // A plan from before version 8 is eventually consistent without saying so.
         if (before.isConsistent != now.isConsistent
             && (setsConsistency(stored_) || setsConsistency(wanted_)))
             return false;
-        if (storedRows_[stage] != wantedRows_[replaced]
-            && !(hasSameNames && definesAlike(stored_, wanted_, now.name)))
-            return false;
+        if (storedRows_[stage] != wantedRows_[replaced] && !isDefinedAlike) return false;
         // A replay of the kept frames must repeat their outputs.
         now.isConsistent = before.isConsistent;
+        if (isDefinedAlike) now.columns = before.columns;
         candidates_[stage].output = output;
         candidates_[stage].columns = now.columns;
         candidates_[firstWanted_ + replaced].output.reset();

@@ -1,6 +1,7 @@
 #pragma once
 // Combines the stored stages of the outputs that have not changed with new stages for the others
 // (docs/internals/edits.md). Pure.
+#include "engine/common/base/result.h"
 #include "engine/query/pipeline/plan.h"
 
 #include <set>

@@ -13,12 +13,6 @@ namespace {
 // Whether a changelog's stage has this column depends on which other columns the job uses.
 constexpr char kFaultLabel[] = "fault";
 
-std::string labelOfType(DataType type)
-{
-    return {static_cast<char>(type.kind), static_cast<char>(type.scale),
-            static_cast<char>(type.form)};
-}
-
 // The stored form covers every member.
 std::string labelOfOperator(Operator operation, std::int64_t ttlMs = 0)
 {
@@ -68,7 +62,7 @@ std::size_t RowMeanings::termOf(const Scalar& value, const ColumnList& columns)
     for (const Scalar& argument : value.arguments)
         parts.push_back(termOf(argument, columns));
     const char* const kind = value.kind == Scalar::Kind::kCall ? "call" : "literal";
-    return term(kind + labelOfType(value.type) + std::to_string(value.cell) + ' ' + value.text,
+    return term(kind + encodeType(value.type) + std::to_string(value.cell) + ' ' + value.text,
                 parts, Scalar{value.kind, value.type, value.cell, value.text});
 }
 
@@ -92,7 +86,7 @@ void RowMeanings::addLookup(const LookupStep& lookup, RowMeaning& rows)
                              {termOf(lookup.keys[i], rows.columns)}));
     rows.rows = term("lookup " + lookup.table, parts);
     for (const Field& field : lookup.columns)
-        rows.columns.push_back(term("column" + labelOfType(field.type) + field.name, {rows.rows}));
+        rows.columns.push_back(term("column" + encodeType(field.type) + field.name, {rows.rows}));
     if (lookup.condition)
         rows.rows = term("on", {rows.rows, termOf(*lookup.condition, rows.columns)});
     if (lookup.numbersMatches) rows.columns.push_back(term("match", {rows.rows}));
@@ -138,7 +132,7 @@ RowMeaning RowMeanings::ofInput(const Plan& plan, const std::vector<RowMeaning>&
     for (const Field& field : table.columns) {
         const bool isMetadata = std::ranges::count(table.metadata, rows.columns.size()) > 0;
         rows.columns.push_back(
-            term((isMetadata ? "metadata" : "column") + labelOfType(field.type) + field.name, {}));
+            term((isMetadata ? "metadata" : "column") + encodeType(field.type) + field.name, {}));
     }
     return rows;
 }

@@ -55,13 +55,22 @@ bool isMetadataAt(const SourceTable& table, std::size_t column)
     return std::ranges::count(table.metadata, column) > 0;
 }
 
+// Plans before version 9 have no types of elements and members. A cast adds them.
+bool lacksOnlyDetail(DataType stored, DataType wanted)
+{
+    wanted.detail = nullptr;
+    return stored.kind == TypeKind::kJson && stored == wanted;
+}
+
 // The number of columns if `table` lacks it.
 std::size_t findColumn(const SourceTable& table, const SourceTable& other, std::size_t column)
 {
+    const auto differs = [type = other.columns[column].type](DataType own) {
+        return own != type && !lacksOnlyDetail(own, type) && !lacksOnlyDetail(type, own);
+    };
     std::size_t i = 0;
     while (i < table.columns.size()
-           && (table.columns[i].name != other.columns[column].name
-               || table.columns[i].type != other.columns[column].type
+           && (table.columns[i].name != other.columns[column].name || differs(table.columns[i].type)
                || isMetadataAt(table, i) != isMetadataAt(other, column)))
         ++i;
     return i;
@@ -126,7 +135,9 @@ bool canStillRead(const StageInput& input, const SourceTable& stored, const Sour
     return std::ranges::all_of(columnsReadBy(input.steps, stored), [&](std::size_t column) {
         const std::size_t place = findColumn(wanted, stored, column);
         if (place < wanted.columns.size())
-            return declaredDigits(stored, column) == declaredDigits(wanted, place);
+            return declaredDigits(stored, column) == declaredDigits(wanted, place)
+                   && (stored.columns[column].type.detail == nullptr
+                       || stored.columns[column].type == wanted.columns[place].type);
         return std::ranges::count(wanted.columns, stored.columns[column].name, &Field::name) == 0;
     });
 }
@@ -166,11 +177,17 @@ Status readMergedTable(StageInput& input, const SourceTable& own, const SourceTa
 {
     ColumnList places;
     std::vector<Scalar> values;
+    bool casts = false;
     for (const Field& field : own.columns) {
         places.push_back(findColumn(merged, own, places.size()));
         values.push_back(Scalar::column(places.back(), field.type));
+        if (places.back() == merged.columns.size()) continue;
+        const Scalar stored = Scalar::column(places.back(), merged.columns[places.back()].type);
+        if (stored.type == field.type) continue;
+        values.back() = {Scalar::Kind::kCall, field.type, kNullCell, "cast", {stored}};
+        casts = true;
     }
-    if (places == allColumns(merged.columns.size())) return {};
+    if (!casts && places == allColumns(merged.columns.size())) return {};
     if (hasBuckets(own)) {
         const std::size_t width = places.size() - kChangeColumns;
         FS_TRY(values[width], marksAt(std::span(places).first(width), values[width]));

@@ -1,6 +1,7 @@
 #pragma once
 // A plan reads only the columns that it uses. These functions let the stages of two plans read one
 // source table. Pure.
+#include "engine/common/base/result.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {

@@ -187,6 +187,9 @@ void transfer(PlanStream& stream, Scalar& value)
     if (++stream.depth > kStoredDepthMax && stream.reads) stream.ok = false;
     transferAll(stream, kind, type, cell, text, arguments);
     --stream.depth;
+    // These also take plain JSON, whose type does not need the version.
+    if (kind == Scalar::Kind::kCall && (text == "$any" || text == "$all"))
+        stream.needsVersion9 = true;
 }
 
 void transfer(PlanStream& stream, WindowSpec& value)

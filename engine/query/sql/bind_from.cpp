@@ -1,8 +1,10 @@
 // FROM: tables, subqueries, joins, lookups and UNNEST.
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/sql/bind_expression.h"
+#include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/decorrelate.h"
+#include "engine/query/sql/postgres_arrays.h"
 
 #include <algorithm>
 #include <utility>
@@ -269,11 +271,12 @@ private:
             return invalidAt(
                 item.at,
                 "UNNEST takes one array: declare the column as an array, or cast it to JSON");
-        UnnestNode unnest{arrays[0], joinKindOf(join) == JoinKind::kLeft};
+        FS_TRY(const Scalar array, catalog_.isPostgres() ? flattenedArray(arrays[0]) : arrays[0]);
+        UnnestNode unnest{array, joinKindOf(join) == JoinKind::kLeft};
         const std::string name = item.has("alias") ? item["alias"]["aliasname"].text : "unnest";
         unnest.added.push_back(graph_.addColumn({name, {TypeKind::kJson}}));
         FS_TRY(const Scalar element,
-               catalog_.typedElement(arrays[0], graph_.column(unnest.added[0]), item.at));
+               typedElement(catalog_, array.type, graph_.column(unnest.added[0])));
         Definitions typed;
         Relation right{nullptr, {{name, graph_.columnFor(element, name, typed)}}};
         if (item.has("ordinality")) {

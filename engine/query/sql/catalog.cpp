@@ -3,7 +3,6 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_call.h"
-#include "engine/query/sql/bind_nested.h"
 
 namespace foreshard::sql::planner {
 
@@ -63,11 +62,6 @@ Result<Node*> Catalog::convert(const Relation& rows, const ColumnList& ids, Text
         if (arrivals.contains(from)) arrivals.insert(ids[i]);
     }
     return graph.add(ProjectNode{std::move(values), true}, {rows.node}, at);
-}
-
-Result<Scalar> Catalog::typedElement(const Scalar& array, Scalar element, TextPosition at) const
-{
-    return located(at, planner::typedElement(*this, array.type, std::move(element)));
 }
 
 }  // namespace foreshard::sql::planner

@@ -39,7 +39,6 @@ struct Catalog {
     Result<Relation> read(CatalogEntry& entry, TextPosition at);
     // A node with only the columns `ids`: those of `rows`, cast to their types.
     Result<Node*> convert(const Relation& rows, const ColumnList& ids, TextPosition at);
-    Result<Scalar> typedElement(const Scalar& array, Scalar element, TextPosition at) const;
 };
 
 }  // namespace foreshard::sql::planner
