@@ -5,7 +5,7 @@ fs_add_module(engine_sql
     SOURCES bind_expression.cpp bind_from.cpp bind_query.cpp bind_sets.cpp bind_statement.cpp
         bind_type.cpp bind_where.cpp bind_windows.cpp branch.cpp build_stages.cpp catalog.cpp
         change_rules.cpp choose_join.cpp choose_operators.cpp clock_filter.cpp collecting_calls.cpp
-        compile.cpp compile_query.cpp decorrelate.cpp job_zone.cpp
+        compile.cpp compile_query.cpp decorrelate.cpp follow_clock.cpp job_zone.cpp
         dialect.cpp explain.cpp fuse_stages.cpp graph.cpp grouping_sets.cpp needed_columns.cpp
         order_joins.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp sql_function.cpp
         subquery.cpp supported_syntax.cpp syntax.cpp table_definition.cpp terms.cpp timeline.cpp

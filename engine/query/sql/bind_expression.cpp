@@ -8,6 +8,7 @@
 #include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
+#include "engine/query/sql/follow_clock.h"
 #include "engine/query/sql/job_zone.h"
 #include "engine/query/sql/parameter_types.h"
 
@@ -341,10 +342,7 @@ Result<Scalar> ExpressionBinder::bindArrival(const Syntax& node)
 {
     if (node.has("args")) return invalidAt(node.at, "proctime() takes no argument: remove it");
     if (rows_.node == nullptr)
-        return refusedAt(
-            node.at,
-            (calledName(node) == "proctime" ? "proctime" : "now") + std::string("() in this place"),
-            "select it in a subquery");
+        return refusedAt(node.at, "proctime() in this place", "select it in a subquery");
     Graph& graph = catalog_.graph;
     if (!rows_.arrival) {
         rows_.arrival = graph.addColumn({"proctime", {TypeKind::kTimestamp}});
@@ -359,7 +357,12 @@ Result<Scalar> ExpressionBinder::bindNow(const Syntax& node)
     const std::string& name = node["op"].text;
     if (!name.empty() && name.find("TIME") == std::string::npos && !name.ends_with("DATE"))
         return refusedAt(node.at, name.substr(name.find('_') + 1), "write the value");
-    FS_TRY(Scalar now, clock_ ? catalog_.graph.column(*clock_) : bindArrival(node));
+    const bool isArrival = !usesClock_ && !catalog_.isPostgres() && rows_.node != nullptr;
+    if (isArrival)
+        catalog_.warn(node.at,
+                      "here, now() is each row's time of arrival, and does not follow the clock",
+                      "write proctime() if that is intended, or SET dialect = 'postgresql'");
+    FS_TRY(Scalar now, isArrival ? bindArrival(node) : currentTime());
     DataType type = preciseType(name.ends_with("DATE") ? TypeKind::kDate : TypeKind::kTime);
     if (name.empty() || name.find("TIMESTAMP") != std::string::npos) {
         if (name.find("LOCAL") == std::string::npos) return now;

@@ -17,8 +17,8 @@ public:
     {
     }
 
-    // now() is this column from here on, and no longer a row's time of arrival.
-    void useClock(ColumnId clock) { clock_ = clock; }
+    // From here on, now() follows the clock in the default dialect too.
+    void useClock() { usesClock_ = true; }
 
     Result<Scalar> bind(const Syntax& node);
     Result<Scalars> bindAll(const Syntax& list);
@@ -48,7 +48,7 @@ private:
     Relation& rows_;
     Subqueries* subqueries_;
     CallHandler onCall_;
-    std::optional<ColumnId> clock_;
+    bool usesClock_ = false;
 };
 
 Result<Scalar> callAt(TextPosition at, const std::string& name, Scalars arguments);

@@ -186,6 +186,7 @@ private:
     Result<ColumnSet> bindGroupKey(const Syntax& key)
     {
         FS_TRY(const Scalar value, bindReference(key, false));
+        if (rows_.arrival && usesAny(value, {*rows_.arrival})) groupsByArrival_ = true;
         const auto target = std::ranges::find(targets_, value, &Target::value);
         FS_TRY(
             const ColumnId id,
@@ -214,7 +215,9 @@ private:
         Scalars conjuncts;
         if (!select_.has("havingClause")) return conjuncts;
         const Syntax& having = select_["havingClause"];
-        FS_TRY(Scalar condition, calls_.binder(false).bindCondition(having));
+        ExpressionBinder binder = calls_.binder(false);
+        if (!groupsByArrival_) binder.useClock();
+        FS_TRY(Scalar condition, binder.bindCondition(having));
         FS_TRY_STATUS(calls_.regroup(condition, having.at));
         addConjuncts(condition, conjuncts);
         return conjuncts;
@@ -310,6 +313,7 @@ private:
     std::vector<Target> targets_;
     std::vector<BoundOrder> order_;
     Node* node_ = nullptr;
+    bool groupsByArrival_ = false;  // so now() in HAVING may repeat a key
 };
 
 }  // namespace

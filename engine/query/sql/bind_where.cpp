@@ -1,7 +1,6 @@
 // WHERE: a filter, a semi or anti join for each IN and EXISTS, and a filter on other subqueries.
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
-#include "engine/query/sql/clock_filter.h"
 
 namespace foreshard::sql::planner {
 namespace {
@@ -47,18 +46,13 @@ Status bindWhere(const Syntax& condition, Relation& rows, Catalog& catalog)
     parts.add(condition);
     Subqueries subqueries;
     ExpressionBinder binder(catalog, rows, &subqueries);
-    const ColumnId clock = catalog.graph.addColumn({"now()", {TypeKind::kTimestamp}});
-    binder.useClock(clock);
+    binder.useClock();
     Scalars conjuncts;
     for (const Syntax* const part : parts.plain) {
         FS_TRY(const Scalar test, binder.bindCondition(*part));
         addConjuncts(test, conjuncts);
     }
-    for (const Subquery& subquery : subqueries)
-        if (columnsOf(subquery.operands).contains(clock))
-            return refusedAt(subquery.at, "comparing now() with a subquery", "join the subquery");
     addImpliedEqualities(conjuncts);
-    FS_TRY(rows.node, filterByClock(catalog.graph, rows.node, clock, conjuncts, condition.at));
     Scalars last = takeConjunctsOn(subqueries, conjuncts);
     rows.node = catalog.graph.filter(rows.node, std::move(conjuncts));
     for (const auto& [test, negated] : parts.tests)

@@ -1,6 +1,7 @@
 #include "engine/query/sql/clock_filter.h"
 
-#include "engine/query/sql/bind_expression.h"
+#include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/sql/problem.h"
 
 #include <algorithm>
 #include <utility>
@@ -24,7 +25,9 @@ unsigned opposite(unsigned trend)
 
 bool isPositiveConstant(const Scalar& value)
 {
-    return isLiteral(value) && value.type.isNumber() && !value.type.isText() && value.cell > 0;
+    if (!isLiteral(value) || !value.type.isNumber()) return false;
+    const Result<Scalar> test = makeCall(">", {value, literalOf(TypeKind::kBigint, 0)});
+    return test.ok() && isLiteral(*test) && test->cell == 1;
 }
 
 // How a call follows its argument `i`: kRises keeps the argument's direction, kFalls reverses it.
@@ -38,11 +41,14 @@ Trend effectOf(const Scalar& call, std::size_t i)
     if (is({"+", "and", "or", "least", "greatest", "date", "date_trunc", "timezone", "add_months",
             "timestampadd", "epoch", "epoch_ms", "unix_timestamp", "floor", "ceil"}))
         return kRises;
+    if (is({"coalesce"}) && call.type.kind != TypeKind::kBoolean) return kRises;
     if (is({"not", "negate"})) return kFalls;
     if (is({"-", ">", ">="})) return i == 0 ? kRises : kFalls;
     if (is({"<", "<="})) return i == 0 ? kFalls : kRises;
     if (is({"timestampdiff"})) return i == 1 ? kFalls : kRises;
-    if (is({"date_bin"}) && i == 1) return kRises;
+    if (is({"$pg_fit", "$pg_widen", "$pg_round", "$pg_micros", "$pg_shift"}) && i == 0)
+        return kRises;
+    if (is({"date_bin", "$pg_shift"}) && i == 1) return kRises;
     if (is({"*"}) || (is({"/"}) && i == 0))
         return isPositiveConstant(call.arguments[1 - i]) ? kRises : kVaries;
     return kVaries;
@@ -61,38 +67,71 @@ unsigned trendOf(const Scalar& value, ColumnId clock)
     return trend;
 }
 
+bool isMonotonic(const Scalar& value, const Node& rows, ColumnId clock)
+{
+    const unsigned trend = trendOf(value, clock);
+    if (trend == kSteady || trend == kVaries) return false;
+    ColumnSet used = columnsOf({value});
+    used.erase(clock);
+    return isSubset(used, rows.columns);
+}
+
+Scalar booleanCall(const char* name, Scalars arguments)
+{
+    return {Scalar::Kind::kCall, {TypeKind::kBoolean}, kNullCell, name, std::move(arguments)};
+}
+
+// An equality with the clock changes twice, but each of its two bounds changes only once.
+Scalar equalityAsBounds(const Scalar& test, ColumnId clock)
+{
+    if (!isCall(test, "=") && !isCall(test, "<>") && !isCall(test, "in")) return test;
+    unsigned trends = kSteady;
+    for (const Scalar& argument : test.arguments)
+        trends |= trendOf(argument, clock);
+    if (trends == kSteady || trends == kVaries
+        || termCount(test.arguments[0]) * test.arguments.size() > kExpressionTermsMax)
+        return test;
+    Scalars choices;
+    for (std::size_t i = 1; i < test.arguments.size(); ++i) {
+        const Scalars pair{test.arguments[0], test.arguments[i]};
+        choices.push_back(booleanCall("and", {booleanCall("<=", pair), booleanCall(">=", pair)}));
+    }
+    const Scalar equals = choices.size() == 1 ? choices[0] : booleanCall("or", choices);
+    return isCall(test, "<>") ? booleanCall("not", {equals}) : equals;
+}
+
 }  // namespace
 
-Result<Node*> filterByClock(Graph& graph, Node* rows, ColumnId clock, Scalars& conjuncts,
-                            TextPosition at)
+Node* filterByClock(Graph& graph, Node* rows, ColumnId clock, Scalars& conjuncts)
 {
-    Scalars timed;
-    for (Scalar& conjunct : std::exchange(conjuncts, {})) {
-        if (!usesAny(conjunct, {clock})) {
-            conjuncts.push_back(std::move(conjunct));
-        } else if (isCall(conjunct, "=")) {
-            FS_TRY(timed.emplace_back(), callAt(at, "<=", conjunct.arguments));
-            FS_TRY(timed.emplace_back(), callAt(at, ">=", conjunct.arguments));
-        } else {
-            timed.push_back(std::move(conjunct));
-        }
-    }
-    if (timed.empty()) return rows;
-    ColumnSet known = rows->columns;
-    known.insert(clock);
+    Scalars parts;
+    for (const Scalar& conjunct : std::exchange(conjuncts, {}))
+        addConjuncts(equalityAsBounds(conjunct, clock), parts);
     ClockNode node{clock};
-    for (Scalar& conjunct : timed) {
-        if (!usesOnly(conjunct, known))
-            return refusedAt(at, "comparing now() with a subquery or an outer column",
-                             "select that value in a subquery of FROM");
-        const unsigned trend = trendOf(conjunct, clock);
-        if (trend == kVaries)
-            return refusedAt(at, "a condition on now() that can change back and forth",
-                             "compare a column with now() plus or minus an interval, or use "
-                             "proctime() for a row's time of arrival");
-        (trend == kRises ? node.begins : node.lasts).push_back(std::move(conjunct));
+    for (Scalar& part : parts) {
+        Scalars& timed = trendOf(part, clock) == kRises ? node.begins : node.lasts;
+        (isMonotonic(part, *rows, clock) ? timed : conjuncts).push_back(std::move(part));
     }
-    return graph.add(std::move(node), {rows}, at);
+    if (node.begins.empty() && node.lasts.empty()) return rows;
+    return graph.add(std::move(node), {rows}, rows->at);
+}
+
+void ClockTests::extractFrom(Scalar& value)
+{
+    if (!usesAny(value, {node_.clock})) return;
+    value = equalityAsBounds(value, node_.clock);
+    for (Scalar& argument : value.arguments)
+        extractFrom(argument);
+    if (value.type.kind != TypeKind::kBoolean || !isMonotonic(value, *rows_, node_.clock)) return;
+    const auto known = std::ranges::find(node_.tests, value, &Definitions::value_type::second);
+    value = graph_.column(known != node_.tests.end()
+                              ? known->first
+                              : graph_.columnFor(value, graph_.describe(value), node_.tests));
+}
+
+Node* ClockTests::build()
+{
+    return node_.tests.empty() ? rows_ : graph_.add(node_, {rows_}, rows_->at);
 }
 
 }  // namespace foreshard::sql::planner

@@ -3,6 +3,7 @@
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_statement.h"
 #include "engine/query/sql/dialect.h"
+#include "engine/query/sql/follow_clock.h"
 
 namespace foreshard::sql {
 namespace planner {
@@ -30,6 +31,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
                 && entry.rows.node != nullptr)
                 return refusedAt(root.at, "reading and writing '" + entry.name + "' in one job",
                                  "share the query with CREATE VIEW");
+    FS_TRY_STATUS(followClock(graph));
     pushFilters(graph);
     orderJoins(graph);
     FS_TRY(const ClockUse clocks, chooseOperators(graph));

@@ -3,6 +3,7 @@
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_statement.h"
+#include "engine/query/sql/follow_clock.h"
 #include "engine/query/sql/parameter_types.h"
 
 #include <algorithm>
@@ -121,6 +122,7 @@ Result<QueryPlan> planSelect(Syntax select, Catalog& catalog)
         const Output empty{"$empty", {{"unused", {TypeKind::kBoolean}}}};
         FS_TRY_STATUS(addResult(scanOfTable(empty, catalog), select.at, catalog));
     }
+    FS_TRY_STATUS(followClock(graph));
     pushFilters(graph);
     orderJoins(graph);
     FS_TRY(const ClockUse clocks, chooseOperators(graph));

@@ -22,7 +22,7 @@ void listColumns(Node& node)
     std::visit(
         Overloaded{[&](const ScanNode& scan) { append(scan.columns); },
                    [&](const WatermarkNode& watermark) { columns.insert(watermark.added); },
-                   [](const ClockNode&) {},
+                   [&](const ClockNode& clock) { define(clock.tests, {}); },
                    [&](const ProjectNode& project) {
                        if (project.hidesInput) columns.clear();
                        define(project.values, {});
@@ -75,10 +75,6 @@ void forEachExpression(Operation& operation, const std::function<void(Scalar&)>&
                           [&](UnnestNode& unnest) { visit(unnest.array); },
                           [&](LookupNode& lookup) { all(lookup.conjuncts); },
                           [&](JoinNode& join) { all(join.conjuncts); },
-                          [&](ClockNode& clock) {
-                              all(clock.begins);
-                              all(clock.lasts);
-                          },
                           [&](GroupNode& group) {
                               defined(group.keys);
                               called(group.calls);

@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/time_format.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/sql/follow_clock.h"
 
 #include <algorithm>
 
@@ -40,7 +41,7 @@ bool shiftsByCalendar(const Scalar& time, const Scalar& span)
     const Scalar* base = &time;
     while (isCall(*base, "+") || isCall(*base, "-"))
         base = base->arguments.data();
-    return !isColumn(*base) && span.type == DataType{TypeKind::kInterval}
+    return !isColumn(*base) && *base != currentTime() && span.type == DataType{TypeKind::kInterval}
            && span.cell % kDayMs == 0;
 }
 
