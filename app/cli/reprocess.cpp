@@ -105,7 +105,8 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
 {
     const DataDirectory data = options.control.dataDirectory;
     const DataDirectory names = DataDirectory::names();
-    if (!hasEntry(data, names.schema()) || holdsNothing(disk, data))
+    if (!hasEntry(data, names.schema()) || holdsNothing(disk, data)
+        || holdsOnlyEmptyResults(disk, data))
         return std::optional<JobChange>();
     JobChange change;
     FS_TRY(change.stored, schemaOf(disk, data));
@@ -224,7 +225,7 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
         return openReplay(replay);
     };
     FS_TRY(const auto host, EngineHost::start(std::move(options)));
-    const Offset total = replay.archive.end() - replay.archive.begin();
+    const Offset total = std::max<Offset>(1, replay.archive.end() - replay.archive.begin());
     std::optional<Offset> noted;
     while (!host->waitUntilOver(std::chrono::milliseconds(20))) {
         const Offset percent = std::min<Offset>(100, 100 * progress.records / total);
@@ -287,7 +288,8 @@ Status reprocessJob(Disk& disk, const RunWords& words, const EngineHostOptions& 
     FS_TRY_STATUS(checkSeal(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
     FS_TRY_STATUS(archive.endHolds());
-    if (archive.promisedEnd() > archive.end() || archive.begin() == archive.end())
+    if (archive.promisedEnd() > archive.end() || !archive.lastFrame()
+        || (archive.end() > 0 && archive.begin() == archive.end()))
         return Error{Errc::kGap,
                      "the job cannot be reprocessed: its newest records are not in the "
                      "buffer boxes: see `foreshard verify`, or use another --data"};

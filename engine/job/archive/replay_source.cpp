@@ -122,7 +122,8 @@ Result<std::unique_ptr<Source>> openReplay(const ReplayRequest& request)
 {
     FS_TRY(const Frame last, request.archive.read(*request.archive.lastFrame()));
     const SourcePosition& end = last.header.sourceAfter;
-    if (!request.stored.sources.empty() || (request.mergesFiles && !end.cursor.empty()))
+    if (end.nextOffset > 0
+        && (!request.stored.sources.empty() || (request.mergesFiles && !end.cursor.empty())))
         return openMergedReplay(request, end);
     FS_TRY(auto frames, request.archive.allFrames());
     return {std::make_unique<OrderedReplay>(request, std::move(frames), end.hash != 0)};

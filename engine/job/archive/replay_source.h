@@ -35,7 +35,7 @@ struct ReplayRequest {
 };
 
 // The source never ends, because an end would close all windows. Offsets start at 0. REQUIRES: the
-// archive has records.
+// archive has a frame.
 Result<std::unique_ptr<Source>> openReplay(const ReplayRequest& request);
 
 }  // namespace foreshard

@@ -143,7 +143,9 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
     FS_TRY_STATUS(bindTimeLimits(disk, data, wanted.job.schema, wanted.adoptSource));
     if (Status bound = bindDirectory(disk, random, wanted, directory); !bound.ok()) {
         // An earlier start with other settings does not count if it stored nothing.
-        if (bound.error().code != Errc::kInvalid || !holdsNothing(disk, data)) return bound;
+        if (bound.error().code != Errc::kInvalid) return bound;
+        if (!holdsNothing(disk, data) && (wanted.cluster || !holdsOnlyEmptyResults(disk, data)))
+            return bound;
         directory.wasSealed = false;
         FS_TRY_STATUS(forgetStart(disk, data));
         FS_TRY_STATUS(bindDirectory(disk, random, wanted, directory));

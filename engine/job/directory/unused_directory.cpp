@@ -6,6 +6,8 @@
 #include "engine/common/model/job.h"
 #include "engine/connectors/source/file_ledger.h"
 #include "engine/connectors/source/source_cursors.h"
+#include "engine/job/archive/archive.h"
+#include "engine/common/env/repository.h"
 
 #include <algorithm>
 
@@ -85,6 +87,21 @@ bool holdsNothing(Disk& disk, const DataDirectory& dataDirectory)
         if (!holdsNoRecord(disk, folder)) return false;
     const Result<ControlState> known = SingleControlLog::read(disk, dataDirectory);
     return known.ok() && known->checkpoints.all().empty() && known->letters.count() == 0;
+}
+
+bool holdsOnlyEmptyResults(Disk& disk, const DataDirectory& data)
+{
+    const Result<ControlState> known = SingleControlLog::read(disk, data);
+    if (!known.ok() || disk.readWhole(data.at(kRepositoryNote)).ok()) return false;
+    for (const CheckpointInfo& info : known->checkpoints.all())
+        if (info.offset > 0) return false;
+    for (std::size_t slot = 0; slot < kSinksMax; ++slot)
+        if (disk.readWhole(data.sinkBinding(slot)).ok()) return false;
+    const Result<Archive> archive = Archive::open(disk, data);
+    if (!archive.ok() || !archive->endHolds().ok() || !archive->lastFrame()) return false;
+    const Result<Frame> last = archive->read(*archive->lastFrame());
+    return last.ok() && last->header.lastOffset == UINT64_MAX
+           && last->header.sourceAfter.cursor.empty();
 }
 
 bool tookNoStream(Disk& disk, const DataDirectory& dataDirectory)

@@ -12,12 +12,16 @@ namespace foreshard {
 // as used.
 bool holdsNothing(Disk& disk, const DataDirectory& dataDirectory);
 
+// Whether a single process has only computed the results of an empty input, and has written them to
+// no sink or repository.
+bool holdsOnlyEmptyResults(Disk& disk, const DataDirectory& data);
+
 // Whether no engine ever took a stream in: it holds nothing, and none came to the end of an empty
 // stream in it.
 bool tookNoStream(Disk& disk, const DataDirectory& dataDirectory);
 
 // Removes everything that start left in it, but for the lock, the history and the secret. REQUIRES:
-// holdsNothing(), and nobody uses it.
+// holdsNothing() or holdsOnlyEmptyResults(), and nobody uses it.
 Status forgetStart(Disk& disk, const DataDirectory& dataDirectory);
 
 }  // namespace foreshard
