@@ -427,7 +427,7 @@ class Values(ChangelogTest):
 
     def test_intervals_and_special_numbers(self):
         self.assertEqual(self.values("INTERVAL", 90_000_000, "P0Y0M1DT2H3M4.5S", "P1M", "PT-1M"),
-                         ["00:01:30", "1 day 02:03:04.500", "30 days 10:30:00", "-00:01:00"])
+                         ["00:01:30", "1 day 02:03:04.500", "1 mon", "-00:01:00"])
         self.assertEqual(self.values("BIGINT", {"scale": 1, "value": "ZA=="}), ["10"])
         self.assertEqual(self.values("DOUBLE", "NaN", "-Infinity", 1.5), ["", "", "1.5"])
         self.assertIn("NaN or infinity", self.log)

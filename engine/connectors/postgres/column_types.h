@@ -4,6 +4,9 @@
 
 namespace foreshard::cdc {
 
+// Replaces the inferred type of an enum on whose order the job does not depend.
+inline constexpr char kAnyEnum[] = "ANY_ENUM";
+
 // As in Foreshard's CREATE TABLE.
 std::string sqlTypeOf(const TableColumn& column);
 // Whether a job can still read the column. `inferred` is an earlier result of sqlTypeOf().

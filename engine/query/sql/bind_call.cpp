@@ -6,6 +6,7 @@
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
 #include "engine/query/sql/dialect_warnings.h"
+#include "engine/query/sql/foreign_calls.h"
 #include "engine/query/sql/job_zone.h"
 #include "engine/query/sql/postgres_rules.h"
 
@@ -61,7 +62,8 @@ Result<Scalar> bindCall(const Catalog& catalog, TextPosition at, const std::stri
 {
     const bool mayDiffer = !catalog.isPostgres() && resultDiffersInPostgres(name, arguments);
     if (!catalog.isPostgres()) warnAboutCall(catalog, at, name, arguments);
-    Result<Scalar> call = callInDialect(catalog, name, std::move(arguments));
+    Result<Scalar> call = callOnForeignTypes(name, std::move(arguments),
+                                             std::bind_front(callInDialect, std::cref(catalog)));
     if (!call.ok() && call.error().code == Errc::kNotFound) return unknownFunction(at, name);
     FS_TRY(Scalar value, located(at, std::move(call)));
     value.type.differsInPostgres =

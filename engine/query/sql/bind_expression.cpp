@@ -3,6 +3,7 @@
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_nested.h"
@@ -217,9 +218,11 @@ Result<Scalar> ExpressionBinder::bindOperand(const Syntax& node, const std::stri
     const bool isInterval = node.type == "TypeCast" && node["arg"].has("sval")
                             && !node["typeName"].has("typmods")
                             && sameName(node["typeName"]["names"].items.back().text, "interval");
-    if (!value.ok() && isInterval && (symbol == "+" || symbol == "-"))
-        return bindLiteral(node["arg"]);
-    return value;
+    if (value.ok() || !isInterval) return value;
+    FS_TRY(Scalar text, bindLiteral(node["arg"]));
+    if (symbol == "+" || symbol == "-") return text;
+    Result<Scalar> span = makeCast(std::move(text), foreignType(ForeignKind::kCalendarInterval));
+    return span.ok() ? span : value;
 }
 
 Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)

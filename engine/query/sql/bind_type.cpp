@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/sql/foreign_calls.h"
 #include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
@@ -109,6 +110,7 @@ std::optional<DataType> postgresTypeOfNumeral(const std::string& text)
 Result<DataType> bindElementType(const Syntax& typeName)
 {
     const std::string name = lowerCase(typeName["names"].items.back().text);
+    if (auto foreign = bindForeignType(typeName)) return std::move(*foreign);
     std::vector<std::string> known{"DECIMAL"};
     for (const auto& [type, spellings] : kTypeSpellings) {
         if (type.form != TypeForm::kLocal && type.digits == 0) known.push_back(typeText(type));
@@ -136,7 +138,7 @@ Result<Scalar> bindCast(Scalar value, const Syntax& typeName)
 {
     FS_TRY(const DataType type, bindType(typeName));
     FS_TRY(Scalar cast, located(typeName.at, makeCast(std::move(value), type)));
-    if (type.kind != TypeKind::kText || !typeName.has("typmods"))
+    if (type.kind != TypeKind::kText || type.form == TypeForm::kForeign || !typeName.has("typmods"))
         return inWholeMillis(std::move(cast));
     FS_TRY(const Scalar length, bindLiteral(typeName["typmods"].items[0]));
     FS_TRY(cast, located(typeName.at,

@@ -1,4 +1,5 @@
 #include "engine/query/sql/choose_join.h"
+#include "engine/query/sql/foreign_comparisons.h"
 
 #include <algorithm>
 #include <utility>
@@ -225,9 +226,7 @@ public:
         FS_TRY_STATUS(absorbWindow(group));
         const Traits& input = node_.inputs[0]->traits;
         traits_ = projectedTraits(input, group.keys);
-        ColumnSet key;
-        for (const auto& definition : group.keys)
-            key.insert(definition.first);
+        const ColumnSet key = shownKeyOf(group);
         traits_.keys = {key};
         if (group.window) {
             const ColumnList& bounds = group.window->bounds;

@@ -4,6 +4,7 @@
 #include "engine/query/sql/bind_statement.h"
 #include "engine/query/sql/dialect.h"
 #include "engine/query/sql/follow_clock.h"
+#include "engine/query/sql/foreign_comparisons.h"
 
 namespace foreshard::sql {
 namespace planner {
@@ -31,6 +32,10 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
                 && entry.rows.node != nullptr)
                 return refusedAt(root.at, "reading and writing '" + entry.name + "' in one job",
                                  "share the query with CREATE VIEW");
+    FS_TRY(const std::vector<DataType> enums, compareForeignTypes(graph));
+    if (options.noteOrderedEnum)
+        for (const DataType type : enums)
+            options.noteOrderedEnum(type);
     FS_TRY_STATUS(followClock(graph));
     pushFilters(graph);
     orderJoins(graph);

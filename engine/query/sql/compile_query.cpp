@@ -4,6 +4,7 @@
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_statement.h"
 #include "engine/query/sql/follow_clock.h"
+#include "engine/query/sql/foreign_comparisons.h"
 #include "engine/query/sql/parameter_types.h"
 
 #include <algorithm>
@@ -122,6 +123,7 @@ Result<QueryPlan> planSelect(Syntax select, Catalog& catalog)
         const Output empty{"$empty", {{"unused", {TypeKind::kBoolean}}}};
         FS_TRY_STATUS(addResult(scanOfTable(empty, catalog), select.at, catalog));
     }
+    FS_TRY(query.orderedEnums, compareForeignTypes(graph));
     FS_TRY_STATUS(followClock(graph));
     pushFilters(graph);
     orderJoins(graph);
@@ -130,6 +132,17 @@ Result<QueryPlan> planSelect(Syntax select, Catalog& catalog)
     markNeededColumns(graph, false);
     FS_TRY(query.plan, buildStages(graph, clocks.reachMs));
     return query;
+}
+
+// The process keeps the labels of every type until it ends, so only a job may declare some.
+Status checkWithoutLabels(const Syntax& node)
+{
+    for (const Syntax& item : node.items) {
+        if (node.field == "typmods" && item.has("sval"))
+            return refusedAt(item.at, "a type with labels in a query", "declare it in the job");
+        FS_TRY_STATUS(checkWithoutLabels(item));
+    }
+    return {};
 }
 
 Status declareScope(const QueryScope& scope, Catalog& catalog)
@@ -154,6 +167,7 @@ Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope)
     planner::Catalog catalog{options};
     FS_TRY_STATUS(planner::declareScope(scope, catalog));
     FS_TRY(planner::Syntax select, planner::parseStatement(std::move(query), scope.dialect));
+    FS_TRY_STATUS(planner::checkWithoutLabels(select));
     return planner::planSelect(std::move(select), catalog);
 }
 
@@ -163,7 +177,8 @@ Result<std::vector<DataType>> inferParameterTypes(planner::Tokens query, const Q
     const CompileOptions options;
     planner::Catalog catalog{options};
     FS_TRY_STATUS(planner::declareScope(scope, catalog));
-    FS_TRY(const planner::Syntax select, planner::parseStatement(std::move(query)));
+    FS_TRY(const planner::Syntax select, planner::parseStatement(std::move(query), scope.dialect));
+    FS_TRY_STATUS(planner::checkWithoutLabels(select));
     planner::ParameterTypes parameters(std::move(declared));
     catalog.parameters = &parameters;
     // A query may be valid only with the values themselves, so compileQuery() reports the errors.

@@ -2,10 +2,12 @@
 
 #include "engine/common/model/cell.h"
 #include "engine/query/pipeline/operators/aggregate_calls.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/collecting_calls.h"
 #include "engine/query/sql/decorrelate.h"
 #include "engine/query/sql/dialect_warnings.h"
+#include "engine/query/sql/foreign_calls.h"
 #include "engine/query/sql/postgres_rules.h"
 
 #include <algorithm>
@@ -34,6 +36,9 @@ Result<std::uint64_t> bindRange(const Syntax& window, Frame& frame, ExpressionBi
     Scalar& key = frame.order[0].value;
     if (key.type.kind == TypeKind::kNumeric && key.type.scale <= ExactNumber::kScaleMax) {
         FS_TRY(key, makeCast(key, {TypeKind::kDecimal, key.type.scale}));
+    }
+    if (hasMonths(key.type)) {
+        FS_TRY(key, makeCast(key, preciseType(TypeKind::kInterval)));
     }
     const DataType type = key.type;
     std::int64_t cell = -1;
@@ -181,6 +186,7 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
 Result<Scalar> QueryCalls::recordInDialect(BoundCall call, const std::optional<Frame>& frame)
 {
     const auto add = [&](BoundCall part) { return record(std::move(part), frame); };
+    if (aggregatesMonths(call)) return aggregateWithMonths(std::move(call), add);
     return catalog_.isPostgres() ? postgresAggregate(std::move(call), add) : add(std::move(call));
 }
 

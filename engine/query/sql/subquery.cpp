@@ -261,8 +261,10 @@ Result<Scalar> addSubquery(Subquery subquery, Subqueries& subqueries, Graph& gra
         FS_TRY(const SingleRow row, singleRowOf(subquery, graph));
         if (row.node == nullptr) subquery.rowCount = graph.addColumn({"rows", {TypeKind::kBigint}});
     }
-    // One of several rows is chosen by min(), and JSON has no order.
-    const bool asText = subquery.rowCount && type.kind == TypeKind::kJson && !type.isTypedArray();
+    // One of several rows is chosen by min(), which must not need the order of JSON or an enum.
+    const bool asText = subquery.rowCount
+                        && (type.form == TypeForm::kForeign
+                            || (type.kind == TypeKind::kJson && !type.isTypedArray()));
     subquery.result = graph.addColumn({"subquery", asText ? DataType{TypeKind::kText} : type});
     subquery.value = graph.column(subquery.result);
     // The outer expression has the check, so that a CASE can guard it.

@@ -3,6 +3,7 @@
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/password_text.h"
 #include "engine/connectors/format/database_changes.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_expression.h"
@@ -170,7 +171,11 @@ Status TableDefinition::addColumn(const Syntax& column)
         return {};
     }
     FS_TRY(const DataType type, bindColumnType(column["typeName"]));
-    table_.columns.push_back({column["colname"].text, type});
+    // A database's intervals may have months.
+    const bool hasCalendar =
+        type.kind == TypeKind::kInterval && table_.envelope == Envelope::kDebezium;
+    table_.columns.push_back(
+        {column["colname"].text, hasCalendar ? foreignType(ForeignKind::kCalendarInterval) : type});
     timeDigits_.push_back(timeDigitsOf(column["typeName"], type));
     for (const Syntax& constraint : constraints)
         FS_TRY_STATUS(addConstraint(constraint, column["colname"]));

@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
@@ -80,6 +81,9 @@ std::optional<DataType> commonPlainType(DataType a, DataType b)
     if (a.isExact() && b.isExact()) return commonExactType(a, b);
     if (a.isArray() && b.isArray()) return commonElementType(a, b).value_or(arrayOf({}));
     if (a == b || a.kind == TypeKind::kNull) return b;
+    if (a.kind == TypeKind::kInterval && hasMonths(b)) return b;
+    if (a.kind == b.kind && (a.form == TypeForm::kForeign || b.form == TypeForm::kForeign))
+        return DataType{TypeKind::kText};
     if (a.isNumber() && b.isNumber()) return DataType{TypeKind::kDouble};
     if (a.kind == b.kind)
         return DataType{a.kind, std::max(a.scale, b.scale),
