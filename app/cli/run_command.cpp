@@ -392,6 +392,12 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     return options;
 }
 
+void sayAll(const std::vector<std::string>& lines, Tone tone)
+{
+    for (const std::string& line : lines)
+        say(line, tone);
+}
+
 void sayJobWarnings(const StreamSchema& schema)
 {
     const Result<JobDescription> job = describeJob(schema);
@@ -444,13 +450,10 @@ int run(RunFlags& flags)
     PosixDisk disk;
     if (!flags.change.reprocess && !startsNewJob(disk, flags.words.data))
         options->tableNotes.clear();
-    for (const std::string& note : options->tableNotes)
-        say(note, Tone::kNote);
-    for (const std::string& note :
-         detectSourceFormats(disk, flags.words.data, options->edge.schema))
-        say(note, Tone::kNote);
-    for (const std::string& note : notesOnJob(options->edge.schema, flags.words.untilEnd))
-        say(note, Tone::kNote);
+    sayAll(options->tableNotes, Tone::kNote);
+    sayAll(detectSourceFormats(disk, flags.words.data, options->edge.schema), Tone::kNote);
+    sayAll(notesOnJob(options->edge.schema, flags.words.untilEnd), Tone::kNote);
+    sayAll(options->sqlWarnings, Tone::kWarning);
     sayJobWarnings(options->edge.schema);
     // Whoever stops the program wants it to end; the next run compresses the rest.
     const auto leisure = std::make_shared<bool>(false);
@@ -522,8 +525,8 @@ Result<StreamSchema> schemaToExplain(RunWords words, const std::string& config,
     FS_TRY_STATUS(useScenario(words));
     if (words.hasSql()) {
         FS_TRY(SqlJob job, pipelineOf(words));
-        for (const std::string& note : job.notes)
-            say(note, Tone::kNote);
+        sayAll(job.notes, Tone::kNote);
+        sayAll(job.warnings, Tone::kWarning);
         return std::move(job.schema);
     }
     if (!words.source.empty()) return streamSchema(words);

@@ -145,6 +145,7 @@ Result<EngineHostOptions> pipelineOptions(RunWords words)
     words.sinks.insert(words.sinks.begin(), job.sinks.begin(), job.sinks.end());
     FS_TRY(EngineHostOptions options, engineOptions(words, job.schema));
     options.tableNotes = job.notes;
+    options.sqlWarnings = job.warnings;
     options.edge.skipsBadChanges = words.onBadChange == "skip";
     options.edge.idleMs.clear();
     for (const sql::SourceTable& table : job.plan.sources) {

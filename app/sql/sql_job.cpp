@@ -150,6 +150,12 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
         if (permit) FS_TRY_STATUS(permit(options));
         return describeDatabaseTable(name, options, stored);
     };
+    std::vector<std::string> warnings;
+    // The compiler binds some expressions twice. Nobody has written the SQL of flags.
+    compile.warn = [&](const std::string& warning) {
+        if (!settings.allowsFlagSums && std::ranges::count(warnings, warning) == 0)
+            warnings.push_back(warning);
+    };
     Result<sql::Plan> compiled = sql::compileSql(text, compile);
     if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))
         return compileWithTables(text, settings, folder, nullptr, permit);
@@ -160,6 +166,7 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
     }
     Result<SqlJob> job = jobOfPlan(std::move(plan), inferred);
     if (!job.ok()) return job.error().withPosition({}, settings.origin + ": ");
+    job->warnings = std::move(warnings);
     return job;
 }
 

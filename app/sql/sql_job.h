@@ -10,9 +10,10 @@ struct SqlJob {
     StreamSchema schema;  // without secrets, also in its encoded plan
     // These may contain secrets, and are never stored.
     sql::Plan plan;
-    std::vector<std::string> sources;  // the URI of each of Plan::sources
-    std::vector<std::string> sinks;    // of the INSERT statements, as for --sink
-    std::vector<std::string> notes;    // for the user, on what was inferred and detected
+    std::vector<std::string> sources;   // the URI of each of Plan::sources
+    std::vector<std::string> sinks;     // of the INSERT statements, as for --sink
+    std::vector<std::string> notes;     // for the user, on what was inferred and detected
+    std::vector<std::string> warnings;  // see sql::CompileOptions::warn
 };
 
 // Asked before a table is read to find its columns. An error refuses that.

@@ -109,7 +109,7 @@ Result<ListedTable> sqliteTable(const std::string& uri, const std::string& name,
         WHEN type LIKE '%INT%' THEN 'BIGINT' WHEN type LIKE 'BOOL%' THEN 'BOOLEAN'
         WHEN type LIKE 'REAL' OR type LIKE 'FLOAT%' OR type LIKE 'DOUBLE%' THEN 'DOUBLE'
         WHEN type LIKE 'DECIMAL%' OR type LIKE 'NUMERIC%' THEN 'NUMERIC'
-        WHEN type LIKE 'DATETIME%' OR type LIKE 'TIMESTAMP%' THEN 'TIMESTAMP'
+        WHEN type LIKE 'DATETIME%' OR type LIKE 'TIMESTAMP%' THEN 'TIMESTAMPTZ'
         WHEN type LIKE 'DATE' THEN 'DATE' ELSE 'TEXT' END AS line FROM pragma_table_info)";
     FS_TRY(table.columns, askSqlite(uri, columns + '(' + cdc::sqlQuoted(name, '\'') + ')'));
     if (table.columns.empty())

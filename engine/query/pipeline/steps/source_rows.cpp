@@ -11,6 +11,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/json_forms.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/cell_reader.h"
 #include "engine/query/pipeline/steps/change_events.h"
@@ -164,7 +165,8 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
     TextColumn scratch;
     for (std::size_t i = 0; i < columns.size(); ++i) {
         Column& column = rows.columns[i];
-        TextColumn& from = isStoredAsWritten(column.type) ? column.texts : scratch;
+        TextColumn& from =
+            isStoredAsWritten(column.type) && column.type.modifier == 0 ? column.texts : scratch;
         if (envelope == Envelope::kNone)
             gatherField(records.texts[i], texts.records, from);
         else
@@ -172,7 +174,7 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
         for (const std::size_t row : readColumn(i, from, block, texts.records, column))
             texts.rejectValue(row, RejectReason::kColumnType,
                               "column " + columns[i].name + ": '" + readable(from[row])
-                                  + "' is not a valid " + typeText(column.type)
+                                  + "' is not a valid " + declaredTypeText(column.type)
                                   + adviceOn(from[row], column.type));
         checkNotNull(rows, i, texts);
     }
@@ -203,12 +205,21 @@ std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, Te
         addChangedValues(from, type, invalid);
     // Only release 0.3.0 made traces of such a source, and it rejected these values.
     if (hasRegistry && !block.trace) readDecodedValues(from, invalid, column, block.arena);
+    if (type.modifier == 0) return invalid;
+    if (isStoredAsWritten(type)) column.texts = from;
+    // A database has checked its own types, which may have been widened since.
+    for (std::size_t row = 0; envelope != Envelope::kDebezium && row < from.size(); ++row) {
+        if (rules && isPlaceholder(from[row], rules->placeholders)) continue;
+        if (!fitWrittenValue(column, row, from[row], timeColumn == i)) invalid.push_back(row);
+    }
     return invalid;
 }
 
 std::string SourceRows::Tables::Table::adviceOn(BytesView text, DataType type) const
 {
     const auto has = [text](const char* any) { return text.find_first_of(any) != BytesView::npos; };
+    if (type.form == TypeForm::kLocal && type.modifier != 0 && writtenOffsetMs(text) != 0)
+        return ": declare a time with an offset as TIMESTAMPTZ";
     if (envelope != Envelope::kNone || type.isString()) return {};
     if (isInferred) return ", which was inferred: declare the table's columns";
     if (!has("0123456789")) return ": if it means no value, set the option 'null' to it";

@@ -3,6 +3,7 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
@@ -82,7 +83,8 @@ Cell cellOf(const Column& column, std::size_t row, ByteArena& texts)
         case TypeKind::kNumeric:
             return cellOfNumeric(Numeric::load(column.texts[row], column.type), texts);
         case TypeKind::kText:
-            return column.texts[row];
+            if (!isPaddedChar(column.type)) return column.texts[row];
+            return texts.store(paddedText(column.texts[row], column.type.modifier));
         case TypeKind::kJson:
             return JsonText{column.texts[row]};
         case TypeKind::kDate:
@@ -124,10 +126,13 @@ void packSinkRows(const Output& output, const RowBatch& rows, OutputPacker& pack
         packer.beginRow(rows.origins[row], {}, rows.columns.size() + (output.retracts ? 1 : 0));
         if (output.retracts)
             packer.addCell(BytesView(rows.retracts[row] != 0 ? kDeleteWord : kInsertWord));
-        for (const Column& column : rows.columns) {
+        for (const Field* field = output.columns.data(); const Column& column : rows.columns) {
+            const DataType& declared = field++->type;
             const TypeKind kind = column.isNullAt(row) ? TypeKind::kNull : column.type.kind;
             if (kind == TypeKind::kBigint)
                 packer.addCell(ExactNumber{column.cells[row]});
+            else if (kind == TypeKind::kText && isPaddedChar(declared))
+                packer.addCell(texts.store(paddedText(column.texts[row], declared.modifier)));
             else if (kind == TypeKind::kText)
                 packer.addCell(BytesView(column.texts[row]));
             else
