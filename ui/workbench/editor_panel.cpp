@@ -173,13 +173,16 @@ void EditorPanel::load(const std::optional<QString>& text)
 {
     std::exchange(loaded_, {}).request_stop();
     declaring_.clear();
-    job_->setPlainText(text.value_or(QString()));
+    const bool isNew = text && text->isEmpty();
+    job_->setPlainText(isNew ? newJobText() : text.value_or(QString()));
+    if (isNew) job_->moveCursor(QTextCursor::End);
     tabs_->setTabVisible(tabs_->indexOf(job_), text.has_value());
     tabs_->setTabVisible(tabs_->indexOf(parts_.flags), !text);
     tabs_->setCurrentIndex(text ? 0 : 1);
     parts_.output.stop({}, true);
     showProblem({}, nullptr);
     followEdit();
+    if (isNew) showNote(*news_, job_->placeholderText());
 }
 
 std::function<Result<std::string>()> EditorPanel::jobText() const
@@ -212,7 +215,7 @@ void EditorPanel::checkJob()
     const std::vector<EditorStatement> statements = statementsOf(typed_);
     const bool hasOutput =
         usesFlags() || std::ranges::any_of(statements, &EditorStatement::isOutput);
-    if (statements.empty() && !hasOutput) return showCheck({}, false, {});
+    if (hasOnlySettings(typed_) && !hasOutput) return showCheck({}, false, {});
     const QString table = hasOutput ? QString() : statements.back().name;
     const auto prepare = [sql = parts_.sql, text = jobText(), table,
                           allowed = allowed_]() -> Result<PreparedQuery> {

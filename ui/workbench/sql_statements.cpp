@@ -108,6 +108,12 @@ std::vector<EditorStatement> statementsOf(QStringView sql)
     return statements;
 }
 
+bool hasOnlySettings(QStringView sql)
+{
+    return std::ranges::all_of(
+        statementsOf(sql), [](const EditorStatement& one) { return isWordAt(one, 0, {u"set"}); });
+}
+
 QString unquotedName(QString name) { return name.remove(QLatin1Char('"')); }
 
 std::vector<EditorStatement> readableStatements(QStringView sql)

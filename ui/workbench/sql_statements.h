@@ -24,6 +24,11 @@ struct EditorStatement {
     bool isOutput() const { return kind >= Kind::kMaterializedView && kind <= Kind::kInsert; }
 };
 
+// What the editor holds for a new job.
+inline QString newJobText() { return QStringLiteral("SET dialect = 'postgresql';\n\n"); }
+// Also true without any statement.
+bool hasOnlySettings(QStringView sql);
+
 std::vector<EditorStatement> statementsOf(QStringView sql);
 QString unquotedName(QString name);
 // The tables and views that the text declares and does not write to.

@@ -452,8 +452,9 @@ void Workbench::showButtons()
 {
     using Check = EditorPanel::Check;
     const std::optional<SavedCluster> target = cluster();
+    const QString sql = editor_->job().sql();
     const bool ready =
-        target ? target->mode != ClusterMode::kReadOnly && !editor_->job().document()->isEmpty()
+        target ? target->mode != ClusterMode::kReadOnly && !sql.isEmpty() && sql != newJobText()
                : editor_->check() != Check::kInvalid;
     header_.primary->setText(target             ? tr("Deploy")
                              : opened_.active   ? tr("Save and restart")

@@ -117,13 +117,31 @@ struct ViewAnswer {
     ui::QueryRows rows = {};
 };
 
-// Compiles each time, because a deployment may have changed the views.
-Result<ViewAnswer> answerOnViews(const sql::planner::Tokens& select,
-                                 const std::vector<std::string>& names, const ui::AskEngine& job)
+struct JobViews {
+    std::vector<std::string> names = {};
+    sql::SqlDialect dialect = sql::SqlDialect::kDefault;
+};
+
+Result<JobViews> askForViews(const ui::AskEngine& job)
 {
-    sql::QueryScope scope;
+    const ResultsCommand question{.limit = 1};
+    FS_TRY(const Bytes parts, askForRows(job, question));
+    RemoteResults results;
+    FS_TRY(const ResultTable table, results.merge(parts, question));
+    if (table.isView()) return JobViews{results.viewNames(), results.dialect()};
+    JobViews views;
+    for (const OperatorSnapshot& one : table.operators())
+        views.names.push_back(one.name);
+    return views;
+}
+
+// Compiles each time, because a deployment may have changed the views.
+Result<ViewAnswer> answerOnViews(const sql::planner::Tokens& select, const JobViews& known,
+                                 const ui::AskEngine& job)
+{
+    sql::QueryScope scope{.dialect = known.dialect};
     std::map<std::string, FetchedView> views;
-    for (const std::string& name : names) {
+    for (const std::string& name : known.names) {
         const auto isIt = [&name](const sql::planner::Token& token) {
             return token.isName() && sql::planner::sameName(token.text, name);
         };
@@ -157,14 +175,8 @@ Result<ViewAnswer> answerOnViews(const sql::planner::Tokens& select,
 
 Result<std::vector<std::string>> viewsOfJob(const ui::AskEngine& job)
 {
-    const ResultsCommand question{.limit = 1};
-    FS_TRY(const Bytes parts, askForRows(job, question));
-    RemoteResults results;
-    FS_TRY(const ResultTable table, results.merge(parts, question));
-    if (table.isView()) return results.viewNames();
-    std::vector<std::string> names(table.operators().size());
-    std::ranges::transform(table.operators(), names.begin(), &OperatorSnapshot::name);
-    return names;
+    FS_TRY(const JobViews views, askForViews(job));
+    return views.names;
 }
 
 Result<ui::PreparedQuery> prepareViewQuery(const std::string& select, const ui::AskEngine& job)
@@ -173,12 +185,12 @@ Result<ui::PreparedQuery> prepareViewQuery(const std::string& select, const ui::
     FS_TRY_STATUS(sql::planner::splitStatements(select, statements));
     if (statements.size() != 1)
         return Error{Errc::kInvalid, "a query is one statement: select a single SELECT"};
-    FS_TRY(const std::vector<std::string> names, viewsOfJob(job));
-    FS_TRY(const ViewAnswer first, answerOnViews(statements.front(), names, job));
-    auto query = [tokens = statements.front(), names, job, unseen = std::optional(first.rows)](
+    FS_TRY(const JobViews views, askForViews(job));
+    FS_TRY(const ViewAnswer first, answerOnViews(statements.front(), views, job));
+    auto query = [tokens = statements.front(), views, job, unseen = std::optional(first.rows)](
                      std::uint64_t) mutable -> Result<ui::QueryRows> {
         if (unseen) return *std::exchange(unseen, std::nullopt);
-        FS_TRY(const ViewAnswer next, answerOnViews(tokens, names, job));
+        FS_TRY(const ViewAnswer next, answerOnViews(tokens, views, job));
         return next.rows;
     };
     return ui::PreparedQuery{.plan = first.plan, .query = std::move(query)};

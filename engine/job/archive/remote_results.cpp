@@ -2,9 +2,26 @@
 
 #include "engine/common/wire/output_codec.h"
 #include "engine/common/wire/varint.h"
+#include "engine/query/pipeline/plan_codec.h"
 
 namespace foreshard {
 namespace {
+
+// A column of a view has its kind and scale. In the dialect postgresql, which release 0.4.0 cannot
+// run, it has its whole type instead.
+enum LayoutForm : std::uint8_t {
+    kOperatorLayout,
+    kViewLayout,
+    kPostgresViewLayout
+};
+
+LayoutForm layoutFormOf(const CompiledJob& job, const JobResult& result)
+{
+    if (result.view == nullptr) return kOperatorLayout;
+    const Result<sql::Plan> plan = sql::decodePlan(job.description().storedPlan);
+    return plan.ok() && plan->dialect == sql::SqlDialect::kPostgres ? kPostgresViewLayout
+                                                                    : kViewLayout;
+}
 
 void appendPiece(Bytes& out, BytesView piece)
 {
@@ -42,8 +59,13 @@ void appendLayout(Bytes& out, const CompiledJob& job, const JobResult& result)
     appendNames(out, result.keyColumns);
     appendNames(out, result.columns);
     appendVarint(out, result.timed ? 1 : 0);
-    appendVarint(out, result.view != nullptr ? 1 : 0);
+    const LayoutForm form = layoutFormOf(job, result);
+    appendVarint(out, form);
     for (std::size_t i = 0; result.view != nullptr && i < result.columns.size(); ++i) {
+        if (form == kPostgresViewLayout) {
+            appendPiece(out, sql::encodeType(result.view->columns.at(i).type));
+            continue;
+        }
         appendNumber(out, static_cast<std::uint8_t>(result.view->columns.at(i).type.kind));
         appendNumber(out, result.view->columns[i].type.scale);
     }
@@ -128,9 +150,17 @@ void RemoteResults::takeLayout(NumberReader& reader)
     result_.keyColumns = takeNames(reader);
     result_.columns = takeNames(reader);
     result_.timed = takeVarint(reader) != 0;
-    result_.view = takeVarint(reader) != 0 ? &view_ : nullptr;
+    const std::uint64_t form = takeVarint(reader);
+    if (form == kPostgresViewLayout) dialect_ = sql::SqlDialect::kPostgres;
+    result_.view = form != kOperatorLayout ? &view_ : nullptr;
     view_.columns.clear();
     for (std::size_t i = 0; result_.view != nullptr && i < result_.columns.size(); ++i) {
+        if (form == kPostgresViewLayout) {
+            const auto type = sql::decodeType(takePiece(reader));
+            view_.columns.push_back(
+                {result_.columns[i], type.value_or(sql::DataType{sql::TypeKind::kText})});
+            continue;
+        }
         const auto kind = static_cast<sql::TypeKind>(reader.take<std::uint8_t>());
         view_.columns.push_back({result_.columns[i], {kind, reader.take<std::uint8_t>()}});
     }

@@ -21,6 +21,7 @@ public:
     // The table borrows this object and `parts`. The caller applies selectRows(). Call once.
     Result<ResultTable> merge(BytesView parts, const ResultsCommand& command);
     const std::vector<std::string>& viewNames() const { return viewNames_; }
+    sql::SqlDialect dialect() const { return dialect_; }
 
 private:
     void takeLayout(NumberReader& reader);
@@ -29,6 +30,7 @@ private:
     sql::Output view_;
     OperatorPlan top_;
     std::vector<std::string> viewNames_;
+    sql::SqlDialect dialect_ = sql::SqlDialect::kDefault;
 };
 
 }  // namespace foreshard

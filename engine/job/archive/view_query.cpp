@@ -25,7 +25,8 @@ void appendTypedCell(sql::Column& column, const Cell& cell, sql::ValueContext& v
                                                              : time->ms * 1000 + time->micros);
     if (const auto* json = std::get_if<JsonText>(&cell)) return column.texts.push_back(json->text);
     const auto* const text = std::get_if<BytesView>(&cell);
-    if (text != nullptr && column.type.isString()) return column.texts.push_back(*text);
+    if (text != nullptr && column.type.isString() && column.type.form != sql::TypeForm::kChar)
+        return column.texts.push_back(*text);
     if (std::holds_alternative<std::monostate>(cell)
         || !sql::appendParsedValue(column, text != nullptr ? Bytes(*text) : csvCell(cell), values))
         column.appendNull();

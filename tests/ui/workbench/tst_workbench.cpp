@@ -198,6 +198,8 @@ private Q_SLOTS:
             "SELECT sum(count) FROM reviews_summary WHERE window_start < TIMESTAMP '2005-06-01 "
             "00:00:00'");
         QVERIFY(b.says("Result rows: 1.") && b.shows("1"));
+        b.ask("SELECT (sum(count) / 16000 * 100)::int FROM reviews_summary");
+        QVERIFY(b.shows("25"));
         b.ask("SELECT * FROM reviews_sumary");
         QVERIFY(b.says("Line 1, column 15"));
 
@@ -246,6 +248,8 @@ private Q_SLOTS:
         b.choose("Run on", "shop");
         QVERIFY(b.press("Deploy") && b.says("no leader yet") && b.page->isModified());
         QVERIFY(b.press("Deploy") && !b.page->isModified() && b.fake.calls.isEmpty());
+        QVERIFY(deployed.starts_with("SET dialect = 'postgresql';\n\nCREATE TABLE orders"));
+        QVERIFY(deployed.find("ts TIMESTAMPTZ") != std::string::npos);
         QVERIFY(deployed.find("JOIN tumble(payments") != std::string::npos);
     }
 
@@ -451,7 +455,7 @@ private Q_SLOTS:
         answer("Keep editing");
         QVERIFY(!b.page->edit({}) && b.page->draft().query == "-- mine");
         answer("Discard");
-        QVERIFY(b.page->edit({}) && b.page->draft().query.empty());
+        QVERIFY(b.page->edit({}) && b.page->draft().query == "SET dialect = 'postgresql';\n\n");
         b.ask("SELECT 1");
         answer("Keep editing");
         QVERIFY(!b.page->confirmDiscard());
