@@ -3,6 +3,7 @@
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
@@ -28,15 +29,17 @@ void appendLookupRow(RowBatch& rows, const LookupStep& step, std::span<const Byt
 {
     for (std::size_t i = 0; i < texts.size(); ++i) {
         Column& column = rows.columns[i];
+        const auto fits = [&] { return fitWrittenValue(column, rows.size(), texts[i]); };
         if (cells != nullptr && (column.type.isNumber() || column.type.isTemporal())) {
-            if (cells->append(texts[i], context.texts, column)) continue;
+            if (cells->append(texts[i], context.texts, column) && fits()) continue;
+        } else if (!isNull(texts[i]) && appendParsedValue(column, texts[i], context)) {
+            if (fits()) continue;
         } else {
-            if (!isNull(texts[i]) && appendParsedValue(column, texts[i], context)) continue;
             column.appendNull();
         }
         if (texts[i].empty()) continue;
         context.errors.add(step.table + "." + step.columns[i].name + ": '" + readable(texts[i], 60)
-                           + "' is not a valid " + typeText(column.type));
+                           + "' is not a valid " + declaredTypeText(column.type));
     }
     rows.origins.push_back(0);
 }

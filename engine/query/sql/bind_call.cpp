@@ -95,9 +95,31 @@ Result<Scalar> bindConversion(const Catalog& catalog, Scalar value, const Syntax
     return value;
 }
 
+Status checkComparedTypes(const Catalog& catalog, const Subquery& subquery)
+{
+    for (std::size_t i = 0; catalog.isPostgres() && i < subquery.operands.size(); ++i) {
+        const DataType a = subquery.operands[i].type;
+        const DataType b = catalog.graph.field(subquery.rows.columns[i].id).type;
+        const bool needsZone = isInstant(a) != isInstant(b) && a.kind != TypeKind::kNull
+                               && !catalog.timeZone.empty() && catalog.timeZone != "UTC";
+        const bool ordersJsonb =
+            a.form == TypeForm::kJsonb && isListedIn(" < <= > >= ", subquery.symbol);
+        if (needsZone || ordersJsonb || (a.isNumber() && isReal(a) != isReal(b)))
+            return refusedAt(subquery.at,
+                             "this comparison of " + declaredTypeText(a) + " with a subquery of "
+                                 + declaredTypeText(b),
+                             "cast both sides to one type, or use EXISTS");
+    }
+    return {};
+}
+
 Result<Scalar> bindAssignment(const Catalog& catalog, TextPosition at, Scalar value, DataType type)
 {
-    if (value.type == type && value.type.modifier == type.modifier) return value;
+    const bool isUnlimited = type.modifier == 0 && !isReal(value.type);
+    if (value.type == type && (isUnlimited || value.type.modifier == type.modifier)) {
+        value.type.modifier = type.modifier;
+        return value;
+    }
     if (catalog.isPostgres()) {
         FS_TRY(value, located(at, postgresCast(std::move(value), type, catalog.timeZone)));
     }

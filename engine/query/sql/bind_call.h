@@ -1,6 +1,6 @@
 #pragma once
 // Gives calls and casts the meaning that they have in the job's dialect and time zone.
-#include "engine/query/sql/catalog.h"
+#include "engine/query/sql/subquery.h"
 
 namespace foreshard::sql::planner {
 
@@ -9,6 +9,8 @@ Result<Scalar> bindCall(const Catalog& catalog, TextPosition at, const std::stri
                         Scalars arguments);
 // CAST(value AS type)
 Result<Scalar> bindConversion(const Catalog& catalog, Scalar value, const Syntax& typeName);
+// IN, ANY and ALL convert as the default dialect does. Refuses the types for which that matters.
+Status checkComparedTypes(const Catalog& catalog, const Subquery& subquery);
 // The cast of a value that is stored in a column or passed to a function.
 Result<Scalar> bindAssignment(const Catalog& catalog, TextPosition at, Scalar value, DataType type);
 

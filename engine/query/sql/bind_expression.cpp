@@ -338,6 +338,7 @@ Result<Scalar> ExpressionBinder::bindSubquery(const Syntax& node)
     if (catalog_.parameters != nullptr && subquery.operands.size() == 1)
         catalog_.parameters->suggest(node["testexpr"],
                                      catalog_.graph.field(subquery.rows.columns[0].id).type);
+    FS_TRY_STATUS(checkComparedTypes(catalog_, subquery));
     return addSubquery(std::move(subquery), *subqueries_, catalog_.graph);
 }
 

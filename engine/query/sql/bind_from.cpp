@@ -1,5 +1,6 @@
 // FROM: tables, subqueries, joins, lookups and UNNEST.
 #include "engine/connectors/format/nearest_name.h"
+#include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
@@ -314,9 +315,9 @@ private:
             left.columns[i].merged = right.columns[j].merged = true;
             const Scalars both{graph_.column(left.columns[i].id),
                                graph_.column(right.columns[j].id)};
-            FS_TRY(pairing.conjuncts.emplace_back(), callAt(at, "=", both));
+            FS_TRY(pairing.conjuncts.emplace_back(), bindCall(catalog_, at, "=", both));
             FS_TRY(const Scalar value, kind == JoinKind::kFull
-                                           ? callAt(at, "coalesce", both)
+                                           ? bindCall(catalog_, at, "coalesce", both)
                                            : both[kind == JoinKind::kRight ? 1 : 0]);
             columns.push_back(
                 {left.columns[i].name, graph_.columnFor(value, name.text, pairing.merged)});

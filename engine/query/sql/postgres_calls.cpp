@@ -83,10 +83,14 @@ Status widenReals(const std::string& name, Scalars& arguments)
 Status convertTexts(const std::string& name, Scalars& arguments, const std::string& zone)
 {
     const bool isConcat = name == "concat" || name == "concat_ws";
-    const bool joinsTexts =
-        name == "||" && std::ranges::none_of(arguments, [](const Scalar& one) {
-            return one.type.kind == TypeKind::kJson || one.type.kind == TypeKind::kBytes;
-        });
+    const auto isText = [](const Scalar& one) {
+        return one.type.kind == TypeKind::kText && !isLiteral(one);
+    };
+    const auto hasOwnOperator = [&](const Scalar& one) {
+        return one.type.isArray() || one.type.kind == TypeKind::kBytes
+               || (one.type.kind == TypeKind::kJson && std::ranges::none_of(arguments, isText));
+    };
+    const bool joinsTexts = name == "||" && std::ranges::none_of(arguments, hasOwnOperator);
     for (Scalar& part : arguments) {
         if (isConcat || buildsJson(name)) {
             FS_TRY(part, isConcat ? paddedChar(part) : jsonOperand(part, zone));
