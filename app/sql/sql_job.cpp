@@ -2,6 +2,7 @@
 
 #include "app/sql/column_inference.h"
 #include "app/sql/database_tables.h"
+#include "app/sql/tolerated_types.h"
 #include "engine/common/env/real/environment.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job.h"
@@ -87,7 +88,8 @@ Error withInferenceDoubts(Error error, const InferredTables& inferred)
     return error;
 }
 
-Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
+Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred,
+                         const std::vector<sql::DataType>& orderedEnums)
 {
     SqlJob job;
     std::vector<NamedSource> sources;
@@ -103,7 +105,8 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred)
         for (const std::string& word : found.forms.words)
             sources.back().options.push_back(std::string(kDetectedPrefix) + word);
         std::ranges::move(notesOnTable(table, found), std::back_inserter(job.notes));
-        job.sources.push_back(withUsedColumns(sources.back().uri, table));
+        job.sources.push_back(withUsedColumns(
+            sources.back().uri, withToleratedTypes(table, plan.dialect, orderedEnums)));
         sources.back().uri = withoutSecrets(job.sources.back());
         FS_TRY(const std::int64_t ownIdleMs, sql::idleOfTable(table.options));
         idleMs = std::max(idleMs, ownIdleMs);
@@ -156,6 +159,8 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
         if (!settings.allowsFlagSums && std::ranges::count(warnings, warning) == 0)
             warnings.push_back(warning);
     };
+    std::vector<sql::DataType> orderedEnums;
+    compile.noteOrderedEnum = [&](sql::DataType type) { orderedEnums.push_back(type); };
     Result<sql::Plan> compiled = sql::compileSql(text, compile);
     if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))
         return compileWithTables(text, settings, folder, nullptr, permit);
@@ -164,7 +169,7 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
     for (sql::Options* options : sql::tableOptionsOf(plan)) {
         FS_TRY(*options, resolvedOptions(*options, folder));
     }
-    Result<SqlJob> job = jobOfPlan(std::move(plan), inferred);
+    Result<SqlJob> job = jobOfPlan(std::move(plan), inferred, orderedEnums);
     if (!job.ok()) return job.error().withPosition({}, settings.origin + ": ");
     job->warnings = std::move(warnings);
     return job;

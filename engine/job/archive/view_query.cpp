@@ -2,6 +2,7 @@
 
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/step_chain.h"
@@ -110,8 +111,9 @@ Status filterView(ResultTable& table, const std::string& condition)
 std::vector<Bytes> viewSortKeys(const ResultTable& table, std::size_t column)
 {
     sql::ValueContext texts;
-    const sql::RowBatch values =
+    sql::RowBatch values =
         typedColumnsOf(table, {table.view().columns.at(column)}, {column}, texts);
+    sql::normalizeColumn(values.columns[0], texts);
     const sql::SortKey by;
     std::vector<Bytes> keys(values.size());
     for (std::size_t row = 0; row < keys.size(); ++row)
