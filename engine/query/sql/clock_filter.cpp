@@ -42,6 +42,9 @@ Trend effectOf(const Scalar& call, std::size_t i)
             "timestampadd", "epoch", "epoch_ms", "unix_timestamp", "floor", "ceil"}))
         return kRises;
     if (is({"coalesce"}) && call.type.kind != TypeKind::kBoolean) return kRises;
+    // A result of CASE, which each row chooses once unless a condition uses the clock too.
+    if (is({"case"}) && call.type.isTemporal() && call.arguments[i].type.isTemporal())
+        return kRises;
     if (is({"not", "negate"})) return kFalls;
     if (is({"-", ">", ">="})) return i == 0 ? kRises : kFalls;
     if (is({"<", "<="})) return i == 0 ? kFalls : kRises;
