@@ -200,6 +200,8 @@ void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& d
         return found == source.rejectSamples.end() ? std::string() : found->text;
     };
     if (const std::string value = sampleOf(RejectReason::kColumnType); !value.empty()) say(value);
+    if (sql && !sampleOf(RejectReason::kTooLong).empty())
+        say("a row is too long: raise --record-max to read such rows");
     if (const std::string row = sampleOf(RejectReason::kTimeNotATime); !row.empty())
         say("the time cannot be read in " + row + ": specify its " + settingName("time-format", sql)
             + ", and " + settingName("time-year", sql) + " if it has no year");

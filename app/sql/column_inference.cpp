@@ -1,6 +1,7 @@
 #include "app/sql/column_inference.h"
 
 #include "app/sql/database_tables.h"
+#include "engine/common/model/output_layout.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/job/directory/format_detection.h"
@@ -24,7 +25,43 @@ Error notInferred(const std::string& cause)
                                 + ": declare them, as in CREATE TABLE t (id BIGINT, name TEXT)"};
 }
 
-sql::DataType sqlTypeOf(const ParquetColumn& column)
+sql::DataType sqlTypeOf(const ParquetColumn& column, std::size_t depth = 0);
+
+sql::DataType plainTypeOfNested(const ParquetColumn& column)
+{
+    const sql::DataType json{sql::TypeKind::kJson};
+    return column.kind == ParquetKind::kList ? sql::arrayOf(json) : json;
+}
+
+sql::DataType typeOfNested(const ParquetColumn& column, std::size_t depth)
+{
+    if (depth >= sql::TypeDetail::kDepthMax / 2) return plainTypeOfNested(column);
+    sql::Fields parts;
+    for (const ParquetColumn& child : column.children) {
+        // Later files may have values of any type there.
+        const bool isUntyped = child.kind == ParquetKind::kNull;
+        parts.push_back(
+            {child.name, isUntyped ? plainTypeOfNested(child) : sqlTypeOf(child, depth + 1)});
+    }
+    if (column.kind == ParquetKind::kList) return sql::arrayOf(parts.front().type);
+    const bool hasNames = std::ranges::count(parts, "", &sql::Field::name) == 0;
+    return hasNames ? sql::rowOf(std::move(parts)) : plainTypeOfNested(column);
+}
+
+// Empty: the type is the one that a reader would expect.
+std::string doubtOnColumn(const ParquetColumn& column)
+{
+    constexpr int kMicrosDigits = 6;
+    if (column.kind == ParquetKind::kBytes)
+        return "is BYTEA, because the files do not mark it as a string: if it is one, declare it "
+               "as TEXT";
+    if (sqlTypeOf(column).isTemporal() && column.scale > kMicrosDigits)
+        return "is stored in nanoseconds, and keeps microseconds: declare it as TEXT to keep all "
+               "digits";
+    return {};
+}
+
+sql::DataType sqlTypeOf(const ParquetColumn& column, std::size_t depth)
 {
     using sql::TypeKind;
     switch (column.kind) {
@@ -54,9 +91,9 @@ sql::DataType sqlTypeOf(const ParquetColumn& column)
         case ParquetKind::kUuid:
             return {TypeKind::kText, 0, sql::TypeForm::kUuid};
         case ParquetKind::kList:
-            return {TypeKind::kJson, 0, sql::TypeForm::kArray};
-        case ParquetKind::kJson:
         case ParquetKind::kStruct:
+            return typeOfNested(column, depth);
+        case ParquetKind::kJson:
         case ParquetKind::kMap:
             return {TypeKind::kJson};
         case ParquetKind::kText:
@@ -75,8 +112,18 @@ Result<InspectedTable> inspectParquet(const std::string& uri)
         return notInferred("no file matches " + uri);
     if (!columns.ok()) return columns.error();
     InspectedTable table;
-    for (const ParquetColumn& column : *columns)
-        table.inferred.columns.push_back({column.name, sqlTypeOf(column)});
+    for (const ParquetColumn& column : *columns) {
+        const sql::DataType type = sqlTypeOf(column);
+        table.inferred.columns.push_back({column.name, type});
+        if (type.detail != nullptr)
+            table.inferred.plainTypes[column.name] = plainTypeOfNested(column);
+        if (std::string doubt = doubtOnColumn(column); !doubt.empty())
+            table.inferred.doubts[column.name] = std::move(doubt);
+        if (column.name == kChangeColumn)
+            table.forms.doubts.emplace_back(
+                "the files have the column _op, so they are a log of changes: "
+                "a row with _op = 'delete' is read like any other: subtract it in the query");
+    }
     return table;
 }
 
@@ -129,6 +176,19 @@ InspectedTable inspectTable(const sql::SourceTable& table)
     if (columns.empty()) columns.push_back({"", {sql::TypeKind::kText}});
     Result<InspectedTable> found = inspectFiles(table.options, columns);
     return found.ok() ? std::move(found).value() : InspectedTable{};
+}
+
+void usePlainTypes(InspectedTable& table)
+{
+    for (sql::Field& column : table.inferred.columns) {
+        const auto plain = table.inferred.plainTypes.find(column.name);
+        if (plain == table.inferred.plainTypes.end() || plain->second == column.type) continue;
+        table.inferred.doubts[column.name] =
+            "is read and compared as " + sql::typeText(plain->second) + " instead of "
+            + sql::typeText(column.type)
+            + ", because the query needs that: declare the columns to choose";
+        column.type = plain->second;
+    }
 }
 
 // The compiler knows which words are reserved.

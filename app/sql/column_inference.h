@@ -17,6 +17,9 @@ Result<InspectedTable> inferTable(sql::Options options);
 // Finds nothing if the table is no such file, or cannot be read.
 InspectedTable inspectTable(const sql::SourceTable& table);
 
+// Gives the columns their InferredColumns::plainTypes.
+void usePlainTypes(InspectedTable& table);
+
 // With quotes if SQL needs them.
 std::string writtenName(const std::string& name);
 // Messages for the user, with the CREATE TABLE of inferred columns.

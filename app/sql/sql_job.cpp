@@ -88,6 +88,25 @@ Error withInferenceDoubts(Error error, const InferredTables& inferred)
     return error;
 }
 
+// A query may parse a written date itself, or treat a nested value as JSON.
+Result<sql::Plan> compileWithPlainTypes(const std::string& text, sql::CompileOptions compile,
+                                        const std::string& folder, InferredTables& inferred)
+{
+    compile.inferColumns =
+        [&, infer = compile.inferColumns](const sql::Options& written) -> Result<sql::Fields> {
+        FS_TRY_STATUS(infer(written));
+        FS_TRY(const sql::Options options, resolvedOptions(written, folder));
+        usePlainTypes(inferred[options]);
+        return inferred[options].inferred.columns;
+    };
+    return sql::compileSql(text, compile);
+}
+
+bool hasPlainTypes(const InferredTables::value_type& table)
+{
+    return !table.second.inferred.plainTypes.empty();
+}
+
 Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred,
                          const std::vector<sql::DataType>& orderedEnums)
 {
@@ -162,9 +181,15 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
     std::vector<sql::DataType> orderedEnums;
     compile.noteOrderedEnum = [&](sql::DataType type) { orderedEnums.push_back(type); };
     Result<sql::Plan> compiled = sql::compileSql(text, compile);
+    if (!compiled.ok()) {
+        const Error error = withInferenceDoubts(compiled.error(), inferred);
+        if (std::ranges::any_of(inferred, hasPlainTypes))
+            compiled = compileWithPlainTypes(text, compile, folder, inferred);
+        if (!compiled.ok()) compiled = error;
+    }
     if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))
         return compileWithTables(text, settings, folder, nullptr, permit);
-    if (!compiled.ok()) return withInferenceDoubts(compiled.error(), inferred);
+    if (!compiled.ok()) return compiled.error();
     sql::Plan plan = std::move(compiled).value();
     for (sql::Options* options : sql::tableOptionsOf(plan)) {
         FS_TRY(*options, resolvedOptions(*options, folder));

@@ -1,4 +1,4 @@
-"""pyarrow and DuckDB, as independent readers and writers of Parquet, and an S3 server for them."""
+"""pyarrow, DuckDB and Polars, as independent readers and writers of Parquet, and an S3 server."""
 import hashlib
 import importlib
 import os
@@ -10,7 +10,7 @@ import jvm
 from program import PROGRAM
 from repositories import S3, S3Handler
 
-PACKAGES = "pyarrow==27.0.0", "duckdb==2.0.1"
+PACKAGES = "pyarrow==27.0.0", "duckdb==2.0.1", "polars==2.2.0", "polars-runtime-32==2.2.0"
 IS_ENABLED = os.environ.get("FORESHARD_PARQUET") or (
     PROGRAM.with_name("libforeshard_parquet.so").exists()
     and not os.environ.get("FORESHARD_NO_JAVA"))
@@ -34,7 +34,7 @@ class Lazy:
         return getattr(importlib.import_module(self._name), member)
 
 
-pa, pq, duckdb = Lazy("pyarrow"), Lazy("pyarrow.parquet"), Lazy("duckdb")
+pa, pq, duckdb, polars = map(Lazy, ("pyarrow", "pyarrow.parquet", "duckdb", "polars"))
 
 
 def duck(query):
@@ -67,6 +67,7 @@ def read_folder(folder, columns="n, shop, total"):
 
 def assert_folder(test, folder, expected, columns="n, shop, total"):
     for rows in (read_folder(folder, columns),
+                 sorted(polars.read_parquet(folder).select(columns.split(", ")).rows()),
                  sorted(duck(f"SELECT {columns} FROM '{folder}/**/*.parquet'"))):
         test.assertEqual(len(rows), len(expected))
         test.assertEqual([pair for pair in zip(rows, expected) if pair[0] != pair[1]][:3], [])
@@ -88,7 +89,9 @@ class LakeHandler(S3Handler):
                 f"<Size>{len(self.server.objects.get(key, b''))}</Size>")
 
     def put_object(self, key, body):
-        if not self.server.create(key, body) and self.headers["If-None-Match"] == "*":
+        if not key.startswith(self.server.writable):
+            self.refuse(403, "AccessDenied")
+        elif not self.server.create(key, body) and self.headers["If-None-Match"] == "*":
             self.refuse(412, "PreconditionFailed")
         elif self.server.loses_reply():
             self.refuse(500, "InternalError")
@@ -103,12 +106,14 @@ class LakeHandler(S3Handler):
 
 
 class Lake(S3):
-    """`loses_reply` decides whether a successful PUT is answered with an error."""
+    """`loses_reply` decides whether a successful PUT is answered with an error, and `writable` is
+    the prefix of the keys that may be put."""
 
     def __init__(self, test):
         super().__init__(test)
         self.RequestHandlerClass = LakeHandler
         self.tags, self.bytes_sent, self.loses_reply = {}, 0, lambda: False
+        self.writable = ""
         settings = {"endpoint": f"http://127.0.0.1:{self.server_port}", "region": "eu-north-1"}
         self.options = ", ".join(f"{name} = '{value}'" for name, value in settings.items())
 

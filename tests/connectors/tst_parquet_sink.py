@@ -1,9 +1,10 @@
-"""The Parquet sink, read by pyarrow and DuckDB. FORESHARD_KILLS sets the number of kills."""
+"""The Parquet sink, read by pyarrow, DuckDB and Polars. FORESHARD_KILLS is the number of kills."""
 import collections
 import datetime
 import itertools
 import os
 import random
+import re
 import shutil
 import signal
 import time
@@ -11,7 +12,7 @@ import unittest
 from decimal import Decimal
 
 from handbook import run_page
-from parquet_peers import (Lake, assert_folder, duck, needs_parquet, order_rows, orders, pq,
+from parquet_peers import (Lake, assert_folder, duck, needs_parquet, order_rows, orders, polars, pq,
                            read_folder, write_file)
 from program import ROOT, THOROUGH, ProgramTest
 from s3_servers import SeaweedFs
@@ -47,17 +48,19 @@ class ParquetSink(ProgramTest):
         return sorted(self.out.rglob("*.parquet"))
 
     def entries(self):
-        return sorted(self.out.glob("_foreshard/0/0*"))
+        return sorted(self.folder.glob("_foreshard.out/0-*/0*"))
 
     def await_staged(self):
         self.wait_for(lambda: (status := self.status()) and status["sink"]["rows"] == self.sent)
 
     def start_with_abandoned_log(self, job):
-        """Returns when the engine has published it, which only the sink's writer does."""
+        """Returns when the engine has published and moved it, as only the sink's writer does."""
         (self.out / "_foreshard/7").mkdir()
         (self.out / f"_foreshard/7/{1:020}").write_bytes(STAGED_ENTRY)
         engine = self.start(*job)
         self.wait_for(lambda: any(self.out.glob("*/*-p7-*.parquet")))
+        self.wait_for(lambda: not any(name.startswith("0") and name != f"{4:020}"
+                                      for name in os.listdir(self.out / "_foreshard/7")))
         return engine
 
     def run_with_kills(self, job, entries):
@@ -77,13 +80,13 @@ class ParquetSink(ProgramTest):
     def test_kills_lose_and_repeat_nothing(self):
         self.run_with_kills(copy_job(", rotate = '20kB,100ms'"), self.entries)
         assert_folder(self, self.out, order_rows(self.sent))
-        self.assertEqual(list(self.out.glob("_foreshard/0/tmp*")), [])
+        self.assertEqual(list(self.folder.glob("_foreshard.out/*/tmp*")), [])
 
     def test_kills_and_lost_replies_on_s3_lose_and_repeat_nothing(self):
         lake, puts = Lake(self), itertools.count(1)
         lake.loses_reply = lambda: next(puts) % 11 == 0
         job = copy_job(f", rotate = '20kB,100ms', {lake.options}", path="s3://bucket/out")
-        self.run_with_kills(job, lambda: [key for key in list(lake.objects) if "/_" in key])
+        self.run_with_kills(job, lambda: [key for key in list(lake.objects) if key[0] == "_"])
         lake.download(self.folder)
         assert_folder(self, self.out, order_rows(self.sent))
 
@@ -119,6 +122,60 @@ class ParquetSink(ProgramTest):
         self.assertEqual((len(self.files()), len(self.entries())), (3, 1))
         assert_folder(self, self.out, order_rows(self.sent))
 
+    def test_readers_open_the_folder_while_rows_are_staged(self):
+        self.out.mkdir(0o750)
+        self.send(10)
+        job = copy_job(", rotate = '1h'")
+        self.finish(*job)
+        self.send(10)
+        self.start(*job)
+        self.wait_for(lambda: (status := self.status()) and status["sink"]["rows"] >= 10)
+        assert_folder(self, self.out, order_rows(10))
+        self.assertEqual(duck(f"SELECT count(*) FROM read_parquet('{self.out}')"), [(10,)])
+        self.assertEqual((self.folder / "_foreshard.out").stat().st_mode, self.out.stat().st_mode)
+
+    def test_a_lost_staging_folder_is_reported_and_a_deleted_sink_starts_anew(self):
+        self.send(10)
+        self.finish(*copy_job())
+        (self.folder / "_foreshard.out").rename(self.folder / "away")
+        self.assertRegex(self.finish(*copy_job(), code=None).stderr, "_foreshard.out/.* is missing")
+        (self.folder / "away").rename(self.folder / "_foreshard.out")
+        for name in "out", "data":
+            shutil.rmtree(self.folder / name)
+        self.finish(*copy_job())
+        assert_folder(self, self.out, order_rows(10))
+
+    def test_rows_are_staged_inside_until_the_sink_may_write_beside_its_folder(self):
+        lake = Lake(self)
+        for option, lake.writable in (", staging = 'inside'", ""), ("", "out/"), ("", ""):
+            self.assertEqual([key for key in lake.objects if not key.startswith("out/")], [])
+            self.send(10)
+            done = self.finish(*copy_job(f", {lake.options}{option}", path="s3://bucket/out"))
+            self.assertEqual("Polars needs the pattern" in done.stderr, bool(lake.writable))
+        lake.download(self.folder)
+        assert_folder(self, self.out, order_rows(30))
+
+    def test_nested_values_are_typed_only_in_the_dialect_of_postgresql(self):
+        item = {"price": Decimal("1.10"), "day": datetime.date(2026, 3, 1), "raw": b"\xff",
+                "tags": ['a"\n', "", None], "paid": False, "rate": 1e-30}
+        columns = {"n": [1, 2, 3], "item": [item, None, dict.fromkeys(item)],
+                   "items": [[item, None], [], None], "grid": [[[1], [], None], None, [[2, None]]]}
+        write_file(self.folder / "in/a.parquet", columns)
+        query = "CREATE TABLE t WITH (path = 'in/a.parquet'); SELECT * FROM t"
+        self.finish("--sink", "parquet:out", "--query", "SET dialect = 'postgresql';" + query)
+        assert_folder(self, self.out, list(zip(*columns.values())), ", ".join(columns))
+        shutil.rmtree(self.folder / "data")
+        self.finish("--sink", "parquet:json", "--query", query)
+        self.assertEqual(read_folder(self.folder / "json", "n, grid")[0], (1, "[[1],[],null]"))
+
+    def test_an_invalid_member_is_null_with_a_warning(self):
+        self.append("a.jsonl", '{"r": {"N": 1e2, "d": 15e-1, "bad": 1.5}}')
+        done = self.finish("--sink", "parquet:out", "--query", "SET dialect = 'postgresql'; CREATE "
+                           "TABLE t (r ROW<n INT, d DECIMAL(5, 2), bad INT>) WITH (path = "
+                           "'a.jsonl'); SELECT r FROM t")
+        self.assertRegex(done.stderr, "column r: .* written as NULL")
+        assert_folder(self, self.out, [({"n": 100, "d": Decimal("1.50"), "bad": None},)], "r")
+
     def test_types(self):
         wide = "-12345678901234567890.123456789012345678"
         moment = datetime.datetime(1969, 3, 1, 10, 0, 0, 1)
@@ -133,8 +190,11 @@ class ParquetSink(ProgramTest):
         self.append("a.csv", "n" + "".join(f",c{i}" for i in range(len(cases))),
                     "1" + "".join(f",{case[1]}" for case in cases), "2" + "," * len(cases))
         columns = "".join(f", c{i} {case[0]}" for i, case in enumerate(cases))
-        self.finish("--sink", "parquet:out?compress=none", "--query", f"CREATE TABLE t (n INT"
-                    f"{columns}) WITH (path = 'a.csv', encoding = 'UTF-8'); SELECT * FROM t")
+        done = self.finish("--sink", "parquet:out?compress=none", "--query", "CREATE TABLE t (n INT"
+                           f"{columns}) WITH (path = 'a.csv', encoding = 'UTF-8'); SELECT * FROM t")
+        self.assertEqual(re.findall(r"column (c\d+): .* like it are (\w+)", done.stderr),
+                         [("c13", "written"), ("c5", "rounded")])
+        self.assertEqual(polars.read_parquet(self.out).shape, (2, len(cases) + 1))
         expected = [(1, *(case[2] for case in cases)), (2, *[None] * len(cases))]
         self.assertEqual(sorted(zip(*pq.read_table(self.out).to_pydict().values())), expected)
         expected[0] = (*expected[0][:-1], moment)
@@ -181,7 +241,7 @@ class ParquetSink(ProgramTest):
         engine.kill()
         engine.wait()
         self.entries()[0].unlink()
-        self.assertRegex(self.finish(*job, code=None).stderr, "01 is missing: .*foreshard resink")
+        self.assertRegex(self.finish(*job, code=None).stderr, "02 is missing: .*foreshard resink")
         self.call("resink", "--data", "data")
         self.finish(*job)
         shutil.rmtree(self.out / "_foreshard")
@@ -219,6 +279,7 @@ class ParquetSink(ProgramTest):
                 (copy_job(path="file"), "a Parquet sink writes a folder"),
                 (copy_job(path="in/out.parquet"), "would be read as input"),
                 (copy_job(", compress = 'zip'"), "zstd, snappy, gzip or none"),
+                (copy_job(", staging = 'above'"), "beside or inside"),
                 (copy_job(", rotate = '2GB'"), "at most 1GiB"),
                 (copy_job(query="SELECT n FROM t"), "there is no column 'shop'"),
                 (copy_job(query="SELECT shop FROM t"), "names every column"),

@@ -2,10 +2,12 @@
 import datetime
 import json
 import random
+import re
 import shutil
 import subprocess
 import unittest
 from decimal import Decimal
+from uuid import UUID
 
 from parquet_peers import Lake, duck, needs_parquet, order_rows, orders, pa, write_file
 from program import PROGRAM, ProgramTest
@@ -124,6 +126,87 @@ class ParquetSource(ProgramTest):
                           "SELECT who ->> 'name' AS name, sum(sizes[2]) AS s FROM t GROUP BY 1")
         self.assertEqual(rows, [["u0", str(sum(range(2, 9000, 6)))],
                                 ["u1", str(sum(range(5, 9000, 6)))]])
+
+    def test_nested_values_have_their_types(self):
+        for name, price in ("a", "1.10"), ("b", "2.205"):
+            self.write(f"{name}.parquet", {"item": [{"price": Decimal(price)}], "ns": [[9, 10]]})
+        self.assertEqual(self.query(TABLE + "SELECT sum(item.price) p, sum(ns[2]) n, "
+                                    "max(item ->> 'price') j FROM t"), [["3.305", "20", "2.205"]])
+
+    def test_binary_values_are_strings_unless_they_are_declared_as_bytes(self):
+        word = "Zürich".encode()
+        self.write("a.parquet", {"S": [word], "b": [b"a"], "n": [b"12"], "e": [b""], "h": [b"\xff"],
+                                 "l": [[{"w": word}]], "j": [b'{"k": 1}'], "u": [bytes(16)]})
+        for copies in "false", "true":
+            rows = self.fresh(
+                "CREATE TABLE t (s TEXT, b BYTEA, n INT, e TEXT, h TEXT, l ARRAY<ROW<w TEXT>>, "
+                f"j JSON, u UUID) WITH (path = 'in/a.parquet', copy_rows = '{copies}'); SELECT b, "
+                "n, h, j ->> 'k' AS k, u FROM t WHERE s = 'Zürich' AND l[1].w = s AND e = ''")
+            self.assertEqual(rows, [["\\x61", "12", "\\xff", "1", str(UUID(int=0))]])
+
+    def test_int96_is_an_instant_if_the_footer_says_so(self):
+        late = datetime.datetime(2026, 3, 1, 23, 30)
+        for n, (zone, keys) in enumerate(((None, {"org.apache.spark.version": "3.5.1"}),
+                                          ("UTC", None), (None, None))):
+            table = pa.table({"n": [n], "ts": pa.array([late], pa.timestamp("us", zone))},
+                             metadata=keys)
+            self.write(f"{n}.parquet", table, use_deprecated_int96_timestamps=True)
+        rows = self.query(f"SET time_zone = 'Europe/Berlin'; {TABLE} SELECT n, ts::date d FROM t")
+        self.assertEqual(rows, [["0", "2026-03-02"], ["1", "2026-03-02"], ["2", "2026-03-01"]])
+
+    def test_a_later_file_is_not_rounded_to_the_inferred_scale(self):
+        def write(name, rows):
+            self.write(name, {"d": [Decimal(row[0]) for row in rows],
+                              "l": [[{"p": Decimal(row[1])}] for row in rows]})
+        write("a.parquet", [("1.10", "1.10")])
+        job = TABLE + "SELECT sum(d) AS d, sum(l[1].p) AS p FROM t"
+        self.query(job)
+        write("b.parquet", [("0.0049", "1"), ("1", "0.0049"), ("2.5000", "2.5000")])
+        self.assertEqual(self.query(job), [["3.60", "3.60"]])
+        self.assertRegex(self.call("rejects", "--data", "data").stdout,
+                         "(?s)column d: '0.0049' .* inferred.*column l: .* inferred")
+        self.assertEqual(self.query(job, "--reprocess"), [["4.6049", "4.6049"]])
+
+    def test_infinite_values_are_read_as_in_a_changelog_in_the_dialect_of_postgresql(self):
+        (self.folder / "in").mkdir()
+        duck("COPY (SELECT 'NaN'::DOUBLE a, '-inf'::FLOAT b, 'infinity'::DATE c, "
+             f"'-infinity'::TIMESTAMPTZ d) TO '{self.folder}/in/a.parquet'")
+        done = self.finish("--query", f"SET dialect = 'postgresql'; {TABLE} SELECT * FROM t")
+        self.assertIn("NaN or infinity in table t", done.stderr)
+        self.assertEqual(self.results()[1:], [["", "", "9999-12-31", "0001-01-01T00:00:00.000Z"]])
+
+    def test_large_rows_are_rejected_in_bounded_memory(self):
+        notes = pa.DictionaryArray.from_arrays([0] * 3000 + [1] * 400 + [0], ["a", "x" * 2**21])
+        for keeps_dictionary in False, True:
+            self.write("a.parquet", {"note": notes}, store_schema=keeps_dictionary,
+                       dictionary_pagesize_limit=2**23)
+            shutil.rmtree(self.folder / "data", ignore_errors=True)
+            engine = self.start("--query", TABLE + "SELECT count(note) AS c FROM t")
+            self.wait_for(lambda: self.applied() == 3001)
+            peak = re.search(r"VmHWM:\s*(\d+)", self.read(f"/proc/{engine.pid}/status"))
+            engine.terminate()
+            engine.wait()
+            self.assertEqual(self.results()[1:], [["3001"]])
+            if b"san_init" not in PROGRAM.read_bytes():  # a sanitizer multiplies the memory
+                self.assertLess(int(peak[1]), 700_000)
+
+    def test_reprocessing_with_a_higher_limit_reads_a_large_row(self):
+        self.write("a.parquet", {"notes": [["a"], ["x" * 2**19] * 3]})
+        job = TABLE + "SELECT count(notes) AS c FROM t"
+        self.assertIn("--record-max", self.finish("--query", job, code=None).stderr)
+        self.assertEqual(self.results()[1:], [["1"]])
+        self.assertEqual(self.query(job, "--reprocess", "--record-max", "4MiB"), [["2"]])
+
+    def test_markers_are_skipped_and_other_differences_from_the_folder_are_reported(self):
+        self.write("k=1/a.parquet", {"n": [0, 1]})
+        self.write("k=1/b.parquet.gzip", {"n": [7]})
+        for name in "k=1_$folder$", "k=2":
+            self.append("in/" + name)
+        self.assertIn("b.parquet.gzip are skipped", self.finish("--query", TABLE + COUNT).stderr)
+        self.assert_counted(2)
+        self.write("k=1/compacted.parquet", {"n": [0, 1, 2]})
+        (self.folder / "in/k=1/a.parquet").unlink()
+        self.assertIn("a.parquet was deleted after", self.finish("--query", TABLE + COUNT).stderr)
 
     def test_partition_folders_are_columns_and_patterns_select_files(self):
         duck("COPY (SELECT i n, DATE '2026-03-01' + (i % 2)::INT AS day, ['a/b c', NULL][i // 2 + "

@@ -21,6 +21,7 @@ const std::map<std::string_view, std::vector<std::string_view>> kJobKindHomes = 
       "engine/dataflow/edge/stages/stage_driver.cpp", "engine/job/archive/locate.cpp",
       // The factories of the readers of SQL tables.
       "engine/query/pipeline/steps/computed_times.cpp", "app/sql/retried_tables.cpp",
+      "engine/query/pipeline/steps/declared_fields.cpp",
       // These files rewrite, compare and print the plan itself.
       "engine/dataflow/shuffle/partitioned_job.cpp", "engine/job/directory/job_meaning.cpp",
       "app/backup/cluster_restore.cpp", "engine/job/generation/generation.cpp",

@@ -52,6 +52,11 @@ Result<ParquetSink> parquetSinkOf(const SinkUri& uri, const OutputLayout* layout
     sink.codec = uri.parameter("compress", sink.codec.c_str());
     if (!std::set<BytesView>{"zstd", "snappy", "gzip", "none"}.contains(sink.codec))
         return invalidSinkOption("compress=", "zstd, snappy, gzip or none");
+    const std::string staging = uri.parameter("staging", "beside");
+    if (staging != "beside" && staging != "inside")
+        return invalidSinkOption("staging=", "beside or inside");
+    sink.movesLogs =
+        staging == "beside" && uri.dataFormat >= ParquetSink::kFirstFormatWithMovedLogs;
     if (layout == nullptr) return sink;
     FS_TRY(sink.schema, OutputSchema::of(*layout, partitionColumnsOf(uri)));
     return sink;

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <re2/re2.h>
+#include <set>
 
 namespace foreshard {
 namespace {
@@ -131,7 +132,47 @@ void doubtPoints(const SampleValues& values, DetectedForms& found)
                              "thousands, specify --decimal , and --thousands .");
 }
 
+// A month's name leaves no doubt about the order, so a table may mix such forms.
+void detectNamedDates(const SampleValues& values, DetectedForms& found)
+{
+    constexpr std::size_t kFormsMax = 12;
+    std::set<std::string> dates;
+    for (const std::string& value : values) {
+        const std::string date = formatOfNamedDate(value);
+        if (!date.empty() && dates.size() < kFormsMax) dates.insert(date);
+    }
+    for (const std::string& date : dates)
+        for (const std::string& format : formatsOf(date))
+            found.words.push_back("time-format=" + format);
+    found.findings.push_back("dates with month names, as in " + readable(values.front(), 40));
+}
+
 }  // namespace
+
+std::string formatOfNamedDate(BytesView value)
+{
+    static const re2::RE2 kMonth(
+        "(?i)jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|"
+        "sep(tember)?|oct(ober)?|nov(ember)?|dec(ember)?");
+    static const re2::RE2 kWeekday(
+        "(?i)^((mon|tues|wednes|thurs|fri|satur|sun)day|mon|tue|wed|thu|fri|sat|sun)");
+    static const re2::RE2 kClock(R"((?i) +\d\d?:\d\d(:\d\d)?( ?[ap]m)?$)");
+    static const re2::RE2 kYear(R"(\d{4})");
+    static const re2::RE2 kNumber(R"(\d\d?)");
+    static const re2::RE2 kShape(
+        "(%a,? +)?((%d(st|nd|rd|th)?[ ./-]{0,2}%b[ .,/-]{0,2}|"
+        "%b[ ./-]{1,2}%d(st|nd|rd|th)?[ ,/-]{1,2})%[Yy]|%Y[ /-]%b[ /-]%d),?");
+    constexpr std::size_t kLengthMax = 60;
+    if (value.size() > kLengthMax || value.find('%') != BytesView::npos) return {};
+    std::string format(value);
+    if (!re2::RE2::Replace(&format, kMonth, "%b")) return {};
+    re2::RE2::Replace(&format, kClock, "");
+    re2::RE2::Replace(&format, kWeekday, "%a");
+    re2::RE2::Replace(&format, kYear, "%Y");
+    re2::RE2::Replace(&format, kNumber, "%d");
+    re2::RE2::Replace(&format, kNumber, "%y");
+    return re2::RE2::FullMatch(format, kShape) ? format : std::string();
+}
 
 void detectNumbers(const SampleValues& values, std::size_t commasNeeded, DetectedForms& found)
 {
@@ -177,6 +218,7 @@ void detectNumbers(const SampleValues& values, std::size_t commasNeeded, Detecte
 void detectDates(const SampleValues& values, DetectedForms& found)
 {
     if (values.empty() || parseEventTime(values.front())) return;
+    if (!formatOfNamedDate(values.front()).empty()) return detectNamedDates(values, found);
     std::string between, year;
     if (!re2::RE2::PartialMatch(values.front(), R"(^\d\d?([./-])\d\d?[./-](\d{4}|\d\d)\b)",
                                 &between, &year))

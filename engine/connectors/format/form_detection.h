@@ -31,4 +31,8 @@ void describeLayout(BytesView text, const CsvHeader& header, const Dialect& dial
 Result<DetectedForms> detectForms(const StreamSchema& schema, std::size_t source, BytesView text,
                                   bool complete);
 
+// Such as "9 Jan 2026" and "Friday, January 9th, 2026 10:00". Empty if the value is no such date.
+// The format is that of the date, without the time of day.
+std::string formatOfNamedDate(BytesView value);
+
 }  // namespace foreshard

@@ -10,6 +10,7 @@
 #include "engine/connectors/format/utf8.h"
 
 #include <bit>
+#include <strings.h>
 
 namespace foreshard {
 namespace {
@@ -72,6 +73,10 @@ private:
         if (kind_ == kUnsigned) return writeScalar(to, static_cast<std::uint64_t>(cell));
         if (kind_ == kDuration)
             return std::copy_n(" seconds", 8, writeScalar(to, ExactNumber{cell, scale_}));
+        // As DuckDB writes infinite dates and timestamps.
+        const std::int64_t infinite = kind_ == kDate ? INT32_MAX : INT64_MAX;
+        if (cell >= infinite || cell <= -infinite)
+            return std::ranges::copy(BytesView(cell > 0 ? "infinity" : "-infinity"), to).out;
         if (kind_ == kDate) return writeSecond(to, cell * (kDayMs / 1000)) - kClockBytes - 1;
         return writeMoment(to, cell);
     }
@@ -138,8 +143,9 @@ Bytes scalarTextOf(const ParquetColumn& column, std::size_t row)
     const BytesView bytes = column.texts[row];
     if (column.kind == ParquetKind::kDecimal)
         return unscaledText(Bytes(bytes.rbegin(), bytes.rend()), column.scale).value_or("NaN");
-    if (column.kind == ParquetKind::kBytes) return "\\x" + toHex(bytes);
-    if (column.kind != ParquetKind::kUuid) return Bytes(bytes);
+    if (column.kind == ParquetKind::kBytes && !(column.holdsText && isUtf8(bytes)))
+        return "\\x" + toHex(bytes);
+    if (column.kind != ParquetKind::kUuid || bytes.size() != 16) return Bytes(bytes);
     Bytes uuid = toHex(bytes);
     for (const std::size_t at : {8U, 13U, 18U, 23U})
         uuid.insert(at, 1, '-');
@@ -208,7 +214,51 @@ void readCellTexts(const ParquetColumn& column, std::size_t first, std::span<Byt
     }
 }
 
+void applyDeclaredType(ParquetColumn& column, const DeclaredField& field)
+{
+    using Kind = DeclaredField::Kind;
+    applyDeclaredTypes(column.children, field.parts);
+    if (column.kind != ParquetKind::kBytes || field.kind == Kind::kBytes) return;
+    column.holdsText = true;
+    if (field.kind == Kind::kUuid)
+        column.kind = ParquetKind::kUuid;
+    else if (field.kind == Kind::kJson)
+        column.kind = ParquetKind::kJson;
+    else if (column.isAscii)
+        column.kind = ParquetKind::kText;
+}
+
 }  // namespace
+
+void applyDeclaredTypes(ParquetColumns& columns, const std::vector<DeclaredField>& declared)
+{
+    for (ParquetColumn& column : columns) {
+        if (column.kind != ParquetKind::kBytes && column.children.empty()) continue;
+        auto field = std::ranges::find(declared, column.name, &DeclaredField::name);
+        if (field == declared.end())
+            field = std::ranges::find_if(declared, [&column](const DeclaredField& one) {
+                return ::strcasecmp(one.name.c_str(), column.name.c_str()) == 0;
+            });
+        if (field != declared.end()) applyDeclaredType(column, *field);
+    }
+}
+
+std::size_t valueBytesOf(const ParquetColumns& columns, std::size_t first, std::size_t end)
+{
+    std::size_t bytes = 0;
+    for (const ParquetColumn& column : columns) {
+        if (column.kind == ParquetKind::kList || column.kind == ParquetKind::kMap)
+            bytes += valueBytesOf(column.children, static_cast<std::size_t>(column.cells[first]),
+                                  static_cast<std::size_t>(column.cells[end]));
+        else
+            bytes += valueBytesOf(column.children, first, end);
+        bytes += end - first;
+        if (column.texts.empty()) continue;
+        for (std::size_t row = first; row < end; ++row)
+            bytes += column.isNullAt(row) ? 0 : column.texts[row].size();
+    }
+    return bytes;
+}
 
 void appendValueJson(Bytes& out, const ParquetColumn& column, std::size_t row)
 {
@@ -218,6 +268,8 @@ void appendValueJson(Bytes& out, const ParquetColumn& column, std::size_t row)
         return;
     }
     if (column.kind == kText) return writeJsonText(column.texts[row], out);
+    if (column.kind == kJson && column.holdsText && !isUtf8(column.texts[row]))
+        return writeJsonText("\\x" + toHex(column.texts[row]), out);
     if (column.kind == kJson) return appendEmbeddedJson(out, column.texts[row]);
     if (column.kind >= kStruct) return appendNestedJson(out, column, row);
     const Bytes text = scalarTextOf(column, row);
@@ -256,6 +308,7 @@ void readColumnTexts(const ParquetColumn& column, std::size_t first, bool keepsQ
             if (column.isNullAt(first + row)) continue;
             if (isJson) appendValueJson(text, column, first + row);
             to[row] = arena.store(isJson ? text : scalarTextOf(column, first + row));
+            if (isNull(to[row])) to[row] = kZeroLengthText;
             if (text == "null" || (!keepsQuotes && text.starts_with('"')))
                 paths[row] = RowPath::kSlow;
         }

@@ -1,29 +1,21 @@
 #include "engine/connectors/parquet/output_columns.h"
 
 #include "engine/common/base/hex.h"
-#include "engine/common/model/event_time.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/wire/output_codec.h"
 #include "engine/connectors/format/csv_header.h"
-#include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/utf8.h"
+#include "engine/connectors/parquet/output_values.h"
 #include "engine/connectors/parquet/parquet_address.h"
 #include "engine/connectors/repository/s3_signature.h"
 
-#include <array>
-#include <bit>
 #include <climits>
-#include <cmath>
 #include <strings.h>
 
 namespace foreshard {
 namespace {
-
-constexpr int kDecimalDigits = 38;
-__extension__ using DecimalDigits = __int128;
-using ScalarText = std::array<char, kScalarTextMax>;
 
 // Parquet has no decimal without a scale.
 int placesOf(const OutputColumn& column) { return column.scale == UINT8_MAX ? 18 : column.scale; }
@@ -38,13 +30,15 @@ ParquetKind kindOfOutput(const OutputColumn& column)
         case CellType::kTime:
             return ParquetKind::kInstant;
         case CellType::kDecimal:
-            return placesOf(column) <= kDecimalDigits ? ParquetKind::kDecimal : ParquetKind::kText;
+            return placesOf(column) <= kParquetDecimalDigits ? ParquetKind::kDecimal
+                                                             : ParquetKind::kText;
         case CellType::kBoolean:
             return ParquetKind::kBoolean;
         case CellType::kDate:
             return ParquetKind::kDate;
         case CellType::kJson:
-            return ParquetKind::kJson;
+            if (column.parts.empty()) return ParquetKind::kJson;
+            return column.parts.front().name.empty() ? ParquetKind::kList : ParquetKind::kStruct;
         case CellType::kLocalTime:
             return ParquetKind::kLocalTime;
         case CellType::kTimeOfDay:
@@ -57,101 +51,39 @@ ParquetKind kindOfOutput(const OutputColumn& column)
     return ParquetKind::kText;
 }
 
+ParquetColumn columnOfOutput(const OutputColumn& column)
+{
+    ParquetColumn made{column.name, kindOfOutput(column), 0, kParquetDecimalDigits};
+    if (made.kind == ParquetKind::kDecimal) made.scale = placesOf(column);
+    if (made.kind == ParquetKind::kList) made.cells = {0};
+    std::ranges::transform(column.parts, std::back_inserter(made.children), columnOfOutput);
+    return made;
+}
+
 // The operators of a job made of flags may share a cell.
 ParquetColumn columnOfCell(const OutputLayout& layout, std::size_t place)
 {
-    ParquetColumn made{layout.cells[place], ParquetKind::kNull, 0, kDecimalDigits};
+    ParquetColumn made{{}, ParquetKind::kNull};
     for (const OperatorLayout& one : layout.operators) {
         for (const OutputColumn& column : one.columns) {
             if (column.place != place) continue;
-            const ParquetKind kind = kindOfOutput(column);
-            const bool agrees = made.kind == ParquetKind::kNull || made.kind == kind;
-            made.kind = agrees ? kind : ParquetKind::kText;
-            if (kind == ParquetKind::kDecimal) made.scale = placesOf(column);
+            if (made.kind == ParquetKind::kNull) made = columnOfOutput(column);
+            if (made.kind != kindOfOutput(column)) made.kind = ParquetKind::kText;
         }
     }
+    made.name = layout.cells[place];
     if (made.kind == ParquetKind::kNull) made.kind = ParquetKind::kText;
     return made;
 }
 
-BytesView textOfCell(const Cell& cell, ScalarText& room)
+// NAME KIND SCALE, and the parts of a nested type in parentheses.
+std::string fingerprintOf(const ParquetColumn& column)
 {
-    if (const auto* text = std::get_if<BytesView>(&cell)) return *text;
-    if (const auto* json = std::get_if<JsonText>(&cell)) return json->text;
-    if (const auto* number = std::get_if<LongNumber>(&cell)) return number->text;
-    return {room.data(), writeScalar(room.data(), cell)};
-}
-
-// Rounds half away from zero. Nothing: the value has too many digits.
-std::optional<DecimalDigits> digitsOfCell(const Cell& cell, int scale)
-{
-    const auto* exact = std::get_if<ExactNumber>(&cell);
-    if (exact != nullptr && exact->scale == scale) return exact->digits;
-    ScalarText room{};
-    Bytes text(textOfCell(cell, room));
-    const bool isNegative = text.starts_with('-');
-    const std::size_t point = std::min(text.find('.'), text.size());
-    text.erase(point, 1).resize(point + static_cast<std::size_t>(scale) + 1, '0');
-    const bool roundsUp = text.back() >= '5';
-    text.pop_back();
-    text.erase(0, text.find_first_not_of("-0"));
-    if (std::ssize(text) > kDecimalDigits || text.find_first_not_of("0123456789") != Bytes::npos)
-        return std::nullopt;
-    DecimalDigits digits = 0;
-    for (const char digit : text)
-        digits = digits * 10 + (digit - '0');
-    constexpr DecimalDigits kRootOfLimit = 10'000'000'000'000'000'000U;
-    if (roundsUp && ++digits == kRootOfLimit * kRootOfLimit) return std::nullopt;
-    return isNegative ? -digits : digits;
-}
-
-std::optional<std::int64_t> numberOfCell(const Cell& cell, ParquetKind kind)
-{
-    if (kind == ParquetKind::kInteger) {
-        const std::optional<DecimalDigits> digits = digitsOfCell(cell, 0);
-        if (!digits || *digits != static_cast<std::int64_t>(*digits)) return std::nullopt;
-        return static_cast<std::int64_t>(*digits);
-    }
-    if (const auto* truth = std::get_if<Boolean>(&cell)) return truth->value ? 1 : 0;
-    ScalarText room{};
-    if (kind == ParquetKind::kDouble) {
-        const auto* number = std::get_if<Number>(&cell);
-        const auto value = number != nullptr ? number->value : parseNumber(textOfCell(cell, room));
-        return value ? std::optional(std::bit_cast<std::int64_t>(*value)) : std::nullopt;
-    }
-    if (const auto* time = std::get_if<EventTime>(&cell); time != nullptr && isEventTime(time->ms))
-        return time->ms * 1000 + time->micros;
-    const BytesView text = textOfCell(cell, room);
-    const auto time =
-        kind == ParquetKind::kTimeOfDay ? readTime("1970-01-01T" + Bytes(text)) : readTime(text);
-    if (!time) return std::nullopt;
-    return kind == ParquetKind::kDate ? time->ms / kDayMs : time->ms * 1000 + time->micros;
-}
-
-// False: the value does not fit.
-bool appendCell(ParquetColumn& column, const Cell& cell, ByteArena& arena)
-{
-    const bool isAbsent = std::holds_alternative<std::monostate>(cell);
-    column.nulls.push_back(isAbsent ? 1 : 0);
-    if (column.kind < ParquetKind::kDecimal) {
-        const auto number = isAbsent ? 0 : numberOfCell(cell, column.kind);
-        column.cells.push_back(number.value_or(0));
-        return number.has_value();
-    }
-    BytesView& stored = column.texts.emplace_back();
-    if (isAbsent) return true;
-    if (column.kind == ParquetKind::kDecimal) {
-        const std::optional<DecimalDigits> digits = digitsOfCell(cell, column.scale);
-        if (digits) stored = arena.store({reinterpret_cast<const char*>(&*digits), sizeof *digits});
-        return digits.has_value();
-    }
-    ScalarText room{};
-    const BytesView text = textOfCell(cell, room);
-    if (column.kind == ParquetKind::kBytes)
-        stored = arena.store(fromHex(text.substr(text.find('x') + 1)));
-    else  // readers refuse a whole file for one invalid string
-        stored = isUtf8(text) ? arena.store(text) : arena.store(withValidUtf8(text));
-    return true;
+    std::string text = column.name + ' ' + std::to_string(static_cast<int>(column.kind)) + ' '
+                       + std::to_string(column.scale);
+    for (const ParquetColumn& child : column.children)
+        text += '(' + fingerprintOf(child) + ')';
+    return text;
 }
 
 // False: the name would be too long.
@@ -170,11 +102,28 @@ bool appendFolder(std::string& path, const std::string& column, const Cell& cell
     return path.size() - before <= NAME_MAX && path.size() <= kFoldersBytesMax;
 }
 
-Error unfitValue(const ParquetColumn& column, const Cell& cell, const char* problem)
+std::string describeValue(const ParquetColumn& column, const Cell& cell)
 {
     ScalarText room{};
-    return {Errc::kInvalid, "column " + column.name + ": '" + readable(textOfCell(cell, room), 80)
-                                + "' " + problem + ", and run with --reprocess"};
+    return "column " + column.name + ": '" + readable(textOfCell(cell, room), 80) + "' ";
+}
+
+Error unfitValue(const ParquetColumn& column, const Cell& cell, const char* problem)
+{
+    return {Errc::kInvalid, describeValue(column, cell) + problem + ", and run with --reprocess"};
+}
+
+const char* changeOfValue(ValueFit fit)
+{
+    if (fit == ValueFit::kRounded)
+        return "and values like it are rounded: a Parquet decimal has a fixed scale, which is 18 "
+               "for "
+               "NUMERIC: cast the column to DECIMAL(38, s) or TEXT";
+    if (fit == ValueFit::kRepaired)
+        return "and values like it are written with U+FFFD: they are not UTF-8: set the source's "
+               "encoding";
+    return "and values like it have parts that are written as NULL: they do not fit their type: "
+           "cast the column to JSON";
 }
 
 }  // namespace
@@ -212,8 +161,7 @@ std::string OutputSchema::fingerprint() const
 {
     std::string text;
     for (const ParquetColumn& column : columns)
-        text += column.name + ' ' + std::to_string(static_cast<int>(column.kind)) + ' '
-                + std::to_string(column.scale) + '\n';
+        text += fingerprintOf(column) + '\n';
     for (const std::size_t place : inFolders)
         text += std::to_string(place) + '\n';
     return text;
@@ -237,9 +185,13 @@ Status OutputColumns::add(const OutputSchema& schema, BytesView packed)
         for (std::size_t i = 0; i < schema.inFiles.size(); ++i) {
             const std::size_t place = schema.inFiles[i];
             if (columns.size() == i) columns.push_back(schema.columns[place]);
-            if (!appendCell(columns[i], cells[place], arena_))
+            const ValueFit fit = appendCell(columns[i], cells[place], arena_);
+            if (fit == ValueFit::kNone)
                 return unfitValue(columns[i], cells[place],
                                   "does not fit its Parquet type: cast the column to TEXT");
+            if (fit != ValueFit::kExact && !changedValues_.contains(columns[i].name))
+                changedValues_[columns[i].name] =
+                    describeValue(columns[i], cells[place]) + changeOfValue(fit);
         }
     }
     return rows.status();

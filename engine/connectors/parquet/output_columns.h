@@ -32,9 +32,12 @@ public:
     // By "day=2026-03-01/", or by an empty string.
     const std::map<std::string, ParquetColumns>& folders() const { return folders_; }
     std::uint64_t packedBytes() const { return packedBytes_; }
+    // By column: a warning about the first value that is not stored exactly.
+    const std::map<std::string, std::string>& changedValues() const { return changedValues_; }
 
 private:
     std::map<std::string, ParquetColumns> folders_;
+    std::map<std::string, std::string> changedValues_;
     ByteArena arena_;
     std::uint64_t packedBytes_ = 0;
 };

@@ -44,10 +44,17 @@ void uniteColumn(ParquetColumns& columns, const ParquetColumn& other)
     const int whole = std::max(wholeDigits(*known), wholeDigits(other));
     known->scale = std::max(known->scale, other.scale);
     known->precision = whole + known->scale;
-    if (known->kind == other.kind) return;
+    if (known->kind == other.kind) {
+        for (const ParquetColumn& child : other.children)
+            uniteColumn(known->children, child);
+        return;
+    }
+    const auto isMoment = [](ParquetKind kind) { return kind == kInstant || kind == kLocalTime; };
     const auto isReal = [](ParquetKind kind) { return kind == kFloat || kind == kDouble; };
     if (isNumber(known->kind) && isNumber(other.kind))
         known->kind = isReal(known->kind) || isReal(other.kind) ? kDouble : kDecimal;
+    else if (isMoment(known->kind) && isMoment(other.kind))
+        known->kind = kInstant;
     else
         known->kind = kText;
 }
@@ -68,6 +75,23 @@ Result<ParquetDataset> ParquetDataset::open(const std::string& uri)
 Error ParquetDataset::noFiles()
 {
     return Error{Errc::kNotFound, "no Parquet file matches"}.withAdvice("check the path");
+}
+
+Result<std::vector<StoredFile>> ParquetDataset::list()
+{
+    constexpr std::uint64_t kUncheckedListingsMax = 30;  // S3 charges for each request
+    FS_TRY(ParquetAddress::Listing listing, address_.list(*storage_));
+    std::uint64_t fingerprint = listing.others.size();
+    for (const StoredFile& file : listing.files)
+        fingerprint += file.version + 1;
+    if (address_.isLocal() || fingerprint != checkedFiles_
+        || ++uncheckedListings_ > kUncheckedListingsMax) {
+        FS_TRY_STATUS(address_.checkNoTableFormat(*storage_, listing));
+        checkedFiles_ = fingerprint;
+        uncheckedListings_ = 0;
+    }
+    skipped_ = std::move(listing.skipped);
+    return std::move(listing.files);
 }
 
 Result<ParquetFile*> ParquetDataset::use(FileLedger::Number number, const FileMark& mark)
@@ -112,7 +136,7 @@ Status ParquetDataset::checkColumns(std::vector<std::string> names,
 
 Result<ParquetColumns> ParquetDataset::schema()
 {
-    constexpr std::size_t kSampledFiles = 32;
+    const std::size_t sampledFiles = address_.isLocal() ? 1024 : 32;
     FS_TRY(const std::vector<StoredFile> files, list());
     ParquetColumns columns;
     ParquetColumns partitions;
@@ -120,7 +144,7 @@ Result<ParquetColumns> ParquetDataset::schema()
     for (std::size_t i = 0; i < files.size(); ++i) {
         for (const auto& [name, value] : partitionValuesOf(files[i].path))
             uniteColumn(partitions, {name, kindOfPartitionValue(value)});
-        if (i % (files.size() / kSampledFiles + 1) != 0 && i + 1 < files.size()) continue;
+        if (i % (files.size() / sampledFiles + 1) != 0 && i + 1 < files.size()) continue;
         const auto file = ParquetFile::open(*storage_, files[i].path, files[i].size);
         if (!file.ok()) {
             failure = file.error();

@@ -13,7 +13,10 @@ public:
     static Result<ParquetDataset> open(const std::string& uri);
     static Error noFiles();
 
-    Result<std::vector<StoredFile>> list() { return address_.list(*storage_); }
+    // In the order of their names. kUnsupported: they belong to a table format.
+    Result<std::vector<StoredFile>> list();
+    // Of the last listing; see ParquetAddress::Listing.
+    const std::string& skipped() const { return skipped_; }
     // The name by which the file's mark is found. It does not change when the folder moves.
     std::string nameOf(const StoredFile& file) const { return file.path.substr(root_.size()); }
 
@@ -32,6 +35,10 @@ private:
     ParquetAddress address_;
     std::string root_;
     std::unique_ptr<FileStorage> storage_;
+    std::string skipped_;
+    // The files at the last check for a table format, and the listings since.
+    std::uint64_t checkedFiles_ = 0;
+    std::uint64_t uncheckedListings_ = 0;
     // The last one was used last.
     std::vector<std::pair<FileLedger::Number, std::unique_ptr<ParquetFile>>> open_;
 };

@@ -109,6 +109,11 @@ std::optional<Bytes> ParquetFile::readAt(std::uint64_t position, std::size_t len
 Error ParquetFile::failure(const std::string& libraryError) const
 {
     if (!readStatus_.ok()) return readStatus_.error();
+    if (libraryError == kParquetOutOfMemory)
+        return Error{Errc::kIo,
+                     printable(path_) + " has a page or a row that is too large for memory"}
+            .withAdvice(
+                "leave the large column out, or rewrite the file with smaller pages and values");
     return Error{Errc::kCorrupt, printable(path_) + " is damaged: " + readable(libraryError, 300)}
         .withAdvice("copy it again, or move it away");
 }

@@ -7,7 +7,7 @@ namespace foreshard {
 Result<const ParquetLibrary*> parquetLibrary()
 {
     static const Result<const ParquetLibrary*> kLibrary =
-        loadModuleEntry<ParquetLibrary>("libforeshard_parquet.so", "foreshardParquetLibrary1");
+        loadModuleEntry<ParquetLibrary>("libforeshard_parquet.so", "foreshardParquetLibrary2");
     if (kLibrary.ok()) return kLibrary;
     return kLibrary.error()
         .during("Parquet needs an optional module, which cannot be loaded")

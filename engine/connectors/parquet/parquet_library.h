@@ -49,6 +49,7 @@ struct ParquetColumn {
     BytesView allTexts = {};  // if the texts lie in one buffer
     bool isAscii = false;     // that buffer, and without NUL
     std::vector<ParquetColumn> children = {};
+    bool holdsText = false;  // of kBytes: values in UTF-8 are strings that lack their annotation
 
     bool isNullAt(std::size_t row) const { return !nulls.empty() && nulls[row] != 0; }
 };
@@ -60,6 +61,9 @@ struct ParquetChunk {
     // For any thread. The texts live as long as a copy of this function.
     std::function<ParquetColumns()> columns = [] { return ParquetColumns(); };
 };
+
+// The `error` of a reader for a file that is valid.
+inline constexpr char kParquetOutOfMemory[] = "out of memory";
 
 // One thread at a time.
 class ParquetReader {
@@ -79,7 +83,7 @@ struct ParquetLibrary {
     using ReadAt = std::function<std::optional<Bytes>(std::uint64_t position, std::size_t length)>;
 
     std::unique_ptr<ParquetReader> (*open)(ReadAt read, std::uint64_t size, std::string& error);
-    // Returns a whole file. REQUIRES: flat columns with `nulls`, times in microseconds, and
+    // Returns a whole file. REQUIRES: columns with `nulls`, no maps, times in microseconds, and
     // decimals of 16 bytes.
     Bytes (*write)(const ParquetColumns& columns, const std::string& codec,
                    const std::atomic<bool>& cancelled, std::string& error);

@@ -19,12 +19,13 @@ struct ParquetRecords::FieldReader {
     void read(const ParquetChunk& chunk, std::size_t firstRecord, ParsedBatch& out)
     {
         constexpr std::size_t kRunRows = 1024;
-        const ParquetColumns columns = chunk.columns();
+        ParquetColumns columns = chunk.columns();
         RowBlock block;
         block.firstRecord = firstRecord;
         std::vector<RowPath> paths;
         for (std::size_t first = 0; first < chunk.rows; first += kRunRows) {
             paths.assign(std::min(kRunRows, chunk.rows - first), RowPath::kFast);
+            rejectLongRows(columns, first, paths, firstRecord, out);
             for (std::size_t i = 0; i < inputs.size(); ++i) {
                 TextColumn& texts = shaper.inputs()[i];
                 texts.resize(paths.size());
@@ -46,6 +47,22 @@ struct ParquetRecords::FieldReader {
         }
     }
 
+    // Their values become NULL, so that nothing copies them.
+    void rejectLongRows(ParquetColumns& columns, std::size_t first, std::span<RowPath> paths,
+                        std::size_t firstRecord, ParsedBatch& out) const
+    {
+        if (valueBytesOf(columns, first, first + paths.size()) <= recordBytesMax) return;
+        for (std::size_t row = first; row < first + paths.size(); ++row) {
+            if (valueBytesOf(columns, row, row + 1) <= recordBytesMax) continue;
+            paths[row - first] = RowPath::kSlow;
+            out.records.reasons.set(firstRecord + row, RejectReason::kTooLong);
+            for (ParquetColumn& column : columns) {
+                column.nulls.resize(kRowsMax);
+                column.nulls[row] = 1;
+            }
+        }
+    }
+
     void readSlowRow(const ParquetColumns& columns, std::size_t row, std::size_t place,
                      ParsedBatch& out)
     {
@@ -55,13 +72,16 @@ struct ParquetRecords::FieldReader {
         const BytesView reference = std::exchange(raw, out.arena.store(line));
         json.readSlowRow(place, true, out);
         raw = reference;
-        if (isFault(out.records.reasons[place]))
+        if (out.records.reasons[place] == RejectReason::kTooLong)
+            out.rejects.details[place] = "raise --record-max, or leave the large column out";
+        else if (isFault(out.records.reasons[place]))
             out.rejects.details[place] = readable(withoutLineEnd(line));
     }
 
     ColumnShaper shaper;
     RowReader json;
     std::vector<Input> inputs;  // of the shaper
+    std::size_t recordBytesMax;
 };
 
 Result<ParquetRecords> ParquetRecords::make(const StreamSchema& schema, std::size_t source,
@@ -72,6 +92,8 @@ Result<ParquetRecords> ParquetRecords::make(const StreamSchema& schema, std::siz
     FS_TRY(std::unique_ptr<RecordFormat> format, makeJsonlFormat(schema, source));
     ParquetRecords records;
     records.json_.emplace(format->copy());
+    FS_TRY(auto declared, declaredFieldsOf(schema, source));
+    records.declared_ = std::make_shared<std::vector<DeclaredField>>(std::move(declared));
     records.deferBytesMin_ = deferBytesMin;
     records.recordBytesMax_ = schema.recordBytesMax;
     std::optional<ColumnShaper> shaper = values.columnShaper(schema, EmptyFields::kMissing);
@@ -90,7 +112,8 @@ Result<ParquetRecords> ParquetRecords::make(const StreamSchema& schema, std::siz
     }
     if (!copies)
         records.fields_ = std::make_shared<FieldReader>(
-            FieldReader{std::move(*shaper), RowReader(std::move(format)), std::move(inputs)});
+            FieldReader{std::move(*shaper), RowReader(std::move(format)), std::move(inputs),
+                        schema.recordBytesMax});
     return records;
 }
 
@@ -99,8 +122,13 @@ Result<std::size_t> ParquetRecords::read(ParquetFile& file, std::uint64_t first,
                                          ParsedBatch& out)
 {
     FS_CHECK(first < file.rows() && rowsMax > 0);
-    FS_TRY(const ParquetChunk chunk, file.read(fields_ ? columns_ : file.columnNames(), first,
-                                               std::min(rowsMax, kRowsMax), bytesMax));
+    FS_TRY(ParquetChunk chunk, file.read(fields_ ? columns_ : file.columnNames(), first,
+                                         std::min(rowsMax, kRowsMax), bytesMax));
+    chunk.columns = [decode = std::move(chunk.columns), declared = declared_] {
+        ParquetColumns columns = decode();
+        applyDeclaredTypes(columns, *declared);
+        return columns;
+    };
     fields_ ? appendReferences(chunk, first, out) : appendCopies(chunk, first, out);
     return chunk.rows;
 }
@@ -112,9 +140,13 @@ void ParquetRecords::appendCopies(const ParquetChunk& chunk, std::uint64_t first
     std::vector<RowCut> cuts(chunk.rows);
     for (std::size_t row = 0; row < chunk.rows; ++row) {
         const std::size_t begin = text.size();
-        appendRowJson(text, columns, row);
-        if (text.size() - begin > recordBytesMax_) {
-            text.resize(begin + recordBytesMax_);
+        const bool fits = valueBytesOf(columns, row, row + 1) <= recordBytesMax_;
+        if (fits)
+            appendRowJson(text, columns, row);
+        else
+            text += "{}\n";
+        if (!fits || text.size() - begin > recordBytesMax_) {
+            text.resize(std::min(text.size(), begin + recordBytesMax_));
             text.back() = '\n';
             cuts[row].reason = RejectReason::kTooLong;
         }
@@ -139,8 +171,8 @@ void ParquetRecords::appendReferences(const ParquetChunk& chunk, std::uint64_t f
     out.letBytes += chunk.bytes;  // counts towards the size of the batch
     out.borrowed.push_back(std::make_shared<ParquetChunk>(chunk));
     if (chunk.bytes < deferBytesMin_) return fields_->read(chunk, firstRecord, out);
-    const auto reader = std::make_shared<FieldReader>(
-        FieldReader{fields_->shaper, RowReader(json_->format().copy()), fields_->inputs});
+    const auto reader = std::make_shared<FieldReader>(FieldReader{
+        fields_->shaper, RowReader(json_->format().copy()), fields_->inputs, recordBytesMax_});
     out.deferred.emplace_back([=](ParsedBatch& batch) { reader->read(chunk, firstRecord, batch); });
 }
 

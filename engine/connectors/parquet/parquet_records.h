@@ -2,6 +2,7 @@
 // ParquetRecords turns the rows of Parquet files into the records of a job. Usually it reads only
 // the job's columns, and a record's raw bytes are kRowReference. One thread at a time.
 #include "engine/connectors/format/column_shaper.h"
+#include "engine/connectors/format/declared_fields.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/parquet/parquet_file.h"
 
@@ -30,6 +31,7 @@ private:
     void appendReferences(const ParquetChunk& chunk, std::uint64_t first, ParsedBatch& out);
 
     std::vector<std::string> columns_;
+    std::shared_ptr<const std::vector<DeclaredField>> declared_;
     std::optional<RowReader> json_;
     std::shared_ptr<FieldReader> fields_;  // null: whole rows are copied as JSON
     std::size_t deferBytesMin_ = 0;

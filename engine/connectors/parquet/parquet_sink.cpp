@@ -79,10 +79,18 @@ Status ParquetSink::publish(StagingLog& log, const std::atomic<bool>& cancelled)
     return log.trim();
 }
 
+Status ParquetSink::moveLog(StagingLog& log, const std::atomic<bool>& cancelled) const
+{
+    if (const Status prepared = address.prepareStagingFolder(); !prepared.ok())
+        return prepared.error().withCode(Errc::kUnsupported);
+    FS_TRY_STATUS(publish(log, cancelled));
+    return log.moveBeside();
+}
+
 Status ParquetSink::publishPartition(std::uint32_t partition) const
 {
     FS_TRY(const std::unique_ptr<FileStorage> storage, address.connect());
-    StagingLog log(*storage, address.folder(), partition);
+    StagingLog log(*storage, address, partition);
     for (int attemptsLeft = 5;; --attemptsLeft) {
         FS_TRY_STATUS(log.load());
         Status status = publish(log, false);

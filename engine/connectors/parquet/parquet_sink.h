@@ -10,6 +10,8 @@
 namespace foreshard {
 
 struct ParquetSink {
+    static constexpr std::uint32_t kFirstFormatWithMovedLogs = 5;
+
     // The stream in the name of a file that a sink has written; 0 for any other file.
     static std::uint64_t streamOfFile(const std::string& path);
 
@@ -25,12 +27,16 @@ struct ParquetSink {
     Status publish(StagingLog& log, const std::atomic<bool>& cancelled) const;
     // The same with its own connection, and with retries.
     Status publishPartition(std::uint32_t partition) const;
+    // Publishes the log, and moves it out of the sink's folder. kUnsupported: it has to stay.
+    // REQUIRES: the log is loaded, has an entry, and has not moved.
+    Status moveLog(StagingLog& log, const std::atomic<bool>& cancelled) const;
 
     ParquetAddress address;
     OutputSchema schema = {};
     std::string codec = "zstd";
     std::uint64_t rollBytes = 128'000'000;
     std::int64_t rollAgeMs = 60'000;
+    bool movesLogs = true;
 };
 
 // The Store of one partition. Partition 0 empties the folder for all.

@@ -56,6 +56,7 @@ private:
     bool isDrained() const { return queue_.empty() && (!merge_ || merge_->isDrained()); }
     Status look(Instant now);
     void updateMarks(const std::vector<StoredFile>& files);
+    void reportDifferences();
     void noteFile(Mark number, const StoredFile& file);
     Result<ParsedBatch> readInOrder(std::size_t bytesMax, std::size_t rowsMax);
     Result<ParsedBatch> readMerged(std::size_t bytesMax, std::size_t rowsMax, Instant now);
@@ -76,6 +77,8 @@ private:
     std::optional<std::size_t> listed_;     // how many files; nothing before the first listing
     std::string outage_;                    // nothing is read until the next listing
     std::map<Mark, std::string> failures_;  // each is tried again after a listing
+    std::size_t reportedDeletions_ = 0;
+    bool hasReportedSkipped_ = false;
     Instant nextLook_;
     Instant nextSight_;
 };
@@ -123,6 +126,7 @@ Status ParquetSource::look(Instant now)
     if (doors_.order == FileOrder::kTime)
         std::ranges::stable_sort(*files, {}, &StoredFile::modifiedNs);
     updateMarks(*files);
+    reportDifferences();
     if (merge_ && !listed_) merge_->noteStart();
     listed_ = files->size();
     queue_.clear();
@@ -157,6 +161,30 @@ void ParquetSource::updateMarks(const std::vector<StoredFile>& files)
         const auto renamed = vanished.extract({file->size, file->version});
         noteFile(renamed ? renamed.mapped() : ledger_.add({}), *file);
     }
+}
+
+// Between the rows that the job has and those in the folder. Deletions are reported whenever their
+// number has doubled.
+void ParquetSource::reportDifferences()
+{
+    if (!doors_.log) return;
+    const auto warn = [this](const std::string& text) {
+        doors_.log(LogLevel::kWarning,
+                   {LogTopic::kEngine, printable("source " + uri_ + ": " + text)});
+    };
+    if (!dataset_.skipped().empty() && !std::exchange(hasReportedSkipped_, true))
+        warn("files such as " + dataset_.skipped()
+             + " are skipped because of their extension: if they are Parquet, name them in a pattern");
+    std::size_t deleted = 0;
+    std::string example;
+    for (const auto& [number, mark] : ledger_.marks())
+        if (mark.missing && mark.line > 0 && deleted++ == 0) example = mark.file.path;
+    if (deleted == 0 || deleted < 2 * reportedDeletions_) return;
+    reportedDeletions_ = deleted;
+    warn(example + (deleted == 1 ? " was" : " and " + std::to_string(deleted - 1) + " more were")
+         + " deleted after being read: the results keep those rows, and count them twice if they "
+           "were rewritten or compacted into new files: for the folder's present rows, run the job "
+           "with a new data directory");
 }
 
 void ParquetSource::noteFile(Mark number, const StoredFile& file)

@@ -34,12 +34,12 @@ private:
 };
 
 // Of all partitions but 0.
-Result<std::vector<StagingLog>> loadOtherLogs(FileStorage& storage, const std::string& root)
+Result<std::vector<StagingLog>> loadOtherLogs(FileStorage& storage, const ParquetAddress& address)
 {
-    FS_TRY(const auto partitions, StagingLog::partitions(storage, root));
+    FS_TRY(const auto partitions, StagingLog::partitions(storage, address.folder()));
     std::vector<StagingLog> logs;
     for (const std::uint32_t partition : partitions)
-        if (partition != 0) FS_TRY_STATUS(logs.emplace_back(storage, root, partition).load());
+        if (partition != 0) FS_TRY_STATUS(logs.emplace_back(storage, address, partition).load());
     return logs;
 }
 
@@ -59,7 +59,7 @@ public:
         rows_.reset();
         FS_TRY_STATUS(parquetLibrary());
         FS_TRY(storage_, sink_.address.connect());
-        log_.emplace(*storage_, root_, partition_);
+        log_.emplace(*storage_, sink_.address, partition_);
         return {};
     }
 
@@ -83,7 +83,7 @@ public:
 
     Result<std::string> preview(Clearing clearing) override
     {
-        FS_TRY(const std::vector<StagingLog> others, loadOtherLogs(*storage_, root_));
+        FS_TRY(const std::vector<StagingLog> others, loadOtherLogs(*storage_, sink_.address));
         FS_TRY(const std::vector<std::string> files, filesToClear(clearing, others));
         if (files.empty()) return std::string();
         return "deletes " + std::to_string(files.size()) + " Parquet file"
@@ -92,7 +92,7 @@ public:
 
     Status begin(Clearing clearing) override
     {
-        FS_TRY(std::vector<StagingLog> others, loadOtherLogs(*storage_, root_));
+        FS_TRY(std::vector<StagingLog> others, loadOtherLogs(*storage_, sink_.address));
         if (deletesRows(clearing)) {
             StagingState own = log_->state();
             own.isClearing = 1;
@@ -120,11 +120,32 @@ public:
         for (const OutputBatch& batch : batches)
             packed += batch.packed;
         FS_TRY_STATUS(rows_->add(sink_.schema, packed));
+        for (const auto& [column, warning] : rows_->changedValues())
+            warnOnce(column, warning);
         pace_.await(packed.size());
         return append(progress, std::move(packed));
     }
 
+    std::vector<std::string> takeWarnings() override { return std::exchange(warnings_, {}); }
+
 private:
+    void warnOnce(const std::string& subject, const std::string& warning)
+    {
+        if (warned_.insert(subject).second) warnings_.push_back(warning);
+    }
+
+    Status moveOwnLog()
+    {
+        if (log_->hasMoved()) return log_->removeEntriesInside();
+        if (!sink_.movesLogs) return {};
+        Status moved = sink_.moveLog(*log_, cancelled_);
+        if (moved.ok() || moved.error().code != Errc::kUnsupported) return moved;
+        warnOnce({}, "rows are staged inside its folder, so Polars needs the pattern **/*.parquet ("
+                         + moved.error().message
+                         + "): write to a subfolder, or set staging=inside");
+        return {};
+    }
+
     Status append(const StoreProgress& progress, Bytes packed)
     {
         StagingState next = log_->state();
@@ -182,6 +203,7 @@ private:
         }
         FS_TRY_STATUS(append(progress, {}));
         FS_TRY_STATUS(log_->removeScratch());
+        FS_TRY_STATUS(moveOwnLog());
         FS_TRY(rows_, sink_.loadRows(*log_, log_->state().sealed, log_->newest()));
         return {};
     }
@@ -190,8 +212,11 @@ private:
     void start(std::function<Status(StagingLog&)> work)
     {
         task_ = std::async([this, run = std::move(work)]() mutable -> Status {
-            FS_TRY(const std::unique_ptr<FileStorage> storage, sink_.address.connect());
-            StagingLog log(*storage, root_, partition_);
+            if (!taskStorage_) {
+                FS_TRY(taskStorage_, sink_.address.connect());
+            }
+            StagingLog log(*taskStorage_, sink_.address, partition_);
+            FS_TRY_STATUS(log.load());
             return std::exchange(run, {})(log);
         });
     }
@@ -210,11 +235,15 @@ private:
     // A cluster that now has fewer partitions leaves logs without a writer.
     Status publishAbandoned(const StagingLog& own) const
     {
-        FS_TRY(std::vector<StagingLog> others, loadOtherLogs(own.storage(), root_));
-        for (StagingLog& other : others)
-            if (other.state().hasUnpublishedRows()
-                && stagingNowMs() - other.state().writtenMs > sink_.rollAgeMs + 10'000)
-                FS_TRY_STATUS(sink_.publish(other, cancelled_));
+        FS_TRY(std::vector<StagingLog> others, loadOtherLogs(own.storage(), sink_.address));
+        for (StagingLog& other : others) {
+            if (stagingNowMs() - other.state().writtenMs <= sink_.rollAgeMs + 10'000) continue;
+            if (other.state().hasUnpublishedRows()) FS_TRY_STATUS(sink_.publish(other, cancelled_));
+            if (!own.hasMoved() || other.newest() == 0) continue;
+            Status moved =
+                other.hasMoved() ? other.removeEntriesInside() : sink_.moveLog(other, cancelled_);
+            if (!moved.ok() && moved.error().code != Errc::kUnsupported) return moved;
+        }
         return {};
     }
 
@@ -232,10 +261,7 @@ private:
             FS_TRY_STATUS(task_.get());
             if (state.sealed <= state.published) break;
             FS_TRY_STATUS(log_->markPublished());
-            start([](StagingLog& log) -> Status {
-                FS_TRY_STATUS(log.load());
-                return log.trim();
-            });
+            start(&StagingLog::trim);
         }
         const bool isOld =
             state.stagedMs != 0 && stagingNowMs() - state.stagedMs >= sink_.rollAgeMs;
@@ -253,8 +279,11 @@ private:
     const std::string root_;
     const std::uint32_t partition_;
     std::unique_ptr<FileStorage> storage_;
+    std::unique_ptr<FileStorage> taskStorage_;
     std::optional<StagingLog> log_;
     std::optional<OutputColumns> rows_;  // after the sealed entry; nothing before the first commit
+    std::set<std::string> warned_;
+    std::vector<std::string> warnings_;
     CommitPace pace_;
     SteadyClock::time_point readAt_;
     SteadyClock::time_point nextSweep_;

@@ -14,6 +14,21 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kTokenPosition = 8;
+constexpr char kLostLogAdvice[] =
+    "restore it, or delete the folder _foreshard and run `foreshard resink --force`, which "
+    "deletes the Parquet files that any job has written there";
+
+std::string entryPath(const std::string& folder, std::uint64_t number)
+{
+    const std::string digits = std::to_string(number);
+    return folder + std::string(20 - digits.size(), '0') + digits;
+}
+
+// The id of the move follows.
+std::string movePrefix(const std::string& folder, std::uint64_t number)
+{
+    return folder + "moved-" + std::to_string(number) + '-';
+}
 
 template <class State, class Visit>
 void forStateMembers(State& s, Visit visit)
@@ -25,9 +40,8 @@ void forStateMembers(State& s, Visit visit)
 
 // The distinct numbers that follow `prefix` in the paths of files, in ascending order.
 template <class Integer>
-Result<std::vector<Integer>> numbersAfter(FileStorage& storage, const std::string& prefix)
+std::vector<Integer> numbersAfter(const std::vector<StoredFile>& files, const std::string& prefix)
 {
-    FS_TRY(const std::vector<StoredFile> files, storage.list(prefix, {}));
     std::vector<Integer> numbers;
     for (const StoredFile& file : files) {
         const BytesView name = BytesView(file.path).substr(prefix.size());
@@ -76,13 +90,14 @@ Result<StagingEntry> StagingEntry::decode(BytesView bytes)
     entry.packedRows = in.rest();
     if (in.ok()) return entry;
     return Error{Errc::kCorrupt, "the file is damaged", ErrorReason::kNeedsResink}.withAdvice(
-        "restore it, or delete the folder _foreshard and run `foreshard resink --force`, which "
-        "deletes the Parquet files that any job has written there");
+        kLostLogAdvice);
 }
 
-StagingLog::StagingLog(FileStorage& storage, const std::string& root, std::uint32_t partition)
+StagingLog::StagingLog(FileStorage& storage, const ParquetAddress& address, std::uint32_t partition)
     : storage_(&storage),
-      folder_(root + kFolder + std::to_string(partition) + '/'),
+      inside_(address.folder() + kFolder + std::to_string(partition) + '/'),
+      beside_(address.stagingFolder() + '/' + std::to_string(partition) + '-'),
+      folder_(inside_),
       partition_(partition)
 {
 }
@@ -90,7 +105,8 @@ StagingLog::StagingLog(FileStorage& storage, const std::string& root, std::uint3
 Result<std::vector<std::uint32_t>> StagingLog::partitions(FileStorage& storage,
                                                           const std::string& root)
 {
-    return numbersAfter<std::uint32_t>(storage, root + kFolder);
+    FS_TRY(const auto files, storage.list(root + kFolder, {}));
+    return numbersAfter<std::uint32_t>(files, root + kFolder);
 }
 
 Error StagingLog::overtaken()
@@ -99,15 +115,12 @@ Error StagingLog::overtaken()
             "its folder _foreshard has changed: another process is writing there: run only one"};
 }
 
-std::string StagingLog::pathOf(std::uint64_t number) const
-{
-    const std::string digits = std::to_string(number);
-    return folder_ + std::string(20 - digits.size(), '0') + digits;
-}
+std::string StagingLog::pathOf(std::uint64_t number) const { return entryPath(folder_, number); }
 
 Result<std::vector<std::uint64_t>> StagingLog::numbers() const
 {
-    return numbersAfter<std::uint64_t>(*storage_, folder_);
+    FS_TRY(const auto files, storage_->list(folder_, {}));
+    return numbersAfter<std::uint64_t>(files, folder_);
 }
 
 Result<StagingEntry> StagingLog::read(std::uint64_t number) const
@@ -116,19 +129,73 @@ Result<StagingEntry> StagingLog::read(std::uint64_t number) const
     return StagingEntry::decode(file.bytes).during("read " + pathOf(number));
 }
 
+Result<std::uint64_t> StagingLog::locate()
+{
+    folder_ = inside_;
+    FS_TRY(const std::vector<StoredFile> files, storage_->list(inside_, {}));
+    const auto inside = numbersAfter<std::uint64_t>(files, inside_);
+    const std::uint64_t last = inside.empty() ? 0 : inside.back();
+    const std::string prefix = movePrefix(inside_, last);
+    const auto entry = std::ranges::find(files, pathOf(last), &StoredFile::path);
+    const auto marker = std::ranges::find_if(
+        files, [&prefix](const StoredFile& file) { return file.path.starts_with(prefix); });
+    if (entry == files.end() || entry->size > 0 || marker == files.end()) return last;
+    folder_ = beside_ + marker->path.substr(prefix.size()) + '/';
+    FS_TRY(const std::vector<std::uint64_t> beside, numbers());
+    if (!beside.empty()) return beside.back();
+    return Error{Errc::kGap, "its staging folder " + folder_ + " is missing: it must be moved or "
+                 "copied with the sink's folder", ErrorReason::kNeedsResink}
+        .withAdvice(kLostLogAdvice);
+}
+
 Status StagingLog::load()
 {
-    // A running writer may delete the entry after the listing.
-    for (int attempt = 0; attempt < 5; ++attempt) {
-        FS_TRY(const std::vector<std::uint64_t> all, numbers());
-        Result<StagingEntry> entry = all.empty() ? StagingEntry{} : read(all.back());
-        if (!entry.ok() && entry.error().code == Errc::kNotFound) continue;
-        if (!entry.ok()) return entry.error();
-        newest_ = all.empty() ? 0 : all.back();
-        state_ = std::move(entry->state);
-        return {};
+    // A listing may miss the files that a running writer is creating, or have deleted ones.
+    for (int attemptsLeft = 4;; --attemptsLeft) {
+        const Result<std::uint64_t> last = locate();
+        Result<StagingEntry> entry = StagingEntry{};
+        if (!last.ok())
+            entry = last.error();
+        else if (*last > 0)
+            entry = read(*last);
+        if (entry.ok()) {
+            newest_ = *last;
+            state_ = std::move(entry->state);
+            return {};
+        }
+        const bool isDeleted = entry.error().code == Errc::kNotFound;
+        if (attemptsLeft == 0 || (!isDeleted && entry.error().reason != ErrorReason::kNeedsResink))
+            return isDeleted ? overtaken() : entry.error();
     }
-    return overtaken();
+}
+
+Status StagingLog::moveBeside()
+{
+    FS_CHECK(!hasMoved() && newest_ > 0 && !state_.hasUnpublishedRows());
+    const std::uint64_t number = newest_ + 1;
+    const std::string id = std::to_string(state_.token);
+    const std::string target = beside_ + id + '/';
+    StagingEntry first{state_};
+    first.state.token = SystemRandom().next();
+    first.state.published = first.state.sealed = newest_;
+    // These steps also prove the permissions, and that files can be renamed into the sink's folder.
+    const Status prepared = [&]() -> Status {
+        const std::string temporary = target + "tmp-";
+        FS_TRY_STATUS(storage_->list(target, {}));
+        FS_TRY_STATUS(storage_->remove({temporary}));
+        FS_TRY_STATUS(storage_->create(entryPath(target, number), first.encode(), temporary));
+        FS_TRY_STATUS(storage_->read(entryPath(target, number), 0, 1));
+        FS_TRY_STATUS(storage_->create(movePrefix(inside_, number) + id, Bytes(), temporary));
+        return {};
+    }();
+    if (!prepared.ok())
+        return prepared.error().code == Errc::kUnavailable
+                   ? prepared.error()
+                   : prepared.error().withCode(Errc::kUnsupported);
+    const Result<bool> isNew = storage_->create(pathOf(number), Bytes(), scratch());
+    if (!isNew.ok()) return isNew.error().withCode(Errc::kUnavailable);
+    if (!*isNew || !load().ok() || newest_ != number || !hasMoved()) return overtaken();
+    return removeEntriesInside();
 }
 
 Status StagingLog::append(StagingState state, Bytes packedRows)
@@ -213,6 +280,17 @@ Status StagingLog::removeScratch() const
     for (const StoredFile& file : files)
         FS_TRY_STATUS(storage_->remove({file.path}));
     return {};
+}
+
+Status StagingLog::removeEntriesInside() const
+{
+    FS_CHECK(hasMoved());
+    FS_TRY(const std::vector<StoredFile> files, storage_->list(inside_, {}));
+    std::vector<std::string> paths;
+    for (const StoredFile& file : files)
+        if (file.size > 0) paths.push_back(file.path);
+    std::ranges::sort(paths);
+    return storage_->remove(paths);
 }
 
 }  // namespace foreshard

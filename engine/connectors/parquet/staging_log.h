@@ -1,8 +1,8 @@
 #pragma once
-// StagingLog makes the rows of one partition durable in the sink's folder until they are in Parquet
+// StagingLog makes the rows of one partition durable until they are in Parquet
 // files. Each entry is a file that only one writer can create, so an append succeeds only for a
 // writer that knows the newest entry. FORMAT.md has the protocol. One thread at a time.
-#include "engine/connectors/repository/file_storage.h"
+#include "engine/connectors/parquet/parquet_address.h"
 
 namespace foreshard {
 
@@ -40,8 +40,8 @@ class StagingLog {
 public:
     static constexpr char kFolder[] = "_foreshard/";
 
-    // `storage` outlives the log. `root` is the sink's folder.
-    StagingLog(FileStorage& storage, const std::string& root, std::uint32_t partition);
+    // `storage` outlives the log. `address` is the sink's.
+    StagingLog(FileStorage& storage, const ParquetAddress& address, std::uint32_t partition);
     // The partitions that have a log.
     static Result<std::vector<std::uint32_t>> partitions(FileStorage& storage,
                                                          const std::string& root);
@@ -65,6 +65,13 @@ public:
     // Gives up all staged rows.
     Status discard(StagingState state);
 
+    // A log begins in the sink's folder, where Polars does not tolerate it, and then moves beside
+    // it.
+    bool hasMoved() const { return folder_ != inside_; }
+    // kUnsupported: the new place cannot be written, and the log is unchanged.
+    // REQUIRES: !hasMoved(), newest() > 0, and all rows are published.
+    Status moveBeside();
+
     // REQUIRES: number > state().published.
     Result<Bytes> rowsOf(std::uint64_t number) const;
     // overtaken(): the entry was published or discarded.
@@ -72,15 +79,21 @@ public:
     // Deletes the published entries.
     Status trim() const;
     Status removeScratch() const;
+    // Deletes what is left from before the move. REQUIRES: hasMoved().
+    Status removeEntriesInside() const;
 
 private:
     std::string pathOf(std::uint64_t number) const;
+    // Sets the folder, and returns the number of the newest entry, or 0.
+    Result<std::uint64_t> locate();
     // In ascending order.
     Result<std::vector<std::uint64_t>> numbers() const;
     Result<StagingEntry> read(std::uint64_t number) const;
 
     FileStorage* storage_;
-    std::string folder_;
+    std::string inside_;
+    std::string beside_;  // without the id of the move
+    std::string folder_;  // of the entries
     std::uint32_t partition_;
     std::uint64_t newest_ = 0;
     StagingState state_;

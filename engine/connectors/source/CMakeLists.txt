@@ -25,6 +25,7 @@ fs_add_module(engine_source
         source_fingerprint.cpp
         source_lane.cpp
         synth.cpp
+        table_formats.cpp
         text_input.cpp
         text_source.cpp
         time_check.cpp

@@ -1,6 +1,7 @@
 #include "engine/connectors/source/file_census.h"
 
 #include "engine/connectors/format/utf8.h"
+#include "engine/connectors/source/table_formats.h"
 
 #include <algorithm>
 #include <cstring>
@@ -27,6 +28,7 @@ Result<FileCensus::Outcome> FileCensus::take(const Rules& rules, FileTree& tree,
 Status FileCensus::list(FileTree& tree)
 {
     FS_TRY(FileTree::Listing listing, tree.list(rules_.pattern.folders));
+    FS_TRY_STATUS(checkPlainFolders(rules_.pattern, listing, tree));
     std::map<FileId, Listed> found;
     std::size_t wanted = 0;
     for (FileFacts& file : listing.files) {

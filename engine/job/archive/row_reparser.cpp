@@ -136,6 +136,7 @@ Status RowReparser::parse(std::span<const RecordView> rows, RowOrigin& origin, P
 {
     const std::size_t firstRow = out.records.size();
     const auto fragment = [this](const RecordView& one) {
+        if (referenced_.isReference(one)) return false;
         return isFragment(one, readsMessages(one.source));
     };
     for (auto first = rows.begin(), end = first; first != rows.end(); first = end) {

@@ -6,7 +6,7 @@
 #include "engine/common/model/job_traits.h"
 #include "engine/connectors/format/dialect.h"
 #include "engine/connectors/format/form_detection.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/table_formats.h"
 #include "engine/connectors/source/text_input.h"
 #include "engine/job/directory/unused_directory.h"
 
@@ -23,6 +23,7 @@ Result<std::vector<FileFacts>> filesOfPattern(FileTree& tree, const std::string&
 {
     const FilePattern pattern = FilePattern::of(tree, path);
     FS_TRY(FileTree::Listing listing, tree.list(pattern.folders));
+    FS_TRY_STATUS(checkPlainFolders(pattern, listing, tree));
     std::erase_if(listing.files, [&](const FileFacts& one) { return !pattern.matches(one.path); });
     return std::move(listing.files);
 }

@@ -20,7 +20,10 @@ Connector parquetConnector()
     sink.kind = SinkKind::kFolder;
     sink.prefixes = source.prefixes;
     sink.usage = "parquet:FOLDER";
-    sink.options = {{"partition-by", "day,shop"}, {"rotate", "128MB,1m"}, {"compress", "snappy"}};
+    sink.options = {{"partition-by", "day,shop"},
+                    {"rotate", "128MB,1m"},
+                    {"compress", "snappy"},
+                    {"staging", "inside"}};
     return connector;
 }
 

@@ -146,6 +146,28 @@ struct ArrayReader {
     ParquetColumn out = {};
 };
 
+std::shared_ptr<arrow::Array> arrayOfNested(const ParquetColumn& column, std::size_t first,
+                                            std::size_t end)
+{
+    arrow::TypedBufferBuilder<bool> present;
+    for (std::size_t row = first; row < end; ++row)
+        PARQUET_THROW_NOT_OK(present.Append(!column.isNullAt(row)));
+    const auto data = std::make_shared<arrow::ArrayData>(arrowTypeOf(column), present.length(),
+                                                         present.false_count());
+    PARQUET_THROW_NOT_OK(present.Finish(&data->buffers.emplace_back()));
+    if (column.kind == ParquetKind::kList) {
+        std::vector<std::int32_t> offsets;
+        for (std::size_t row = first; row <= end; ++row)
+            offsets.push_back(static_cast<std::int32_t>(column.cells[row] - column.cells[first]));
+        data->buffers.push_back(arrow::Buffer::FromVector(std::move(offsets)));
+        first = static_cast<std::size_t>(column.cells[first]);
+        end = static_cast<std::size_t>(column.cells[end]);
+    }
+    for (const ParquetColumn& child : column.children)
+        data->child_data.push_back(arrayOfColumn(child, first, end)->data());
+    return arrow::MakeArray(data);
+}
+
 }  // namespace
 
 ParquetColumn columnOfArray(const std::string& name, const arrow::Array& array)
@@ -162,6 +184,13 @@ std::shared_ptr<arrow::DataType> arrowTypeOf(const ParquetColumn& column)
 {
     using enum ParquetKind;
     if (column.kind == kDecimal) return arrow::decimal128(column.precision, column.scale);
+    if (column.kind == kList) return arrow::list(arrowTypeOf(column.children.front()));
+    if (column.kind == kStruct) {
+        arrow::FieldVector members;
+        for (const ParquetColumn& member : column.children)
+            members.push_back(arrow::field(member.name, arrowTypeOf(member)));
+        return arrow::struct_(members);
+    }
     const std::pair<ParquetKind, std::shared_ptr<arrow::DataType>> types[] = {
         {kBoolean, arrow::boolean()},
         {kInteger, arrow::int64()},
@@ -180,6 +209,7 @@ std::shared_ptr<arrow::DataType> arrowTypeOf(const ParquetColumn& column)
 std::shared_ptr<arrow::Array> arrayOfColumn(const ParquetColumn& column, std::size_t first,
                                             std::size_t end)
 {
+    if (!column.children.empty()) return arrayOfNested(column, first, end);
     // Builds the physical values, and then gives them the column's type.
     const auto build = [&]<class Value>(auto&& builder, const auto& values, Value /*type*/) {
         for (std::size_t row = first; row < end; ++row)
@@ -194,7 +224,8 @@ std::shared_ptr<arrow::Array> arrayOfColumn(const ParquetColumn& column, std::si
     if (column.kind == ParquetKind::kDecimal)
         return build(arrow::FixedSizeBinaryBuilder(arrow::fixed_size_binary(16)), column.texts,
                      BytesView());
-    if (!column.texts.empty()) return build(arrow::BinaryBuilder(), column.texts, BytesView());
+    if (column.kind > ParquetKind::kDecimal)
+        return build(arrow::BinaryBuilder(), column.texts, BytesView());
     if (column.kind == ParquetKind::kBoolean)
         return build(arrow::BooleanBuilder(), column.cells, false);
     if (column.kind == ParquetKind::kDate)

@@ -200,8 +200,9 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
                           routing, out);
         return out;
     }
+    sql::ValueErrors unheld;
     std::vector<sql::RowBatch> tables =
-        sourceRows_.read(block, stopsAtBadChanges_ ? &out.status : nullptr);
+        sourceRows_.read(block, stopsAtBadChanges_ ? &out.status : nullptr, &unheld);
     if (!out.status.ok()) {
         out.status = withSkipAdvice(out.status.error());
         return out;
@@ -212,6 +213,9 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
     out.tables = countTables(*plan_, block.records, tables);
     addSourceFrames(block.records, routing, out);
     out.status = feed(std::move(tables), &block.records, limitsMs, routing, out);
+    // A table has no count of its own, and the first stage always reads one.
+    if (unheld.count > 0 && out.status.ok())
+        out.valueErrors.front() = {out.valueErrors.front().count + unheld.count, unheld.first};
     return out;
 }
 

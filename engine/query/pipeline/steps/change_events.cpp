@@ -213,8 +213,10 @@ void readUpserts(const SourceTable& table, ParsedBatch& block, TableTexts& texts
     if (!table.rules) return;
     // As in Debezium's own events, a number that SQL cannot hold does not stop the job.
     for (std::size_t i = 0; i < table.columns.size(); ++i) {
-        if (table.columns[i].type.isNumber())
-            std::ranges::replace_if(texts.columns[i], isNonFiniteNumber, kNullText);
+        if (!table.columns[i].type.isNumber()) continue;
+        texts.nonFinite +=
+            static_cast<std::size_t>(std::ranges::count_if(texts.columns[i], isNonFiniteNumber));
+        std::ranges::replace_if(texts.columns[i], isNonFiniteNumber, kNullText);
     }
 }
 

@@ -58,10 +58,8 @@ std::optional<std::int64_t> cellOfAvroDuration(BytesView base64, DataType type)
     return parseCell(std::to_string(parts[1] * kDayMs + parts[2]) + "ms", type);
 }
 
-// Empty for NULL.
 std::optional<Bytes> numeralOfDecodedValue(BytesView text)
 {
-    if (text == "NaN" || text == "Infinity" || text == "-Infinity") return "";
     const auto object = text.starts_with('{') ? JsonDocument::parse(text) : std::nullopt;
     if (object && object->items.size() == 1) {  // google.type.Decimal
         if (text == R"({"value":""})") return "0";
@@ -80,14 +78,14 @@ std::optional<std::int64_t> cellOfDecodedValue(BytesView text, DataType type)
     }
     const auto numeral = type.isNumber() ? numeralOfDecodedValue(text) : std::nullopt;
     if (!numeral) return std::nullopt;
-    return numeral->empty() ? kNullCell : parseCell(*numeral, type);
+    return parseCell(*numeral, type);
 }
 
 bool readDecodedNumeric(BytesView text, DataType type, ByteArena& arena, BytesView& out)
 {
     const auto numeral = type.isNumber() ? numeralOfDecodedValue(text) : std::nullopt;
     Bytes stored;
-    if (!numeral || (!numeral->empty() && !appendStoredText(stored, *numeral, type))) return false;
+    if (!numeral || !appendStoredText(stored, *numeral, type)) return false;
     out = arena.store(stored);
     return true;
 }

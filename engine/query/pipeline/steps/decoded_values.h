@@ -1,6 +1,7 @@
 #pragma once
 // Avro and Protobuf values are stored in one form, whatever a table declares. This converts that
 // form to the other column types that the value fits. Pure.
+#include "engine/common/base/byte_arena.h"
 #include "engine/query/pipeline/row_batch.h"
 
 namespace foreshard::sql {

@@ -13,6 +13,7 @@
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/steps/border_values.h"
 #include "engine/query/pipeline/steps/cell_reader.h"
 #include "engine/query/pipeline/steps/change_events.h"
 #include "engine/query/pipeline/steps/debezium_events.h"
@@ -62,15 +63,6 @@ std::vector<std::size_t> checkJsonTexts(TextColumn& texts)
             invalid.push_back(row);
     }
     return invalid;
-}
-
-// A number would lose its leading zeros or its plus sign, and a date its time of day.
-void addChangedValues(const TextColumn& texts, DataType type, std::vector<std::size_t>& invalid)
-{
-    for (std::size_t row = 0; row < texts.size(); ++row) {
-        if (type.isNumber() ? looksLikeCode(texts[row]) : texts[row].find(':') != BytesView::npos)
-            invalid.push_back(row);
-    }
 }
 
 // The record keeps its time, which has already ordered the merge and advanced the stream time.
@@ -124,7 +116,7 @@ struct SourceRows::Tables {
         RowBatch read(ParsedBatch& block, TableTexts& texts) const;
         // Returns the rows whose text is not a value. `from` may be the column's own texts.
         std::vector<std::size_t> readColumn(std::size_t i, TextColumn& from, ParsedBatch& block,
-                                            RowList rows, Column& column) const;
+                                            TableTexts& texts, Column& column) const;
         // The option that would make the text a value, after a colon; may be empty.
         std::string adviceOn(BytesView text, DataType type) const;
         void checkNotNull(const RowBatch& rows, std::size_t column, TableTexts& texts) const;
@@ -136,6 +128,7 @@ struct SourceRows::Tables {
         // By column, and then for each SeenEvent: an event of this run has had it.
         std::shared_ptr<std::vector<std::atomic<bool>>> seen = {};
         bool hasRegistry = false;
+        bool acceptsNonFinite = false;
     };
 
     Status checkChanges(const ParsedBatch& block, const std::vector<TableTexts>& texts) const;
@@ -171,7 +164,7 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
             gatherField(records.texts[i], texts.records, from);
         else
             from.swap(texts.columns[i]);
-        for (const std::size_t row : readColumn(i, from, block, texts.records, column))
+        for (const std::size_t row : readColumn(i, from, block, texts, column))
             texts.rejectValue(row, RejectReason::kColumnType,
                               "column " + columns[i].name + ": '" + readable(from[row])
                                   + "' is not a valid " + declaredTypeText(column.type)
@@ -182,7 +175,8 @@ RowBatch SourceRows::Tables::Table::read(ParsedBatch& block, TableTexts& texts) 
 }
 
 std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, TextColumn& from,
-                                                               ParsedBatch& block, RowList rows,
+                                                               ParsedBatch& block,
+                                                               TableTexts& texts,
                                                                Column& column) const
 {
     const DataType type = column.type;
@@ -193,7 +187,7 @@ std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, Te
     if (type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
         invalid = checkJsonTexts(from);
     if (!type.isText())
-        invalid = cells.read(from, block.records, rows, timeColumn == i, column);
+        invalid = cells.read(from, block.records, texts.records, timeColumn == i, column);
     else if (!isStoredAsWritten(type))
         std::ranges::copy(cells.readTexts(from, isJson(), block.arena, column),
                           std::back_inserter(invalid));
@@ -201,10 +195,12 @@ std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, Te
     if (type.isTypedArray() && envelope == Envelope::kUpsert && rules)
         for (std::size_t row = 0; row < from.size(); ++row)
             if (isPlaceholder(from[row], rules->placeholders)) column.texts[row] = from[row];
-    if (isInferred && (type.kind == TypeKind::kDate || (type.isNumber() && !isJson())))
-        addChangedValues(from, type, invalid);
+    if (isInferred) addChangedValues(from, type, isJson(), invalid);
     // Only release 0.3.0 made traces of such a source, and it rejected these values.
-    if (hasRegistry && !block.trace) readDecodedValues(from, invalid, column, block.arena);
+    const bool isDecoded = hasRegistry && !block.trace;
+    if (acceptsNonFinite || (isDecoded && type.isNumber()))
+        texts.nonFinite += readNonFiniteValues(from, invalid, column);
+    if (isDecoded) readDecodedValues(from, invalid, column, block.arena);
     if (type.modifier == 0) return invalid;
     if (isStoredAsWritten(type)) column.texts = from;
     // A database has checked its own types, which may have been widened since.
@@ -220,8 +216,9 @@ std::string SourceRows::Tables::Table::adviceOn(BytesView text, DataType type) c
     const auto has = [text](const char* any) { return text.find_first_of(any) != BytesView::npos; };
     if (type.form == TypeForm::kLocal && type.modifier != 0 && writtenOffsetMs(text) != 0)
         return ": declare a time with an offset as TIMESTAMPTZ";
-    if (envelope != Envelope::kNone || type.isString()) return {};
+    if (envelope != Envelope::kNone || (type.isString() && type.detail == nullptr)) return {};
     if (isInferred) return ", which was inferred: declare the table's columns";
+    if (type.isString()) return {};
     if (!has("0123456789")) return ": if it means no value, set the option 'null' to it";
     if (type.isNumber() && !isJson() && has(", '")) return ": set the option decimal or thousands";
     const bool isTime = type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kDate;
@@ -323,6 +320,7 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
         if (uri.connector != nullptr
             && uri.connector->broker.value_or(BrokerTraits{}).dividedByRanges)
             table.options[kOffsetGapsOption] = kIgnoreOffsetGaps;
+        table.acceptsNonFinite = plan.dialect == SqlDialect::kPostgres;
         table.hasRegistry = usesSchemaRegistry(sourceText(schema, i));
         FS_TRY(table.dialect, dialectOf(schema, i));
         FS_TRY(table.cells, CellReader::of(table.dialect));
@@ -337,7 +335,8 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
     return rows;
 }
 
-std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange) const
+std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange,
+                                       ValueErrors* errors) const
 {
     const RecordColumns& records = block.records;
     std::vector<TableTexts> texts(tables_->all.size());
@@ -355,6 +354,8 @@ std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange) co
         if (table.rules && table.rules->buckets > 0)
             addChangeColumns(table, *table.rules, texts[i], rows);
         table.noteAbsent(texts[i], block);
+        for (std::size_t n = 0; errors != nullptr && n < texts[i].nonFinite; ++n)
+            errors->add("NaN or infinity in table " + table.name);
         if (texts[i].faults.empty()) continue;
         for (const auto& [record, fault] : texts[i].faults) {
             rejectInBlock(record, fault.reason, block);

@@ -24,6 +24,7 @@ struct TableTexts {
     // An event passed the option source_table; an event did not.
     bool hasOwnTable = false;
     bool hasOtherTable = false;
+    std::size_t nonFinite = 0;  // numbers that have become NULL, except those in `changes`
 
     // The stage checks a message key itself, because only the stage knows whether it is needed.
     void rejectValue(std::size_t row, RejectReason reason, std::string detail)

@@ -6,6 +6,7 @@
 #include "engine/connectors/format/table_fields.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/steps/border_values.h"
 
 #include <algorithm>
 #include <re2/re2.h>
@@ -34,6 +35,18 @@ bool mayBeNumber(BytesView text)
 bool mayBeDate(BytesView text)
 {
     static const re2::RE2 kDate(R"(\d\d?[./-]\d\d?[./-](?:\d{4}|\d\d)(?: [\d:]+(?: [AP]M)?)?)");
+    return re2::RE2::FullMatch(Bytes(text), kDate);
+}
+
+bool isNamedDate(BytesView text) { return !formatOfNamedDate(text).empty(); }
+
+// Also in a form that cannot be read, such as "9. März 2026" or "Jan 2026".
+bool resemblesNamedDate(BytesView text)
+{
+    static const re2::RE2 kDate(
+        R"((?i)["]?(\pL+,? )?(\d\d?\pL{0,2}[ ./-]*(de )?)?)"
+        R"((jan|ene|gen|f[eé][bv]|m[aä]r|a[pbv]r|ma[yig]|ju[nli]|giu|lug|a[ugo][goû]|se[pt]|o[cktu]t|nov|d[eéi][cz]))"
+        R"(\pL{0,7}[ .,/-]+(de |\d\d?\pL{0,2},? ([\d:]+ (\pL+ )?)?)?(19|20)\d\d([ ,T:].{0,24})?"?)");
     return re2::RE2::FullMatch(Bytes(text), kDate);
 }
 
@@ -107,7 +120,13 @@ public:
         if (!isJson_ && forms_.isNull(value)) return;
         const TypeKind kind = kindOf(value);
         if (counts_[kind]++ == 0) examples_[kind] = value;
+        // Only while the column's texts are all such dates.
+        if (kind == TypeKind::kText && unreadDates_ + 1 == counts_[kind]
+            && resemblesNamedDate(value))
+            ++unreadDates_;
     }
+
+    bool hasNamedDates() const { return hasNamedDates_; }
 
     DataType type() const
     {
@@ -117,7 +136,7 @@ public:
         if (counts_.size() == 1) return preciseType(counts_.begin()->first);
         if (count({kDate, kTimestamp}) == total()) return preciseType(kTimestamp);
         if (count({kBigint, kNumeric, kDouble}) < total()) return {kText};
-        return preciseType(counts_.contains(kDouble) ? kDouble : kNumeric);
+        return preciseType(counts_.contains(kDouble) && !exceedsDouble_ ? kDouble : kNumeric);
     }
 
     // Empty: the type is the one that a reader would expect.
@@ -129,6 +148,10 @@ public:
             return "has more than six digits after the seconds, and keeps six: declare it as TEXT "
                    "to keep all";
         if (type().kind != kText || !counts_.contains(kText)) return {};
+        if (unreadDates_ == count({kText}))
+            return "is TEXT because of '" + readable(examples_.at(kText), 40)
+                   + "', so its dates are compared as texts: declare it and set time_format, or "
+                     "convert it in the query";
         const bool isNumeric = 2 * count({kBigint, kNumeric, kDouble}) >= total();
         if (!isNumeric && 2 * count({kDate, kTimestamp}) < total()) return {};
         return "is TEXT because of '" + readable(examples_.at(kText), 40)
@@ -166,11 +189,13 @@ private:
         if (!isJson_ && number.find_first_not_of("0123456789eE") == BytesView::npos
             && number.find_first_of("eE") != BytesView::npos)
             return TypeKind::kText;
+        const bool exceedsDouble = losesDigits(number, {TypeKind::kDouble});
+        exceedsDouble_ = exceedsDouble_ || exceedsDouble;
         if (const std::size_t point = number.find_first_of(".eE"); point != BytesView::npos) {
             // Such digits are those of a binary fraction.
             constexpr std::size_t kDoubleDigits = 16;
-            const bool isInexact =
-                number.size() > kDoubleDigits && number.size() - point > 10 && number.size() < 22;
+            const bool isInexact = !exceedsDouble && number.size() > kDoubleDigits
+                                   && number.size() - point > 10 && number.size() < 22;
             return isInexact || number.find_first_of("eE") != BytesView::npos ? TypeKind::kDouble
                                                                               : TypeKind::kNumeric;
         }
@@ -182,6 +207,11 @@ private:
     TypeKind kindOfText(BytesView text)
     {
         constexpr std::size_t kDateLength = 10;
+        if (!forms_.hasPlainTimes() && !parseEventTime(text) && isNamedDate(text)
+            && forms_.time(text)) {
+            hasNamedDates_ = true;
+            return text.find(':') == BytesView::npos ? TypeKind::kDate : TypeKind::kTimestamp;
+        }
         const bool isShort = text.size() < kDateLength;
         if (text.empty() || parseNumber(text)
             || (isShort && (forms_.hasPlainTimes() || !mayBeDate(text))) || !forms_.time(text))
@@ -202,6 +232,9 @@ private:
     ValueContext scratch_;
     std::map<TypeKind, std::size_t> counts_;
     std::map<TypeKind, BytesView> examples_;
+    std::size_t unreadDates_ = 0;
+    bool hasNamedDates_ = false;
+    bool exceedsDouble_ = false;
     bool hasNanos_ = false;
 };
 
@@ -233,6 +266,7 @@ DetectedForms detectTableForms(const TableSample& sample, const Fields& declared
 {
     Values numbers;
     Values dates;
+    Values namedDates;
     for (const SampledColumn& column : sample.columns) {
         Values some;
         addSome(column.values, sample.isJson, some);
@@ -241,12 +275,20 @@ DetectedForms detectTableForms(const TableSample& sample, const Fields& declared
         const bool isTime = type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kDate;
         if (declared.empty() ? isDateColumn(some) : isTime && !some.empty() && mayBeDate(some[0]))
             dates.insert(dates.end(), some.begin(), some.end());
+        else if ((declared.empty() || isTime)
+                 && 4 * std::ranges::count_if(some, isNamedDate) > std::ssize(some))
+            std::ranges::copy_if(some, std::back_inserter(namedDates), [](BytesView value) {
+                return isNamedDate(value) && !parseEventTime(value);
+            });
         else if (!sample.isJson
                  && (declared.empty() ? std::ranges::all_of(some, mayBeNumber) : type.isNumber()))
             numbers.insert(numbers.end(), some.begin(), some.end());
     }
     DetectedForms found = sample.layout;
-    if (dialect.timeFormats.empty()) detectDates(dates, found);
+    if (dialect.timeFormats.empty()) {
+        detectDates(dates, found);
+        detectDates(namedDates, found);
+    }
     if (!found.words.empty()) found.words.emplace_back("time-format=auto");
     if (dialect.hasPlainNumbers()) detectNumbers(numbers, numbers.size() / 1000 + 1, found);
     if (declared.empty() && !sample.isJson) detectNullWords(sample, found);
@@ -270,6 +312,7 @@ Result<InferredColumns> inferColumns(const TableSample& sample, const Dialect& d
         for (const std::string& value : column.values)
             tally.add(value);
         inferred.columns.push_back({column.name, tally.type()});
+        if (tally.hasNamedDates()) inferred.plainTypes[column.name] = {TypeKind::kText};
         if (std::string doubt = tally.doubt(); !doubt.empty())
             inferred.doubts[column.name] = std::move(doubt);
     }

@@ -17,6 +17,8 @@ Status checkDayNumbers(const TableSample& sample, const Fields& declared, const 
 struct InferredColumns {
     Fields columns;
     std::map<std::string, std::string> doubts = {};  // by column
+    // By column: TEXT or JSON, for a query that treats a written date or a nested value as that.
+    std::map<std::string, DataType> plainTypes = {};
 };
 // `dialect` includes what detectTableForms() has found.
 Result<InferredColumns> inferColumns(const TableSample& sample, const Dialect& dialect);
