@@ -203,14 +203,27 @@ std::string writtenName(const std::string& name)
     return plain ? name : sql::quotedWord(name, '"');
 }
 
+std::string writtenColumn(const sql::Field& column)
+{
+    const bool hasCapitals = sql::lowerCaseWord(column.name) != column.name;
+    std::string text = hasCapitals ? sql::quotedWord(column.name, '"') : writtenName(column.name);
+    const std::string type = ' ' + sql::typeText(column.type);
+    const char* copied = type.data();
+    for (const std::string_view word : sql::wordsOfSql(type)) {
+        text.append(copied, word.end());
+        copied = word.end();
+        if (word == "TIMESTAMP" && !std::string_view(copied).starts_with(" WITH")) text += "TZ";
+    }
+    return text;
+}
+
 std::vector<std::string> notesOnTable(const sql::SourceTable& table, const InspectedTable& found)
 {
     std::vector<std::string> notes;
     const std::string where = "table " + printable(table.name) + ": ";
     std::string text = catalogColumnsOf(table);
     for (const sql::Field& column : found.inferred.columns)
-        text.append(text.empty() ? "" : ", ").append(writtenName(column.name)).append(" ") +=
-            sql::typeText(column.type);
+        text.append(text.empty() ? "" : ", ").append(writtenColumn(column));
     if (!text.empty())
         notes.push_back(
             printable("inferred CREATE TABLE " + writtenName(table.name) + " (" + text + ")"));

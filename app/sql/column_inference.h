@@ -22,6 +22,8 @@ void usePlainTypes(InspectedTable& table);
 
 // With quotes if SQL needs them.
 std::string writtenName(const std::string& name);
+// The name and the type, in a spelling that means the same in both dialects.
+std::string writtenColumn(const sql::Field& column);
 // Messages for the user, with the CREATE TABLE of inferred columns.
 std::vector<std::string> notesOnTable(const sql::SourceTable& table, const InspectedTable& found);
 // The numbers and dates of a lookup file that could be read in two ways.

@@ -75,13 +75,13 @@ ListedTable tableWithTime(const TableShape& shape, const std::string& time, std:
     ListedTable table = shape.table;
     for (const sql::Field& field : shape.declaresFields ? shape.fields : sql::Fields()) {
         const bool converts = field.name == time && field.type.kind != sql::TypeKind::kTimestamp;
-        table.columns.push_back(writtenName(field.name) + ' '
-                                + (converts ? "TIMESTAMP" : sql::typeText(field.type)));
+        table.columns.push_back(writtenColumn(
+            {field.name, converts ? sql::DataType{sql::TypeKind::kTimestamp} : field.type}));
     }
     if (time.empty()) return table;
     const std::string name = writtenName(time);
     if (std::ranges::count(shape.fields, time, &sql::Field::name) == 0)
-        table.columns.push_back(name + " TIMESTAMP METADATA FROM 'timestamp'");
+        table.columns.push_back(name + " TIMESTAMPTZ METADATA FROM 'timestamp'");
     table.columns.push_back("WATERMARK FOR " + name + " AS " + name + " - "
                             + ui::intervalSql(delayMs));
     // The engine needs up to 4 s to tell a quiet broker from one that hangs.
