@@ -15,12 +15,19 @@ std::size_t occurrencesOf(const Scalar& wanted, std::span<const Scalar> scalars)
     return count;
 }
 
+bool readsAnyColumn(const Scalar& scalar)
+{
+    return scalar.kind == Scalar::Kind::kColumn
+           || std::ranges::any_of(scalar.arguments, readsAnyColumn);
+}
+
 // A call that `candidates` compute for every row, and that occurs more than once in `all`.
 const Scalar* findRepeatedCall(std::span<const Scalar> candidates, std::span<const Scalar> all)
 {
     for (const Scalar& scalar : candidates) {
         if (scalar.kind != Scalar::Kind::kCall) continue;
-        if (occurrencesOf(scalar, all) > 1) return &scalar;
+        // A call without columns may stand for each element of an array.
+        if (occurrencesOf(scalar, all) > 1 && readsAnyColumn(scalar)) return &scalar;
         const std::span arguments(scalar.arguments);
         if (const Scalar* found =
                 findRepeatedCall(isConditional(scalar) ? arguments.first(1) : arguments, all))
