@@ -15,7 +15,7 @@ PAGES = [ROOT / "docs/jobs/sql.md", ROOT / "docs/start/coming-from-flink.md",
          *sorted((ROOT / "docs/reference/sql").glob("*.md"))]
 BLOCK = re.compile(r"(?:`([\w-]+\.\w+)`:\n+)?^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 OUTPUT = re.compile(r"(^|;)\s*(SELECT|WITH|INSERT|CREATE MATERIALIZED)\b", re.IGNORECASE)
-SERVER = re.compile(r"= *'(upsert-)?(kafka|nats|zmq|postgres)")
+SERVER = re.compile(r"(?<!dialect )= *'(upsert-)?(kafka|nats|zmq|postgres)")
 
 
 class SqlDocs(ProgramTest):
