@@ -95,6 +95,13 @@ CHANGES = f"""CREATE TABLE orders (item TEXT PRIMARY KEY, customer TEXT, total D
 {TOTALS};
 """
 LATEST_TOTALS = TOTALS.replace("orders", "(SELECT *, max(at) FROM orders GROUP BY item)")
+# From plan version 9 on, the state of `first` has the order of the elements.
+ARRAYS = """CREATE TABLE orders (item TEXT PRIMARY KEY, customer TEXT, parts DECIMAL(9, 3)[])
+    WITH (path = 'in.jsonl', format = 'debezium-json');
+CREATE MATERIALIZED VIEW letters AS SELECT (split(customer, '1'))[1] AS head, count(DISTINCT parts)
+    FROM orders GROUP BY 1;
+CREATE MATERIALIZED VIEW first AS SELECT item, parts FROM orders ORDER BY parts, item LIMIT 9;
+"""
 
 
 @dataclasses.dataclass
@@ -169,6 +176,7 @@ CASES = {
                                expected={"results": SELF_JOIN}),
     "sql-large-blocks": Case("--sql job.sql --nodes 1 --shards 1", sql=LARGE_BLOCKS,
                              views=("copied",)),
+    "sql-arrays-killed": Case(SQL, killed=True, sql=ARRAYS, events=True, views=("first",)),
     "sql-changes-killed": Case(SQL, killed=True, sql=CHANGES, events=True,
                                expected={"results": LATEST_TOTALS}),
 }

@@ -5,6 +5,7 @@ import subprocess
 import time
 import unittest
 
+from archive_cases import valid_orders
 from program import PROGRAM
 from released_cases import STAMP, ReleasedTest, cases_in
 
@@ -52,6 +53,19 @@ class ReleasedDirectories(ReleasedTest):
         self.call(*run, "--reprocess")
         self.assertIn(b"foreshard-plan 8 ", (self.data / "stream.schema").read_bytes())
         self.assertNotIn("stored plan", self.call(*run).stderr)
+
+    def test_an_added_view_has_typed_arrays_and_the_stored_views_are_kept(self):
+        self.unpack("plan-8-arrays/sql-arrays-killed")
+        self.assertIn("untyped elements", self.resume().stderr)
+        with open(self.folder / "job.sql", "a") as job:
+            job.write("CREATE MATERIALIZED VIEW added AS SELECT min(parts) FROM orders;")
+        for _ in range(2):
+            self.resume()
+            self.assertEqual(self.call("results").stdout, self.read("results.csv"))
+            self.assertEqual(self.call("results", "--view", "first").stdout,
+                             self.read("first.view"))
+        least = min({order["item"]: order["total"] for order in valid_orders()}.values())
+        self.assertEqual(self.rows_in("view", "added"), [[f"[{least:.3f},0.500]"]])
 
     def test_linked_frames_and_partial_rows_replay(self):
         self.unpack("plan-7/sql-large-blocks")

@@ -63,6 +63,9 @@ std::vector<Bytes> sqlSeeds()
         "SELECT k, e FROM a, UNNEST(j) AS u(e) UNION SELECT k, j FROM tumble(a, t, '1s')",
         ("CREATE TABLE l (n INT, v TEXT) WITH (uri = 'csv:l'); SELECT v FROM a LEFT JOIN l FOR "
          "SYSTEM_TIME AS OF proctime() ON l.n = a.n"),
+        ("CREATE TABLE u (r ROW<p DECIMAL(9, 2) 'x', l ARRAY<ROW(n INT[])>>, g INT[][]) "
+         "WITH (uri = 'jsonl:u'); "
+         "SELECT sum(r.p), min(g || ARRAY[1]) FROM u WHERE r.l[1].n[2] < ALL(g::DOUBLE[])"),
         ("CREATE TABLE u (n INT PRIMARY KEY, m AS n + 1, s ARRAY<INT>) WITH (uri = 'jsonl:u', "
          "envelope = 'upsert'); CREATE TABLE o (m DOUBLE) WITH (uri = 'csv:o'); /* all */ INSERT "
          "INTO o SELECT m FROM u; CREATE MATERIALIZED VIEW v AS SELECT n FROM u ORDER BY n LIMIT "
@@ -331,7 +334,9 @@ void runStoredText(BytesView text)
                                               {kBytes},
                                               {kText, 0, TypeForm::kUuid},
                                               {kJson, 0, TypeForm::kJsonb},
-                                              {kJson, 0, TypeForm::kArray}}) {
+                                              {kJson, 0, TypeForm::kArray},
+                                              sql::arrayOf({kBigint}),
+                                              sql::arrayOf({kText})}) {
         const sql::Scalar written{sql::Scalar::Kind::kLiteral, {kText}, 0, Bytes(text)};
         const Result<sql::Scalar> value = sql::makeCast(written, type);
         if (!value.ok() || value->kind != sql::Scalar::Kind::kLiteral) continue;

@@ -1,6 +1,8 @@
 """Draws rows and queries over all types, in the SQL that Foreshard and PostgreSQL share."""
 import re
 
+from random_arrays import ARRAY_COLUMNS, ARRAY_FORMS
+
 UUID = "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a1"
 MOMENTS = ["1969-12-31 23:59:59.999999", "2024-02-29 12:00:00", "2024-02-29 12:00:00.000001",
            "2024-02-29 12:00:00.001", "2021-01-03 00:07:09.125", "2023-10-28 22:30:00"]
@@ -86,7 +88,7 @@ POSTGRES_FORMS = {
 POSTGRES_AGGREGATES = """sum({whole}) / nullif(count(*), 0); sum({narrow}) / nullif(count(*), 0);
     avg({whole}); avg({narrow}); variance({narrow}); stddev({whole}); var_pop(cents);
     stddev_pop(DISTINCT {whole})"""
-UNORDERED = ("doc", "list")
+UNORDERED = ("doc",)
 WITHOUT_EXTREMES = ("flag", "token", "blob")
 AGGREGATES = """count(*); count({any}); count(DISTINCT {any}); min({extreme}); max({extreme});
     sum({whole}); sum({cents}); sum({wide}); sum({exact}); sum({approx}); sum({span});
@@ -115,11 +117,11 @@ class Grammar:
 
     def __init__(self, chance, is_postgres=False):
         self.chance = chance
-        self.columns = COLUMNS | (POSTGRES_COLUMNS if is_postgres else {})
+        self.columns = COLUMNS | (POSTGRES_COLUMNS | ARRAY_COLUMNS if is_postgres else {})
         self.forms = {name: forms.split(";") for name, forms in FORMS.items()}
         self.aggregates = AGGREGATES.split(";")
         if is_postgres:
-            for name, forms in POSTGRES_FORMS.items():
+            for name, forms in [*POSTGRES_FORMS.items(), *ARRAY_FORMS.items()]:
                 self.forms.setdefault(name, []).extend(forms.split(";"))
             self.aggregates += POSTGRES_AGGREGATES.split(";")
         ordered = [name for name in self.columns if name not in UNORDERED]

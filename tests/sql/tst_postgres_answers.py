@@ -5,6 +5,7 @@ FORESHARD_SEEDS, such as 1-200, chooses other queries.
 import json
 import os
 import random
+import re
 import shutil
 import signal
 import unittest
@@ -72,8 +73,9 @@ class RandomQueries(ProgramTest):
         self.compare(queries)
 
     def compare(self, queries):
+        columns = re.sub(r"TEXT(\[])?", r'\g<0> COLLATE "C"', self.grammar.declaration())
         script = f"""SET timezone = 'UTC'; SET intervalstyle = 'postgres';
-            CREATE TEMP TABLE t ({self.grammar.declaration().replace('TEXT', 'TEXT COLLATE "C"')});
+            CREATE TEMP TABLE t ({columns});
             INSERT INTO t SELECT * FROM json_populate_recordset(
                 NULL::t, $j${json.dumps(list(self.table.values()))}$j$);"""
         for n, query in enumerate(queries):

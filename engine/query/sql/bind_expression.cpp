@@ -118,7 +118,8 @@ Result<Scalar> ExpressionBinder::bindCondition(const Syntax& node)
 {
     FS_TRY(Scalar value, bind(node));
     const TypeKind kind = value.type.kind;
-    if (kind != TypeKind::kBoolean && kind != TypeKind::kNull && kind != TypeKind::kJson)
+    if (kind != TypeKind::kBoolean && kind != TypeKind::kNull && kind != TypeKind::kJson
+        && !value.type.isLoose)
         return invalidAt(node.at, std::string("the condition is ") + nameOf(kind)
                                       + ", not BOOLEAN: compare it with a value");
     return located(node.at, makeCast(std::move(value), {TypeKind::kBoolean}));

@@ -185,6 +185,22 @@ private Q_SLOTS:
                  "\"10000-01-01T00:00:00.001Z\" ");
     }
 
+    void nestedType_isStoredUpToTheDepthLimit()
+    {
+        DataType type = rowOf({{"at", kTimestamp}});
+        while (depthOf(type) < TypeDetail::kDepthMax)
+            type = arrayOf(type);
+        const std::string stored = encodeType(type);
+        const std::string inner = encodeType(elementOf(type));
+        const std::string deeper =
+            std::string(stored).replace(stored.find(inner), inner.size(), stored);
+
+        QVERIFY(decodeType(stored) == type);
+        QVERIFY(decodeType(inner) != type);
+        QVERIFY(!decodeType(deeper));
+        QVERIFY(!arrayOf(type).isTypedArray());
+    }
+
     void update_hasNoTombstone_alsoInASinkProcess()
     {
         const Bytes described = packDescription({1, layoutOfOutput(samplePlan().outputs[0]), {}});
