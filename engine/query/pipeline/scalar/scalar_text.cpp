@@ -44,7 +44,8 @@ OperatorSyntax syntaxOf(const Scalar& scalar)
     if (scalar.kind != Scalar::Kind::kCall) return {name, kTightestBinding, {}};
     for (const OperatorSyntax& syntax : kOperators)
         if (syntax.function == name) return syntax;
-    return {name, name[0] >= 'a' && name[0] <= 'z' ? kTightestBinding : 5, name};
+    const bool isFunction = (name[0] >= 'a' && name[0] <= 'z') || name.starts_with("$pg_");
+    return {name, isFunction ? kTightestBinding : 5, name};
 }
 
 std::string literalSql(const Scalar& literal)
