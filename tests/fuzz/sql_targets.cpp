@@ -138,9 +138,9 @@ void checkPlanRoundTrip(const sql::Plan& plan)
     FS_CHECK(sql::encodePlan(*decoded) == stored);
 }
 
-void runSqlText(BytesView input)
+void runSqlAfter(const Bytes& settings, BytesView input)
 {
-    const Result<sql::Plan> plan = sql::compileSql(Bytes(kFuzzedTable).append(input));
+    const Result<sql::Plan> plan = sql::compileSql((settings + kFuzzedTable).append(input));
     if (!plan.ok()) {
         FS_CHECK(plan.error().code == Errc::kInvalid || plan.error().code == Errc::kUnsupported);
         return;
@@ -323,6 +323,19 @@ void runDecodedValue(BytesView text)
     }
 }
 
+void runSqlText(BytesView input) { runSqlAfter({}, input); }
+void runPostgresSql(BytesView input) { runSqlAfter("SET dialect = 'postgresql';", input); }
+
+std::vector<Bytes> postgresSqlSeeds()
+{
+    return {
+        R"(SELECT substring(k FROM '[^[:alpha:]\W]{1,2}?(?:\w|\b)*$'), k ~ k FROM a)",
+        ("SET time_zone = 'Europe/Berlin'; SELECT (t::timestamptz(1) + INTERVAL '1 day 2h')::text,"
+         " k::timestamp AT TIME ZONE '+01:00', extract(epoch FROM t) FROM a"),
+        "SELECT stddev(DISTINCT n), sum(f::real), avg(n::int * 1e3), max(k::char(2)) FROM a",
+        "SELECT j::jsonb - 1, json_object(ARRAY[k], '{a}') FROM a ORDER BY 1 LIMIT 2"};
+}
+
 // The printed form of a value must be read as the same value.
 void runStoredText(BytesView text)
 {
@@ -368,6 +381,7 @@ std::vector<Bytes> decodedValueSeeds()
 std::vector<FuzzTarget> sqlTargets()
 {
     return {{"sql", runSqlText, sqlSeeds},
+            {"sql-postgresql", runPostgresSql, postgresSqlSeeds},
             {"changes", runChanges, changeSeeds},
             {"decoded-value", runDecodedValue, decodedValueSeeds},
             {"stored-text", runStoredText, storedTextSeeds},
