@@ -190,6 +190,14 @@ class ParquetSource(ProgramTest):
             if b"san_init" not in PROGRAM.read_bytes():  # a sanitizer multiplies the memory
                 self.assertLess(int(peak[1]), 700_000)
 
+    def test_a_row_beyond_the_memory_budget_fails_its_file(self):
+        notes = pa.DictionaryArray.from_arrays([0] * 400, ["x" * 2**20])
+        self.write("a.parquet", {"notes": pa.ListArray.from_arrays([0, 400], notes)},
+                   store_schema=False, dictionary_pagesize_limit=2**23)
+        done = self.finish("--query", TABLE + "SELECT count(notes) AS c FROM t", code=None)
+        self.assertGreater(done.returncode, 0)
+        self.assertIn("a.parquet has a page or a row that is too large", done.stderr)
+
     def test_reprocessing_with_a_higher_limit_reads_a_large_row(self):
         self.write("a.parquet", {"notes": [["a"], ["x" * 2**19] * 3]})
         job = TABLE + "SELECT count(notes) AS c FROM t"
