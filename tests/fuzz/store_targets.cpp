@@ -372,9 +372,11 @@ void runStaging(BytesView input)
     for (int kind = 0; kind <= static_cast<int>(ParquetKind::kBytes); ++kind) {
         const OutputSchema schema{true, {{"k"}, {"v", static_cast<ParquetKind>(kind)}}, {0}, {1}};
         static_cast<void>(OutputColumns().add(schema, entry->packedRows).ok());
-        const ParquetColumn row{.name = "", .kind = ParquetKind::kStruct, .children = schema.columns};
+        const ParquetColumn row{
+            .name = "", .kind = ParquetKind::kStruct, .children = schema.columns};
         OutputSchema nested = schema;
-        nested.columns[1] = {.name = "v", .kind = ParquetKind::kList, .cells = {0}, .children = {row}};
+        nested.columns[1] = {
+            .name = "v", .kind = ParquetKind::kList, .cells = {0}, .children = {row}};
         static_cast<void>(OutputColumns().add(nested, entry->packedRows).ok());
     }
 }
@@ -382,7 +384,8 @@ void runStaging(BytesView input)
 std::vector<Bytes> stagingSeeds()
 {
     OutputPacker rows;
-    for (const Cell& cell : {Cell(ExactNumber{5}), Cell(EventTime{7}), Cell(BytesView("10:00")), Cell(BytesView(R"([{"k":"a\n","V":-1.5e2},null])"))})
+    for (const Cell& cell : {Cell(ExactNumber{5}), Cell(EventTime{7}), Cell(BytesView("10:00")),
+                             Cell(BytesView(R"([{"k":"a\n","V":-1.5e2},null])"))})
         rows.add(0, "key", {cell});
     const Bytes file = StagingEntry{{.progress = "p"}, rows.take()}.encode();
     return {Bytes(*openSourceFile(StagingEntry::kMagic, file, "the seed"))};

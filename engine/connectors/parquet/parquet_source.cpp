@@ -174,7 +174,8 @@ void ParquetSource::reportDifferences()
     };
     if (!dataset_.skipped().empty() && !std::exchange(hasReportedSkipped_, true))
         warn("files such as " + dataset_.skipped()
-             + " are skipped because of their extension: if they are Parquet, name them in a pattern");
+             + " are skipped because of their extension: "
+               "if they are Parquet, name them in a pattern");
     std::size_t deleted = 0;
     std::string example;
     for (const auto& [number, mark] : ledger_.marks())
