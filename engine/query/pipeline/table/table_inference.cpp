@@ -44,8 +44,8 @@ bool isNamedDate(BytesView text) { return !formatOfNamedDate(text).empty(); }
 bool resemblesNamedDate(BytesView text)
 {
     static const re2::RE2 kDate(R"((?i)["]?(\pL+,? )?(\d\d?\pL{0,2}[ ./-]*(de )?)?)"
-                                R"((jan|ene|gen|f[eé][bv]|m[aä]r|a[pbv]r|ma[yig]|ju[nli]|giu|lug|)"
-                                R"(a[ugo][goû]|se[pt]|o[cktu]t|nov|d[eéi][cz]))"
+                                R"((jan|ene|gen|f[eé][bv]|m[aä]r|a[pbv]r|ma[yig]|ju[nli]|giu|)"
+                                R"(lug|a[ugo][goû]|se[pt]|o[cktu]t|nov|d[eéi][cz]))"
                                 R"(\pL{0,7}[ .,/-]+(de |\d\d?\pL{0,2},? ([\d:]+ (\pL+ )?)?)?)"
                                 R"((19|20)\d\d([ ,T:].{0,24})?"?)");
     return re2::RE2::FullMatch(Bytes(text), kDate);
