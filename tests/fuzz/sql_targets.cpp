@@ -4,6 +4,7 @@
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/stage_frame.h"
@@ -360,6 +361,24 @@ void runStoredText(BytesView text)
     }
 }
 
+// The normal spelling of an address or amount has the same place in the order.
+void runForeignText(BytesView text)
+{
+    using enum sql::ForeignKind;
+    for (const sql::ForeignKind kind : {kCitext, kCalendarInterval, kInet, kMacaddr, kMoney}) {
+        const sql::DataType type = sql::foreignType(kind);
+        Bytes normal;
+        if (!sql::appendForeignText(normal, text, sql::normalizedType(type, true))) continue;
+        const bool isSame = sql::foreignSortKey(normal, type) == sql::foreignSortKey(text, type);
+        FS_CHECK(isSame || (kind != kInet && kind != kMoney));
+    }
+}
+
+std::vector<Bytes> foreignTextSeeds()
+{
+    return {"P1Y-2M3DT4M5.5S", "1 mon 02:00", "10.1.2.3/9", "::ffff:1.2.3.4", "-$1,000.50"};
+}
+
 std::vector<Bytes> storedTextSeeds()
 {
     return {"-123456789012345678901234.50e-3", "\\x00fF", "{A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11}",
@@ -385,6 +404,7 @@ std::vector<FuzzTarget> sqlTargets()
             {"changes", runChanges, changeSeeds},
             {"decoded-value", runDecodedValue, decodedValueSeeds},
             {"stored-text", runStoredText, storedTextSeeds},
+            {"foreign-text", runForeignText, foreignTextSeeds},
             {"stored-plan", runStoredPlan, planSeeds, planRegressions()},
             {"stage-rows", runStageRows, stageRowSeeds, {hugeConstantBatch()}}};
 }

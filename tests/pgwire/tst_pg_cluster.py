@@ -42,9 +42,13 @@ class Cluster(PartitionedTest):
             pass
 
     def test_partitions_through_a_move_and_the_loss_of_a_machine(self):
+        self.query = "SET dialect = 'postgresql';" + self.query + """;
+            CREATE MATERIALIZED VIEW lists AS SELECT ARRAY[count(*) > 0] AS list FROM o"""
         self.start_cluster(roles=("edge", "node", "node"), partitions=2, query=self.query)
         changes = Subscription(self.client(self.machines[0]), "spent")
         self.check_all_machines(2, changes)
+        lists = self.client(self.machines[2]).execute("TABLE lists")
+        self.assertEqual(lists.description[0].type_code, 1000)  # boolean[]
         self.move(0)
         self.check_all_machines(2, changes)
         if self.owner(0) is self.machines[0]:

@@ -181,6 +181,8 @@ Result<std::vector<DataType>> inferParameterTypes(planner::Tokens query, const Q
     FS_TRY_STATUS(planner::checkWithoutLabels(select));
     planner::ParameterTypes parameters(std::move(declared));
     catalog.parameters = &parameters;
+    // The binder refuses an OFFSET without LIMIT, which takeLimits() would remove.
+    parameters.suggest(select["limitOffset"], {TypeKind::kBigint});
     // A query may be valid only with the values themselves, so compileQuery() reports the errors.
     if (select.type == "SelectStmt") static_cast<void>(planner::bindQuery(select, catalog));
     return parameters.types();
