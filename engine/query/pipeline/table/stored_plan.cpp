@@ -310,7 +310,8 @@ std::string outdatedResultsOf(const Plan& stored, const Plan& compiled)
     };
     if (hasNarrowerTypes(stored, compiled))
         add("a column has an older type (times in milliseconds, decimals of 18 digits, division in "
-            "doubles, untyped elements and members, or UUID, CHAR and JSONB as plain text)");
+            "doubles, untyped elements and members, months as days, or enums, CITEXT, INET, "
+            "UUID, CHAR and JSONB as plain text)");
     if (windowsOfPlan(stored) != windowsOfPlan(compiled))
         add("windows begin at midnight UTC, and weeks on Thursday");
     for (const Stage& stage : compiled.stages) {
