@@ -7,6 +7,8 @@
 #include "engine/connectors/format/source_uri.h"
 #include "engine/common/model/operator_spec.h"
 #include "engine/forecast/predict/model_manifest.h"
+#include "engine/connectors/repository/aws_provider.h"
+#include "engine/query/operator/pattern_matcher.h"
 #include "tests/engine/connectors/source/same_records.h"
 #include "tests/fuzz/fuzz_target.h"
 
@@ -272,6 +274,43 @@ std::vector<Bytes> invitationSeeds()
     return {"fsi1,7,1," + rest, "fs1,7,4," + rest};
 }
 
+void runAwsConfig(BytesView input)
+{
+    AwsConfig config([](const std::string&) { return std::string(); });
+    config.addFile(input);
+    FS_CHECK(!config.endpoint("s3", config.region()).ends_with('/'));
+    const Result<AwsProvider> provider = chooseAwsProvider(config);
+    FS_CHECK(!provider.ok() || provider->kind != AwsProvider::Kind::kKeys
+             || provider->keys.areUsable());
+}
+
+std::vector<Bytes> awsConfigSeeds()
+{
+    return {
+        "[default]\nrole_arn=r\nsource_profile=b\nservices=s\n[services s]\ns3=\n endpoint_url=u\n"
+        "[profile b]\naws_access_key_id=k\naws_secret_access_key=s\n"};
+}
+
+// The first line is the pattern, and the whole input is the text. What a matcher has learned from
+// earlier starts does not change its answers.
+void runLuaPattern(BytesView input)
+{
+    const BytesView pattern = input.substr(0, input.find('\n'));
+    std::int64_t steps = 100'000;
+    PatternMatcher matcher(input, pattern, steps);
+    for (std::size_t start = 0; start <= input.size(); ++start) {
+        const std::size_t end = matcher.matchAt(start);
+        const std::size_t fresh = PatternMatcher(input, pattern, steps).matchAt(start);
+        if (steps < 0 || matcher.fault() != nullptr) return;
+        FS_CHECK(end == fresh && (end == PatternMatcher::kNoMatch || end <= input.size()));
+    }
+}
+
+std::vector<Bytes> luaPatternSeeds()
+{
+    return {"%s*(.-)%s*$\n a  b ", "%f[%w]([^%sa-c]+)()%b()x?%1\nfg(())fg"};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> textTargets()
@@ -283,6 +322,8 @@ std::vector<FuzzTarget> textTargets()
         {"options", runOptions, optionSeeds},
         {"job", runJob, jobSeeds},
         {"config", runConfig, configSeeds},
+        {"aws-config", runAwsConfig, awsConfigSeeds},
+        {"lua-pattern", runLuaPattern, luaPatternSeeds},
         {"invitation", runInvitation, invitationSeeds},
         {"model-manifest", runModelManifest, modelManifestSeeds},
     };

@@ -157,7 +157,7 @@ const std::vector<LibraryHome>& libraryHomes()
         {"libpg_query", {"pg_query"}, {"engine/query/sql/syntax.cpp"}},
         {"RocksDB", {"rocksdb/"}, {"engine/storage/spill/rocksdb_tables.cpp"}},
         {"Apache Arrow", {"arrow/", "parquet/"}, {"engine/connectors/parquet/arrow/"}},
-        {"LuaJIT", {"lua", "lauxlib"}, {"engine/query/operator/lua_code.cpp"}},
+        {"LuaJIT", {"lua", "lauxlib"}, {"engine/query/operator/lua_", "tests/engine/query/"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/common/wire/", "tests/engine/common/wire/"}},
         {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},
         {"threads",

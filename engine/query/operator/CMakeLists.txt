@@ -8,7 +8,7 @@ fs_add_module(engine_operator
 
 # Scripts and plug-ins: a target of their own, so that nothing else sees LuaJIT.
 fs_add_module(engine_operator_user
-    SOURCES lua_code.cpp plugin_code.cpp user_code.cpp user_operator.cpp
+    SOURCES lua_code.cpp lua_patterns.cpp pattern_matcher.cpp plugin_code.cpp user_code.cpp user_operator.cpp
     DEPENDS fs_engine_env fs_engine_wire
     PRIVATE_DEPENDS PkgConfig::LUAJIT PkgConfig::CRYPTO ${CMAKE_DL_LIBS})
 target_include_directories(fs_engine_operator_user PRIVATE ${CMAKE_SOURCE_DIR}/resources/include)

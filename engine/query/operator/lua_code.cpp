@@ -1,6 +1,7 @@
 // A script as UserCode. What it may see and do is decided in lua_sandbox.lua; here are its limits,
 // and the way of values in and out.
 #include "engine/common/model/plain_text.h"
+#include "engine/query/operator/lua_patterns.h"
 #include "engine/query/operator/script_function.h"
 #include "engine/query/operator/user_code.h"
 
@@ -96,6 +97,7 @@ private:
     void* arena_ = nullptr;
     std::size_t allocated_ = 0;  // by this call; what is freed depends on earlier ones
     bool starved_ = false;       // the machine had no memory
+    std::int64_t patternStepsLeft_ = 0;
     const ForeshardCall* call_ = nullptr;
     UserShape shape_;
 };
@@ -145,6 +147,7 @@ void Interpreter::stop(lua_State* lua, lua_Debug*)
 Status Interpreter::run()
 {
     allocated_ = 0;
+    patternStepsLeft_ = kPatternStepsMax;
     lua_sethook(lua_, stop, LUA_MASKCOUNT, kStepsMax);
     const int outcome = lua_pcall(lua_, 0, LUA_MULTRET, 0);
     if (allocated_ > kAllocatedMax) return Error{Errc::kInvalid, kTooMuchMemory};
@@ -162,6 +165,7 @@ int Interpreter::onLoad(lua_State* lua)
 {
     const OperatorPlan& plan = of(lua).plan_;
     luaL_openlibs(lua);
+    openBoundedPatterns(lua, of(lua).patternStepsLeft_);
     // Compiled code does not count its steps.
     luaJIT_setmode(lua, 0, LUAJIT_MODE_ENGINE | LUAJIT_MODE_OFF);
     if (luaL_loadbuffer(lua, kLuaSandbox.data(), kLuaSandbox.size(), "=engine") != 0)

@@ -1,4 +1,5 @@
 fs_add_test(tst_aggregate_operator SOURCES tst_aggregate_operator.cpp DEPENDS fs_engine_archive)
 fs_add_test(tst_cost_meter SOURCES tst_cost_meter.cpp DEPENDS fs_engine_operator)
+fs_add_test(tst_lua_patterns SOURCES tst_lua_patterns.cpp DEPENDS fs_engine_operator PkgConfig::LUAJIT)
 fs_add_test(tst_user_operator SOURCES tst_user_operator.cpp DEPENDS fs_engine_operator fs_engine_env_real)
 fs_add_test(tst_whole_frames SOURCES tst_whole_frames.cpp DEPENDS fs_engine_simulation)
