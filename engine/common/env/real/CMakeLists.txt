@@ -1,6 +1,7 @@
 fs_add_module(engine_env_real
     SOURCES
         cage.cpp
+        cgroup_memory.cpp
         compressed_file.cpp
         crash_handler.cpp
         directory_owner.cpp

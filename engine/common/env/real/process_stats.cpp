@@ -1,5 +1,7 @@
 #include "engine/common/env/real/process_stats.h"
 
+#include "engine/common/env/real/cgroup_memory.h"
+
 #include <algorithm>
 #include <fstream>
 #include <limits>
@@ -115,8 +117,9 @@ std::uint64_t virtualBytes()
 
 std::uint64_t memoryTotalBytes()
 {
+    static const std::uint64_t kLimit = cgroupMemoryLimit();
     const long pages = ::sysconf(_SC_PHYS_PAGES);
-    return pages > 0 ? static_cast<std::uint64_t>(pages) * pageBytes() : 0;
+    return pages > 0 ? std::min(static_cast<std::uint64_t>(pages) * pageBytes(), kLimit) : 0;
 }
 
 }  // namespace foreshard

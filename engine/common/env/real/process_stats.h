@@ -16,6 +16,7 @@ struct ProcessStats {
 ProcessStats readProcessStats();
 std::uint64_t readRssBytes();  // much cheaper
 
+// The machine's memory, or the limit of the process's container if that is lower.
 std::uint64_t memoryTotalBytes();
 // Of this process's address space that is taken.
 std::uint64_t virtualBytes();
