@@ -85,9 +85,10 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def refuse(self, status, code):
-        self.answer(status, f"<Error><Code>{code}</Code></Error>".encode())
+        self.answer(status, f"<Error><Code>{code}</Code><Message>Rule 7 applies.</Message>"
+                            "</Error>".encode())
 
-    def is_signed(self, path, query, body):
+    def is_signed(self, path, query, body, service="s3", token="to+ken="):
         """Signature Version 4, from the request as it has come."""
         scheme, _, rest = self.headers.get("Authorization", "").partition(" ")
         given = dict(part.strip().split("=", 1) for part in rest.split(","))
@@ -100,7 +101,7 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
             "".join(f"{name}:{self.headers[name].strip()}\n" for name in sorted(names)),
             ";".join(sorted(names)), hashlib.sha256(body).hexdigest()])
         time = self.headers["x-amz-date"]
-        scope = [time[:8], "eu-north-1", "s3", "aws4_request"]
+        scope = [time[:8], "eu-north-1", service, "aws4_request"]
         text = "\n".join([scheme, time, "/".join(scope),
                           hashlib.sha256(canonical.encode()).hexdigest()])
         key = f"AWS4{SECRET}".encode()
@@ -108,7 +109,7 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
             key = hmac.digest(key, part.encode(), "sha256")
         return (scheme == "AWS4-HMAC-SHA256" and given["Signature"] == key.hex()
                 and given["Credential"] == "/".join(["tester"] + scope) and needed <= set(names)
-                and self.headers["x-amz-security-token"] == "to+ken=")
+                and self.headers["x-amz-security-token"] == token)
 
     def entry(self, key):
         return f"<Key>{key}</Key>"

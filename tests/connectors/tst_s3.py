@@ -143,6 +143,10 @@ class Requests(S3Test):
             self.server.faults = {"DELETE": [(status, code)] * 100}
             self.assertIn(advice, self.expect(self.peer, f"with {status}", "remove", "a"))
 
+    def test_refusal_quotes_the_server(self):
+        self.server.faults = {"DELETE": [(403, "AccessDenied")] * 100}
+        self.expect(self.peer, '403 AccessDenied ("Rule 7 applies.")', "remove", "a")
+
     def test_refusals_that_may_pass_are_retried(self):
         self.server.faults = {"PUT": [(403, "AccessDenied")] * 3 + [(405, "")] * 3}
         self.round_trip(self.peer)

@@ -46,8 +46,8 @@ std::vector<std::string> signedHeaders(const S3Request& request, const S3Credent
     canonical += "\n" + names + "\n" + payload;
     const std::string day = request.time.substr(0, request.time.find('T'));
     const std::string scope = day + "/" + request.region + "/" + request.service + "/aws4_request";
-    const Bytes key = hmac(hmac(hmac(hmac("AWS4" + credentials.secret, day), request.region), request.service),
-                           "aws4_request");
+    const Bytes regional = hmac(hmac("AWS4" + credentials.secret, day), request.region);
+    const Bytes key = hmac(hmac(regional, request.service), "aws4_request");
     const Bytes signature = hmac(key, "AWS4-HMAC-SHA256\n" + request.time + "\n" + scope + "\n"
                                           + toHex(Sha256().add(canonical).digest()));
     lines.push_back("authorization: AWS4-HMAC-SHA256 Credential=" + credentials.keyId + "/" + scope

@@ -1,0 +1,1 @@
+fs_add_test(tst_aws_config SOURCES tst_aws_config.cpp DEPENDS fs_engine_repository fs_engine_env_real)
