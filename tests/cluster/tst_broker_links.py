@@ -87,11 +87,22 @@ class KafkaLinks(LinksTest):
             elif request == "delete_records":
                 held.append(threading.current_thread())
                 release.wait()
+        self.start_on(broker, partitions=2)  # `cluster init` waits for a trim of its own
         broker.before_response = hold_trims
-        self.start_on(broker, partitions=2)
         self.wait_for(lambda: self.assert_counts_more() or held)
         self.assert_counts_more()
         self.assertFalse(busy.intersection(held))
+
+    def test_a_busy_worker_trims_over_one_connection(self):
+        broker, trims = KafkaBroker(self), []
+        self.start_on(broker, partitions=2)
+
+        def note_connection(request):
+            if request == "delete_records":
+                trims.append((threading.current_thread(), time.monotonic()))
+        broker.before_response = note_connection
+        self.wait_for(lambda: self.assert_counts_more() or any(
+            first is second and later > at + 1 for first, at in trims for second, later in trims))
 
     def test_appends_to_one_broker_are_in_flight_together(self):
         broker, waiting, peaks = KafkaBroker(self), [], []

@@ -35,6 +35,9 @@ class KafkaBroker:
         self.forbidden = set()  # topics that the user has no permission for
         self.announced_after = 0  # so many metadata responses deny that a new topic exists
         self.denials = collections.Counter()  # that are left, by topic
+        self.topic_policy = None  # the reason for which every new topic is refused
+        self.trim_error = 0  # the code that answers DeleteRecords
+        self.tokens = []  # of the logins with OAUTHBEARER; the token "wrong" is refused
         self.before_response = lambda request: None
 
         self.nodes = [(node, *Listener(test, self).server_address) for node in (1, 2, 3)]

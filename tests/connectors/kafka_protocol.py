@@ -7,6 +7,7 @@ from kafka_wire import decode, encode, header_of, read_frame, schema
 
 OFFSET_OUT_OF_RANGE, UNSUPPORTED_VERSION, TOPIC_ALREADY_EXISTS = 1, 35, 36
 UNKNOWN_TOPIC_OR_PARTITION = 3
+POLICY_VIOLATION, SASL_AUTHENTICATION_FAILED = 44, 58
 API_VERSIONS = 18
 EARLIEST = -2
 NO_THROTTLE = 0
@@ -59,6 +60,18 @@ class Connection(socketserver.StreamRequestHandler):
     def api_versions(self):
         return 0, [(key, 0, entry.version) for key, entry in APIS.items()]
 
+    @api(17, 1, "str", "i16 [str]")
+    def sasl_handshake(self, _mechanism):
+        return 0, ["OAUTHBEARER"]
+
+    @api(36, 0, "bytes", "i16 str bytes")
+    def sasl_authenticate(self, message):
+        token = message.decode().partition("auth=Bearer ")[2].rstrip("\x01")
+        self.broker.tokens.append(token)
+        if token == "wrong":
+            return SASL_AUTHENTICATION_FAILED, "the audience differs", b""
+        return 0, None, b""
+
     @api(3, 4, "[str] i8",
          "i32 [i32 str i32 str] str i32 [i16 str i8 [i16 i32 i32 [i32] [i32]]]")
     def metadata(self, names, _auto_create):
@@ -79,6 +92,8 @@ class Connection(socketserver.StreamRequestHandler):
 
     @api(19, 4, "[str i32 i16 [i32 [i32]] [str str]] i32 i8", "i32 [str i16 str]")
     def create_topics(self, topics, _timeout, _validate_only):
+        if reason := self.broker.topic_policy:
+            return NO_THROTTLE, [(name, POLICY_VIOLATION, reason) for name, *_ in topics]
         results = []
         for name, partitions, _replicas, _assignments, config in topics:
             exists = name in self.broker.topics
@@ -139,6 +154,7 @@ class Connection(socketserver.StreamRequestHandler):
     def delete_records(self, topics, _timeout):
         def delete(topic, index, offset):
             error, partition = self.broker.find(topic, index)
+            error = error or self.broker.trim_error
             if error or offset > partition.high_watermark:
                 return -1, error or OFFSET_OUT_OF_RANGE
             partition.start = max(partition.start, offset)

@@ -141,7 +141,7 @@ class RegistryFormats(BrokerSourceTest):
         self.stop(engine)
         self.registry.outage = 503
         engine = self.follow(source)
-        self.wait_for_trouble("HTTP 503")
+        self.wait_for_trouble('HTTP 503 ("Store error")')
         self.registry.outage = None
         self.wait_for_records(10)
         self.wait_for_status(lambda status: not status["source"]["waiting_for"])

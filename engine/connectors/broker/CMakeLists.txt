@@ -1,9 +1,9 @@
 # Kafka and NATS JetStream: addresses and clients, for sources and sinks.
 fs_add_module(engine_broker
-    SOURCES broker_address.cpp jetstream_api.cpp jetstream_trial.cpp kafka_client.cpp kafka_topics.cpp
+    SOURCES broker_address.cpp jetstream_api.cpp jetstream_trial.cpp kafka_client.cpp kafka_token.cpp kafka_topics.cpp
         nats_client.cpp shared_nats.cpp stream_settings.cpp
     DEPENDS fs_engine_model
-    PRIVATE_DEPENDS fs_engine_source PkgConfig::RDKAFKA PkgConfig::NATS)
+    PRIVATE_DEPENDS fs_engine_env_real fs_engine_source PkgConfig::RDKAFKA PkgConfig::NATS)
 fs_add_module(engine_broker_source
     SOURCES broker_source.cpp cursor_core.cpp feed.cpp feed_options.cpp feed_queue.cpp kafka_admin.cpp kafka_feed.cpp
         broker_replay.cpp feed_runner.cpp kafka_retention.cpp jetstream_queries.cpp message_decoder.cpp registry_client.cpp

@@ -100,7 +100,7 @@ Result<std::vector<std::string>> JetStreamQueries::request(const std::string& ap
     const natsStatus status = natsConnection_RequestString(Into(response), client_.connection.get(),
                                                            ("$JS.API." + api).c_str(), body.c_str(),
                                                            kNatsPatience.count());
-    if (status != NATS_OK) return unavailable(natsReason(status));
+    if (status != NATS_OK) return unavailable(natsReason(status, client_));
     const std::size_t count = paths.size();
     paths.emplace_back("error.err_code");
     paths.emplace_back("error.description");

@@ -6,13 +6,11 @@
 namespace foreshard {
 namespace {
 
-// A request without permission gets no reply; the server only complains to the connection.
 Error withPermissionCause(const NatsClient& client, const Error& error)
 {
-    const char* text = nullptr;
-    if (natsConnection_GetLastError(client.connection.get(), &text) != NATS_NOT_PERMITTED)
-        return error;
-    return Error{Errc::kInvalid, "NATS refuses the user: " + readable(text, 300)}.withAdvice(
+    const std::string complaint = permissionComplaint(client);
+    if (complaint.empty()) return error;
+    return Error{Errc::kInvalid, "NATS refuses the user: " + complaint}.withAdvice(
         "grant the permission, or set a permitted prefix=NAME in the address");
 }
 

@@ -1,5 +1,7 @@
 #include "engine/connectors/broker/kafka_client.h"
 
+#include "engine/common/env/real/environment.h"
+#include "engine/connectors/broker/kafka_token.h"
 #include "engine/connectors/format/readable.h"
 
 #include <array>
@@ -59,15 +61,41 @@ constexpr std::array<Kafka4Login, 2> kKafka4Logins = {
      {"GSSAPI", 0x020b0000, "2.11.0",
       "build the packages with `FORESHARD_LIBRDKAFKA=forky ./dev package`"}}};
 
-std::string effectiveSetting(rd_kafka_t* client, const char* name)
+std::string effectiveSetting(const rd_kafka_conf_t* conf, const char* name)
 {
     std::array<char, 64> value{};
     std::size_t size = value.size() - 1;
-    rd_kafka_conf_get(rd_kafka_conf(client), name, value.data(), &size);
+    rd_kafka_conf_get(conf, name, value.data(), &size);
     return value.data();
 }
 
+// The library gets tokens by itself only with OIDC, or unsigned ones for tests.
+bool needsTokenCommand(const rd_kafka_conf_t* conf)
+{
+    return effectiveSetting(conf, "security.protocol").starts_with("sasl")
+           && effectiveSetting(conf, "sasl.mechanisms") == "OAUTHBEARER"
+           && effectiveSetting(conf, "sasl.oauthbearer.method") != "oidc"
+           && effectiveSetting(conf, "enable.sasl.oauthbearer.unsecure.jwt") != "true";
+}
+
+Status setToken(rd_kafka_t* client, const KafkaToken& token)
+{
+    const auto expiry = std::chrono::system_clock::now().time_since_epoch() + token.lifetime;
+    std::array<char, kReasonBytesMax> unused{};  // would quote the token
+    const rd_kafka_resp_err_t code = rd_kafka_oauthbearer_set_token(
+        client, token.value.c_str(), expiry / std::chrono::milliseconds(1), "foreshard", nullptr, 0,
+        unused.data(), unused.size());
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
+    return Error{Errc::kUnavailable, "librdkafka refuses the token or its lifetime"};
+}
+
 }  // namespace
+
+std::string kafkaReason(rd_kafka_resp_err_t code, const std::string& said)
+{
+    const std::string name = rd_kafka_err2str(code);
+    return said.empty() || said == name ? name : name + " (" + said + ')';
+}
 
 Result<std::unique_ptr<KafkaClient>> KafkaClient::open(const BrokerAddress& address,
                                                        const KafkaRole& role)
@@ -83,14 +111,43 @@ Result<std::unique_ptr<KafkaClient>> KafkaClient::open(const BrokerAddress& addr
     if (role.wakesOnDelivery)
         rd_kafka_conf_set_dr_msg_cb(conf.get(), [](auto*, const rd_kafka_message_t*, void*) {});
     client->countMetadataResponses(conf.get());
+    const bool fetchesTokens = needsTokenCommand(conf.get());
+    if (fetchesTokens) {
+        if (environmentValue(kKafkaTokenVariable).empty())
+            return Error{Errc::kInvalid, "the Kafka client cannot start: OAUTHBEARER has no tokens"}
+                .withAdvice(std::string("set ") + kKafkaTokenVariable
+                            + " on this machine, or use sasl.oauthbearer.method=oidc");
+        client->brokers_ = serverList(address);
+        rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf.get(), onTokenDue);
+        rd_kafka_conf_enable_sasl_queue(conf.get(), 1);
+    }
     std::array<char, kReasonBytesMax> reason{};
     rd_kafka_conf_t* given = conf.release();
     client->client_ = rd_kafka_new(role.type, given, reason.data(), reason.size());
-    if (client->client_ != nullptr) return client;
-    conf.reset(given);
-    return Error{Errc::kInvalid,
-                 "the Kafka client cannot start: " + readable(reason.data(), kReasonBytesMax)
-                     + ": check its settings"};
+    if (client->client_ == nullptr) {
+        conf.reset(given);
+        return Error{Errc::kInvalid,
+                     "the Kafka client cannot start: " + readable(reason.data(), kReasonBytesMax)
+                         + ": check its settings"};
+    }
+    if (!fetchesTokens) return client;
+    // Not every client is polled, and the command must not block those that are.
+    const KafkaError error(rd_kafka_sasl_background_callbacks_enable(client->client_));
+    if (!error) return client;
+    return Error{Errc::kIo, rd_kafka_error_string(error.get())}.during("start the Kafka client");
+}
+
+// The library asks again after 80 % of the lifetime, or 10 s after a failure.
+void KafkaClient::onTokenDue(rd_kafka_t* client, const char* /*config*/, void* self)
+{
+    auto& owner = *static_cast<KafkaClient*>(self);
+    const Result<KafkaToken> token = fetchKafkaToken(owner.brokers_, owner.closing_);
+    if (owner.closing_) return;
+    const Status status = token.ok() ? setToken(client, *token) : token.error();
+    owner.lacksToken_ = !status.ok();
+    if (status.ok()) return;
+    const Error error = status.error().during(kKafkaTokenVariable);
+    rd_kafka_oauthbearer_set_token_failure(client, error.message.c_str());
 }
 
 void KafkaClient::countMetadataResponses(rd_kafka_conf_t* conf)
@@ -111,6 +168,7 @@ void KafkaClient::countMetadataResponses(rd_kafka_conf_t* conf)
 
 KafkaClient::~KafkaClient()
 {
+    closing_ = true;
     // Closing a consumer would wait for its group's coordinator.
     if (client_ != nullptr) rd_kafka_destroy_flags(client_, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }
@@ -123,8 +181,9 @@ std::optional<Error> KafkaClient::takeTrouble()
 
 std::string KafkaClient::loginAdvice() const
 {
-    if (!effectiveSetting(client_, "security.protocol").starts_with("sasl")) return {};
-    const std::string mechanism = effectiveSetting(client_, "sasl.mechanisms");
+    const rd_kafka_conf_t* const conf = rd_kafka_conf(client_);
+    if (!effectiveSetting(conf, "security.protocol").starts_with("sasl")) return {};
+    const std::string mechanism = effectiveSetting(conf, "sasl.mechanisms");
     for (const Kafka4Login& login : kKafka4Logins) {
         if (!mechanism.starts_with(login.mechanism) || rd_kafka_version() >= login.fixedIn)
             continue;
@@ -143,8 +202,9 @@ void KafkaClient::onError(rd_kafka_t* /*client*/, int code, const char* reason, 
     if (client.trouble_
         && (code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN || client.trouble_->code == Errc::kInvalid))
         return;
-    const bool refused =
-        code == RD_KAFKA_RESP_ERR__AUTHENTICATION || code == RD_KAFKA_RESP_ERR__SSL;
+    // A token command may succeed later.
+    const bool refused = (code == RD_KAFKA_RESP_ERR__AUTHENTICATION && !client.lacksToken_)
+                         || code == RD_KAFKA_RESP_ERR__SSL;
     client.trouble_ =
         Error{refused ? Errc::kInvalid : Errc::kUnavailable, readable(reason, kReasonBytesMax)};
 }

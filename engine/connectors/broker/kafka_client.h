@@ -22,6 +22,9 @@ using KafkaMetadata = Handle<const rd_kafka_metadata_t, rd_kafka_metadata_destro
 using KafkaPartitions =
     Handle<rd_kafka_topic_partition_list_t, rd_kafka_topic_partition_list_destroy>;
 
+// The name of `code`, followed by the words of the broker or the library if they add to it.
+std::string kafkaReason(rd_kafka_resp_err_t code, const std::string& said);
+
 struct KafkaRole {
     rd_kafka_type_t type = RD_KAFKA_CONSUMER;
     BrokerSettings usual = {};  // unless the user says otherwise
@@ -52,9 +55,13 @@ public:
 private:
     KafkaClient() = default;
     static void onError(rd_kafka_t* client, int code, const char* reason, void* self);
+    static void onTokenDue(rd_kafka_t* client, const char* config, void* self);
     void countMetadataResponses(rd_kafka_conf_t* conf);
 
     rd_kafka_t* client_ = nullptr;
+    std::string brokers_;
+    std::atomic<bool> closing_ = false;
+    std::atomic<bool> lacksToken_ = false;  // the token command has failed
     std::mutex mutex_;
     std::optional<Error> trouble_;
     std::atomic<std::uint64_t> metadataResponses_{0};

@@ -3,6 +3,7 @@
 #include "engine/connectors/format/readable.h"
 
 #include <array>
+#include <span>
 
 namespace foreshard {
 
@@ -49,6 +50,26 @@ rd_kafka_resp_err_t deleteKafkaTopic(rd_kafka_t* client, const std::string& name
     const auto code =
         count == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_topic_result_error(*results);
     return code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
+}
+
+void deleteKafkaRecords(rd_kafka_t* client, rd_kafka_topic_partition_list_t& offsets)
+{
+    const Handle<rd_kafka_DeleteRecords_t, rd_kafka_DeleteRecords_destroy> request(
+        rd_kafka_DeleteRecords_new(&offsets));
+    rd_kafka_DeleteRecords_t* one = request.get();
+    const KafkaQueue answers(rd_kafka_queue_new(client));
+    rd_kafka_DeleteRecords(client, &one, 1, nullptr, answers.get());
+    const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
+    const auto code = answer ? rd_kafka_event_error(answer.get()) : RD_KAFKA_RESP_ERR__TIMED_OUT;
+    for (auto& asked : std::span(offsets.elems, static_cast<std::size_t>(offsets.cnt))) {
+        asked.err = code;
+        if (code != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+        const auto* const result = rd_kafka_topic_partition_list_find(
+            rd_kafka_DeleteRecords_result_offsets(
+                rd_kafka_event_DeleteRecords_result(answer.get())),
+            asked.topic, asked.partition);
+        if (result != nullptr) asked.err = result->err;
+    }
 }
 
 }  // namespace foreshard

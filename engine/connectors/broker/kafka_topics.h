@@ -1,5 +1,5 @@
 #pragma once
-// Creation of Kafka topics. Any thread.
+// Creation, trimming and deletion of Kafka topics. Any thread.
 #include "engine/connectors/broker/kafka_client.h"
 
 namespace foreshard {
@@ -11,5 +11,7 @@ rd_kafka_resp_err_t createKafkaTopic(rd_kafka_t* client, const std::string& name
                                      std::string* explanation = nullptr);
 // Blocks as long. A missing topic is no error.
 rd_kafka_resp_err_t deleteKafkaTopic(rd_kafka_t* client, const std::string& name);
+// Blocks as long. Deletes the records before `offsets`, and stores each partition's outcome there.
+void deleteKafkaRecords(rd_kafka_t* client, rd_kafka_topic_partition_list_t& offsets);
 
 }  // namespace foreshard

@@ -181,4 +181,19 @@ std::string natsReason(natsStatus status)
     return reason.empty() ? natsStatus_GetText(status) : readable(reason, 300);
 }
 
+std::string permissionComplaint(const NatsClient& client)
+{
+    const char* text = nullptr;
+    const natsStatus last = natsConnection_GetLastError(client.connection.get(), &text);
+    return last == NATS_NOT_PERMITTED ? readable(text, 300) : "";
+}
+
+std::string natsReason(natsStatus status, const NatsClient& client)
+{
+    std::string reason = natsReason(status);
+    const std::string complaint = status == NATS_TIMEOUT ? permissionComplaint(client) : "";
+    if (!complaint.empty()) reason += " (" + complaint + ')';
+    return reason;
+}
+
 }  // namespace foreshard

@@ -62,5 +62,10 @@ natsStatus leaderStreamInfo(JetStreamInfo& info, jsCtx* context, const std::stri
 
 // Why the last call of this thread has failed with `status`, escaped.
 std::string natsReason(natsStatus status);
+// A request without permission gets no reply; the server only complains to the connection. Returns
+// its last such complaint, escaped, or an empty string.
+std::string permissionComplaint(const NatsClient& client);
+// Adds that complaint to a timeout.
+std::string natsReason(natsStatus status, const NatsClient& client);
 
 }  // namespace foreshard

@@ -66,7 +66,7 @@ Result<std::unique_ptr<NatsConsumer>> NatsConsumer::open(const NatsClient& clien
     FS_TRY(const JetStreamConsumerInfo info, consumer->findOrCreate());
     FS_TRY_STATUS(consumer->adopt(*info));
     const natsStatus status = consumer->inbox_.subscribe();
-    if (status != NATS_OK) return consumer->trouble(natsReason(status));
+    if (status != NATS_OK) return consumer->trouble(natsReason(status, client));
     return consumer;
 }
 
@@ -106,7 +106,7 @@ Result<JetStreamConsumerInfo> NatsConsumer::findOrCreate() const
         status = js_AddConsumer(Into(info), context, wanted_.stream.c_str(), &config,
                                 wanted_.patience, &code);
     if (status == NATS_OK) return info;
-    if (code != JSConsumerFilterNotSubsetErr) return trouble(natsReason(status));
+    if (code != JSConsumerFilterNotSubsetErr) return trouble(natsReason(status, client_));
     return subjectNotInStream(wanted_.subject, wanted_.stream);
 }
 
@@ -209,7 +209,7 @@ Status NatsConsumer::checkSilence()
         status == NATS_OK && info->NumWaiting > 0 && FeedClock::now() > requestedAt_ + kRequestLife;
     answerDue_ = FeedClock::now() + (endsSoon ? kNoticeWait : kRequestLife);
     if (status == NATS_OK) noteExpiry(*info);
-    return status == NATS_OK || !inbox_.isEmpty() ? Status{} : trouble(natsReason(status));
+    return status == NATS_OK || !inbox_.isEmpty() ? Status{} : trouble(natsReason(status, client_));
 }
 
 // nats-server 2.9 sends no notice if a request expires between two deliveries.
@@ -236,7 +236,7 @@ Status NatsConsumer::request()
         + ",\"expires\":" + std::to_string(kRequestLife.count()) + "}";
     const natsStatus status = natsConnection_PublishRequestString(
         connection, subject.c_str(), inbox_.subject().c_str(), body.c_str());
-    return status == NATS_OK ? Status{} : trouble(natsReason(status));
+    return status == NATS_OK ? Status{} : trouble(natsReason(status, client_));
 }
 
 Status NatsConsumer::take(NatsMessage message, std::vector<NatsDelivery>& out)
@@ -264,7 +264,7 @@ Result<std::optional<std::uint64_t>> NatsConsumer::askIfDrained()
     const natsStatus status =
         js_GetConsumerInfo(Into(info), client_.jetStream.get(), wanted_.stream.c_str(),
                            name_.c_str(), nullptr, nullptr);
-    if (status != NATS_OK) return trouble(natsReason(status));
+    if (status != NATS_OK) return trouble(natsReason(status, client_));
     if (sent_ <= received_) sentDue_ = FeedClock::now() + kNatsPatience;
     sent_ = info->Delivered.Consumer;
     noteExpiry(*info);

@@ -381,8 +381,8 @@ void NatsReader::confirm(const std::vector<LogPartition>& durable, bool last)
 
 Error NatsReader::trouble(natsStatus status) const
 {
-    const std::string why =
-        status == NATS_NO_RESPONDERS ? "JetStream is disabled or not ready" : natsReason(status);
+    const std::string why = status == NATS_NO_RESPONDERS ? "JetStream is disabled or not ready"
+                                                         : natsReason(status, *client_);
     return {Errc::kUnavailable, "stream " + id_.topic + " cannot be read: " + why + ": retrying"};
 }
 

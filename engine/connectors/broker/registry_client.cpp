@@ -3,6 +3,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/environment.h"
 #include "engine/connectors/broker/handle.h"
+#include "engine/connectors/format/readable.h"
 
 #include <algorithm>
 #include <curl/curl.h>
@@ -124,8 +125,10 @@ Result<JsonDocument> RegistryClient::getFromCurrent(const std::string& path)
     FS_TRY(const Reply reply, request(path));
     JsonDocument body = JsonDocument::parse(reply.body).value_or(JsonDocument{});
     if (reply.status == 200 && !body["schema"].text.empty()) return body;
+    const std::string said = readable(body["message"].text, 400);
+    const std::string reason = said.empty() ? "" : " (\"" + said + "\")";
     const std::string what =
-        "the schema registry " + url() + " answered HTTP " + std::to_string(reply.status);
+        "the schema registry " + url() + " answered HTTP " + std::to_string(reply.status) + reason;
     if (reply.status >= 500 || reply.status == 408 || reply.status == 429)
         return Error{Errc::kUnavailable, what + ": waiting"};
     if (reply.status == 401 || reply.status == 403)
@@ -134,7 +137,7 @@ Result<JsonDocument> RegistryClient::getFromCurrent(const std::string& path)
                             "basic.auth.user.info in the settings file, to USER:PASSWORD; for a "
  "token, set FORESHARD_REGISTRY_TOKEN or bearer.auth.token"};
     if (body["error_code"].integer().value_or(0) / 100 == 404)
-        return Error{Errc::kNotFound, url() + path + " does not exist"};
+        return Error{Errc::kNotFound, url() + path + " does not exist" + reason};
     return Error{Errc::kInvalid, what + " without a schema: the URL may be wrong: check registry="};
 }
 

@@ -11,7 +11,9 @@ char lowerLetter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - '
 
 Error located(TextPosition at, const Error& error)
 {
-    return error.withCode(error.code == Errc::kUnsupported ? error.code : Errc::kInvalid)
+    // A server that cannot describe a table now is no mistake in the SQL, and a restart may help.
+    const bool keepsCode = error.code == Errc::kUnsupported || error.code == Errc::kUnavailable;
+    return error.withCode(keepsCode ? error.code : Errc::kInvalid)
         .withPosition(at, std::to_string(at.line) + ":" + std::to_string(at.column) + ": ");
 }
 

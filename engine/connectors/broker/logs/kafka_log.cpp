@@ -156,9 +156,10 @@ private:
             "check the brokers, the login, and the permissions for the prefix "
             + streamSettingsOf(logs_->address()).prefixOr("foreshard") + '-';
         const bool forbidden = code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
+        const std::optional<Error> trouble = producer_->takeTrouble();
         return Error{Errc::kUnavailable, advice + logs_->producer().loginAdvice(),
                      forbidden ? ErrorReason::kBrokerRefused : ErrorReason::kUnspecified}
-            .during(rd_kafka_err2str(code))
+            .during(kafkaReason(code, trouble && code < 0 ? trouble->message : ""))
             .during("topic " + name_ + " in " + logs_->describe() + " is unavailable");
     }
 

@@ -77,6 +77,14 @@ const std::vector<LogProducer::Report>& LogProducer::await(const Delivery& deliv
     }
 }
 
+std::optional<Error> LogProducer::takeTrouble()
+{
+    const std::lock_guard lock(mutex_);
+    // This poll would discard delivery reports.
+    if (unreported_.empty()) rd_kafka_poll(client_->get(), 0);
+    return client_->takeTrouble();
+}
+
 LogProducers::LogProducers(BrokerAddress address, std::unique_ptr<LogProducer> first)
     : address_(std::move(address)), first_(*first)
 {

@@ -32,6 +32,8 @@ public:
                                          const std::vector<Bytes>& messages);
     // Returns a report for each message. One of the waiting threads polls for all of them.
     const std::vector<Report>& await(const Delivery& delivery);
+    // As KafkaClient::takeTrouble().
+    std::optional<Error> takeTrouble();
 
 private:
     std::unique_ptr<KafkaClient> client_;

@@ -47,6 +47,25 @@ Result<std::uint32_t> useTrialLog(const BrokerAddress& address, const std::strin
     }
 }
 
+// A log has no retention limit, and grows until its worker trims it.
+Status tryTrim(KafkaClient& admin, const BrokerAddress& address, const std::string& topic)
+{
+    const KafkaPartitions offsets(rd_kafka_topic_partition_list_new(1));
+    rd_kafka_topic_partition_list_add(offsets.get(), topic.c_str(), 0)->offset = 1;
+    deleteKafkaRecords(admin.get(), *offsets);
+    const rd_kafka_resp_err_t code = offsets->elems->err;
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
+    const bool isRefused = code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED
+                           || code == RD_KAFKA_RESP_ERR_POLICY_VIOLATION
+                           || code == RD_KAFKA_RESP_ERR_UNSUPPORTED_VERSION
+                           || code == RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE;
+    return Error{Errc::kUnavailable, rd_kafka_err2str(code),
+                 isRefused ? ErrorReason::kBrokerRefused : ErrorReason::kUnspecified}
+        .during("topic " + topic + " in Kafka at " + serverList(address)
+                + " cannot be trimmed with DeleteRecords")
+        .withAdvice("grant Delete on the topic's prefix, or use brokers that support this request");
+}
+
 }  // namespace
 
 Result<std::uint32_t> tryKafkaLog(const BrokerAddress& address, const std::string& cluster)
@@ -57,7 +76,9 @@ Result<std::uint32_t> tryKafkaLog(const BrokerAddress& address, const std::strin
     const std::string topic = logTopicOf(address, cluster, kTrialLog);
     FS_TRY_STATUS(createLogTopic(address, *admin, topic));
     Result<std::uint32_t> replicas = useTrialLog(address, cluster);
+    const Status trimmed = replicas.ok() ? tryTrim(*admin, address, topic) : Status{};
     deleteKafkaTopic(admin->get(), topic);
+    FS_TRY_STATUS(trimmed);
     return replicas;
 }
 

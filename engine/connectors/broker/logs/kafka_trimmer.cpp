@@ -1,13 +1,16 @@
 #include "engine/connectors/broker/logs/kafka_trimmer.h"
 
-#include "engine/connectors/broker/logs/kafka_producers.h"
+#include "engine/connectors/broker/kafka_topics.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace foreshard {
 namespace {
 
-constexpr Nanos kGatherTrims = 250ms;  // so that the inboxes of a worker share one login
+constexpr Nanos kGatherTrims = 250ms;  // so that the inboxes of a worker share one request
+// A busy worker trims every 5 s, and logs in once. An idle one keeps no connection for trims.
+constexpr Nanos kKeepTrimClient = 15s;
 
 }  // namespace
 
@@ -15,12 +18,12 @@ rd_kafka_resp_err_t KafkaTrimmer::trim(const std::string& topic, std::uint64_t b
 {
     const std::lock_guard lock(mutex_);
     Strand& thread = thread_ ? *thread_ : thread_.emplace("fs-log-trim");
-    if (wanted_.empty()) thread.postAfter(kGatherTrims, [this] { trimWanted(); });
+    if (wanted_.empty()) thread.postAfter(kGatherTrims, [this, &thread] { trimWanted(thread); });
     wanted_[topic] = before;
     return outcomes_[topic];
 }
 
-void KafkaTrimmer::trimWanted()
+void KafkaTrimmer::trimWanted(Strand& thread)
 {
     KafkaPartitions offsets(rd_kafka_topic_partition_list_new(1));
     std::unique_lock lock(mutex_);
@@ -28,35 +31,30 @@ void KafkaTrimmer::trimWanted()
         rd_kafka_topic_partition_list_add(offsets.get(), topic.c_str(), 0)->offset =
             static_cast<std::int64_t>(before);
     lock.unlock();
-    const rd_kafka_resp_err_t code = deleteRecords(offsets);
+    const bool isOpen = openClient();
+    if (isOpen) deleteKafkaRecords(client_->client().get(), *offsets);
+    // The library would keep asking a leader that has moved.
+    const auto hasMoved = [](const rd_kafka_topic_partition_t& one) {
+        return one.err == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION;
+    };
+    if (std::any_of(offsets->elems, offsets->elems + offsets->cnt, hasMoved)) client_.reset();
     lock.lock();
     for (int i = 0; i < offsets->cnt; ++i)
         outcomes_[offsets->elems[i].topic] =
-            code == RD_KAFKA_RESP_ERR_NO_ERROR ? offsets->elems[i].err : code;
+            isOpen ? offsets->elems[i].err : RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE;
+    thread.postAfter(kKeepTrimClient, [this, round = ++rounds_] {
+        if (round == rounds_) client_.reset();
+    });
 }
 
-// Leaves the outcome for each topic in `offsets`.
-rd_kafka_resp_err_t KafkaTrimmer::deleteRecords(KafkaPartitions& offsets) const
+bool KafkaTrimmer::openClient()
 {
-    const auto opened = LogProducer::open(address_);
-    if (!opened.ok()) return RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE;
-    rd_kafka_t* const client = (*opened)->client().get();
-    const Handle<rd_kafka_DeleteRecords_t, rd_kafka_DeleteRecords_destroy> request(
-        rd_kafka_DeleteRecords_new(offsets.get()));
-    rd_kafka_DeleteRecords_t* one = request.get();
-    const KafkaQueue answers(rd_kafka_queue_new(client));
-    rd_kafka_DeleteRecords(client, &one, 1, nullptr, answers.get());
-    const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
-    if (!answer) return RD_KAFKA_RESP_ERR__TIMED_OUT;
-    if (const auto code = rd_kafka_event_error(answer.get())) return code;
-    const auto* results =
-        rd_kafka_DeleteRecords_result_offsets(rd_kafka_event_DeleteRecords_result(answer.get()));
-    for (int i = 0; i < results->cnt; ++i) {
-        const rd_kafka_topic_partition_t& result = results->elems[i];
-        if (auto* asked = rd_kafka_topic_partition_list_find(offsets.get(), result.topic, 0))
-            asked->err = result.err;
+    if (client_) {
+        client_->takeTrouble();  // empties the library's queue of errors
+    } else if (auto opened = LogProducer::open(address_); opened.ok()) {
+        client_ = std::move(*opened);
     }
-    return RD_KAFKA_RESP_ERR_NO_ERROR;
+    return client_ != nullptr;
 }
 
 }  // namespace foreshard

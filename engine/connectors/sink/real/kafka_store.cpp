@@ -3,6 +3,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/time.h"
 #include "engine/connectors/broker/kafka_topics.h"
+#include "engine/connectors/format/readable.h"
 #include "engine/connectors/sink/keyed_messages.h"
 #include "engine/connectors/sink/real/kafka_lost_markers.h"
 
@@ -35,10 +36,10 @@ Error unsupported(rd_kafka_resp_err_t code)
           "2.4, create TOPIC and TOPIC.foreshard yourself"};
 }
 
-Status outcome(rd_kafka_resp_err_t code)
+Status outcome(rd_kafka_resp_err_t code, const std::string& said = {})
 {
     if (code == kFine) return {};
-    const std::string why = rd_kafka_err2str(code);
+    const std::string why = kafkaReason(code, said);
     if (code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE
         || code == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE)
         return Error{Errc::kInvalid,
@@ -57,12 +58,15 @@ Status outcome(rd_kafka_resp_err_t code)
     if (code == RD_KAFKA_RESP_ERR_UNSUPPORTED_VERSION
         || code == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
         return unsupported(code);
+    if (code == RD_KAFKA_RESP_ERR_POLICY_VIOLATION)
+        return Error{Errc::kInvalid, why}.withAdvice(
+            "use a topic name that the policy allows, or create TOPIC and the compacted topic "
+            "TOPIC.foreshard yourself");
     constexpr std::array kRefusals = {RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_INVALID_RECORD,
                                       RD_KAFKA_RESP_ERR_INVALID_CONFIG,
-                                      RD_KAFKA_RESP_ERR_POLICY_VIOLATION,
                                       RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION};
     if (std::count(kRefusals.begin(), kRefusals.end(), code) > 0)
         return Error{Errc::kInvalid,
@@ -77,7 +81,8 @@ Status outcome(rd_kafka_resp_err_t code)
 
 Status outcome(rd_kafka_error_t* error)
 {
-    return outcome(rd_kafka_error_code(KafkaError(error).get()));
+    const KafkaError owner(error);
+    return outcome(rd_kafka_error_code(error), readable(rd_kafka_error_string(error), 400));
 }
 
 // Asks about topics; as a consumer it reads them, as far as they are committed.
@@ -99,12 +104,12 @@ public:
         const rd_kafka_resp_err_t code =
             rd_kafka_metadata(client_->get(), 0, topic(name), Into(metadata), kPatienceMs);
         rd_kafka_poll(client_->get(), 0);
-        if (const auto trouble = client_->takeTrouble();
-            code != kFine && trouble && trouble->code == Errc::kInvalid && !heard_)
+        const auto trouble = client_->takeTrouble();
+        if (code != kFine && trouble && trouble->code == Errc::kInvalid && !heard_)
             return Error{Errc::kInvalid,
                          trouble->message + ": check the settings sasl.* and ssl.*"
                              + client_->loginAdvice()};
-        FS_TRY_STATUS(outcome(code));
+        FS_TRY_STATUS(outcome(code, trouble ? trouble->message : ""));
         heard_ = true;
         if (metadata->topic_cnt > 0 && metadata->topics->partition_cnt > 0)
             leaders_[name] = metadata->topics->partitions->leader;
@@ -211,10 +216,11 @@ public:
     // With the cluster's usual numbers, but for a topic of progress.
     Status create(const std::string& name, bool ofProgress)
     {
-        const rd_kafka_resp_err_t code =
-            ofProgress ? createKafkaTopic(get(), name, 1, -1, {{"cleanup.policy", "compact"}})
-                       : createKafkaTopic(get(), name, -1, -1, {});
-        return code == kNoFeature ? unsupported(code) : outcome(code);
+        BrokerSettings config;
+        if (ofProgress) config["cleanup.policy"] = "compact";
+        std::string said;
+        const auto code = createKafkaTopic(get(), name, ofProgress ? 1 : -1, -1, config, &said);
+        return code == kNoFeature ? unsupported(code) : outcome(code, said);
     }
 
 private:

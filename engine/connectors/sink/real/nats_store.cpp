@@ -35,7 +35,7 @@ std::string headerOf(natsMsg* message, const char* name)
     return value == nullptr ? "" : value;
 }
 
-Status outcome(natsStatus status, jsErrCode code = {})
+Status natsOutcome(const NatsClient& client, natsStatus status, jsErrCode code)
 {
     if (status == NATS_OK) return {};
     if (status == NATS_MAX_PAYLOAD || code == JSStreamMessageExceedsMaximumErr)
@@ -47,7 +47,7 @@ Status outcome(natsStatus status, jsErrCode code = {})
                      "a stream with that name has other subjects: create a stream for this subject "
                      "yourself, or use another subject"};
     return Error{Errc::kUnavailable,
-        natsReason(status)
+        natsReason(status, client)
         + ": JetStream is unavailable: check that it is running and has free space, and this "
           "user's permissions"};
 }
@@ -148,6 +148,10 @@ public:
     }
 
 private:
+    Status outcome(natsStatus status, jsErrCode code = {}) const
+    {
+        return natsOutcome(client_, status, code);
+    }
     jsCtx* jetStream() const { return client_.jetStream.get(); }
     const char* subject() const { return address_.target.c_str(); }
     bool isReplicated() const { return stream_ && stream_->Config->Replicas > 1; }
@@ -342,7 +346,7 @@ private:
     // subjects would break a chain: there each one is waited for.
     Status publish(natsMsg* message, std::string id, bool isLast)
     {
-        const auto set = [message](const char* name, const std::string& value) {
+        const auto set = [this, message](const char* name, const std::string& value) {
             return outcome(natsMsgHeader_Set(message, name, value.c_str()));
         };
         // Each replica checks the last message id itself, and forgets it if it restarts after the

@@ -63,9 +63,32 @@ std::string reasonOf(const PGconn* connection)
     return printable(text.substr(0, text.find('\n')));
 }
 
+// With the detail and hint, and the reasons of further hosts.
+std::string fullReasonOf(const PGconn* connection)
+{
+    const std::vector<std::string_view> lines = splitAt(PQerrorMessage(connection), '\n');
+    std::string reason = printable(lines.front());
+    for (const std::string_view line : std::span(lines).subspan(1))
+        if (line.starts_with("DETAIL:") || line.starts_with("HINT:")
+            || line.find("FATAL:") != std::string_view::npos)
+            reason.append(" (").append(printable(line)).append(")");
+    return reason;
+}
+
+// A verbose message has the SQLSTATE in every language: too few resources, a shutdown, or a
+// database that is closed for now. PgBouncer's limit and target_session_attrs have no such code.
+bool mayLogInLater(const PGconn* connection)
+{
+    const std::string_view text = PQerrorMessage(connection);
+    const auto signs = {":  53", ":  57", ":  55000", "no more connections allowed",
+                        "session is read-only", "server is in hot standby mode"};
+    return std::ranges::any_of(
+        signs, [text](const char* sign) { return text.find(sign) != std::string_view::npos; });
+}
+
 Error serverAway(const PGconn* connection)
 {
-    return Error{Errc::kUnavailable, reasonOf(connection)}.withAdvice(
+    return Error{Errc::kUnavailable, fullReasonOf(connection)}.withAdvice(
         "check that PostgreSQL is running there, accepts writes, and supports sslmode=");
 }
 
@@ -320,23 +343,30 @@ Result<std::shared_ptr<pg_conn>> logInToPostgres(PostgresSettings settings)
     }
     names.push_back(nullptr);
     values.push_back(nullptr);
-    std::shared_ptr<PGconn> connection;
-    // libpq gives no code for a failed login. It is a refusal if the server takes connections
-    // before it and after it.
-    for (int tries = 0; tries < 3; ++tries) {
-        connection.reset(PQconnectdbParams(names.data(), values.data(), 0), PQfinish);
-        PQsetNoticeProcessor(
-            connection.get(), [](void*, const char*) {}, nullptr);
-        if (PQstatus(connection.get()) == CONNECTION_OK) return connection;
+    std::shared_ptr<PGconn> connection(PQconnectdbParams(names.data(), values.data(), 0), PQfinish);
+    PQsetNoticeProcessor(
+        connection.get(), [](void*, const char*) {}, nullptr);
+    const std::string reason = fullReasonOf(connection.get());
+    // libpq gives no code for a failed login, except in the message of a verbose repetition. The
+    // failure is a refusal only if the server takes connections before it and after it.
+    for (int tries = 1; PQstatus(connection.get()) != CONNECTION_OK; ++tries) {
         const PGPing ping = PQpingParams(names.data(), values.data(), 0);
         if (ping == PQPING_REJECT || ping == PQPING_NO_RESPONSE)
             return serverAway(connection.get());
+        if (mayLogInLater(connection.get()))
+            return Error{Errc::kUnavailable, reason}.withAdvice(
+                "if this persists, check the server's state and its connection limits");
+        if (tries == 3) break;
+        PQsetErrorVerbosity(connection.get(), PQERRORS_VERBOSE);
+        PQreset(connection.get());
+        PQsetErrorVerbosity(connection.get(), PQERRORS_DEFAULT);
     }
+    if (PQstatus(connection.get()) == CONNECTION_OK) return connection;
     const char* const password = PQpass(connection.get());
     const bool hasPassword = password != nullptr && *password != '\0';
     return Error{
         Errc::kInvalid,
-        reasonOf(connection.get()) + ": check database, user, password and the other settings",
+        reason + ": check database, user, password and the other settings",
         hasPassword ? ErrorReason::kUnspecified : ErrorReason::kNoCredentials};
 }
 

@@ -17,7 +17,7 @@ Result<PostgresSettings> parsePostgres(const std::string& conninfo, const std::s
 // Those that say which database it is, as a CONNINFO: fit to be shown and stored.
 std::string publicConninfo(const PostgresSettings& settings);
 
-// Blocks. kUnavailable: no server accepts connections there; kInvalid: the login is refused.
+// Blocks. kUnavailable: the server is down, starting or full; kInvalid: the login is refused.
 Result<std::shared_ptr<pg_conn>> logInToPostgres(PostgresSettings settings);
 
 // Opens nothing yet.
