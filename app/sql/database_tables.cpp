@@ -32,12 +32,14 @@ std::string withUsedColumns(const std::string& uri, const sql::SourceTable& tabl
 {
     if (!readsDatabaseLog(table.options)) return uri;
     cdc::TableUse use{.definition = catalogColumnsOf(table)};
+    if (table.options.contains(kDeclaredColumnsOption))
+        use.declared = table.options.at(kDeclaredColumnsOption);
     const sql::Fields columns = sql::declaredColumns(table);
     for (std::size_t i = 0; i < columns.size(); ++i)
         if (std::ranges::count(table.metadata, i) == 0) use.columns.push_back(columns[i].name);
     for (const std::size_t i : table.primaryKey)
         use.key.push_back(columns[i].name);
-    return cdc::withTableUse(uri, use);
+    return cdc::withTableUse(table.rules && table.rules->hasClock ? cdc::withClock(uri) : uri, use);
 }
 
 }  // namespace foreshard

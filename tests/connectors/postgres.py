@@ -11,7 +11,8 @@ import time
 
 from program import reserve_port
 
-BIN = pathlib.Path(max(glob.glob("/usr/lib/postgresql/*/bin/initdb"))).parent
+BIN = pathlib.Path(os.environ.get("FORESHARD_POSTGRES")
+                   or os.path.dirname(max(glob.glob("/usr/lib/postgresql/*/bin/initdb"))))
 USER = "nobody" if os.getuid() == 0 else None  # it does not run as root
 
 

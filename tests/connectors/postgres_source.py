@@ -22,7 +22,8 @@ class Database:
 
     def __init__(self, test, server):
         self.test, self.server, self.name = test, server, f"d{next(self.numbers)}"
-        server.sql(f"CREATE DATABASE {self.name} STRATEGY file_copy")
+        self.version = int((server.folder / "PG_VERSION").read_text())
+        server.sql(f"CREATE DATABASE {self.name}" + " STRATEGY file_copy" * (self.version >= 15))
         self.url = f"postgres://test@127.0.0.1:{server.port}/{self.name}"
 
     def sql(self, *transactions):

@@ -171,11 +171,15 @@ class Definitions(PostgresSourceTest):
         self.assertEqual(self.events("r"), 1 + 3 * 2)
         self.assertEqual(self.db.slot("count(*)"), "1")
 
-    def test_a_missing_or_retyped_column_stops_the_job(self):
+    def test_a_renamed_column_is_followed_and_a_missing_or_retyped_one_stops_the_job(self):
         self.assert_caught_up()
         self.sql("ALTER TABLE t RENAME v TO w", "UPDATE t SET w = 7")
+        self.assertIn("under its new name w", self.finish(*self.job).stderr)
+        self.assertEqual(self.results()[1:], self.db.rows("TABLE t"))
+        self.assertEqual(self.events("t"), 1)
+        self.sql("ALTER TABLE t DROP w")
         self.assert_refused("column v of public.t cannot be read: it does not exist")
-        self.sql("ALTER TABLE t RENAME w TO v")
+        self.sql("ALTER TABLE t ADD v int DEFAULT 7")
         self.assert_caught_up()
         self.sql("ALTER TABLE t ALTER v TYPE numeric(9, 2) USING v / 2.0")
         self.assert_refused("its type has changed")

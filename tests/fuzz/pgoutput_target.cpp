@@ -10,15 +10,28 @@ namespace {
 void runPgoutput(BytesView input)
 {
     std::vector<cdc::DatabaseTable> tables = {{.oid = 7}};
-    tables[0].columns = {{.name = "k", .type = 23, .baseType = "int4", .isUsed = true},
-                         {.name = "v", .type = 1009, .baseType = "text", .isArray = true}};
+    tables[0].columns = {{.name = "k",
+                          .type = 23,
+                          .baseType = "int4",
+                          .isUsed = true,
+                          .number = 1,
+                          .storedName = "k"},
+                         {.name = "v",
+                          .type = 1009,
+                          .baseType = "text",
+                          .isArray = true,
+                          .number = 2,
+                          .storedName = "v"}};
     cdc::StreamPosition position{"slot", 1, 0, {{1}}};
     cdc::Lsn newest = 0;
-    cdc::ChangeDecoder decoder(position, tables, [&newest](const cdc::EventChunk& chunk) {
-        FS_CHECK(chunk.byTable[0].ends_with("}\n") && chunk.bytes == chunk.byTable[0].size());
-        FS_CHECK(std::exchange(newest, chunk.after.lsn) <= chunk.after.lsn);
-        return Status{};
-    });
+    cdc::ChangeDecoder decoder(
+        position, tables,
+        [&newest](const cdc::EventChunk& chunk) {
+            FS_CHECK(chunk.byTable[0].ends_with("}\n") && chunk.bytes == chunk.byTable[0].size());
+            FS_CHECK(std::exchange(newest, chunk.after.lsn) <= chunk.after.lsn);
+            return Status{};
+        },
+        [](cdc::Lsn) { return Status{}; });
     for (const BytesView piece : pieces(input)) {
         const Result<cdc::StreamMessage> message = cdc::parseStreamMessage(piece);
         if (message.ok() && !decoder.take(*message).ok()) return;

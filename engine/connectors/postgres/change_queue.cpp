@@ -22,10 +22,18 @@ ChangeQueue::Taken ChangeQueue::take(std::size_t bytesMax)
     return taken;
 }
 
-void ChangeQueue::setDurable(Lsn lsn)
+ChangeQueue::Notes ChangeQueue::takeNotes()
 {
     const std::lock_guard lock(mutex_);
-    if (std::exchange(durable_, lsn) != lsn) wakeReader();
+    if (isClosed_ && !farewell_.empty())
+        notes_.emplace_back(LogLevel::kInfo, std::exchange(farewell_, {}));
+    return std::exchange(notes_, {});
+}
+
+void ChangeQueue::setDurable(Progress progress)
+{
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(durable_, progress) != progress) wakeReader();
 }
 
 bool ChangeQueue::close(Nanos patience)
@@ -55,13 +63,26 @@ void ChangeQueue::report(SourceSight sight)
     sight_ = std::move(sight);
 }
 
+void ChangeQueue::note(LogLevel level, std::string text)
+{
+    constexpr std::size_t kNotesMax = 256;
+    const std::lock_guard lock(mutex_);
+    if (notes_.size() < kNotesMax) notes_.emplace_back(level, std::move(text));
+}
+
+void ChangeQueue::setFarewell(std::string text)
+{
+    const std::lock_guard lock(mutex_);
+    farewell_ = std::move(text);
+}
+
 void ChangeQueue::finish(const Status& outcome)
 {
     const std::lock_guard lock(mutex_);
     if (!outcome_) outcome_ = outcome;
 }
 
-std::optional<Lsn> ChangeQueue::durable() const
+std::optional<ChangeQueue::Progress> ChangeQueue::durable() const
 {
     const std::lock_guard lock(mutex_);
     return durable_;

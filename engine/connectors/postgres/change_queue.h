@@ -1,5 +1,6 @@
 #pragma once
 // ChangeQueue is all that the edge and the thread that reads a database share.
+#include "engine/common/base/log.h"
 #include "engine/common/base/time.h"
 #include "engine/common/model/source_snapshot.h"
 #include "engine/connectors/postgres/stream_position.h"
@@ -13,6 +14,8 @@ namespace foreshard::cdc {
 
 class ChangeQueue {
 public:
+    using Progress = std::pair<Lsn, std::uint64_t>;  // StreamPosition's `lsn` and `changes`
+    using Notes = std::vector<std::pair<LogLevel, std::string>>;
     struct Taken {
         std::vector<EventChunk> chunks = {};
         bool hasMore = false;
@@ -22,7 +25,9 @@ public:
 
     // For the edge. Takes about `bytesMax`, but nothing after the last commit among those chunks.
     Taken take(std::size_t bytesMax);
-    void setDurable(Lsn lsn);
+    // Includes the farewell once the queue is closed.
+    Notes takeNotes();
+    void setDurable(Progress progress);
     // False: the reader has not left in time.
     bool close(Nanos patience);
 
@@ -30,9 +35,12 @@ public:
     void push(EventChunk chunk);
     bool isFull() const;
     void report(SourceSight sight);
+    void note(LogLevel level, std::string text);
+    // Names what stays on the server, even if the reader is blocked when the queue is closed.
+    void setFarewell(std::string text);
     void finish(const Status& outcome);
     // Empty until a batch of this run is durable.
-    std::optional<Lsn> durable() const;
+    std::optional<Progress> durable() const;
     bool isClosed() const;
     // Returns early when the edge takes chunks, confirms a batch or closes the queue.
     void wait(Nanos patience);
@@ -47,7 +55,9 @@ private:
     std::size_t bytes_ = 0;
     SourceSight sight_;
     std::optional<Status> outcome_;
-    std::optional<Lsn> durable_;
+    std::optional<Progress> durable_;
+    Notes notes_;
+    std::string farewell_;
     bool hasNews_ = false;
     bool isClosed_ = false;
     bool hasLeft_ = false;

@@ -1,23 +1,23 @@
 #include "engine/connectors/postgres/change_reader.h"
 
-#include "engine/common/base/hex.h"
-#include "engine/common/env/real/system_random.h"
-#include "engine/common/wire/little_endian.h"
-#include "engine/connectors/encoding/json_document.h"
-#include "engine/connectors/postgres/change_decoder.h"
-#include "engine/connectors/postgres/replication_slots.h"
-#include "engine/connectors/postgres/table_queries.h"
+#include "engine/connectors/postgres/history_proof.h"
+#include "engine/connectors/postgres/slot_keeper.h"
+#include "engine/connectors/postgres/table_keeper.h"
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace foreshard::cdc {
 namespace {
 
 constexpr Nanos kReaderTick = 100ms;
 constexpr Nanos kStatusEvery = 250ms;
-constexpr Nanos kSurveyEvery = 2s;
+constexpr Nanos kSlotSurveyEvery = 1s;
+constexpr Nanos kTableSurveyEvery = 2s;
 constexpr Nanos kReconnectAfter = 500ms;
+// A migration may make a table unreadable between two of its transactions.
+constexpr int kRetriesOfRefusal = 6;
 // A heartbeat is a stored record, so it is rare unless it releases much WAL or the server asks.
 constexpr Nanos kHeartbeatEvery = 10s;
 constexpr Nanos kUrgentHeartbeatEvery = 1s;
@@ -38,47 +38,26 @@ private:
     std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
 };
 
-std::string randomSlotName()
-{
-    Bytes random;
-    appendNumber(random, SystemRandom().next());
-    return "foreshard_" + toHex(random);
-}
-
-// What outlives a connection.
-struct ReaderState : ReaderSetup {
-    const std::string& publication() const
-    {
-        return options.publication.empty() ? position.slot : options.publication;
-    }
-    bool needsCopy() const { return std::ranges::count(position.copies, 0U, &TableCopy::lsn) > 0; }
-
-    SourceSight sight = {{{"slot", 0, 0, "connecting"}}, "bytes", ""};
-    std::optional<Lsn> end = {};  // with finishAtEnd
-    bool hasLoggedIn = false;
-};
-
 // One attempt. It is repeated after kUnavailable, and after kStale, which a change of the slot or
 // of a table causes.
 class ChangeReader {
 public:
-    ChangeReader(ReaderState& state, ChangeQueue& queue) : state_(state), queue_(queue) {}
+    explicit ChangeReader(ReaderState& state) : state_(state) {}
 
     Status run();
 
 private:
     Status connect();
-    Status describeTables(Session& session);
-    Status nameSlot();
-    Status surveySlot();
-    std::string causeOfLoss() const;
-    Status checkSlot();
-    Status publish();
-    Status snapshot();
+    Status preview();
+    Status storeMark();
     Status copyTables(Lsn lsn);
+    Status snapshot();
+    Status startStream();
     Status follow();
     Status receive();
     Status survey();
+    Status announceTime();
+    bool isAtCommit() const;
     Status emit(EventChunk chunk);
     Status keepAlive();
     Status confirm(bool wantsReply);
@@ -86,15 +65,17 @@ private:
     void report(const std::string& activity = {});
 
     ReaderState& state_;
-    ChangeQueue& queue_;
+    ChangeQueue& queue_ = state_.queue;
     StreamPosition& position_ = state_.position;
     Session catalog_;
     Session stream_;
-    std::vector<DatabaseTable> tables_;
-    std::optional<ChangeDecoder> decoder_;
-    std::optional<ReplicationSlot> slot_;
-    Lsn walEnd_ = 0;
-    bool isStreaming_ = false;
+    SlotKeeper slot_{state_, catalog_, stream_};
+    TableKeeper tables_{state_, catalog_};
+    ChangeDecoder decoder_{position_, tables_.all(), std::bind_front(&ChangeReader::emit, this),
+                           [this](Lsn commit) { return commit < surveyed_ ? Status{} : survey(); }};
+    std::optional<HistoryProof> proof_;  // set while the server streams
+    Lsn surveyed_ = 0;                   // the tables' description includes all earlier commits
+    std::int64_t announcedMs_ = 0;
     Interval status_;
     Interval slotSurvey_;
     Interval tableSurvey_;
@@ -103,26 +84,27 @@ private:
 
 Status ChangeReader::run()
 {
-    const bool isPreview = state_.tables.front().isPreview;
     FS_TRY_STATUS(connect());
-    FS_TRY_STATUS(describeTables(catalog_));
-    if (!isPreview) FS_TRY_STATUS(checkSlot());
-    decoder_.emplace(position_, tables_, [this](EventChunk one) { return emit(std::move(one)); });
-    if (isPreview) {
-        FS_TRY_STATUS(stream_.rows("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ"));
-        return copyTables(1);
+    if (state_.tables.front().isPreview) return preview();
+    FS_TRY_STATUS(slot_.open());
+    FS_TRY_STATUS(tables_.open());
+    if (position_.lsn == 0) {
+        // The job stores the slot's name before the slot exists, so a crash cannot orphan it.
+        FS_TRY_STATUS(storeMark());
+        state_.isStarting = true;
+        announceLeftSlot(state_);
+        FS_TRY_STATUS(removeCopyRequest(catalog_, position_.slot));
     }
-    // The job stores the slot's name before the slot exists, so a crash cannot orphan it.
-    const auto isStored = [this] { return position_.lsn != 0 || queue_.durable() == Lsn{0}; };
-    if (!isStored()) FS_TRY_STATUS(decoder_->flush());
-    FS_TRY_STATUS(waitUntil(isStored));
-    FS_TRY_STATUS(publish());
+    FS_TRY_STATUS(tables_.publish());
     if (state_.needsCopy())
         FS_TRY_STATUS(snapshot());
     else if (!queue_.durable())
-        FS_TRY_STATUS(decoder_->flush());  // lets this run confirm the position of the last one
+        FS_TRY_STATUS(decoder_.flush());  // lets this run confirm the position of the last one
+    FS_TRY_STATUS(startStream());
     Status outcome = follow();
-    if (queue_.isClosed() && isStreaming_ && confirm(false).ok()) stream_.endStream();
+    const bool isHealthy =
+        queue_.isClosed() || (!outcome.ok() && outcome.error().code == Errc::kStale);
+    if (isHealthy && confirm(false).ok()) stream_.endStream();
     return outcome;
 }
 
@@ -140,135 +122,69 @@ Status ChangeReader::connect()
     return status;
 }
 
-Status ChangeReader::describeTables(Session& session)
+// A preview with a job's cursor follows the same renamed tables and columns.
+Status ChangeReader::preview()
 {
-    tables_.resize(state_.tables.size());
-    for (std::size_t i = 0; i < tables_.size(); ++i) {
-        FS_TRY(tables_[i], describeTable(session, state_.tables[i].table, state_.publication()));
-        FS_TRY_STATUS(tables_[i].use(state_.tables[i].use));
-        tables_[i].revalidate(position_.copies[i]);
-    }
-    return {};
-}
-
-Status ChangeReader::nameSlot()
-{
-    const std::string& wanted = state_.options.slot;
-    if (position_.slot.empty()) {
-        FS_TRY(const auto taken, catalog_.rows("SELECT FROM pg_replication_slots WHERE slot_name = "
-                                               + sqlQuoted(wanted, '\'')));
-        if (!taken.empty())
-            return Error{Errc::kInvalid, "slot " + wanted + " exists: it belongs to another job"}
-                .withAdvice("choose another name, or remove it with `foreshard pg-slots drop`");
-        position_.slot = wanted.empty() ? randomSlotName() : wanted;
-    }
-    state_.sight.parts.front().name = "slot " + position_.slot;
-    if (wanted.empty() || wanted == position_.slot) return {};
-    return Error{Errc::kInvalid, "slot " + wanted + " cannot be used: the job reads slot "
-                                     + position_.slot + ": remove the option slot"};
-}
-
-Status ChangeReader::surveySlot()
-{
-    FS_TRY(slot_, findSlot(catalog_, position_.slot));
-    FS_TRY(const std::string end, catalog_.value("SELECT pg_current_wal_flush_lsn()"));
-    walEnd_ = parseLsn(end);
-    state_.sight.retainedBytes = slot_ ? slot_->retainedBytes : 0;
-    return {};
-}
-
-// The server itself would silently skip to the slot's position.
-std::string ChangeReader::causeOfLoss() const
-{
-    if (position_.lsn == 0) return {};
-    if (!slot_) return "it was dropped, or has not survived a failover";
-    if (slot_->isLost) return "the server has removed its WAL because of max_slot_wal_keep_size";
-    if (walEnd_ < position_.lsn) return "the database was restored to an earlier state";
-    if (slot_->confirmed <= position_.lsn) return {};
-    return "it is already at " + lsnText(slot_->confirmed)
-           + ", because another client has read it or the job was restored from a backup";
-}
-
-Status ChangeReader::checkSlot()
-{
-    FS_TRY_STATUS(nameSlot());
-    FS_TRY_STATUS(surveySlot());
-    if (state_.finishAtEnd && !state_.end) state_.end = walEnd_;
-    const std::string slot = "slot " + position_.slot;
-    if (slot_ && !slot_->reader.empty())
-        return Error{Errc::kUnavailable, slot + " is in use by server process " + slot_->reader};
-    const std::string cause = causeOfLoss();
-    if (cause.empty()) return {};
-    if (state_.options.onLoss != "copy")
-        return Error{Errc::kGap,
-                     slot + " has lost the changes after " + lsnText(position_.lsn) + ": " + cause}
-            .withAdvice("set on_loss = 'copy' to replace the tables' rows with a new snapshot");
-    position_ = {.slot = position_.slot, .copies = std::vector<TableCopy>(tables_.size())};
-    return Error{Errc::kStale,
-                 slot + " has lost changes, so all tables are copied again: " + cause};
-}
-
-// A slot cannot decode changes that are older than its publication.
-Status ChangeReader::publish()
-{
-    if (state_.options.publication.empty())
-        FS_TRY_STATUS(publishTables(catalog_, state_.publication(), tables_));
-    for (const DatabaseTable& table : tables_)
-        FS_TRY_STATUS(checkPublished(catalog_, state_.publication(), table));
-    return {};
-}
-
-// Only a new slot has a snapshot with an exact LSN. If the job has a slot, a temporary one serves.
-Status ChangeReader::snapshot()
-{
-    report("waiting for the database's open transactions");
-    const bool isTemporary = slot_ && !slot_->isLost;
-    const std::string name = sqlQuoted(isTemporary ? randomSlotName() : position_.slot, '"');
-    if (slot_ && slot_->isLost) FS_TRY_STATUS(stream_.rows("DROP_REPLICATION_SLOT " + name));
+    position_.restart();
+    FS_TRY_STATUS(tables_.open());
     FS_TRY_STATUS(stream_.rows("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ"));
-    FS_TRY(const auto created,
-           stream_.rows("CREATE_REPLICATION_SLOT " + name + (isTemporary ? " TEMPORARY" : "")
-                        + " LOGICAL pgoutput USE_SNAPSHOT"));
-    FS_TRY_STATUS(copyTables(parseLsn(created.at(0).at(1))));
-    FS_TRY_STATUS(stream_.rows("COMMIT"));
-    if (isTemporary) FS_TRY_STATUS(stream_.rows("DROP_REPLICATION_SLOT " + name));
-    return {};
+    FS_TRY_STATUS(copyTables(1));
+    return decoder_.endCopies();
+}
+
+// Returns when all events so far are durable.
+Status ChangeReader::storeMark()
+{
+    FS_TRY_STATUS(decoder_.mark());
+    return waitUntil(
+        [this] { return queue_.durable() == ChangeQueue::Progress(0, position_.changes); });
 }
 
 Status ChangeReader::copyTables(Lsn lsn)
 {
-    FS_TRY_STATUS(describeTables(stream_));
-    for (std::size_t i = 0; i < tables_.size(); ++i)
-        if (position_.copies[i].lsn == 0) FS_TRY_STATUS(lockForCopy(stream_, tables_[i]));
-    FS_TRY(const std::string ms, stream_.value("SELECT (extract(epoch FROM now()) * 1000)::int8"));
-    for (std::size_t i = 0; i < tables_.size(); ++i) {
-        if (position_.copies[i].lsn != 0) continue;
-        report("copying " + tables_[i].name);
-        FS_TRY(const Relation form, decoder_->beginCopy(i, {lsn, wholeInteger(ms).value_or(0)}));
-        std::string list;
-        for (const Relation::Column& column : form.columns)
-            list.append(list.empty() ? "" : ", ") += sqlQuoted(column.name, '"');
-        FS_TRY_STATUS(
-            stream_.forEachRow("SELECT " + list + " FROM " + rowsOfTable(tables_[i]),
-                               [this, i](const Tuple& row) { return decoder_->copyRow(i, row); }));
-    }
-    return decoder_->endCopies();
+    return tables_.copy(stream_, lsn, decoder_, std::bind_front(&ChangeReader::report, this));
+}
+
+Status ChangeReader::snapshot()
+{
+    report("waiting for the database's open transactions");
+    FS_TRY(const Lsn lsn, slot_.beginSnapshot());
+    FS_TRY_STATUS(copyTables(lsn));
+    FS_TRY_STATUS(slot_.endSnapshot());
+    // The start can still be undone if the job refuses a row.
+    if (state_.isStarting) FS_TRY_STATUS(storeMark());
+    state_.isStarting = false;
+    return decoder_.endCopies();
+}
+
+Status ChangeReader::startStream()
+{
+    FS_TRY_STATUS(slot_.survey());
+    const HistoryProof proof(position_, slot_.confirmed());
+    FS_TRY_STATUS(stream_.rows("START_REPLICATION SLOT " + sqlQuoted(position_.slot, '"')
+                               + " LOGICAL " + lsnText(proof.start())
+                               + " (proto_version '1', publication_names "
+                               + sqlQuoted(sqlQuoted(state_.publication(), '"'), '\'') + ')'));
+    FS_TRY_STATUS(survey());
+    if (slot_.confirmed() > proof.start())
+        return Error{Errc::kUnavailable, "another connection has just read slot " + position_.slot};
+    proof_ = proof;
+    state_.retriesLeft = state_.finishAtEnd ? 0 : kRetriesOfRefusal;
+    report("streaming");
+    return confirm(true);
+}
+
+bool ChangeReader::isAtCommit() const
+{
+    return proof_->isComplete() && decoder_.isBetweenTransactions() && !position_.isInTransaction();
 }
 
 Status ChangeReader::follow()
 {
-    FS_TRY_STATUS(stream_.rows("START_REPLICATION SLOT " + sqlQuoted(position_.slot, '"')
-                               + " LOGICAL " + lsnText(position_.lsn)
-                               + " (proto_version '1', publication_names "
-                               + sqlQuoted(sqlQuoted(state_.publication(), '"'), '\'') + ')'));
-    isStreaming_ = true;
-    FS_TRY_STATUS(surveySlot());
-    if (const std::string cause = causeOfLoss(); !cause.empty()) return Error{Errc::kStale, cause};
-    report("streaming");
-    while (!state_.end || decoder_->received() < *state_.end || position_.isInTransaction()
-           || !decoder_->isBetweenTransactions())
+    FS_TRY_STATUS(announceTime());
+    while (!state_.end || decoder_.received() < *state_.end || !isAtCommit())
         FS_TRY_STATUS(receive());
-    if (decoder_->received() > position_.lsn) FS_TRY_STATUS(decoder_->flush());
+    if (decoder_.received() > position_.lsn) FS_TRY_STATUS(decoder_.flush());
     report("at its end");
     queue_.finish({});
     // The input is complete. If this fails, the next run confirms it.
@@ -284,24 +200,44 @@ Status ChangeReader::receive()
     if (!data.empty()) {
         FS_TRY(message, parseStreamMessage(data));
     }
-    if (std::holds_alternative<Relation>(message) || tableSurvey_.hasPassed(kSurveyEvery))
-        FS_TRY_STATUS(survey());
-    FS_TRY_STATUS(decoder_->take(message));
-    if (!decoder_->isBetweenTransactions() || decoder_->received() <= position_.lsn) return {};
+    if (!proof_->accepts(message))
+        return slot_.lose(
+            "the database was restored or has failed over, and its history differs from what the "
+            "job has read");
+    if (tableSurvey_.hasPassed(kTableSurveyEvery)) FS_TRY_STATUS(survey());
+    FS_TRY_STATUS(decoder_.take(message));
+    FS_TRY_STATUS(announceTime());
+    if (!decoder_.isBetweenTransactions() || decoder_.received() <= position_.lsn) return {};
     const auto* const keepalive = std::get_if<Keepalive>(&message);
-    const bool isUrgent = decoder_->received() - position_.lsn >= kUrgentWalBytes
+    const bool isUrgent = decoder_.received() - position_.lsn >= kUrgentWalBytes
                           || (keepalive != nullptr && keepalive->wantsReply);
     if (!heartbeat_.hasPassed(isUrgent ? kUrgentHeartbeatEvery : kHeartbeatEvery)) return {};
-    return decoder_->flush();
+    return decoder_.flush();
 }
 
 // ALTER TABLE can change rows without sending anything.
 Status ChangeReader::survey()
 {
-    FS_TRY_STATUS(describeTables(catalog_));
-    for (std::size_t i = 0; i < tables_.size(); ++i)
-        if (position_.copies[i].lsn == 0) return tables_[i].changed();
-    return {};
+    FS_TRY_STATUS(slot_.survey());
+    FS_TRY_STATUS(slot_.checkPosition());
+    surveyed_ = slot_.walEnd().commit;
+    return tables_.survey();
+}
+
+// In a backlog, the tables are complete up to the last commit.
+Status ChangeReader::announceTime()
+{
+    constexpr std::int64_t kBacklogStepMs = 1000;
+    if (!isAtCommit()) return {};
+    const bool hasCaughtUp = decoder_.received() >= slot_.walEnd().commit;
+    const std::int64_t ms =
+        hasCaughtUp ? slot_.walEnd().timeMs : std::max(position_.last.timeMs, position_.floorMs);
+    if (ms <= announcedMs_ + (hasCaughtUp ? 0 : kBacklogStepMs)) return {};
+    announcedMs_ = ms;
+    std::vector<std::size_t> clocked;
+    for (std::size_t i = 0; i < state_.tables.size(); ++i)
+        if (state_.tables[i].hasClock) clocked.push_back(i);
+    return clocked.empty() ? Status{} : decoder_.announceTime(clocked, ms);
 }
 
 Status ChangeReader::emit(EventChunk chunk)
@@ -315,18 +251,22 @@ Status ChangeReader::keepAlive()
 {
     if (queue_.isClosed()) return Error{Errc::kUnavailable, "the source is closed"};
     if (!status_.hasPassed(kStatusEvery)) return {};
-    if (isStreaming_) FS_TRY_STATUS(confirm(decoder_->received() < walEnd_ && !queue_.isFull()));
-    if (slotSurvey_.hasPassed(kSurveyEvery)) FS_TRY_STATUS(surveySlot());
+    if (proof_) {
+        const bool isBehind = decoder_.received() < slot_.walEnd().commit || !proof_->isComplete();
+        FS_TRY_STATUS(confirm(isBehind && !queue_.isFull()));
+    }
+    if (slotSurvey_.hasPassed(kSlotSurveyEvery)) FS_TRY_STATUS(slot_.survey());
     report();
     return {};
 }
 
-// Some versions of the server would move the slot backwards.
+// A confirmed position counts as proven. Some versions of the server would move the slot backwards.
 Status ChangeReader::confirm(bool wantsReply)
 {
-    const Lsn durable = queue_.durable().value_or(0);
-    const bool isCurrent = slot_ && durable >= slot_->confirmed;
-    return stream_.send(statusUpdate(decoder_->received(), isCurrent ? durable : 0, wantsReply));
+    const Lsn durable = queue_.durable().value_or(ChangeQueue::Progress()).first;
+    const bool isCurrent =
+        proof_->isComplete() && durable >= slot_.confirmed() && durable <= position_.lsn;
+    return stream_.send(statusUpdate(decoder_.received(), isCurrent ? durable : 0, wantsReply));
 }
 
 Status ChangeReader::waitUntil(const std::function<bool()>& isDone)
@@ -340,29 +280,44 @@ Status ChangeReader::waitUntil(const std::function<bool()>& isDone)
 void ChangeReader::report(const std::string& activity)
 {
     SourcePart& part = state_.sight.parts.front();
-    part.position = position_.lsn == 0 ? walEnd_ : decoder_->received();
-    part.end = std::max(part.position, walEnd_);
+    part.position = position_.lsn == 0 ? slot_.walEnd().commit : decoder_.received();
+    part.end = std::max(part.position, slot_.walEnd().commit);
     if (!activity.empty()) part.state = activity;
     state_.sight.waitingFor.clear();
     queue_.report(state_.sight);
+}
+
+// Also succeeds when the queue is closed.
+Status readWithRetries(ReaderState& state)
+{
+    for (bool wasStale = false; !state.queue.isClosed();) {
+        Status outcome = ChangeReader(state).run();
+        if (outcome.ok()) return outcome;
+        const Error& error = outcome.error();
+        const bool isStale = error.code == Errc::kStale;
+        if (!isStale && error.code != Errc::kUnavailable
+            && (error.code != Errc::kInvalid || state.retriesLeft-- == 0))
+            return outcome;
+        if (isStale) state.queue.note(LogLevel::kInfo, error.message);
+        if (!std::exchange(wasStale, isStale) && isStale) continue;
+        state.sight.parts.front().state = "connecting";
+        state.sight.waitingFor = error.message;
+        state.queue.report(state.sight);
+        state.queue.wait(kReconnectAfter);
+    }
+    return {};
 }
 
 }  // namespace
 
 void readChanges(ReaderSetup setup, ChangeQueue& queue)
 {
-    ReaderState state{std::move(setup)};
-    while (!queue.isClosed()) {
-        const Status outcome = ChangeReader(state, queue).run();
-        if (outcome.ok()) return queue.finish(outcome);
-        const Error& error = outcome.error();
-        if (error.code != Errc::kUnavailable && error.code != Errc::kStale)
-            return queue.finish(outcome);
-        state.sight.parts.front().state = "connecting";
-        state.sight.waitingFor = error.message;
-        queue.report(state.sight);
-        queue.wait(kReconnectAfter);
-    }
+    ReaderState state{std::move(setup), queue};
+    if (!state.position.slot.empty()) announceLeftSlot(state);
+    const Status outcome = readWithRetries(state);
+    // In a cluster, the next owner of the partition may already be using the slot.
+    if (state.isStarting && (state.runsAlone || !outcome.ok())) undoStart(state);
+    queue.finish(outcome);
 }
 
 }  // namespace foreshard::cdc

@@ -1,6 +1,6 @@
 #pragma once
 // Reads the tables of one database: prepares the publication and the slot, copies the tables that
-// need it, follows the stream, and reconnects. docs/internals/changelogs.md has the design.
+// need it, follows the stream, and reconnects. docs/internals/postgres-source.md has the design.
 #include "engine/connectors/postgres/change_queue.h"
 #include "engine/connectors/postgres/table_address.h"
 
@@ -11,6 +11,7 @@ struct ReaderSetup {
     StreamOptions options = {};
     StreamPosition position = {};
     bool finishAtEnd = false;
+    bool runsAlone = false;  // see SourceDoors
 };
 
 // Blocks until the queue is closed, or has been given an error that no retry would cure.

@@ -2,7 +2,6 @@
 
 #include "engine/common/base/crc32c.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/common/wire/little_endian.h"
 #include "engine/connectors/postgres/column_types.h"
 
 #include <algorithm>
@@ -11,14 +10,9 @@
 namespace foreshard::cdc {
 namespace {
 
-constexpr char kChangedTableAdvice[] =
-    "change it back, or run the job with --reprocess; if the stored rows no longer fit, add "
-    "--on-bad-change skip --max-rejects 100% for that run";
-
-bool isSameColumnName(BytesView one, BytesView other)
+char lowerCaseLetter(char c)
 {
-    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
-    return std::ranges::equal(one, other, {}, lower, lower);
+    return static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
 }
 
 bool hasColumnName(const std::vector<std::string>& names, BytesView name)
@@ -49,12 +43,6 @@ std::string typeInDefinition(const std::string& definition, const std::string& n
     return {};
 }
 
-bool hasInferredType(const TableColumn& column, const std::string& definition)
-{
-    return definition.empty()
-           || fitsInferredType(column, typeInDefinition(definition, column.name));
-}
-
 bool usesInferredKey(const TableUse& use)
 {
     std::string list;
@@ -71,15 +59,91 @@ std::string keyListOf(const DatabaseTable& table)
     return list;
 }
 
-std::uint32_t checksumOfPartitions(const DatabaseTable& table, std::uint32_t last)
+Error unreadable(const std::string& what, const std::string& cause, const std::string& advice)
 {
-    Bytes numbers;
-    for (const auto& [oid, file] : table.partitions)
-        if (oid <= last) appendNumber(numbers, std::uint64_t{oid} << 32U | file);
-    return crc32c(numbers);
+    return Error{Errc::kInvalid, printable(what + " cannot be read: " + cause)}.withAdvice(
+        printable(advice));
+}
+
+// As in a SELECT, a name wins over a number, so that a migration can swap two columns.
+TableColumn* findUsedColumn(DatabaseTable& table, const std::string& name, const TableUse& wanted,
+                            const TableCopy& copy)
+{
+    for (TableColumn& column : table.columns)
+        if (isSameColumnName(column.name, name)) return &column;
+    const auto bound = std::ranges::find(copy.columns, checksumOfName(name), &ColumnBinding::name);
+    if (copy.oid != table.oid || bound == copy.columns.end()) return nullptr;
+    for (TableColumn& column : table.columns)
+        if (column.number == bound->number && !hasColumnName(wanted.columns, column.name))
+            return &column;
+    return nullptr;
+}
+
+Status useColumn(DatabaseTable& table, const std::string& name, const TableUse& wanted,
+                 const TableCopy& copy)
+{
+    const std::string what = "column " + name + " of " + table.name;
+    TableColumn* const column = findUsedColumn(table, name, wanted, copy);
+    if (column == nullptr)
+        return unreadable(what, "it does not exist", "restore the column, or change the job");
+    const auto hasName = [&name](const TableColumn& one) {
+        return isSameColumnName(one.name, name);
+    };
+    if (std::ranges::count_if(table.columns, hasName) > 1)
+        return unreadable(what, "another name differs only in case", "rename one of them");
+    if (!column->isSent && column->isGenerated)
+        return unreadable(what, "PostgreSQL does not send generated columns",
+                          "compute it in the query");
+    if (!column->isSent)
+        return unreadable(what, "the publication omits it",
+                          "add it to the publication's column list");
+    column->inferredType = typeInDefinition(wanted.definition, name);
+    if (!wanted.definition.empty() && !fitsInferredType(*column, column->inferredType))
+        return unreadable(what, "its type has changed", kReprocessAdvice);
+    column->isUsed = true;
+    column->storedName = hasName(*column) ? column->name : name;
+    return {};
+}
+
+bool isDeclared(const TableUse& use, const std::string& name)
+{
+    const auto found = [&](const std::string& list) {
+        return !std::ranges::search(list, '\n' + name + '\n', {}, lowerCaseLetter, lowerCaseLetter)
+                    .empty();
+    };
+    return use.declared.empty() || found('\n' + use.declared);
+}
+
+Status useKey(DatabaseTable& table, const TableUse& wanted)
+{
+    const bool isSameKey = std::ranges::all_of(table.columns, [&wanted](const TableColumn& column) {
+        return column.isKey == (column.isUsed && hasColumnName(wanted.key, column.storedName));
+    });
+    // The old key may no longer be unique.
+    if (!isSameKey && usesInferredKey(wanted))
+        return unreadable(table.name, "its key has changed", kReprocessAdvice);
+    table.needsOldRows = !isSameKey || wanted.key.empty();
+    for (const TablePart& part : table.parts)
+        if (table.needsOldRows && !part.hasFullIdentity
+            && (part.file != 0 || part.oid == table.oid))
+            return unreadable(table.name, "the job's key is not its replica identity",
+                              "declare PRIMARY KEY (" + keyListOf(table) + "), or run ALTER TABLE "
+                                  + part.name + " REPLICA IDENTITY FULL");
+    return {};
 }
 
 }  // namespace
+
+bool isSameColumnName(BytesView one, BytesView other)
+{
+    return std::ranges::equal(one, other, {}, lowerCaseLetter, lowerCaseLetter);
+}
+
+std::uint32_t checksumOfName(std::string name)
+{
+    std::ranges::transform(name, name.begin(), lowerCaseLetter);
+    return crc32c(name);
+}
 
 std::string sqlQuoted(BytesView text, char quote)
 {
@@ -108,76 +172,78 @@ std::string DatabaseTable::definition() const
     return list;
 }
 
-Status DatabaseTable::use(const TableUse& wanted)
+Status DatabaseTable::check() const
 {
-    for (const std::string& used : wanted.columns) {
-        const auto refuse = [&](const std::string& cause) {
-            return Error{Errc::kInvalid, cause}.during(
-                printable("column " + used + " of " + name + " cannot be read"));
-        };
-        const auto isIt = [&](const TableColumn& one) { return isSameColumnName(one.name, used); };
-        const auto column = std::ranges::find_if(columns, isIt);
-        if (column == columns.end())
-            return refuse("it does not exist: restore the column, or change the job");
-        if (std::ranges::count_if(columns, isIt) > 1)
-            return refuse("another name differs only in case: rename one of them");
-        if (column->isGenerated)
-            return refuse("PostgreSQL does not send generated columns: compute it in the query");
-        if (!hasInferredType(*column, wanted.definition))
-            return refuse("its type has changed").withAdvice(kChangedTableAdvice);
-        column->isUsed = true;
+    if (oid == 0)
+        return unreadable(
+            name, "the database has no such table",
+            "check the options url and table, and put a name with capitals in double quotes");
+    for (const TablePart& part : parts) {
+        if (part.isLogged) continue;
+        if (part.file == 0)
+            return unreadable(part.name, "it is a view or a foreign table",
+                              "name a table whose changes are in the WAL");
+        return unreadable(part.name, "it is unlogged",
+                          "run ALTER TABLE " + part.name + " SET LOGGED");
     }
-    const auto agrees = [&wanted](const TableColumn& column) {
-        return column.isKey == hasColumnName(wanted.key, column.name);
-    };
-    if (std::ranges::all_of(columns, agrees)) return {};
-    // The old key may no longer be unique.
-    if (usesInferredKey(wanted))
-        return Error{Errc::kInvalid, printable(name) + " cannot be read: its key has changed"}
-            .withAdvice(kChangedTableAdvice);
-    if (hasFullIdentity) return {};
-    return Error{Errc::kInvalid,
-                 printable(name + " cannot be read: the job's key is not its replica identity: "
-                           + "declare PRIMARY KEY (" + keyListOf(*this)
-                           + "), or set REPLICA IDENTITY FULL in the database")};
+    if (heir.empty()) return checkIdentity();
+    return unreadable(name, heir + " inherits from it, and has its own rows",
+                      "set table = " + sqlQuoted("ONLY " + name, '\'')
+                          + ", and add the inheriting tables with UNION ALL");
 }
 
-bool DatabaseTable::matches(const Relation& relation) const
+Status DatabaseTable::checkIdentity() const
 {
-    return std::ranges::all_of(columns, [&](const TableColumn& column) {
-        const auto sent = std::ranges::find(relation.columns, column.name, &Relation::Column::name);
-        if (!column.isUsed) return true;
-        return sent != relation.columns.end() && sent->type == column.type
-               && (sent->isIdentity || !(column.isKey || hasFullIdentity));
-    });
-}
-
-TableCopy DatabaseTable::copyAt(Lsn lsn) const
-{
-    const std::uint32_t seed = crc32c(publication, oid);
-    TableCopy copy{lsn, seed, seed};
-    for (const TableColumn& column : columns) {
-        copy.allColumns = crc32c(column.version, copy.allColumns);
-        if (column.isUsed) copy.usedColumns = crc32c(column.version, copy.usedColumns);
+    for (const TablePart& part : parts) {
+        if (part.file == 0 && part.oid != oid) continue;
+        if (part.hasFullIdentity && part.hasVirtualColumn)
+            return unreadable(part.name,
+                              "PostgreSQL refuses to update a published table with REPLICA "
+                              "IDENTITY FULL and a virtual column",
+                              "with a primary key, run ALTER TABLE " + part.name
+                                  + " REPLICA IDENTITY DEFAULT; otherwise make the column STORED");
+        if (!part.hasFullIdentity && (part.key.empty() || part.key != parts.front().key))
+            return unreadable(
+                part.name, "its replica identity does not identify its rows",
+                "add a primary key, or run ALTER TABLE " + part.name + " REPLICA IDENTITY FULL");
     }
-    if (!partitions.empty()) copy.lastPartition = partitions.rbegin()->first;
-    copy.partitions = checksumOfPartitions(*this, copy.lastPartition);
-    return copy;
+    return {};
 }
 
-// A changed job may use other columns, whose stored values are right if no column has changed.
-void DatabaseTable::revalidate(TableCopy& copy) const
+Status DatabaseTable::use(const TableUse& wanted, const TableCopy& copy)
 {
-    TableCopy now = copyAt(copy.lsn);
-    const bool isValid = (now.allColumns == copy.allColumns || now.usedColumns == copy.usedColumns)
-                         && checksumOfPartitions(*this, copy.lastPartition) == copy.partitions;
-    now.allColumns = copy.allColumns;
-    copy = isValid ? now : TableCopy{};
+    for (const std::string& used : wanted.columns)
+        FS_TRY_STATUS(useColumn(*this, used, wanted, copy));
+    for (TableColumn& column : columns)
+        if (!column.isUsed && column.isSent && column.isGranted && isDeclared(wanted, column.name))
+            column.storedName = column.name;
+    columnList = wanted.definition + wanted.declared;
+    for (const std::string& column : wanted.key)
+        columnList.append("\n") += column;
+    return useKey(*this, wanted);
 }
 
-Error DatabaseTable::changed() const
+std::uint16_t DatabaseTable::placeOf(const TableColumn& column) const
 {
-    return {Errc::kStale, printable(name) + " was altered, so its rows are copied again"};
+    return static_cast<std::uint16_t>(std::ranges::count_if(
+        columns,
+        [&column](const TableColumn& one) { return one.isSent && one.number < column.number; }));
+}
+
+const TablePart* DatabaseTable::findPart(std::uint32_t part) const
+{
+    const auto found = std::ranges::find(parts, part, &TablePart::oid);
+    return found == parts.end() ? nullptr : &*found;
+}
+
+bool DatabaseTable::isSentAs(std::uint32_t relation) const
+{
+    return publishesPartitions ? findPart(relation) != nullptr : relation == oid;
+}
+
+Error DatabaseTable::changed(const std::string& cause) const
+{
+    return {Errc::kStale, printable(name + " is copied again: " + cause)};
 }
 
 }  // namespace foreshard::cdc

@@ -3,8 +3,6 @@
 #include "engine/connectors/postgres/stream_position.h"
 #include "engine/connectors/postgres/table_column.h"
 
-#include <map>
-
 namespace foreshard::cdc {
 
 // What a job needs of a table. Names match in any case.
@@ -12,31 +10,62 @@ struct TableUse {
     std::vector<std::string> columns = {};
     std::vector<std::string> key = {};
     std::string definition = {};  // DatabaseTable::definition() when the job inferred its columns
+    std::string declared = {};    // otherwise their names, each followed by a line feed
+};
+
+// A table itself, or one of its partitions at any depth.
+struct TablePart {
+    std::uint32_t oid = 0;
+    std::string name = {};
+    std::uint32_t file = 0;        // 0: it is partitioned, or no table
+    std::uint32_t attachedBy = 0;  // a transaction
+    std::string key = {};          // the names of the columns with TableColumn::isKey
+    std::string listing = {};      // the OID under which the publication names it, if it does
+    bool isLogged = true;
+    bool hasFullIdentity = false;
+    bool hasVirtualColumn = false;
+    bool wasAttachedEmpty = false;  // only known of a part after TableCopy::knownOid
 };
 
 struct DatabaseTable {
     // The columns and the key, as in Foreshard's CREATE TABLE.
     std::vector<std::string> elements() const;
     std::string definition() const;  // the same as one list
-    // Marks the used columns. kInvalid: the changes that the server sends would not suffice.
-    Status use(const TableUse& wanted);
-    // Whether rows in this form have the used columns and the replica identity.
-    bool matches(const Relation& relation) const;
-    TableCopy copyAt(Lsn lsn) const;
-    // Updates the checksums, or resets `copy` if rows may have changed without a message.
-    void revalidate(TableCopy& copy) const;
+    // kInvalid: the stream cannot have all its changes, or checkIdentity() fails.
+    Status check() const;
+    // kInvalid: PostgreSQL might refuse updates and deletions while the table is published.
+    Status checkIdentity() const;
+    // Marks the used and the stored columns. If the table lacks a name, the column is found by its
+    // number in `copy`. kInvalid: the changes that the server sends would not suffice.
+    Status use(const TableUse& wanted, const TableCopy& copy);
+    // The index of a column in the rows that the server sends now.
+    std::uint16_t placeOf(const TableColumn& column) const;
+    const TablePart* findPart(std::uint32_t part) const;
+    // Whether the stream's changes of that relation are changes of this table.
+    bool isSentAs(std::uint32_t relation) const;
     // The kStale that leads to a new copy.
-    Error changed() const;
+    Error changed(const std::string& cause) const;
 
-    std::uint32_t oid = 0;
+    std::uint32_t oid = 0;  // 0: the database has no such table
     std::string name = {};  // quoted, with its schema
     bool isPartitioned = false;
-    bool hasFullIdentity = false;
     std::string publication = {};  // changes whenever the table may have been unpublished
+    std::string keyVersion = {};   // changes whenever the key may not have been unique
+    std::string heir = {};         // a table that inherits from it, unless the job has said ONLY
     std::vector<TableColumn> columns = {};
-    std::map<std::uint32_t, std::uint32_t> partitions = {};  // the file number of each OID
+    std::vector<TablePart> parts = {};  // the table first, and then by OID
+    bool isRenamed = false;             // it was found by its OID
+    bool publishesPartitions = false;   // under their own OIDs
+    bool needsOldRows = false;          // the job does not identify rows by the table's key
+    std::string columnList = {};        // the job's columns and key
 };
 
+inline constexpr char kReprocessAdvice[] =
+    "change it back, or run the job with --reprocess; if the stored rows no longer fit, add "
+    "--on-bad-change skip --max-rejects 100% for that run";
+
+bool isSameColumnName(BytesView one, BytesView other);
+std::uint32_t checksumOfName(std::string name);
 // With " for a name and ' for a text.
 std::string sqlQuoted(BytesView text, char quote);
 

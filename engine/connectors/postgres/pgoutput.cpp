@@ -57,9 +57,7 @@ private:
     Begin begin()
     {
         constexpr std::int64_t kYear2000Ms = 946'684'800'000;
-        const Begin out{int64(), static_cast<std::int64_t>(int64()) / 1000 + kYear2000Ms};
-        int32();  // the transaction's id
-        return out;
+        return {int64(), static_cast<std::int64_t>(int64()) / 1000 + kYear2000Ms, int32()};
     }
 
     Commit commit()

@@ -30,6 +30,8 @@ struct Keepalive {
 struct Begin {
     Lsn commit = 0;
     std::int64_t timeMs = 0;  // since 1970
+    std::uint32_t xid = 0;    // 0: a snapshot
+    friend bool operator==(const Begin&, const Begin&) = default;
 };
 struct Commit {
     Lsn end = 0;

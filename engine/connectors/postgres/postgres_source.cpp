@@ -18,7 +18,13 @@ namespace {
 // The reader thread of one database, and the chunks that its tables are reading.
 class DatabaseStream {
 public:
-    explicit DatabaseStream(bool finishAtEnd) { setup_.finishAtEnd = finishAtEnd; }
+    explicit DatabaseStream(const SourceRequest& request)
+    {
+        setup_.finishAtEnd = request.finishAtEnd;
+        if (request.help.doors == nullptr) return;
+        setup_.runsAlone = request.help.doors->runsAlone;
+        log_ = request.help.doors->log;
+    }
     DatabaseStream(const DatabaseStream&) = delete;
     DatabaseStream& operator=(const DatabaseStream&) = delete;
     ~DatabaseStream()
@@ -28,11 +34,12 @@ public:
             thread_.join();
         else
             thread_.detach();  // it owns all that it uses
+        logNotes();
     }
 
     const StreamPosition& start() const { return setup_.position; }
     const ChangeQueue::Taken& taken() const { return taken_; }
-    void setDurable(Lsn lsn) { queue_->setDurable(lsn); }
+    void setDurable(const StreamPosition& at) { queue_->setDurable({at.lsn, at.changes}); }
 
     // Returns the table's index.
     Result<std::size_t> addTable(const TableAddress& address, BytesView cursor)
@@ -47,10 +54,17 @@ public:
     {
         if (!thread_.joinable()) FS_TRY_STATUS(startReader());
         taken_ = queue_->take(bytesMax);
+        logNotes();
         return taken_.chunks.empty() ? taken_.outcome.value_or(Status{}) : Status{};
     }
 
 private:
+    void logNotes()
+    {
+        for (const auto& [level, text] : queue_->takeNotes())
+            if (log_) log_(level, text);
+    }
+
     Status startReader()
     {
         try {
@@ -66,6 +80,7 @@ private:
     }
 
     ReaderSetup setup_;
+    LogSink log_;
     std::shared_ptr<ChangeQueue> queue_ = std::make_shared<ChangeQueue>();
     ChangeQueue::Taken taken_;
     std::thread thread_;
@@ -78,7 +93,8 @@ public:
         : address_(std::move(address)),
           reader_(std::move(format)),
           pacer_(request.ratePerSecond),
-          position_(request.resumeAt)
+          position_(request.resumeAt),
+          dataFormat_(request.dataFormat())
     {
     }
     Status enter(std::shared_ptr<DatabaseStream> stream)
@@ -104,6 +120,7 @@ private:
     RowReader reader_;
     Pacer pacer_;
     SourcePosition position_;
+    std::uint32_t dataFormat_;
     std::shared_ptr<DatabaseStream> stream_;
     std::size_t index_ = 0;
     Lsn readLsn_ = 0;
@@ -154,7 +171,7 @@ Result<Source::Batch> PostgresSource::read(std::size_t bytesMax, Instant now)
 
 void PostgresSource::parse(const std::vector<EventChunk>& chunks, ParsedBatch& out)
 {
-    position_.cursor = chunks.back().after.cursorOf(index_);
+    position_.cursor = chunks.back().after.cursorOf(index_, dataFormat_);
     readLsn_ = chunks.back().after.lsn;
     Bytes text;
     for (const EventChunk& chunk : chunks)
@@ -171,7 +188,7 @@ void PostgresSource::durable(const SourcePosition& position)
 {
     StreamPosition stored;
     if (index_ == 0 && !position.cursor.empty() && stored.addTable(position.cursor).ok())
-        stream_->setDurable(stored.lsn);
+        stream_->setDurable(stored);
 }
 
 }  // namespace
@@ -187,7 +204,7 @@ Result<std::unique_ptr<Source>> openPostgresSource(const std::string& uri,
     FS_TRY(TableAddress address, TableAddress::parse(uri));
     FS_TRY(auto format, makeJsonlFormat(request.schema, which));
     auto source = std::make_unique<PostgresSource>(std::move(address), request, std::move(format));
-    FS_TRY_STATUS(source->enter(std::make_shared<DatabaseStream>(request.finishAtEnd)));
+    FS_TRY_STATUS(source->enter(std::make_shared<DatabaseStream>(request)));
     return {std::move(source)};
 }
 

@@ -1,22 +1,23 @@
 #include "engine/connectors/postgres/replication_slots.h"
 
+#include "engine/common/base/crc32c.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/encoding/json_document.h"
+#include "engine/connectors/postgres/publication.h"
 
 #include <algorithm>
-#include <set>
 
 namespace foreshard::cdc {
 namespace {
 
-constexpr char kOwnPublicationComment[] = "'Created by Foreshard for the slot of this name'";
-
-// "t" or "f"; empty if there is no such publication.
-Result<std::string> isOwnPublication(Session& session, const std::string& name)
+std::string nameOfRequest(const std::string& slot)
 {
-    return session.value(
-        std::string("SELECT obj_description(oid, 'pg_publication') IS NOT DISTINCT FROM ")
-        + kOwnPublicationComment + " FROM pg_publication WHERE pubname = " + sqlQuoted(name, '\''));
+    return "'foreshard_recopy_" + std::to_string(crc32c(slot)) + '\'';
+}
+
+std::string rowOfRequest(const std::string& slot)
+{
+    return " FROM pg_replication_slots WHERE slot_name = " + nameOfRequest(slot);
 }
 
 }  // namespace
@@ -56,9 +57,10 @@ Status dropSlot(Session& session, const std::string& name)
         FS_TRY_STATUS(session.rows("SELECT pg_sleep(0.1)"));
         FS_TRY(slot, findSlot(session, name));
     }
-    FS_TRY(const std::string isOwn, isOwnPublication(session, name));
+    FS_TRY(const PublicationOwner owner, ownerOfPublication(session, name));
+    FS_TRY(const bool hasRequest, isCopyRequested(session, name));
     const std::string failure = "slot " + printable(name) + " was not dropped: ";
-    if (!slot && isOwn != "t")
+    if (!slot && !hasRequest && owner != PublicationOwner::kJob)
         return Error{Errc::kNotFound, failure + "this database has no such slot"}.withAdvice(
             "see `foreshard pg-slots list`");
     if (slot && !slot->reader.empty())
@@ -66,54 +68,37 @@ Status dropSlot(Session& session, const std::string& name)
     if (slot)
         FS_TRY_STATUS(
             session.rows("SELECT pg_drop_replication_slot(" + sqlQuoted(name, '\'') + ')'));
-    if (isOwn == "t") FS_TRY_STATUS(session.rows("DROP PUBLICATION " + sqlQuoted(name, '"')));
+    if (owner == PublicationOwner::kJob)
+        FS_TRY_STATUS(session.rows("DROP PUBLICATION " + sqlQuoted(name, '"')));
+    return removeCopyRequest(session, name);
+}
+
+Status requestCopy(Session& session, const std::string& slot)
+{
+    FS_TRY_STATUS(session.rows("SELECT pg_create_physical_replication_slot(" + nameOfRequest(slot)
+                               + ") WHERE NOT EXISTS (SELECT" + rowOfRequest(slot) + ')'));
     return {};
 }
 
-Status publishTables(Session& session, const std::string& publication,
-                     const std::vector<DatabaseTable>& tables)
+Result<bool> isCopyRequested(Session& session, const std::string& slot)
 {
-    std::set<Session::Row> oids;
-    std::string list;
-    for (const DatabaseTable& table : tables)
-        if (oids.insert(Session::Row{std::to_string(table.oid)}).second)
-            list.append(list.empty() ? " TABLE ONLY " : ", ONLY ") += table.name;
-    FS_TRY(const std::string isOwn, isOwnPublication(session, publication));
-    FS_TRY(const auto published,
-           session.rows("SELECT prrelid FROM pg_publication p JOIN pg_publication_rel "
-                        "ON prpubid = p.oid WHERE pubname = "
-                        + sqlQuoted(publication, '\'')));
-    if (isOwn == "f" || std::ranges::is_permutation(published, oids)) return {};
-    const std::string object = "PUBLICATION " + sqlQuoted(publication, '"');
-    const auto done =
-        session.rows(isOwn == "t" ? "ALTER " + object + " SET" + list
-                                  : "CREATE " + object + " FOR" + list
-                                        + " WITH (publish_via_partition_root = true); COMMENT ON "
-                                        + object + " IS " + kOwnPublicationComment);
-    if (done.ok()) return {};
-    if (done.error().code != Errc::kInvalid) return done.error();
-    return done.error()
-        .during("the tables cannot be published")
-        .withAdvice("let their owner create a publication, and name it in the option publication");
+    FS_TRY(const auto found, session.rows("SELECT" + rowOfRequest(slot)));
+    return !found.empty();
 }
 
-// Row filters and column lists are read through JSON, because versions before 15 lack them.
-Status checkPublished(Session& session, const std::string& publication, const DatabaseTable& table)
+Status removeCopyRequest(Session& session, const std::string& slot)
 {
-    FS_TRY(const auto found, session.rows(R"(
-        SELECT FROM pg_publication p CROSS JOIN pg_get_publication_tables(pubname::text) t(relid)
-            LEFT JOIN pg_publication_rel r ON prpubid = p.oid AND prrelid = relid
-        WHERE pubinsert AND pubupdate AND pubdelete AND pubtruncate
-            AND coalesce(to_json(r) ->> 'prqual', to_json(r) ->> 'prattrs') IS NULL
-            AND pubname = )" + sqlQuoted(publication, '\'')
-                                          + " AND relid = " + std::to_string(table.oid)));
-    if (!found.empty()) return {};
-    return Error{Errc::kInvalid,
-                 printable(table.name + " cannot be read: publication " + publication)
-                     + " does not exist, or omits some of its changes"}
-        .withAdvice(
-            "publish all its operations, rows and columns; publish a partitioned table "
-            "with publish_via_partition_root, and do not also read its partitions");
+    FS_TRY_STATUS(session.rows("SELECT pg_drop_replication_slot(slot_name)" + rowOfRequest(slot)));
+    return {};
+}
+
+std::string slotCommand(const std::string& verb, const PostgresSettings& server,
+                        const std::string& slot)
+{
+    std::string url;
+    for (const char c : printable(publicConninfo(server)))
+        url += c == '\'' ? R"('\'')" : std::string(1, c);
+    return "`foreshard pg-slots " + verb + " --url '" + url + "' --slot " + slot + '`';
 }
 
 }  // namespace foreshard::cdc

@@ -1,5 +1,5 @@
 #pragma once
-// The replication slots and publications of a database.
+// The replication slots of a database.
 #include "engine/connectors/postgres/database_table.h"
 #include "engine/connectors/postgres/session.h"
 
@@ -22,10 +22,14 @@ Result<std::optional<ReplicationSlot>> findSlot(Session& session, const std::str
 // Also drops the publication that Foreshard created for it. kNotFound; kBusy: it is in use.
 Status dropSlot(Session& session, const std::string& name);
 
-// Creates the publication, or sets its tables if Foreshard has created it.
-Status publishTables(Session& session, const std::string& publication,
-                     const std::vector<DatabaseTable>& tables);
-// kInvalid: the publication omits changes of the table.
-Status checkPublished(Session& session, const std::string& publication, const DatabaseTable& table);
+// Asks the job of a slot to copy its tables again, now or at its next start. The request is a
+// physical slot that retains no WAL, because every reader has the privilege to create one.
+Status requestCopy(Session& session, const std::string& slot);
+Result<bool> isCopyRequested(Session& session, const std::string& slot);
+Status removeCopyRequest(Session& session, const std::string& slot);
+
+// `foreshard pg-slots VERB` with its arguments, for a message. Has no password.
+std::string slotCommand(const std::string& verb, const PostgresSettings& server,
+                        const std::string& slot);
 
 }  // namespace foreshard::cdc

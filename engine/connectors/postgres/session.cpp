@@ -55,7 +55,9 @@ Status Session::open(const PostgresSettings& settings)
         rows("SET DateStyle = 'ISO, YMD'; SET IntervalStyle = iso_8601; SET TimeZone = 'UTC';"
              "SET extra_float_digits = 3; SET bytea_output = hex; SET row_security = off;"
              "SET standard_conforming_strings = on; SET jit = off; SET statement_timeout = 0;"
-             "SET idle_in_transaction_session_timeout = 0"));
+             "SET idle_in_transaction_session_timeout = 0; SET lock_timeout = 0;"
+             "SELECT set_config(name, '0', false) FROM pg_settings "
+             "WHERE name IN ('transaction_timeout', 'idle_session_timeout')"));
     return {};
 }
 
@@ -64,6 +66,8 @@ Status Session::openForReplication(PostgresSettings settings)
     settings["replication"] = "database";
     return open(settings);
 }
+
+int Session::majorVersion() const { return PQserverVersion(connection_.get()) / 10000; }
 
 Status Session::forEachRow(const std::string& sql, const std::function<Status(const Tuple&)>& take)
 {

@@ -17,6 +17,8 @@ public:
     // Also accepts the commands of the replication protocol.
     Status openForReplication(PostgresSettings settings);
 
+    int majorVersion() const;
+
     // Holds one row at a time. After an error, the session is of no more use.
     Status forEachRow(const std::string& sql, const std::function<Status(const Tuple&)>& take);
     Result<std::vector<Row>> rows(const std::string& sql);

@@ -8,7 +8,19 @@
 namespace foreshard::cdc {
 namespace {
 
-constexpr std::uint8_t kCursorVersion = 1;
+constexpr std::uint8_t kCursorVersion = 2;
+constexpr std::uint32_t kFormatWithProofs = 5;
+constexpr std::size_t kVersion1ChecksumBytes = 16;
+
+template <class Position, class Copy, class Visit>
+void visitProofs(Position& at, Copy& copy, Visit visit)
+{
+    visit(at.last.commit, at.last.timeMs, at.last.xid, at.floorMs, at.system, at.serverRun);
+    visit(copy.oid, copy.table, copy.files, copy.knownOid, copy.copiedOid, copy.stored.shape,
+          copy.stored.versions, copy.used.shape, copy.used.versions);
+    for (auto& column : copy.columns)
+        visit(column.name, column.number, column.place);
+}
 
 }  // namespace
 
@@ -18,16 +30,28 @@ bool StreamPosition::isInTransaction() const
     return changes > 0 || std::ranges::any_of(copies, isAhead);
 }
 
-Bytes StreamPosition::cursorOf(std::size_t table) const
+// The job's stages order events by LSN and time. A restored database repeats LSNs, and another
+// server's clock may be slow.
+void StreamPosition::restart()
+{
+    constexpr std::int64_t kCommitDisorderMs = 1000;
+    if (lsn != 0) floorMs = std::max(floorMs, last.timeMs) + kCommitDisorderMs;
+    lsn = 0;
+    last = {};
+    for (TableCopy& copy : copies)
+        copy.lsn = 0;
+}
+
+Bytes StreamPosition::cursorOf(std::size_t table, std::uint32_t dataFormat) const
 {
     const TableCopy& copy = copies.at(table);
+    const bool hasProofs = dataFormat >= kFormatWithProofs;
     Bytes out(isInTransaction() ? kInTransactionMagic : kAtCommitMagic);
-    appendNumber(out, kCursorVersion);
-    for (const std::uint64_t number : {lsn, changes, copy.lsn})
-        appendNumber(out, number);
-    for (const auto number :
-         {copy.allColumns, copy.usedColumns, copy.partitions, copy.lastPartition})
-        appendNumber(out, number);
+    const auto write = [&out](auto... numbers) { (appendNumber(out, numbers), ...); };
+    write(hasProofs ? kCursorVersion : std::uint8_t{1}, lsn, changes, copy.lsn);
+    if (!hasProofs) return out.append(kVersion1ChecksumBytes, '\0') + slot;
+    write(static_cast<std::uint16_t>(copy.columns.size()));
+    visitProofs(*this, copy, write);
     return out + slot;
 }
 
@@ -36,16 +60,21 @@ Status StreamPosition::addTable(BytesView cursor)
     TableCopy& copy = copies.emplace_back();
     if (cursor.empty()) return {};
     NumberReader in(cursor);
+    const auto read = [&in]<class... Number>(Number&... numbers) {
+        ((numbers = in.take<Number>()), ...);
+    };
     const BytesView magic = in.takeBytes(kAtCommitMagic.size());
     const auto version = in.take<std::uint8_t>();
-    for (std::uint64_t* const number : {&lsn, &changes, &copy.lsn})
-        *number = in.take<std::uint64_t>();
-    for (auto* const number :
-         {&copy.allColumns, &copy.usedColumns, &copy.partitions, &copy.lastPartition})
-        *number = in.take<std::uint32_t>();
+    read(lsn, changes, copy.lsn);
+    if (version == 1) {
+        in.takeBytes(kVersion1ChecksumBytes);
+    } else {
+        copy.columns.resize(in.take<std::uint16_t>());
+        visitProofs(*this, copy, read);
+    }
     slot = in.rest();
-    if ((magic == kAtCommitMagic || magic == kInTransactionMagic) && version == kCursorVersion
-        && in.ok() && !slot.empty())
+    if ((magic == kAtCommitMagic || magic == kInTransactionMagic) && version >= 1
+        && version <= kCursorVersion && in.ok() && !slot.empty())
         return {};
     return Error{Errc::kCorrupt,
                  "the stored position in the WAL is unreadable: it is damaged, or from a newer "

@@ -38,6 +38,7 @@ std::string* placeOfParameter(BytesView name, TableAddress& address)
     if (name == "on-loss") return &address.options.onLoss;
     if (name == "$column") return &address.use.columns.emplace_back();
     if (name == "$key") return &address.use.key.emplace_back();
+    if (name == "$declared") return &address.use.declared;
     return name == "$definition" ? &address.use.definition : nullptr;
 }
 
@@ -68,6 +69,8 @@ Result<TableAddress> TableAddress::parse(const std::string& uri)
             *place = percentDecoded(part.substr(std::min(name.size() + 1, part.size())));
         else if (name == "$preview")
             address.isPreview = true;
+        else if (name == "$clock")
+            address.hasClock = true;
         else
             query.append(query.empty() ? "" : "&") += part;
     }
@@ -98,6 +101,13 @@ std::string withTableUse(std::string uri, const TableUse& use)
     for (const std::string& column : use.key)
         appendOption(uri, "$key", column);
     appendOption(uri, "$definition", use.definition);
+    appendOption(uri, "$declared", use.declared);
+    return uri;
+}
+
+std::string withClock(std::string uri)
+{
+    appendOption(uri, "$clock", "true");
     return uri;
 }
 

@@ -28,10 +28,12 @@ struct TableAddress {
     StreamOptions options = {};
     TableUse use = {};
     bool isPreview = false;  // only the present rows are read, without a slot
+    bool hasClock = false;   // heartbeats tell the time up to which the table is complete
 };
 
 // The source does not know the query plan, so these travel in the address that it is opened with.
 std::string withTableUse(std::string uri, const TableUse& use);
+std::string withClock(std::string uri);
 std::string asPreview(std::string uri);
 
 // From a CONNINFO or a URL, which may have parameters.

@@ -10,17 +10,22 @@ Result<std::vector<std::string>> listTables(Session& session);
 // Only the columns, also of a view or of a table whose changes cannot be read.
 Result<DatabaseTable> describeColumns(Session& session, const std::string& name);
 
-// Takes no lock. kInvalid: there is no such table, or its changes cannot be published.
-Result<DatabaseTable> describeTable(Session& session, const std::string& name,
-                                    const std::string& publication = {});
+struct TableLookup {
+    std::string name;  // may begin with ONLY
+    std::string publication = {};
+    bool ownsPublication = true;
+    std::uint32_t oid = 0;                // of the table, if none has the name
+    std::uint32_t knownOid = UINT32_MAX;  // see TableCopy
+};
+// Checks nothing. The description is consistent only within a REPEATABLE READ transaction.
+Result<DatabaseTable> readTable(Session& session, const TableLookup& lookup);
+// kInvalid: there is no such table, or its changes cannot be published.
+Result<DatabaseTable> describeTable(Session& session, const std::string& name);
 // The same on a new connection, for the address of a source. Also checks the server.
 Result<DatabaseTable> describeTableAt(const std::string& uri);
 // kInvalid: the server cannot stream changes.
 Status checkServer(Session& session);
 
-// Keeps the table from being rewritten until the transaction ends.
-// kStale: that has happened since the transaction's snapshot, to which the table now seems empty.
-Status lockForCopy(Session& session, const DatabaseTable& table);
 // The table after FROM, without tables that inherit from it.
 std::string rowsOfTable(const DatabaseTable& table);
 

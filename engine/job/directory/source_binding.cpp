@@ -7,6 +7,7 @@
 #include "engine/job/directory/job_meaning.h"
 #include "engine/job/directory/stream_words.h"
 #include "engine/job/directory/unused_directory.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/common/model/job.h"
 #include "engine/common/wire/codec.h"
@@ -50,6 +51,19 @@ StreamSchema withFilesOf(StreamSchema schema, const StreamSchema& other)
     return schema;
 }
 
+// A database table has no files to compare. Its reader copies it again unless it was only renamed.
+StreamSchema withDatabaseTablesOf(StreamSchema schema, const StreamSchema& other)
+{
+    const auto take = [](std::string& own, const std::string& theirs) {
+        if (own.starts_with(kDatabaseLogPrefix) && theirs.starts_with(kDatabaseLogPrefix))
+            own = theirs;
+    };
+    take(schema.source, other.source);
+    for (std::size_t i = 0; i < std::min(schema.sources.size(), other.sources.size()); ++i)
+        take(schema.sources[i].uri, other.sources[i].uri);
+    return schema;
+}
+
 Error differentJob(const std::string& difference)
 {
     return {Errc::kInvalid, difference + ": the directory belongs to a different job",
@@ -77,6 +91,10 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
                    const StreamSchema& wanted, bool adopt)
 {
     if (isSameStream(stored, wanted)) return {};
+    if (const auto renamed = withDatabaseTablesOf(stored, wanted); isSameStream(renamed, wanted)) {
+        if (adopt) return disk.writeWhole(DataDirectory(data).schema(), encodeSchema(renamed));
+        return pipelineDifference(stored, wanted, true).withPrefix(data);
+    }
     const bool moved = isSameStream(withFilesOf(stored, wanted), wanted);
     if (moved) {
         const std::string path = DataDirectory(data).at(kSourcePlaces);

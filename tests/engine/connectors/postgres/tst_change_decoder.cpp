@@ -2,6 +2,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/connectors/postgres/change_decoder.h"
 #include "engine/connectors/postgres/change_queue.h"
+#include "engine/connectors/postgres/history_proof.h"
 #include "engine/connectors/source/source_cursors.h"
 
 #include <QtTest>
@@ -44,14 +45,18 @@ struct DecodedStream {
         return std::to_string(records) + (isInTransaction(taken.cursorOf(0)) ? " open" : " whole");
     }
 
-    std::vector<cdc::DatabaseTable> tables = {{.oid = 1}, {.oid = 2}};
+    cdc::TableColumn column{.name = "v", .isUsed = true, .storedName = "v"};
+    std::vector<cdc::DatabaseTable> tables = {{.oid = 1, .columns = {column}},
+                                              {.oid = 2, .columns = {column}}};
     cdc::StreamPosition position;
     cdc::StreamPosition taken;
     cdc::ChangeQueue queue;
-    cdc::ChangeDecoder decoder{position, tables, [this](cdc::EventChunk chunk) {
+    cdc::ChangeDecoder decoder{position, tables,
+                               [this](cdc::EventChunk chunk) {
                                    queue.push(std::move(chunk));
                                    return Status{};
-                               }};
+                               },
+                               [](cdc::Lsn) { return Status{}; }};
 };
 
 }  // namespace
@@ -94,10 +99,50 @@ private Q_SLOTS:
         QCOMPARE(stream.next(SIZE_MAX), "1 whole");
     }
 
-    void oversizedChange_isRefused()
+    void oversizedChange_leadsToACopyThatRefusesTheRow()
     {
-        const Status status = DecodedStream().commit(20, {1}, 16U << 20U);
-        QVERIFY(!status.ok() && status.error().code == Errc::kInvalid);
+        DecodedStream stream;
+        const Status streamed = stream.commit(20, {1}, 16U << 20U);
+        QVERIFY(!streamed.ok() && streamed.error().code == Errc::kStale);
+        QVERIFY(stream.position.copies[0].lsn == 0);
+        DecodedStream next(stream.position);
+        QVERIFY(next.decoder.beginCopy(0, {50}).ok());
+        const Status copied =
+            next.decoder.copyRow(0, {{cdc::TupleValue::Kind::kText, Bytes(16U << 20U, 'x')}});
+        QVERIFY(!copied.ok() && copied.error().code == Errc::kInvalid);
+    }
+
+    void history_mustRepeatTheLastTransactionAndNoOther()
+    {
+        const cdc::StreamPosition position{.lsn = 50, .last = {20, 1000, 7}};
+        QVERIFY(cdc::HistoryProof(position, 50).isComplete());
+        QVERIFY(!cdc::HistoryProof(position, 10).accepts(cdc::Begin{20, 1001, 7}));
+        QVERIFY(!cdc::HistoryProof(position, 10).accepts(cdc::Keepalive{60}));
+        cdc::HistoryProof same(position, 10);
+        QVERIFY(same.accepts(position.last) && same.accepts(cdc::Change{})
+                && same.accepts(cdc::Commit{21}) && !same.isComplete());
+        cdc::HistoryProof other = same;
+        QVERIFY(same.accepts(cdc::Keepalive{50}) && same.isComplete());
+        QVERIFY(other.accepts(cdc::Begin{30, 1002, 8}) && !other.accepts(cdc::Change{}));
+    }
+
+    void cursorOfVersion2_staysReadable()
+    {
+        const Bytes cursor = fromHex(
+            "465354584e2d43ff02"
+            "090000000000000000000000000000000300000000000000"
+            "0100"
+            "0400000000000000050000000000000006000000"
+            "07000000000000000800000009000000"
+            "0a0000000b0000000c0000000d0000000e000000"
+            "0f000000100000001100000012000000"
+            "1300000014001500"
+            "73");
+        const cdc::TableCopy copy{3, 10, 11, 12, 13, 14, {15, 16}, {17, 18}, {{19, 20, 21}}};
+        const cdc::StreamPosition expected{"s", 9, 0, {copy}, {4, 5, 6}, 7, 8, 9};
+        cdc::StreamPosition read;
+        QVERIFY(read.addTable(cursor).ok());
+        QVERIFY(read.cursorOf(0) == cursor && expected.cursorOf(0) == cursor);
     }
 
     void cursorOfVersion1_staysReadable()
@@ -109,12 +154,13 @@ private Q_SLOTS:
             "0300000000000000"
             "04000000050000000600000007000000"
             "73");
-        const cdc::StreamPosition expected{"s", 9, 2, {{3, 4, 5, 6, 7}}};
+        const cdc::StreamPosition expected{"s", 9, 2, {{3}}};
         cdc::StreamPosition read;
         QVERIFY(read.addTable(cursor).ok());
-        QVERIFY(read.cursorOf(0) == cursor && expected.cursorOf(0) == cursor);
+        QVERIFY(read.cursorOf(0) == expected.cursorOf(0));
+        QVERIFY(read.cursorOf(0, 4) == Bytes(cursor).replace(33, 16, 16, '\0'));
         QVERIFY(!read.addTable(cursor.substr(0, 20)).ok());
-        cursor[8] = 2;
+        cursor[8] = 3;
         QVERIFY(!read.addTable(cursor).ok());
     }
 };
