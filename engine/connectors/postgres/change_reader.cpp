@@ -154,7 +154,11 @@ Status ChangeReader::snapshot()
     // The start can still be undone if the job refuses a row.
     if (state_.isStarting) FS_TRY_STATUS(storeMark());
     state_.isStarting = false;
-    return decoder_.endCopies();
+    FS_TRY_STATUS(decoder_.endCopies());
+    // The server would decode older changes with the definitions that the snapshot has cached.
+    stream_ = {};
+    const Status opened = stream_.openForReplication(state_.server());
+    return opened.ok() ? opened : Status(opened.error().withCode(Errc::kUnavailable));
 }
 
 Status ChangeReader::startStream()
