@@ -22,6 +22,7 @@ class Migrations(PostgresSourceTest):
     def test_ordinary_migrations_need_no_copy(self):
         self.sql("""CREATE TYPE mood AS ENUM ('a'); ALTER TABLE t ADD m mood DEFAULT 'a',
             ADD s varchar(3) DEFAULT 'x', ADD d numeric(5, 2) DEFAULT 1.5""")
+        self.sql("VACUUM FULL t")  # the first rewrite also alters columns added with a default
         self.define("SELECT id, m, s, d FROM t")
         self.assert_caught_up()
         for change in ("ALTER TABLE t ALTER s TYPE text, ALTER d TYPE numeric(9, 2), DROP v",
@@ -31,6 +32,11 @@ class Migrations(PostgresSourceTest):
         self.assert_caught_up()
         self.sql("ALTER TABLE t RENAME TO u", "VACUUM FULL u", "DELETE FROM u WHERE id = 2")
         self.query = "SELECT id, m, s, d FROM u"
+        self.assert_caught_up()
+        self.define("SELECT id, m, s, d FROM t", options=", table = 'u'")
+        self.assert_refused("--adopt-source")
+        self.query = "SELECT id, m, s, d FROM u"
+        self.assert_caught_up("--adopt-source")
         self.assert_caught_up()
         self.assertEqual(self.events("t"), 1)
 

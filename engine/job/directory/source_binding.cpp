@@ -11,6 +11,7 @@
 #include "engine/connectors/format/source_uri.h"
 #include "engine/common/model/job.h"
 #include "engine/common/wire/codec.h"
+#include "engine/storage/journal/clean_seal.h"
 
 #include <filesystem>
 
@@ -92,8 +93,9 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
 {
     if (isSameStream(stored, wanted)) return {};
     if (const auto renamed = withDatabaseTablesOf(stored, wanted); isSameStream(renamed, wanted)) {
-        if (adopt) return disk.writeWhole(DataDirectory(data).schema(), encodeSchema(renamed));
-        return pipelineDifference(stored, wanted, true).withPrefix(data);
+        if (!adopt) return pipelineDifference(stored, wanted, true).withPrefix(data);
+        FS_TRY_STATUS(breakSeal(disk, data));
+        return disk.writeWhole(DataDirectory(data).schema(), encodeSchema(renamed));
     }
     const bool moved = isSameStream(withFilesOf(stored, wanted), wanted);
     if (moved) {
