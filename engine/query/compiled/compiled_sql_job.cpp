@@ -5,6 +5,7 @@
 #include "engine/common/wire/column_codec.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/compiled/stage_applier.h"
+#include "engine/query/pipeline/operators/enum_texts.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"
@@ -203,11 +204,12 @@ public:
         Bytes bytes;
         const auto add = [&](const sql::RowBatch& batch) {
             ByteArena texts;
+            const auto retyped = sql::withEnumsAsTexts(batch, *results_[index].view);
             for (std::size_t row = 0; row < batch.size(); ++row) {
                 for (std::size_t i = 0; i < cells.size(); ++i)
                     cells[i] = sql::cellOf(batch.columns[i], row, texts);
                 bytes.clear();
-                sql::appendSortKey(batch, row, order, bytes);
+                sql::appendSortKey(retyped ? *retyped : batch, row, order, bytes);
                 const std::size_t keyBytes = bytes.size();
                 packCells(bytes, cells);
                 const BytesView both = content.packed.store(bytes);
