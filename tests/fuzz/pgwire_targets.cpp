@@ -118,7 +118,8 @@ std::vector<Bytes> pgSessionSeeds()
         "Ps\0select * from v where k = $1 limit $2\0\0\1\0\0\0\x15\nDSs\0\n"
         "B\0s\0\0\2\0\1\0\0\0\2\0\0\0\2\0\1\0\0\0\0019\0\1\0\1\n"
         "DP\0\nE\0\0\0\0\1\nH\nCSs\0\nS\nX"s,
-        "P\0select case when $1 then d * $2 end, substr(s, $3) from v where k = any($4)\0\0\0\nDS\0"s};
+        "P\0select case when $1 then d * $2 end, substr(s, $3) "
+        "from v where k = any($4)\0\0\0\nDS\0"s};
     for (const char* query :
          {"select a.s, sum(b.d) from public.v a left join v b using (k) group by 1 order by "
           "min(a.t)",

@@ -1,7 +1,7 @@
 #include "engine/query/sql/branch.h"
 
 #include "engine/common/base/overloaded.h"
-#include "engine/query/pipeline/steps/step_chain.h"
+#include "engine/query/pipeline/step_growth.h"
 
 namespace foreshard::sql::planner {
 

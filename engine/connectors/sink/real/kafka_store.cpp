@@ -2,8 +2,8 @@
 
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/time.h"
+#include "engine/common/model/plain_text.h"
 #include "engine/connectors/broker/kafka_topics.h"
-#include "engine/connectors/format/readable.h"
 #include "engine/connectors/sink/keyed_messages.h"
 #include "engine/connectors/sink/real/kafka_lost_markers.h"
 
@@ -82,7 +82,7 @@ Status outcome(rd_kafka_resp_err_t code, const std::string& said = {})
 Status outcome(rd_kafka_error_t* error)
 {
     const KafkaError owner(error);
-    return outcome(rd_kafka_error_code(error), readable(rd_kafka_error_string(error), 400));
+    return outcome(rd_kafka_error_code(error), printable(rd_kafka_error_string(error)));
 }
 
 // Asks about topics; as a consumer it reads them, as far as they are committed.

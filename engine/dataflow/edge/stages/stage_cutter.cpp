@@ -13,6 +13,7 @@
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_layout.h"
+#include "engine/query/pipeline/step_growth.h"
 
 #include <algorithm>
 #include <utility>

@@ -27,7 +27,8 @@ void addChangeColumns(const SourceTable& table, const ChangeRules& rules, const 
 // Completes the message about a change that an insert-only table must not have.
 inline std::string insertOnlyFault(const std::string& change)
 {
-    return change + ", but the table is insert-only: remove the option insert_only, and run with --reprocess";
+    return change + ", but the table is insert-only: remove the option insert_only, "
+"and run with --reprocess";
 }
 
 }  // namespace foreshard::sql

@@ -24,9 +24,6 @@ public:
 };
 using OpenLookup = std::function<Result<std::shared_ptr<LookupTable>>(const LookupStep&)>;
 
-// Whether the step can make many rows of one.
-bool multipliesRows(const Step& step);
-
 class StepChain {
 public:
     static Result<StepChain> compile(const std::vector<Step>& steps, const OpenLookup& open = {});
