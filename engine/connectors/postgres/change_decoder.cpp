@@ -185,7 +185,7 @@ Status ChangeDecoder::takeChange(std::size_t table, const Change& change)
         forms.emplace(table, std::move(*form));
     }
     // The server describes a partition after its table, before the partition's first change.
-    if (described_ && described_->oid != change.oid
+    if (own.isPartitioned && described_ && described_->oid != change.oid
         && !isProvenPartition(*described_, relation, xid, own, copy))
         return distrust(table, "rows of a partition may have been removed without a message");
     RowForm& form = forms.at(table);
