@@ -107,11 +107,12 @@ Status useColumn(DatabaseTable& table, const std::string& name, const TableUse& 
 
 bool isDeclared(const TableUse& use, const std::string& name)
 {
-    const auto found = [&](const std::string& list) {
-        return !std::ranges::search(list, '\n' + name + '\n', {}, lowerCaseLetter, lowerCaseLetter)
-                    .empty();
-    };
-    return use.declared.empty() || found('\n' + use.declared);
+    for (BytesView rest = use.declared; !rest.empty();) {
+        const BytesView one = rest.substr(0, rest.find('\n'));
+        if (isSameColumnName(one, name)) return true;
+        rest.remove_prefix(std::min(one.size() + 1, rest.size()));
+    }
+    return use.declared.empty();
 }
 
 Status useKey(DatabaseTable& table, const TableUse& wanted)

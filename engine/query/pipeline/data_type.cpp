@@ -34,7 +34,7 @@ std::string internKeyOf(const TypeDetail& detail)
 // Interns immutable values, so no caller can observe another one.
 class DetailPool {
 public:
-    const TypeDetail* intern(TypeDetail detail)
+    const TypeDetail* intern(TypeDetail&& detail)
     {
         std::string key = internKeyOf(detail);
         const std::scoped_lock lock(mutex_);

@@ -200,10 +200,12 @@ Result<Scalar> postgresCall(const std::string& name, Scalars arguments, const st
     FS_TRY(Scalar call, replacedCall(name, arguments, zone));
     DataType& type = call.type;
     const bool isInteger = type.kind == TypeKind::kBigint;
+    if (name == "nullif" && type.kind != first) {
+        type.modifier = 0;
+        return call;
+    }
     if (isInteger && (returnsInt(name) || (name == "-" && first == TypeKind::kDate)))
         type.modifier = kIntBits;
-    else if (name == "nullif" && type.kind != first)
-        type.modifier = 0;
     else if (shared != 0 && (isInteger || type.kind == TypeKind::kDouble)
              && isListedIn(" + - * / << negate abs nullif ", name))
         return withModifier(std::move(call), shared);

@@ -78,7 +78,7 @@ Result<std::uint32_t> tryKafkaLog(const BrokerAddress& address, const std::strin
     Result<std::uint32_t> replicas = useTrialLog(address, cluster);
     const Status trimmed = replicas.ok() ? tryTrim(*admin, address, topic) : Status{};
     deleteKafkaTopic(admin->get(), topic);
-    FS_TRY_STATUS(trimmed);
+    if (!trimmed.ok()) return trimmed.error();
     return replicas;
 }
 
