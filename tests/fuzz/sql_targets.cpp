@@ -403,7 +403,7 @@ std::vector<FuzzTarget> sqlTargets()
             {"sql-postgresql", runPostgresSql, postgresSqlSeeds},
             {"changes", runChanges, changeSeeds},
             {"decoded-value", runDecodedValue, decodedValueSeeds},
-            {"stored-text", runStoredText, storedTextSeeds},
+            {"stored-text", runStoredText, storedTextSeeds, {"{\xd4}"}},
             {"foreign-text", runForeignText, foreignTextSeeds},
             {"stored-plan", runStoredPlan, planSeeds, planRegressions()},
             {"stage-rows", runStageRows, stageRowSeeds, {hugeConstantBatch()}}};

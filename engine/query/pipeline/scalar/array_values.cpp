@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/scalar/array_values.h"
 
+#include "engine/common/model/plain_text.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/scalar/json_forms.h"
 #include "engine/query/pipeline/scalar/json_view.h"
@@ -104,6 +105,9 @@ void appendStoredElement(Bytes& out, BytesView element, DataType type)
     ElementValue value;
     if (!value.read(element, type, context)) return json::appendCompact(out, element);
     if (type.kind == TypeKind::kJson) return json::appendCompact(out, value.text);
+    // Invalid UTF-8 becomes U+FFFD, which must have one spelling.
+    if (type.kind == TypeKind::kText)
+        value.text = json::textOf(context.keep(jsonString(value.text)), context);
     json::appendValue(out, {type, &value.cell, &value.text}, 0);
 }
 
