@@ -118,16 +118,14 @@ class Rows(PostgresSourceTest):
             AND '0/0'::pg_lsn + {lsn} BETWEEN '{first}' AND pg_current_wal_lsn()"""), "t")
 
     def test_a_temporal_join_sees_the_versions_of_a_row(self):
-        days = [self.sql(f"SELECT current_date - {5 - n}") for n in range(4)]
-        self.sql(f"ALTER TABLE t ADD at timestamptz DEFAULT '{days[0]}'")
+        self.sql("ALTER TABLE t ADD at timestamptz DEFAULT '2020-01-01'")
         self.append("f.csv", "id,at")
         self.define("SELECT v FROM f JOIN t FOR SYSTEM_TIME AS OF f.at ON t.id = f.id",
-                    "t (WATERMARK FOR at AS at - INTERVAL '7' DAY)",
-                    more="""CREATE TABLE f (id INT, at TIMESTAMP,
+                    "t (WATERMARK FOR at AS at)", more="""CREATE TABLE f (id INT, at TIMESTAMP,
                         WATERMARK FOR at AS at) WITH (path = 'f.csv');""")
         self.finish(*self.job, "--keep-open")
-        self.sql(f"UPDATE t SET v = 5, at = '{days[2]}'")
-        self.append("f.csv", f"1,{days[1]} 00:00:00", f"1,{days[3]} 00:00:00")
+        self.sql("UPDATE t SET v = 5, at = '2020-01-03'")
+        self.append("f.csv", "1,2020-01-02 00:00:00", "1,2020-01-04 00:00:00")
         self.finish(*self.job)
         self.assertEqual(self.results()[1:], [["1"], ["5"]])
 
@@ -188,7 +186,8 @@ class Definitions(PostgresSourceTest):
         self.assert_caught_up("--reprocess")
 
     def test_the_manual_runs_as_printed(self):
-        run_page(self, ROOT / "docs/reference/connectors/postgres_source.md", PG=self.db.url)
+        for page in "postgres_source.md", "postgres_time.md":
+            run_page(self, ROOT / "docs/reference/connectors" / page, PG=self.db.url)
 
     def test_a_dropped_key_stops_the_job_instead_of_merging_rows(self):
         self.sql("ALTER TABLE t REPLICA IDENTITY FULL")

@@ -18,6 +18,13 @@ namespace {
 struct LaneGroup {
     std::vector<SourceLane*> lanes;
     bool isStream = false;
+
+    // Until its first record, a stream's tables only seem empty.
+    bool awaitsSnapshot() const
+    {
+        return isStream && !lanes.front()->hasEnded()
+               && lanes.front()->cursor().position.cursor.empty();
+    }
 };
 
 void appendOrigins(RowOrigins& all, const RowOrigins& more)
@@ -135,14 +142,17 @@ bool InterleavedSource::holdsBack(const SourceLane& other, const SourceLane& lan
            && help_.time.areCombined(other.index(), lane.index());
 }
 
-// A source does not run ahead of one that can catch up, so that windows and joins stay small.
+// A source does not run ahead of one that can catch up, so that windows and joins stay small. A
+// database's clock is ahead of its backdated rows, so a bounded run reads the database first.
 bool InterleavedSource::mustWait(const SourceLane& lane) const
 {
     return lane.isTimed() && std::ranges::any_of(lanes_, [&](const SourceLane& other) {
                const bool hasMore =
                    other.hasBacklog() || (finishAtEnd_ && other.source().replayable());
+               const bool comesFirst =
+                   finishAtEnd_ && hasTransactions(other.cursor().position.cursor);
                return hasMore && !other.hasEnded() && holdsBack(other, lane)
-                      && other.timeMs() < lane.timeMs();
+                      && (comesFirst || other.timeMs() < lane.timeMs());
            });
 }
 
@@ -167,7 +177,8 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
         FS_TRY(batch.parsed, readGroup(groups_[turn_++ % groups_.size()], bytesMax, now));
     }
     batch.after = position_;
-    batch.endsInTransaction = endsInTransaction();
+    batch.endsInTransaction =
+        endsInTransaction() || std::ranges::any_of(groups_, &LaneGroup::awaitsSnapshot);
     batch.timesChecked = true;
     batch.end = std::ranges::all_of(lanes_, &SourceLane::hasEnded);
     for (SourceLane& lane : lanes_) {

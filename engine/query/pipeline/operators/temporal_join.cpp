@@ -26,7 +26,7 @@ public:
     void addVersions(const RowBatch& input, RowList rows)
     {
         for (const std::uint32_t row : rows)
-            versions_.add(input, row);
+            addVersion(input, row);
         prune(work_.watermarkMs);
     }
 
@@ -64,6 +64,20 @@ public:
     }
 
 private:
+    // A repeated snapshot also brings old versions, but none that changes a result.
+    void addVersion(const RowBatch& input, std::uint32_t row)
+    {
+        const Column& times = input.columns[*settings_.sides[1].timeColumn];
+        const bool isLate = input.retracts[row] == 0 && !times.isNullAt(row)
+                            && times.millisAt(row) < work_.watermarkMs;
+        const Bytes before(isLate ? versions_.at(epochMicrosAt(times, row)) : BytesView());
+        const std::optional<std::int64_t> micros = versions_.add(input, row);
+        if (isLate && micros && versions_.at(*micros) != before)
+            work_.values.errors.add(
+                "a version has arrived after the watermark, so rows may have been joined without "
+                "it");
+    }
+
     // Of the versions before any row that can still come, only the newest matters.
     void prune(std::int64_t watermarkMs)
     {
