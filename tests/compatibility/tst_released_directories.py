@@ -44,7 +44,7 @@ class ReleasedDirectories(ReleasedTest):
         self.unpack("plan-3/decimal-sums-killed")
         shutil.rmtree(self.data)
         self.resume()
-        self.assertIn(b"foreshard-plan 8 ", (self.data / "stream.schema").read_bytes())
+        self.assertIn(b"foreshard-plan 9 ", (self.data / "stream.schema").read_bytes())
 
     def test_a_stored_plan_names_the_results_that_reprocessing_corrects(self):
         self.unpack("plan-4/sql-overall-killed")

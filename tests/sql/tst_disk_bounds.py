@@ -70,8 +70,10 @@ class DiskBounds(ProgramTest):
         self.assert_exact()
 
     def test_derived_rows_expire_and_source_records_stay(self):
-        job = ("--query", TABLE + """SELECT k, sum(v) FROM (SELECT DISTINCT k, v, n FROM t,
-            unnest(string_to_array('a,b,c,d,e,f,g,h', ',')) AS copies(n)) GROUP BY k""",
+        # UNNEST would begin with small blocks, which mix source records into the second segment.
+        copies = " UNION ALL ".join(f"SELECT k, v, {n} AS n FROM t" for n in range(8))
+        job = ("--query", f"{TABLE} SELECT k, sum(v) FROM (SELECT DISTINCT * FROM ({copies})) "
+               "GROUP BY k",
                "--nodes", "1", "--segment-bytes", "65536", "--policy", "fixed:100",
                "--sink", "csv:o.csv")
         self.feed(300)
