@@ -20,6 +20,7 @@ struct FetchedView {
     sql::RowPages pages = {};
     std::size_t rows = 0;
     bool isPart = false;
+    std::size_t untyped = 0;  // of its last columns, because a flag-defined job has no row yet
 };
 
 Result<Bytes> askForRows(const ui::AskEngine& job, const ResultsCommand& question)
@@ -92,7 +93,11 @@ Result<FetchedView> fetchView(const ui::AskEngine& job, const std::string& name)
     }
     sql::PageWriter pages;
     pages.add(rows);
-    return FetchedView{{name, fields}, pages.take(), table.size(), isLarge};
+    return FetchedView{{name, fields},
+                       pages.take(),
+                       table.size(),
+                       isLarge,
+                       table.isView() || table.size() > 0 ? 0 : table.columns().size()};
 }
 
 ui::QueryRows::Output outputOfPages(const sql::Fields& columns, const sql::RowPages& pages)
@@ -135,6 +140,18 @@ Result<JobViews> askForViews(const ui::AskEngine& job)
     return views;
 }
 
+// Columns of an unknown type are texts, or else numbers.
+Result<sql::BatchQuery> compileOnViews(const sql::planner::Tokens& select, sql::QueryScope scope,
+                                       const std::map<std::string, FetchedView>& views)
+{
+    Result<sql::BatchQuery> query = sql::BatchQuery::compile(select, scope);
+    if (query.ok()) return query;
+    for (sql::Output& table : scope.tables)
+        for (sql::Field& field : std::span(table.columns).last(views.at(table.name).untyped))
+            field.type = {sql::TypeKind::kDouble};
+    return sql::BatchQuery::compile(select, scope);
+}
+
 // Compiles each time, because a deployment may have changed the views.
 Result<ViewAnswer> answerOnViews(const sql::planner::Tokens& select, const JobViews& known,
                                  const ui::AskEngine& job)
@@ -152,7 +169,7 @@ Result<ViewAnswer> answerOnViews(const sql::planner::Tokens& select, const JobVi
         }
         scope.tables.push_back(views[name].layout);
     }
-    FS_TRY(const sql::BatchQuery query, sql::BatchQuery::compile(select, scope));
+    FS_TRY(const sql::BatchQuery query, compileOnViews(select, scope, views));
     ViewAnswer answer{sql::explainPlan(query.plan()), {ui::QueryRows::Coverage::kViews}};
     std::vector<sql::RowPages> tables;
     for (const sql::BatchQuery::Source& source : query.sources()) {
