@@ -5,6 +5,7 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/job/directory/format_detection.h"
+#include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/table/sql_words.h"
@@ -43,7 +44,9 @@ sql::DataType typeOfNested(const ParquetColumn& column, std::size_t depth)
         parts.push_back(
             {child.name, isUntyped ? plainTypeOfNested(child) : sqlTypeOf(child, depth + 1)});
     }
-    if (column.kind == ParquetKind::kList) return sql::arrayOf(parts.front().type);
+    // In the default dialect, the elements keep the arithmetic of JSON.
+    if (column.kind == ParquetKind::kList)
+        return sql::computedArray(sql::arrayOf(parts.front().type));
     const bool hasNames = std::ranges::count(parts, "", &sql::Field::name) == 0;
     return hasNames ? sql::rowOf(std::move(parts)) : plainTypeOfNested(column);
 }

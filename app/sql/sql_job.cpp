@@ -102,6 +102,19 @@ Result<sql::Plan> compileWithPlainTypes(const std::string& text, sql::CompileOpt
     return sql::compileSql(text, compile);
 }
 
+// Some operations exist only for intervals without months.
+Result<sql::Plan> compileWithFixedIntervals(const std::string& text, sql::CompileOptions compile,
+                                            const Error& cause)
+{
+    compile.hasFixedIntervals = true;
+    FS_TRY(sql::Plan plan, sql::compileSql(text, compile));
+    compile.warn(
+        "the database's intervals are read with months of a fixed length, because the query needs "
+        "that: "
+        + cause.message);
+    return plan;
+}
+
 bool hasPlainTypes(const InferredTables::value_type& table)
 {
     return !table.second.inferred.plainTypes.empty();
@@ -163,7 +176,9 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
     compile.inferColumns = [&](const sql::Options& written) -> Result<sql::Fields> {
         FS_TRY(const sql::Options options, resolvedOptions(written, folder));
         if (permit) FS_TRY_STATUS(permit(options));
-        FS_TRY(inferred[options], inferTable(options));
+        if (!inferred.contains(options)) {
+            FS_TRY(inferred[options], inferTable(options));
+        }
         return inferred[options].inferred.columns;
     };
     compile.describeTable = [&](const std::string& name,
@@ -185,6 +200,8 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
         const Error error = withInferenceDoubts(compiled.error(), inferred);
         if (std::ranges::any_of(inferred, hasPlainTypes))
             compiled = compileWithPlainTypes(text, compile, folder, inferred);
+        if (!compiled.ok() && error.code != Errc::kUnavailable)
+            compiled = compileWithFixedIntervals(text, compile, error);
         if (!compiled.ok()) compiled = error;
     }
     if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))

@@ -131,7 +131,8 @@ class ParquetSource(ProgramTest):
         for name, price in ("a", "1.10"), ("b", "2.205"):
             self.write(f"{name}.parquet", {"item": [{"price": Decimal(price)}], "ns": [[9, 10]]})
         self.assertEqual(self.query(TABLE + "SELECT sum(item.price) p, sum(ns[2]) n, "
-                                    "max(item ->> 'price') j FROM t"), [["3.305", "20", "2.205"]])
+                                    "max(item ->> 'price') j, max(ns[1] / ns[2]) q FROM t"),
+                         [["3.305", "20", "2.205", "0.9"]])
 
     def test_binary_values_are_strings_unless_they_are_declared_as_bytes(self):
         word = "Zürich".encode()

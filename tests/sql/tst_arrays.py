@@ -91,10 +91,11 @@ class Arrays(ProgramTest):
     def test_the_default_dialect_keeps_the_rules_of_json(self):
         rows, = self.views(TABLE, ["""SELECT ids::text, ARRAY[id, 'a'], (ARRAY[id])[1] / 2, grid[1],
             (split(line, ','))[1] + 1, (split(line, ','))[2] < 10, 9 = ANY(split(line, ',')),
-            cardinality(grid), ids || 'x', (ARRAY[id])[1]::bigint / 2, 2 > ANY('[1]'::json)
+            cardinality(grid), ids || 'x', (ARRAY[id])[1]::bigint / 2, 2 > ANY('[1]'::json),
+            json_typeof((split(line, ','))[1])
             FROM t WHERE (ARRAY[(id = 1)::text])[1]"""])
         self.assertEqual(rows, [["[10,9]", [1, "a"], 0.5, [1, 2], 11, True, True, 2, [10, 9, "x"],
-                                 0, True]])
+                                 0, True, "string"]])
 
     def test_members_have_their_declared_types(self):
         for setting, half in (("", 1.5), (SETTING, 1)):

@@ -1,6 +1,7 @@
 #include "engine/query/sql/bind_statement.h"
 
 #include "engine/common/model/time_zone.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/postgres_functions.h"
 #include "engine/query/sql/bind_expression.h"
@@ -135,11 +136,16 @@ Status bindInsert(const Syntax& insert, Catalog& catalog)
         return refusedAt(*rows.order.withoutLimit, "ORDER BY without LIMIT in INSERT",
                          "a sink gets rows as they change; add LIMIT or remove ORDER BY");
     const Root* const earlier = rootNamed(catalog.graph, name.text);
-    FS_TRY(const SourceTable table,
+    FS_TRY(SourceTable table,
            entry->table->open(
                TableUse::kSink, catalog.options,
                earlier != nullptr ? earlier->output.columns : outputFields(rows, catalog.graph)));
     FS_TRY(const Relation arranged, arrangeColumns(insert, rows, table, catalog.graph));
+    // A sink gets both kinds of interval as text, so the months are kept.
+    for (std::size_t i = 0; i < table.columns.size(); ++i)
+        if (const DataType given = catalog.graph.field(arranged.columns[i].id).type;
+            hasMonths(given) && table.columns[i].type.kind == TypeKind::kInterval)
+            table.columns[i].type = given;
     return addRoot({.name = table.name,
                     .columns = table.columns,
                     .primaryKey = table.primaryKey,

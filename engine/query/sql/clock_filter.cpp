@@ -1,5 +1,6 @@
 #include "engine/query/sql/clock_filter.h"
 
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/problem.h"
 
@@ -36,6 +37,7 @@ Trend effectOf(const Scalar& call, std::size_t i)
     const auto is = [&call](std::initializer_list<std::string_view> names) {
         return std::ranges::count(names, std::string_view(call.text)) > 0;
     };
+    if (is({"cast"}) && hasMonths(call.type)) return kRises;
     if (call.type.kind == TypeKind::kTime || call.type.isString()) return kVaries;
     if (is({"cast"})) return call.type.kind == TypeKind::kBoolean ? kVaries : kRises;
     if (is({"+", "and", "or", "least", "greatest", "date", "date_trunc", "timezone", "add_months",

@@ -30,6 +30,8 @@ struct CompileOptions {
     bool allowsFlagSums = false;
     // Gets each enum on whose order the plan depends. May be empty.
     std::function<void(DataType)> noteOrderedEnum = {};
+    // In the default dialect, the intervals of changelogs have no months, as in release 0.4.0.
+    bool hasFixedIntervals = false;
 };
 
 // kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".

@@ -86,7 +86,7 @@ private:
             } else if (isListedIn(" = <> in is_distinct nullif array_contains ", value.text)) {
                 needEquality(type);
                 // The database would rewrite [1,5] as [1,6).
-                if (isWritten && kind == ForeignKind::kUnordered
+                if (isWritten && kind == ForeignKind::kUnordered && argument.text != "empty"
                     && type.detail->labels.back().ends_with("range"))
                     refuse("comparing a constant with", type);
             }

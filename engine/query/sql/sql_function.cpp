@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/sql/bind_call.h"
@@ -159,7 +160,8 @@ Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at, const Catal
         const bool isTextLiteral = isConstantOf(argument, TypeKind::kText);
         const std::optional<DataType> common = commonType(argument.type, type);
         const bool isDecimal = common && common->isExact() && type.kind == TypeKind::kDecimal;
-        if (!isTextLiteral && !isDecimal && (!common || common->kind != type.kind))
+        const bool isInterval = hasMonths(argument.type) && type.kind == TypeKind::kInterval;
+        if (!isTextLiteral && !isDecimal && !isInterval && (!common || common->kind != type.kind))
             return invalidAt(at, "argument " + std::to_string(i + 1) + " of " + name_ + "() is "
                                      + typeText(argument.type) + ": cast it to " + typeText(type));
         if (termCount(argument) > kCallTermsMax) return tooLarge;

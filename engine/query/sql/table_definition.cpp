@@ -66,6 +66,7 @@ Result<TableDefinition> TableDefinition::declare(const Syntax& statement, Catalo
         && (table.option("uri") + table.option("table-name")).empty())
         table.table_.options.emplace("table", table.table_.name);
     table.jobZone_ = catalog.timeZone;
+    table.hasFixedIntervals_ = catalog.options.hasFixedIntervals && !catalog.isPostgres();
     FS_TRY_STATUS(table.addElements(statement));
     if (table.table_.columns.empty()) return table;
     // Mistakes are reported even if no query reads the table.
@@ -170,10 +171,12 @@ Status TableDefinition::addColumn(const Syntax& column)
         computed_.emplace(table_.columns.size() + computed_.size(), column);
         return {};
     }
-    FS_TRY(const DataType type, bindColumnType(column["typeName"]));
+    FS_TRY(DataType type, bindColumnType(column["typeName"]));
+    const bool isChangelog = table_.envelope == Envelope::kDebezium;
+    if (isChangelog && hasFixedIntervals_ && hasMonths(type))
+        type = preciseType(TypeKind::kInterval);
     // A database's intervals may have months.
-    const bool hasCalendar =
-        type.kind == TypeKind::kInterval && table_.envelope == Envelope::kDebezium;
+    const bool hasCalendar = type.kind == TypeKind::kInterval && isChangelog && !hasFixedIntervals_;
     table_.columns.push_back(
         {column["colname"].text, hasCalendar ? foreignType(ForeignKind::kCalendarInterval) : type});
     timeDigits_.push_back(timeDigitsOf(column["typeName"], type));

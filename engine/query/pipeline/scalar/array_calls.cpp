@@ -193,7 +193,7 @@ Result<Scalar> callOnNestedParts(const std::string& name, std::vector<Scalar> ar
     if (std::ranges::none_of(arguments, [](const Scalar& one) { return one.type.isLoose; }))
         return call(name, std::move(arguments));
     Result<Scalar> direct = call(name, arguments);
-    if (direct.ok()) return direct;
+    if (direct.ok() && !isWordOf(" json_typeof jsonb_typeof ", name)) return direct;
     for (Scalar& one : arguments) {
         FS_TRY(one, one.type.isLoose ? call("to_json", {one}) : one);
     }
