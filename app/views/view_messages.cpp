@@ -17,7 +17,7 @@ void appendViewName(Bytes& out, const std::string& name)
 
 void appendViewType(Bytes& out, sql::DataType type)
 {
-    if (type.detail != nullptr || type.form > sql::TypeForm::kArray)
+    if (type.detail != nullptr || type.modifier != 0 || type.form > sql::TypeForm::kArray)
         return appendViewName(out += static_cast<char>(kDetailedType), sql::encodeType(type));
     out +=
         {static_cast<char>(type.kind), static_cast<char>(type.scale), static_cast<char>(type.form)};

@@ -161,6 +161,14 @@ class Borders(ServingTest):
         self.db.execute("SET NAMES 'utf-8'")
         self.assertEqual(self.rows("TABLE v"), [("na\ufffdve",)])
 
+    def test_the_columns_of_a_view_keep_their_declared_sizes(self):
+        self.append("s.csv", "c,r,n", "a,0.1,1")
+        self.serve(DIALECT + """CREATE TABLE s (c CHAR(3), r REAL, n INT) WITH (path = 's.csv');
+            CREATE MATERIALIZED VIEW v AS SELECT * FROM s""")
+        self.await_rows("SELECT c, c LIKE 'a', r = 0.1 FROM v", [("a  ", False, False)])
+        self.assertEqual([column.type_code for column in self.db.execute("TABLE v").description],
+                         [1042, 700, 23])
+
     def test_internal_functions_are_unknown_to_clients_and_jobs(self):
         self.serve(self.JOB)
         lua = "('f', 'function() return 1 end')"
