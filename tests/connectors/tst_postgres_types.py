@@ -31,6 +31,7 @@ QUERIES = [
         sum(p), avg(p), min(ip) f, max(m) g, string_agg(id::text, '' ORDER BY c, id DESC) h,
         count(DISTINCT r) i FROM x""",
     "SELECT id FROM x WHERE t - INTERVAL '9 years' < now() - p",
+    "SELECT id FROM x WHERE now() - t > p OR r = 'empty'",
     "SELECT lower(c), count(*) FROM x GROUP BY c",
     "SELECT a.id, b.id other FROM x a JOIN x b USING (c)",
     "SELECT id, rank() OVER (ORDER BY c), count(*) OVER (PARTITION BY p) FROM x",
@@ -68,6 +69,26 @@ class Types(PostgresSourceTest):
                              "replace(c, 'a', '') FROM x": "ignore their case"}.items():
             self.define(f"SELECT {query}", "x")
             self.assert_refused(cause)
+
+    def test_intervals_work_wherever_fixed_ones_do(self):
+        self.define("INSERT INTO o SELECT p FROM x", "x",
+                    more="CREATE TABLE o (p INTERVAL) WITH (path = 'o.csv');")
+        self.finish(*self.job)
+        self.assertIn("1 mon", self.read("o.csv"))
+        function = """CREATE FUNCTION f(i INTERVAL) RETURNS DOUBLE
+            AS $$ SELECT extract(day FROM i) $$ LANGUAGE sql;"""
+        for value, result in ("f(p)", "30"), ("cardinality(array_agg(DISTINCT p))", "1"):
+            self.define(f"SELECT {value} FROM x WHERE id = 2", "x", more=function)
+            done = self.finish(*self.job, "--reprocess")
+            self.assertEqual(self.results()[1:], [[result]])
+        self.assertIn("months of a fixed length", done.stderr)
+
+    def test_json_elements_are_json_and_other_bounds_are_reported(self):
+        self.sql("""ALTER TABLE t ADD js json[] DEFAULT ARRAY[E'{"k":\\n1}'::json, '2'],
+            ADD shifted int[] DEFAULT '[0:1]={7,8}'""")
+        self.define("SELECT js[1] ->> 'k' AS k, json_typeof(js[2]), cardinality(shifted) FROM t")
+        self.assertIn("column shifted of public.t has an array", self.finish(*self.job).stderr)
+        self.assert_caught_up()
 
     def test_new_labels_do_not_stop_a_job_that_ignores_their_order(self):
         self.define("SELECT e, count(*) FROM x WHERE e <> 's' GROUP BY e", "x")

@@ -233,9 +233,9 @@ bool ChangeDecoder::write(std::size_t table, RowForm* form, char op, const Tuple
     for (const bool onlyUsed : {false, true}) {
         out.append(R"({"op":")").append({op, '"'});
         if (form != nullptr && !before.empty())
-            form->write(before, {}, onlyUsed, out.append(R"(,"before":)"));
+            form->write(before, {}, onlyUsed, out.append(R"(,"before":)"), pending_.losses);
         if (form != nullptr && !after.empty())
-            form->write(after, before, onlyUsed, out.append(R"(,"after":)"));
+            form->write(after, before, onlyUsed, out.append(R"(,"after":)"), pending_.losses);
         out += eventEnd_;
         if (out.size() - start <= kEventBytesMax) break;
         out.resize(start);

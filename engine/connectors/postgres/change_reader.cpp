@@ -1,5 +1,6 @@
 #include "engine/connectors/postgres/change_reader.h"
 
+#include "engine/common/model/plain_text.h"
 #include "engine/connectors/postgres/history_proof.h"
 #include "engine/connectors/postgres/slot_keeper.h"
 #include "engine/connectors/postgres/table_keeper.h"
@@ -76,6 +77,7 @@ private:
     std::optional<HistoryProof> proof_;  // set while the server streams
     Lsn surveyed_ = 0;                   // the tables' description includes all earlier commits
     std::int64_t announcedMs_ = 0;
+    std::set<std::string> losses_;  // that were logged
     Interval status_;
     Interval slotSurvey_;
     Interval tableSurvey_;
@@ -246,6 +248,8 @@ Status ChangeReader::announceTime()
 
 Status ChangeReader::emit(EventChunk chunk)
 {
+    for (const std::string& loss : chunk.losses)
+        if (losses_.insert(loss).second) queue_.note(LogLevel::kWarning, printable(loss));
     queue_.push(std::move(chunk));
     return waitUntil([this] { return !queue_.isFull(); });
 }
@@ -317,7 +321,7 @@ Status readWithRetries(ReaderState& state)
 void readChanges(ReaderSetup setup, ChangeQueue& queue)
 {
     ReaderState state{std::move(setup), queue};
-    if (!state.position.slot.empty()) announceLeftSlot(state);
+    if (!state.position.slot.empty() && !state.tables.front().isPreview) announceLeftSlot(state);
     const Status outcome = readWithRetries(state);
     // In a cluster, the next owner of the partition may already be using the slot.
     if (state.isStarting && (state.runsAlone || !outcome.ok())) undoStart(state);

@@ -98,6 +98,8 @@ std::string sqlTypeOf(const TableColumn& column)
     return elementTypeOf(column) + (column.isArray ? "[]" : "");
 }
 
+bool comparesAsText(const TableColumn& column) { return elementTypeOf(column) == "TEXT"; }
+
 bool fitsInferredType(const TableColumn& column, const std::string& inferred)
 {
     if (column.isArray != inferred.ends_with("[]")) return false;

@@ -9,6 +9,8 @@ inline constexpr char kAnyEnum[] = "ANY_ENUM";
 
 // As in Foreshard's CREATE TABLE.
 std::string sqlTypeOf(const TableColumn& column);
+// Whether the values, or the elements of an array, have the order and equality of TEXT.
+bool comparesAsText(const TableColumn& column);
 // Whether a job can still read the column. `inferred` is an earlier result of sqlTypeOf().
 bool fitsInferredType(const TableColumn& column, const std::string& inferred);
 

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/crc32c.h"
 #include "engine/common/wire/little_endian.h"
+#include "engine/connectors/postgres/column_types.h"
 
 #include <algorithm>
 
@@ -87,8 +88,8 @@ TableCopy copyOf(const DatabaseTable& table, Lsn lsn)
         for (const CatalogRow& label : column.labelRows)
             copy.knownOid = std::max(copy.knownOid, label.oid);
         if (column.isUsed)
-            copy.columns.push_back(
-                {checksumOfName(column.storedName), column.number, table.placeOf(column)});
+            copy.columns.push_back({checksumOfName(column.storedName), column.number,
+                                    table.placeOf(column), comparesAsText(column)});
     }
     copy.copiedOid = copy.knownOid;
     copy.files = checksumOfFiles(table, copy.knownOid);

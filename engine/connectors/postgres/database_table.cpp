@@ -79,6 +79,14 @@ TableColumn* findUsedColumn(DatabaseTable& table, const std::string& name, const
     return nullptr;
 }
 
+// Release 0.4.0 inferred TEXT for enums and citext too, so only the copy tells that a type is new.
+bool hasCeasedToBeText(const TableColumn& column, const std::string& name, const TableCopy& copy)
+{
+    const auto bound = std::ranges::find(copy.columns, checksumOfName(name), &ColumnBinding::name);
+    return column.inferredType.starts_with("TEXT") && !comparesAsText(column)
+           && bound != copy.columns.end() && bound->isText != 0;
+}
+
 Status useColumn(DatabaseTable& table, const std::string& name, const TableUse& wanted,
                  const TableCopy& copy)
 {
@@ -98,7 +106,9 @@ Status useColumn(DatabaseTable& table, const std::string& name, const TableUse& 
         return unreadable(what, "the publication omits it",
                           "add it to the publication's column list");
     column->inferredType = typeInDefinition(wanted.definition, name);
-    if (!wanted.definition.empty() && !fitsInferredType(*column, column->inferredType))
+    if (!wanted.definition.empty()
+        && (!fitsInferredType(*column, column->inferredType)
+            || hasCeasedToBeText(*column, name, copy)))
         return unreadable(what, "its type has changed", kReprocessAdvice);
     column->isUsed = true;
     column->storedName = hasName(*column) ? column->name : name;

@@ -61,8 +61,8 @@ struct DatabaseTable {
 };
 
 inline constexpr char kReprocessAdvice[] =
-    "change it back, or run the job with --reprocess; if the stored rows no longer fit, add "
-    "--on-bad-change skip --max-rejects 100% for that run";
+    "change it back, or run the job once with --reprocess (in a cluster, `foreshard cluster "
+    "settings --reprocess`)";
 
 bool isSameColumnName(BytesView one, BytesView other);
 std::uint32_t checksumOfName(std::string name);

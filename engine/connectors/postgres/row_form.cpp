@@ -125,7 +125,7 @@ RowForm::Projection RowForm::project(const DatabaseTable& table, const Places& p
 {
     std::vector<std::size_t> chosen;
     Relation relation;
-    DatabaseTable renamed;
+    DatabaseTable renamed{.name = table.name};
     for (std::size_t i = 0; i < places.size(); ++i) {
         const TableColumn& column = table.columns[i];
         if (!places[i] || (onlyUsed && !column.isUsed)) continue;
@@ -136,7 +136,8 @@ RowForm::Projection RowForm::project(const DatabaseTable& table, const Places& p
     return {std::move(chosen), RowJson(relation, renamed)};
 }
 
-void RowForm::write(const Tuple& row, const Tuple& old, bool onlyUsed, Bytes& out)
+void RowForm::write(const Tuple& row, const Tuple& old, bool onlyUsed, Bytes& out,
+                    std::set<std::string>& losses)
 {
     const Projection& projection = onlyUsed ? used_ : stored_;
     row_.clear();
@@ -145,7 +146,7 @@ void RowForm::write(const Tuple& row, const Tuple& old, bool onlyUsed, Bytes& ou
         row_.push_back(row[place]);
         if (!old.empty()) old_.push_back(old[place]);
     }
-    projection.json.write(row_, old_, out);
+    projection.json.write(row_, old_, out, losses);
 }
 
 bool RowForm::hasCurrentLabels(const Tuple& row, std::uint32_t xid, const DatabaseTable& table,

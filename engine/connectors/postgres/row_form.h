@@ -17,7 +17,8 @@ public:
 
     std::size_t width() const { return width_; }
     // REQUIRES, of all below: a row has width() values; `old` may be empty.
-    void write(const Tuple& row, const Tuple& old, bool onlyUsed, Bytes& out);
+    void write(const Tuple& row, const Tuple& old, bool onlyUsed, Bytes& out,
+               std::set<std::string>& losses);
     // Whether the enum labels that transaction `xid` has written still have their names.
     bool hasCurrentLabels(const Tuple& row, std::uint32_t xid, const DatabaseTable& table,
                           const TableCopy& copy) const;

@@ -33,13 +33,16 @@ RowJson::RowJson(const Relation& relation, const DatabaseTable& table)
         member.label += ':';
         const auto column = std::ranges::find(table.columns, sent.name, &TableColumn::name);
         if (column == table.columns.end() || column->type != sent.type) continue;
+        if (column->isUsed) member.usedAs = "column " + sent.name + " of " + table.name;
+        member.isJson = column->baseType == "json" || column->baseType == "jsonb";
         member.isBoolean = column->baseType == "bool";
         member.isNumber = kNumberTypes.find(' ' + column->baseType + ' ') != BytesView::npos;
         member.isArray = column->isArray;
     }
 }
 
-void RowJson::write(const Tuple& row, const Tuple& old, Bytes& out) const
+void RowJson::write(const Tuple& row, const Tuple& old, Bytes& out,
+                    std::set<std::string>& losses) const
 {
     using Kind = TupleValue::Kind;
     out += '{';
@@ -54,7 +57,7 @@ void RowJson::write(const Tuple& row, const Tuple& old, Bytes& out) const
         else if (value.kind == Kind::kUnchanged)
             writeJsonText(kUnchangedValue, out);
         else if (member.isArray)
-            member.writeArray(value.text, out);
+            member.writeArray(value.text, out, losses);
         else
             member.writeValue(value.text, out);
     }
@@ -71,14 +74,30 @@ void RowJson::Member::writeValue(BytesView text, Bytes& out) const
         writeJsonText(text, out);
 }
 
-void RowJson::Member::writeArray(BytesView text, Bytes& out) const
+// A JSON string or null stays quoted, because a sink takes the text of each element.
+void RowJson::Member::writeElement(BytesView text, Bytes& out, std::set<std::string>& losses) const
 {
+    if (isJson && text.find_first_of("\"n") != text.find_first_not_of(" \t\r\n")) {
+        for (const char c : text)
+            out += c == '\n' || c == '\r' ? ' ' : c;
+        return;
+    }
+    if (isJson && !usedAs.empty())
+        losses.insert(usedAs + " has a JSON string or null as an element, which the job reads as a string with its JSON text");
+    writeValue(text, out);
+}
+
+void RowJson::Member::writeArray(BytesView text, Bytes& out, std::set<std::string>& losses) const
+{
+    if (text.starts_with('[') && !usedAs.empty())
+        losses.insert(usedAs
+                      + " has an array whose first index is not 1, but the job counts from 1");
     constexpr BytesView kSigns = "{},";
     text.remove_prefix(std::min(text.find('{'), text.size()));  // bounds, as in [0:1]={1,2}
     while (!text.empty()) {
         const BytesView word = text.substr(0, text.find_first_of(kSigns));
         if (word.starts_with('"')) {
-            writeValue(takeQuotedElement(text), out);
+            writeElement(takeQuotedElement(text), out, losses);
             continue;
         }
         if (word.empty())
@@ -86,7 +105,7 @@ void RowJson::Member::writeArray(BytesView text, Bytes& out) const
         else if (word == "NULL")
             out += "null";
         else
-            writeValue(word, out);
+            writeElement(word, out, losses);
         text.remove_prefix(std::max<std::size_t>(word.size(), 1));
     }
 }

@@ -19,7 +19,7 @@ void visitProofs(Position& at, Copy& copy, Visit visit)
     visit(copy.oid, copy.table, copy.files, copy.knownOid, copy.copiedOid, copy.stored.shape,
           copy.stored.versions, copy.used.shape, copy.used.versions);
     for (auto& column : copy.columns)
-        visit(column.name, column.number, column.place);
+        visit(column.name, column.number, column.place, column.isText);
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include "engine/common/model/data_directory.h"
 #include "engine/connectors/postgres/pgoutput.h"
 
+#include <set>
+
 namespace foreshard::cdc {
 
 // Which column of the database a used column of the job is.
@@ -10,6 +12,7 @@ struct ColumnBinding {
     std::uint32_t name = 0;  // checksumOfName() of the job's name
     std::uint16_t number = 0;
     std::uint16_t place = 0;  // in the rows that the stream had last
+    std::uint8_t isText = 0;  // see comparesAsText()
 };
 
 struct ColumnChecksums {
@@ -56,6 +59,7 @@ struct EventChunk {
     std::vector<Bytes> byTable = {};
     std::size_t bytes = 0;
     StreamPosition after = {};
+    std::set<std::string> losses = {};  // see RowJson::write()
 };
 
 }  // namespace foreshard::cdc
