@@ -38,6 +38,7 @@ void addResinkCommand(CLI::App& app, int& exitCode);
 void addBackupCommands(CLI::App& app, int& exitCode);  // backup, restore
 void addRejectCommands(CLI::App& app, int& exitCode);  // rejects, retry
 void addProduceCommand(CLI::App& app, int& exitCode);
+void addCompareCommand(CLI::App& app, int& exitCode);
 void addPgSlotsCommand(CLI::App& app, int& exitCode);
 void addMemberCommand(CLI::App& app, int& exitCode);
 void addServeCommand(CLI::App& app, int& exitCode);

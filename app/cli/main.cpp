@@ -204,6 +204,7 @@ int main(int argc, char** argv)
     addServeCommand(app, exitCode);
     addClusterCommand(app, exitCode);
     addInviteCommand(*app.get_subcommand("cluster"), exitCode);
+    addCompareCommand(app, exitCode);
     addPgSlotsCommand(app, exitCode);
     addMemberCommand(app, exitCode);
     addManualCommands(app, exitCode);

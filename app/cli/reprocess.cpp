@@ -2,6 +2,7 @@
 
 #include "app/cli/commands.h"
 #include "app/cli/run_edit.h"
+#include "app/sql/database_tables.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/job.h"
@@ -54,6 +55,13 @@ Result<sql::Plan> storedPlanOf(const StreamSchema& schema)
 {
     FS_TRY(const JobDescription job, describeJob(schema));
     return sql::decodePlan(job.storedPlan);
+}
+
+bool onlyFollowsCatalog(const StreamSchema& stored, const StreamSchema& wanted)
+{
+    const Result<sql::Plan> before = storedPlanOf(stored);
+    const Result<sql::Plan> now = storedPlanOf(wanted);
+    return before.ok() && now.ok() && differsOnlyByCatalog(*before, *now);
 }
 
 // The stored job with the wanted addresses. The tables of SQL jobs are matched by name.
@@ -424,8 +432,8 @@ Result<DryRunOutcome> describeJobChange(const RunWords& words, const EngineHostO
     return outcome;
 }
 
-Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
-                      const ReprocessWords& asked, RejectLimit rejects)
+Status applyJobChange(const RunWords& words, EngineHostOptions options, const ReprocessWords& asked,
+                      RejectLimit rejects)
 {
     PosixDisk disk;
     const DataDirectory data = words.data;
@@ -438,6 +446,10 @@ Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
     if (!found.ok() && asked.reprocess) return found.error();
     if (!found.ok() || !*found) return {};
     const JobChange& change = **found;
+    if (asked.reprocess && onlyFollowsCatalog(change.stored, options.edge.schema)) {
+        options.edge.skipsBadChanges = true;
+        FS_TRY(rejects, RejectLimit::parse("100%"));
+    }
     FS_TRY(const std::optional<JobEdit> edit, chooseEdit(disk, options, change, asked.reprocess));
     if (edit) FS_TRY_STATUS(editStoredJob(disk, *edit, words, options, asked, rejects));
     if (edit || continuesEdit(disk, data, change)) {

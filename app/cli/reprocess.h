@@ -23,7 +23,7 @@ Result<DryRunOutcome> describeJobChange(const RunWords& words, const EngineHostO
 
 // Does nothing where the directory is new, and leaves refusals of a changed job to the engine. The
 // old job stays if a reprocessed one exceeds `rejects`.
-Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
-                      const ReprocessWords& asked, RejectLimit rejects);
+Status applyJobChange(const RunWords& words, EngineHostOptions options, const ReprocessWords& asked,
+                      RejectLimit rejects);
 
 }  // namespace foreshard

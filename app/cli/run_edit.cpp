@@ -2,6 +2,7 @@
 
 #include "app/cli/commands.h"
 #include "app/host/pipeline_options.h"
+#include "app/sql/database_positions.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/source/source.h"
@@ -122,6 +123,8 @@ Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit, const RunWor
         if (!phrase.empty()) text.append(text.empty() ? "" : "; ").append(phrase);
     };
     std::ranges::for_each(edit.describe(), add);
+    FS_TRY(const auto slots, notesOnLeftSlots(edit.storedSchema, saved.position(), edit.tables));
+    std::ranges::for_each(slots, add);
     for (const sql::OutputEdit& output : edit.outputs)
         (output.keptFrom ? outcome.kept : outcome.computed).push_back(output.name);
     outcome.removed = edit.removed;

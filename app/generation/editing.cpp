@@ -1,5 +1,6 @@
 #include "app/backup/cluster_restore.h"
 #include "app/generation/generation_switch.h"
+#include "app/generation/left_slots.h"
 #include "app/host/pipeline_options.h"
 #include "app/machine/checkpoint_upload.h"
 #include "app/partition/blocking_calls.h"
@@ -130,6 +131,7 @@ Result<JobChangePlan> checkEditing(const NextGeneration& next, const JobEdit& ed
     FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
     const bool discards = edit.discards() || (!sinks.omitted.empty() && sinks.continued.empty());
     JobChangePlan preview{JobMethod::kEdit, discards, false, edit.describe()};
+    if (edit.changesTables()) noteLeftSlots(next, edit.tables, preview);
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         for (const SinkUri& sink : sinks.filled) {
             const SinkUri own = sinkOfPartition(sink, next.roster, i);

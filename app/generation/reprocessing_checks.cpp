@@ -1,4 +1,5 @@
 #include "app/generation/generation_switch.h"
+#include "app/generation/left_slots.h"
 #include "app/host/pipeline_options.h"
 #include "app/machine/cluster_client.h"
 #include "app/partition/connectors/job_record.h"
@@ -131,13 +132,11 @@ Error unconfirmedLoss(const std::string& loss)
 Status checkInput(const NextGeneration& next, const StreamSchema& schema, JobChangePlan& plan)
 {
     std::vector<std::string>& notes = plan.notes;
+    noteLeftSlots(next, {}, plan);
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
     for (std::size_t i = 0; i < uris.size(); ++i) {
         const std::string name = "source " + sourceText(schema, i);
         FS_TRY(const std::string missing, findMissingInput(next, schema, uris, i).during(name));
-        if (uris[i].starts_with(kDatabaseLogPrefix))
-            notes.push_back(
-                name + " gets a new slot: remove the old one with `foreshard pg-slots drop`");
         if (missing.empty()) continue;
         std::string note = name;
         note.append(" ").append(missing).append(", so the new state counts only what remains");

@@ -8,7 +8,8 @@ std::vector<HelpGroup> programGroups()
     return {
         {"Job commands", "run explain results ctl"},
         {"Stored data commands",
-         "rejects retry deadletter locate verify rebuild resink backup restore history why"},
+         "rejects retry deadletter locate verify compare rebuild resink backup restore history "
+         "why"},
         {"Cluster and service commands",
          "cluster serve keys member predictor produce sink pg-slots"},
         {"Planning commands", "backtest predict rehearse"},

@@ -28,6 +28,17 @@ std::string catalogColumnsOf(const sql::SourceTable& table)
     return found == table.options.end() ? "" : found->second;
 }
 
+bool differsOnlyByCatalog(const sql::Plan& stored, const sql::Plan& wanted)
+{
+    // No copy repairs a bad change of another changelog, or of an insert-only table.
+    const auto keepsBadChanges = [](const sql::SourceTable& table) {
+        return table.rules && (!readsDatabaseLog(table.options) || table.rules->isInsertOnly);
+    };
+    return stored.text == wanted.text && std::ranges::none_of(wanted.sources, keepsBadChanges)
+           && !std::ranges::equal(stored.sources, wanted.sources, {}, catalogColumnsOf,
+                                  catalogColumnsOf);
+}
+
 std::string withUsedColumns(const std::string& uri, const sql::SourceTable& table)
 {
     if (!readsDatabaseLog(table.options)) return uri;

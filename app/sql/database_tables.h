@@ -13,4 +13,8 @@ std::string catalogColumnsOf(const sql::SourceTable& table);
 // Tells the source at `uri` which columns the job depends on. Other sources' addresses stay.
 std::string withUsedColumns(const std::string& uri, const sql::SourceTable& table);
 
+// Whether the two plans differ only because the catalog has changed. The reader then copies the
+// changed tables, which replaces all stored rows that do not fit the new types.
+bool differsOnlyByCatalog(const sql::Plan& stored, const sql::Plan& wanted);
+
 }  // namespace foreshard

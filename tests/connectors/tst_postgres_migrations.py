@@ -1,21 +1,10 @@
-"""A view follows its table through migrations, restores and failovers, or the job says why not.
-
-FORESHARD_SEEDS=A..B selects the random sequences, and FORESHARD_POSTGRES the server's bin folder.
-"""
-import copy
-import os
-import random
-import re
-import shlex
-import shutil
-import signal
+"""A view follows its table through migrations, restores and failovers, or the job says why."""
 import subprocess
 import unittest
 
 from postgres_source import PostgresSourceTest
-
-FIRST, LAST = map(int, os.environ.get("FORESHARD_SEEDS", "1..2").split(".."))
-COMMAND = r"`foreshard (pg-slots recopy --[^`]*)`"
+from program import PROGRAM
+from random_migrations import RandomMigrations
 
 
 class Migrations(PostgresSourceTest):
@@ -68,119 +57,58 @@ class Migrations(PostgresSourceTest):
             self.sql(change)
             self.assert_caught_up()
 
-
-class Schema:
-    """Draws the transactions of one migration, and remembers the names that result."""
-
-    def __init__(self):
-        self.names = {"a": "a", "p": "p"}
-        self.columns = {"a": "v", "p": "v"}
-        self.labels = ["first", "second"]
-        self.parts = [0]
-
-    def query(self):
-        return " UNION ALL ".join(f"SELECT '{key}' AS t, id, {self.columns[key]}, m, s FROM {name}"
-                                  for key, name in self.names.items())
-
-    def writes(self, draw):
-        return "".join(f"""
-            INSERT INTO {name} (id, k, {self.columns[key]}, m) SELECT nextval('ids'),
-                {draw.choice(self.parts)}, n, '{draw.choice(self.labels)}'
-                FROM generate_series(1, 4) n;
-            UPDATE {name} SET {self.columns[key]} = {draw.randrange(99)}, id = -id
-                WHERE id % 3 = {draw.randrange(3)};
-            DELETE FROM {name} WHERE abs(id) % 7 = {draw.randrange(7)};"""
-                       for key, name in self.names.items())
-
-    def migration(self, draw, n):
-        key, kind = draw.choice("ap"), draw.randrange(11)
-        table, column, parent = self.names[key], self.columns[key], self.names["p"]
-        if kind == 0:
-            self.names[key] = f"t{n}"
-            return [f"ALTER TABLE {table} RENAME TO t{n}"]
-        if kind == 1:
-            self.columns[key] = f"v{n}"
-            return [f"ALTER TABLE {table} RENAME {column} TO v{n}"]
-        if kind in (2, 3):
-            action = "ADD VALUE" if kind == 2 else f"RENAME VALUE '{self.labels.pop()}' TO"
-            self.labels.append(f"l{n}")
-            return [f"ALTER TYPE mood {action} 'l{n}'"]
-        if kind == 4:
-            self.parts.append(n)
-            return [f"CREATE TABLE p{n} PARTITION OF {parent} FOR VALUES IN ({n})"]
-        if kind == 5:
-            self.parts.append(n)
-            return [f"CREATE UNLOGGED TABLE p{n} (LIKE {parent}); INSERT INTO p{n} (id, k) "
-                    f"VALUES (nextval('ids'), {n}); ALTER TABLE p{n} SET LOGGED",
-                    f"ALTER TABLE {parent} ATTACH PARTITION p{n} FOR VALUES IN ({n})"]
-        if kind == 6 and len(self.parts) > 1:
-            action = draw.choice(["DROP TABLE", f"ALTER TABLE {parent} DETACH PARTITION"])
-            return [f"{action} p{self.parts.pop()}"]
-        return [draw.choice([
-            f"TRUNCATE {table}", f"TRUNCATE p{draw.choice(self.parts)}", f"VACUUM FULL {table}",
-            f"ALTER TABLE {table} ALTER {column} TYPE bigint USING {column} + {draw.randrange(2)}",
-            f"ALTER TABLE {table} ALTER s TYPE varchar({10 + n}), ALTER s SET DEFAULT '{n}'",
-            f"ALTER TABLE {table} DROP IF EXISTS unused, ADD c{n} int DEFAULT 1",
-            f"GRANT SELECT ({column}) ON {table} TO PUBLIC",
-            "ALTER TABLE p0 SET UNLOGGED; UPDATE p0 SET s = id; ALTER TABLE p0 SET LOGGED"])]
-
-
-class RandomSequences(PostgresSourceTest):
-    def copy_files(self, source, target, promotes=False):
-        self.server.process.send_signal(signal.SIGQUIT)
-        self.server.process.wait()
-        shutil.rmtree(target, ignore_errors=True)
-        subprocess.run(["cp", "-a", source, target], check=True)
-        if promotes:
-            (target / "standby.signal").touch()
-        self.server.start()
-        if promotes:
-            self.sql("SELECT pg_promote()")
-
-    def restore(self, draw, schema):
-        """Returns the schema of the backup. The job has read changes that the backup lacks."""
-        self.copy_files(self.server.folder, self.folder / "backup")
-        saved = copy.deepcopy(schema)
-        self.sql(*schema.migration(draw, 900), schema.writes(draw))
-        self.finish(*self.job)
-        self.copy_files(self.folder / "backup", self.server.folder, draw.random() < 0.5)
-        self.sql(saved.writes(draw), "CREATE TABLE filler AS SELECT generate_series(1, 30000)")
-        done = self.finish(*self.job, code=None)
-        if done.returncode != 0:
-            self.assertEqual(done.returncode, 3, done.stderr)
-            self.call(*shlex.split(re.search(COMMAND, done.stderr)[1]))
-        return saved
-
-    def run_sequence(self, seed):
-        draw, schema = random.Random(seed), Schema()
-        self.sql("""CREATE SEQUENCE ids; CREATE TYPE mood AS ENUM ('first', 'second');
-            CREATE TABLE a (id int, k int, unused int, v int, m mood, s varchar(9),
-                PRIMARY KEY (id, k));
-            CREATE TABLE p (LIKE a INCLUDING ALL) PARTITION BY LIST (k);
-            CREATE TABLE p0 PARTITION OF p FOR VALUES IN (0)""", schema.writes(draw))
-        self.define(schema.query(), "a", "p")
+    def test_reprocessing_alone_recovers_from_another_type_or_key(self):
+        self.sql("CREATE EXTENSION citext; ALTER TABLE t ADD s text DEFAULT 'Word'")
+        self.define("SELECT count(DISTINCT s) AS n, max(id) AS id FROM t")
+        self.job += ("--sink", "jsonl:out.jsonl")
         self.assert_caught_up()
-        for turn, mode in enumerate(draw.sample(["stopped", "stopped", "running", "restored"], 4)):
-            if mode == "restored":
-                schema = self.restore(draw, schema)
-            if mode == "running":
-                engine = self.start(*self.job)
-                self.source(lambda now: [one["state"] for one in now["parts"]] == ["streaming"])
-            for step in range(draw.randint(1, 5)):
-                self.sql(schema.writes(draw), *schema.migration(draw, 10 * turn + step + 1))
-            self.query = schema.query()
-            if mode == "running":
-                self.wait_for_view()
-                self.assertIsNone(engine.poll())
-                engine.kill()
-                engine.wait()
+        for n, change in enumerate(("ALTER s TYPE citext USING (ARRAY['a', 'A'])[1 + id % 2]",
+                                    "ALTER s DROP DEFAULT, ALTER s TYPE int USING id",
+                                    "DROP CONSTRAINT t_pkey, ADD k serial PRIMARY KEY")):
+            self.sql(f"INSERT INTO t VALUES ({n + 3}); DELETE FROM t WHERE id = {n + 1}")
             self.assert_caught_up()
-        self.call("pg-slots", "drop", "--url", self.db.url, "--slot", self.db.slot("slot_name"))
-        self.server.sql(f"DROP DATABASE {self.db.name}")
+            self.sql(f"ALTER TABLE t {change}")
+            self.assert_refused("--reprocess")
+            self.assert_caught_up("--reprocess")
+
+    def test_removing_the_last_table_of_a_database_names_its_slot(self):
+        self.append("f.csv", "v", "1")
+        kept = """CREATE TABLE f (v INT) WITH (path = 'f.csv');
+            CREATE MATERIALIZED VIEW w AS SELECT v FROM f;"""
+        self.define(self.query, more=kept)
+        self.finish(*self.job)
+        self.assertIn(f"--slot {self.db.slot('slot_name')}`",
+                      self.finish("--query", kept, "--reprocess").stderr)
 
 
-for number in range(FIRST, LAST + 1):
-    setattr(RandomSequences, f"test_seed_{number}", lambda self, n=number: self.run_sequence(n))
+class InOneProcess(RandomMigrations, PostgresSourceTest, seeds="1..2"):
+    DATA = "data"
+
+    def start_job(self, *flags):
+        with open(self.folder / "log", "w") as log:
+            self.engine = self.enterContext(subprocess.Popen(
+                [PROGRAM, "run", "--data", "data", "--predictor", "off", "--listen", self.endpoint,
+                 "--query", self.sql_text, *flags], cwd=self.folder, stderr=log))
+        self.addCleanup(self.engine.kill)
+        self.wait_for(lambda: self.engine.poll() is not None or self.db.slot("active") == "t")
+
+    def stop_job(self, draw):
+        draw.choice([self.engine.kill, self.engine.terminate])()
+        self.engine.wait(120)
+
+    def await_view(self):
+        expected = self.db.rows(self.query)
+        self.wait_for(lambda: self.engine.poll() is not None or self.live_rows() == expected)
+        self.assertIn(self.engine.poll(), (None, 2, 3), self.read("log"))
+        return self.engine.returncode and self.read("log")
+
+    def catch_up(self):
+        self.job = "--query", self.sql_text
+        self.assert_caught_up()
+
+    def reprocess(self):
+        self.start_job("--reprocess")
+
 
 if __name__ == "__main__":
     unittest.main()

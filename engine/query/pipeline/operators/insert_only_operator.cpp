@@ -3,6 +3,7 @@
 #include "engine/query/pipeline/operators/change_bucket.h"
 #include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/operators/table_digest.h"
 #include "engine/query/pipeline/steps/debezium_events.h"
 
 #include <utility>
@@ -99,9 +100,7 @@ private:
         Bytes hashes;
         NumberReader before(known);
         for (const std::size_t i : *table_.fixedColumns) {
-            Bytes cell;
-            packRow(rows_, row, {&i, 1}, cell);
-            const std::uint64_t hash = textHash(cell);
+            const std::uint64_t hash = hashOfCell(rows_, row, i);
             appendNumber(hashes, hash);
             const bool isOmitted = i < change.unchanged.size() && change.unchanged[i] == '1';
             if (!known.empty() && before.take<std::uint64_t>() != hash && !isOmitted)
@@ -163,6 +162,12 @@ private:
 };
 
 }  // namespace
+
+RowDigest digestOfInsertedRow(BytesView entry)
+{
+    NumberReader in(entry);
+    return {RowCensus::take(in).emitted, Bytes(in.rest())};
+}
 
 MadeOperator makeInsertOnlyOperator(const Stage& stage, const ChangeTable& table)
 {

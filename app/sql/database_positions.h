@@ -1,0 +1,25 @@
+#pragma once
+// Where a stored job is in the databases that it reads. Opens nothing.
+#include "engine/common/base/result.h"
+#include "engine/common/model/record.h"
+
+#include <optional>
+
+namespace foreshard {
+
+struct DatabasePosition {
+    std::size_t table = 0;  // of the job's sources
+    std::string slot;
+    SourcePosition position;
+};
+
+// Of the postgres-cdc tables that the job has begun to read. kCorrupt.
+Result<std::vector<DatabasePosition>> databasePositionsOf(const StreamSchema& schema,
+                                                          const SourcePosition& position);
+
+// Names each slot that none of the `keptTables` reads, with the command that drops it.
+Result<std::vector<std::string>> notesOnLeftSlots(
+    const StreamSchema& schema, const SourcePosition& position,
+    const std::vector<std::optional<std::size_t>>& keptTables);
+
+}  // namespace foreshard
