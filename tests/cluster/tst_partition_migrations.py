@@ -1,0 +1,52 @@
+"""The random migrations of a PostgreSQL source, on the cluster of `cluster up`."""
+import json
+import re
+import shlex
+import unittest
+
+from postgres_source import PostgresSourceTest
+from program import rows_of
+from random_migrations import RandomMigrations
+
+
+class OnACluster(RandomMigrations, PostgresSourceTest, seeds="1..1"):
+    DATA = "up/m0"
+
+    def setUp(self):
+        super().setUp()
+        self.addCleanup(self.call, "cluster", "down", "--data", "up", code=None)
+
+    def start_job(self):
+        (self.folder / "job.sql").write_text(self.sql_text)
+        job = () if (self.folder / "up").exists() else ("--sql", "job.sql")
+        self.call("cluster", "up", "--data", "up", "--keep-failing", *job)
+
+    def stop_job(self, draw=None):
+        self.call("cluster", "down", "--data", "up")
+
+    def failure(self):
+        status = self.call("cluster", "status", "--data", self.DATA, "--json", code=None).stdout
+        return "".join(one["problem"] for one in json.loads(status or "{}").get("partitions", [])
+                       if re.search("--reprocess|recopy --", one["problem"]))
+
+    def await_view(self):
+        expected = self.db.rows(self.query)
+        outcome = self.wait_for(lambda: expected == sorted(rows_of(
+            self.call("results", "--data", self.DATA, code=None).stdout)[1:]) or self.failure())
+        return None if outcome is True else outcome
+
+    def catch_up(self):
+        self.start_job()
+        cause = self.await_view()
+        self.stop_job()
+        return cause
+
+    def reprocess(self):
+        done = self.call("cluster", "settings", "--data", self.DATA, "--reprocess")
+        drop = shlex.split(re.search("`foreshard (pg-slots drop --[^`]*)`",
+                                     done.stdout + done.stderr)[1])
+        self.wait_for(lambda: self.call(*drop, code=None).returncode == 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
