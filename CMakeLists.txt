@@ -55,6 +55,8 @@ if(MOLD_PROGRAM)
 endif()
 if(FORESHARD_SANITIZE)
     add_compile_options(-fsanitize=${FORESHARD_SANITIZE} -fno-omit-frame-pointer -g1)
+    # GCC takes twice as long over instrumented code with -O1.
+    add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Og>)
     add_link_options(-fsanitize=${FORESHARD_SANITIZE})
     # As GCC's manual says of sanitizers: they make this warning speak up for nothing.
     add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
