@@ -41,6 +41,16 @@ CREATE MATERIALIZED VIEW middle AS SELECT customer, median(total), max(total::DE
 CREATE MATERIALIZED VIEW growing AS SELECT window_end, percentile(b.total, 0.9) FROM cumulate((
     SELECT a.at, b.total FROM orders a JOIN orders FOR SYSTEM_TIME AS OF a.at b ON b.item = 'i1'
     AND a.item = b.item), at, '1m', '5m') b GROUP BY window_start, window_end"""
+# The dialect, conditions that follow the clock, and a temporal join that corrects its rows.
+CLOCK = """SET dialect = 'postgresql';
+CREATE TABLE orders (at TIMESTAMPTZ, customer CITEXT, item VARCHAR(9), total DECIMAL(9, 2))
+    WITH (path = 'in.csv');
+CREATE TABLE prices (at TIMESTAMPTZ, item TEXT PRIMARY KEY, total DECIMAL(9, 2),
+    WATERMARK FOR at AS at) WITH (path = 'in.csv');
+SELECT customer, count(*) FILTER (WHERE at > now() - INTERVAL '30000' DAY) FROM orders GROUP BY 1;
+CREATE MATERIALIZED VIEW priced AS SELECT o.item, p.total
+    FROM (SELECT item, max(at) AS at FROM orders GROUP BY item) o
+    JOIN prices FOR SYSTEM_TIME AS OF o.at AS p ON p.item = o.item"""
 # Windows, top-N, a join, OVER, an append-only view and a changing one.
 PIPELINE = ORDERS + """CREATE VIEW minutes AS
     SELECT customer, window_end, count(DISTINCT item) AS items, sum(total) AS total
@@ -177,6 +187,7 @@ CASES = {
     "sql-large-blocks": Case("--sql job.sql --nodes 1 --shards 1", sql=LARGE_BLOCKS,
                              views=("copied",)),
     "sql-arrays-killed": Case(SQL, killed=True, sql=ARRAYS, events=True, views=("first",)),
+    "sql-clock-killed": Case(SQL, killed=True, sql=CLOCK, views=("priced",)),
     "sql-changes-killed": Case(SQL, killed=True, sql=CHANGES, events=True,
                                expected={"results": LATEST_TOTALS}),
 }

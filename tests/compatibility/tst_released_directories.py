@@ -26,7 +26,8 @@ class ReleasedDirectories(ReleasedTest):
                               "plan-3/decimal-sums-killed", "format-4/sql-changes-killed",
                               "plan-4/sql-overall-killed", "plan-5/sql-subqueries-killed",
                               "plan-6/sql-types-killed", "plan-7/sql-revised-killed",
-                              "plan-8/pipeline-killed", "096060b0/sql-edited"},
+                              "plan-8/pipeline-killed", "096060b0/sql-edited",
+                              "plan-9-clock/sql-clock-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):

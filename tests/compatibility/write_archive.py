@@ -76,6 +76,8 @@ def write_case(program: str, folder: pathlib.Path, case: Case) -> None:
         if case.sql:
             (place / "job.sql").write_text(case.sql)
     (folder / "args").write_text("\n".join(arguments) + "\n")
+    if case.sql.count("CREATE TABLE") > 1:
+        (folder / "rebuild.args").write_text("--source\norders\n")
     if case.expected:
         (folder / "expected.json").write_text(json.dumps(expected_rows(case)))
     run(program, reference, arguments, killed=False)

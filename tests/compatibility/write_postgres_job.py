@@ -27,7 +27,7 @@ CHANGES = """UPDATE orders SET stage = 'paid' WHERE id % 3 = 0; DELETE FROM orde
     INSERT INTO customers VALUES (5, 'c5')"""
 # The port comes from PGPORT, because the job stores its address.
 SOURCE = "WITH (connector = 'postgres-cdc', url = 'postgres://test@127.0.0.1/postgres')"
-JOB = f"""CREATE TABLE customers {SOURCE};
+JOB = f"""CREATE TABLE customers {SOURCE[:-1]}, insert_only = 'true');
 CREATE TABLE orders {SOURCE};
 SELECT name, stage, count(*) AS n, sum(total) AS total
 FROM orders JOIN customers ON customers.id = customer GROUP BY name, stage
