@@ -13,6 +13,8 @@
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/job/directory/sink_check.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 #include <filesystem>
 #include <thread>
@@ -94,6 +96,16 @@ std::string findMissingRows(const NextGeneration& next, const std::string& sourc
     return isShorterThanRead(next, source, uri.path) ? "has lost rows that the job has read" : "";
 }
 
+// A temporal join needs the earlier versions of a database's rows, which no snapshot has.
+Result<std::string> findMissingVersions(const StreamSchema& schema, std::size_t source)
+{
+    FS_TRY(const JobDescription job, describeJob(schema));
+    FS_TRY(const sql::Plan plan, sql::decodePlan(job.storedPlan));
+    const std::optional<sql::ChangeRules>& rules = plan.sources.at(source).rules;
+    const bool isVersioned = rules && rules->hasClock && !rules->isInsertOnly;
+    return std::string(isVersioned ? "has only the current version of each row" : "");
+}
+
 // Why the source may lack rows that the old job has read; empty if it has all.
 Result<std::string> findMissingInput(const NextGeneration& next, const StreamSchema& schema,
                                      const std::vector<std::string>& uris, std::size_t source)
@@ -106,10 +118,12 @@ Result<std::string> findMissingInput(const NextGeneration& next, const StreamSch
         return cannotReprocess("only brokers and files can be read again");
     if (uris[source].starts_with(kDatabaseLogPrefix)) {
         FS_TRY(const cdc::TableAddress table, cdc::TableAddress::parse(uris[source]));
-        if (table.options.slot.empty()) return std::string();
+        if (table.options.slot.empty()) return findMissingVersions(schema, source);
         return Error{Errc::kUnsupported,
                      "the job cannot be reprocessed: the new job needs its own replication slot"}
-            .withAdvice("remove the option slot, and drop the old slot afterwards");
+            .withAdvice(
+                "remove the option slot from the job, pass the job with --sql, and drop the old "
+                "slot afterwards");
     }
     FS_TRY(const FeedOptions feed, parseFeedOptions(uris[source]));
     if (feed.address.traits().dividedByRanges && !feed.group.empty())

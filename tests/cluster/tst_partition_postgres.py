@@ -47,11 +47,18 @@ class PartitionPostgres(PartitionedTest):
         self.addCleanup(self.call, "cluster", "down", "--data", "up")
         self.call("cluster", "up", "--data", "up", "--sql", "job.sql", "--machines", 1)
         self.wait_for_view(query, "up/m0")
+        slot = self.db.slot("slot_name")
+        self.db.sql("CREATE TABLE r (id int PRIMARY KEY, at timestamptz)")
+        self.append("versions.sql", self.db.tables("t", "r (WATERMARK FOR at AS at)")
+                    + "SELECT a.id FROM r a JOIN r FOR SYSTEM_TIME AS OF a.at b ON a.id = b.id")
+        self.assertIn("only the current version", self.call(
+            "cluster", "settings", "--data", "up/m0", "--sql", "versions.sql", "--reprocess",
+            code=3).stderr)
         query = "SELECT max(id) AS n FROM t"
         self.append("next.sql", self.db.tables("t") + query)
         done = self.call("cluster", "settings", "--data", "up/m0", "--sql", "next.sql",
                          "--reprocess")
-        self.assertIn("pg-slots drop", done.stdout + done.stderr)
+        self.assertRegex(done.stdout + done.stderr, f"pg-slots drop .* --slot {slot}`")
         self.db.sql("INSERT INTO t VALUES (7)")
         self.wait_for_view(query, "up/m0")
 
