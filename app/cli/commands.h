@@ -58,6 +58,8 @@ Status prepareDataFormatAloud(const std::string& data);
 
 // Arms the crash point that FORESHARD_CRASH_AT names, if any. REQUIRES: no other thread runs.
 Status armCrashPointFromEnvironment();
+// Likewise the planted bug that FORESHARD_MUTANT names, in a build that has them.
+void selectMutantFromEnvironment();
 
 // 0 done, 1 failed, 2 wrong usage or configuration, 3 gap, 4 damage, 5 refused.
 int exitCodeOf(Errc code);

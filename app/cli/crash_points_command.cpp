@@ -1,6 +1,8 @@
 // `foreshard crash-points`: the places at which FORESHARD_CRASH_AT can end this program.
 #include "app/cli/commands.h"
 #include "engine/common/base/crash_point.h"
+#include "engine/common/base/mutant.h"
+#include "engine/common/env/real/environment.h"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -31,6 +33,12 @@ Status armCrashPointFromEnvironment()
 {
     const char* words = std::getenv("FORESHARD_CRASH_AT");
     return words == nullptr ? Status{} : armCrashPoint(words);
+}
+
+void selectMutantFromEnvironment()
+{
+    for (const auto& [which, name] : kSourceMutantNames)
+        if (kMutantsBuilt && name == environmentValue("FORESHARD_MUTANT")) selectMutant(which);
 }
 
 void addCrashPointsCommand(CLI::App& app, int& exitCode)

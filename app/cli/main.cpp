@@ -162,6 +162,7 @@ int main(int argc, char** argv)
     // So is a file that would pass the size limit of the process.
     std::signal(SIGXFSZ, SIG_IGN);
     installLastWords("foreshard");
+    selectMutantFromEnvironment();
     if (const Status armed = armCrashPointFromEnvironment(); !armed.ok())
         return reportError(armed.error());
     CLI::App app{

@@ -66,6 +66,8 @@ enum class Mutant : std::uint8_t {
     kRaftKeepsCutMembers,       // members of an entry that was cut stay members
     kRaftCutsWhatAgrees,        // entries that a late message does not have are cut
     kRaftStandsUntried,         // an election begins without a trial
+    kTrustHistory,              // a restored database is taken for the one that the job has read
+    kTrustNewPartition,         // an attached partition is taken for an empty one
 };
 
 struct MutantName {
@@ -127,6 +129,12 @@ inline constexpr std::array<MutantName, 13> kRaftMutantNames{{
     {Mutant::kRaftKeepsCutMembers, "raft-keeps-cut-members"},
     {Mutant::kRaftCutsWhatAgrees, "raft-cuts-what-agrees"},
     {Mutant::kRaftStandsUntried, "raft-stands-untried"},
+}};
+
+// In the PostgreSQL source: chosen with FORESHARD_MUTANT=NAME, and found by its random migrations.
+inline constexpr std::array<MutantName, 2> kSourceMutantNames{{
+    {Mutant::kTrustHistory, "trust-history"},
+    {Mutant::kTrustNewPartition, "trust-new-partition"},
 }};
 
 // Nothing when no mutant has that name.

@@ -1,6 +1,7 @@
 #include "engine/connectors/postgres/copy_proof.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/base/mutant.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/postgres/column_types.h"
 
@@ -61,7 +62,8 @@ std::string doubtAbout(const DatabaseTable& table, const TableCopy& copy, const 
     if (copy.table != now.table)
         return "its key, its publication or the job's list of its columns has changed";
     for (const TablePart& part : table.parts)
-        if (part.oid > copy.knownOid && !part.wasAttachedEmpty)
+        if (part.oid > copy.knownOid && !part.wasAttachedEmpty
+            && !mutant(Mutant::kTrustNewPartition))
             return "partition " + part.name + " may have rows that the stream lacks";
     if (checksumOfFiles(table, copy.knownOid) != copy.files) {
         if (table.isPartitioned) return "a partition was attached, removed, truncated or rewritten";

@@ -1,5 +1,7 @@
 #include "engine/connectors/postgres/history_proof.h"
 
+#include "engine/common/base/mutant.h"
+
 #include <algorithm>
 
 namespace foreshard::cdc {
@@ -11,6 +13,10 @@ HistoryProof::HistoryProof(const StreamPosition& position, Lsn confirmed)
       reached_(start_),
       awaitsLast_(last_.xid != 0 && last_.commit >= confirmed)
 {
+    if (mutant(Mutant::kTrustHistory)) {
+        start_ = reached_ = end_;
+        awaitsLast_ = false;
+    }
 }
 
 // Before version 15, the server also sends transactions without changes.
