@@ -1,5 +1,6 @@
 #include "app/cli/compared_table.h"
 
+#include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/sql/database_tables.h"
 #include "engine/common/model/connectors/table_option_reader.h"
@@ -50,6 +51,7 @@ Status ComparedTable::setAddress(const std::string& url)
 {
     std::string uri = sourceText(schema_, at_.table);
     if (!url.empty()) {
+        FS_TRY_STATUS(cdc::serverOfUrl(url));
         FS_TRY(const cdc::TableAddress stored, cdc::TableAddress::parse(uri));
         uri = std::string(kDatabaseLogPrefix) + url;
         appendOption(uri, "table", stored.table);
@@ -72,6 +74,9 @@ std::string ComparedTable::recopyCommand() const
 Result<sql::TableDigest> ComparedTable::readDatabase() const
 {
     constexpr std::size_t kBlockBytes = 1U << 20U;
+    if (const Status reached = cdc::Session().open(server_); !reached.ok())
+        return reached.error().withSuffix(
+            "; for a password or another address, use PGPASSWORD or --url");
     SourceHelp help;
     if (!schema_.sources.empty()) help.only = at_.table;
     FS_TRY(const auto source,
@@ -134,6 +139,8 @@ Result<bool> ComparedTable::awaitJob() const
     cdc::Session session;
     FS_TRY_STATUS(session.open(server_));
     FS_TRY(const std::string end, session.value("SELECT pg_current_wal_flush_lsn()"));
+    say("table " + table().name + ": waiting for the job to reach " + end
+        + ", for up to two minutes");
     Nanos unused{};
     for (Nanos waited{}; waited < kPatience; waited += kPoll) {
         FS_TRY(const auto slot, cdc::findSlot(session, at_.slot));

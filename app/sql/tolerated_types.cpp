@@ -25,7 +25,9 @@ sql::SourceTable withToleratedTypes(sql::SourceTable table, sql::SqlDialect dial
         if (sql::foreignKindOf(type) == sql::ForeignKind::kOpenEnum
             && std::ranges::count(orderedEnums, type) == 0)
             replace(sql::foreignTypeText(type), cdc::kAnyEnum);
-        if (dialect == sql::SqlDialect::kDefault) replace("REAL", "DOUBLE");
+        if (dialect != sql::SqlDialect::kDefault) continue;
+        replace("REAL", "DOUBLE");
+        replace("INTEGER", "BIGINT");
     }
     return table;
 }

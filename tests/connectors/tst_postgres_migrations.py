@@ -1,4 +1,6 @@
 """A view follows its table through migrations, restores and failovers, or the job says why."""
+import os
+import signal
 import subprocess
 import unittest
 
@@ -70,6 +72,29 @@ class Migrations(PostgresSourceTest):
             self.sql(f"ALTER TABLE t {change}")
             self.assert_refused("--reprocess")
             self.assert_caught_up("--reprocess")
+
+    def test_a_widening_beyond_the_plan_is_announced(self):
+        self.sql("ALTER TABLE t ADD d numeric(5, 2)")
+        self.job = "--query", f"SET dialect = 'postgresql'; {self.db.tables('t')} TABLE t"
+        self.finish(*self.job)
+        self.sql("ALTER TABLE t ALTER v TYPE bigint, ALTER d TYPE numeric")
+        self.assertRegex(self.finish(*self.job).stderr,
+                         "(?s)column v of public.t is now BIGINT.*--reprocess")
+        self.assertIn("more places than NUMERIC(5, 2)", self.finish(*self.job).stderr)
+
+    def test_a_server_that_withholds_changes_is_reported(self):
+        self.start(*self.job)
+        self.wait_for_view()
+        sender = int(self.wait_for(lambda: self.sql(
+            "SELECT pid FROM pg_stat_replication WHERE state = 'streaming'")))
+        os.kill(sender, signal.SIGSTOP)
+        try:
+            self.sql("UPDATE t SET v = 9")
+            self.source(lambda now: "sends none" in str(now))
+        finally:
+            os.kill(sender, signal.SIGCONT)
+        self.wait_for_view()
+        self.source(lambda now: "sends none" not in str(now))
 
     def test_removing_the_last_table_of_a_database_names_its_slot(self):
         self.append("f.csv", "v", "1")

@@ -16,6 +16,7 @@ constexpr Nanos kReaderTick = 100ms;
 constexpr Nanos kStatusEvery = 250ms;
 constexpr Nanos kSlotSurveyEvery = 1s;
 constexpr Nanos kTableSurveyEvery = 2s;
+constexpr Nanos kWithheldAfter = 10s;
 constexpr Nanos kReconnectAfter = 500ms;
 // A migration may make a table unreadable between two of its transactions.
 constexpr int kRetriesOfRefusal = 6;
@@ -26,11 +27,12 @@ constexpr Lsn kUrgentWalBytes = 1U << 20U;
 
 class Interval {
 public:
+    Nanos length() const { return std::chrono::steady_clock::now() - start_; }
     // Starts the next interval if it returns true.
-    bool hasPassed(Nanos length)
+    bool hasPassed(Nanos wanted)
     {
         const auto now = std::chrono::steady_clock::now();
-        if (now - start_ < length) return false;
+        if (now - start_ < wanted) return false;
         start_ = now;
         return true;
     }
@@ -82,6 +84,8 @@ private:
     Interval slotSurvey_;
     Interval tableSurvey_;
     Interval heartbeat_;
+    Interval silence_;  // while the server has WAL that it does not send
+    bool isWithheld_ = false;
 };
 
 Status ChangeReader::run()
@@ -175,6 +179,7 @@ Status ChangeReader::startStream()
     if (slot_.confirmed() > proof.start())
         return Error{Errc::kUnavailable, "another connection has just read slot " + position_.slot};
     proof_ = proof;
+    silence_ = {};
     state_.retriesLeft = state_.finishAtEnd ? 0 : kRetriesOfRefusal;
     report("streaming");
     return confirm(true);
@@ -211,8 +216,13 @@ Status ChangeReader::receive()
             "the database was restored or has failed over, and its history differs from what the "
             "job has read");
     if (tableSurvey_.hasPassed(kTableSurveyEvery)) FS_TRY_STATUS(survey());
+    const Lsn before = decoder_.received();
     FS_TRY_STATUS(decoder_.take(message));
     FS_TRY_STATUS(announceTime());
+    if (decoder_.received() > before || before >= slot_.walEnd().commit
+        || !decoder_.isBetweenTransactions())
+        silence_ = {};
+    isWithheld_ = silence_.length() >= kWithheldAfter;
     if (!decoder_.isBetweenTransactions() || decoder_.received() <= position_.lsn) return {};
     const auto* const keepalive = std::get_if<Keepalive>(&message);
     const bool isUrgent = decoder_.received() - position_.lsn >= kUrgentWalBytes
@@ -291,7 +301,10 @@ void ChangeReader::report(const std::string& activity)
     part.position = position_.lsn == 0 ? slot_.walEnd().commit : decoder_.received();
     part.end = std::max(part.position, slot_.walEnd().commit);
     if (!activity.empty()) part.state = activity;
-    state_.sight.waitingFor.clear();
+    state_.sight.waitingFor = isWithheld_
+                                  ? "the server has more WAL, but sends none: it is still "
+                                    "decoding, or waits for a standby in synchronized_standby_slots"
+                                  : "";
     queue_.report(state_.sight);
 }
 

@@ -3,6 +3,8 @@
 #include "engine/connectors/postgres/database_table.h"
 
 #include <algorithm>
+#include <climits>
+#include <cstdlib>
 #include <map>
 
 namespace foreshard::cdc {
@@ -99,6 +101,21 @@ std::string sqlTypeOf(const TableColumn& column)
 }
 
 bool comparesAsText(const TableColumn& column) { return elementTypeOf(column) == "TEXT"; }
+
+std::string limitOfInferredType(const TableColumn& column)
+{
+    const std::string& before = column.inferredType;
+    if (before.starts_with("INTEGER") && column.baseType == "int8")
+        return "the job still computes with it as an INTEGER, whose overflow is a value error";
+    const auto scaleOf = [](const std::string& type) {
+        const std::size_t comma = type.find(',');
+        return comma == std::string::npos ? LONG_MAX
+                                          : std::strtol(type.c_str() + comma + 1, nullptr, 10);
+    };
+    if (before.starts_with("NUMERIC(") && scaleOf(sqlTypeOf(column)) > scaleOf(before))
+        return "the job stops at the first value with more places than " + before;
+    return {};
+}
 
 bool fitsInferredType(const TableColumn& column, const std::string& inferred)
 {

@@ -13,5 +13,7 @@ std::string sqlTypeOf(const TableColumn& column);
 bool comparesAsText(const TableColumn& column);
 // Whether a job can still read the column. `inferred` is an earlier result of sqlTypeOf().
 bool fitsInferredType(const TableColumn& column, const std::string& inferred);
+// What the job cannot do with the values of a widened column; empty if it can use all.
+std::string limitOfInferredType(const TableColumn& column);
 
 }  // namespace foreshard::cdc

@@ -120,8 +120,11 @@ std::string asPreview(std::string uri)
 Result<PostgresSettings> serverOfUrl(const std::string& url)
 {
     const std::size_t question = url.find('?');
-    return parsePostgres(url.substr(0, question),
-                         question == std::string::npos ? "" : url.substr(question + 1));
+    Result<PostgresSettings> server = parsePostgres(
+        url.substr(0, question), question == std::string::npos ? "" : url.substr(question + 1));
+    if (server.ok()) return server;
+    return Error{Errc::kInvalid, "the database's URL is invalid: it has an unknown form or setting"}
+        .withAdvice("write postgres://USER@HOST/DATABASE, or 'host=H dbname=D user=U'");
 }
 
 }  // namespace foreshard::cdc

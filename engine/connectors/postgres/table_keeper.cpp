@@ -2,6 +2,7 @@
 
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/encoding/json_document.h"
+#include "engine/connectors/postgres/column_types.h"
 #include "engine/connectors/postgres/copy_proof.h"
 #include "engine/connectors/postgres/publication.h"
 
@@ -85,6 +86,11 @@ void TableKeeper::warn()
             if (column.isUsed && column.storedName != column.name)
                 warnings.insert("the job follows column " + column.storedName + " of " + table.name
                                 + " under its new name " + column.name);
+        for (const TableColumn& column : table.columns)
+            if (const std::string limit = limitOfInferredType(column); !limit.empty())
+                warnings.insert("column " + column.name + " of " + table.name + " is now "
+                                + sqlTypeOf(column) + ", but " + limit
+                                + ": --reprocess gives the job the new type");
     }
     for (const std::string& warning : warnings)
         if (!state_.warnings.contains(warning))
