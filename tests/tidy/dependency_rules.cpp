@@ -71,7 +71,7 @@ const FolderTable& allowedProgramFolders()
         {"local_cluster", {"machine", "provision", "host"}},
         {"generation",
          {"backup", "partition", "partition/connectors", "local_cluster", "machine", "provision",
-          "host"}},
+          "host", "sql"}},
         {"cli",
          {"host", "settings", "manual", "report", "bench", "bench/capacity", "bench/nexmark",
           "monitor", "forecast", "machine", "partition", "partition/undivided", "backup",

@@ -83,7 +83,8 @@ void RowJson::Member::writeElement(BytesView text, Bytes& out, std::set<std::str
         return;
     }
     if (isJson && !usedAs.empty())
-        losses.insert(usedAs + " has a JSON string or null as an element, which the job reads as a string with its JSON text");
+        losses.insert(usedAs + " has a JSON string or null as an element, which the job "
+"reads as a string with its JSON text");
     writeValue(text, out);
 }
 
