@@ -8,6 +8,24 @@
 #include <algorithm>
 
 namespace foreshard {
+namespace {
+
+// Also of unused columns, because the reader copies a table whose definition changes.
+void replaceColumnTypes(std::string& definition, BytesView inferred, BytesView tolerated)
+{
+    char quote = 0;
+    for (std::size_t at = 0; at < definition.size(); ++at) {
+        const char c = definition[at];
+        if (quote != 0)
+            quote = c == quote ? '\0' : quote;
+        else if (c == '"' || c == '\'')
+            quote = c;
+        else if (BytesView(definition).substr(at).starts_with(inferred))
+            definition.replace(at, inferred.size(), tolerated);
+    }
+}
+
+}  // namespace
 
 sql::SourceTable withToleratedTypes(sql::SourceTable table, sql::SqlDialect dialect,
                                     const std::vector<sql::DataType>& orderedEnums)
@@ -15,19 +33,18 @@ sql::SourceTable withToleratedTypes(sql::SourceTable table, sql::SqlDialect dial
     const auto definition = table.options.find(kCatalogColumnsOption);
     if (definition == table.options.end()) return table;
     for (const sql::Field& column : table.columns) {
-        const std::string label = cdc::sqlQuoted(column.name, '"') + ' ';
-        const auto replace = [&](const std::string& inferred, const char* tolerated) {
-            const std::size_t at = definition->second.find(label + inferred);
-            if (at != std::string::npos)
-                definition->second.replace(at + label.size(), inferred.size(), tolerated);
-        };
         const sql::DataType type = sql::innermostOf(column.type);
-        if (sql::foreignKindOf(type) == sql::ForeignKind::kOpenEnum
-            && std::ranges::count(orderedEnums, type) == 0)
-            replace(sql::foreignTypeText(type), cdc::kAnyEnum);
-        if (dialect != sql::SqlDialect::kDefault) continue;
-        replace("REAL", "DOUBLE");
-        replace("INTEGER", "BIGINT");
+        if (sql::foreignKindOf(type) != sql::ForeignKind::kOpenEnum
+            || std::ranges::count(orderedEnums, type) > 0)
+            continue;
+        const std::string label = cdc::sqlQuoted(column.name, '"') + ' ';
+        const std::string inferred = label + sql::foreignTypeText(type);
+        if (const std::size_t at = definition->second.find(inferred); at != std::string::npos)
+            definition->second.replace(at, inferred.size(), label + cdc::kAnyEnum);
+    }
+    if (dialect == sql::SqlDialect::kDefault) {
+        replaceColumnTypes(definition->second, " REAL", " DOUBLE");
+        replaceColumnTypes(definition->second, " INTEGER", " BIGINT");
     }
     return table;
 }
