@@ -105,7 +105,9 @@ public:
         address.sun_family = AF_UNIX;
         path.toStdString().copy(address.sun_path, sizeof address.sun_path - 1);
         const auto* generic = static_cast<const sockaddr*>(static_cast<const void*>(&address));
-        connected_ = ::connect(fd_, generic, sizeof address) == 0;
+        // The socket's file exists shortly before the engine listens.
+        connected_ = QTest::qWaitFor(
+            [&] { return ::connect(fd_, generic, sizeof address) == 0 || errno == EISCONN; });
     }
     ~RawPeer() { ::close(fd_); }
     RawPeer(const RawPeer&) = delete;
