@@ -200,9 +200,8 @@ class Definitions(PostgresSourceTest):
         self.assert_caught_up()
         self.sql("ALTER TABLE t ADD z int DEFAULT 4, DROP CONSTRAINT t_pkey",
                  "ALTER TABLE t ADD PRIMARY KEY (id, z)")
-        advice = "--on-bad-change skip --max-rejects 100%"
-        self.assert_refused(advice)
-        self.assert_caught_up("--reprocess", *advice.split())
+        self.assert_refused("once with --reprocess")
+        self.assert_caught_up("--reprocess")
 
     def test_a_replaced_or_unpublished_table_is_copied_again(self):
         self.assert_caught_up()

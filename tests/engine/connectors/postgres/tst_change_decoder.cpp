@@ -136,9 +136,9 @@ private Q_SLOTS:
             "07000000000000000800000009000000"
             "0a0000000b0000000c0000000d0000000e000000"
             "0f000000100000001100000012000000"
-            "1300000014001500"
+            "130000001400150001"
             "73");
-        const cdc::TableCopy copy{3, 10, 11, 12, 13, 14, {15, 16}, {17, 18}, {{19, 20, 21}}};
+        const cdc::TableCopy copy{3, 10, 11, 12, 13, 14, {15, 16}, {17, 18}, {{19, 20, 21, 1}}};
         const cdc::StreamPosition expected{"s", 9, 0, {copy}, {4, 5, 6}, 7, 8, 9};
         cdc::StreamPosition read;
         QVERIFY(read.addTable(cursor).ok());
