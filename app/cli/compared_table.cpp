@@ -97,7 +97,7 @@ Result<sql::TableDigest> ComparedTable::readDatabase() const
                 batch.parsed.records.sources.set(row, static_cast<std::uint8_t>(at_.table));
             Status fits;
             digester.addSnapshot(typing.read(batch.parsed, &fits)[at_.table], digest);
-            FS_TRY_STATUS(fits);
+            if (!fits.ok()) return fits.error();
         }
         if (batch.end) return digest;
     }
