@@ -182,7 +182,6 @@ void EditorPanel::load(const std::optional<QString>& text)
     parts_.output.stop({}, true);
     showProblem({}, nullptr);
     followEdit();
-    if (isNew) showNote(*news_, job_->placeholderText());
 }
 
 std::function<Result<std::string>()> EditorPanel::jobText() const
@@ -195,7 +194,11 @@ std::function<Result<std::string>()> EditorPanel::jobText() const
 void EditorPanel::followEdit()
 {
     if (std::exchange(adHoc_, std::nullopt)) parts_.output.stop({}, false);
-    if (declaring_.empty()) news_->hide();
+    // The first statement of a new job hides the editor's own instructions.
+    if (declaring_.empty() && job_->sql() == newJobText())
+        showNote(*news_, job_->placeholderText());
+    else if (declaring_.empty())
+        news_->hide();
     refresh();
 }
 

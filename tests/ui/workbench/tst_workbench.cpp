@@ -301,6 +301,29 @@ private Q_SLOTS:
         QVERIFY(b.says("Line 2, column 8"));
     }
 
+    void newJob_showsTheFirstSteps()
+    {
+        Bench b;
+        b.open(b.jobs, {.text = kSmallEngine});
+        QVERIFY(b.says("1. Add a file or a server"));
+    }
+
+    void flagJob_withoutRows_answersAQueryOnItsNumbers()
+    {
+        Bench b;
+        b.offerRunningJob();
+        b.open(b.jobs, {.text = kSmallEngine,
+                        .name = "Empty",
+                        .sources = {"csv:" + b.append("f.csv", "k,t\n")},
+                        .job = {.key = "k",
+                                .time = "t",
+                                .aggregates = "count",
+                                .operation = "daily=window:tumbling?size=1d"}});
+        QVERIFY(b.press("Save and start") && b.runs() && b.doubleClick("daily"));
+        b.ask("SELECT coalesce(sum(count), 7) FROM daily");
+        QVERIFY(b.shows("7"));
+    }
+
     void flagJob_isPreviewedAndQueried_andItsDirectoryResumes()
     {
         Bench b;
