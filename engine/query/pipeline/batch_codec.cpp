@@ -130,7 +130,7 @@ template <class T>
 void BatchEncoder::addSparse(const SparseColumn<T>& column)
 {
     if (column.empty()) return appendNumber(head_, kAbsentColumn);
-    column.withReader(batch_->size(), [this](auto valueAt) { addCells(valueAt); });
+    column.withReader(batch_->size(), [this](auto valueAt) { this->addCells(valueAt); });
 }
 
 std::size_t BatchEncoder::prepare(const RowBatch& batch, RowList rows)
