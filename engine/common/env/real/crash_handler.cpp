@@ -31,6 +31,7 @@ struct RestartPlan {
     std::string counter;
     std::string noRestart;
     int restarts = 0;
+    const RestartPlan* previous = nullptr;  // keeps it reachable for leak checkers
 };
 
 std::atomic<RestartPlan*> planInForce{nullptr};
@@ -139,7 +140,9 @@ std::unique_ptr<RestartPlan> makePlan(const std::string& noRestart)
 void CrashHandler::install(const std::string& noRestart)
 {
     // A running handler may still use the previous plan: it is small and is never freed.
-    planInForce = makePlan(noRestart).release();
+    std::unique_ptr<RestartPlan> plan = makePlan(noRestart);
+    plan->previous = planInForce;
+    planInForce = plan.release();
     stopping = false;
     struct sigaction action = {};
     action.sa_handler = onSignal;
