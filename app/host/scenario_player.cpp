@@ -15,6 +15,7 @@ namespace {
 constexpr Nanos kLookEvery = 50ms;
 constexpr Nanos kMeasureCostFor = 3s;
 constexpr Nanos kFirstForecastWithin = 15s;
+constexpr Nanos kRepeatCommandAfter = 3s;
 constexpr const char* kActor = "scenario";
 
 SynthOptions optionsOf(const std::string& source)
@@ -36,6 +37,7 @@ void ScenarioPlayer::look()
     const Instant now = strand_.now();
     if (!script_) begin(now);
     if (seedAt_ && now >= *seedAt_) seedHistory(now);
+    if (resumeAt_) repeatResume(now);
     if (heldUntil_) holdAutoscaling(now);
     if (script_) {
         const std::vector<ShopScript::Cue> due = script_->due(std::max(now - zero_, Nanos{0}));
@@ -69,6 +71,16 @@ void ScenarioPlayer::holdAutoscaling(Instant now)
 {
     if (now < *heldUntil_ && engine_.snapshot().capacity.advice.gate != CapacityGate::kOpen) return;
     heldUntil_.reset();
+    resumeAt_ = now + kRepeatCommandAfter;
+    setAutoscaleMode(AutoscaleMode::kAuto);
+}
+
+// Control drops a command while it has no leader.
+void ScenarioPlayer::repeatResume(Instant now)
+{
+    if (engine_.snapshot().capacity.mode != AutoscaleMode::kOff) return resumeAt_.reset();
+    if (now < *resumeAt_) return;
+    resumeAt_ = now + kRepeatCommandAfter;
     setAutoscaleMode(AutoscaleMode::kAuto);
 }
 

@@ -27,6 +27,7 @@ private:
     void seedHistory(Instant now);
     // With the history but no forecast, the reactive rule would order the peak's nodes at once.
     void holdAutoscaling(Instant now);
+    void repeatResume(Instant now);
     void setAutoscaleMode(AutoscaleMode mode);
     void play(const ShopScript::Cue& cue);
 
@@ -36,6 +37,7 @@ private:
     std::optional<ShopScript> script_;
     std::optional<Instant> seedAt_;
     std::optional<Instant> heldUntil_;
+    std::optional<Instant> resumeAt_;
     StrandThread strand_{"fs-scenario"};
 };
 

@@ -1,6 +1,8 @@
 """The default demo prepares its own history, and autoscales even if no forecast arrives."""
 import json
+import signal
 import statistics
+import time
 import unittest
 
 from program import ProgramTest
@@ -20,6 +22,15 @@ class DailyPeak(ProgramTest):
         for day in range(5):
             loads = [minute["load"] for minute in minutes[1440 * day:1440 * (day + 1)]]
             self.assertGreater(max(loads), 2 * statistics.median(loads))
+
+    def test_autoscaling_begins_also_during_an_election(self):
+        engine = self.start("--scenario", "daily-peak", "--source", "synth:shop?rate=200")
+        self.wait_for(lambda: "autoscaling: off" in self.ctl("capacity").stdout)
+        self.ctl("drill", "kill-leader", "--no-wait")
+        engine.send_signal(signal.SIGSTOP)
+        time.sleep(15)  # the demo waits this long for a forecast
+        engine.send_signal(signal.SIGCONT)
+        self.wait_for(self.is_prepared)
 
 
 if __name__ == "__main__":
