@@ -56,9 +56,8 @@ Status ComparedTable::setAddress(const std::string& url)
         uri = std::string(kDatabaseLogPrefix) + url;
         appendOption(uri, "table", stored.table);
     }
-    // With the used columns as its column list, the reader selects no others, and checks no types.
+    // With the used columns as its column list, the reader selects no others.
     sql::SourceTable listed = table();
-    listed.options.erase(kCatalogColumnsOption);
     listed.options[kDeclaredColumnsOption] = "\n";
     uri_ = cdc::asPreview(withUsedColumns(uri, listed));
     FS_TRY(const cdc::TableAddress address, cdc::TableAddress::parse(uri_));

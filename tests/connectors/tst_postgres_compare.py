@@ -41,6 +41,15 @@ class Compare(PostgresSourceTest):
         self.wait_for_view()
         self.compare()
 
+    def test_places_that_the_job_lacks_are_not_rounded_away(self):
+        self.sql("ALTER TABLE t ADD d numeric(5, 2) DEFAULT 1.23")
+        self.define("SELECT id, d FROM t")
+        self.assert_caught_up()
+        self.sql("ALTER TABLE t ALTER d TYPE numeric(6, 3)")
+        self.compare()
+        self.sql("UPDATE t SET d = 1.234")
+        self.assertIn("more digits than the job keeps", self.compare(code=2).stderr)
+
     def test_concurrent_writes_are_no_difference(self):
         self.db.start_bank()
         self.define(BANK_TOTALS, *BANK_TABLES)
