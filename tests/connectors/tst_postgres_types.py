@@ -30,6 +30,9 @@ QUERIES = [
     """SELECT min(e) a, max(e) b, lower(max(c)) c, count(DISTINCT c) d, count(DISTINCT p) e,
         sum(p), avg(p), min(ip) f, max(m) g, string_agg(id::text, '' ORDER BY c, id DESC) h,
         count(DISTINCT r) i FROM x""",
+    """SELECT id, (c = 'ann'::text)::text a, (lower('ANN') <> c)::text b, strpos(c, 'O'::text),
+        (c = 'ann'::citext)::text c, (c LIKE 'a' || '%')::text d, nullif(c, 'ann'::text)::text e
+        FROM x""",
     "SELECT id FROM x WHERE t - INTERVAL '9 years' < now() - p",
     "SELECT id FROM x WHERE now() - t > p OR r = 'empty'",
     "SELECT lower(c), count(*) FROM x GROUP BY c",
@@ -60,6 +63,13 @@ class Types(PostgresSourceTest):
 
     def test_views_equal_those_of_the_database_in_its_dialect(self):
         self.compare_views("SET dialect = 'postgresql';")
+
+    def test_the_dialect_converts_addresses_and_joins_dimensions(self):
+        self.sql("ALTER TABLE x ADD grid int[] DEFAULT '{{1,2}}', ADD line int[] DEFAULT '{3,4}'")
+        self.query = """SELECT ip::text a, ip || '!' b, concat(ip, '!') c, (grid || line)::text d,
+            (line || grid)::text e, (grid || grid)::text f, '\n{5,\n6}'::int[]::text g FROM x"""
+        self.job = "--query", f"SET dialect = 'postgresql'; {self.db.tables('x')} {self.query}"
+        self.assert_caught_up()
 
     def test_what_only_the_database_can_compare_is_refused(self):
         for query, cause in {"r FROM x ORDER BY r": "order of the database's type int4range",

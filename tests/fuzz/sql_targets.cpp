@@ -403,7 +403,7 @@ std::vector<FuzzTarget> sqlTargets()
             {"sql-postgresql", runPostgresSql, postgresSqlSeeds},
             {"changes", runChanges, changeSeeds},
             {"decoded-value", runDecodedValue, decodedValueSeeds},
-            {"stored-text", runStoredText, storedTextSeeds, {"{\xd4}"}},
+            {"stored-text", runStoredText, storedTextSeeds, {"{\xd4}", "\n{}", "{\n}"}},
             {"foreign-text", runForeignText, foreignTextSeeds},
             {"stored-plan", runStoredPlan, planSeeds, planRegressions()},
             {"stage-rows", runStageRows, stageRowSeeds, {hugeConstantBatch()}}};

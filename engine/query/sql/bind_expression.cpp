@@ -95,6 +95,7 @@ Result<Scalar> ExpressionBinder::bind(const Syntax& node)
     }
     FS_TRY(Scalar value, bindNode(node));
     if (termCount(value) > kExpressionTermsMax) return expressionTooLarge(node.at);
+    if (isConstantOf(value, TypeKind::kText)) value.type.differsInPostgres = !node.has("sval");
     return value;
 }
 

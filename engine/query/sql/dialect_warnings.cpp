@@ -50,7 +50,7 @@ bool resultDiffersInPostgres(const std::string& name, const Scalars& arguments)
         || (has(TypeKind::kDate) && (has(TypeKind::kInterval) || has(TypeKind::kTime))))
         return true;
     const auto passesItOn = [](const Scalar& one) {
-        return hasOtherType(one) && one.type.kind != TypeKind::kInterval;
+        return hasOtherType(one) && one.type.kind != TypeKind::kInterval && !one.type.isText();
     };
     return std::ranges::any_of(arguments, passesItOn)
            && isListedIn(

@@ -109,12 +109,19 @@ bool hasNoLetters(const Scalar& text)
     return lower.ok() && upper.ok() && *lower == *upper;
 }
 
+// A cast or a function gives a constant the type TEXT. Only a plain literal becomes a CITEXT.
+bool isTypedText(const Scalar& value)
+{
+    return isLiteral(value) && value.type == DataType{TypeKind::kText}
+           && value.type.differsInPostgres;
+}
+
 // The operators and functions that the extension citext overloads.
 Result<Scalar> callOnCitext(const std::string& name, Scalars arguments, const OrdinaryCall& call)
 {
     if (isListedIn(" ~ ~~ !~ !~~ ", name)) return call(name + '*', std::move(arguments));
     Scalar& sought = arguments[1];
-    if (!isLiteral(sought) && sought.type != arguments[0].type)
+    if (isTypedText(sought) || (!isLiteral(sought) && sought.type != arguments[0].type))
         return call(name, std::move(arguments));
     if (name == "strpos") {
         for (Scalar& argument : arguments) {
@@ -179,8 +186,13 @@ Result<Scalar> callOnForeignTypes(const std::string& name, Scalars arguments,
     if (found == arguments.end()) return call(name, std::move(arguments));
     const DataType type = found->type;
     if (name == "nullif" && arguments.size() == 2) {
-        FS_TRY(const Scalar isEqual, call("=", arguments));
+        FS_TRY(const Scalar isEqual, callOnForeignTypes("=", arguments, call));
         return call("case", {isEqual, Scalar{}, arguments[0]});
+    }
+    if (foreignKindOf(type) == ForeignKind::kCitext && std::ranges::any_of(arguments, isTypedText)
+        && isListedIn(" = <> != < <= > >= in is_distinct ", name)) {
+        FS_TRY(*found, makeCast(*found, {TypeKind::kText}));
+        return call(name, std::move(arguments));
     }
     if (isListedIn(" array_contains array_position ", name)
         || (type.isArray() && isListedIn(" @> <@ && arrays_overlap ", name)))

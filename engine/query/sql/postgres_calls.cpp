@@ -96,7 +96,7 @@ Status convertTexts(const std::string& name, Scalars& arguments, const std::stri
             FS_TRY(part, isConcat ? paddedChar(part) : jsonOperand(part, zone));
         }
         if (!isConcat && !joinsTexts) continue;
-        FS_TRY(part, postgresCast(part, {TypeKind::kText}, zone));
+        FS_TRY(part, postgresCast(part, {TypeKind::kText}, zone, joinsTexts));
     }
     const bool isMatch = isListedIn(" ~ ~* !~ !~* ", name);
     if (isMatch || isListedIn(" ~~ ~~* !~~ !~~* octet_length ", name)) {

@@ -1,4 +1,5 @@
 #include "engine/query/pipeline/scalar/array_calls.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -89,6 +90,10 @@ Result<Scalar> postgresCast(Scalar value, DataType type, const std::string& zone
         type.modifier = isConstantOf(value, TypeKind::kText) ? intervalDaysOfText(value.text)
                         : value.type.kind == type.kind       ? value.type.modifier
                                                              : std::uint16_t{kDaysOrHours};
+    // Unlike the printed form, the cast has the length of the prefix.
+    if (isExplicit && foreignKindOf(value.type) == ForeignKind::kInet && !foreignKindOf(type)) {
+        FS_TRY(value, makeCast(value, normalizedType(value.type, true)));
+    }
     FS_TRY(value, castOperand(std::move(value), type, zone));
     if (isExplicit && type.kind == TypeKind::kText && type.form != TypeForm::kUuid
         && type.modifier != 0) {

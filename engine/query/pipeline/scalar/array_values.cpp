@@ -2,6 +2,7 @@
 
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/format/readable.h"
+#include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/scalar/json_forms.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
@@ -106,7 +107,7 @@ void appendStoredElement(Bytes& out, BytesView element, DataType type)
     if (!value.read(element, type, context)) return json::appendCompact(out, element);
     if (type.kind == TypeKind::kJson) return json::appendCompact(out, value.text);
     // Invalid UTF-8 becomes U+FFFD, which must have one spelling.
-    if (type.kind == TypeKind::kText)
+    if (type.kind == TypeKind::kText && !isUtf8(value.text))
         value.text = json::textOf(context.keep(jsonString(value.text)), context);
     json::appendValue(out, {type, &value.cell, &value.text}, 0);
 }

@@ -98,6 +98,14 @@ void removeElements(KernelCall& c)
     }
 }
 
+// The type of a database's column does not tell the dimensions of its values.
+bool hasOneDimensionLess(const KernelCall& c, std::size_t i)
+{
+    const BytesView array = c.text(i);
+    return elementOf(c.out.type).kind != TypeKind::kJson && array.starts_with('[') && array != "[]"
+           && array.find_first_not_of('[') + 1 == c.text(1 - i).find_first_not_of('[');
+}
+
 // Bit i of `Arrays`: argument i is an array, which counts as empty if it is NULL.
 template <unsigned Arrays>
 void joinArrays(KernelCall& c)
@@ -106,6 +114,10 @@ void joinArrays(KernelCall& c)
         Elements elements;
         Bytes single;
         for (const std::size_t i : {0U, 1U}) {
+            if (Arrays == 3 && hasOneDimensionLess(c, i)) {
+                elements.push_back(c.text(i));
+                continue;
+            }
             if ((Arrays >> i & 1U) != 0) {
                 std::ranges::copy(elementsOf(c.text(i)), std::back_inserter(elements));
                 continue;

@@ -63,13 +63,20 @@ void appendSorted(Bytes& out, BytesView value, int depth, ValueContext& context)
     out += items.isObject() ? '}' : ']';
 }
 
+BytesView withoutWhiteSpace(BytesView text)
+{
+    constexpr BytesView kWhiteSpace = " \t\n\r\v\f";
+    text.remove_prefix(std::min(text.find_first_not_of(kWhiteSpace), text.size()));
+    return text.substr(0, text.find_last_not_of(kWhiteSpace) + 1);
+}
+
 // Removes one element that is not a list.
 bool takeLiteralElement(BytesView& text, Bytes& out)
 {
     if (!text.starts_with('"')) {
         const BytesView written = text.substr(0, text.find_first_of(",{}\""));
         text.remove_prefix(written.size());
-        const BytesView word = trimmed(written);
+        const BytesView word = withoutWhiteSpace(written);
         const bool isNumber = parseNumber(word) && !isNull(Validator().valueOf(word));
         if (word == "NULL" || word == "null")
             out += "null";
@@ -111,9 +118,10 @@ void appendCompact(Bytes& out, BytesView value)
 
 std::optional<Bytes> arrayOfLiteral(BytesView text)
 {
+    text = withoutWhiteSpace(text);
     if (!text.starts_with('{')) return std::nullopt;
     Bytes out;
-    for (; !text.empty(); text = trimmed(text)) {
+    for (; !text.empty(); text = withoutWhiteSpace(text)) {
         const std::size_t sign = BytesView("{},").find(text[0]);
         if (sign != BytesView::npos) {
             out += "[],"[sign];
