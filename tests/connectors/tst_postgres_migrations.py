@@ -73,6 +73,16 @@ class Migrations(PostgresSourceTest):
             self.assert_refused("--reprocess")
             self.assert_caught_up("--reprocess")
 
+    def test_following_one_table_skips_no_bad_change_of_another(self):
+        self.sql("CREATE TABLE u (id int PRIMARY KEY, s text); INSERT INTO u VALUES (1, '1')")
+        self.define("SELECT id FROM t UNION ALL SELECT s::int FROM u",
+                    "t", "u (id INT PRIMARY KEY, s INT)")
+        self.assert_caught_up()
+        self.sql("UPDATE u SET s = 'word'")
+        self.assert_refused("not a valid")
+        self.sql("ALTER TABLE t ADD w int")
+        self.assertIn("not a valid", self.finish(*self.job, "--reprocess", code=2).stderr)
+
     def test_a_widening_beyond_the_plan_is_announced(self):
         self.sql("ALTER TABLE t ADD d numeric(5, 2)")
         self.job = "--query", f"SET dialect = 'postgresql'; {self.db.tables('t')} TABLE t"

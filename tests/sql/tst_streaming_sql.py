@@ -105,6 +105,21 @@ class StreamingSql(ProgramTest):
             SELECT v, rate FROM t LEFT JOIN r FOR SYSTEM_TIME AS OF t.ts ON r.k = t.k"""),
                          "0, 1,10 2,20 3,20 4, 5,50")
 
+    def test_a_version_that_arrives_after_the_watermark_is_reported(self):
+        job = "--keep-open", "--query", EVENTS + """
+            CREATE TABLE r (k TEXT PRIMARY KEY, rate BIGINT, since TIMESTAMP,
+                WATERMARK FOR since AS since) WITH (path = 'r.jsonl', envelope = 'upsert');
+            SELECT v, rate FROM t JOIN r FOR SYSTEM_TIME AS OF t.ts ON r.k = t.k"""
+
+        def report_after(*versions):
+            self.append("r.jsonl", *(json.dumps({"k": k, "rate": rate, "since": f"2026-03-0{day}"})
+                                     for k, rate, day in versions))
+            return self.finish(*job).stderr
+        self.append("t.csv", "k,v,ts", "a,1,2026-03-03", "b,2,2026-03-09")
+        self.assertNotIn("value error", report_after(("a", 10, 1), ("b", 10, 9)))
+        self.assertNotIn("value error", report_after(("a", 10, 1)))
+        self.assertIn("arrived after the watermark", report_after(("a", 20, 2)))
+
     def test_metadata_of_a_change(self):
         self.append("r.jsonl", json.dumps({"op": "c", "after": {"k": 1},
                                            "source": {"table": "r", "ts_ms": 1_772_359_200_000}}))
