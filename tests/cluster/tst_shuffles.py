@@ -46,7 +46,7 @@ class Shuffles(PartitionedTest):
         self.start_cluster(partitions=2, query=f"""SET state_ttl = '1 day';
             CREATE TABLE o (n BIGINT, customer TEXT PRIMARY KEY, shop TEXT, total BIGINT,
                 ts TIMESTAMP, WATERMARK FOR ts AS ts - INTERVAL '1' MINUTE)
-                WITH (uri = '{orders.uri}');""" + "".join(
+                WITH (uri = '{orders.uri}', idle = '1h');""" + "".join(
             f"CREATE MATERIALIZED VIEW {name} AS {query};" for name, query in views.items()))
         self.move(0)
         orders.send(900)

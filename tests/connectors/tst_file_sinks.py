@@ -43,6 +43,7 @@ class RotatedFiles(OfEveryFile, OfEverySink, SinkTest):
         self.spawn(*sink)
         self.delivered()
         self.stop(engine)
+        self.wait_for(lambda: not list(self.folder.glob(".out*")))  # a shutdown stops compressing
         self.stop(self.process)
         self.assert_each_once()
         self.assertEqual({path.suffix for path in self.closed()}, {".zst"})
