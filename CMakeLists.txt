@@ -54,12 +54,7 @@ if(MOLD_PROGRAM)
     add_link_options(-fuse-ld=mold)
 endif()
 if(FORESHARD_SANITIZE)
-    add_compile_options(-fsanitize=${FORESHARD_SANITIZE} -fno-omit-frame-pointer -g1)
-    # GCC takes twice as long over instrumented code with -O1.
-    add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Og>)
-    add_link_options(-fsanitize=${FORESHARD_SANITIZE})
-    # As GCC's manual says of sanitizers: they make this warning speak up for nothing.
-    add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+    include(cmake/ForeshardSanitizers.cmake)
 endif()
 
 # In a header, so that units without a planted bug come from the default build's compiler cache.
@@ -69,7 +64,7 @@ if(FORESHARD_FUZZ)
     if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
         message(FATAL_ERROR "FORESHARD_FUZZ needs clang's libFuzzer: configure with --preset fuzz")
     endif()
-    add_compile_options(-fsanitize=fuzzer-no-link -O1)
+    add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
 add_subdirectory(cmake/deferred)

@@ -59,6 +59,20 @@ endfunction()
 # No test may ask the metadata service of a cloud instance.
 set(FORESHARD_TEST_ENVIRONMENT OPENBLAS_NUM_THREADS=1 OMP_NUM_THREADS=1 AWS_EC2_METADATA_DISABLED=true)
 
+# For a library that a test preloads, also into programs without a sanitizer.
+function(fs_omit_sanitizers target)
+    target_compile_options(${target} PRIVATE -fno-sanitize=all)
+    target_link_options(${target} PRIVATE -fno-sanitize=all)
+endfunction()
+
+# fs_set_timeout(seconds test...)
+function(fs_set_timeout seconds)
+    if(FORESHARD_SANITIZE)
+        math(EXPR seconds "10 * ${seconds}")
+    endif()
+    set_tests_properties(${ARGN} PROPERTIES TIMEOUT ${seconds})
+endfunction()
+
 # fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 180] [ALONE])
 # A Qt Test, run without a display. The tests of a layer share one program, and tests/NAME in the
 # build folder is a link to it. ALONE gives a test a program of its own. Tests with a longer
@@ -76,7 +90,8 @@ function(fs_add_test name)
         target_link_libraries(${name} INTERFACE ${ARG_DEPENDS})
     endif()
     add_test(NAME ${name} COMMAND ${CMAKE_BINARY_DIR}/tests/${name})
-    set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT} COST ${ARG_TIMEOUT}
+    fs_set_timeout(${ARG_TIMEOUT} ${name})
+    set_tests_properties(${name} PROPERTIES COST ${ARG_TIMEOUT}
         ENVIRONMENT "QT_QPA_PLATFORM=offscreen;${FORESHARD_TEST_ENVIRONMENT}")
 endfunction()
 
@@ -91,7 +106,8 @@ function(fs_add_python_tests)
     foreach(script IN LISTS scripts)
         get_filename_component(test ${script} NAME_WE)
         add_test(NAME ${test} COMMAND ${python} -B ${script} -v)
-        set_tests_properties(${test} PROPERTIES TIMEOUT 1800 COST 300 ENVIRONMENT
+        fs_set_timeout(1800 ${test})
+        set_tests_properties(${test} PROPERTIES COST 300 ENVIRONMENT
             "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${helpers};${FORESHARD_TEST_ENVIRONMENT}")
     endforeach()
 endfunction()

@@ -5,7 +5,8 @@ function(fs_add_seeds name first last thorough_last)
     add_test(NAME ${name} COMMAND foreshard simulate --seed ${first}..${last} ${ARGN})
     add_test(NAME ${name}_thorough CONFIGURATIONS thorough
         COMMAND foreshard simulate --seed ${next}..${thorough_last} ${ARGN})
-    set_tests_properties(${name} ${name}_thorough PROPERTIES TIMEOUT 1200 COST 300 LABELS seeds)
+    fs_set_timeout(1200 ${name} ${name}_thorough)
+    set_tests_properties(${name} ${name}_thorough PROPERTIES COST 300 LABELS seeds)
 endfunction()
 
 # What is tested is optimised; a test's own code takes longer to compile than to run.

@@ -15,7 +15,7 @@ import time
 
 from brokers import NATS_SERVER
 from hosts import Loopback, Namespace
-from program import PROGRAM, ROOT, ProgramTest, polling_pauses, rows_of
+from program import PROGRAM, ROOT, SLOWDOWN, ProgramTest, polling_pauses, rows_of
 
 REVIEWS = ROOT.parent / "shared/data/streams/reviews.csv"
 KEYED = {"key": "vendorId", "value": "rating"}
@@ -146,7 +146,7 @@ class ClusterTest(ProgramTest):
                 (pathlib.Path(kept) / self.id() / log.name).write_bytes(log.read_bytes())
 
     def wait_for(self, condition, seconds=60):
-        end = time.monotonic() + seconds
+        end = time.monotonic() + seconds * SLOWDOWN
         pauses = polling_pauses(self.POLL_SECONDS_MAX)
         while not (answer := condition()):
             if time.monotonic() > end:

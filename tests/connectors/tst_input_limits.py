@@ -61,7 +61,8 @@ class Expressions(CountingTest):
         engine = subprocess.Popen(
             [PROGRAM, "run", "--data", f"d{count}", "--until-end", "--predictor", "off",
              *self.flags("csv:in", "--let", MEBIBYTE, *job)], cwd=self.folder,
-            env={**os.environ, "ASAN_OPTIONS": "quarantine_size_mb=1"})
+            env={**os.environ,
+                 "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + " quarantine_size_mb=1"})
         _, engine.returncode, usage = os.wait4(engine.pid, 0)
         self.assertEqual(engine.returncode, 0)
         return usage.ru_maxrss / 1024

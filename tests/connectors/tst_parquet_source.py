@@ -10,7 +10,7 @@ from decimal import Decimal
 from uuid import UUID
 
 from parquet_peers import Lake, duck, needs_parquet, order_rows, orders, pa, write_file
-from program import PROGRAM, ProgramTest
+from program import PROGRAM, SANITIZED, ProgramTest
 
 TABLE = "CREATE TABLE t WITH (path = 'in', format = 'parquet');"
 COUNT = "SELECT count(*) AS c, sum(n) AS s FROM t"
@@ -188,7 +188,7 @@ class ParquetSource(ProgramTest):
             engine.terminate()
             engine.wait()
             self.assertEqual(self.results()[1:], [["3001"]])
-            if b"san_init" not in PROGRAM.read_bytes():  # a sanitizer multiplies the memory
+            if not SANITIZED:
                 self.assertLess(int(peak[1]), 700_000)
 
     def test_a_row_beyond_the_memory_budget_fails_its_file(self):

@@ -101,6 +101,7 @@ add_dependencies(soak foreshard)
 
 # Preloaded into the program by tst_disk_faults, so it must not bring a sanitizer of its own.
 add_library(disk_faults MODULE disk_faults.cpp)
+fs_omit_sanitizers(disk_faults)
 target_link_libraries(disk_faults PRIVATE fs_common)
 set_target_properties(disk_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_dependencies(tst_disk_faults disk_faults)

@@ -8,6 +8,7 @@
 #include "tests/e2e/program.h"
 #include "tests/e2e/serial.h"
 #include "tests/e2e/stream_file.h"
+#include "tests/support/sanitized.h"
 
 #include <QElapsedTimer>
 #include <QFile>
@@ -273,10 +274,12 @@ void HostileSendersTest::bigMessages_fromManyPeers_areBoundedAndTheirMemoryIsGiv
         most = std::max(most, rssKilobytes(engine.pid()));
     }
     peers.clear();
-    QTRY_VERIFY2_WITH_TIMEOUT(rssKilobytes(engine.pid()) - before < 16 * 1024,
-                              qPrintable(QString::number(rssKilobytes(engine.pid()) - before)),
-                              2'500);
-    QVERIFY2(most - before < 64 * 1024, qPrintable(QString::number(most - before)));
+    if (!kIsSanitized) {
+        QTRY_VERIFY2_WITH_TIMEOUT(rssKilobytes(engine.pid()) - before < 16 * 1024,
+                                  qPrintable(QString::number(rssKilobytes(engine.pid()) - before)),
+                                  2'500);
+        QVERIFY2(most - before < 64 * 1024, qPrintable(QString::number(most - before)));
+    }
     engine.terminate();
     QVERIFY(engine.waitForEnd(5'000));
     QCOMPARE(engine.outcome().exitCode, 0);
@@ -299,7 +302,7 @@ void HostileSendersTest::messageOfManyParts_thatNeverEnds_endsTheConnection()
             open = peer.say(parts);
         QVERIFY(!open);
     }
-    QVERIFY(rssKilobytes(engine.pid()) - before < 16 * 1024);
+    QVERIFY(kIsSanitized || rssKilobytes(engine.pid()) - before < 16 * 1024);
     engine.terminate();
     QVERIFY(engine.waitForEnd(60'000));
     QCOMPARE(engine.outcome().exitCode, 0);

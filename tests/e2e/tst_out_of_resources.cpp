@@ -1,6 +1,7 @@
 // The real program where memory, threads, room for its output or an answer do not come.
 #include "tests/e2e/program.h"
 #include "tests/support/reserved_port.h"
+#include "tests/support/sanitized.h"
 
 #include <QDir>
 #include <QFile>
@@ -72,6 +73,7 @@ void OutOfResourcesTest::run_withTooLittleAddressSpace_saysSoAndIsNotEndedByASig
 
 void OutOfResourcesTest::run_withTooLittleAddressSpace_saysSoAndIsNotEndedByASignal()
 {
+    if (kIsSanitized) QSKIP("a sanitizer cannot start within this address space");
     QFETCH(int, kilobytes);
     const Outcome outcome =
         limited(QStringLiteral("ulimit -v %1").arg(kilobytes),

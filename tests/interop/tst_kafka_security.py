@@ -97,8 +97,7 @@ class Logins(ProgramTest):
         folder = subprocess.check_output(["pkg-config", "--variable=libdir", "rdkafka"], text=True)
         library = f"{folder.strip()}/librdkafka.so.1"
         settings = sasl_login()
-        self.enterContext(mock.patch.dict(os.environ, LD_PRELOAD=library,
-                                          ASAN_OPTIONS="verify_asan_link_order=0"))
+        self.enterContext(mock.patch.dict(os.environ, LD_PRELOAD=library))
         if ctypes.CDLL(library).rd_kafka_version() >= 0x02060100:
             self.assert_works(settings)
         else:

@@ -14,6 +14,9 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("FORESHARD", ROOT / "build/bin/foreshard"))
 THOROUGH = os.environ.get("FORESHARD_THOROUGH") == "1"
+# A sanitizer multiplies the program's time and memory. The test presets set this.
+SANITIZED = "FORESHARD_SANITIZED" in os.environ
+SLOWDOWN = 4 if SANITIZED else 1
 # No test may ask the metadata service of a cloud instance, also if it is run without ctest.
 os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
 
@@ -35,7 +38,7 @@ def polling_pauses(longest):
         poll_start = time.monotonic() + pause
         yield pause
         is_expensive = time.monotonic() - poll_start > 0.01
-        pause = min(1.4 * pause, longest) if is_expensive else 0.02
+        pause = min(1.4 * pause, longest) * SLOWDOWN if is_expensive else 0.02
 
 
 def rows_of(text):
@@ -60,8 +63,9 @@ class ProgramTest(unittest.TestCase):
         return path.read_text("latin-1") if path.exists() else ""
 
     def call(self, *arguments, code=0):
-        done = subprocess.run([PROGRAM, *map(str, arguments)], cwd=self.folder, timeout=120,
-                              stdin=subprocess.DEVNULL, capture_output=True, encoding="latin-1")
+        done = subprocess.run([PROGRAM, *map(str, arguments)], cwd=self.folder,
+                              timeout=120 * SLOWDOWN, stdin=subprocess.DEVNULL,
+                              capture_output=True, encoding="latin-1")
         if code is not None:
             self.assertEqual(done.returncode, code, done.stderr)
         return done
@@ -88,7 +92,7 @@ class ProgramTest(unittest.TestCase):
         return rows_of(self.call("results", "--data", "data", *arguments).stdout)
 
     def wait_for(self, condition):
-        end = time.monotonic() + 60
+        end = time.monotonic() + 60 * SLOWDOWN
         pauses = polling_pauses(self.POLL_SECONDS_MAX)
         while not (answer := condition()):
             self.assertLess(time.monotonic(), end, "it never came")

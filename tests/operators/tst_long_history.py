@@ -6,7 +6,7 @@ import sqlite3
 import subprocess
 import unittest
 
-from program import PROGRAM, ProgramTest
+from program import PROGRAM, SANITIZED, ProgramTest
 
 KEYS = [f"{n:02}" + "k" * 200 for n in range(40)]
 WINDOWS = ("--source", "csv:in.csv", "--key", "k", "--time", "at", "--agg", "sum(v)",
@@ -136,7 +136,8 @@ class QueryTest(ProgramTest):
         read_by_all, memory_of_all = self.cost()
         self.assertLess(self.cost("--key", "c7")[0], read_by_all / 2)
         top = ("--order-by", "sum desc", "--limit", "2")
-        self.assertLess(self.cost(*top)[1], memory_of_all / 2)
+        if not SANITIZED:
+            self.assertLess(self.cost(*top)[1], memory_of_all / 2)
         self.assertEqual([row[0] for row in self.results(*top)[1:]], ["c499999", "c499998"])
 
     def test_formulas_are_escaped_on_request_and_reported_otherwise(self):

@@ -4,7 +4,7 @@ import os
 import subprocess
 import unittest
 
-from program import PROGRAM, ProgramTest
+from program import PROGRAM, SANITIZED, ProgramTest
 
 TABLES = """CREATE TABLE t (k BIGINT, items BIGINT[], ts TIMESTAMP) WITH (path = 't.jsonl');
     CREATE TABLE l (k BIGINT, v BIGINT) WITH (path = 'l.csv');"""
@@ -23,7 +23,7 @@ class MultipliedRows(ProgramTest):
                               cwd=self.folder) as engine:
             _, status, usage = os.wait4(engine.pid, 0)
         self.assertEqual((status, self.results()[1:]), (0, [[str(answer)]]))
-        if not any(name in PROGRAM.read_bytes() for name in (b"__asan_init", b"__tsan_init")):
+        if not SANITIZED:
             self.assertLess(usage.ru_maxrss, 200 * 1024)
 
     def test_pairs_of_one_large_array(self):

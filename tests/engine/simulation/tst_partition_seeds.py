@@ -4,7 +4,7 @@ import os
 import subprocess
 import unittest
 
-from program import THOROUGH
+from program import SLOWDOWN, THOROUGH
 
 SEEDS = 100 if THOROUGH else 20
 REPEATED = 10 if THOROUGH else 4
@@ -14,7 +14,7 @@ PROTOCOL_SEEDS = 100 if THOROUGH else 10
 
 def simulate(*arguments):
     return subprocess.run([os.environ["FORESHARD"], "simulate", "--json", *arguments],
-                          capture_output=True, text=True, timeout=500)
+                          capture_output=True, text=True, timeout=500 * SLOWDOWN)
 
 
 def reports(*arguments):

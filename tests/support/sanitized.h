@@ -1,0 +1,13 @@
+#pragma once
+// A sanitizer reserves terabytes of address space and holds freed memory back, so only builds
+// without one can check the memory of a process.
+
+namespace foreshard {
+
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+inline constexpr bool kIsSanitized = true;
+#else
+inline constexpr bool kIsSanitized = false;
+#endif
+
+}  // namespace foreshard
