@@ -3,6 +3,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/sql/database_tables.h"
+#include "app/sql/tolerated_types.h"
 #include "engine/common/model/connectors/table_option_reader.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/format/database_changes.h"
@@ -57,7 +58,7 @@ Status ComparedTable::setAddress(const std::string& url)
         appendOption(uri, "table", stored.table);
     }
     // With the used columns as its column list, the reader selects no others.
-    sql::SourceTable listed = table();
+    sql::SourceTable listed = withToleratedTypes(table(), plan_.dialect, /*orderedEnums=*/{});
     listed.options[kDeclaredColumnsOption] = "\n";
     uri_ = cdc::asPreview(withUsedColumns(uri, listed));
     FS_TRY(const cdc::TableAddress address, cdc::TableAddress::parse(uri_));

@@ -50,6 +50,15 @@ class Compare(PostgresSourceTest):
         self.sql("UPDATE t SET d = 1.234")
         self.assertIn("more digits than the job keeps", self.compare(code=2).stderr)
 
+    def test_migrations_that_the_job_follows_are_compared(self):
+        self.sql("""CREATE TYPE mood AS ENUM ('a', 'b');
+            ALTER TABLE t ADD m mood DEFAULT 'a', ADD f real DEFAULT 0.5""")
+        self.define("SELECT id, m, f FROM t")
+        self.assert_caught_up()
+        self.sql("ALTER TYPE mood RENAME VALUE 'a' TO 'z'; ALTER TABLE t ALTER f TYPE float8")
+        self.assert_caught_up()
+        self.assertEqual(self.compare().stdout, "")
+
     def test_concurrent_writes_are_no_difference(self):
         self.db.start_bank()
         self.define(BANK_TOTALS, *BANK_TABLES)
