@@ -3,6 +3,7 @@
 #include "app/host/daily_peak.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/connectors/format/source_uri.h"
+#include "engine/common/wire/codec.h"
 
 #include <algorithm>
 #include <memory>
@@ -29,16 +30,29 @@ SynthOptions optionsOf(const std::string& source)
 ScenarioPlayer::ScenarioPlayer(EngineHost& engine, const std::string& source)
     : engine_(engine), stream_(optionsOf(source))
 {
-    strand_.post([this] { look(); });
+    const Status opened = engine_.network().open(kActor, strand_,
+        [this](const std::string& /*from*/, const Bytes& bytes) { onReply(bytes); });
+    if (!opened.ok())
+        engine_.note(EventSeverity::kError, EventCode::kScenarioStep,
+                     opened.error().during("start the scenario").message);
+    else
+        strand_.post([this] { look(); });
+}
+
+ScenarioPlayer::~ScenarioPlayer()
+{
+    strand_.stop();
+    engine_.network().close(kActor);
 }
 
 void ScenarioPlayer::look()
 {
     const Instant now = strand_.now();
     if (!script_) begin(now);
-    if (seedAt_ && now >= *seedAt_) seedHistory(now);
-    if (resumeAt_) repeatResume(now);
+    if (seeding_ && now >= seeding_->at) seedHistory(*seeding_, now);
     if (heldUntil_) holdAutoscaling(now);
+    if (settingMode_ && now >= settingMode_->at)
+        send(AutoscaleCommand{.setsMode = true, .mode = mode_}, *settingMode_, now);
     if (script_) {
         const std::vector<ShopScript::Cue> due = script_->due(std::max(now - zero_, Nanos{0}));
         // Nothing happens any more in a shop whose stream has ended.
@@ -61,9 +75,10 @@ void ScenarioPlayer::begin(Instant now)
     script_.emplace(stream_.scenario, static_cast<std::uint32_t>(snapshot.nodes.size()),
                     streamTime);
     if (stream_.scenario.name != kDailyPeakScenario) return;
-    seedAt_ = now + kMeasureCostFor;
+    if (snapshot.capacity.historyMinutes < kMinutesPerDay)
+        seeding_ = Repetition{now + kMeasureCostFor, ++lastId_};
     if (snapshot.capacity.mode != AutoscaleMode::kAuto) return;
-    setAutoscaleMode(AutoscaleMode::kOff);
+    setAutoscaleMode(AutoscaleMode::kOff, now);
     heldUntil_ = now + kFirstForecastWithin;
 }
 
@@ -71,31 +86,36 @@ void ScenarioPlayer::holdAutoscaling(Instant now)
 {
     if (now < *heldUntil_ && engine_.snapshot().capacity.advice.gate != CapacityGate::kOpen) return;
     heldUntil_.reset();
-    resumeAt_ = now + kRepeatCommandAfter;
-    setAutoscaleMode(AutoscaleMode::kAuto);
+    setAutoscaleMode(AutoscaleMode::kAuto, now);
 }
 
-// Control drops a command while it has no leader.
-void ScenarioPlayer::repeatResume(Instant now)
+void ScenarioPlayer::setAutoscaleMode(AutoscaleMode mode, Instant now)
 {
-    if (engine_.snapshot().capacity.mode != AutoscaleMode::kOff) return resumeAt_.reset();
-    if (now < *resumeAt_) return;
-    resumeAt_ = now + kRepeatCommandAfter;
-    setAutoscaleMode(AutoscaleMode::kAuto);
+    mode_ = mode;
+    settingMode_ = Repetition{now, ++lastId_};
 }
 
-void ScenarioPlayer::setAutoscaleMode(AutoscaleMode mode)
+void ScenarioPlayer::seedHistory(Repetition& repetition, Instant now)
 {
-    engine_.command({.actor = kActor, .body = AutoscaleCommand{.setsMode = true, .mode = mode}});
+    repetition.at = now + kMeasureCostFor;
+    Result<LoadSeries> series = earlierShopLoad(stream_, now - zero_, engine_.snapshot());
+    if (series.ok()) send(SeedLoadCommand{*std::move(series)}, repetition, now);
 }
 
-void ScenarioPlayer::seedHistory(Instant now)
+void ScenarioPlayer::send(CommandBody body, Repetition& repetition, Instant now)
 {
-    const ClusterSnapshot status = engine_.snapshot();
-    if (status.capacity.historyMinutes >= kMinutesPerDay) return seedAt_.reset();
-    seedAt_ = now + kMeasureCostFor;
-    if (Result<LoadSeries> series = earlierShopLoad(stream_, now - zero_, status); series.ok())
-        engine_.command({.actor = kActor, .body = SeedLoadCommand{*std::move(series)}});
+    repetition.at = now + kRepeatCommandAfter;
+    const Command command{.id = repetition.id, .actor = kActor, .body = std::move(body)};
+    engine_.network().send(kActor, "control", encode(command));
+}
+
+void ScenarioPlayer::onReply(const Bytes& bytes)
+{
+    const Result<Message> message = decode(bytes);
+    const auto* const reply = message.ok() ? std::get_if<CommandReply>(&*message) : nullptr;
+    if (reply == nullptr || (!reply->ok && reply->code != Errc::kInvalid)) return;
+    if (seeding_ && seeding_->id == reply->id) seeding_.reset();
+    if (settingMode_ && settingMode_->id == reply->id) settingMode_.reset();
 }
 
 void ScenarioPlayer::play(const ShopScript::Cue& cue)

@@ -5,7 +5,7 @@ import statistics
 import time
 import unittest
 
-from program import THOROUGH, ProgramTest
+from program import ProgramTest
 
 
 class DailyPeak(ProgramTest):
@@ -14,16 +14,21 @@ class DailyPeak(ProgramTest):
         capacity = json.loads(done.stdout)["capacity"] if done.returncode == 0 else None
         return capacity and capacity["history_minutes"] >= 6 * 1440 and capacity["mode"] == "auto"
 
+    def earlier_days(self):
+        """An election can undo the import, until the demo repeats it."""
+        done = self.ctl("load-history", "export", "--json")
+        minutes = json.loads(done.stdout)["minutes"] if done.returncode == 0 else []
+        return len(minutes) >= 6 * 1440 and minutes
+
     def test_three_members_and_a_peak_on_each_earlier_day(self):
         self.start("--scenario", "daily-peak", "--source", "synth:shop?rate=200")
         self.wait_for(self.is_prepared)
         self.assertEqual(len(self.wait_for(self.status)["raft"]["members"]), 3)
-        minutes = json.loads(self.ctl("load-history", "export", "--json").stdout)["minutes"]
+        minutes = self.wait_for(self.earlier_days)
         for day in range(5):
             loads = [minute["load"] for minute in minutes[1440 * day:1440 * (day + 1)]]
             self.assertGreater(max(loads), 2 * statistics.median(loads))
 
-    @unittest.skipUnless(THOROUGH, "sometimes fails under load, for an unknown reason")
     def test_autoscaling_begins_also_during_an_election(self):
         engine = self.start("--scenario", "daily-peak", "--source", "synth:shop?rate=200")
         self.wait_for(lambda: "autoscaling: off" in self.ctl("capacity").stdout)
