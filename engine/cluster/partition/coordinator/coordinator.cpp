@@ -186,7 +186,8 @@ void Coordinator::tick()
         settledAt_ = view_.now();
     for (const auto& service : services_.all)
         if (view_.isComplete()) service->tick();
-    if (hasJob(keeper_.roster(), view_.table())) core_.decide();
+    if (hasJob(keeper_.roster(), view_.table()))
+        core_.decide(keeper_.roster().change.step == GenerationStep::kPreparing);
     commit();
     if (shouldResign()) keeper_.handOver();
     if (++ticks_ % kTicksPerSnapshot == 0 && hasStatus())

@@ -61,7 +61,7 @@ CoordinatorCore::Fitness CoordinatorCore::fitness(const std::string& machine) co
     return PartitionPlacement::fitness(view_, draft_, machine);
 }
 
-void CoordinatorCore::decide()
+void CoordinatorCore::decide(bool preparesGeneration)
 {
     if (view_.isUndivided()) {
         if (!isCommitted()) return;
@@ -84,6 +84,7 @@ void CoordinatorCore::decide()
             relocateIfFailing(row);
         if (!view_.isLost(row.owner)) guests_.decide(draft_, row, events_);
     }
+    if (preparesGeneration) return;
     fillNewMachines();
     balance();
 }

@@ -20,7 +20,9 @@ public:
 
     explicit CoordinatorCore(CoordinatorView& view);
 
-    void decide();
+    // A partition's new worker writes to its log, which fails the switch to another generation. So
+    // only necessary moves begin while `preparesGeneration`.
+    void decide(bool preparesGeneration);
     // Returns the text of the reply. A dry run or a refusal leaves the draft unchanged.
     Result<std::string> execute(const Command& command);
     // From a partition's worker on `from`. Returns the wishes that no machine can meet.

@@ -15,6 +15,11 @@ constexpr Nanos kRoundMax = 1s;
 // Before the sources stay stopped, watermarks get so long to close their windows.
 constexpr Nanos kCalmBeforeStop = 1s;
 
+bool hasMovingPartition(const PartitionTable& table)
+{
+    return std::ranges::any_of(table.rows, [](const auto& row) { return !row.target.empty(); });
+}
+
 }  // namespace
 
 SavepointCoordinator::SavepointCoordinator(CoordinatorPort port)
@@ -158,6 +163,10 @@ void SavepointCoordinator::endRound(std::vector<SavepointReport> reports)
         if (const auto cut = task_->finder.take(std::move(reports), now)) commit(*cut);
     } else if (obeyed) {
         const bool stops = task_->name.starts_with(kStoppingSavepoint);
+        // A move that ends after the stop would write past the cut.
+        if (stops && hasMovingPartition(port_.view.table())
+            && task_->deadline - now > kPatience / 2)
+            return;
         task_->step = stops ? SavepointStep::kStop : SavepointStep::kPause;
         task_->finder = CutFinder(stops ? kCalmBeforeStop : Nanos{0});
         task_->pausedAt = now;
