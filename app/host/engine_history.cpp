@@ -1,9 +1,21 @@
 #include "app/host/engine_history.h"
 
 #include "app/host/history_file.h"
+#include "engine/common/base/report_rest.h"
 #include "engine/common/model/data_directory.h"
 
 namespace foreshard {
+namespace {
+
+void repeatEverySecond(Strand& strand, const std::function<void()>& task)
+{
+    strand.postAfter(1s, [&strand, task] {
+        task();
+        repeatEverySecond(strand, task);
+    });
+}
+
+}  // namespace
 
 std::unique_ptr<EngineHistory> EngineHistory::open(Options options,
                                                    const std::unique_ptr<EngineParts>& parts,
@@ -63,14 +75,18 @@ void EngineHistory::close()
 
 void EngineHistory::sampleSoon()
 {
-    writeStrand_.postAfter(1s, [this] {
-        parts_->controlSeats()->post([this](ControlDriver& control) {
-            const auto sample = std::make_shared<ClusterSnapshot>(control.snapshot());
-            if (completeSample_) completeSample_(*sample);
-            writer_->sample(sample);
-        });
-        sampleSoon();
-    });
+    const auto nextAt = std::make_shared<std::atomic<Instant>>();
+    const auto takeSample = [this, nextAt](ControlDriver& control) {
+        const Instant began = writeStrand_.now();
+        if (began < nextAt->load()) return;
+        const auto sample = std::make_shared<ClusterSnapshot>(control.snapshot());
+        if (completeSample_) completeSample_(*sample);
+        const Instant now = writeStrand_.now();
+        *nextAt = now + restAfterReport(sample->shards.size(), now - began);
+        writer_->sample(sample);
+    };
+    repeatEverySecond(writeStrand_,
+                      [this, takeSample] { parts_->controlSeats()->post(takeSample); });
 }
 
 // Repeats until a control takes the event: before the first election there is none.

@@ -7,7 +7,7 @@ import subprocess
 import unittest
 import urllib.parse
 
-from program import ROOT, SANITIZED, ProgramTest, reserve_port
+from program import ROOT, ProgramTest, reserve_port
 from tst_zmq import by_hand, chunk, row
 
 RULES = ROOT / "resources/prometheus/alerts.yml"
@@ -108,9 +108,8 @@ class Monitoring(ProgramTest):
                          re.findall(r"alert: (\w+)", RULES.read_text()))
 
     def test_series_are_few_however_many_shards_there_are(self):
-        shards = 500 if SANITIZED else 5000  # more would starve the control log
-        self.start(*SYNTH, "--shards", str(shards), "--members", "3", "--metrics", self.address)
-        self.wait_for(lambda: self.series().get('foreshard_shards{state="live"}') == shards)
+        self.start(*SYNTH, "--shards", "5000", "--members", "3", "--metrics", self.address)
+        self.wait_for(lambda: self.series().get('foreshard_shards{state="live"}') == 5000)
         self.wait_for(lambda: 'foreshard_raft_member_leads{member="2"}' in self.series())
         self.assertLess(len(self.series()), 150)
 

@@ -113,9 +113,11 @@ void revokeUnwanted(const ControlView& view, const OwnershipCore& ownership,
 }
 
 // The clock starts with the process, so the default instant may be recent; it means "never".
-bool wasJustTold(Instant now, Instant told)
+bool wasJustTold(const ControlView& view, Instant now, Instant told)
 {
-    return told != Instant{} && now - told < kAssignAgain;
+    // A node takes seconds to start thousands of shards, and repeated orders would delay it further.
+    const Nanos patience = kAssignAgain * (1 + std::ssize(view.assignment.shards) / 1024);
+    return told != Instant{} && now - told < patience;
 }
 
 // `told`: when the target was told last.
@@ -124,7 +126,7 @@ void letFollow(const ControlView& view, const LoadTracker& loads, Instant now, c
 {
     const ShardId id = move.shard();
     const ShardAssignment& owner = view.assignment.shards.at(id);
-    if (view.pending.any(id) || wasJustTold(now, told) || !isSettled(view.state, owner)) return;
+    if (view.pending.any(id) || wasJustTold(view, now, told) || !isSettled(view.state, owner)) return;
     told = now;
     effects.send(nodeAddress(move.to()), followFor(view, owner, loads.of(id).interval.ms));
 }
@@ -389,7 +391,7 @@ void OwnershipCore::assign(Instant now, ShardId id, Effects& effects)
     const ShardAssignment& owner = view_.assignment.shards.at(id);
     const bool unborn = !isBorn(view_.state, owner)
                         || (hasLostState(view_.state, owner) && !view_.nodesReadBoxes);
-    if (unborn || wasJustTold(now, shard.lastAssign)) return;
+    if (unborn || wasJustTold(view_, now, shard.lastAssign)) return;
     shard.lastAssign = now;
     noteRestoreFromNothing(view_, id, effects);
     Assign assign = assignFor(view_, owner, loads_.of(id).interval.ms);

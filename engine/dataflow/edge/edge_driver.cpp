@@ -15,6 +15,7 @@
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/senders.h"
+#include "engine/common/base/report_rest.h"
 
 #include <algorithm>
 #include <utility>
@@ -184,7 +185,8 @@ void EdgeDriver::tick()
     ingest_->tick(now);
     watchFiles();
     sendReport(now);
-    timer_.schedule(kTick * pace_);
+    const Nanos rest = restAfterReport(routes_.shards.size(), env_.strand.now() - now);
+    timer_.schedule(std::max<Nanos>(kTick * pace_, rest));
 }
 
 void EdgeDriver::watchFiles()

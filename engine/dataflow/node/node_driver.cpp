@@ -10,6 +10,7 @@
 #include "engine/common/wire/column_frame.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/senders.h"
+#include "engine/common/base/report_rest.h"
 
 #include <algorithm>
 #include <utility>
@@ -410,7 +411,7 @@ void NodeDriver::fail(const Error& error)
 
 void NodeDriver::sendReport(Instant now)
 {
-    ticks_.report = ticks_.sent = now;
+    ticks_.report = now;
     NodeReport report;
     report.node = options_.node;
     report.incarnation = options_.incarnation;
@@ -436,6 +437,8 @@ void NodeDriver::sendReport(Instant now)
     }
     report.failure = failure_;
     env_.network.send(address_, "control", encode(report));
+    // The rest counts as part of sending.
+    ticks_.sent = now + restAfterReport(shards_.size(), env_.strand.now() - now);
 }
 
 }  // namespace foreshard
