@@ -3,6 +3,9 @@ if(NOT TARGET foreshard)
     return()
 endif()
 fs_add_python_tests()
+if(FORESHARD_SANITIZE) # One of these clusters then needs two cores.
+    set_tests_properties(tst_partition_autoscale tst_whole_story PROPERTIES RUN_SERIAL ON)
+endif()
 
 add_library(skewed_clock MODULE skewed_clock.cpp)
 fs_omit_sanitizers(skewed_clock)

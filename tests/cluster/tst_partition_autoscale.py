@@ -115,7 +115,8 @@ class PartitionAutoscale(MovingTest):
                       if one["name"] == second.name)
         self.until(lambda status: status["raft"]["leader"] == member
                    or not first.ctl("transfer-leader", member, check=False))
-        self.assertIn(str(second.data), requested(1))
+        # The former leader may have repeated its request before the transfer.
+        self.wait_for(lambda: str(second.data) in requested(1))
         history = rows_of(second.ctl("load-history", "export").stdout)
         self.assertEqual(sum(row[1] != "" and float(row[1]) == 0.25 for row in history[1:]), 120)
         second.ctl("autoscale", "--nodes", "2..2")

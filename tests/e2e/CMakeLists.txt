@@ -109,6 +109,7 @@ add_dependencies(tst_disk_faults disk_faults)
 # Not linked into the test: nothing but the module and this sees LibTorch.
 if(TARGET foreshard_predictor)
     add_executable(model_maker model_maker.cpp)
+    fs_omit_sanitizers(model_maker) # It runs only LibTorch, which leaks when it is linked.
     target_link_libraries(model_maker PRIVATE fs_common torch torch_cpu c10)
     set_target_properties(model_maker PROPERTIES
         RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)

@@ -10,7 +10,7 @@ import time
 import unittest
 
 import reference
-from program import ROOT, ProgramTest, rows_of
+from program import ROOT, SLOWDOWN, ProgramTest, rows_of
 
 SECOND, DAY = 1000, 86_400_000
 # With all operators side by side; all 200,000 take minutes.
@@ -106,7 +106,8 @@ class ExactOperators(ProgramTest):
     def disturbed(self, flags, records):
         flags = [*flags, "--sink", "csv:out.csv", "--members", "3"]
         for life in range(2):
-            engine = self.start(*flags, "--rate", str(records // 8),
+            # These runs must not reach the end of a file, which would then hold the watermark.
+            engine = self.start(*flags, "--rate", str(records // 8 // SLOWDOWN),
                                 "--drill", "kill-node:700", "--drill", "move:300")
             self.wait_for(lambda: (self.status() or {}).get("records_applied"))
             if life == 0:
@@ -221,8 +222,8 @@ class ExactOperators(ProgramTest):
             "--agg", "count,avg(rating)", "--operator", "0=window:tumbling?size=1d",
             "--operator", "1106=window:tumbling?size=1d&lateness=1106d", "--sink", "csv:out.csv"]
         for _ in range(20):
-            engine = self.start(*flags, "--rate", "30000")
-            time.sleep(random.uniform(0.15, 0.45))
+            engine = self.start(*flags, "--rate", str(30_000 // SLOWDOWN))
+            time.sleep(random.uniform(0.15, 0.45) * SLOWDOWN)
             engine.kill()
             self.assertEqual(engine.wait(), -9)
         self.assertLess(json.loads(self.finish(*flags).stdout)["records_in"], len(stream.records))
