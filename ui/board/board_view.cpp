@@ -192,6 +192,9 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
             });
 }
 
+// ~QWidget takes the focus from the board, whose signal would then reach a destroyed view.
+BoardView::~BoardView() { board_->disconnect(this); }
+
 void BoardView::buildBoard()
 {
     board_ = new ShardBoard(bridge_, theme_, stack_);

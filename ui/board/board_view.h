@@ -26,6 +26,7 @@ class BoardView final : public QWidget {
 
 public:
     BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
+    ~BoardView() override;
 
     ShardBoard& board() const { return *board_; }
     PlanDraft& draft() const { return *draft_; }
