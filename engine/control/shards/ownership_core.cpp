@@ -115,7 +115,7 @@ void revokeUnwanted(const ControlView& view, const OwnershipCore& ownership,
 // The clock starts with the process, so the default instant may be recent; it means "never".
 bool wasJustTold(const ControlView& view, Instant now, Instant told)
 {
-    // A node takes seconds to start thousands of shards, and repeated orders would delay it further.
+    // A node takes seconds to start thousands of shards, and repeated orders would delay it.
     const Nanos patience = kAssignAgain * (1 + std::ssize(view.assignment.shards) / 1024);
     return told != Instant{} && now - told < patience;
 }
@@ -126,7 +126,8 @@ void letFollow(const ControlView& view, const LoadTracker& loads, Instant now, c
 {
     const ShardId id = move.shard();
     const ShardAssignment& owner = view.assignment.shards.at(id);
-    if (view.pending.any(id) || wasJustTold(view, now, told) || !isSettled(view.state, owner)) return;
+    if (view.pending.any(id) || wasJustTold(view, now, told) || !isSettled(view.state, owner))
+        return;
     told = now;
     effects.send(nodeAddress(move.to()), followFor(view, owner, loads.of(id).interval.ms));
 }
