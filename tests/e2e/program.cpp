@@ -1,4 +1,5 @@
 #include "tests/e2e/program.h"
+#include "tests/support/sanitized.h"
 
 #include <QDeadlineTimer>
 #include <QElapsedTimer>
@@ -14,7 +15,7 @@
 namespace foreshard::e2e {
 namespace {
 
-constexpr int kPatienceMs = 90'000;
+constexpr int kPatienceMs = 90'000 * kSanitizerSlowdown;
 
 Outcome outcomeOf(QProcess& process)
 {

@@ -220,7 +220,7 @@ void HostileSendersTest::messagesOfTheEnginesParts_fromOutside_changeNothingButT
 {
     const int millis = std::max(3'000, qEnvironmentVariableIntValue("FORESHARD_HOSTILE_MILLIS"));
     const StreamFile stream = makeCsv(folder_->path(), 6'000, 3);
-    RunningProgram engine(runOn(stream, 6'000'000 / (millis + 4'000))
+    RunningProgram engine(runOn(stream, 6'000'000 / (millis + 4'000) / kSanitizerSlowdown)
                           << QStringLiteral("--until-end"));
     QVERIFY(listens());
     Attacker attacker(endpoint());

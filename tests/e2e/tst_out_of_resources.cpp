@@ -93,6 +93,9 @@ void OutOfResourcesTest::run_withTooLittleAddressSpace_saysSoAndIsNotEndedByASig
 
 void OutOfResourcesTest::run_withTooFewFiles_saysSo()
 {
+#ifdef __SANITIZE_ADDRESS__
+    QSKIP("UBSan probes each new type through a pipe, and reports a bad object if it gets none");
+#endif
     const Outcome outcome =
         limited(QStringLiteral("ulimit -n 20"),
                 runArguments() + QStringList{QStringLiteral("--until-end")}, QString());

@@ -10,4 +10,7 @@ inline constexpr bool kIsSanitized = true;
 inline constexpr bool kIsSanitized = false;
 #endif
 
+// Multiplies the time that a test allows.
+inline constexpr int kSanitizerSlowdown = kIsSanitized ? 4 : 1;
+
 }  // namespace foreshard
