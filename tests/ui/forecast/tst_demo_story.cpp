@@ -128,7 +128,8 @@ private Q_SLOTS:
         const auto player = DemoPlayer::start(endpoints, nullptr).value();
         QTRY_VERIFY_WITH_TIMEOUT(player->state().clock == DemoClock::kAwaitsForecast, 120'000);
         const std::int64_t startMs = player->state().evening.fromMs;
-        QCOMPARE(engine->snapshot().capacity.nowMs, startMs);
+        // The snapshot is empty during an election.
+        QTRY_COMPARE_WITH_TIMEOUT(engine->snapshot().capacity.nowMs, startMs, 60'000);
         QVERIFY(engine->startPredictor().ok());
         QTRY_VERIFY_WITH_TIMEOUT(engine->snapshot().capacity.nowMs > startMs, 240'000);
         QCOMPARE(engine->snapshot().source.recordsRejected, 0U);
