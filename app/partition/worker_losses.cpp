@@ -36,7 +36,7 @@ Result<std::shared_ptr<Repository>> WorkerLosses::openRepository(const Roster& r
     const auto copied =
         std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
     FS_TRY_STATUS(startCopies(*copied, {}));
-    repository_ = copied;
+    repository_.store(copied);
     return std::shared_ptr<Repository>(copied);
 }
 

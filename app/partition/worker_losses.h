@@ -3,6 +3,7 @@
 #include "app/host/partition_hooks.h"
 #include "app/partition/worker_channel.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/model/cluster.h"
 #include "engine/connectors/repository/copies/copied_repository.h"
 
@@ -46,7 +47,7 @@ private:
     CopiedRepository::Options options_;
     std::atomic<std::uint64_t> logEnd_{kUnknown};
     std::atomic<PartitionLog*> log_{nullptr};
-    std::atomic<std::shared_ptr<CopiedRepository>> repository_;
+    AtomicSharedPtr<CopiedRepository> repository_;
     std::shared_ptr<ParcelCopy> parcelCopy_;
 };
 

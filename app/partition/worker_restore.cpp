@@ -40,7 +40,7 @@ Status WorkerRestore::claim(EngineHostOptions& options, Epoch epoch)
                             && log_ && log_->awaitsRepair();
         const bool again = isLost || (!status.ok() && status.error().code == Errc::kUnavailable);
         if (again && problem().empty()) say_(LogLevel::kWarning, status.error().message);
-        problem_ = std::make_shared<std::string>(again ? status.error().message : "");
+        problem_.store(std::make_shared<std::string>(again ? status.error().message : ""));
         if (status.ok()) watch_->measureNow();
         if (!again) return status;
         foundLoss_ = foundLoss_ || isLost;

@@ -6,6 +6,7 @@
 #include "app/partition/urgent_checkpoints.h"
 #include "app/partition/worker_losses.h"
 #include "engine/cluster/nodes/follow_pace.h"
+#include "engine/common/base/atomic_shared_ptr.h"
 
 namespace foreshard {
 
@@ -48,7 +49,7 @@ private:
     std::unique_ptr<BrokerWatch> watch_;
     UrgentCheckpoints checkpoints_;
     std::atomic<std::uint64_t> lostRecords_{0};
-    std::atomic<std::shared_ptr<std::string>> problem_{std::make_shared<std::string>()};
+    AtomicSharedPtr<std::string> problem_{std::make_shared<std::string>()};
 };
 
 }  // namespace foreshard

@@ -1,6 +1,7 @@
 #pragma once
 // SourcePause stops an edge's source and clocks for a savepoint of the whole job
 // (docs/internals/savepoints.md). Shuffles and stages keep working. Any thread may call.
+#include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/env/env.h"
 
 #include <atomic>
@@ -39,12 +40,12 @@ public:
     // For the edge.
     void attach(Inspector inspector)
     {
-        inspector_ = std::make_shared<const Inspector>(std::move(inspector));
+        inspector_.store(std::make_shared<const Inspector>(std::move(inspector)));
     }
 
 private:
     std::atomic<std::int64_t> until_{INT64_MIN};
-    std::atomic<std::shared_ptr<const Inspector>> inspector_;
+    AtomicSharedPtr<const Inspector> inspector_;
 };
 
 }  // namespace foreshard

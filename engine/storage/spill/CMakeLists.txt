@@ -3,8 +3,6 @@ fs_add_module(engine_spill
     SOURCES cold_tier.cpp merged_scan.cpp spill_store.cpp state_file.cpp state_manifest.cpp table_format.cpp
     DEPENDS fs_engine_env fs_engine_wire
     PRIVATE_DEPENDS ${CMAKE_DL_LIBS})
-# std::atomic_load of a shared_ptr. GCC 12.2's replacement has no annotations for the thread sanitizer.
-target_compile_options(fs_engine_spill PRIVATE -Wno-deprecated-declarations)
 
 # The one target that sees RocksDB: a module opened at the first spill, never linked.
 find_library(ROCKSDB_LIBRARY rocksdb REQUIRED)

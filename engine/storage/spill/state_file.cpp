@@ -123,7 +123,7 @@ Error StateFile::unreadable() const
 bool StateFile::readAt(std::uint64_t position, std::size_t length, char* to) const
 {
     if (position > size_) return false;
-    const std::shared_ptr<const Source> source = std::atomic_load(&source_);
+    const std::shared_ptr<const Source> source = source_.load();
     if (!source->file) return source->content.copy(to, length, position) == length;
     const Result<Bytes> bytes = source->file->read(position, length);
     if (!bytes.ok()) readFailed_ = true;
@@ -132,7 +132,7 @@ bool StateFile::readAt(std::uint64_t position, std::size_t length, char* to) con
 
 Result<Bytes> StateFile::content() const
 {
-    const std::shared_ptr<const Source> source = std::atomic_load(&source_);
+    const std::shared_ptr<const Source> source = source_.load();
     if (!source->file) return source->content;
     FS_TRY(Bytes bytes, source->file->read(0, size_));
     if (!path_.ends_with(stateFileName(bytes))) return unreadable();
@@ -145,7 +145,7 @@ Status StateFile::persist(Disk& disk)
     if (writing_.exchange(true)) return Error{Errc::kBusy, path_ + " is being written"};
     const auto write = [&]() -> Status {
         FS_TRY_STATUS(disk.createDirectories(path_.substr(0, path_.rfind('/'))));
-        FS_TRY_STATUS(disk.writeWhole(path_, std::atomic_load(&source_)->content));
+        FS_TRY_STATUS(disk.writeWhole(path_, source_.load()->content));
         return useCopyOnDisk(disk);
     };
     Status status = onDisk_ ? Status{} : write();
@@ -156,7 +156,7 @@ Status StateFile::persist(Disk& disk)
 Status StateFile::useCopyOnDisk(Disk& disk)
 {
     FS_TRY(std::unique_ptr<File> file, disk.open(path_, OpenMode::kRead));
-    std::atomic_store(&source_, std::make_shared<const Source>(Source{{}, std::move(file)}));
+    source_.store(std::make_shared<const Source>(Source{{}, std::move(file)}));
     if (!onDisk_.exchange(true)) memory_->unwrittenBytes -= size_;
     return {};
 }

@@ -1,6 +1,7 @@
 #pragma once
 // A StateFile is an immutable table of keys with their states, sorted by hash and thus by slot,
 // and of their timers. Shards and checkpoints share files. Any thread may use one. See FORMAT.md.
+#include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/event_time.h"
 #include "engine/common/wire/little_endian.h"
@@ -95,7 +96,7 @@ private:
     std::string path_;
     std::size_t size_;
     std::shared_ptr<FileMemory> memory_;
-    std::shared_ptr<const Source> source_;  // accessed atomically
+    AtomicSharedPtr<const Source> source_;
     std::atomic<bool> onDisk_ = false;
     std::atomic<bool> writing_ = false;
     mutable std::atomic<bool> readFailed_ = false;

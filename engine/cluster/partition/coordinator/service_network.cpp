@@ -6,12 +6,12 @@ std::shared_ptr<void> ServiceNetwork::listen(const std::string& service, Strand&
                                              Handler handler)
 {
     auto kept = std::make_shared<Handler>(std::move(handler));
-    for (std::shared_ptr<const Listeners> seen = listeners_;;) {
+    for (std::shared_ptr<const Listeners> seen = listeners_.load();;) {
         auto changed = std::make_shared<Listeners>(*seen);
         Listener& listener = (*changed)[service];
         FS_CHECK(listener.handler.expired());
         listener = {&strand, kept};
-        if (listeners_.compare_exchange_strong(seen, std::move(changed))) return kept;
+        if (listeners_.compareExchange(seen, std::move(changed))) return kept;
     }
 }
 
@@ -22,7 +22,7 @@ void ServiceNetwork::send(ServicePeer to, std::string service, SharedBytes messa
 
 void ServiceNetwork::deliver(Routed routed)
 {
-    const std::shared_ptr<const Listeners> listeners = listeners_;
+    const std::shared_ptr<const Listeners> listeners = listeners_.load();
     const auto found = listeners->find(routed.service);
     if (found == listeners->end() || found->second.handler.expired()) return;
     found->second.strand->post([handler = found->second.handler, routed = std::move(routed)] {

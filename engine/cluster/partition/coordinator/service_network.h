@@ -5,6 +5,7 @@
 // The sender's machine is proven. Only machines with the role control or predictor can send without
 // a partition, except to read views or deliver a log; a receiver that expects a partition's owner
 // compares the machine with the table.
+#include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/scaling/partition_table.h"
 
@@ -36,7 +37,7 @@ private:
 
     std::function<void(Routed)> route_;
     // Replaced as a whole, because it changes rarely and every message reads it.
-    std::atomic<std::shared_ptr<const Listeners>> listeners_{std::make_shared<Listeners>()};
+    AtomicSharedPtr<const Listeners> listeners_{std::make_shared<Listeners>()};
 };
 
 // Between a guest's node and the owner: MachineMessage.

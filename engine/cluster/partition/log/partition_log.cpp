@@ -2,6 +2,7 @@
 
 #include "engine/cluster/partition/log/partition_restore.h"
 #include "engine/cluster/partition/log/partition_writer.h"
+#include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 
@@ -27,7 +28,10 @@ public:
     {
         if (heard_ && !ended_) heard_(committed);
     }
-    void setTrouble(const std::string& cause) { trouble_ = std::make_shared<std::string>(cause); }
+    void setTrouble(const std::string& cause)
+    {
+        trouble_.store(std::make_shared<std::string>(cause));
+    }
     void hold() { holds_ = true; }
     bool holds() const { return holds_; }
     void release()
@@ -92,7 +96,7 @@ private:
     std::vector<ReplicaBatch> held_;  // the edge bounds its batches in flight
     std::atomic<bool> holds_{false};
     std::atomic<bool> ended_{false};
-    std::atomic<std::shared_ptr<std::string>> trouble_{std::make_shared<std::string>()};
+    AtomicSharedPtr<std::string> trouble_{std::make_shared<std::string>()};
 };
 
 namespace {

@@ -121,7 +121,7 @@ void TailCopy::request(const std::string& inbox, std::vector<RepairRequest> requ
         const auto all = std::make_shared<LossReport>();
         for (const auto& [name, some] : requests_)
             all->requests.insert(all->requests.end(), some.begin(), some.end());
-        requested_ = all;
+        requested_.store(all);
     }));
 }
 

@@ -4,6 +4,7 @@
 // control strand; any thread may call report() and the methods of ParcelCopy.
 #include "engine/cluster/partition/log/log_summary.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/dataflow/shuffle/parcel_stamp.h"
 #include "engine/storage/journal/journal.h"
 
@@ -50,7 +51,7 @@ private:
     std::map<std::uint64_t, Nanos> lastWritten_;  // by segment
     Pieces unwritten_;
     std::map<std::string, std::vector<RepairRequest>> requests_;
-    std::atomic<std::shared_ptr<LossReport>> requested_{std::make_shared<LossReport>()};
+    AtomicSharedPtr<LossReport> requested_{std::make_shared<LossReport>()};
     Lifetime lifetime_;
 };
 
