@@ -5,6 +5,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND FORESHARD_SANITIZE STREQUAL "address
     link_libraries($<${is_program}:$<TARGET_NAME_IF_EXISTS:fs_sanitizer_globals>>) # tests/sanitizers
     # The shared UBSan runtime ignores log_path when ASan is loaded too.
     add_link_options(-static-libubsan LINKER:--exclude-libs,libubsan.a)
+elseif(FORESHARD_SANITIZE STREQUAL "thread")
+    link_libraries($<${is_program}:$<TARGET_NAME_IF_EXISTS:fs_sanitizer_threads>>)
 endif()
 
 add_compile_options(-fsanitize=${FORESHARD_SANITIZE} -fno-sanitize-recover=all

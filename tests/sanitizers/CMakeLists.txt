@@ -5,6 +5,13 @@ set_property(TARGET fs_sanitizer_globals PROPERTY INTERFACE_LINK_LIBRARIES "")
 target_link_options(fs_sanitizer_globals INTERFACE
     LINKER:--wrap=__asan_register_globals,--wrap=__asan_unregister_globals)
 
+# Linked into each program that is built with ThreadSanitizer.
+add_library(fs_sanitizer_threads STATIC c11_threads.cpp)
+set_property(TARGET fs_sanitizer_threads PROPERTY INTERFACE_LINK_LIBRARIES "")
+set_source_files_properties(c11_threads.cpp PROPERTIES
+    COMPILE_OPTIONS "-fvisibility=default;-fno-sanitize=all")
+target_link_options(fs_sanitizer_threads INTERFACE LINKER:--undefined=thrd_create)
+
 # Each planted bug must be reported, or a run without reports would prove nothing.
 add_executable(planted_bugs planted_bugs.cpp)
 target_link_libraries(planted_bugs PRIVATE fs_common Threads::Threads)
