@@ -62,8 +62,8 @@ public:
     }
     ~CtlClient()
     {
-        network_.close("ctl");
         strand_.stop();
+        network_.close("ctl");
     }
     CtlClient(const CtlClient&) = delete;
     CtlClient& operator=(const CtlClient&) = delete;

@@ -411,8 +411,8 @@ void CtlTest::command_thatTakesLong_isWaitedFor()
     const Outcome outcome =
         runProgram({QStringLiteral("ctl"), QStringLiteral("--connect"), slow,
                     QStringLiteral("restore"), QStringLiteral("0"), QStringLiteral("1")});
-    network.close("engine");
     strand.stop();
+    network.close("engine");
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
     QCOMPARE(outcome.out, QByteArray("done at last\n"));
     QCOMPARE(commands, 1);

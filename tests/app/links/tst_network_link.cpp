@@ -40,8 +40,8 @@ struct Rig {
     ~Rig()
     {
         link.reset();
-        network.close("control");
         strand.stop();
+        network.close("control");
     }
     void send(Message message) { network.send("control", "console", encode(message)); }
     std::uint64_t seen() const { return link->latest() ? link->latest()->seq : 0; }
