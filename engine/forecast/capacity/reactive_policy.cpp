@@ -5,8 +5,9 @@ namespace foreshard {
 void ReactivePolicy::update(const LoadSeries& history, std::uint64_t revision,
                             const CapacityTerms& terms)
 {
-    // A few milliseconds of control's time.
-    constexpr Minute kMinutesAtOnce = 3 * kMinutesPerDay;
+    // Each new leader reads the history. If a call outlasts the election timeout on a slow
+    // processor, the elections never end.
+    constexpr Minute kMinutesAtOnce = kMinutesPerDay;
     if (!rules_ || revision != revision_ || terms != terms_ || end_ < history.first
         || end_ > history.end()) {
         rules_.emplace(terms, 1, 0);

@@ -8,7 +8,7 @@ namespace foreshard {
 class ReactivePolicy {
 public:
     // Takes the new minutes of `history`. `revision` changes whenever a past minute changes. The
-    // whole history is then read again, a few days with each call.
+    // whole history is then read again, one day with each call.
     void update(const LoadSeries& history, std::uint64_t revision, const CapacityTerms& terms);
 
     // The nodes to have after the last minute, including headroom.

@@ -17,7 +17,7 @@ double reactiveCapacityAfter(const std::vector<double>& loads,
 {
     const LoadSeries history = seriesOf(loads);
     ReactivePolicy policy;
-    for (int call = 0; call < 20; ++call)
+    for (int call = 0; call < 60; ++call)
         policy.update(history, 0, terms);
     return policy.capacity();
 }
