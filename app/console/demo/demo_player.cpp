@@ -57,11 +57,15 @@ Status DemoPlayer::play()
     const Instant now = strand_.now();
     // A computer that was suspended does not catch up.
     const Nanos elapsed = std::min<Nanos>(now - std::exchange(playedAt_, now), 2s);
-    link_->takeReplies();
+    for (const CommandReply& reply : link_->takeReplies())
+        if (reply.ok && reply.id == historyCommandId_) script_.historyStored();
     const auto status = link_->latest();
     if (!status || status->capacity.nowMs == 0) return {};
-    if (std::optional<CommandBody> body = script_.observe(now, *status))
-        link_->send({.actor = "scenario", .body = *std::move(body)});
+    if (std::optional<CommandBody> body = script_.observe(now, *status)) {
+        const bool isHistory = std::holds_alternative<SeedLoadCommand>(*body);
+        const std::uint64_t id = link_->send({.actor = "scenario", .body = *std::move(body)});
+        if (isHistory) historyCommandId_ = id;
+    }
     // While the clock stands still, no backlog is to build up.
     const bool keepsUp = status->state == EngineState::kRunning && status->flow.lagMs < 1000
                          && status->capacity.live >= status->capacity.terms.minNodes;

@@ -36,6 +36,7 @@ private:
     std::unique_ptr<Producer> producer_;
     ShopStream shop_{{}};
     DemoScript script_;
+    std::optional<std::uint64_t> historyCommandId_;
     Instant playedAt_;
     double recordsDue_ = 0;
     std::uint64_t recordsSent_ = 0;

@@ -48,7 +48,8 @@ std::optional<CommandBody> DemoScript::observe(Instant now, const ClusterSnapsho
 {
     const CapacitySnapshot& capacity = status.capacity;
     if (status.state != EngineState::kRunning || capacity.nowMs == 0) return std::nullopt;
-    if (capacity.historyMinutes < shop_evening::kHistoryMinutes) return prepare(now, status);
+    if (capacity.historyMinutes < shop_evening::kHistoryMinutes || !unstored_.minutes.empty())
+        return prepare(now, status);
     state_.step = demoStepOf(capacity);
     state_.clock = demoClockOf(capacity);
     const bool pauses = state_.clock != DemoClock::kRuns;
@@ -74,7 +75,20 @@ std::optional<CommandBody> DemoScript::prepare(Instant now, const ClusterSnapsho
     if (!seedAt_) seedAt_ = now + kMeasureCostFor;
     if (now < *seedAt_) return std::nullopt;
     seedAt_ = now + 10s;
-    return SeedLoadCommand{shop_evening::history(*load * 60 / capacity.clockSpeed)};
+    const bool isFirst = unstored_.minutes.empty();
+    if (isFirst) unstored_ = shop_evening::history(*load * 60 / capacity.clockSpeed);
+    // On a slow computer, storing all days at once can itself cause the election.
+    sentMinutes_ = std::ssize(unstored_.minutes);
+    if (!isFirst) sentMinutes_ = std::min(sentMinutes_, kMinutesPerDay);
+    const auto begin = unstored_.minutes.begin();
+    return SeedLoadCommand{{unstored_.first, {begin, begin + sentMinutes_}}};
+}
+
+void DemoScript::historyStored()
+{
+    unstored_.minutes.erase(unstored_.minutes.begin(), unstored_.minutes.begin() + sentMinutes_);
+    unstored_.first += std::exchange(sentMinutes_, 0);
+    if (!unstored_.minutes.empty()) seedAt_ = Instant{};
 }
 
 std::optional<CommandBody> DemoScript::killNode(const ClusterSnapshot& status)

@@ -12,8 +12,11 @@ class DemoScript {
 public:
     DemoScript();
 
-    // Commands for the history and the clock are repeated until the status shows their effect.
+    // Commands for the clock are repeated until the status shows their effect, and those for the
+    // history until historyStored(): after an election, the status also counts lost minutes.
     std::optional<CommandBody> observe(Instant now, const ClusterSnapshot& status);
+    // The engine has acknowledged the latest SeedLoadCommand.
+    void historyStored();
     const ui::DemoState& state() const { return state_; }
 
 private:
@@ -22,6 +25,8 @@ private:
 
     ui::DemoState state_;
     std::optional<Instant> seedAt_;
+    LoadSeries unstored_;
+    Minute sentMinutes_ = 0;  // from the start of unstored_
     Instant clockCommandAt_;
     bool hasShrunk_ = false;
 };

@@ -86,6 +86,37 @@ private Q_SLOTS:
         QVERIFY(std::abs(nodeMinutes / 6 - static_cast<double>(effect.savedTenths())) <= 1);
     }
 
+    void history_withoutAnAcknowledgement_isSentAgainDayByDay()
+    {
+        DemoScript script;
+        ClusterSnapshot status;
+        status.state = EngineState::kRunning;
+        status.shards.emplace_back().recordsIn = 1;
+        status.shards.back().nanosPerRecord = 1000;
+        status.capacity.nowMs = startOfMinute(shop_evening::kStart);
+        status.capacity.live = status.capacity.terms.minNodes;
+        status.capacity.clockSpeed = 300;
+        status.capacity.clockPaused = true;
+        const auto sentAt = [&](Nanos time) {
+            return std::get<SeedLoadCommand>(script.observe(Instant{} + time, status).value())
+                .series;
+        };
+        QVERIFY(!script.observe(Instant{}, status));
+        const LoadSeries whole = sentAt(1min);
+        // The next leader has only the oldest hour.
+        status.capacity.historyMinutes = shop_evening::kHistoryMinutes;
+        LoadSeries again{whole.first, {}};
+        while (again.end() < whole.end()) {
+            const LoadSeries day = sentAt(2min);
+            QCOMPARE(day.first, again.end());
+            QCOMPARE(day.end() - day.first, kMinutesPerDay);
+            again.minutes.insert(again.minutes.end(), day.minutes.begin(), day.minutes.end());
+            script.historyStored();
+        }
+        QVERIFY(again == whole);
+        QVERIFY(!script.observe(Instant{} + 3min, status));
+    }
+
     void clock_waitsForAForecast_atTheStartAndWhenItIsStale()
     {
         DemoScript script;
