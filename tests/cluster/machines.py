@@ -138,6 +138,13 @@ class ClusterTest(ProgramTest):
         super().setUp()
         self.clients = (Namespace if self.NAMESPACES else Loopback)(self, "clients")
         self.machines, self.brokers, self.token = [], [], None
+        self.addCleanup(self.wait_for_workers)
+
+    def wait_for_workers(self):
+        """Workers outlive their killed machine for a moment, and write into the folder."""
+        for machine in self.machines:
+            if machine.process:
+                machine.scribe.join(10)
 
     def tearDown(self):
         if kept := os.environ.get("FORESHARD_LOGS"):

@@ -8,6 +8,7 @@ import threading
 import time
 
 from partitioned import NatsOrders, PartitionedTest
+from program import SLOWDOWN
 
 
 class MovingTest(PartitionedTest):
@@ -30,7 +31,7 @@ class MovingTest(PartitionedTest):
         self.addCleanup(self.stopped.set)
 
     def publish(self):
-        while not self.stopped.wait(0.1):
+        while not self.stopped.wait(0.1 * SLOWDOWN):
             self.orders.send(20)
 
     def sunk(self):

@@ -120,7 +120,9 @@ if(TARGET foreshard_predictor)
     # Its training takes a minute of one core, and several beside other tests, so it starts first.
     set_tests_properties(tst_model_keys PROPERTIES COST 1500)
     fs_set_timeout(1500 tst_model_keys)
-    set_property(TEST tst_model_keys APPEND PROPERTY ENVIRONMENT QTEST_FUNCTION_TIMEOUT=1200000)
+    if(NOT FORESHARD_SANITIZE) # The sanitizers' presets have a longer limit.
+        set_property(TEST tst_model_keys APPEND PROPERTY ENVIRONMENT QTEST_FUNCTION_TIMEOUT=1200000)
+    endif()
     fs_run_serially(tst_endings predictor_withAModelThatNeverAnswers_endsWhenAsked
         run_withAModelThatNeverAnswers_goesByTheMeasuredLoadAndEndsWhenAsked)
 endif()
