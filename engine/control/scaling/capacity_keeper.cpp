@@ -67,8 +67,16 @@ CapacityInputs CapacityKeeper::inputs(Instant now, const Observed& observed)
 void CapacityKeeper::tick(Instant now, const Observed& observed, bool ending, Effects& effects)
 {
     if (!replies_.empty() && !archive_.blobs().isWriting(kCapacityStateKey)) {
-        for (auto& [to, reply] : std::exchange(replies_, {}))
+        for (auto& [to, reply] : std::exchange(replies_, {})) {
+            if (archive_.blobs().isFailing()) {
+                reply.ok = false;
+                reply.code = Errc::kIo;
+                reply.message =
+                    "store the change: the control log is not writable, so a restart "
+                    "or an election may undo it: see `events`";
+            }
             effects.send(to, std::move(reply));
+        }
     }
     if (!unreadable_.empty()) {
         effects.say(EventSeverity::kWarning, EventCode::kAutoscaleChanged,
@@ -131,7 +139,7 @@ void CapacityKeeper::take(const std::string& from, const Command& command, Effec
     if (command.dryRun)
         return effects.send(from,
                             accepted(archive_.state().assignment, command, "dry run: " + *text));
-    if (core_.takeChanged()) store();
+    if (core_.takeChanged() || archive_.blobs().isFailing()) store();
     if (!archive_.blobs().mayWrite())
         *text += "; a restart loses this change until all machines are upgraded";
     replies_.emplace_back(from, accepted(archive_.state().assignment, command, *text));

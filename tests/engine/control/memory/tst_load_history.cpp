@@ -237,6 +237,24 @@ private Q_SLOTS:
         QVERIFY(reopened.series() == sparse);
     }
 
+    void capacityCommand_isAcceptedOnlyIfItWasStored()
+    {
+        const ControlState state;
+        LoadArchive archive(state, {});
+        CapacityKeeper keeper(archive, {});
+        const PoolStatus pool;
+        const CapacityKeeper::Observed observed{.pool = pool, .counts = {}};
+        for (const Status& outcome : {Status(Error{Errc::kIo, "no leader"}), Status()}) {
+            Effects effects;
+            keeper.tick({}, observed, false, effects);
+            keeper.take("ctl", {.body = AutoscaleCommand{.maxNodes = 3}}, effects);
+            archive.blobs().written(archive.blobs().flush(effects), outcome, effects);
+            QCOMPARE(all<WriteBlob>(effects).size(), 1U);
+            keeper.tick({}, observed, false, effects);
+            QCOMPARE(sent<CommandReply>(effects).at(0).ok, outcome.ok());
+        }
+    }
+
     void blobs_inAClusterOfFormat2_waitForTheUpgrade()
     {
         HistoryRig rig;
@@ -265,4 +283,5 @@ private Q_SLOTS:
 };
 
 QTEST_GUILESS_MAIN(LoadHistoryTest)
+#include "engine/control/scaling/capacity_keeper.h"
 #include "tst_load_history.moc"
