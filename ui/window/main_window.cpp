@@ -196,8 +196,9 @@ void MainWindow::refresh()
     menus_->allowCommands();
 }
 
-void MainWindow::jump(const Target& target)
+void MainWindow::jump(const Target& wanted)
 {
+    const Target target = wanted;  // A refresh replaces the row that holds the original.
     if (target.atMs != 0) bridge_.rewind(target.atMs);
     if (!target.page.isEmpty()) showView(target.page);
     if (target.shard) bridge_.selectShard(*target.shard);
