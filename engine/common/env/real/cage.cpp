@@ -107,6 +107,11 @@ bool allowOnlyComputing()
         SCMP_SYS(getrandom),      SCMP_SYS(rt_sigreturn),
         SCMP_SYS(rt_sigprocmask), SCMP_SYS(exit),
         SCMP_SYS(exit_group),
+#ifdef __SANITIZE_ADDRESS__
+        // UBSan tests whether a vtable is readable by writing it to a pipe.
+        SCMP_SYS(pipe),           SCMP_SYS(pipe2),
+        SCMP_SYS(close),
+#endif
     };
     const std::unique_ptr<void, void (*)(void*)> filter(::seccomp_init(SCMP_ACT_ERRNO(EPERM)),
                                                         [](void* one) { ::seccomp_release(one); });
