@@ -262,11 +262,17 @@ const CheckpointInfo* ManifestCore::covering(ShardId shard, FrameNo n) const
 
 std::vector<CheckpointInfo> ManifestCore::all() const
 {
-    std::vector<CheckpointInfo> all;
+    // Sorts pointers, because a new leader does this within its election timeout.
+    std::vector<std::pair<CheckpointId, const CheckpointInfo*>> order;
     for (const auto& [shard, list] : shards_)
-        all.insert(all.end(), list.begin(), list.end());
-    std::sort(all.begin(), all.end(),
-              [](const CheckpointInfo& a, const CheckpointInfo& b) { return a.id < b.id; });
+        for (const CheckpointInfo& info : list)
+            order.emplace_back(info.id, &info);
+    std::sort(order.begin(), order.end(),
+              [](const auto& a, const auto& b) { return a.first < b.first; });
+    std::vector<CheckpointInfo> all;
+    all.reserve(order.size());
+    for (const auto& [id, info] : order)
+        all.push_back(*info);
     return all;
 }
 
