@@ -85,9 +85,7 @@ class LiveMovesTest(MovingTest):
                       or command.poll() is not None)
         leader.end()
         broker.send_signal(signal.SIGCONT)
-        # If the worker is slower than the election, the next leader relays its reply.
-        if command.wait(60) == 0:
-            self.shards(partition, lambda shards: shards[shard]["interval_ms"] == 700)
+        self.assertNotEqual(command.wait(60), 0)
 
 
 if __name__ == "__main__":
