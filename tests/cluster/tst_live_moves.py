@@ -83,8 +83,14 @@ class LiveMovesTest(MovingTest):
             partition, "interval", shard, 700, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.wait_for(lambda: f"command: partition {partition}: " in leader.said()
                       or command.poll() is not None)
+        # A new leader would relay the reply, so none may be elected before the worker has sent it.
+        [voter] = (one.process for one in self.machines if one not in (leader, owner))
+        voter.send_signal(signal.SIGSTOP)
         leader.end()
         broker.send_signal(signal.SIGCONT)
+        self.wait_for(lambda: "interval 700 ms, committed" in owner.said()
+                      or command.poll() is not None)
+        voter.send_signal(signal.SIGCONT)
         self.assertNotEqual(command.wait(60), 0)
 
 
