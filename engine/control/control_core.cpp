@@ -108,7 +108,9 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
           {view_, ownership_, reshards_, plans_.planner,
            !options.sinkUri.empty() || !options.mergesKeys},
           {view_, ownership_, reshards_, plans_.budget},
-          {view_, loads_.tracker(), plans_.planner, ownership_, options.balance, &scaling_.ahead},
+          // The balancer only stores this address, which Clang would take for a use with `&`.
+          {view_, loads_.tracker(), plans_.planner, ownership_, options.balance,
+           std::addressof(scaling_.ahead)},
           {view_, loads_.tracker(), ownership_}},
       asked_{{view_, restores_, options.machines != nullptr},
              {view_, life_, {ownership_, checkpoints_, loads_.tracker(), nodes_}},
