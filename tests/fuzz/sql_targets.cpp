@@ -170,13 +170,13 @@ std::vector<Bytes> planSeeds()
     return seeds;
 }
 
-// Wrong types and scales, times that overflow, and an output without a stage.
+// Wrong types and scales, times that overflow or cannot be computed, and an output without a stage.
 std::vector<Bytes> planRegressions()
 {
     constexpr sql::DataType kTextType{sql::TypeKind::kText};
     std::vector<sql::Plan> plans(
-        9, planOfQuery(
-               "SELECT k, count(*) FROM tumble(a, t, '1s') GROUP BY k, window_start, window_end"));
+        10, planOfQuery(
+                "SELECT k, count(*) FROM tumble(a, t, '1s') GROUP BY k, window_start, window_end"));
     const auto groupOf = [](sql::Plan& plan) -> sql::GroupOperator& {
         return std::get<sql::GroupOperator>(plan.stages[0].operation);
     };
@@ -194,6 +194,9 @@ std::vector<Bytes> planRegressions()
     const sql::Scalar cents{sql::Scalar::Kind::kLiteral, {sql::TypeKind::kDecimal, 2}, 1};
     plans[8].stages[0].inputs[0].steps.emplace_back(sql::FilterStep{
         {sql::Scalar::Kind::kCall, {sql::TypeKind::kDecimal, 0}, 0, "round", {cents, number}}});
+    plans[9].sources[0].timeColumn.reset();
+    plans[9].sources[0].time = {
+        sql::Scalar::Kind::kCall, {sql::TypeKind::kTimestamp}, 0, "unknown"};
     std::vector<Bytes> stored(plans.size());
     std::ranges::transform(plans, stored.begin(), sql::encodePlan);
     return stored;

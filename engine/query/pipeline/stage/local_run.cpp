@@ -59,6 +59,11 @@ public:
 
     Status prepare(const OpenLookup& open)
     {
+        for (std::size_t i = 0; i < plan_.sources.size(); ++i) {
+            if (!plan_.sources[i].time) continue;
+            FS_TRY(Evaluator time, Evaluator::compile(*plan_.sources[i].time));
+            times_.emplace(i, std::move(time));
+        }
         for (std::size_t i = 0; i < plan_.stages.size() * options_.partitions; ++i) {
             const Stage& stage = plan_.stages[i / options_.partitions];
             shards_.push_back({std::make_unique<KeyedState>(pipeline_->entries())});
@@ -76,7 +81,7 @@ public:
         arrivalMs_ = std::max(arrivalMs_, arrivalMs);
         wallMs_ = std::max(wallMs_, arrivalMs);
         tables.resize(plan_.sources.size());
-        FS_TRY_STATUS(setStreamTimes(tables));
+        setStreamTimes(tables);
         for (std::uint32_t stage = 1; stage <= plan_.stages.size(); ++stage)
             for (std::size_t partition = 0; partition < options_.partitions; ++partition)
                 FS_TRY_STATUS(runStage(stage, partition, tables));
@@ -173,20 +178,20 @@ private:
     }
 
     // Without cells if the table has no event time.
-    static Result<Column> timesOf(const SourceTable& table, const RowBatch& rows)
+    Column timesOf(std::size_t source, const RowBatch& rows) const
     {
+        const SourceTable& table = plan_.sources[source];
         if (rows.size() == 0 || (!table.time && !table.timeColumn)) return Column{};
         if (table.timeColumn) return rows.columns[*table.timeColumn];
-        FS_TRY(const Evaluator time, Evaluator::compile(*table.time));
         ValueContext values;
-        return time.evaluate(rows, values);
+        return times_.at(source).evaluate(rows, values);
     }
 
-    Status setStreamTimes(std::vector<RowBatch>& tables)
+    void setStreamTimes(std::vector<RowBatch>& tables)
     {
         std::map<std::uint64_t, std::int64_t> byOrigin;
         for (std::size_t i = 0; i < tables.size(); ++i) {
-            FS_TRY(const Column times, timesOf(plan_.sources[i], tables[i]));
+            const Column times = timesOf(i, tables[i]);
             for (std::size_t row = 0; row < tables[i].size(); ++row) {
                 auto& ms = byOrigin.try_emplace(tables[i].origins[row], kNoTime).first->second;
                 if (times.cells.empty()) continue;
@@ -203,7 +208,6 @@ private:
         for (RowBatch& table : tables)
             for (std::size_t row = 0; row < table.size(); ++row)
                 table.watermarks.set(row, byOrigin.at(table.origins[row]));
-        return {};
     }
 
     std::int64_t watermarkOf(const Stage& stage) const
@@ -283,7 +287,8 @@ private:
     std::shared_ptr<CompiledPlan> pipeline_;
     const Plan& plan_;
     LocalOptions options_;
-    std::vector<LocalShard> shards_;  // by stage, then by partition
+    std::vector<LocalShard> shards_;          // by stage, then by partition
+    std::map<std::size_t, Evaluator> times_;  // of the tables whose time is computed
     std::size_t reader_ = 0;
     std::int64_t streamTimeMs_ = kNoTime;
     std::int64_t latestMs_ = kNoTime;
