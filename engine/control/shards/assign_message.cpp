@@ -61,6 +61,8 @@ Seam seamOf(const ControlView& view, const ShardAssignment& owner)
     // One that ends gets no records, but its state is of the slots that it had.
     const bool ends = owner.into.there();
     Seam seam{owner.slotsSince, ends ? owner.shared : owner.slots};
+    // Without `takesFrom`, this tells the node that the shard itself gets no more records.
+    if (ends) seam.takesSince = owner.slotsSince;
     if (isThroughSeam(view.state, owner)) return seam;
     if (!ends) seam.shared = owner.shared;
     for (const auto& [id, other] : view.assignment.shards) {

@@ -67,7 +67,7 @@ void sendApplied(NodeContext& context, const Tenure& tenure, FrameNo n, KeyedSta
 
 bool isMergedAway(const Assign& assign)
 {
-    return assign.seam.since.value != 0 && assign.seam.slots.empty();
+    return assign.seam.takesFrom == kNoShard && assign.seam.takesSince != Epoch{};
 }
 
 void spillFinalRows(NodeContext& context, const Assign& assign, KeyedState& state)

@@ -178,6 +178,17 @@ private Q_SLOTS:
         QCOMPARE(sent<Assign>(rig.effects, "node/0").back().seam.taken.back().n, FrameNo{6});
     }
 
+    void mergedShard_isToldThatItGetsNoMoreRecords()
+    {
+        Rig rig;
+        rig.commit(rig.core.merge({kShard, ShardId{1}}));
+        rig.listThrough(ShardId{1}, 6, 1);
+        rig.ownership.assignNow(kNow, ShardId{1}, rig.effects);
+        const Seam seam = sent<Assign>(rig.effects).back().seam;
+        QCOMPARE(seam.takesFrom, kNoShard);
+        QVERIFY(seam.takesSince == seam.since && seam.since != Epoch{});
+    }
+
     void mergedShard_ends_onceTwoCheckpointsOfTheOtherHaveItsState()
     {
         Rig rig;

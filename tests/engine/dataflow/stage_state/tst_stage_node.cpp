@@ -28,6 +28,7 @@ sql::Plan passingPlan()
     plan.stages[kToSink - 1].output = 0;
     plan.stages[kToBlackhole - 1].output = 1;
     plan.outputs = {{"table", kFields}, {"nothing", kFields}};
+    plan.outputs[0].isConsistent = true;
     plan.outputs[1].options = {{"connector", "blackhole"}};
     return plan;
 }
@@ -169,6 +170,24 @@ private Q_SLOTS:
         rig.confirm("sink", 1);
 
         QCOMPARE(rig.applied(), FrameNo{2});
+    }
+
+    // Seed 77500110: the edge ignores a standby, and sends a merged shard no frame to answer. The
+    // sink then never got the commit that the remaining shard waited for.
+    void standby_thatIsPromotedAndMergedAway_repeatsWhatItHasApplied()
+    {
+        StageRig rig(kToSink);
+        rig.assign(true);
+        rig.deliver(1);
+        rig.confirm("sink", 1);
+        rig.assign();
+        QVERIFY(rig.last<Applied>("edge").epoch != rig.assigned.epoch);
+
+        rig.assigned.seam.takesSince = Epoch{rig.assigned.epoch.value + 1};
+        rig.reshard();
+
+        QVERIFY(rig.last<Applied>("edge").epoch == rig.assigned.epoch);
+        QCOMPARE(rig.applied(), FrameNo{1});
     }
 
     void boundary_afterARestore_waitsForTheOutputsOfTheCheckpoint()
