@@ -30,6 +30,8 @@ public:
     // Set if the last call failed because of a value, a constraint or SqlStatement::expected.
     virtual std::optional<SqlRefusal> refusal() const { return std::nullopt; }
     virtual Status beginTransaction() { return runAll({{"BEGIN"}}); }
+    // From now on, a transaction may pause for as long as this process keeps running.
+    virtual void allowPauses() {}
 
     Status runAll(const std::vector<SqlStatement>& statements)
     {

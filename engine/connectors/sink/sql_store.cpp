@@ -251,8 +251,7 @@ Result<std::unique_ptr<Store>> SqlStore::joinRewrite(const std::string& writer)
         FS_TRY_STATUS(connect());
         FS_TRY_STATUS(connection_->beginTransaction());
         // Computing the next rows can take long.
-        if (tables_.dialect().isPostgres)
-            FS_TRY_STATUS(connection_->run({"SET LOCAL idle_in_transaction_session_timeout=0"}));
+        connection_->allowPauses();
         rewriting_ = true;
     }
     SqlStoreOptions options = options_;

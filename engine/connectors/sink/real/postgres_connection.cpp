@@ -12,7 +12,10 @@
 
 #include <algorithm>
 #include <bit>
+#include <condition_variable>
 #include <libpq-fe.h>
+#include <mutex>
+#include <thread>
 
 namespace foreshard {
 namespace {
@@ -108,6 +111,7 @@ public:
 
     Status connect() override
     {
+        heartbeat_ = {};
         connection_.reset();
         FS_TRY(connection_, logInToPostgres(settings_));
         FS_TRY(const std::string encoding, run({"SHOW server_encoding"}));
@@ -123,6 +127,7 @@ public:
     // timeout releases the locks of a writer that freezes.
     Status beginTransaction() override
     {
+        const std::lock_guard lock(mutex_);
         refusal_.reset();
         const Handle<PGresult, PQclear> result(
             PQexec(connection_.get(),
@@ -135,8 +140,14 @@ public:
         return {};
     }
 
+    void allowPauses() override
+    {
+        heartbeat_ = std::jthread([this](const std::stop_token& stop) { sendHeartbeats(stop); });
+    }
+
     Result<std::string> run(const SqlStatement& statement) override
     {
+        const std::lock_guard lock(mutex_);
         refusal_.reset();
         std::vector<Binary> binaries(statement.values.size());
         std::transform(statement.values.begin(), statement.values.end(), binaries.begin(),
@@ -168,6 +179,7 @@ public:
 
     Status appendRows(const SqlTable& table, std::span<const OutputBatch> batches) override
     {
+        const std::lock_guard lock(mutex_);
         refusal_.reset();
         const std::string copy = "COPY " + table.target.sql + " ("
                                  + sql_values::columnList(table.columns) + ") FROM STDIN";
@@ -189,6 +201,20 @@ public:
     std::optional<SqlRefusal> refusal() const override { return refusal_; }
 
 private:
+    // Each empty statement restarts the timeout of beginTransaction().
+    void sendHeartbeats(const std::stop_token& stop)
+    {
+        std::condition_variable_any stopped;
+        std::unique_lock lock(mutex_);
+        while (!stopped.wait_for(lock, stop, std::chrono::seconds(1),
+                                 [&stop] { return stop.stop_requested(); })) {
+            if (PQtransactionStatus(connection_.get()) != PQTRANS_INTRANS) continue;
+            PQclear(PQexec(connection_.get(), ""));
+            // The COMMIT of a cancelled transaction would succeed, and roll it back.
+            if (PQtransactionStatus(connection_.get()) == PQTRANS_INERROR) connection_.reset();
+        }
+    }
+
     // In parts, so that the server loads one while the next is formatted.
     bool sendRows(BulkRows rows)
     {
@@ -250,6 +276,8 @@ private:
     PostgresSettings settings_;
     std::shared_ptr<PGconn> connection_;
     std::optional<SqlRefusal> refusal_;
+    std::mutex mutex_;  // guards the connection against the heartbeat
+    std::jthread heartbeat_;
 };
 
 bool isPostgresHost(std::string_view host)
