@@ -68,11 +68,14 @@ Result<BrokerAddress> parseBrokerSink(const SinkUri& uri)
         || uri.parameter("on-doubt", "repeat") != "repeat")
         return invalidSinkOption(
             "list of parameters",
-            "mode=, settings=FILE, on-doubt=repeat (for nats:), and client settings, "
+            "mode=, settings=FILE, on-refused=, on-doubt=repeat (for nats:), and client settings, "
             "whose names contain a dot");
     if (const std::string format = uri.parameter("timestamp-format", "iso");
         format != "iso" && format != "sql")
         return invalidSinkOption("timestamp-format", "iso or sql");
+    if (const std::string refused = uri.parameter("on-refused", "stop");
+        refused != "stop" && refused != "skip")
+        return invalidSinkOption("on-refused=", "stop or skip");
     const std::string& name = address.target;
     if (!isSinkName(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-") || name.size() > kNameBytesMax
         || ('.' + name + '.').find("..") != std::string::npos)

@@ -35,7 +35,7 @@ Connector brokerConnector(const char* title, const char* scheme, std::string_vie
     SinkDescriptor& sink = connector.sink.emplace();
     sink.kind = SinkKind::kBroker;
     sink.prefixes = {prefix};
-    sink.options = {{"settings", "client.properties"}};
+    sink.options = {{"settings", "client.properties"}, {"on-refused", "skip"}};
     sink.forms = {{title, scheme, servers, "", "mode=immediate"}};
     return connector;
 }

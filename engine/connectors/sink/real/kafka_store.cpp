@@ -6,6 +6,7 @@
 #include "engine/connectors/broker/kafka_topics.h"
 #include "engine/connectors/sink/keyed_messages.h"
 #include "engine/connectors/sink/real/kafka_lost_markers.h"
+#include "engine/connectors/sink/real/oversized_rows.h"
 
 #include <algorithm>
 #include <array>
@@ -46,7 +47,7 @@ Status outcome(rd_kafka_resp_err_t code, const std::string& said = {})
             why
             + ": a batch of rows exceeds max.message.bytes of the topic: add batch.size=BYTES "
               "with at most that value to the sink; if a single row is larger, raise "
-              "max.message.bytes"};
+              "max.message.bytes, or set such rows aside with on_refused = 'skip'"};
     if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
         return Error{Errc::kInvalid,
             why
@@ -318,13 +319,8 @@ public:
 
     Status join() override
     {
-        for (const std::string& name : {address_.target, progressTopic_}) {
-            FS_TRY(const int partitions, reader_->partitions(name));
-            if (partitions > 0) continue;
-            FS_TRY_STATUS(
-                reader_->create(name, name == progressTopic_).during("create topic " + name));
-            FS_TRY_STATUS(producer_->awaitLeader(name));
-        }
+        for (const std::string& name : {address_.target, progressTopic_})
+            FS_TRY_STATUS(createIfMissing(name));
         // A new topic inherits the brokers' limit, which was unknown when the producer was opened.
         FS_TRY(const int limit, batchLimit());
         if (limit >= batchBytes_) return {};
@@ -360,12 +356,12 @@ public:
         for (const OutputBatch& batch : batches) {
             FS_TRY(const std::vector<KeyedMessage> messages,
                    keyedMessagesOf(layout_, batch, timestamps_));
-            for (const auto& [key, value] : messages)
-                FS_TRY_STATUS(send(address_.target, key ? BytesView(*key) : BytesView(),
-                                   value ? BytesView(*value) : BytesView()));
-            progress.marks[kOffsets] += messages.size();
-            rows += messages.size();
+            for (std::size_t i = 0; i < messages.size(); ++i) {
+                FS_TRY(const bool fits, sendRow(batch, i, messages[i], progress.stream));
+                rows += fits ? 1 : 0;
+            }
         }
+        if (rows > 0) progress.marks[kOffsets] += rows;
         // So even a reader of all that is uncommitted sees no progress ahead of its rows.
         FS_TRY_STATUS(flush(address_.target));
         FS_TRY_STATUS(send(progressTopic_, "progress", progressText(progress), rows));
@@ -376,7 +372,43 @@ public:
         return committed;
     }
 
+    std::vector<std::string> takeWarnings() override
+    {
+        return oversized_.takeWarnings("topic " + refusedTopic());
+    }
+
 private:
+    std::string refusedTopic() const { return address_.target + ".refused"; }
+
+    // False: the row is set aside. A refusal by the broker would abort the whole transaction.
+    Result<bool> sendRow(const OutputBatch& batch, std::size_t i, const KeyedMessage& row,
+                         std::uint64_t stream)
+    {
+        const BytesView key = row.key ? BytesView(*row.key) : BytesView();
+        const BytesView value = row.value ? BytesView(*row.value) : BytesView();
+        if (!oversized_.areSetAside()
+            || key.size() + value.size() + OversizedRows::kOverheadBytes <= messageBytes_) {
+            FS_TRY_STATUS(send(address_.target, key, value));
+            return true;
+        }
+        FS_TRY_STATUS(createIfMissing(refusedTopic()));
+        const auto put = [&](const std::string& name, BytesView piece) {
+            return send(refusedTopic(), std::to_string(stream) + '-' + name, piece);
+        };
+        FS_TRY_STATUS(oversized_.setAside(batch, i, row.value ? value : key, messageBytes_, put));
+        return false;
+    }
+
+    Status createIfMissing(const std::string& name)
+    {
+        FS_TRY(const int partitions, reader_->partitions(name));
+        if (partitions > 0) return {};
+        // Compaction keeps the pieces of a refused row, whose keys are unique.
+        const bool isOwn = name != address_.target;
+        FS_TRY_STATUS(reader_->create(name, isOwn).during("create topic " + name));
+        return producer_->awaitLeader(name);
+    }
+
     Status flush(const std::string& topic)
     {
         const rd_kafka_resp_err_t code = rd_kafka_flush(producer_->get(), attemptMs_);
@@ -429,13 +461,18 @@ private:
         return Error{Errc::kUnavailable, problem + ": it was committed again: writing resumes"};
     }
 
-    // Kafka applies max.message.bytes to a whole batch.
+    // Kafka applies max.message.bytes to a whole batch. Also notes the limit of one message.
     Result<int> batchLimit()
     {
         FS_TRY(BrokerSettings settings, reader_->settings(address_.target));
         const std::string& text = settings["max.message.bytes"];
         int limit = kDefaultBatchBytes;
         std::from_chars(text.data(), text.data() + text.size(), limit);
+        const std::string own = BrokerSettings(address_.settings)["message.max.bytes"];
+        int ownLimit = kDefaultBatchBytes;
+        std::from_chars(own.data(), own.data() + own.size(), ownLimit);
+        messageBytes_ =
+            static_cast<std::size_t>(text.empty() ? ownLimit : std::min(limit, ownLimit));
         return std::clamp(limit, 1, kDefaultBatchBytes);
     }
 
@@ -511,9 +548,8 @@ private:
             const rd_kafka_resp_err_t code = rd_kafka_error_code(error.get());
             if (code == kFine) std::ignore = headers.release();  // the message owns them now
             if (code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE)
-                return Error{Errc::kInvalid,
-                             "a row exceeds the maximum message size: raise message.max.bytes "
-                             "here and max.message.bytes of the topic"};
+                return OversizedRows::refusal(
+                    "raise message.max.bytes here and max.message.bytes of the topic");
             // The transaction has failed already, and cannot be committed: the attempt says why.
             if (code == RD_KAFKA_RESP_ERR__STATE)
                 FS_TRY_STATUS(outcome(rd_kafka_commit_transaction(producer_->get(), kPatienceMs)));
@@ -525,6 +561,7 @@ private:
 
     OutputLayout layout_;
     BrokerAddress address_;
+    OversizedRows oversized_{address_};
     std::string progressTopic_;
     std::string transactionalId_;
     std::optional<TopicClient> reader_;
@@ -532,6 +569,7 @@ private:
     std::string transaction_;
     TimestampFormat timestamps_ = TimestampFormat::kIso;
     int batchBytes_ = kDefaultBatchBytes;
+    std::size_t messageBytes_ = kDefaultBatchBytes;
     int attemptMs_ = kFirstAttemptMs;  // longer after a failure, in case the brokers are only slow
     bool hasFenced_ = false;
     bool isClaiming_ = false;                  // from a fence to the next commit

@@ -4,11 +4,13 @@
 #include "engine/connectors/broker/nats_client.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/sink/commit_plan.h"
+#include "engine/connectors/sink/real/oversized_rows.h"
 #include "engine/connectors/sink/row_text.h"
 
 #include <algorithm>
 #include <sstream>
 #include <thread>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -35,13 +37,17 @@ std::string headerOf(natsMsg* message, const char* name)
     return value == nullptr ? "" : value;
 }
 
+bool isTooLarge(natsStatus status, jsErrCode code)
+{
+    return status == NATS_MAX_PAYLOAD || code == JSStreamMessageExceedsMaximumErr;
+}
+
 Status natsOutcome(const NatsClient& client, natsStatus status, jsErrCode code)
 {
     if (status == NATS_OK) return {};
-    if (status == NATS_MAX_PAYLOAD || code == JSStreamMessageExceedsMaximumErr)
-        return Error{Errc::kInvalid,
-                     "a row exceeds the maximum message size: raise max_payload of the server, or "
-                     "max_msg_size of the stream"};
+    if (isTooLarge(status, code))
+        return OversizedRows::refusal(
+            "raise max_payload of the server or max_msg_size of the stream");
     if (code == JSStreamNameExistErr)
         return Error{Errc::kInvalid,
                      "a stream with that name has other subjects: create a stream for this subject "
@@ -131,7 +137,6 @@ public:
     {
         while (!batches.empty()) {
             const auto some = batches.first(std::min(batches.size(), kPlanFramesMax));
-            batches = batches.subspan(some.size());
             StoreProgress before = progress;
             before.frames = frames_;
             CommitPlan::note(before, some, std::max(last_, stream_->State.LastSeq));
@@ -139,15 +144,26 @@ public:
             lastId_.clear();
             unanswered_ = sent_ = 0;
             for (const OutputBatch& batch : some) {
-                FS_TRY_STATUS(publishFrame(batch, progress, &batch == &some.back()));
-                frames_[batch.shard] = batch.n;
+                FS_TRY(const bool isAsPlanned,
+                       publishFrame(batch, progress, &batch == &some.back()));
+                if (!progress.marks.contains(partMark(batch.shard))) {
+                    frames_[batch.shard] = batch.n;
+                    batches = batches.subspan(1);
+                }
+                if (!isAsPlanned) break;
             }
         }
         frames_ = progress.frames;
         return save(progress);
     }
 
+    std::vector<std::string> takeWarnings() override
+    {
+        return oversized_.takeWarnings(refusedKeys() + " in the key-value bucket " + kBucket);
+    }
+
 private:
+    std::string refusedKeys() const { return address_.target + "/refused/"; }
     Status outcome(natsStatus status, jsErrCode code = {}) const
     {
         return natsOutcome(client_, status, code);
@@ -319,7 +335,8 @@ private:
         return {};
     }
 
-    Status publishFrame(const OutputBatch& batch, StoreProgress& progress, bool isLast)
+    // False: a row was set aside. A plan counts messages, so the remaining rows need a new one.
+    Result<bool> publishFrame(const OutputBatch& batch, StoreProgress& progress, bool isLast)
     {
         FS_TRY(const Bytes text, rowsText(SinkFormat::kJsonl, batch));
         const std::vector<BytesView> lines = splitAt(text, '\n');
@@ -334,17 +351,53 @@ private:
             FS_TRY_STATUS(outcome(natsMsg_Create(Into(message), subject(), nullptr, lines[i].data(),
                                                  static_cast<int>(lines[i].size()))));
             FS_TRY_STATUS(outcome(natsMsgHeader_Set(message.get(), kHeader, behind.c_str())));
-            FS_TRY_STATUS(publish(message.get(), (frame + std::to_string(i + 1)).append(attempt),
-                                  isLast && i + 1 == batch.rows));
+            FS_TRY(const bool fits,
+                   publish(message.get(), (frame + std::to_string(i + 1)).append(attempt),
+                           (isLast && i + 1 == batch.rows) || mayBeTooLarge(lines[i])));
+            if (!fits) {
+                FS_TRY_STATUS(setAside(batch, i, lines[i], progress));
+                return false;
+            }
             ++sent_;
         }
         progress.marks[kSequence] = last_;
-        return {};
+        return true;
+    }
+
+    std::size_t payloadBytesMax() const
+    {
+        return static_cast<std::size_t>(natsConnection_GetMaxPayload(client_.connection.get()));
+    }
+
+    bool mayBeTooLarge(BytesView row) const
+    {
+        const std::size_t bytes = row.size() + OversizedRows::kOverheadBytes;
+        const std::int32_t limit = stream_->Config->MaxMsgSize;
+        return oversized_.areSetAside()
+               && (bytes > payloadBytesMax() || (limit > 0 && std::cmp_greater(bytes, limit)));
+    }
+
+    Status setAside(const OutputBatch& batch, std::size_t i, BytesView row, StoreProgress& progress)
+    {
+        const auto put = [&](const std::string& name, BytesView piece) {
+            const std::string key = refusedKeys() + std::to_string(progress.stream) + '-' + name;
+            return outcome(kvStore_Put(nullptr, bucket_.get(), key.c_str(), piece.data(),
+                                       static_cast<int>(piece.size())));
+        };
+        FS_TRY_STATUS(oversized_.setAside(batch, i, row, payloadBytesMax(), put));
+        if (i + 1 < batch.rows) progress.marks[partMark(batch.shard)] = i + 1;
+        progress.marks[kSequence] = last_;
+        if (unanswered_ == 0) return {};
+        // A refusal does not acknowledge the earlier messages of a chain.
+        NatsMessage newest;
+        FS_TRY_STATUS(outcome(js_GetMsg(Into(newest), jetStream(), stream_->Config->Name, last_,
+                                        nullptr, nullptr)));
+        return outcome(headerOf(newest.get(), "Nats-Msg-Id") == lastId_ ? NATS_OK : NATS_MISMATCH);
     }
 
     // In a chain, the acknowledgement of a message is that of all before it. Messages of other
-    // subjects would break a chain: there each one is waited for.
-    Status publish(natsMsg* message, std::string id, bool isLast)
+    // subjects would break a chain: there each one is waited for. False: it is to be set aside.
+    Result<bool> publish(natsMsg* message, std::string id, bool waits)
     {
         const auto set = [this, message](const char* name, const std::string& value) {
             return outcome(natsMsgHeader_Set(message, name, value.c_str()));
@@ -357,22 +410,26 @@ private:
             set(chained ? "Nats-Expected-Last-Sequence" : "Nats-Expected-Last-Subject-Sequence",
                 std::to_string(last_)));
         if (chained) FS_TRY_STATUS(set("Nats-Expected-Last-Msg-Id", lastId_));
-        lastId_ = std::move(id);
-        if (chained && !isLast && ++unanswered_ < kUnansweredMax) {
+        if (chained && !waits && ++unanswered_ < kUnansweredMax) {
+            lastId_ = std::move(id);
             ++last_;
-            return outcome(natsConnection_PublishMsg(client_.connection.get(), message));
+            FS_TRY_STATUS(outcome(natsConnection_PublishMsg(client_.connection.get(), message)));
+            return true;
         }
         JetStreamAck ack;
         jsErrCode code{};
         const natsStatus status = js_PublishMsg(Into(ack), jetStream(), message, nullptr, &code);
         if (!chained && code == JSStreamWrongLastSequenceErr) refusedAt_ = revision_;
+        if (isTooLarge(status, code) && oversized_.areSetAside()) return false;
         FS_TRY_STATUS(outcome(status, code));
+        lastId_ = std::move(id);
         last_ = ack->Sequence;
         unanswered_ = 0;
-        return {};
+        return true;
     }
 
     BrokerAddress address_;
+    OversizedRows oversized_{address_};
     NatsClient client_;
     Handle<kvStore, kvStore_Destroy> bucket_;
     JetStreamInfo stream_;
