@@ -112,8 +112,9 @@ Status tryEtcd(const Roster& roster)
 
 Status checkServers(const InitFlags& flags, const EngineHostOptions& engine)
 {
-    const bool isNew = !flags.saved && !holdsRun(flags.folder);
-    if (!flags.from.empty() && flags.saved->sinkStream != 0 && sinkSettingsOf(engine).sinks.empty())
+    const bool isNew = !flags.saved && flags.from.empty() && !holdsRun(flags.folder);
+    if (!flags.from.empty() && flags.saved && flags.saved->sinkStream != 0
+        && sinkSettingsOf(engine).sinks.empty())
         say("the restored job has no sink: a backup does not contain the settings: if the original "
             "job had a sink, create the cluster again with its --config",
             Tone::kWarning);
@@ -147,6 +148,7 @@ Result<Roster> createFirstMachine(const InitFlags& flags, const EngineHostOption
             .during("cannot take over the data directory");
     FS_TRY(first.key, flags.folder.prepare());
     FS_TRY(Roster roster, founded(flags.roster, first));
+    roster.version += flags.roster.version;  // recovered partitions refuse older settings
     FS_TRY_STATUS(flags.folder.keep(roster));
     return roster;
 }
@@ -200,8 +202,9 @@ Status checkClusterWithoutJob(const InitFlags& flags)
 
 Status init(ClusterFlags& flags)
 {
-    FS_TRY(flags.roster.settings, readJobSettings(flags));
-    FS_TRY(const EngineHostOptions engine, planCluster(flags));
+    const bool recovers = recoversCluster(flags);
+    FS_TRY(flags.roster.settings, recovers ? Bytes() : readJobSettings(flags));
+    FS_TRY(const EngineHostOptions engine, recovers ? planRecovery(flags) : planCluster(flags));
     FS_TRY(const FoundedCluster cluster, foundCluster(flags, engine));
     sayNextStep(flags.folder, cluster.first, "has created the cluster");
     say("the join token is on standard output and is valid for 24 hours: pass it to `foreshard "
@@ -294,13 +297,7 @@ Status settings(ClusterFlags& flags)
         return Error{Errc::kReadOnly,
                      "only an edge can validate settings against the stream: run this on a machine "
                      "with the role edge"};
-    const Nanos patience = std::chrono::seconds(flags.timeout);
-    if (here.roster.awaitsJob) return startFirstJob(flags, flags, here, patience);
-    FS_TRY(const bool isEdited, editClusterJob(flags, flags, here, patience));
-    if (isEdited) return {};
-    if (flags.roster.partitions != 0 || flags.reprocess || flags.acceptPartial)
-        return startGeneration(flags, flags, here, patience);
-    return replaceSettings(flags, flags, here, patience);
+    return changeClusterSettings(flags, flags, here, std::chrono::seconds(flags.timeout));
 }
 
 std::string healthOf(const ClusterSnapshot& snapshot)
@@ -382,6 +379,8 @@ void addChangeOptions(CLI::App& command, ClusterFlags& flags)
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     command.add_flag("--reprocess", flags.reprocess,
                      "recompute what has changed, or an unchanged job as a whole");
+    command.add_flag("--from-now", flags.fromNow,
+                     "apply changed SQL only to new input, and keep the state and the sinks' rows");
     command.add_flag("--accept-partial", flags.acceptPartial,
                      "reprocess although the sources may have deleted input");
 }
@@ -393,8 +392,8 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     command.add_flag("--no-job", flags.roster.awaitsJob, "deploy the job later");
     addOption(command, "--from DIR", flags.from,
-              "continue the job of this backup or stopped run; --partitions may differ from its "
-              "number");
+              "continue the job of this backup or stopped run, with any --partitions; or recover "
+              "a cluster from the data directory of a surviving machine");
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "the broker for the partition logs, from which another machine can take over: "
               "jetstream:nats://a:4222,nats://b:4222,nats://c:4222 (default with --partitions: "

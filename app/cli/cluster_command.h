@@ -21,7 +21,7 @@ struct InitFlags {
     std::string ack = "replicated";
     std::string sql;
     Bytes settings;                   // if set, replaces --sql and --config
-    std::string from;                 // a backup
+    std::string from;                 // a backup, a run or a machine
     std::shared_ptr<SavedJob> saved;  // set by planCluster() if the cluster continues a job
     bool ignoreRefusals = false;
     std::function<std::string()> configFile;
@@ -34,9 +34,7 @@ struct GenerationFlags {
     bool reprocess = false;
     bool acceptPartial = false;
     bool dryRun = false;
-    JobChangePlan* plan = nullptr;  // if set, a dry run stores its result instead of printing it
-    std::optional<GenerationTask> task;
-    std::vector<std::uint64_t> earlierStreams;  // see NextGeneration
+    bool fromNow = false;
 };
 
 struct FoundedCluster {
@@ -51,6 +49,11 @@ Result<EngineHostOptions> planCluster(InitFlags& flags);
 // Tries the servers, and creates the first machine. REQUIRES: planCluster() returned `engine`.
 Result<FoundedCluster> foundCluster(InitFlags& flags, const EngineHostOptions& engine);
 
+// Whether --from names the data directory of a machine, whose cluster is then taken for lost.
+bool recoversCluster(const InitFlags& flags);
+// In place of planCluster(): the new cluster takes over the lost one's streams and checkpoints.
+Result<EngineHostOptions> planRecovery(InitFlags& flags);
+
 // The backup of --from, or the run that a partitioned cluster takes over; null if there is neither.
 Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags);
 // Copies InitFlags::saved into the folder of the first machine, for a cluster without --partitions.
@@ -61,27 +64,10 @@ Result<Roster> continueSavedJob(const InitFlags& flags, Machine first);
 
 // The engine's options for the roster's settings. Warns of those that have no effect.
 Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster);
-// Changes the number of partitions to that of `flags.roster`, or reprocesses, or both.
-Status startGeneration(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
-                       Nanos patience);
-// Changes a SQL job and keeps its unchanged outputs. False: the command asks for something else.
-Result<bool> editClusterJob(const InitFlags& flags, const GenerationFlags& asked,
-                            const Membership& here, Nanos patience);
-// Gives a cluster without a job its first one.
-Status startFirstJob(const InitFlags& flags, const GenerationFlags& asked, const Membership& here,
-                     Nanos patience);
-// Restarts the workers with other settings of the same job. ErrorReason::kDifferentJob.
-Status replaceSettings(const InitFlags& flags, const GenerationFlags& asked, Membership here,
-                       Nanos patience);
-// Continues the earlier generation `flags.roster` from the savepoint at which it ended.
-Status returnToSavepoint(const InitFlags& flags, const GenerationFlags& asked,
-                         const Membership& here, const SavepointCut& cut, Nanos patience);
+Status changeClusterSettings(const InitFlags& flags, const GenerationFlags& asked,
+                             const Membership& here, Nanos patience);
 // kInvalid: the first rows of a file do not fit the job.
 Status tryFirstRows(const StreamSchema& schema);
-// kInvalid: the settings differ in what the control log stores.
-Status checkControlSettings(const RunWords& before, const RunWords& now);
-// kStale: the cluster has switched while this machine was down.
-Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience);
 // Sends a command through the running machine. A refusal is an error.
 Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command& command);
 

@@ -19,6 +19,7 @@ struct CtlJobFlags {
     ManageJobCommand command;
     std::string file;
     bool skipsSavepoint = false;
+    bool fromNow = false;
 };
 
 std::string jobDocument(const nlohmann::ordered_json& json)
@@ -112,9 +113,12 @@ Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags
     FS_TRY(const JobSnapshot job, askJobStatus(ctl));
     command.fromVersion = job.version;
     if (flags.skipsSavepoint) command.method = static_cast<std::uint32_t>(JobMethod::kReprocess);
+    if (flags.fromNow) command.method = static_cast<std::uint32_t>(JobMethod::kContinue);
     command.task = (SystemRandom().next() >> 1U) + 1;
     if (createsVersion(command.action)) {
         FS_TRY(const JobChangePlan plan, askForPlan(ctl, command));
+        if (flags.fromNow && plan.method >= JobMethod::kEdit && plan.method != JobMethod::kContinue)
+            return Error{Errc::kUnsupported, "a machine does not know --from-now: upgrade it"};
         if (ctl.dryRun && ctl.json)
             return jobDocument({{"method", nameOf(plan.method)},
                                 {"discards", plan.discards},
@@ -166,6 +170,9 @@ void addCtlJobCommands(CLI::App& ctl, const CtlConnection& connection, int& exit
     back->add_flag("--no-savepoint", flags->skipsSavepoint,
                    "do not continue from the state in which that version ended");
     for (CLI::App* const change : {deploy, back}) {
+        change->add_flag(
+            "--from-now", flags->fromNow,
+            "apply changed SQL only to new input, and keep the state and the sinks' rows");
         change->add_flag("--reprocess", command.reprocess,
                          "confirm that results and the rows of sinks are replaced");
         change->add_flag("--accept-partial", command.acceptPartial,

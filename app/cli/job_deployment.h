@@ -1,6 +1,5 @@
 #pragma once
-// Chooses and runs the form of `cluster settings` that takes a cluster to the job of a task
-// (docs/operating/deploying.md). Calls block.
+// Translates a client's task for the planner (docs/operating/deploying.md). Calls block.
 #include "app/cli/cluster_command.h"
 #include "app/deploy/task_messages.h"
 
@@ -13,7 +12,7 @@ struct JobDeployment {
     std::function<void(const std::string&)> say;
     std::function<bool()> isCancelled;
 
-    // Prefers exact results, and then the least work. Changes nothing.
+    // Changes nothing.
     Result<JobChangePlan> plan() const;
     // By the command's method. Returns at the switch.
     Status apply() const;

@@ -2,7 +2,9 @@
 
 #include "app/cli/commands.h"
 #include "app/cli/run_edit.h"
+#include "app/settings/add_option.h"
 #include "app/sql/database_tables.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/job.h"
@@ -13,6 +15,7 @@
 #include "engine/connectors/source/file_set_source.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/replay_source.h"
+#include "engine/job/change/change_planner.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/format_detection.h"
 #include "engine/job/directory/job_meaning.h"
@@ -93,21 +96,6 @@ Result<StreamSchema> readdressedJob(StreamSchema stored, const StreamSchema& wan
     return stored;
 }
 
-// Nothing: the job is reprocessed as a whole.
-Result<std::optional<JobEdit>> chooseEdit(Disk& disk, const EngineHostOptions& options,
-                                          const JobChange& change, bool reprocess)
-{
-    if (!change.ofJob) return std::optional<JobEdit>();
-    FS_TRY(std::optional<JobEdit> edit, JobEdit::between(change.stored, options.edge.schema, 1));
-    if (!edit || edit->changesTables()) return edit;
-    if (reprocess && !edit->changesOutputs()) return std::optional<JobEdit>();
-    if (edit->keepsAnOutput()) return edit;
-    // The state of a stage may have rows that retention has deleted.
-    FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
-    if (archive.begin() == 0 || edit->readsStoredRows()) edit.reset();
-    return edit;
-}
-
 // Nothing: the directory holds no records.
 Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions& options)
 {
@@ -153,9 +141,8 @@ Status checkSwitchable(const DataDirectory& data, const StreamSchema& stored)
     return {};
 }
 
-// Returns what reprocessing deletes in the sinks, each part after "; ".
-Result<std::string> checkReprocessable(Disk& disk, const JobChange& change,
-                                       const EngineHostOptions& options)
+Status examineReprocessing(Disk& disk, const JobChange& change, const EngineHostOptions& options,
+                           ChangePlan& plan)
 {
     const DataDirectory data = options.control.dataDirectory;
     FS_TRY_STATUS(checkSwitchable(data, change.stored));
@@ -165,18 +152,18 @@ Result<std::string> checkReprocessable(Disk& disk, const JobChange& change,
         return notReprocessable("a zmq: sink cannot be rewritten", "use another --sink");
     FS_TRY(const std::vector<std::uint64_t> numbers, nextStreamNumbers(disk, data));
     const SinkSettings settings = sinkSettingsOf(options);
-    std::string deletions;
-    for (const SinkUri& sink : settings.sinks) {
-        FS_TRY(const std::string one, previewFilling(disk, settings, sink, numbers));
-        if (!one.empty()) deletions += "; " + one;
+    FS_TRY(const ControlState old, SingleControlLog::read(disk, data));
+    plan.releasesSavepoints = !old.savepoints.empty();
+    if (plan.releasesSavepoints) plan.notes.emplace_back("all savepoints are released");
+    for (const SinkUri& sink : plan.sinks.filled) {
+        FS_TRY(std::string deletions, previewFilling(disk, settings, sink, numbers));
+        if (!deletions.empty()) plan.notes.push_back(std::move(deletions));
     }
-    return deletions;
-}
-
-std::string partialNote(const Archive& archive)
-{
-    return "retention has deleted records, so the new state counts from offset "
-           + std::to_string(archive.begin());
+    FS_TRY(const Archive archive, Archive::open(disk, data));
+    if (archive.begin() > 0)
+        plan.losses.push_back("retention has deleted records, so the new state counts from offset "
+                              + std::to_string(archive.begin()));
+    return {};
 }
 
 // The engine limits the outputs of a frame only where it has a sink, so the build writes to a
@@ -287,26 +274,18 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     return {};
 }
 
-Status reprocessJob(Disk& disk, const RunWords& words, const EngineHostOptions& options,
-                    const JobChange& change, bool acceptPartial, RejectLimit& rejects)
+Result<Archive> openWholeBoxes(Disk& disk, const DataDirectory& data)
 {
-    const DataDirectory data = words.data;
-    FS_TRY_STATUS(checkReprocessable(disk, change, options));
     // The switch deletes the old boxes, so they must be whole.
     FS_TRY_STATUS(checkSeal(disk, data));
-    FS_TRY(const Archive archive, Archive::open(disk, data));
+    FS_TRY(Archive archive, Archive::open(disk, data));
     FS_TRY_STATUS(archive.endHolds());
     if (archive.promisedEnd() > archive.end() || !archive.lastFrame()
         || (archive.end() > 0 && archive.begin() == archive.end()))
         return Error{Errc::kGap,
                      "the job cannot be reprocessed: its newest records are not in the "
                      "buffer boxes: see `foreshard verify`, or use another --data"};
-    if (archive.begin() > 0 && !acceptPartial)
-        return Error{Errc::kGap, "the job was not reprocessed: " + partialNote(archive)
-                                     + ": confirm that with --accept-partial"};
-    const Status switched = rebuildAndSwitch(disk, words, options, change, rejects, archive);
-    FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
-    return switched.during("reprocess " + words.data);
+    return archive;
 }
 
 constexpr char kLimitsNote[] =
@@ -325,40 +304,32 @@ void sayOutdatedResults(const StreamSchema& stored, const StreamSchema& compiled
             Tone::kNote);
 }
 
-Result<DryRunOutcome> describeImmediate(Disk& disk, const JobChange& change,
-                                        const SinkSettings& settings)
+// A run reports the problems of an added sink when it fills that sink.
+Status noteAddedSinks(Disk& disk, const SinkSettings& settings, ChangePlan& plan)
 {
     FS_TRY(const auto numbers, streamNumbersOf(disk, settings.dataDirectory));
-    std::string text;
-    for (const SinkUri& sink : change.sinks.added) {
-        text += "; sink " + sink.uri + " is added";
+    for (const SinkUri& sink : plan.sinks.filled) {
+        plan.notes.push_back("sink " + sink.uri + " is added");
         const Result<std::string> deletions = previewFilling(disk, settings, sink, numbers);
         const std::string& note = deletions.ok() ? *deletions : deletions.error().message;
-        if (!note.empty()) text += "; " + note;
+        if (!note.empty()) plan.notes.push_back(note);
     }
-    for (const auto& [slot, sink] : change.sinks.omitted)
-        text += "; sink " + sink.uri + " is detached";
-    if (change.ofLimits) text.append("; ").append(kLimitsNote);
-    if (text.empty()) return DryRunOutcome{"resume", "the job is unchanged"};
-    return DryRunOutcome{"apply", text.substr(2)};
+    return {};
 }
 
-Status editStoredJob(Disk& disk, const JobEdit& edit, const RunWords& words,
-                     const EngineHostOptions& options, const ReprocessWords& asked,
-                     RejectLimit& rejects)
+Status editStoredJob(Disk& disk, const ChangePlan& plan, const EngineHostOptions& options,
+                     const ReprocessWords& asked, RejectLimit& rejects)
 {
     const DataDirectory data = options.control.dataDirectory;
-    FS_TRY_STATUS(checkSwitchable(data, edit.storedSchema));
-    FS_TRY(const DryRunOutcome outcome, describeEdit(disk, edit, words, options));
-    if (outcome.action != "apply" && !asked.reprocess)
+    if (plan.discards && !asked.reprocess)
         return Error{Errc::kInvalid,
-                     data.path() + " was created with a different query: " + outcome.message}
+                     data.path() + " was created with a different query: " + plan.text()}
             .withAdvice("add --reprocess to confirm that, or use another --data");
-    if (outcome.partial && !asked.acceptPartial)
-        return Error{Errc::kGap, "the job was not changed: " + outcome.message}.withAdvice(
+    if (plan.isPartial() && !asked.acceptPartial)
+        return Error{Errc::kGap, "the job was not changed: " + plan.text()}.withAdvice(
             "confirm that with --accept-partial");
-    say(outcome.message, Tone::kNote);
-    const Status switched = switchToEdit(disk, edit, options, rejects);
+    say(plan.text(), Tone::kNote);
+    const Status switched = switchToEdit(disk, plan, options, rejects);
     FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
     return switched.during("change the job of " + data.path());
 }
@@ -368,6 +339,62 @@ bool continuesEdit(Disk& disk, const DataDirectory& data, const JobChange& chang
 {
     const Result<Bytes> marker = disk.readWhole(data.at(kEditMarker));
     return !change.needsReprocessing() && marker.ok() && (marker->empty() || !isSealed(disk, data));
+}
+
+Result<ChangePlan> planForDirectory(Disk& disk, const RunWords& words,
+                                    const EngineHostOptions& options, const JobChange& change,
+                                    const ReprocessWords& asked)
+{
+    const DataDirectory data = options.control.dataDirectory;
+    ChangeFacts facts{.stored = change.stored,
+                      .wanted = options.edge.schema,
+                      .isSameQuery = !change.ofJob,
+                      .reprocessesFrom = OutputOrigin::kStoredInput,
+                      .sinks = sinkSettingsOf(options).sinks};
+    for (const auto& [slot, sink] : change.sinks.omitted)
+        facts.omittedSinks.push_back(sink.uri);
+    facts.isBound = [&change](const ChangePlan& /*plan*/, const SinkUri& sink) {
+        return std::ranges::count(change.sinks.added, sink.uri, &SinkUri::uri) == 0;
+    };
+    facts.examine = [&](ChangePlan& plan) -> Status {
+        if (plan.method == JobMethod::kReprocess)
+            return examineReprocessing(disk, change, options, plan);
+        if (plan.edit) {
+            FS_TRY_STATUS(checkSwitchable(data, change.stored));
+            return examineEdit(disk, words, options, plan);
+        }
+        if (change.needsReprocessing())
+            return Error{Errc::kInvalid, "the job has changed", ErrorReason::kDifferentJob};
+        if (asked.dryRun) FS_TRY_STATUS(noteAddedSinks(disk, sinkSettingsOf(options), plan));
+        if (change.ofLimits) plan.notes.emplace_back(kLimitsNote);
+        if (!change.ofLimits && !change.sinks.any()) plan.method = JobMethod::kNothing;
+        return {};
+    };
+    ChangeRequest request{asked.dryRun ? Reprocessing::kIfNeeded : Reprocessing::kForbidden,
+                          asked.fromNow};
+    if (asked.reprocess && !continuesEdit(disk, data, change))
+        request.reprocessing = Reprocessing::kAlsoIfUnchanged;
+    return planChange(request, facts);
+}
+
+DryRunOutcome dryRunOutcomeOf(const ChangePlan& plan, const JobChange& change, bool isConfirmed)
+{
+    if (plan.method == JobMethod::kNothing) return {"resume", "the job is unchanged"};
+    const std::string needs = plan.discards && !isConfirmed ? "; this needs --reprocess" : "";
+    const char* const cause = change.ofJob                 ? "the job has changed"
+                              : change.needsReprocessing() ? "the sink has changed"
+                                                           : "as requested";
+    DryRunOutcome outcome{
+        plan.discards ? "reprocess" : "apply",
+        plan.method == JobMethod::kReprocess ? plan.text(cause + needs) : plan.text() + needs,
+        plan.isPartial(), plan.releasesSavepoints};
+    if (!plan.edit) return outcome;
+    for (const auto& [name, origin] : plan.outputs) {
+        const bool isKept = origin == OutputOrigin::kKept || origin == OutputOrigin::kContinued;
+        (isKept ? outcome.kept : outcome.computed).push_back(name);
+    }
+    outcome.removed = plan.removed;
+    return outcome;
 }
 
 Status changeSinksAloud(Disk& disk, const EngineHostOptions& options)
@@ -398,38 +425,35 @@ Status finishEdit(Disk& disk, const EngineHostOptions& options, const ReprocessW
 
 }  // namespace
 
+void addChangeOptions(CLI::App& command, ReprocessWords& words)
+{
+    command.add_flag("--reprocess", words.reprocess,
+                     "rebuild the state from the stored rows and replace the sinks' rows; "
+                     "needed after a change of key, filter, aggregates or operator");
+    command.add_flag("--from-now", words.fromNow,
+                     "apply changed SQL only to new input, and keep the state and the sinks' rows");
+    command.add_flag("--accept-partial", words.acceptPartial,
+                     "reprocess although retention has deleted the oldest rows");
+    command.add_flag("--prepare", words.prepare,
+                     "exit after reprocessing and after adding or detaching sinks, without "
+                     "reading the source");
+    command.add_flag("--dry-run", words.dryRun,
+                     "only print whether the job is new, resumes, has a change that applies at "
+                     "once, or needs --reprocess");
+    command.add_flag("--json", words.json, "with --dry-run: print one JSON document")
+        ->needs("--dry-run");
+}
+
 Result<DryRunOutcome> describeJobChange(const RunWords& words, const EngineHostOptions& options,
-                                        bool reprocess)
+                                        const ReprocessWords& asked)
 {
     PosixDisk disk;
     EngineHostOptions unchanging = options;
     unchanging.adoptSource = false;
     FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, unchanging));
     if (!change) return DryRunOutcome{"new", "the data directory holds no records"};
-    const DataDirectory data = options.control.dataDirectory;
-    FS_TRY(const std::optional<JobEdit> edit, chooseEdit(disk, options, *change, reprocess));
-    if (edit) {
-        FS_TRY_STATUS(checkSwitchable(data, change->stored));
-        FS_TRY(DryRunOutcome edited, describeEdit(disk, *edit, words, options));
-        if (edited.action != "apply" && !reprocess) edited.message += "; this needs --reprocess";
-        return edited;
-    }
-    if (!change->needsReprocessing() && (!reprocess || continuesEdit(disk, data, *change)))
-        return describeImmediate(disk, *change, sinkSettingsOf(options));
-    FS_TRY(const std::string deletions, checkReprocessable(disk, *change, options));
-    FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
-    FS_TRY(const ControlState old, SingleControlLog::read(disk, options.control.dataDirectory));
-    DryRunOutcome outcome{.action = "reprocess",
-                          .message = change->ofJob                 ? "the job has changed"
-                                     : change->needsReprocessing() ? "the sink has changed"
-                                                                   : "as requested",
-                          .partial = archive.begin() > 0,
-                          .releasesSavepoints = !old.savepoints.empty()};
-    if (!reprocess) outcome.message += "; this needs --reprocess";
-    if (outcome.releasesSavepoints) outcome.message += "; all savepoints are released";
-    if (outcome.partial) outcome.message += "; " + partialNote(archive);
-    outcome.message += deletions;
-    return outcome;
+    FS_TRY(const ChangePlan plan, planForDirectory(disk, words, options, *change, asked));
+    return dryRunOutcomeOf(plan, *change, asked.reprocess);
 }
 
 Status applyJobChange(const RunWords& words, EngineHostOptions options, const ReprocessWords& asked,
@@ -443,17 +467,19 @@ Status applyJobChange(const RunWords& words, EngineHostOptions options, const Re
     FS_TRY(auto lock, disk.lock(data.lock()).during("use data directory " + words.data));
     FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
     const Result<std::optional<JobChange>> found = jobChangeOf(disk, options);
-    if (!found.ok() && asked.reprocess) return found.error();
+    if (!found.ok() && (asked.reprocess || asked.fromNow)) return found.error();
     if (!found.ok() || !*found) return {};
     const JobChange& change = **found;
     if (asked.reprocess && onlyFollowsCatalog(change.stored, options.edge.schema)) {
         options.edge.skipsBadChanges = true;
         FS_TRY(rejects, RejectLimit::parse("100%"));
     }
-    FS_TRY(const std::optional<JobEdit> edit, chooseEdit(disk, options, change, asked.reprocess));
-    if (edit) FS_TRY_STATUS(editStoredJob(disk, *edit, words, options, asked, rejects));
-    if (edit || continuesEdit(disk, data, change)) {
-        if (!edit && asked.reprocess)
+    const Result<ChangePlan> plan = planForDirectory(disk, words, options, change, asked);
+    if (!plan.ok())
+        return plan.error().reason == ErrorReason::kDifferentJob ? Status{} : plan.error();
+    if (plan->edit) FS_TRY_STATUS(editStoredJob(disk, *plan, options, asked, rejects));
+    if (plan->edit || continuesEdit(disk, data, change)) {
+        if (!plan->edit && asked.reprocess)
             say("an interrupted run has made this change: to recompute all outputs, stop this run "
                 "and repeat it",
                 Tone::kNote);
@@ -461,10 +487,16 @@ Status applyJobChange(const RunWords& words, EngineHostOptions options, const Re
     }
     if (!change.needsReprocessing() && hasEntry(data, kEditMarker))
         FS_TRY_STATUS(disk.remove(data.at(kEditMarker)));
-    if (asked.reprocess) {
-        FS_TRY_STATUS(reprocessJob(disk, words, options, change, asked.acceptPartial, rejects));
+    if (plan->method == JobMethod::kReprocess) {
+        FS_TRY(const Archive archive, openWholeBoxes(disk, data));
+        if (plan->isPartial() && !asked.acceptPartial)
+            return Error{Errc::kGap, "the job was not reprocessed: " + plan->losses.front()}
+                .withAdvice("confirm that with --accept-partial");
+        const Status switched = rebuildAndSwitch(disk, words, options, change, rejects, archive);
+        FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
+        FS_TRY_STATUS(switched.during("reprocess " + words.data));
     } else {
-        if (change.needsReprocessing() || hasEntry(data, "roster")) return {};
+        if (hasEntry(data, "roster")) return {};
         if (change.ofLimits) say(kLimitsNote, Tone::kNote);
         sayOutdatedResults(change.stored, options.edge.schema);
         if (!change.sinks.any()) return {};

@@ -7,19 +7,26 @@
 
 #include <string>
 
+namespace CLI {  // NOLINT(readability-identifier-naming)
+class App;
+}
+
 namespace foreshard {
 
 struct ReprocessWords {
     bool reprocess = false;
+    bool fromNow = false;
     bool dryRun = false;
     bool json = false;  // of a dry run
     bool prepare = false;
     bool acceptPartial = false;  // although retention has deleted records
 };
 
+void addChangeOptions(CLI::App& command, ReprocessWords& words);
+
 // For --dry-run: what a run with these options needs. Changes nothing.
 Result<DryRunOutcome> describeJobChange(const RunWords& words, const EngineHostOptions& options,
-                                        bool reprocess);
+                                        const ReprocessWords& asked);
 
 // Does nothing where the directory is new, and leaves refusals of a changed job to the engine. The
 // old job stays if a reprocessed one exceeds `rejects`.

@@ -428,7 +428,7 @@ int run(RunFlags& flags)
     if (const Status format = prepareDataFormatAloud(flags.words.data); !format.ok())
         return fail(format.error());
     if (flags.change.dryRun) {
-        const auto needs = describeJobChange(flags.words, *options, flags.change.reprocess);
+        const auto needs = describeJobChange(flags.words, *options, flags.change);
         return needs.ok() ? printDryRun(*needs, flags.change.json) : fail(needs.error());
     }
     const Status changed = applyJobChange(flags.words, *options, flags.change, flags.rejectLimit);
@@ -487,23 +487,6 @@ void addLimitOptions(CLI::App& command, RunFlags& flags)
     addOption(command, "--max-late N|P%", flags.maxLate,
               "exit with code 1 at the end if an operator had more late records than this; by "
               "default they are only reported");
-}
-
-void addChangeOptions(CLI::App& command, ReprocessWords& words)
-{
-    command.add_flag("--reprocess", words.reprocess,
-                     "rebuild the state from the stored rows and replace the sinks' rows; "
-                     "needed after a change of key, filter, aggregates or operator");
-    command.add_flag("--accept-partial", words.acceptPartial,
-                     "reprocess although retention has deleted the oldest rows");
-    command.add_flag("--prepare", words.prepare,
-                     "exit after reprocessing and after adding or detaching sinks, without "
-                     "reading the source");
-    command.add_flag("--dry-run", words.dryRun,
-                     "only print whether the job is new, resumes, has a change that applies at "
-                     "once, or needs --reprocess");
-    command.add_flag("--json", words.json, "with --dry-run: print one JSON document")
-        ->needs("--dry-run");
 }
 
 // Where others come to it.

@@ -43,26 +43,13 @@ bool isAddedSink(const SinkDifference& difference, const SinkUri& sink)
     return std::ranges::count(difference.added, sink.uri, &SinkUri::uri) > 0;
 }
 
-struct EditedSinks {
-    SinkDifference difference;
-    std::vector<std::uint64_t> numbers;  // see streamNumbersOf()
-    std::vector<SinkUri> continued;
-    std::vector<SinkUri> filled;
-
-    static Result<EditedSinks> of(Disk& disk, const JobEdit& edit, const SinkSettings& settings)
-    {
-        EditedSinks sinks;
-        FS_TRY(sinks.difference, compareSinks(disk, settings));
-        FS_TRY(sinks.numbers, streamNumbersOf(disk, settings.dataDirectory));
-        if (sinks.numbers.empty()) sinks.numbers = {SystemRandom().next() | 1U};
-        for (const SinkUri& sink : settings.sinks) {
-            const bool continues =
-                continuesSink(edit, sink) && !isAddedSink(sinks.difference, sink);
-            (continues ? sinks.continued : sinks.filled).push_back(sink);
-        }
-        return sinks;
-    }
-};
+// See streamNumbersOf().
+Result<std::vector<std::uint64_t>> streamNumbersAfterEdit(Disk& disk, const DataDirectory& data)
+{
+    FS_TRY(std::vector<std::uint64_t> numbers, streamNumbersOf(disk, data));
+    if (numbers.empty()) numbers = {SystemRandom().next() | 1U};
+    return numbers;
+}
 
 Status buildEdit(const JobEdit& edit, const SavedPartition& saved, const EngineHostOptions& options,
                  RejectLimit& rejects)
@@ -83,18 +70,19 @@ Status buildEdit(const JobEdit& edit, const SavedPartition& saved, const EngineH
     return checkReprocessedRows(counts, rejects);
 }
 
-Status bindContinuedSinks(Disk& disk, const DataDirectory& data, const EditedSinks& sinks)
+Status bindContinuedSinks(Disk& disk, const DataDirectory& data, const SinkFates& sinks,
+                          const std::vector<std::uint64_t>& numbers)
 {
     const DataDirectory folder = buildFolderOf(data);
     std::size_t slot = 0;
     for (const SinkUri& sink : sinks.continued) {
-        const SinkBinding binding{storedSinkName(sink.uri), sink.mode, sinks.numbers.back()};
+        const SinkBinding binding{storedSinkName(sink.uri), sink.mode, numbers.back()};
         FS_TRY_STATUS(disk.writeWhole(folder.sinkBinding(slot++), encodeSinkBinding(binding)));
     }
     if (const Result<Bytes> marker = disk.readWhole(data.at(kResinkMarker));
         marker.ok() && slot > 0)
         FS_TRY_STATUS(disk.writeWhole(folder.at(kResinkMarker), *marker));
-    return storeStreamNumbers(disk, folder, sinks.numbers);
+    return storeStreamNumbers(disk, folder, numbers);
 }
 
 }  // namespace
@@ -108,55 +96,47 @@ Status checkReprocessedRows(const SourceSnapshot& source, RejectLimit& rejects)
                      + ": correct the job, or raise --max-rejects"};
 }
 
-Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit, const RunWords& words,
-                                   const EngineHostOptions& options)
+Status examineEdit(Disk& disk, const RunWords& words, const EngineHostOptions& options,
+                   ChangePlan& plan)
 {
+    const JobEdit& edit = *plan.edit;
     const DataDirectory data = options.control.dataDirectory;
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(words));
     FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
     FS_TRY(const SavedPartition saved, SavedPartition::open(disk, data));
-    FS_TRY(const EditedSinks sinks, EditedSinks::of(disk, edit, sinkSettingsOf(options)));
-    const bool discards = edit.discards() || !appliesAtOnce(sinks.difference);
-    const bool isPartial = lacksStoredRows(edit, saved);
-    DryRunOutcome outcome{discards ? "reprocess" : "apply", {}, isPartial};
-    const auto add = [&text = outcome.message](const std::string& phrase) {
-        if (!phrase.empty()) text.append(text.empty() ? "" : "; ").append(phrase);
-    };
-    std::ranges::for_each(edit.describe(), add);
-    FS_TRY(const auto slots, notesOnLeftSlots(edit.storedSchema, saved.position(), edit.tables));
-    std::ranges::for_each(slots, add);
-    for (const sql::OutputEdit& output : edit.outputs)
-        (output.keptFrom ? outcome.kept : outcome.computed).push_back(output.name);
-    outcome.removed = edit.removed;
-    for (const SinkUri& sink : sinks.filled) {
-        FS_TRY(const std::string deletions, previewEditedSink(disk, edit, sink, sinks.numbers));
+    FS_TRY(const auto numbers, streamNumbersAfterEdit(disk, data));
+    FS_TRY(const auto slots, findLeftSlots(edit.storedSchema, saved.position(), edit.tables));
+    for (const LeftSlot& slot : slots)
+        plan.notes.push_back("the changed job does not read replication slot " + slot.name
+                             + ", which retains WAL until you run " + slot.dropCommand);
+    for (const SinkUri& sink : plan.sinks.filled) {
+        FS_TRY(std::string deletions, previewEditedSink(disk, edit, sink, numbers));
         FS_TRY_STATUS(checkSinkHistory(disk, edit, data, sink));
-        add(deletions);
+        if (!deletions.empty()) plan.notes.push_back(std::move(deletions));
     }
-    for (const auto& [slot, sink] : sinks.difference.omitted)
-        add("sink " + sink.uri + " is detached");
     const auto& shards = saved.control().assignment.shards;
     for (const Savepoint& savepoint : saved.control().savepoints) {
         const auto shard = shards.find(savepoint.checkpoint.shard);
-        if (shard == shards.end() || edit.numberOfStage(shard->second.stage)) continue;
-        outcome.releasesSavepoints = true;
-        add("savepoint '" + savepoint.name + "' is released");
+        if (shard == shards.end() || edit.keepsHistoryOf(shard->second.stage)) continue;
+        plan.releasesSavepoints = true;
+        plan.notes.push_back("savepoint '" + savepoint.name + "' is released");
     }
-    if (outcome.partial)
-        add("retention has deleted records, so the stored input begins at offset "
-            + std::to_string(saved.archive()->begin()));
-    return outcome;
+    if (lacksStoredRows(edit, saved))
+        plan.losses.push_back("retention has deleted records, so the stored input begins at offset "
+                              + std::to_string(saved.archive()->begin()));
+    return {};
 }
 
-Status switchToEdit(Disk& disk, const JobEdit& edit, const EngineHostOptions& options,
+Status switchToEdit(Disk& disk, const ChangePlan& plan, const EngineHostOptions& options,
                     RejectLimit& rejects)
 {
+    const JobEdit& edit = *plan.edit;
     const DataDirectory data = options.control.dataDirectory;
     const DataDirectory folder = buildFolderOf(data);
     FS_TRY_STATUS(checkSeal(disk, data));
     FS_TRY(const SavedPartition saved, SavedPartition::open(disk, data));
     SinkSettings tables = sinkSettingsOf(options);
-    FS_TRY(const EditedSinks sinks, EditedSinks::of(disk, edit, tables));
+    FS_TRY(const auto numbers, streamNumbersAfterEdit(disk, data));
     std::erase_if(tables.sinks, [&edit](const SinkUri& sink) {
         return sink.kind != SinkKind::kDatabase || isNewSinkFile(sink)
                || storedOutputOf(edit, sink);
@@ -165,10 +145,10 @@ Status switchToEdit(Disk& disk, const JobEdit& edit, const EngineHostOptions& op
     if (!tables.sinks.empty()) {
         FS_TRY_STATUS(buildEdit(edit, saved, options, rejects));
         FS_TRY_STATUS(applyBacklog(disk, options, folder));
-        FS_TRY_STATUS(rehearseFilling(disk, tables, folder, sinks.numbers));
+        FS_TRY_STATUS(rehearseFilling(disk, tables, folder, numbers));
     }
     FS_TRY_STATUS(buildEdit(edit, saved, options, rejects));
-    FS_TRY_STATUS(bindContinuedSinks(disk, data, sinks));
+    FS_TRY_STATUS(bindContinuedSinks(disk, data, plan.sinks, numbers));
     FS_TRY_STATUS(disk.writeWhole(folder.at(kEditMarker), {}));
     return switchToBuiltJob(disk, data);
 }

@@ -1,18 +1,17 @@
 #pragma once
 // Edits the SQL job of a data directory before its engine starts (docs/internals/edits.md). Blocks.
 #include "app/cli/reprocess.h"
-#include "engine/job/edit/job_edit.h"
+#include "engine/job/change/change_plan.h"
 
 namespace foreshard {
 
-// Checks the new tables and the sinks, and changes nothing. The action is `reprocess` if the edit
-// discards something.
-Result<DryRunOutcome> describeEdit(Disk& disk, const JobEdit& edit, const RunWords& words,
-                                   const EngineHostOptions& options);
+// ChangeFacts::examine for a plan with an edit. Checks the new tables and the sinks.
+Status examineEdit(Disk& disk, const RunWords& words, const EngineHostOptions& options,
+                   ChangePlan& plan);
 
 // Builds the edited job and switches to it. Only the sinks that continue stay bound.
-// REQUIRES: the directory is locked, and describeEdit() has succeeded.
-Status switchToEdit(Disk& disk, const JobEdit& edit, const EngineHostOptions& options,
+// REQUIRES: the directory is locked.
+Status switchToEdit(Disk& disk, const ChangePlan& plan, const EngineHostOptions& options,
                     RejectLimit& rejects);
 
 // Runs the job of `data` with the sinks that are bound, and without reading its sources, until all

@@ -1,6 +1,7 @@
 #include "app/generation/generation_switch.h"
 
 #include "app/generation/generation_note.h"
+#include "app/generation/left_slots.h"
 #include "app/local_cluster/readiness.h"
 #include "app/machine/cluster_client.h"
 #include "app/partition/predecessor.h"
@@ -23,21 +24,21 @@ constexpr Nanos kRenewChangeEvery = 1s;
 
 class GenerationSwitch {
 public:
-    GenerationSwitch(const NextGeneration& next, GenerationNote note)
+    GenerationSwitch(const NextGeneration& next, GenerationNote note, std::string folder)
         : next_(next),
           cluster_(next.cluster),
           old_(next.cluster.here.roster),
-          note_(std::move(note))
+          note_(std::move(note)),
+          folder_(std::move(folder))
     {
     }
 
-    Status run(const std::string& folder,
-               const std::function<Status(const GenerationWork&)>& prepare)
+    Status run(const std::function<Status(const GenerationWork&)>& prepare)
     {
         if (next_.task && next_.task->replacesFailingJob) FS_TRY_STATUS(endStuckChange());
         FS_TRY_STATUS(begin());
         GenerationWork preparation{next_, cluster_, isAbandoned_, afterSwitch_};
-        preparation.stop.to = folder;
+        preparation.stop.to = folder_;
         preparation.stop.say = [](const std::string& /*text*/) {};
         Status status = renew();
         if (status.ok()) status = whileRenewing([this] { return replaceNote(); });
@@ -53,6 +54,8 @@ public:
             if (const Status done = step(); !done.ok()) cluster_.say(done.error().message);
         // The next command ignores the note of another previous generation.
         static_cast<void>(GenerationNote::remove(cluster_.folder));
+        dropLeftSlots(next_, next_.leftSlots);
+        removeFolder();
         if (next_.task) {
             cluster_.say("the machines restart with the new version");
             return {};
@@ -111,11 +114,20 @@ private:
     {
         const std::optional<GenerationNote> earlier = GenerationNote::read(cluster_.folder);
         if (earlier && earlier->previous == note_.previous) deleteAbandoned(*earlier);
+        FS_TRY_STATUS(removeTree(folder_));
         return note_.write(cluster_.folder);
+    }
+
+    // Until the outcome is known, the next command needs the folder to find the new job's slots.
+    void removeFolder() const
+    {
+        if (const Status removed = removeTree(folder_); !removed.ok())
+            cluster_.say(removed.error().message);
     }
 
     void deleteAbandoned(const GenerationNote& note) const
     {
+        dropLeftSlots(next_, slotsOfAbandoned({folder_}, note.generation));
         const Status deleted = note.deleteGeneration(old_);
         if (deleted.ok()) return;
         cluster_.say(deleted.error().message);
@@ -160,6 +172,7 @@ private:
         cluster_.say("the cluster keeps its job and its partitions");
         // Otherwise the cluster may have used the generation, and replaced it since.
         if (roster->generation == old_.generation) deleteAbandoned(note_);
+        removeFolder();
         return cause;
     }
 
@@ -192,6 +205,7 @@ private:
     const ClusterBackup& cluster_;
     const Roster& old_;
     GenerationNote note_;
+    std::string folder_;
     std::vector<std::function<Status()>> afterSwitch_;
     std::atomic<bool> isAbandoned_{false};
 };
@@ -213,17 +227,12 @@ Status switchToGeneration(const NextGeneration& next,
                           const std::function<Status(const GenerationWork&)>& prepare)
 {
     const DataDirectory data = next.cluster.folder.path;
-    const std::string folder = data.at("next");
     PosixDisk disk;
     disk.keepPrivate(data.path());
     FS_TRY(const std::shared_ptr<void> lock,
            disk.lock(data.at("next.lock")).during("another `cluster settings` is running"));
-    FS_TRY_STATUS(removeTree(folder));
     FS_TRY(GenerationNote note, GenerationNote::of(next));
-    Status status = GenerationSwitch(next, std::move(note)).run(folder, prepare);
-    if (const Status removed = removeTree(folder); !removed.ok())
-        next.cluster.say(removed.error().message);
-    return status;
+    return GenerationSwitch(next, std::move(note), data.at("next")).run(prepare);
 }
 
 }  // namespace foreshard

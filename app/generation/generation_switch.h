@@ -1,13 +1,13 @@
 #pragma once
 // The client's side of a change of generation (docs/internals/generations.md). Calls block.
 #include "app/backup/cluster_backup.h"
-#include "engine/common/model/scaling/job_reports.h"
+#include "app/sql/database_positions.h"
+#include "engine/job/change/change_plan.h"
 
 #include <atomic>
 
 namespace foreshard {
 
-struct JobEdit;
 struct SourceUri;
 
 // Of a change that the leader runs for a client. The leader then waits for the new partitions.
@@ -27,6 +27,7 @@ struct NextGeneration {
     std::optional<GenerationTask> task;
     // Roster::runStream of earlier versions, whose detached sinks reprocessing may rewrite.
     std::vector<std::uint64_t> earlierStreams;
+    std::vector<LeftSlot> leftSlots;  // of the running job; dropped after the switch
 };
 
 // What a preparation may use.
@@ -54,13 +55,13 @@ Status switchToFirstJob(const NextGeneration& next);
 // Divides the state of a savepoint among the new partitions. The sinks continue.
 Status repartition(const NextGeneration& next);
 
-// Says what reprocess() would delete from the sinks and miss of the input, or why it would refuse.
-// Changes nothing.
-Result<JobChangePlan> checkReprocessing(const NextGeneration& next);
+// ChangeFacts::examine for reprocess(): adds what it would delete from the sinks and miss of the
+// input. Changes nothing.
+Status checkReprocessing(const NextGeneration& next, ChangePlan& plan);
 // Repeats its check of single files, once the new job has opened them.
 Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& schema);
 // Its part that concerns the sinks.
-Status checkSinkRewrites(const NextGeneration& next, std::vector<std::string>& notes);
+Status checkSinkRewrites(const NextGeneration& next, ChangePlan& plan);
 // Runs the new job over the retained input while the old one serves. REQUIRES: checkReprocessing().
 // `seed` may first give the new job a state.
 Status reprocess(const NextGeneration& next,
@@ -73,14 +74,14 @@ struct EndedGeneration {
 };
 // As checkReprocessing() and reprocess(), but the job reads only the input after the savepoint.
 // REQUIRES: `next` has the settings and the number of partitions of `ended`.
-Result<JobChangePlan> checkSavepointReturn(const NextGeneration& next,
-                                           const EndedGeneration& ended);
+Status checkSavepointReturn(const NextGeneration& next, const EndedGeneration& ended,
+                            ChangePlan& plan);
 Status reprocessFromSavepoint(const NextGeneration& next, const EndedGeneration& ended);
 
 // As checkReprocessing(), for editJob().
-Result<JobChangePlan> checkEditing(const NextGeneration& next, const JobEdit& edit);
+Status checkEditing(const NextGeneration& next, ChangePlan& plan);
 // Seeds the partitions with their kept stages, and with the earlier input of the new ones
 // (docs/internals/edits.md). REQUIRES: checkEditing().
-Status editJob(const NextGeneration& next, const JobEdit& edit);
+Status editJob(const NextGeneration& next, const ChangePlan& plan);
 
 }  // namespace foreshard

@@ -1,47 +1,93 @@
 #include "app/generation/left_slots.h"
 
+#include "app/generation/logged_position.h"
 #include "app/host/pipeline_options.h"
-#include "app/partition/partition_copies.h"
-#include "app/sql/database_positions.h"
+#include "app/partition/blocking_calls.h"
+#include "app/partition/partition_options.h"
 #include "engine/connectors/format/database_changes.h"
-#include "engine/job/archive/proof_range.h"
-#include "engine/job/generation/saved_partition.h"
+#include "engine/connectors/postgres/replication_slots.h"
+#include "engine/connectors/postgres/table_address.h"
 
 #include <algorithm>
 
 namespace foreshard {
 namespace {
 
-// Partition 0 reads the databases.
-Result<std::vector<std::string>> readLeftSlots(
-    const ClusterBackup& cluster, const std::vector<std::optional<std::size_t>>& keptTables)
+// The only one that reads databases.
+constexpr std::uint32_t kDatabasePartition = 0;
+
+std::vector<cdc::TableAddress> databaseTablesOf(const RunWords& words)
 {
-    FS_TRY(const PartitionCopy copy,
-           restoreCopy(cluster.folder, cluster.here.roster, cluster.words, 0, Reading::kState));
-    PosixDisk disk;
-    FS_TRY(const StreamSchema schema, schemaOf(disk, copy.path));
-    FS_TRY(const SavedPartition saved, SavedPartition::open(disk, copy.path));
-    return notesOnLeftSlots(schema, saved.position(), keptTables);
+    std::vector<cdc::TableAddress> tables;
+    const Result<std::vector<std::string>> uris = sourceUrisOf(words);
+    if (!uris.ok()) return tables;
+    for (const std::string& uri : *uris) {
+        if (!uri.starts_with(kDatabaseLogPrefix)) continue;
+        if (auto table = cdc::TableAddress::parse(uri); table.ok()) tables.push_back(*table);
+    }
+    return tables;
+}
+
+Result<std::vector<LeftSlot>> slotsAt(const Result<LoggedPosition>& logged, const JobEdit* edit)
+{
+    if (!logged.ok()) return logged.error();
+    return findLeftSlots(logged->schema, logged->position,
+                         edit != nullptr ? edit->tables : decltype(edit->tables)());
+}
+
+// A stored address has no password, so one of the two jobs supplies the login.
+Status dropWithLogin(const NextGeneration& next, const LeftSlot& slot)
+{
+    FS_TRY(const cdc::TableAddress stored, cdc::TableAddress::parse(slot.source));
+    PostgresSettings server = stored.server;
+    for (const RunWords* const words : {&next.cluster.words, &next.words})
+        for (const cdc::TableAddress& table : databaseTablesOf(*words))
+            if (publicConninfo(table.server) == publicConninfo(stored.server))
+                server = table.server;
+    cdc::Session session;
+    FS_TRY_STATUS(session.open(server));
+    // Its worker may still be ending.
+    return repeatWhile({Errc::kBusy}, [&] { return cdc::dropSlot(session, slot.name); });
 }
 
 }  // namespace
 
-void noteLeftSlots(const NextGeneration& next,
-                   const std::vector<std::optional<std::size_t>>& keptTables, JobChangePlan& plan)
+void noteLeftSlots(NextGeneration& next, ChangePlan& plan)
 {
-    const Result<std::vector<std::string>> uris = sourceUrisOf(next.cluster.words);
-    const auto isDatabase = [](const std::string& uri) {
-        return uri.starts_with(kDatabaseLogPrefix);
-    };
-    if (!uris.ok() || std::ranges::none_of(*uris, isDatabase)) return;
+    if ((plan.edit && !plan.edit->changesTables()) || databaseTablesOf(next.cluster.words).empty())
+        return;
+    const auto slots =
+        slotsAt(LoggedPosition::ofPartition(next.cluster, kDatabasePartition), plan.edit.get());
     // A damaged log must not prevent the reprocessing that replaces it.
-    const Result<std::vector<std::string>> notes = readLeftSlots(next.cluster, keptTables);
-    if (notes.ok())
-        std::ranges::copy(*notes, std::back_inserter(plan.notes));
+    if (slots.ok())
+        next.leftSlots = *slots;
     else
         plan.notes.emplace_back(
             "the old job may leave a replication slot: find it with `foreshard pg-slots list`, and "
             "remove it with `foreshard pg-slots drop`");
+    for (const LeftSlot& slot : next.leftSlots)
+        plan.notes.push_back("replication slot " + slot.name + " is dropped after the switch");
+}
+
+std::vector<LeftSlot> slotsOfAbandoned(const MachineFolder& folder, std::uint64_t generation)
+{
+    const Result<Membership> built = folder.read();
+    if (!built.ok() || built->roster.cluster != generation) return {};
+    const auto slots = slotsAt(
+        LoggedPosition::ofDirectory(partitionFolder(folder.path, kDatabasePartition)), nullptr);
+    return slots.ok() ? *slots : std::vector<LeftSlot>();
+}
+
+void dropLeftSlots(const NextGeneration& next, const std::vector<LeftSlot>& slots)
+{
+    for (const LeftSlot& slot : slots) {
+        const Status dropped = dropWithLogin(next, slot);
+        if (dropped.ok())
+            next.cluster.say("dropped replication slot " + slot.name);
+        else if (dropped.error().code != Errc::kNotFound)
+            next.cluster.say("replication slot " + slot.name + " retains WAL until you run "
+                             + slot.dropCommand + ": " + dropped.error().message);
+    }
 }
 
 }  // namespace foreshard

@@ -1,8 +1,7 @@
 #include "app/generation/generation_switch.h"
-#include "app/generation/left_slots.h"
+#include "app/generation/logged_position.h"
 #include "app/host/pipeline_options.h"
 #include "app/machine/cluster_client.h"
-#include "app/partition/connectors/job_record.h"
 #include "app/partition/partition_options.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/connectors/broker/feed_options.h"
@@ -13,6 +12,7 @@
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/job/directory/sink_check.h"
+#include "engine/job/generation/source_division.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
@@ -25,6 +25,12 @@ namespace {
 // A feed reports a loss with its first look at the broker.
 constexpr Nanos kLossShowsWithin = 500ms;
 constexpr Nanos kOldJobAnswersWithin = 10s;
+
+// Why a source may lack rows that the old job has read.
+struct MissingInput {
+    std::string cause = {};  // empty: it has all
+    bool includesPosition = false;
+};
 
 Error cannotReprocess(const std::string& cause)
 {
@@ -74,6 +80,60 @@ Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema
     return Error{Errc::kUnavailable, trouble};
 }
 
+// By source address: how far all partitions together have read.
+using ReadPositions = std::map<std::string, SourcePosition>;
+
+Result<ReadPositions> readPositionsOf(const ClusterBackup& cluster)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(cluster.words, cluster.here.roster));
+    const StreamSchema& schema = job.edge.schema;
+    std::vector<SourceCursor> shares(partitionCountOf(cluster.here.roster));
+    for (std::uint32_t i = 0; i < shares.size(); ++i) {
+        FS_TRY(const LoggedPosition logged, LoggedPosition::ofPartition(cluster, i));
+        FS_TRY(shares[i], positionInShare(logged.position, shares.size()));
+    }
+    FS_TRY(std::vector<SourceCursor> cursors, divideSources(schema, shares, 1));
+    if (const Bytes all = cursors.front().position.cursor; isInterleaved(all)) {
+        FS_TRY(cursors, readSourceCursors(all, schema.sources.size()));
+    }
+    ReadPositions positions;
+    for (std::size_t i = 0; i < cursors.size(); ++i)
+        if (cursors[i].position.nextOffset > 0)
+            positions[sourceText(schema, i)] = cursors[i].position;
+    return positions;
+}
+
+// A topic that was deleted and created again also begins at the first offset. The running job's
+// position has the checksum of the last message that it has read from each partition.
+Result<MissingInput> findMissingMessages(const NextGeneration& next, const StreamSchema& schema,
+                                         const std::vector<std::string>& uris, std::size_t source)
+{
+    SourceDoors doors;
+    connectPreviewSources(doors, uris);
+    const Nanos patience = next.cluster.patience;
+    FS_TRY(const FeedOptions feed, parseFeedOptions(uris[source]));
+    FS_TRY(const bool isWhole,
+           canResumeAt(beforeFirstMessages(feed), schema, doors, source, patience));
+    const char* const deleted = "has deleted messages";
+    const Result<ReadPositions> positions = readPositionsOf(next.cluster);
+    if (!positions.ok() && positions.error().code == Errc::kUnavailable) return positions.error();
+    if (!positions.ok())
+        return MissingInput{isWhole ? "may have lost messages that the job has read ("
+                                          + positions.error().message + ')'
+                                    : deleted,
+                            true};
+    const std::string& wanted = sourceText(schema, source);
+    for (const auto& [address, position] : *positions) {
+        if (address != wanted && !isSameInput(address, wanted)) continue;
+        const Result<bool> resumes = canResumeAt(position, schema, doors, source, patience);
+        if (!resumes.ok() && resumes.error().code == Errc::kUnavailable) return resumes.error();
+        if (!resumes.ok() || !*resumes)
+            return MissingInput{isWhole ? "has lost messages that the job has read" : deleted,
+                                true};
+    }
+    return MissingInput{isWhole ? "" : deleted};
+}
+
 // The running job notices that only after it has reached the end of the file that it has open.
 bool isShorterThanRead(const NextGeneration& next, const std::string& source,
                        const std::string& path)
@@ -87,28 +147,28 @@ bool isShorterThanRead(const NextGeneration& next, const std::string& source,
               });
 }
 
-std::string findMissingRows(const NextGeneration& next, const std::string& source,
-                            const SourceUri& uri)
+MissingInput findMissingRows(const NextGeneration& next, const std::string& source,
+                             const SourceUri& uri)
 {
     std::error_code unknown;
     if (!std::filesystem::is_regular_file(uri.path, unknown) || next.words.follow)
-        return "may have lost files";
-    return isShorterThanRead(next, source, uri.path) ? "has lost rows that the job has read" : "";
+        return {"may have lost files"};
+    if (!isShorterThanRead(next, source, uri.path)) return {};
+    return {"has lost rows that the job has read", true};
 }
 
 // A temporal join needs the earlier versions of a database's rows, which no snapshot has.
-Result<std::string> findMissingVersions(const StreamSchema& schema, std::size_t source)
+Result<MissingInput> findMissingVersions(const StreamSchema& schema, std::size_t source)
 {
     FS_TRY(const JobDescription job, describeJob(schema));
     FS_TRY(const sql::Plan plan, sql::decodePlan(job.storedPlan));
     const std::optional<sql::ChangeRules>& rules = plan.sources.at(source).rules;
     const bool isVersioned = rules && rules->hasClock && !rules->isInsertOnly;
-    return std::string(isVersioned ? "has only the current version of each row" : "");
+    return MissingInput{isVersioned ? "has only the current version of each row" : ""};
 }
 
-// Why the source may lack rows that the old job has read; empty if it has all.
-Result<std::string> findMissingInput(const NextGeneration& next, const StreamSchema& schema,
-                                     const std::vector<std::string>& uris, std::size_t source)
+Result<MissingInput> findMissingInput(const NextGeneration& next, const StreamSchema& schema,
+                                      const std::vector<std::string>& uris, std::size_t source)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, source)));
     FS_TRY_STATUS(checkFileExists(next, uri));
@@ -128,13 +188,9 @@ Result<std::string> findMissingInput(const NextGeneration& next, const StreamSch
     FS_TRY(const FeedOptions feed, parseFeedOptions(uris[source]));
     if (feed.address.traits().dividedByRanges && !feed.group.empty())
         return cannotReprocess("both jobs would read through the consumer " + feed.group);
-    if (feed.startAtLatest) return std::string("skips its existing messages");
-    if (feed.onLoss != OnLoss::kStop) return std::string("may have deleted messages");
-    SourceDoors doors;
-    connectPreviewSources(doors, uris);
-    FS_TRY(const bool isWhole,
-           canResumeAt(beforeFirstMessages(feed), schema, doors, source, next.cluster.patience));
-    return std::string(isWhole ? "" : "has deleted messages");
+    if (feed.startAtLatest) return MissingInput{"skips its existing messages"};
+    if (feed.onLoss != OnLoss::kStop) return MissingInput{"may have deleted messages"};
+    return findMissingMessages(next, schema, uris, source);
 }
 
 Error unconfirmedLoss(const std::string& loss)
@@ -143,20 +199,19 @@ Error unconfirmedLoss(const std::string& loss)
         .withAdvice("confirm that with --accept-partial");
 }
 
-Status checkInput(const NextGeneration& next, const StreamSchema& schema, JobChangePlan& plan)
+Status checkInput(const NextGeneration& next, const StreamSchema& schema, ChangePlan& plan)
 {
-    std::vector<std::string>& notes = plan.notes;
-    noteLeftSlots(next, {}, plan);
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
     for (std::size_t i = 0; i < uris.size(); ++i) {
         const std::string name = "source " + sourceText(schema, i);
-        FS_TRY(const std::string missing, findMissingInput(next, schema, uris, i).during(name));
-        if (missing.empty()) continue;
+        FS_TRY(const MissingInput missing, findMissingInput(next, schema, uris, i).during(name));
+        if (missing.cause.empty()) continue;
+        plan.mayHaveLostPosition = plan.mayHaveLostPosition || missing.includesPosition;
         std::string note = name;
-        note.append(" ").append(missing).append(", so the new state counts only what remains");
-        if (!next.acceptsPartial) return unconfirmedLoss(note);
-        notes.push_back(std::move(note));
-        plan.isPartial = true;
+        note.append(" ")
+            .append(missing.cause)
+            .append(", so the new state counts only what remains");
+        plan.losses.push_back(std::move(note));
     }
     return {};
 }
@@ -182,13 +237,11 @@ Status checkRewritable(const NextGeneration& next, const SinkSettings& settings,
 
 }  // namespace
 
-Result<JobChangePlan> checkReprocessing(const NextGeneration& next)
+Status checkReprocessing(const NextGeneration& next, ChangePlan& plan)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
-    JobChangePlan plan{JobMethod::kReprocess, true};
     FS_TRY_STATUS(checkInput(next, job.edge.schema, plan));
-    FS_TRY_STATUS(checkSinkRewrites(next, plan.notes));
-    return plan;
+    return checkSinkRewrites(next, plan);
 }
 
 Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& schema)
@@ -202,18 +255,12 @@ Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& s
     return {};
 }
 
-Status checkSinkRewrites(const NextGeneration& next, std::vector<std::string>& notes)
+Status checkSinkRewrites(const NextGeneration& next, ChangePlan& plan)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
-    FS_TRY(const EngineHostOptions old,
-           partitionedJobOptions(next.cluster.words, next.cluster.here.roster));
     const SinkSettings settings = sinkSettingsOf(job);
     for (const SinkUri& sink : settings.sinks)
-        FS_TRY_STATUS(checkRewritable(next, settings, sink, notes));
-    const SinkComparison sinks =
-        compareSinkNames(namesOfSinks(sinkSettingsOf(old).sinks), settings.sinks);
-    for (const std::string& sink : sinks.omitted)
-        notes.push_back("sink " + sink + " is detached and keeps the old job's outputs");
+        FS_TRY_STATUS(checkRewritable(next, settings, sink, plan.notes));
     return {};
 }
 

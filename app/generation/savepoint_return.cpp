@@ -57,7 +57,8 @@ Result<bool> hasEarlierOutputs(const NextGeneration& next, const EndedGeneration
 
 }  // namespace
 
-Result<JobChangePlan> checkSavepointReturn(const NextGeneration& next, const EndedGeneration& ended)
+Status checkSavepointReturn(const NextGeneration& next, const EndedGeneration& ended,
+                            ChangePlan& plan)
 {
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
     for (const std::string& uri : uris)
@@ -73,25 +74,19 @@ Result<JobChangePlan> checkSavepointReturn(const NextGeneration& next, const End
         return uri.ok() && uri->kind == SourceKind::kFile
                && (next.words.follow || !std::filesystem::is_regular_file(uri->path, unknown));
     };
-    JobChangePlan plan{JobMethod::kSavepoint, true};
-    if (job.edge.skipsLostInput || std::ranges::any_of(uris, mayLoseFiles)) {
-        plan.isPartial = true;
-        plan.notes.emplace_back("input that has arrived and been deleted since then is skipped");
-    }
+    if (job.edge.skipsLostInput || std::ranges::any_of(uris, mayLoseFiles))
+        plan.losses.emplace_back("input that has arrived and been deleted since then is skipped");
     const std::string folder =
         DataDirectory(next.cluster.folder.path).at("tasks/copy." + std::to_string(::getpid()));
     const Result<bool> isWhole = hasEarlierOutputs(next, ended, folder);
     FS_TRY_STATUS(removeTree(folder));
     if (!isWhole.ok()) return isWhole.error();
-    if (!*isWhole) {
-        plan.isPartial = true;
-        plan.notes.emplace_back("sinks other than tables of results receive only new outputs");
-    }
+    if (!*isWhole)
+        plan.losses.emplace_back("sinks other than tables of results receive only new outputs");
     if (next.roster.partitions != next.cluster.here.roster.partitions)
         plan.notes.push_back("the number of partitions returns to "
                              + std::to_string(next.roster.partitions));
-    FS_TRY_STATUS(checkSinkRewrites(next, plan.notes));
-    return plan;
+    return checkSinkRewrites(next, plan);
 }
 
 Status reprocessFromSavepoint(const NextGeneration& next, const EndedGeneration& ended)

@@ -101,7 +101,9 @@ Status MemberLog::open(Env& env, const MachineOptions& machine, const Membership
     // No record waits for this log.
     options.raft.core.heartbeat = kElectionTimeout / 4;
     options.raft.core.seed = env.random.next();
-    if (roster.version == 1) options.raft.first.members.voters = {now.self.member};
+    // A recovered cluster continues the versions of the lost one.
+    const bool founds = roster.version == 1 || (roster.nextMember == 1 && !begun);
+    if (founds) options.raft.first.members.voters = {now.self.member};
     // The entries of the earlier run are not in Raft's log, so other members need a snapshot.
     if (roster.version == 1 && !roster.runSchema.empty()) options.raft.first.last = {1, 1};
     options.raft.onRole = [&machine, id = now.self.member](const RoleChange& change) {

@@ -32,7 +32,8 @@ std::vector<HelpGroup> jobOptionGroups()
         {"Input limits and bad records",
          "--rate --record-max --max-rejects --max-late --max-future --on-poison --on-bad-change "
          "--operator-timeout"},
-        {"Changing a job", "--dry-run --reprocess --accept-partial --prepare --adopt-source"},
+        {"Changing a job",
+         "--dry-run --from-now --reprocess --accept-partial --prepare --adopt-source"},
         {"Nodes and shards", "--nodes --shards --partitions --routing --balance --move-bytes"},
         {"Checkpoints and failover",
          "--policy --checkpoints --keep-checkpoints --standby --members --members-at"},

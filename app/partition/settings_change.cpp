@@ -120,8 +120,6 @@ std::vector<std::string> notesOnChange(const SinkComparison& sinks, bool changes
     }
     for (const SinkUri& sink : sinks.readdressed)
         notes.push_back("sink " + sink.uri + " is continued under that name");
-    for (const std::string& sink : sinks.omitted)
-        notes.push_back("sink " + sink + " is detached");
     if (changesLimits) notes.emplace_back("the new lateness or keep applies from now on");
     return notes;
 }

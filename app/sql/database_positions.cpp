@@ -31,7 +31,7 @@ Result<std::vector<DatabasePosition>> databasePositionsOf(const StreamSchema& sc
     return found;
 }
 
-Result<std::vector<std::string>> notesOnLeftSlots(
+Result<std::vector<LeftSlot>> findLeftSlots(
     const StreamSchema& schema, const SourcePosition& position,
     const std::vector<std::optional<std::size_t>>& keptTables)
 {
@@ -39,15 +39,14 @@ Result<std::vector<std::string>> notesOnLeftSlots(
     std::set<std::string> handled;
     for (const DatabasePosition& one : tables)
         if (std::ranges::count(keptTables, std::optional(one.table)) > 0) handled.insert(one.slot);
-    std::vector<std::string> notes;
+    std::vector<LeftSlot> slots;
     for (const DatabasePosition& one : tables) {
         if (!handled.insert(one.slot).second) continue;
-        FS_TRY(const auto address, cdc::TableAddress::parse(sourceText(schema, one.table)));
-        notes.push_back("the changed job does not read replication slot " + one.slot
-                        + ", which retains WAL until you run "
-                        + cdc::slotCommand("drop", address.server, one.slot));
+        const std::string& source = sourceText(schema, one.table);
+        FS_TRY(const auto address, cdc::TableAddress::parse(source));
+        slots.push_back({one.slot, source, cdc::slotCommand("drop", address.server, one.slot)});
     }
-    return notes;
+    return slots;
 }
 
 }  // namespace foreshard

@@ -17,8 +17,14 @@ struct DatabasePosition {
 Result<std::vector<DatabasePosition>> databasePositionsOf(const StreamSchema& schema,
                                                           const SourcePosition& position);
 
-// Names each slot that none of the `keptTables` reads, with the command that drops it.
-Result<std::vector<std::string>> notesOnLeftSlots(
+struct LeftSlot {
+    std::string name;
+    std::string source;  // the address of one of its tables, without secrets
+    std::string dropCommand;
+};
+
+// The slots that none of the `keptTables` reads.
+Result<std::vector<LeftSlot>> findLeftSlots(
     const StreamSchema& schema, const SourcePosition& position,
     const std::vector<std::optional<std::size_t>>& keptTables);
 

@@ -13,6 +13,8 @@
     <message><source>The cluster already runs this job, so nothing would change.</source><translation>Der Cluster führt diesen Job bereits aus; es würde sich nichts ändern.</translation></message>
     <message><source>The cluster starts the job on all its partitions.</source><translation>Der Cluster startet den Job auf allen Partitionen.</translation></message>
     <message><source>All results are kept. The workers restart with the new settings.</source><translation>Alle Ergebnisse bleiben erhalten. Die Worker starten mit den neuen Einstellungen neu.</translation></message>
+    <message><source>The changed SQL applies only to new input. The job pauses during the change.</source><translation>Das geänderte SQL gilt nur für neue Eingaben. Der Job pausiert während der Änderung.</translation></message>
+    <message><source>Not all outputs and sinks continue: see the plan below.</source><translation>Nicht alle Ausgaben und Senken werden fortgesetzt: siehe den Plan unten.</translation></message>
     <message><source>Unchanged outputs keep their state. The job pauses during the change.</source><translation>Unveränderte Ausgaben behalten ihren Zustand. Der Job pausiert während der Änderung.</translation></message>
     <message><source>All results are computed again from the sources. The current job keeps running until the new one has caught up.</source><translation>Alle Ergebnisse werden aus den Quellen neu berechnet. Der aktuelle Job läuft weiter, bis der neue aufgeholt hat.</translation></message>
     <message><source>That version continues from the savepoint at which it ended, and reads the input that has arrived since. The current job keeps running until it has caught up.</source><translation>Diese Version wird ab ihrem letzten Savepoint fortgesetzt und liest die seither eingetroffenen Eingaben. Der aktuelle Job läuft weiter, bis sie aufgeholt hat.</translation></message>
@@ -44,6 +46,8 @@
     <message><source>Warning</source><translation>Warnung</translation></message>
     <message><source>Progress of the change</source><translation>Fortschritt der Änderung</translation></message>
     <message><source>Plan of the change</source><translation>Plan der Änderung</translation></message>
+    <message><source>Apply only to new input, and keep the earlier results</source><translation>Nur auf neue Eingaben anwenden und die bisherigen Ergebnisse behalten</translation></message>
+    <message><source>The job cannot be changed in this way.</source><translation>Der Job lässt sich so nicht ändern.</translation></message>
     <message><source>Try without the savepoint</source><translation>Ohne den Savepoint versuchen</translation></message>
     <message><source>Hide</source><translation>Ausblenden</translation></message>
     <message><source>The cluster is checking the change…</source><translation>Der Cluster prüft die Änderung…</translation></message>

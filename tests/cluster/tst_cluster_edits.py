@@ -2,6 +2,7 @@
 import collections
 import contextlib
 import csv
+import json
 import sqlite3
 import unittest
 
@@ -111,6 +112,37 @@ class Edits(GenerationTest):
                            **self.current())
         self.assert_kept()
         self.assert_results(f"n\n{len(self.orders.lines) - 50}\n", "--view", "total")
+
+    def test_both_filters_of_a_window_change_from_now_on_and_its_subjects_continue(self):
+        def job(least, sums):
+            return self.settings(
+                f"""SELECT min(n) AS n FROM tumble(t, ts, INTERVAL '20' SECOND)
+                WHERE total >= {least} GROUP BY window_start, shop HAVING sum(total) > {sums}""",
+                "n BIGINT, shop TEXT, total BIGINT, ts TIMESTAMP, WATERMARK FOR ts AS ts",
+                sink=f"nats:{self.orders.server.address}/out")
+
+        def assert_published():
+            windows = collections.defaultdict(list)
+            for row in map(json.loads, self.orders.lines[:-10]):
+                if row["n"] < 50 or row["total"] >= 4:
+                    windows[row["n"] // 20, row["shop"]].append(row)
+            self.assert_soon(
+                lambda: sorted(json.loads(one.value)["n"]
+                               for one in self.orders.server.client().read("OUT")),
+                sorted(rows[0]["n"] for (window, _), rows in windows.items()
+                       if sum(row["total"] for row in rows) > (10 if window < 2 else 20)))
+        self.orders.client.stream("OUT", "out.*")
+        self.start_cluster(roles=("edge",), partitions=2, **job(0, 10))
+        assert_published()
+        self.wait_for(lambda: self.running()["records_applied"] == 50)
+
+        self.change("--config", self.write_job(**job(4, 20)), "--from-now")
+
+        self.orders.send(40)
+        assert_published()
+        self.change("--partitions", 1)
+        self.orders.send(40)
+        assert_published()
 
 
 if __name__ == "__main__":

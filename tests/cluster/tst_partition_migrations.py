@@ -1,7 +1,6 @@
 """The random migrations of a PostgreSQL source, on the cluster of `cluster up`."""
 import json
 import re
-import shlex
 import unittest
 
 from postgres_source import PostgresSourceTest
@@ -43,9 +42,7 @@ class OnACluster(RandomMigrations, PostgresSourceTest, seeds="1..1"):
 
     def reprocess(self):
         done = self.call("cluster", "settings", "--data", self.DATA, "--reprocess")
-        drop = shlex.split(re.search("`foreshard (pg-slots drop --[^`]*)`",
-                                     done.stdout + done.stderr)[1])
-        self.wait_for(lambda: self.call(*drop, code=None).returncode == 0)
+        self.assertIn("dropped replication slot", done.stderr)
 
 
 if __name__ == "__main__":

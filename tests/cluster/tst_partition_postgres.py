@@ -58,9 +58,10 @@ class PartitionPostgres(PartitionedTest):
         self.append("next.sql", self.db.tables("t") + query)
         done = self.call("cluster", "settings", "--data", "up/m0", "--sql", "next.sql",
                          "--reprocess")
-        self.assertRegex(done.stdout + done.stderr, f"pg-slots drop .* --slot {slot}`")
+        self.assertIn(f"dropped replication slot {slot}", done.stderr)
         self.db.sql("INSERT INTO t VALUES (7)")
         self.wait_for_view(query, "up/m0")
+        self.assertEqual(self.db.slot("count(*)"), "1")
 
     def test_local_acknowledgement_is_refused(self):
         self.append("job.sql", self.db.tables("t (id INT PRIMARY KEY)") + "SELECT id FROM t")

@@ -350,6 +350,20 @@ class PostgresTables(PostgresSourceTest):
             self.sql("INSERT INTO t SELECT max(id) + 1, 1 FROM t; UPDATE u SET w = w + 1")
         self.assertEqual((self.results("--view", "kept")[1:], self.events("r")), ([["4"]], 2))
 
+    def test_a_new_output_commits_nothing_before_the_snapshot_of_its_new_table(self):
+        self.sql("CREATE TABLE paid (id int PRIMARY KEY); INSERT INTO paid SELECT id FROM t")
+        query = "SELECT count(*) FROM t"
+        self.define(query, "paid", "t")
+        self.assert_caught_up()
+        self.define(query + """; CREATE TABLE alerts WITH (path = 'alerts.csv', plain = 'true');
+            INSERT INTO alerts SELECT t.id FROM t LEFT JOIN paid p ON p.id = t.id
+            WHERE p.id IS NULL""", "paid", "t")
+        self.query = query
+        self.assert_caught_up()
+        self.sql("DELETE FROM paid WHERE id = 1")
+        self.assert_caught_up()
+        self.assertEqual(self.read("alerts.csv").split()[1:], ["insert,1"])
+
 
 class Sinks(EditTest):
     LINES = f"SELECT n * price AS due FROM {PRICED}"

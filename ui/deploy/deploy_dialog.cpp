@@ -7,6 +7,7 @@
 #include "ui/theme/formatting.h"
 
 #include <QBoxLayout>
+#include <QCheckBox>
 #include <QFormLayout>
 #include <QLabel>
 #include <QPlainTextEdit>
@@ -89,6 +90,13 @@ void DeployDialog::build()
         connect(partitions_, &QSpinBox::valueChanged, this, &DeployDialog::check);
         resize(width(), 150);
     }
+    column->addWidget(fromNow_ = new QCheckBox(
+                          tr("Apply only to new input, and keep the earlier results"), this));
+    connect(fromNow_, &QCheckBox::toggled, this, [this](bool isOn) {
+        command_.method =
+            static_cast<std::uint32_t>(isOn ? JobMethod::kContinue : JobMethod::kNothing);
+        check();
+    });
     text_ = addDialogText(tr("State of the change"), *column);
     warning_ = addDialogText(tr("Warning"), *column);
     warning_->setProperty("role", QStringLiteral("failed"));
@@ -119,6 +127,11 @@ void DeployDialog::build()
     });
 }
 
+bool DeployDialog::offersFromNow() const
+{
+    return command_.action != JobAction::kRescale && command_.fromVersion != 0;
+}
+
 void DeployDialog::enter(Step step, const QString& text)
 {
     step_ = step;
@@ -130,6 +143,8 @@ void DeployDialog::enter(Step step, const QString& text)
     progress_->setVisible(step == Step::kChecking || runs);
     notes_->setVisible(!plan_.notes.empty());
     if (partitions_ != nullptr) partitions_->setEnabled(isOpen);
+    fromNow_->setVisible(offersFromNow());
+    fromNow_->setEnabled(isOpen);
     confirm_->setVisible(isOpen);
     confirm_->setEnabled(step == Step::kReviewing && plan_.method != JobMethod::kNothing);
     other_->setVisible(runs || (step == Step::kFailed && plan_.method == JobMethod::kSavepoint));
@@ -169,7 +184,7 @@ void DeployDialog::poll()
                       return;
                   }
                   patience_.setRemainingTime(kClusterAnswersWithin);
-                  if (report->state == JobTaskState::kFailed) fail(report->error());
+                  if (report->state == JobTaskState::kFailed) refusePlan(report->error());
                   if (report->state == JobTaskState::kDone) review(report->plan);
               });
 }
@@ -241,6 +256,16 @@ void DeployDialog::reviewAsPartial(const std::string& loss)
     plan.notes.insert(plan.notes.begin(), loss);
     review(plan);
     show();
+}
+
+// The other choice may have a plan: a topic, for example, can only continue.
+void DeployDialog::refusePlan(const Error& error)
+{
+    const bool mayDiffer = fromNow_->isChecked() || error.code == Errc::kUnsupported;
+    if (!offersFromNow() || !mayDiffer || error.position.line != 0) return fail(error);
+    enter(Step::kReviewing, tr("The job cannot be changed in this way."));
+    warning_->setText(engineSentence(error.message));
+    warning_->show();
 }
 
 void DeployDialog::fail(const Error& error)

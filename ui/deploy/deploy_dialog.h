@@ -7,6 +7,7 @@
 #include <QDeadlineTimer>
 #include <QDialog>
 
+class QCheckBox;
 class QLabel;
 class QPlainTextEdit;
 class QProgressBar;
@@ -37,6 +38,7 @@ private:
     };
 
     void build();
+    bool offersFromNow() const;
     void enter(Step step, const QString& text);
     void check();
     void poll();
@@ -44,6 +46,7 @@ private:
     void confirm();
     void follow();
     void reviewAsPartial(const std::string& loss);
+    void refusePlan(const Error& error);
     void fail(const Error& error);
     void end(const Result<bool>& outcome);
 
@@ -58,6 +61,7 @@ private:
     QDeadlineTimer patience_;
     QTimer timer_;
     QSpinBox* partitions_ = nullptr;
+    QCheckBox* fromNow_ = nullptr;
     QLabel* text_ = nullptr;
     QLabel* warning_ = nullptr;
     QPlainTextEdit* notes_ = nullptr;

@@ -21,6 +21,9 @@ QString jobMethodText(JobMethod method)
         case JobMethod::kEdit:
             return QObject::tr(
                 "Unchanged outputs keep their state. The job pauses during the change.");
+        case JobMethod::kContinue:
+            return QObject::tr(
+                "The changed SQL applies only to new input. The job pauses during the change.");
         case JobMethod::kReprocess:
             return QObject::tr(
                 "All results are computed again from the sources. The current job keeps running "
@@ -41,6 +44,8 @@ Change plannedChange(const QString& title, const QString& verb, const JobChangeP
     if (plan.isPartial)
         change.warning = QObject::tr(
             "Some input may no longer be retained. The new results will not include it.");
+    else if (plan.method == JobMethod::kContinue && plan.discards)
+        change.warning = QObject::tr("Not all outputs and sinks continue: see the plan below.");
     return change;
 }
 

@@ -19,11 +19,13 @@ struct LaneGroup {
     std::vector<SourceLane*> lanes;
     bool isStream = false;
 
-    // Until its first record, a stream's tables only seem empty.
+    // Until its first record, a table of a stream only seems empty. An edit may add one.
     bool awaitsSnapshot() const
     {
-        return isStream && !lanes.front()->hasEnded()
-               && lanes.front()->cursor().position.cursor.empty();
+        const auto isUnread = [](const SourceLane* lane) {
+            return !lane->hasEnded() && lane->cursor().position.cursor.empty();
+        };
+        return isStream && std::ranges::any_of(lanes, isUnread);
     }
 };
 

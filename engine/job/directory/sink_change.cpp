@@ -116,7 +116,8 @@ Result<std::uint64_t> checkAddable(Disk& disk, const SinkSettings& options, cons
                                             "another --sink, or delete them"};
     if (sink.kind == SinkKind::kBroker && owner != 0 && owner != numbers.back())
         return Error{Errc::kUnsupported, name + " has the outputs of the old job: a broker cannot "
-                                                "take them back: use another topic or subject"};
+                                                "take them back: use another topic or subject, or "
+                                                "apply the change only to new input (--from-now)"};
     return owner;
 }
 

@@ -4,6 +4,7 @@
 #include "engine/common/model/job.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/file_set_source.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
@@ -53,6 +54,14 @@ RoundProgress editedRounds(const JobEdit& edit, RoundProgress rounds)
     return rounds;
 }
 
+bool addsDatabaseTable(const JobEdit& edit)
+{
+    for (std::size_t i = 0; i < edit.tables.size(); ++i)
+        if (!edit.tables[i] && sourceText(edit.schema, i).starts_with(kDatabaseLogPrefix))
+            return true;
+    return false;
+}
+
 class DirectoryEditor {
 public:
     explicit DirectoryEditor(const EditRequest& request)
@@ -68,6 +77,7 @@ public:
                decodeProgress(saved_.position().stageProgress, edit_.storedPlan.stages.size()));
         FS_TRY_STATUS(writeFiles());
         keepShards();
+        FS_TRY_STATUS(replaceHistories());
         addShards();
         FS_TRY_STATUS(writeBoxes());
         FS_TRY_STATUS(writeControlLog());
@@ -96,15 +106,19 @@ private:
         for (std::vector<ShardAssignment>* const shards : {&head_.shards, &head_.ended}) {
             std::erase_if(*shards, [this](auto& one) { return !edit_.numberOfStage(one.stage); });
             for (ShardAssignment& shard : *shards) {
+                if (edit_.keepsHistoryOf(shard.stage)) withHistory_.insert(shard.shard);
                 shard.stage = edit_.numberOfStage(shard.stage).value_or(0);
                 kept_.insert(shard.shard);
             }
         }
-        const auto isRemoved = [this](const auto& one) { return !kept_.contains(one.shard); };
+        const auto isOutdated = [this](const CheckpointInfo& one) {
+            return !withHistory_.contains(one.shard);
+        };
         checkpoints_ = saved_.control().checkpoints.all();
-        std::erase_if(checkpoints_, isRemoved);
-        std::erase_if(head_.fences, isRemoved);
-        std::erase_if(head_.savepoints, [&](const auto& one) { return isRemoved(one.checkpoint); });
+        std::erase_if(checkpoints_, isOutdated);
+        std::erase_if(head_.fences, [this](const auto& one) { return !kept_.contains(one.shard); });
+        std::erase_if(head_.savepoints,
+                      [&](const auto& one) { return isOutdated(one.checkpoint); });
         head_.plans.clear();
         head_.open.clear();
         if (!request_.isPartition) return;
@@ -112,6 +126,27 @@ private:
         head_.cordoned.clear();
         head_.balance = BalanceMode::kOff;
         spreadOver(1, {}, head_.shards);
+    }
+
+    // The old job applies the last frames of a stage that loses them.
+    Status replaceHistories()
+    {
+        std::unique_ptr<CompiledJob> job;
+        for (const ShardAssignment& shard : head_.shards) {
+            if (withHistory_.contains(shard.shard)) continue;
+            if (!job) {
+                FS_TRY(job, compileJob(edit_.storedSchema));
+            }
+            KeyedState state(job->keyed());
+            Bytes pending;
+            FS_TRY(const SavedShard end, saved_.load(*job, shard.shard, state, &pending));
+            state.beginPack(KeyedState::Pack::kFull);
+            while (!state.packMore(KeyedState::kPartBytes)) {
+            }
+            FS_TRY_STATUS(storeCheckpoint(shard, end.lastN, {state.takePacked(), state.keys()},
+                                          std::move(pending)));
+        }
+        return {};
     }
 
     void addShards()
@@ -157,11 +192,13 @@ private:
         for (std::size_t i = 0; i < progress.tables.size(); ++i)
             if (edit_.tables[i]) progress.tables[i] = stored_.tables.at(*edit_.tables[i]);
         progress.rounds = editedRounds(edit_, stored_.rounds);
+        // The stored input and the new snapshot form one transaction, so no output sees only one.
+        if (request_.readsDatabases && addsDatabaseTable(edit_)) progress.rounds.noteBlock(true);
         for (std::size_t i = 0; i < edit_.stages.size(); ++i) {
             const StageEdit& stage = edit_.stages[i];
             if (const auto old = stage.kept ? stage.kept : stage.copied)
                 progress.stages[i] = stored_.stages[*old];
-            if (!stage.kept) progress.stages[i].steps = {};
+            if (!stage.kept || stage.hasNewSteps) progress.stages[i].steps = {};
             if (!edit_.plan.stages[i].shuffle) continue;
             if (stage.kept && stored_.shuffles.contains(*stage.kept))
                 progress.shuffles[i] = stored_.shuffles.at(*stage.kept);
@@ -184,12 +221,14 @@ private:
         const std::optional<Archive>& archive = saved_.archive();
         const bool catchesUp = std::ranges::any_of(edit_.stages, &StageEdit::catchesUp);
         const bool hasSameFrames = !catchesUp && !edit_.changesTables() && !request_.isPartition
+                                   && std::ranges::none_of(edit_.stages, &StageEdit::hasNewSteps)
                                    && edit_.stages.size() == edit_.storedPlan.stages.size();
         if (!archive || !archive->lastFrame() || hasSameFrames)
             return linkTree(disk_, saved_.data().boxes(), request_.to.boxes());
         BoxCopy box(disk_, random_, *archive, request_.to);
         const StageProgress progress = editedProgress();
-        FS_TRY(const SourcePosition position, box.copy(edit_, kept_, encodeProgress(progress)));
+        FS_TRY(const SourcePosition position,
+               box.copy(edit_, withHistory_, encodeProgress(progress)));
         FS_TRY_STATUS(box.sync());
         if (!catchesUp) return {};
         Backlog backlog(
@@ -245,33 +284,35 @@ private:
             if (stage.copied) FS_TRY_STATUS(copy.addOperatorState(0, state));
         }
         if (!stage.copied) return {};
-        return storeCheckpoints(shards, std::move(copy).finish().front());
+        const auto states = std::move(copy).finish();
+        for (std::size_t i = 0; i < shards.size(); ++i)
+            FS_TRY_STATUS(storeCheckpoint(shards[i], kCopiedStateFrame, states.front()[i], {}));
+        return {};
     }
 
-    Status storeCheckpoints(const std::vector<ShardAssignment>& shards,
-                            const std::vector<StateDivision::Shard>& states)
+    Status storeCheckpoint(const ShardAssignment& shard, FrameNo n,
+                           const StateDivision::Shard& state, Bytes outputs)
     {
         const std::string folder = request_.to.checkpoints(NodeId{0});
         FS_TRY(const std::vector<SegmentFile> files, listSegments(disk_, folder));
         SegmentWriter journal(disk_, random_, folder, files.empty() ? 1 : files.back().number + 1);
-        for (std::size_t i = 0; i < shards.size(); ++i) {
-            CheckpointInfo& info = checkpoints_.emplace_back();
-            info.id.value = ++head_.lastCheckpoint.value;
-            info.shard = shards[i].shard;
-            info.epoch = shards[i].epoch;
-            info.n = kCopiedStateFrame;
-            info.offset = saved_.position().nextOffset;
-            info.keys = states[i].keys;
-            info.wallMs = request_.nowMs;
-            info.reason = CheckpointReason::kReshard;
-            Bytes sealed;
-            for (const SharedBytes& piece : sealCheckpoint(info, states[i].state))
-                sealed += BytesView(piece);
-            FS_TRY(const JournalPosition at, journal.append(sealed));
-            info.file = segmentPath(DataDirectory::names().checkpoints(info.node), at.segment);
-            info.position = at.position;
-            objects_[objectName({storedAt(info), info.epoch})].emplace_back(std::move(sealed));
-        }
+        CheckpointInfo& info = checkpoints_.emplace_back();
+        info.id.value = ++head_.lastCheckpoint.value;
+        info.shard = shard.shard;
+        info.epoch = shard.epoch;
+        info.slotsSince = shard.slotsSince;
+        info.n = n;
+        info.offset = saved_.position().nextOffset;
+        info.keys = state.keys;
+        info.wallMs = request_.nowMs;
+        info.reason = CheckpointReason::kReshard;
+        Bytes sealed;
+        for (const SharedBytes& piece : sealCheckpoint(info, state.state, std::move(outputs)))
+            sealed += BytesView(piece);
+        FS_TRY(const JournalPosition at, journal.append(sealed));
+        info.file = segmentPath(DataDirectory::names().checkpoints(info.node), at.segment);
+        info.position = at.position;
+        objects_[objectName({storedAt(info), info.epoch})].emplace_back(std::move(sealed));
         return journal.finish();
     }
 
@@ -299,6 +340,7 @@ private:
     StageProgress stored_;
     ControlSnapshot head_;
     std::set<ShardId> kept_;
+    std::set<ShardId> withHistory_;  // those that also keep their frames and checkpoints
     std::vector<CheckpointInfo> checkpoints_;
     std::map<std::string, Pieces> objects_;
 };

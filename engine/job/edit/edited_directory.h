@@ -15,6 +15,7 @@ struct EditRequest {
     bool isPartition = false;    // the result has one node, and its checkpoints in a repository
     SourceSnapshot& counts;      // gains the stored records that are applied and rejected
     WallMillis nowMs = 0;
+    bool readsDatabases = true;  // of several partitions, only the first does
     std::function<void(std::uint64_t percent)> onProgress = [](std::uint64_t) {};
 };
 

@@ -86,8 +86,10 @@ bool matchStages(JobEdit& edit, const sql::PlanEdit& whole)
         stage.kept = sql::indexOfName(edit.storedPlan.stages, name);
         if (whole.copies.contains(name))
             stage.copied = sql::indexOfName(edit.storedPlan.stages, whole.copies.at(name));
-        stage.catchesUp =
-            whole.fresh.contains(name) || whole.fresh.contains(name.substr(0, name.rfind('-')));
+        const std::string receiver = name.substr(0, name.rfind('-'));
+        stage.catchesUp = whole.fresh.contains(name) || whole.fresh.contains(receiver);
+        stage.hasNewSteps = whole.changed.contains(name) || whole.changed.contains(receiver);
+        stage.losesFrames = whole.changed.contains(name) && whole.changed.at(name);
         const auto old = stage.kept ? stage.kept : stage.copied;
         if (old && shufflesInto(edit.storedPlan, *old) != shufflesInto(edit.plan, i)) return false;
     }
@@ -118,6 +120,7 @@ Result<std::vector<SlotRange>> chooseSlots(const JobEdit& edit)
 
 std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& stored)
 {
+    if (output.continues) return output.name + " keeps its rows and changes from now on";
     if (output.keptFrom && output.keptFrom != output.name)
         return *output.keptFrom + " is kept as " + output.name;
     if (output.keptFrom)
@@ -132,6 +135,7 @@ std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& store
     for (const std::string& table : output.tables)
         add(sql::indexOfName(stored.sources, table) ? "the stored input of " : "the new table ",
             table);
+    if (!output.obstacle.empty()) text += ", and cannot continue because " + output.obstacle;
     return text;
 }
 
@@ -139,7 +143,7 @@ std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& store
 
 Result<std::optional<JobEdit>> JobEdit::between(const StreamSchema& stored,
                                                 const StreamSchema& wanted,
-                                                std::uint32_t partitions)
+                                                std::uint32_t partitions, sql::AppliesTo scope)
 {
     FS_TRY(const auto before, sql::planOf(stored));
     FS_TRY(const auto compiled, sql::planOf(wanted));
@@ -149,7 +153,7 @@ Result<std::optional<JobEdit>> JobEdit::between(const StreamSchema& stored,
     if (std::ranges::none_of(edit.tables, [](auto old) { return old.has_value(); }))
         return std::optional<JobEdit>();
     FS_TRY(sql::PlanEdit whole, sql::editPlan(sql::withoutShuffles(*before),
-                                              sql::withoutShuffles(*compiled), sameTables));
+                                              sql::withoutShuffles(*compiled), sameTables, scope));
     FS_TRY_STATUS(usePlan(edit.schema, whole.plan));
     FS_TRY(const PartitionedJob divided, partitionJob(edit.schema, partitions));
     FS_TRY(edit.plan, sql::decodePlan(divided.schema.operators.front().code));
@@ -170,7 +174,7 @@ bool JobEdit::keepsAnOutput() const
 bool JobEdit::changesOutputs() const
 {
     return !removed.empty() || std::ranges::any_of(outputs, [](const auto& one) {
-        return !one.keptFrom || one.isRenamed;
+        return !one.keptFrom || one.isRenamed || one.continues;
     });
 }
 
@@ -199,6 +203,12 @@ std::optional<std::uint32_t> JobEdit::numberOfStage(std::uint32_t stored) const
     for (std::uint32_t i = 0; i < stages.size(); ++i)
         if (stages[i].kept == std::size_t{stored} - 1) return i + 1;
     return std::nullopt;
+}
+
+bool JobEdit::keepsHistoryOf(std::uint32_t stored) const
+{
+    const std::optional<std::uint32_t> number = numberOfStage(stored);
+    return number && (*number == 0 || !stages[*number - 1].losesFrames);
 }
 
 std::vector<std::string> JobEdit::describe() const

@@ -11,6 +11,9 @@ struct StageEdit {
     std::optional<std::size_t> kept = {};
     std::optional<std::size_t> copied = {};
     bool catchesUp = false;
+    bool hasNewSteps = false;  // it is kept, and continues with another definition
+    // The steps after its operator change, so its stored frames would give other outputs.
+    bool losesFrames = false;
 };
 
 struct JobEdit {
@@ -19,10 +22,10 @@ struct JobEdit {
     // input; the caller checks that.
     static Result<std::optional<JobEdit>> between(const StreamSchema& stored,
                                                   const StreamSchema& wanted,
-                                                  std::uint32_t partitions);
+                                                  std::uint32_t partitions, sql::AppliesTo scope);
 
     bool keepsAnOutput() const;
-    // An output is added, removed, replaced or renamed.
+    // An output is added, removed, replaced, continued or renamed.
     bool changesOutputs() const;
     // A table is added, removed or has another number.
     bool changesTables() const;
@@ -31,6 +34,8 @@ struct JobEdit {
     bool readsStoredRows() const;
     // The new number of a stored stage, as in model/stage_slots.h. Nothing: it is removed.
     std::optional<std::uint32_t> numberOfStage(std::uint32_t stored) const;
+    // Whether the frames and checkpoints of a stored stage remain.
+    bool keepsHistoryOf(std::uint32_t stored) const;
     // One phrase for each output, and for each table that is added or removed.
     std::vector<std::string> describe() const;
 

@@ -1,6 +1,7 @@
 #include "engine/job/edit/plan_edit.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/job/edit/continuation.h"
 #include "engine/job/edit/row_meaning.h"
 #include "engine/job/edit/stage_rows.h"
 #include "engine/job/edit/table_merge.h"
@@ -31,6 +32,12 @@ bool hasSameForm(const Output& stored, const Output& wanted, bool isDefinedAlike
            && stored.primaryKey == wanted.primaryKey && stored.retracts == wanted.retracts
            && stored.materialized == wanted.materialized
            && goesToSink(stored) == goesToSink(wanted);
+}
+
+bool hasSameNames(const Output& stored, const Output& wanted)
+{
+    return stored.name == wanted.name
+           && std::ranges::equal(stored.columns, wanted.columns, {}, &Field::name, &Field::name);
 }
 
 // A stage's state does not tell in which order its rows were emitted.
@@ -77,9 +84,10 @@ public:
         edit_.plan.stages.clear();
     }
 
-    Result<PlanEdit> run() &&
+    Result<PlanEdit> run(AppliesTo scope) &&
     {
         matchOutputs();
+        if (scope == AppliesTo::kNewInput) continueOutputs();
         for (Stage& stage : std::span(candidates_).subspan(firstWanted_))
             for (StageInput& input : stage.inputs)
                 if (!readStoredStage(stage, input) && !input.fromSource) input.from += firstWanted_;
@@ -112,31 +120,93 @@ private:
         }
     }
 
+    // A plan from before version 8 is eventually consistent without saying so.
+    bool changesConsistency(const Output& before, const Output& now) const
+    {
+        return before.isConsistent != now.isConsistent
+               && (setsConsistency(stored_) || setsConsistency(wanted_));
+    }
+
     bool keep(std::size_t old, std::size_t output)
     {
         const Output& before = stored_.outputs[old];
         Output& now = edit_.plan.outputs[output];
         const std::size_t stage = stageWriting(stored_, old);
-        const std::size_t replaced = stageWriting(wanted_, output);
-        const bool hasSameNames =
-            before.name == now.name
-            && std::ranges::equal(before.columns, now.columns, {}, &Field::name, &Field::name);
-        const bool isDefinedAlike = hasSameNames && definesAlike(stored_, wanted_, now.name);
-        if (!isValid_[stage] || !hasSameForm(before, now, isDefinedAlike)) return false;
-        // A plan from before version 8 is eventually consistent without saying so.
-        if (before.isConsistent != now.isConsistent
-            && (setsConsistency(stored_) || setsConsistency(wanted_)))
+        const bool isDefinedAlike =
+            hasSameNames(before, now) && definesAlike(stored_, wanted_, now.name);
+        if (!isValid_[stage] || !hasSameForm(before, now, isDefinedAlike)
+            || changesConsistency(before, now))
             return false;
-        if (storedRows_[stage] != wantedRows_[replaced] && !isDefinedAlike) return false;
+        if (storedRows_[stage] != wantedRows_[stageWriting(wanted_, output)] && !isDefinedAlike)
+            return false;
+        if (isDefinedAlike) now.columns = before.columns;
+        useStoredStage(old, output);
+        return true;
+    }
+
+    void useStoredStage(std::size_t old, std::size_t output)
+    {
+        const Output& before = stored_.outputs[old];
+        Output& now = edit_.plan.outputs[output];
         // A replay of the kept frames must repeat their outputs.
         now.isConsistent = before.isConsistent;
-        if (isDefinedAlike) now.columns = before.columns;
-        candidates_[stage].output = output;
-        candidates_[stage].columns = now.columns;
-        candidates_[firstWanted_ + replaced].output.reset();
+        Stage& stage = candidates_[stageWriting(stored_, old)];
+        stage.output = output;
+        stage.columns = now.columns;
+        candidates_[firstWanted_ + stageWriting(wanted_, output)].output.reset();
         edit_.outputs[output].keptFrom = before.name;
-        edit_.outputs[output].isRenamed = !hasSameNames;
-        return true;
+        edit_.outputs[output].isRenamed = !hasSameNames(before, now);
+    }
+
+    // Returns the obstacle, if there is one.
+    std::string continueOutput(Continuation& continuation, std::size_t output)
+    {
+        const Output& now = wanted_.outputs[output];
+        const std::size_t old = indexOfName(stored_.outputs, now.name).value_or(0);
+        const Output& before = stored_.outputs[old];
+        const std::size_t stage = stageWriting(stored_, old);
+        if (!isValid_[stage]) return "one of its tables changes";
+        if (!hasSameNames(before, now) || !hasSameForm(before, now, false))
+            return "its columns or its key change";
+        if (changesConsistency(before, now)) return "its consistency changes";
+        const Status added = continuation.add(stage, stageWriting(wanted_, output));
+        if (!added.ok()) return added.error().message;
+        useStoredStage(old, output);
+        return {};
+    }
+
+    void continueOutputs()
+    {
+        Continuation continuation(stored_, wanted_);
+        for (std::size_t i = 0; i < stored_.stages.size(); ++i)
+            if (candidates_[i].output) continuation.pin(i);
+        for (std::size_t i = 0; i < edit_.outputs.size(); ++i) {
+            OutputEdit& output = edit_.outputs[i];
+            if (!output.replaces) continue;
+            output.obstacle = continueOutput(continuation, i);
+            output.continues = output.obstacle.empty();
+            output.replaces = !output.continues;
+        }
+        for (const auto& [index, change] : continuation.changes()) {
+            Stage& stage = candidates_[index];
+            const Stage& wanted = wanted_.stages[change.wanted];
+            if (change.ownSteps) stage.steps = wanted.steps;
+            for (const std::size_t i : change.inputs) {
+                const std::size_t from = std::exchange(stage.inputs[i], wanted.inputs[i]).from;
+                if (!stage.inputs[i].fromSource) stage.inputs[i].from = from;
+                changedInputs_.emplace(index, i);
+            }
+            edit_.changed[stage.name] = change.ownSteps;
+            isValid_[index] = false;  // its state fits neither definition, so nothing new reads it
+        }
+        for (std::size_t i = 0; i < stored_.stages.size(); ++i)
+            for (const StageInput& input : stored_.stages[i].inputs)
+                if (!input.fromSource && !isValid_[input.from]) isValid_[i] = false;
+    }
+
+    bool isOfWantedPlan(std::size_t candidate, std::size_t input) const
+    {
+        return candidate >= firstWanted_ || changedInputs_.contains({candidate, input});
     }
 
     bool mayFeed(std::size_t index, const StageInput& input) const
@@ -205,10 +275,12 @@ private:
     void mergeSources(const std::set<std::size_t>& used)
     {
         std::map<std::size_t, std::vector<const StageInput*>> readers;
-        for (const std::size_t candidate : used)
-            for (const StageInput& input : candidates_[candidate].inputs)
-                if (candidate < firstWanted_ && input.fromSource && !input.isSeed)
-                    readers[input.from].push_back(&input);
+        for (const std::size_t candidate : used) {
+            const std::vector<StageInput>& inputs = candidates_[candidate].inputs;
+            for (std::size_t i = 0; i < inputs.size(); ++i)
+                if (!isOfWantedPlan(candidate, i) && inputs[i].fromSource && !inputs[i].isSeed)
+                    readers[inputs[i].from].push_back(&inputs[i]);
+        }
         for (SourceTable& table : edit_.plan.sources) {
             const auto old = indexOfName(stored_.sources, table.name);
             if (old && readers.contains(*old))
@@ -230,10 +302,12 @@ private:
         Stage stage = candidates_[candidate];
         const bool isFresh = candidate >= firstWanted_;
         auto* const upsert = std::get_if<UpsertOperator>(&stage.operation);
-        for (StageInput& input : stage.inputs) {
+        for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
+            StageInput& input = stage.inputs[i];
             if (!input.fromSource) input.from = places_.at(input.from);
             if (!input.fromSource || input.isSeed) continue;
-            const SourceTable& own = (isFresh ? wanted_ : stored_).sources[input.from];
+            const SourceTable& own =
+                (isOfWantedPlan(candidate, i) ? wanted_ : stored_).sources[input.from];
             input.from = indexOfName(wanted_.sources, own.name).value_or(0);
             const SourceTable& merged = edit_.plan.sources[input.from];
             FS_TRY_STATUS(readMergedTable(input, own, merged));
@@ -264,6 +338,7 @@ private:
     std::vector<bool> isValid_;  // by stored stage: its tables still give it the same rows
     std::vector<Stage> candidates_;
     std::size_t firstWanted_;
+    std::set<std::pair<std::size_t, std::size_t>> changedInputs_;  // stored stage and input
     std::map<std::size_t, std::size_t> places_;  // of the candidates in the edited plan
     PlanEdit edit_;
 };
@@ -271,9 +346,9 @@ private:
 }  // namespace
 
 Result<PlanEdit> editPlan(const Plan& stored, const Plan& wanted,
-                          const std::set<std::string>& sameTables)
+                          const std::set<std::string>& sameTables, AppliesTo scope)
 {
-    return PlanEditor(stored, wanted, sameTables).run();
+    return PlanEditor(stored, wanted, sameTables).run(scope);
 }
 
 }  // namespace foreshard::sql

@@ -8,6 +8,12 @@
 
 namespace foreshard::sql {
 
+// Which input a changed output's new definition applies to.
+enum class AppliesTo : std::uint8_t {
+    kAllInput,
+    kNewInput  // as far as the output can continue
+};
+
 struct OutputEdit {
     std::string name;
     std::optional<std::string> keptFrom = {};  // its stored name
@@ -16,6 +22,8 @@ struct OutputEdit {
     // Of an output that is not kept, what it starts from.
     std::set<std::string> tables = {};
     std::set<std::string> states = {};  // for people: views, changelog tables or stages
+    bool continues = false;             // it is kept, and has another definition from now on
+    std::string obstacle = {};          // why it cannot
 };
 
 struct PlanEdit {
@@ -24,12 +32,14 @@ struct PlanEdit {
     std::vector<std::string> removed;
     std::set<std::string> fresh;                // the stages that must catch up
     std::map<std::string, std::string> copies;  // the stages that start with another one's state
+    // The kept stages that continue with other steps; true: also after their operator.
+    std::map<std::string, bool> changed;
 };
 
 // `sameTables` are those that both jobs parse alike. kUnsupported: there are too many stages.
 // REQUIRES: neither plan has a shuffle.
 Result<PlanEdit> editPlan(const Plan& stored, const Plan& wanted,
-                          const std::set<std::string>& sameTables);
+                          const std::set<std::string>& sameTables, AppliesTo scope);
 
 // Of a table, stage or output.
 template <class Named>

@@ -43,6 +43,11 @@ Status checkSinkHistory(Disk& disk, const JobEdit& edit, const DataDirectory& da
     const std::size_t index = outputOfSink(edit, sink);
     const std::optional<std::string>& storedName = edit.outputs[index].keptFrom;
     if (!storedName || (holdsResults(sink) && edit.plan.outputs[index].materialized)) return {};
+    for (std::size_t i = 0; i < edit.stages.size(); ++i)
+        if (edit.stages[i].losesFrames && edit.plan.stages[i].output == index)
+            return Error{Errc::kUnsupported, "sink " + sink.uri + " is new, and cannot receive the "
+                         "earlier rows of " + *storedName + " after this change"}
+                .withAdvice("change the sinks or partitions first, and then the query");
     SinkUri stored = sink;
     stored.output = *storedName;
     FS_TRY(const bool isWhole, hasAllOutputs(disk, data.path(), {stored}));

@@ -238,10 +238,7 @@ private:
             const SourcePosition& position = saved.position();
             last.nextOffset = std::max(last.nextOffset, position.nextOffset);
             last.streamTimeMs = std::max(last.streamTimeMs, position.streamTimeMs);
-            shares.push_back({position});
-            if (!ShuffleCursor::isIn(position)) continue;
-            FS_TRY(const ShuffleCursor cursor, ShuffleCursor::of(position, old_.size()));
-            shares.back() = cursor.sender.source;
+            FS_TRY(shares.emplace_back(), positionInShare(position, old_.size()));
         }
         FS_TRY(shares, divideSources(options_.schema, shares, options_.partitions));
         std::vector<SourcePosition> positions;

@@ -71,8 +71,8 @@ Status SavedPartition::checkComplete() const
     return {};
 }
 
-Result<SavedShard> SavedPartition::load(const CompiledJob& job, ShardId shard,
-                                        KeyedState& state) const
+Result<SavedShard> SavedPartition::load(const CompiledJob& job, ShardId shard, KeyedState& state,
+                                        Bytes* pending) const
 {
     SavedShard saved{control_.assignment.shards.at(shard).stage, savedN(shard)};
     Bytes packedOutputs;
@@ -86,6 +86,7 @@ Result<SavedShard> SavedPartition::load(const CompiledJob& job, ShardId shard,
     OutputCore outputs(SinkMode::kCommitted, 0);
     if (!packedOutputs.empty()) FS_TRY_STATUS(outputs.load(packedOutputs));
     saved.outputN = outputs.last();
+    if (pending != nullptr) *pending = std::move(packedOutputs);
     const auto frames = frames_.find(shard);
     if (frames == frames_.end() || !archive_) return saved;
     OpenSegment segment;  // the archive's own are for one thread
@@ -95,8 +96,11 @@ Result<SavedShard> SavedPartition::load(const CompiledJob& job, ShardId shard,
         FS_TRY(const PackedOutput output,
                job.replayFrame(state, saved.stage, frame, archive_->deadOffsets()));
         saved.lastN = entry.n;
-        if (output.rows > 0) saved.outputN = entry.n;
+        if (output.rows == 0) continue;
+        saved.outputN = entry.n;
+        if (pending != nullptr) outputs.add(entry.n, output.rows, output.packed);
     }
+    if (pending != nullptr) *pending = outputs.pack();
     return saved;
 }
 

@@ -27,8 +27,10 @@ public:
 
     // kBusy: a shard is being split or merged. kGap: frames after a checkpoint are missing.
     Status checkComplete() const;
-    // Fills the empty `state`, without the rows in row files. REQUIRES: checkComplete().ok().
-    Result<SavedShard> load(const CompiledJob& job, ShardId shard, KeyedState& state) const;
+    // Fills the empty `state`, without the rows in row files. `pending` receives the outputs that
+    // may be unconfirmed, as a checkpoint stores them. REQUIRES: checkComplete().ok().
+    Result<SavedShard> load(const CompiledJob& job, ShardId shard, KeyedState& state,
+                            Bytes* pending = nullptr) const;
 
 private:
     SavedPartition(Disk& disk, DataDirectory data) : disk_(&disk), data_(std::move(data)) {}

@@ -5,6 +5,7 @@
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/row_origins.h"
 #include "engine/connectors/source/shares/partitioning.h"
+#include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 
 #include <algorithm>
 
@@ -66,6 +67,13 @@ Result<Cursors> divideSource(const std::string& uri, const Cursors& old, std::ui
 }
 
 }  // namespace
+
+Result<SourceCursor> positionInShare(const SourcePosition& logged, std::size_t partitions)
+{
+    if (!ShuffleCursor::isIn(logged)) return SourceCursor{logged};
+    FS_TRY(const ShuffleCursor cursor, ShuffleCursor::of(logged, partitions));
+    return cursor.sender.source;
+}
 
 Result<std::vector<SourceCursor>> divideSources(const StreamSchema& schema,
                                                 const std::vector<SourceCursor>& old,

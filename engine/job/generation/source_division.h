@@ -6,6 +6,9 @@
 
 namespace foreshard {
 
+// From the position in the log of one of a job's `partitions`.
+Result<SourceCursor> positionInShare(const SourcePosition& logged, std::size_t partitions);
+
 // `old` has each partition's position in its share of the source. A broker's offsets go to the new
 // owner of each input partition, and anything else to partition 0. Every result has the least
 // stream time. REQUIRES: only brokers are divided, before and after.

@@ -161,9 +161,9 @@ Status fetch(Repository& repository, const CheckpointInfo& info, const Take& tak
 
 }  // namespace
 
-Pieces sealCheckpoint(CheckpointInfo& info, const Pieces& state)
+Pieces sealCheckpoint(CheckpointInfo& info, const Pieces& state, Bytes outputs)
 {
-    Pieces sealed = seal(info, state, {});
+    Pieces sealed = seal(info, state, std::move(outputs));
     noteSizeAndChecksum(info, sealed);
     return sealed;
 }

@@ -23,8 +23,8 @@ class SpillStore;
 class StateFileCollector;
 class StateFilePublisher;
 
-// The records of a checkpoint without pending outputs. Sets the size and checksum in `info`.
-Pieces sealCheckpoint(CheckpointInfo& info, const Pieces& state);
+// The records of a checkpoint. Sets the size and checksum in `info`.
+Pieces sealCheckpoint(CheckpointInfo& info, const Pieces& state, Bytes outputs = {});
 
 class CheckpointStore {
 public:

@@ -6,6 +6,7 @@
 #include "ui/start/job_bar.h"
 #include "ui/window/main_window.h"
 
+#include <QCheckBox>
 #include <QLabel>
 #include <QPlainTextEdit>
 #include <QPushButton>
@@ -186,6 +187,21 @@ private Q_SLOTS:
         QVERIFY(plan->toPlainText().contains(u"sink csv:a would receive only new outputs"));
         QVERIFY(w.click(u"Deploy") && w.link.sent.at(1).acceptPartial);
         QVERIFY(w.link.sent.at(1).task != w.link.sent.at(0).task);
+    }
+
+    void changeThatATopicRefuses_canApplyFromNowOn()
+    {
+        JobWindow w(JobPhase::kRunning);
+        w.link.plan = {0, JobTaskState::kFailed, "use another topic", Errc::kUnsupported};
+        w.deploy();
+        QVERIFY(w.shows(u"another topic") && w.button(u"Deploy") == nullptr && !w.deployed);
+
+        w.link.plan = {.state = JobTaskState::kDone, .plan = {JobMethod::kContinue}};
+        w.window.findChild<DeployDialog*>()->findChild<QCheckBox*>()->click();
+
+        QVERIFY(w.shows(u"only to new input") && w.click(u"Deploy"));
+        QCOMPARE(w.link.sent.at(0).method, static_cast<std::uint32_t>(JobMethod::kContinue));
+        QVERIFY(!w.link.sent.at(0).reprocess);
     }
 
     void guardedConsole_asksBeforeResuming()

@@ -13,11 +13,12 @@ enum class JobMethod : std::uint8_t {
     kEdit = 3,
     kReprocess = 4,
     kSavepoint = 5,
-    kRepartition = 6
+    kRepartition = 6,
+    kContinue = 7  // an edit that applies from now on
 };
 template <>
-inline constexpr std::array kNames<JobMethod> = {"nothing",   "start",     "apply",      "edit",
-                                                 "reprocess", "savepoint", "repartition"};
+inline constexpr std::array kNames<JobMethod> = {
+    "nothing", "start", "apply", "edit", "reprocess", "savepoint", "repartition", "continue"};
 
 struct JobChangePlan {
     JobMethod method = JobMethod::kNothing;

@@ -1,0 +1,1 @@
+fs_add_test(tst_change_planner SOURCES tst_change_planner.cpp DEPENDS fs_engine_change_planner fs_engine_sql)
