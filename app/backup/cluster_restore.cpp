@@ -238,7 +238,8 @@ Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& comp
 }
 
 Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,
-                   std::optional<Nanos> sinkPatience)
+                   std::optional<Nanos> sinkPatience,
+                   const std::function<Status(const std::vector<SinkUri>&)>& prepareSinks)
 {
     FS_TRY(words.storedPlan, sql::withoutShuffles(words.storedPlan));
     Roster undivided = roster;
@@ -259,7 +260,7 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
     if (job.partitions == roster.partitions) {
         for (std::uint32_t i = 0; i < roster.partitions; ++i)
             FS_TRY_STATUS(seeder.copy(old[i], i).during(partitionName(i)));
-        return {};
+        return prepareSinks ? prepareSinks(sinks.sinks) : Status{};
     }
     Result<Generation> made = divideOnAllProcessors(
         old, {engine.edge.schema, roster.partitions, engine.control.shards, engine.control.policy,
@@ -268,6 +269,7 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
         return made.error().during("the state cannot be divided among the partitions");
     if (!made.ok()) return withDivisionAdvice(made.error(), job);
     if (made->partitions.empty()) return {};
+    if (prepareSinks) FS_TRY_STATUS(prepareSinks(sinks.sinks));
     const auto compare = [&] { return findSinkMismatch(job, sinks, old, *made); };
     std::string problem;
     if (sinkPatience) {

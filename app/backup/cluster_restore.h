@@ -15,7 +15,9 @@ Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& comp
 // is stored. A refusal writes nothing. kInvalid: the job differs. kUnsupported names what cannot be
 // divided among another number of partitions. `sinkPatience` is for a job that is still running:
 // its sinks get so long to reach the savepoint, and one that differs then is refused.
+// `prepareSinks` runs after the checks of the state.
 Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,
-                   std::optional<Nanos> sinkPatience = {});
+                   std::optional<Nanos> sinkPatience = {},
+                   const std::function<Status(const std::vector<SinkUri>&)>& prepareSinks = {});
 
 }  // namespace foreshard

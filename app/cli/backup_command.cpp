@@ -4,6 +4,7 @@
 #include "app/backup/cluster_restore.h"
 #include "app/backup/run_backup.h"
 #include "app/backup/run_retirement.h"
+#include "app/backup/table_rewind.h"
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
@@ -16,6 +17,7 @@
 #include "engine/cluster/partition/savepoint/savepoint_messages.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/lock_probe.h"
+#include "engine/job/directory/sink_binding.h"
 #include "engine/job/migration/migration.h"
 
 #include <filesystem>
@@ -144,7 +146,11 @@ Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions&
     const Status copied = copySavedRun(*flags.saved, flags.folder.path);
     Result<Roster> roster =
         copied.ok() ? takeOverRun(flags.folder, engine, flags.roster, first, log) : copied.error();
-    if (roster.ok()) return roster;
+    if (roster.ok()) {
+        const Status rewound = rewindKeyedTables(*flags.saved, sinkSettingsOf(engine).sinks, log);
+        if (rewound.ok()) return roster;
+        roster = rewound.error();
+    }
     // The folder was empty, and must be so for the next attempt.
     FS_TRY(const std::vector<std::string> names, PosixDisk().list(flags.folder.path));
     for (const std::string& name : names)
@@ -160,7 +166,10 @@ Result<Roster> continueSavedJob(const InitFlags& flags, Machine first)
     if (!takesOver) FS_TRY_STATUS(flags.folder.prepare());
     FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
     const auto warn = [](LogLevel /*level*/, std::string_view text) { say(text, Tone::kWarning); };
-    FS_TRY_STATUS(seedCluster(*flags.saved, words, flags.roster, warn)
+    const auto rewind = [&](const std::vector<SinkUri>& sinks) {
+        return rewindKeyedTables(*flags.saved, sinks, warn);
+    };
+    FS_TRY_STATUS(seedCluster(*flags.saved, words, flags.roster, warn, {}, rewind)
                       .during(takesOver ? "cannot take over the data directory"
                                         : "cannot restore " + flags.from));
     if (takesOver) FS_TRY_STATUS(retireRun(flags.folder));

@@ -154,7 +154,8 @@ class Backups(BackupTest):
         machine.call("verify")
 
     def test_a_sink_that_is_ahead_needs_resink_and_a_stop_lasts_until_resume(self):
-        job = {"query": self.table + self.sink}
+        # With HAVING, the job may delete keys, so the table cannot simply continue.
+        job = {"query": self.table + self.sink.replace(SPENT, SPENT + " HAVING count(*) < 1000")}
         machine = self.start_one(2, **job)
         self.orders.send(100)
         self.assert_soon(self.in_sink, self.spent())

@@ -167,9 +167,9 @@ public:
     {
         const sql::Output& output = *plan_->compiled(stage).output();
         const std::string task = "write " + printable(output.name) + " from checkpoints: ";
-        if (!output.materialized)
+        if (!output.materialized && !sql::viewsItsState(plan_->plan().stages[stage - 1]))
             return Error{Errc::kUnsupported,
-                         task + "INSERT INTO keeps no rows: omit --from-checkpoints"};
+                         task + "this INSERT INTO keeps no rows: omit --from-checkpoints"};
         if (EntryStore(state).nextDue(kNoTime) != nullptr)
             return Error{Errc::kBusy, task + "the engine stopped during a large output, whose rest "
                                          "would be written twice: omit --from-checkpoints"};
