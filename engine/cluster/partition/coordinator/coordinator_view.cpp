@@ -301,7 +301,13 @@ PartitionSnapshot CoordinatorView::describe(std::uint32_t partition) const
     }
     if (isLost(row.owner)) {
         row.state = PartitionState::kUnassigned;
-        row.problem = "no machine is available: start or add a machine with the role node";
+        const auto mayTakeIt = [this](const auto& one) {
+            return one.second.machine.is(MachineRole::kNode) && !isLost(one.first)
+                   && !isLeaving(one.second);
+        };
+        // A new table waits for the machines' first reports.
+        if (!row.owner.empty() || std::ranges::none_of(hosts_, mayTakeIt))
+            row.problem = "no machine is available: start or add a machine with the role node";
     } else if (!row.target.empty()) {
         row.state = PartitionState::kMoving;
     } else if (!worker.problem.empty() && row.problem.empty()) {
