@@ -12,6 +12,7 @@
 #include "engine/job/generation/saved_partition.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/storage/control_log/assignment_core.h"
 
 #include <algorithm>
@@ -33,7 +34,13 @@ bool repeatsItsKeys(const sql::Plan& plan, const sql::Stage& stage)
                && std::ranges::all_of(input.steps, usesOnlyItsInput)
                && (input.fromSource || repeatsItsKeys(plan, plan.stages[input.from]));
     };
-    const bool ignoresOrder = std::holds_alternative<sql::PassOperator>(stage.operation)
+    // Such a stage enforces a declared key: the order decides only which row a key gets.
+    const auto* const top = std::get_if<sql::TopOperator>(&stage.operation);
+    const bool keepsOnePerKey =
+        top != nullptr && top->limit == 1 && stage.output && stage.steps.empty()
+        && stage.inputs.front().key == plan.outputs[*stage.output].primaryKey;
+    const bool ignoresOrder = keepsOnePerKey
+                              || std::holds_alternative<sql::PassOperator>(stage.operation)
                               || std::holds_alternative<sql::GroupOperator>(stage.operation)
                               || std::holds_alternative<sql::JoinOperator>(stage.operation);
     return ignoresOrder && stage.ttlMs == 0 && std::ranges::all_of(stage.inputs, isRepeatable);
@@ -189,18 +196,19 @@ private:
 Status rewindKeyedTables(const SavedJob& job, const std::vector<SinkUri>& sinks, const LogSink& log)
 {
     FS_TRY(const StreamSchema schema, schemaOf(*job.disks.front(), job.folders.front()));
-    FS_TRY(const auto plan, sql::planOf(schema));
-    if (!plan || job.sinkStream == 0) return {};
+    FS_TRY(const JobDescription description, describeJob(schema));
+    if (description.storedPlan.empty() || job.sinkStream == 0) return {};
+    FS_TRY(const sql::Plan plan, sql::decodePlan(description.storedPlan));
     FS_TRY(const std::unique_ptr<CompiledJob> compiled, compileJob(schema));
     for (const SinkUri& sink : sinks) {
         if (!holdsResults(sink) || isNewSinkFile(sink)) continue;
         FS_TRY(SinkOutput rows, sinkOutputOf(schema, sink.output));
-        const sql::Stage& stage = plan->stages[rows.stage - 1];
-        if (!stage.output || !repeatsItsKeys(*plan, stage)
-            || !neverDeletesKeys(stage, plan->outputs[*stage.output].primaryKey))
+        const sql::Stage& stage = plan.stages[rows.stage - 1];
+        if (!stage.output || !repeatsItsKeys(plan, stage)
+            || !neverDeletesKeys(stage, plan.outputs[*stage.output].primaryKey))
             continue;
         const std::string name = "sink " + sink.uri;
-        TableRewind rewind(*compiled, *plan, std::move(rows));
+        TableRewind rewind(*compiled, plan, std::move(rows));
         // The server may be reachable only from the workers, which refuse a table that is ahead.
         const Result<bool> isAhead = rewind.open(job, sink);
         if (!isAhead.ok())
