@@ -200,8 +200,9 @@ bool ClusterChange::wasInterrupted() const
     if (!note || note->generation != roster_.generation || !flags_.hasSettings()) return false;
     const ChangeFacts facts = gatherFacts();
     if (!facts.isSameQuery || !facts.stored) return false;
-    const auto stored = sql::planOf(*facts.stored);
-    return stored.ok() && *stored && sql::hasPinnedSlots(**stored);
+    const Result<JobDescription> job = describeJob(*facts.stored);
+    const Result<sql::Plan> stored = job.ok() ? sql::decodePlan(job->storedPlan) : job.error();
+    return stored.ok() && sql::hasPinnedSlots(*stored);
 }
 
 Result<ChangePlan> ClusterChange::plan(const ChangeRequest& request)

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/job.h"
 #include "engine/connectors/format/database_changes.h"
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/postgres/replication_slots.h"
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/connectors/source/row_origins.h"

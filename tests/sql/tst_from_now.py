@@ -114,6 +114,8 @@ class FromNow(ProgramTest):
         self.assertEqual(sorted(self.results()[1:]), [["0", "2"], ["4", "3"]])
         self.call("verify", "--data", "data")
         self.call("resink", "--data", "data", "--sink", "csv:out.csv", code=3)
+        refused = self.sql(*sink, "--from-now", code=2, v=BUSY + "sum(w) > 2")
+        self.assertIn("cannot continue because its keys, aggregates", refused.stderr)
 
     def test_a_threshold_between_two_stages_changes_after_splits_and_merges(self):
         total = f"SELECT sum(n) AS n FROM ({BUSY} count(*) > %d) x"

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/error_reason.h"
 #include "engine/job/edit/sink_edit.h"
-#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 
 #include <algorithm>
 
@@ -25,8 +25,8 @@ std::vector<std::string> outputNamesOf(const std::optional<StreamSchema>& schema
 {
     std::vector<std::string> names;
     if (!schema) return names;
-    if (const auto plan = sql::planOf(*schema); plan.ok() && *plan)
-        std::ranges::transform((*plan)->outputs, std::back_inserter(names), &sql::Output::name);
+    if (const auto job = describeJob(*schema); job.ok())
+        std::ranges::transform(job->outputs, std::back_inserter(names), &NamedOutput::name);
     return names;
 }
 
@@ -109,6 +109,12 @@ private:
             return refuse("the number of partitions changes too", "make two separate changes");
         FS_TRY_STATUS(compare(sql::AppliesTo::kNewInput));
         Result<ChangePlan> plan = consider(edit_ ? JobMethod::kContinue : JobMethod::kSettings);
+        if (plan.ok()) return plan;
+        // The error would be about recomputing this output, which the user has not asked for.
+        for (std::size_t i = 0; edit_ && i < edit_->outputs.size(); ++i)
+            if (const sql::OutputEdit& output = edit_->outputs[i]; !output.obstacle.empty())
+                return plan.error().during(output.name + " cannot continue because "
+                                           + output.obstacle + ", and cannot be recomputed");
         if (fitsJobs(plan)) return plan;
         if (facts_.isFailing)
             return refuse("a partition is failing", "correct that first, or reprocess the job");

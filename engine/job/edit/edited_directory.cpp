@@ -140,6 +140,8 @@ private:
             KeyedState state(job->keyed());
             Bytes pending;
             FS_TRY(const SavedShard end, saved_.load(*job, shard.shard, state, &pending));
+            if (end.lastN == 0 && saved_.control().checkpoints.newest(shard.shard) == nullptr)
+                continue;
             state.beginPack(KeyedState::Pack::kFull);
             while (!state.packMore(KeyedState::kPartBytes)) {
             }
