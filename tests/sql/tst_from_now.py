@@ -117,10 +117,10 @@ class FromNow(ProgramTest):
         refused = self.sql(*sink, "--from-now", code=2, v=BUSY + "sum(w) > 2")
         self.assertIn("cannot continue because its keys, aggregates", refused.stderr)
 
-    def test_a_threshold_between_two_stages_changes_after_splits_and_merges(self):
+    def test_a_threshold_between_two_stages_changes_after_merges_and_splits(self):
         total = f"SELECT sum(n) AS n FROM ({BUSY} count(*) > %d) x"
         engine = self.start(*self.job(v=total % 1))
-        for minute, shards in enumerate((3, 1)):
+        for minute, shards in enumerate((1, 3)):
             for key in "abcdef":
                 self.feed(2, minute, key)
             self.wait_for(lambda: self.ctl("rescale", shards).returncode == 0)

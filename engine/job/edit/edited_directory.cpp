@@ -145,8 +145,10 @@ private:
             state.beginPack(KeyedState::Pack::kFull);
             while (!state.packMore(KeyedState::kPartBytes)) {
             }
-            FS_TRY_STATUS(storeCheckpoint(shard, end.lastN, {state.takePacked(), state.keys()},
-                                          std::move(pending)));
+            const StateDivision::Shard packed{state.takePacked(), state.keys()};
+            // With fewer, a shard that a split has created would wait for its first state.
+            for (std::size_t i = 0; i < (shard.parent.there() ? kBirthCopies : 1); ++i)
+                FS_TRY_STATUS(storeCheckpoint(shard, end.lastN, packed, pending));
         }
         return {};
     }

@@ -131,6 +131,7 @@ private Q_SLOTS:
     {
         Site site(kSum, kFiltered);
         site.facts.partitions = 3;
+        site.facts.stored = partitionJob(schemaOfViews(kSum), 3).value().schema;
 
         const ChangePlan plan = planChange({.fromNow = true}, site.facts).value();
 
@@ -153,4 +154,5 @@ private Q_SLOTS:
 };
 
 QTEST_GUILESS_MAIN(ChangePlannerTest)
+#include "engine/dataflow/shuffle/partitioned_job.h"
 #include "tst_change_planner.moc"
