@@ -1,5 +1,6 @@
 #include "app/backup/table_rewind.h"
 
+#include "engine/common/base/partition_share.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/model/cluster.h"
 #include "engine/connectors/drivers/sinks.h"
