@@ -22,7 +22,7 @@ set(FORESHARD_ENGINE_FOLDERS
         cluster/partition/producers cluster/partition/repair cluster/partition/savepoint
         cluster/replica
     job/archive job/assembly job/change job/directory job/edit job/generation job/migration
-    simulation simulation/raft)
+    server simulation simulation/raft)
 foreach(folder IN LISTS FORESHARD_ENGINE_FOLDERS)
     add_subdirectory(${folder})
 endforeach()

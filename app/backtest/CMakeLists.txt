@@ -1,5 +1,5 @@
 # `foreshard backtest`.
 fs_add_module(app_backtest
     SOURCES arrival_counts.cpp backtest.cpp input_arrivals.cpp
-    DEPENDS fs_app_bench_capacity fs_app_host
-    PRIVATE_DEPENDS fs_app_bench fs_app_report fs_engine_drivers nlohmann_json::nlohmann_json)
+    DEPENDS fs_app_bench_capacity fs_server_host
+    PRIVATE_DEPENDS fs_app_bench fs_server_report fs_engine_drivers nlohmann_json::nlohmann_json)

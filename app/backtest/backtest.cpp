@@ -1,8 +1,8 @@
 #include "app/backtest/backtest.h"
 
 #include "app/backtest/input_arrivals.h"
-#include "app/report/text_line.h"
 #include "engine/common/model/scaling/autoscale_text.h"
+#include "engine/server/report/text_line.h"
 
 #include <cmath>
 #include <nlohmann/json.hpp>

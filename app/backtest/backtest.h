@@ -2,7 +2,7 @@
 // `foreshard backtest`: what would have been forecast for a job's past input, and what autoscaling
 // by that forecast would have saved.
 #include "app/bench/capacity/capacity_bench.h"
-#include "app/host/run_options.h"
+#include "engine/server/host/run_options.h"
 
 namespace foreshard {
 

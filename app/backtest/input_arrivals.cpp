@@ -1,7 +1,6 @@
 #include "app/backtest/input_arrivals.h"
 
 #include "app/bench/scratch_folder.h"
-#include "app/host/pipeline_options.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/posix_file_tree.h"
 #include "engine/common/model/event_time.h"
@@ -10,6 +9,7 @@
 #include "engine/connectors/source/source.h"
 #include "engine/forecast/capacity/capacity_rule.h"
 #include "engine/job/directory/format_detection.h"
+#include "engine/server/host/pipeline_options.h"
 
 #include <chrono>
 #include <filesystem>

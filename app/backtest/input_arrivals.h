@@ -2,8 +2,8 @@
 // Reads a job's input from its beginning to its present end, and counts the records by event time.
 // Nothing is consumed, committed or stored.
 #include "app/backtest/arrival_counts.h"
-#include "app/host/run_options.h"
 #include "engine/common/base/work_count.h"
+#include "engine/server/host/run_options.h"
 
 namespace foreshard {
 

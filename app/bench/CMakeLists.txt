@@ -6,7 +6,7 @@ fs_add_module(app_bench
         file_trials.cpp kafka_trial.cpp nats_trial.cpp producer_trial.cpp source_trial.cpp
         arrival_series.cpp bundled_model.cpp drill_bench.cpp
         cost_trial.cpp stream_ticks.cpp child_command.cpp growth_bench.cpp
-    DEPENDS fs_app_host fs_app_report fs_engine_simulation
+    DEPENDS fs_server_host fs_server_report fs_engine_simulation
     PRIVATE_DEPENDS cppzmq nlohmann_json::nlohmann_json PkgConfig::SIMDJSON PkgConfig::XXHASH Threads::Threads
         fs_engine_broker PkgConfig::NATS PkgConfig::RDKAFKA PkgConfig::ZLIB tsl::robin_map)
 # Its line() would be ambiguous with the one of text_line.h.

@@ -1,7 +1,7 @@
 #include "app/bench/bundled_model.h"
 
-#include "app/host/program_paths.h"
 #include "engine/forecast/predict/training/learning_forecaster.h"
+#include "engine/server/host/program_paths.h"
 
 namespace foreshard {
 

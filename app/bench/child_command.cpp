@@ -1,7 +1,7 @@
 #include "app/bench/child_command.h"
 
 #include "app/bench/meter.h"
-#include "app/host/program_paths.h"
+#include "engine/server/host/program_paths.h"
 
 #include <cerrno>
 #include <fcntl.h>

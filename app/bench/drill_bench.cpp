@@ -1,10 +1,10 @@
 #include "app/bench/drill_bench.h"
 
 #include "app/bench/bundled_model.h"
-#include "app/report/text_line.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/policy_text.h"
+#include "engine/server/report/text_line.h"
 #include "engine/simulation/rehearsal.h"
 
 #include <algorithm>

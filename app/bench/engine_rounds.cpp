@@ -1,8 +1,8 @@
 #include "app/bench/engine_rounds.h"
 
-#include "app/host/engine_host.h"
-#include "app/host/producer.h"
-#include "app/host/run_options.h"
+#include "engine/server/host/engine_host.h"
+#include "engine/server/host/producer.h"
+#include "engine/server/host/run_options.h"
 #include "engine/job/archive/results.h"
 #include "engine/common/env/real/worker_pool.h"
 #include "engine/connectors/source/source.h"

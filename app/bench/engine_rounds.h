@@ -3,7 +3,7 @@
 // exact check of what it computed.
 #include "app/bench/bench_stream.h"
 #include "app/bench/meter.h"
-#include "app/host/run_options.h"
+#include "engine/server/host/run_options.h"
 #include "engine/common/base/result.h"
 #include "engine/common/model/snapshot.h"
 #include "engine/connectors/source/source.h"

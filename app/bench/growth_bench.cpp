@@ -1,8 +1,8 @@
 #include "app/bench/growth_bench.h"
 
 #include "app/bench/child_command.h"
-#include "app/report/text_line.h"
 #include "engine/common/env/real/posix_disk.h"
+#include "engine/server/report/text_line.h"
 
 #include <algorithm>
 #include <fstream>

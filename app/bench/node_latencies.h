@@ -1,6 +1,6 @@
 #pragma once
 // The latencies of some nodes, from one moment to another.
-#include "app/host/engine_host.h"
+#include "engine/server/host/engine_host.h"
 #include "engine/common/base/latency_histogram.h"
 
 #include <cstdint>

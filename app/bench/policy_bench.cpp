@@ -1,9 +1,9 @@
 #include "app/bench/policy_bench.h"
 
 #include "app/bench/node_latencies.h"
-#include "app/host/engine_host.h"
-#include "app/host/run_options.h"
-#include "app/report/text_line.h"
+#include "engine/server/host/engine_host.h"
+#include "engine/server/host/run_options.h"
+#include "engine/server/report/text_line.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/view/load_tracker.h"

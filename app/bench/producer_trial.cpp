@@ -1,5 +1,5 @@
 #include "app/bench/source_trial.h"
-#include "app/host/producer.h"
+#include "engine/server/host/producer.h"
 
 #include <zmq.hpp>
 

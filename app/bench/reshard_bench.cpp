@@ -1,7 +1,7 @@
 #include "app/bench/reshard_bench.h"
 
 #include "app/bench/bundled_model.h"
-#include "app/report/text_line.h"
+#include "engine/server/report/text_line.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/forecast/predict/training/predict_commands.h"
 #include "engine/forecast/predict/training/tick_generator.h"

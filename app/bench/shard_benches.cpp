@@ -1,7 +1,7 @@
 #include "app/bench/shard_benches.h"
 
 #include "app/bench/node_latencies.h"
-#include "app/host/engine_host.h"
+#include "engine/server/host/engine_host.h"
 #include "engine/common/base/latency_histogram.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/env/real/posix_io.h"

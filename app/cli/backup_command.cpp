@@ -1,16 +1,9 @@
 // `foreshard backup`, `restore`, `cluster backup` and `cluster resume`, and the part of
 // `cluster init` that continues a saved job.
-#include "app/backup/cluster_backup.h"
-#include "app/backup/cluster_restore.h"
-#include "app/backup/run_backup.h"
-#include "app/backup/run_retirement.h"
-#include "app/backup/table_rewind.h"
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
 #include "app/cli/run_settings.h"
-#include "app/host/wire_keys.h"
-#include "app/machine/take_over.h"
 #include "app/settings/add_option.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
@@ -19,6 +12,13 @@
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/migration/migration.h"
+#include "engine/server/backup/cluster_backup.h"
+#include "engine/server/backup/cluster_restore.h"
+#include "engine/server/backup/run_backup.h"
+#include "engine/server/backup/run_retirement.h"
+#include "engine/server/backup/table_rewind.h"
+#include "engine/server/host/wire_keys.h"
+#include "engine/server/machine/take_over.h"
 
 #include <filesystem>
 

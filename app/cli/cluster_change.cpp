@@ -3,11 +3,6 @@
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/cli/source_verdict.h"
-#include "app/generation/generation_note.h"
-#include "app/generation/left_slots.h"
-#include "app/machine/cluster_client.h"
-#include "app/partition/partition_options.h"
-#include "app/partition/settings_change.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/drivers/sources.h"
@@ -20,6 +15,11 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/generation/generation_note.h"
+#include "engine/server/generation/left_slots.h"
+#include "engine/server/machine/cluster_client.h"
+#include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/settings_change.h"
 
 namespace foreshard {
 namespace {

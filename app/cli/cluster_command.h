@@ -1,8 +1,8 @@
 #pragma once
 // The steps of `foreshard cluster init`, which `cluster up` takes too.
-#include "app/generation/generation_switch.h"
-#include "app/host/engine_host.h"
-#include "app/machine/machine_folder.h"
+#include "engine/server/generation/generation_switch.h"
+#include "engine/server/host/engine_host.h"
+#include "engine/server/machine/machine_folder.h"
 
 #include <functional>
 #include <string>

@@ -1,13 +1,13 @@
 // `foreshard cluster init --from` with the directory of a machine whose cluster has lost its
 // majority (docs/operating/backups.md).
-#include "app/backup/backup_folder.h"
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
-#include "app/machine/cluster_client.h"
-#include "app/partition/partition_options.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/common/env/real/lock_probe.h"
+#include "engine/server/backup/backup_folder.h"
+#include "engine/server/machine/cluster_client.h"
+#include "engine/server/partition/partition_options.h"
 
 #include <filesystem>
 

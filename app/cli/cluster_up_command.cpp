@@ -2,12 +2,12 @@
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
-#include "app/host/pipeline_options.h"
-#include "app/local_cluster/local_cluster.h"
-#include "app/partition/partition_options.h"
 #include "app/settings/add_option.h"
 #include "engine/common/model/endpoint.h"
 #include "engine/connectors/broker/broker_address.h"
+#include "engine/server/host/pipeline_options.h"
+#include "engine/server/local_cluster/local_cluster.h"
+#include "engine/server/partition/partition_options.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -2,8 +2,8 @@
 #include "app/cli/commands.h"
 #include "app/cli/compared_table.h"
 #include "app/settings/add_option.h"
-#include "app/sql/table_comparison.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/server/sql/table_comparison.h"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>

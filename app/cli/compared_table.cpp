@@ -2,8 +2,6 @@
 
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
-#include "app/sql/database_tables.h"
-#include "app/sql/tolerated_types.h"
 #include "engine/common/model/connectors/table_option_reader.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/format/database_changes.h"
@@ -16,6 +14,8 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/steps/source_rows.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/sql/database_tables.h"
+#include "engine/server/sql/tolerated_types.h"
 
 #include <algorithm>
 #include <thread>

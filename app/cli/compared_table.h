@@ -1,9 +1,9 @@
 #pragma once
 // ComparedTable reads one postgres-cdc table of a stored job from the job's state and from its
 // database. It changes neither. Calls block.
-#include "app/sql/database_positions.h"
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/query/pipeline/operators/table_digest.h"
+#include "engine/server/sql/database_positions.h"
 
 namespace foreshard {
 

@@ -1,10 +1,10 @@
 #include "app/cli/ctl_job_command.h"
 
 #include "app/cli/commands.h"
-#include "app/host/pipeline_options.h"
 #include "app/settings/add_option.h"
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/scaling/job_reports.h"
+#include "engine/server/host/pipeline_options.h"
 
 #include <nlohmann/json.hpp>
 #include <thread>

@@ -4,7 +4,7 @@
 #include "app/cli/origin.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/run_settings.h"
-#include "app/report/operator_report.h"
+#include "engine/server/report/operator_report.h"
 #include "app/settings/add_option.h"
 #include "engine/job/archive/archive.h"
 #include "engine/job/archive/proof.h"

@@ -1,8 +1,8 @@
 // `foreshard history`: what happened on a data directory.
 #include "app/cli/commands.h"
 #include "app/cli/moment.h"
-#include "app/machine/machine_folder.h"
-#include "app/report/report_json.h"
+#include "engine/server/machine/machine_folder.h"
+#include "engine/server/report/report_json.h"
 #include "app/settings/add_option.h"
 #include "engine/cluster/membership/audit_log.h"
 #include "engine/cluster/overview/event_log.h"

@@ -1,8 +1,8 @@
 #include "app/cli/invite_command.h"
 
 #include "app/cli/ctl_client.h"
-#include "app/machine/cluster_client.h"
 #include "app/settings/add_option.h"
+#include "engine/server/machine/cluster_client.h"
 
 #include <filesystem>
 

@@ -2,15 +2,15 @@
 
 #include "app/cli/cluster_change.h"
 #include "app/cli/run_settings.h"
-#include "app/deploy/version_log.h"
-#include "app/generation/generation_note.h"
-#include "app/generation/sink_history.h"
-#include "app/host/pipeline_options.h"
-#include "app/partition/partition_options.h"
-#include "app/settings/config_line.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/connectors/format/source_kinds.h"
+#include "engine/server/config/config_line.h"
+#include "engine/server/deploy/version_log.h"
+#include "engine/server/generation/generation_note.h"
+#include "engine/server/generation/sink_history.h"
+#include "engine/server/host/pipeline_options.h"
+#include "engine/server/partition/partition_options.h"
 
 #include <sstream>
 #include <sys/stat.h>

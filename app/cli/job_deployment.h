@@ -1,7 +1,7 @@
 #pragma once
 // Translates a client's task for the planner (docs/operating/deploying.md). Calls block.
 #include "app/cli/cluster_command.h"
-#include "app/deploy/task_messages.h"
+#include "engine/server/deploy/task_messages.h"
 
 namespace foreshard {
 

@@ -1,18 +1,18 @@
 // `foreshard cluster task`: the process in which a machine runs a client's ManageJobCommand.
-#include "app/backup/cluster_backup.h"
 #include "app/cli/commands.h"
 #include "app/cli/job_deployment.h"
 #include "app/cli/run_settings.h"
-#include "app/deploy/job_manager.h"
-#include "app/deploy/task_folder.h"
-#include "app/machine/machine_setup.h"
 #include "app/settings/add_option.h"
-#include "app/sql/login_files.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/private_file.h"
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/server/backup/cluster_backup.h"
+#include "engine/server/deploy/job_manager.h"
+#include "engine/server/deploy/task_folder.h"
+#include "engine/server/machine/machine_setup.h"
+#include "engine/server/sql/login_files.h"
 
 #include <mutex>
 #include <unistd.h>

@@ -1,8 +1,8 @@
 // `foreshard keys` and `foreshard predict sign`: who is at the other end of a connection, who has
 // made a model, and the proof of both.
 #include "app/cli/commands.h"
-#include "app/host/model_keys.h"
-#include "app/host/wire_keys.h"
+#include "engine/server/host/model_keys.h"
+#include "engine/server/host/wire_keys.h"
 #include "app/settings/add_option.h"
 #include "engine/common/env/zmq/zmq_network.h"
 #include "engine/common/model/endpoint.h"

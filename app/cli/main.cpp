@@ -3,7 +3,7 @@
 #include "app/cli/dry_run_json.h"
 #include "app/cli/invite_command.h"
 #include "app/cli/usage_advice.h"
-#include "app/host/program_paths.h"
+#include "engine/server/host/program_paths.h"
 #include "app/settings/config_file.h"
 #include "app/settings/engine_flags.h"
 #include "engine/job/directory/data_format.h"

@@ -2,7 +2,7 @@
 // from the command line itself.
 #include "app/cli/command_tree.h"
 #include "app/cli/commands.h"
-#include "app/host/program_paths.h"
+#include "engine/server/host/program_paths.h"
 #include "app/manual/completion.h"
 #include "app/manual/manual_page.h"
 

@@ -1,8 +1,8 @@
 #include "app/cli/pg_listen.h"
 
 #include "app/settings/add_option.h"
-#include "app/views/view_feed.h"
 #include "engine/common/model/byte_size.h"
+#include "engine/server/views/view_feed.h"
 
 namespace foreshard {
 

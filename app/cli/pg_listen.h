@@ -1,7 +1,7 @@
 #pragma once
 // The options of --pg-listen, and its server for an engine in this process.
-#include "app/host/engine_host.h"
-#include "app/pgwire/server.h"
+#include "engine/server/host/engine_host.h"
+#include "engine/server/pgwire/server.h"
 
 #include <CLI/CLI.hpp>
 

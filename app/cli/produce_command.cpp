@@ -1,7 +1,7 @@
 // `foreshard produce`: pushes the lines of a file into an engine that runs with --source
 // zmq:ENDPOINT.
 #include "app/cli/commands.h"
-#include "app/host/producer.h"
+#include "engine/server/host/producer.h"
 #include "app/settings/add_option.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/connectors/format/decompressor.h"

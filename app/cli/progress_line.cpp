@@ -1,6 +1,6 @@
 #include "app/cli/progress_line.h"
 
-#include "app/report/text_line.h"
+#include "engine/server/report/text_line.h"
 
 #include <cmath>
 #include <utility>

@@ -1,8 +1,8 @@
 // `foreshard rehearse`: what a plan would have done to the loads of the past.
 #include "app/cli/commands.h"
 #include "app/cli/past_moment.h"
-#include "app/report/report_json.h"
-#include "app/report/text_line.h"
+#include "engine/server/report/report_json.h"
+#include "engine/server/report/text_line.h"
 #include "app/settings/add_option.h"
 #include "engine/control/plans/plan_commands.h"
 #include "engine/common/model/plain_text.h"

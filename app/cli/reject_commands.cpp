@@ -2,7 +2,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/retry.h"
 #include "app/cli/run_settings.h"
-#include "app/report/reject_keys.h"
+#include "engine/server/report/reject_keys.h"
 #include "app/settings/row_options.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/rejects.h"

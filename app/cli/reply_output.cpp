@@ -1,7 +1,7 @@
 #include "app/cli/reply_output.h"
 
 #include "app/cli/commands.h"
-#include "app/report/plan_report.h"
+#include "engine/server/report/plan_report.h"
 #include "engine/common/model/plain_text.h"
 
 #include <cstdio>

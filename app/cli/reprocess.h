@@ -3,7 +3,7 @@
 // buffer boxes. Runs before the engine starts, and blocks.
 #include "app/cli/dry_run_json.h"
 #include "app/cli/source_verdict.h"
-#include "app/host/run_options.h"
+#include "engine/server/host/run_options.h"
 
 #include <string>
 

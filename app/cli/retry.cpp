@@ -1,8 +1,8 @@
 #include "app/cli/retry.h"
 
 #include "app/cli/commands.h"
-#include "app/report/operator_report.h"
-#include "app/sql/retried_tables.h"
+#include "engine/server/report/operator_report.h"
+#include "engine/server/sql/retried_tables.h"
 #include "engine/common/model/job_traits.h"
 #include "engine/connectors/source/source_cursors.h"
 #include "engine/job/archive/proof_range.h"

@@ -2,7 +2,7 @@
 // Feeds rejected rows to their data directory again, read in another way. Those that fit now become
 // records at the end of the stream, each once however often this is called or killed. The source
 // stays where it is, and the directory keeps its schema.
-#include "app/host/run_options.h"
+#include "engine/server/host/run_options.h"
 
 #include <map>
 #include <optional>

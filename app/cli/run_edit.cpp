@@ -1,8 +1,6 @@
 #include "app/cli/run_edit.h"
 
 #include "app/cli/commands.h"
-#include "app/host/pipeline_options.h"
-#include "app/sql/database_positions.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/source/source.h"
@@ -15,6 +13,8 @@
 #include "engine/job/edit/edited_directory.h"
 #include "engine/job/edit/sink_edit.h"
 #include "engine/job/migration/migration.h"
+#include "engine/server/host/pipeline_options.h"
+#include "engine/server/sql/database_positions.h"
 #include "engine/storage/journal/clean_seal.h"
 
 #include <algorithm>

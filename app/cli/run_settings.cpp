@@ -1,9 +1,9 @@
 #include "app/cli/run_settings.h"
 
 #include "app/cli/commands.h"
-#include "app/deploy/job_manager.h"
-#include "app/partition/undivided/edge_folder.h"
-#include "app/host/pipeline_options.h"
+#include "engine/server/deploy/job_manager.h"
+#include "engine/server/partition/undivided/edge_folder.h"
+#include "engine/server/host/pipeline_options.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
 #include "engine/common/base/hex.h"

@@ -1,7 +1,7 @@
 #pragma once
 // The settings of a cluster's engine are the section [run] of a --config file: the same that one
 // process is run with.
-#include "app/partition/partition_copies.h"
+#include "engine/server/partition/partition_copies.h"
 #include "app/settings/engine_flags.h"
 
 #include <string>

@@ -1,9 +1,9 @@
 // `foreshard cluster settings`: translates its flags for the planner, and the plan into its words.
 #include "app/cli/cluster_change.h"
 #include "app/cli/commands.h"
-#include "app/generation/generation_note.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
+#include "engine/server/generation/generation_note.h"
 
 namespace foreshard {
 namespace {

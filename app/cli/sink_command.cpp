@@ -2,9 +2,9 @@
 // `foreshard resink`: a sink written anew.
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
-#include "app/host/engine_sink_door.h"
-#include "app/partition/partition_resink.h"
-#include "app/partition/undivided/edge_folder.h"
+#include "engine/server/host/engine_sink_door.h"
+#include "engine/server/partition/partition_resink.h"
+#include "engine/server/partition/undivided/edge_folder.h"
 #include "app/settings/add_option.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/directory/resink.h"

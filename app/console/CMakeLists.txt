@@ -2,7 +2,7 @@ add_subdirectory(clusters)
 fs_add_module(app_console
     SOURCES console.cpp demo_backend.cpp entry_actions.cpp entry_list.cpp open_backend.cpp
         open_entries.cpp
-    DEPENDS fs_app_console_clusters fs_app_console_jobs fs_app_host fs_app_links fs_ui
+    DEPENDS fs_app_console_clusters fs_app_console_jobs fs_server_host fs_app_links fs_ui
         fs_app_console_workbench fs_app_console_demo)
 
 add_executable(foreshard-console main.cpp options.cpp)

@@ -1,7 +1,7 @@
 #pragma once
 // What stands behind one open entry of the console.
-#include "app/host/engine_host.h"
-#include "app/host/scenario_player.h"
+#include "engine/server/host/engine_host.h"
+#include "engine/server/host/scenario_player.h"
 #include "ui/bridge/engine_bridge.h"
 
 #include <QTemporaryDir>

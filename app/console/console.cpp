@@ -1,7 +1,7 @@
 #include "app/console/console.h"
 
 #include "app/console/workbench/local_sql.h"
-#include "app/host/program_paths.h"
+#include "engine/server/host/program_paths.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/theme/formatting.h"
 #include "ui/workbench/workbench.h"

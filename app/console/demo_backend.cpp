@@ -3,8 +3,8 @@
 #include "app/console/demo/demo_player.h"
 #include "app/console/demo/shop_evening.h"
 #include "app/console/jobs/quit_signals.h"
-#include "app/host/run_options.h"
 #include "app/links/network_link.h"
+#include "engine/server/host/run_options.h"
 
 #include <QDir>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // foreshard-console: reads the command line and starts the console.
 #include "app/console/console.h"
 #include "app/console/options.h"
-#include "app/host/program_paths.h"
+#include "engine/server/host/program_paths.h"
 #include "engine/common/env/zmq/last_words.h"
 #include "engine/common/model/plain_text.h"
 #include "ui/bridge/console_settings.h"

@@ -1,6 +1,6 @@
 #include "app/console/options.h"
 
-#include "app/host/program_paths.h"
+#include "engine/server/host/program_paths.h"
 #include "app/manual/completion.h"
 #include "app/manual/manual_page.h"
 #include "engine/connectors/source/shop_script.h"

@@ -6,7 +6,7 @@
 #include "app/links/remembered_rows.h"
 #include "app/links/result_rows.h"
 #include "app/links/row_tracer.h"
-#include "app/report/shard_moment.h"
+#include "engine/server/report/shard_moment.h"
 #include "engine/job/directory/rebuilt_stream.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/plain_text.h"

@@ -1,6 +1,6 @@
 #include "app/links/remembered_rows.h"
 
-#include "app/report/text_line.h"
+#include "engine/server/report/text_line.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "app/links/stream_preview.h"
 
-#include "app/host/run_options.h"
+#include "engine/server/host/run_options.h"
 #include "engine/common/env/real/posix_input.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/more_values.h"

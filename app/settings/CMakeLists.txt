@@ -1,7 +1,7 @@
 # Engine options and configuration files, shared by the command line and the console.
 fs_add_module(app_settings
-    SOURCES config_file.cpp config_line.cpp engine_flags.cpp
-    DEPENDS fs_app_host CLI11::CLI11)
+    SOURCES config_file.cpp engine_flags.cpp
+    DEPENDS fs_server_config fs_server_host CLI11::CLI11)
 # The optimiser takes long over the templates of CLI11.
 target_compile_options(fs_app_settings PRIVATE
     $<$<CONFIG:RelWithDebInfo>:-Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>)

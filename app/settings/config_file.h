@@ -4,7 +4,7 @@
 // line. What is not understood in it is refused with line and key, never skipped; what is, is said
 // on standard error, because a changed byte may be another sound value. A flag on the command line
 // counts more.
-#include "app/settings/config_line.h"
+#include "engine/server/config/config_line.h"
 
 #include <CLI/CLI.hpp>
 #include <istream>

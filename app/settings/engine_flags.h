@@ -1,6 +1,6 @@
 #pragma once
 // The options of an engine, for the command line, for cluster settings and for job files.
-#include "app/host/run_options.h"
+#include "engine/server/host/run_options.h"
 
 #include <map>
 

@@ -1,6 +1,6 @@
 // What the console says of a data directory, against what the real program did on it.
-#include "app/host/engine_host.h"
-#include "app/host/run_options.h"
+#include "engine/server/host/engine_host.h"
+#include "engine/server/host/run_options.h"
 #include "app/links/archive_link.h"
 #include "app/links/console_insight.h"
 #include "app/links/network_link.h"

@@ -1,6 +1,5 @@
 // What a partition reads from the broker and the repository: parcels, its log, and the manifests of
 // spilled state. Inputs carry no checksums; the targets add them.
-#include "app/deploy/task_messages.h"
 #include "engine/cluster/partition/cuts/cut_codec.h"
 #include "engine/cluster/partition/log/log_summary.h"
 #include "engine/cluster/partition/log/tail_records.h"
@@ -12,6 +11,7 @@
 #include "engine/dataflow/edge/shuffle/stage_sender.h"
 #include "engine/dataflow/shuffle/parcel_order.h"
 #include "engine/query/pipeline/batch_codec.h"
+#include "engine/server/deploy/task_messages.h"
 #include "engine/storage/spill/state_manifest.h"
 #include "tests/fuzz/fuzz_target.h"
 #include "tests/fuzz/sample_rows.h"

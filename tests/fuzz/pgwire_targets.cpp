@@ -1,9 +1,9 @@
 // What a client of --pg-listen sends, before and after its login.
-#include "app/pgwire/login.h"
-#include "app/pgwire/session.h"
-#include "app/pgwire/system_tables.h"
-#include "app/pgwire/values.h"
-#include "app/views/view_messages.h"
+#include "engine/server/pgwire/login.h"
+#include "engine/server/pgwire/session.h"
+#include "engine/server/pgwire/system_tables.h"
+#include "engine/server/pgwire/values.h"
+#include "engine/server/views/view_messages.h"
 #include "tests/fuzz/fuzz_target.h"
 
 namespace foreshard::fuzz {

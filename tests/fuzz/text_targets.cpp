@@ -1,5 +1,5 @@
 // Streams, options, the configuration file and the model's manifest.
-#include "app/machine/token.h"
+#include "engine/server/machine/token.h"
 #include "engine/common/base/check.h"
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/split_mix.h"

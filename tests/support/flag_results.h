@@ -1,9 +1,9 @@
 #pragma once
 // What the Results page gets of a flag-defined job on a CSV text, without an engine.
-#include "app/host/run_options.h"
 #include "app/links/result_rows.h"
 #include "engine/connectors/format/record_parser.h"
 #include "engine/job/archive/results.h"
+#include "engine/server/host/run_options.h"
 #include "ui/bridge/job_words.h"
 
 namespace foreshard {

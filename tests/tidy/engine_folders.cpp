@@ -3,7 +3,7 @@
 namespace foreshard::tidy {
 namespace {
 
-// Between the ten top-level folders. docs/internals/modules.md describes them.
+// Between the top-level folders. docs/internals/modules.md describes them.
 const FolderTable kLayers = {
     {"common", {}},
     {"storage", {"common"}},
@@ -14,6 +14,9 @@ const FolderTable kLayers = {
     {"control", {"common", "storage", "forecast"}},
     {"cluster", {"common", "storage", "connectors", "query", "dataflow", "control"}},
     {"job", {"common", "storage", "connectors", "query", "forecast", "dataflow", "control"}},
+    {"server",
+     {"common", "storage", "connectors", "query", "forecast", "dataflow", "control", "cluster",
+      "job"}},
     {"simulation",
      {"common", "storage", "connectors", "query", "forecast", "dataflow", "control", "cluster",
       "job"}},
@@ -280,6 +283,34 @@ const FolderTable kJob = {
       "storage/journal", "connectors/source", "job/archive"}},
 };
 
+// The servers assemble the lower layers, and may include any folder of those.
+const FolderTable kServer = {
+    {"server/backup", {"server/partition", "server/machine", "server/host"}},
+    {"server/config", {}},
+    {"server/conversion", {}},
+    {"server/deploy", {"server/machine", "server/provision", "server/config", "server/host"}},
+    {"server/forecast", {"server/provision", "server/host", "server/machine"}},
+    {"server/generation",
+     {"server/backup", "server/partition", "server/partition/connectors", "server/local_cluster",
+      "server/machine", "server/provision", "server/host", "server/sql"}},
+    {"server/host", {"server/sql"}},
+    {"server/local_cluster", {"server/machine", "server/provision", "server/host"}},
+    {"server/machine", {"server/provision", "server/host", "server/report", "server/monitor"}},
+    {"server/monitor", {"server/host", "server/report"}},
+    {"server/partition",
+     {"server/forecast", "server/provision", "server/machine", "server/host", "server/monitor",
+      "server/partition/connectors", "server/partition/undivided", "server/conversion",
+      "server/deploy", "server/views", "server/pgwire"}},
+    {"server/partition/connectors", {"server/partition", "server/machine", "server/host"}},
+    {"server/partition/undivided",
+     {"server/conversion", "server/partition", "server/machine", "server/host"}},
+    {"server/pgwire", {"server/views"}},
+    {"server/provision", {}},
+    {"server/report", {}},
+    {"server/sql", {}},
+    {"server/views", {}},
+};
+
 const FolderTable kSimulation = {
     {"simulation",
      {"common/env",
@@ -351,8 +382,9 @@ const FolderTable kSimulation = {
 
 const Names* rowOf(std::string_view folder)
 {
-    for (const FolderTable* table : {&kCommon, &kStorage, &kConnectors, &kQuery, &kForecast,
-                                     &kDataflow, &kControl, &kCluster, &kJob, &kSimulation}) {
+    for (const FolderTable* table :
+         {&kCommon, &kStorage, &kConnectors, &kQuery, &kForecast, &kDataflow, &kControl, &kCluster,
+          &kJob, &kServer, &kSimulation}) {
         if (const auto row = table->find(folder); row != table->end()) return &row->second;
     }
     return nullptr;
@@ -375,6 +407,7 @@ bool engineFolderMaySee(std::string_view from, std::string_view to)
     if (!isEngineFolder(from)) return false;
     const std::string layer = layerOf(from);
     if (layer != layerOf(to) && !kLayers.at(layer).contains(layerOf(to))) return false;
+    if (layer == "server" && layerOf(to) != layer) return true;
     return rowOf(from)->contains(to) || (layer != "common" && kValueTypes.contains(to));
 }
 

@@ -20,12 +20,12 @@ const std::map<std::string_view, std::vector<std::string_view>> kJobKindHomes = 
       "engine/cluster/partition/cuts/batch_cut.cpp", "engine/dataflow/edge/placement_check.cpp",
       "engine/dataflow/edge/stages/stage_driver.cpp", "engine/job/archive/locate.cpp",
       // The factories of the readers of SQL tables.
-      "engine/query/pipeline/steps/computed_times.cpp", "app/sql/retried_tables.cpp",
+      "engine/query/pipeline/steps/computed_times.cpp", "engine/server/sql/retried_tables.cpp",
       "engine/query/pipeline/steps/declared_fields.cpp",
       // These files rewrite, compare and print the plan itself.
       "engine/dataflow/shuffle/partitioned_job.cpp", "engine/job/directory/job_meaning.cpp",
-      "app/backup/cluster_restore.cpp", "engine/job/generation/generation.cpp",
-      "engine/job/edit/job_edit.cpp", "app/sql/job_explanation.cpp"}},
+      "engine/server/backup/cluster_restore.cpp", "engine/job/generation/generation.cpp",
+      "engine/job/edit/job_edit.cpp", "engine/server/sql/job_explanation.cpp"}},
     {"makeFlagJob", {"engine/query/compiled/"}},
     {"makeSqlJob", {"engine/query/compiled/"}},
     {"makeOperator", {"engine/query/compiled/", "engine/query/operator/"}},

@@ -195,8 +195,8 @@ void SourceRulesTest::folders_whenIncludedUpwards_areReported()
     const std::string plans = "#include \"engine/control/plans/planner.h\"\n";
     QCOMPARE(count(checkFolderDirections, "engine/control/shards/a.h", plans), std::size_t{1});
     QCOMPARE(count(checkFolderDirections, "engine/control/a.h", plans), std::size_t{0});
-    const std::string machine = "#include \"app/machine/token.h\"\n";
-    QCOMPARE(count(checkFolderDirections, "app/host/a.cpp", machine), std::size_t{1});
+    const std::string machine = "#include \"engine/server/machine/token.h\"\n";
+    QCOMPARE(count(checkFolderDirections, "engine/server/host/a.cpp", machine), std::size_t{1});
     QCOMPARE(count(checkFolderDirections, "app/cli/a.cpp", machine), std::size_t{0});
     QCOMPARE(count(checkFolderDirections, "engine/common/base/a.cpp", "#include \"ui/a.h\"\n"),
              std::size_t{1});

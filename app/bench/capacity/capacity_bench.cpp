@@ -1,13 +1,13 @@
 #include "app/bench/capacity/capacity_bench.h"
 
-#include "app/host/model_cage.h"
-#include "app/host/program_paths.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/forecast/capacity/study/rule_replay.h"
 #include "engine/forecast/predict/capacity/capacity_training.h"
 #include "engine/forecast/predict/capacity/torch_load_network.h"
+#include "engine/server/host/model_cage.h"
+#include "engine/server/host/program_paths.h"
 
 namespace foreshard {
 namespace {

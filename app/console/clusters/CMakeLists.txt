@@ -2,4 +2,4 @@
 fs_add_module(app_console_clusters
     SOURCES connection_test.cpp connections.cpp local_clusters.cpp local_machines.cpp
         status_poller.cpp
-    DEPENDS fs_app_local_cluster fs_ui_bridge)
+    DEPENDS fs_server_local_cluster fs_ui_bridge)

@@ -2,10 +2,10 @@
 
 #include "app/console/clusters/connections.h"
 #include "app/console/jobs/quit_signals.h"
-#include "app/machine/cluster_client.h"
 #include "engine/common/env/zmq/endpoint_probe.h"
 #include "engine/common/env/zmq/zmq_network.h"
 #include "engine/common/model/endpoint_list.h"
+#include "engine/server/machine/cluster_client.h"
 
 #include <QObject>
 

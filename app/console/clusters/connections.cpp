@@ -1,11 +1,11 @@
 #include "app/console/clusters/connections.h"
 
-#include "app/host/wire_keys.h"
-#include "app/machine/token.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/crc32c.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/private_file.h"
+#include "engine/server/host/wire_keys.h"
+#include "engine/server/machine/token.h"
 
 #include <QFileInfo>
 #include <QObject>

@@ -2,9 +2,9 @@
 
 #include "app/console/clusters/connections.h"
 #include "app/console/clusters/local_machines.h"
-#include "app/provision/child_process.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/posix_io.h"
+#include "engine/server/provision/child_process.h"
 
 #include <QDir>
 #include <QRegularExpression>

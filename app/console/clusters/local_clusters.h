@@ -1,7 +1,7 @@
 #pragma once
 // The clusters that this user's console has created. `foreshard cluster` does the work, in
 // processes that outlive the console. No call waits. Qt thread only.
-#include "app/local_cluster/local_folder.h"
+#include "engine/server/local_cluster/local_folder.h"
 #include "ui/bridge/saved_clusters.h"
 #include "ui/tree/new_cluster.h"
 

@@ -1,10 +1,10 @@
 #include "app/console/clusters/local_machines.h"
 
-#include "app/host/kept_log.h"
-#include "app/provision/child_process.h"
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/private_file.h"
+#include "engine/server/host/kept_log.h"
+#include "engine/server/provision/child_process.h"
 
 #include <QDeadlineTimer>
 #include <QFileInfo>

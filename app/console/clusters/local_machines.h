@@ -1,6 +1,6 @@
 #pragma once
 // Kills and starts single machines of a cluster on this computer.
-#include "app/local_cluster/local_folder.h"
+#include "engine/server/local_cluster/local_folder.h"
 #include "ui/bridge/console_hooks.h"
 
 namespace foreshard {

@@ -1,7 +1,7 @@
 #include "app/console/demo/demo_cluster.h"
 
 #include "app/console/demo/shop_evening.h"
-#include "app/host/program_paths.h"
+#include "engine/server/host/program_paths.h"
 
 #include <fstream>
 #include <unistd.h>

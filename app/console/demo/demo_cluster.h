@@ -2,8 +2,8 @@
 // DemoCluster runs the demo's job on machines that are processes on this computer. It starts the
 // first one, and autoscaling starts the others. All end with this object or with its process. The
 // job is undivided, so that each machine adds exactly one node of capacity.
-#include "app/local_cluster/reserved_port.h"
-#include "app/provision/child_process.h"
+#include "engine/server/local_cluster/reserved_port.h"
+#include "engine/server/provision/child_process.h"
 
 namespace foreshard {
 

@@ -4,9 +4,9 @@
 // connections, and treats an embedded engine and a cluster alike.
 #include "app/console/demo/demo_cluster.h"
 #include "app/console/demo/demo_script.h"
-#include "app/host/producer.h"
 #include "app/links/network_link.h"
 #include "engine/connectors/source/shop_stream.h"
+#include "engine/server/host/producer.h"
 
 namespace foreshard {
 

@@ -1,8 +1,8 @@
 #include "app/console/demo/demo_script.h"
 
 #include "app/console/demo/shop_evening.h"
-#include "app/host/load_transfer.h"
 #include "engine/control/memory/capacity_clock.h"
+#include "engine/server/host/load_transfer.h"
 
 namespace foreshard {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 // A job whose engine runs in this process. Its own thread starts, supervises and closes the engine,
 // so the window never waits.
-#include "app/host/run_options.h"
+#include "engine/server/host/run_options.h"
 #include "ui/start/job_service.h"
 
 #include <QStringList>

@@ -1,6 +1,5 @@
 #include "app/console/jobs/job_directory.h"
 
-#include "app/settings/config_line.h"
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/job.h"
 #include "engine/common/model/job_rules.h"
@@ -11,6 +10,7 @@
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/migration/migration.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/config/config_line.h"
 
 #include <QDir>
 #include <QRegularExpression>

@@ -1,9 +1,9 @@
 #include "app/console/jobs/job_text.h"
 
-#include "app/settings/config_line.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/format/dialect.h"
+#include "engine/server/config/config_line.h"
 
 #include <QRegularExpression>
 

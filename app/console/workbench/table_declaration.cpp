@@ -2,10 +2,10 @@
 
 #include "app/console/workbench/table_shape.h"
 #include "app/console/workbench/time_survey.h"
-#include "app/sql/column_inference.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/table/sql_words.h"
+#include "engine/server/sql/column_inference.h"
 #include "ui/workbench/watermark_delay.h"
 
 #include <QDir>

@@ -2,11 +2,11 @@
 
 #include "app/console/workbench/catalog_store.h"
 #include "app/links/stream_preview.h"
-#include "app/sql/column_inference.h"
 #include "engine/common/model/job.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/source/file_names.h"
 #include "engine/query/pipeline/table/table_options.h"
+#include "engine/server/sql/column_inference.h"
 
 #include <QDirIterator>
 #include <QRegularExpression>

@@ -1,6 +1,6 @@
 #pragma once
 // JobChangeCore decides what a partition's new owner does before its engine starts, so that the
-// partition follows the owner's settings (app/partition/connectors/FORMAT.md). Pure.
+// partition follows the owner's settings (engine/server/partition/connectors/FORMAT.md). Pure.
 #include "engine/job/change/job_record.h"
 
 namespace foreshard {

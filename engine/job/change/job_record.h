@@ -1,7 +1,7 @@
 #pragma once
 // What a partition's repository records about the parts of its job that `cluster settings` can
-// change (app/partition/connectors/FORMAT.md). A partition has no record until the first such
-// change. Uses no thread of its own.
+// change (engine/server/partition/connectors/FORMAT.md). A partition has no record until the first
+// such change. Uses no thread of its own.
 #include "engine/common/env/repository.h"
 #include "engine/common/model/record.h"
 #include "engine/connectors/sink/sink_uri.h"

@@ -1,6 +1,6 @@
 #pragma once
 // Rows or changes as a list of immutable pages, which threads and machines share. The bytes are in
-// app/views/FORMAT.md. Pure.
+// engine/server/views/FORMAT.md. Pure.
 #include "engine/common/base/shared_bytes.h"
 #include "engine/query/pipeline/row_batch.h"
 

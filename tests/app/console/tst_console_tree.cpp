@@ -1,10 +1,10 @@
 // The tree, New cluster, invitations and the Machines tab, with real processes.
 #include "app/console/clusters/connections.h"
-#include "app/host/kept_log.h"
-#include "app/local_cluster/local_broker.h"
-#include "app/machine/token.h"
 #include "engine/cluster/membership/client_invitations.h"
 #include "engine/common/base/hex.h"
+#include "engine/server/host/kept_log.h"
+#include "engine/server/local_cluster/local_broker.h"
+#include "engine/server/machine/token.h"
 #include "tests/app/console/console_rig.h"
 #include "ui/cluster/machine_rows.h"
 #include "ui/window/command_palette.h"

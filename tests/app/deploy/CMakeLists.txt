@@ -1,1 +1,1 @@
-fs_add_test(tst_version_log SOURCES tst_version_log.cpp DEPENDS fs_app_deploy)
+fs_add_test(tst_version_log SOURCES tst_version_log.cpp DEPENDS fs_server_deploy)

@@ -1,6 +1,6 @@
 // The versions of a cluster's job in its control log.
-#include "app/deploy/version_log.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
+#include "engine/server/deploy/version_log.h"
 
 #include <QTest>
 

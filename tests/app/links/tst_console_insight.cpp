@@ -1,6 +1,6 @@
 // What the console has worked out for it, from what it remembers.
 #include "app/links/console_insight.h"
-#include "app/report/shard_moment.h"
+#include "engine/server/report/shard_moment.h"
 #include "engine/storage/history/history_store.h"
 #include "engine/storage/history/period_codec.h"
 #include "engine/common/model/data_directory.h"

@@ -1,1 +1,1 @@
-fs_add_test(tst_status_json SOURCES tst_status_json.cpp DEPENDS fs_app_report)
+fs_add_test(tst_status_json SOURCES tst_status_json.cpp DEPENDS fs_server_report)

@@ -1,5 +1,5 @@
-#include "app/report/machine_report.h"
-#include "app/report/report_json.h"
+#include "engine/server/report/machine_report.h"
+#include "engine/server/report/report_json.h"
 #include "tests/support/machines.h"
 
 #include <QJsonDocument>

@@ -1,9 +1,9 @@
 // The workbench without widgets: the catalog, generated tables, the form's SQL and live queries.
-#include "app/sql/login_files.h"
 #include "engine/connectors/broker/kafka_client.h"
 #include "engine/connectors/parquet/parquet_library.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 #include "engine/connectors/sink/real/sqlite_connection.h"
+#include "engine/server/sql/login_files.h"
 #include "tests/engine/connectors/drivers/scripted_service.h"
 #include "tests/ui/workbench/sql_folder.h"
 #include "ui/workbench/query_recipe.h"

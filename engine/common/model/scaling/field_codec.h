@@ -1,6 +1,6 @@
 #pragma once
-// Encodes the small values that travel as opaque bytes (app/deploy/FORMAT.md). A struct lists its
-// members in a function fieldsOf(). Pure.
+// Encodes the small values that travel as opaque bytes (engine/server/deploy/FORMAT.md). A struct
+// lists its members in a function fieldsOf(). Pure.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/names.h"
 #include "engine/common/base/result.h"

@@ -1,5 +1,4 @@
 // A real edge and broker source over a seeded feed: shares, placement and the round trip of cuts.
-#include "app/sql/sql_job.h"
 #include "engine/cluster/partition/cuts/batch_cut.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/base/split_mix.h"
@@ -10,6 +9,7 @@
 #include "engine/connectors/broker/feed_runner.h"
 #include "engine/connectors/source/shares/share.h"
 #include "engine/query/pipeline/steps/step_chain.h"
+#include "engine/server/sql/sql_job.h"
 #include "tests/engine/dataflow/edge/edge_rig.h"
 
 #include <QTemporaryDir>

@@ -1,5 +1,5 @@
 // What only the log of an undivided job does: it starts from buffer boxes, and keeps their tail.
-#include "app/conversion/replica_import.h"
+#include "engine/server/conversion/replica_import.h"
 #include "tests/engine/cluster/partition_log/log_rig.h"
 
 #include <QtTest>

@@ -1,5 +1,0 @@
-fs_add_module(app_backup
-    SOURCES backup_folder.cpp cluster_backup.cpp cluster_restore.cpp run_backup.cpp
-        run_retirement.cpp sink_match.cpp table_rewind.cpp
-    DEPENDS fs_app_partition fs_engine_generation fs_partition_savepoint
-    PRIVATE_DEPENDS fs_engine_drivers)

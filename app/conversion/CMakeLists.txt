@@ -1,5 +1,0 @@
-fs_compile_quickly()
-fs_add_module(app_conversion
-    SOURCES replica_import.cpp
-    DEPENDS fs_partition_log
-    PRIVATE_DEPENDS fs_engine_archive fs_engine_replica)

@@ -1,4 +1,0 @@
-# Lets the clients of a cluster change its job, and keeps the job's versions.
-fs_add_module(app_deploy
-    SOURCES job_manager.cpp task_folder.cpp task_runner.cpp version_log.cpp
-    DEPENDS fs_app_machine fs_app_settings fs_engine_cluster_overview fs_partition_savepoint)

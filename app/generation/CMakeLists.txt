@@ -1,7 +1,0 @@
-# Changes the number of partitions or the query of a running cluster.
-fs_compile_quickly()
-fs_add_module(app_generation
-    SOURCES editing.cpp first_job.cpp generation_note.cpp generation_switch.cpp repartitioning.cpp reprocessing.cpp
-        left_slots.cpp logged_position.cpp reprocessing_checks.cpp savepoint_return.cpp temporary_cluster.cpp
-    DEPENDS fs_engine_postgres_source fs_app_backup fs_app_local_cluster fs_engine_change_planner
-    PRIVATE_DEPENDS fs_engine_drivers)

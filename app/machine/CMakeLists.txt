@@ -1,8 +1,0 @@
-# Apart, so that the fuzzer need not link a machine.
-fs_add_module(app_token SOURCES token.cpp DEPENDS fs_engine_cluster fs_engine_env_real)
-fs_add_module(app_machine
-    SOURCES cluster_client.cpp leader_admin.cpp machine_folder.cpp machine_node.cpp
-        elastic_machine.cpp outage_watch.cpp invitation_service.cpp log_service.cpp
-        machine_setup.cpp checkpoint_upload.cpp take_over.cpp
-    DEPENDS fs_app_host fs_app_monitor fs_app_provision fs_engine_cluster fs_engine_etcd
-        fs_engine_cluster_nodes fs_engine_migration fs_app_token fs_engine_partition_coordinator)

@@ -1,6 +1,0 @@
-pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
-fs_find_deferred_library(SYSTEMD libsystemd)
-fs_add_module(app_monitor
-    SOURCES engine_monitor.cpp metrics_page.cpp metrics_server.cpp
-    DEPENDS fs_app_host fs_app_report
-    PRIVATE_DEPENDS cppzmq PkgConfig::PROMETHEUS PkgConfig::SYSTEMD)

@@ -1,0 +1,176 @@
+#include "engine/server/backup/backup_folder.h"
+
+#include "engine/common/env/repository.h"
+#include "engine/connectors/repository/open_repository.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/sink_binding.h"
+#include "engine/job/generation/saved_partition.h"
+#include "engine/job/migration/migration.h"
+#include "engine/server/machine/checkpoint_upload.h"
+#include "engine/server/machine/take_over.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
+#include "engine/storage/journal/clean_seal.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+namespace foreshard {
+namespace {
+
+constexpr char kManifest[] = "BACKUP";
+constexpr char kManifestMagic[] = "foreshard-backup";
+constexpr std::uint32_t kBackupVersion = 1;
+constexpr std::uint64_t kEmbeddedId = 1;
+constexpr char kEmbeddedFolder[] = "repository";
+
+std::string embeddedUri(const DataDirectory& data) { return "dir:" + data.at(kEmbeddedFolder); }
+
+bool hasEmbedded(const DataDirectory& data)
+{
+    std::error_code unknown;
+    return std::filesystem::is_directory(data.at(kEmbeddedFolder), unknown);
+}
+
+Result<std::unique_ptr<PosixDisk>> diskFor(const DataDirectory& data)
+{
+    auto disk = std::make_unique<PosixDisk>();
+    FS_TRY_STATUS(checkDataFormat(*disk, data));
+    if (!hasEmbedded(data)) {
+        FS_TRY_STATUS(attachRepository(*disk, data.path()));
+        return disk;
+    }
+    FS_TRY(auto repository, reopenRepository(embeddedUri(data), kEmbeddedId));
+    disk->useRepository(std::move(repository));
+    return disk;
+}
+
+// A directory that lacks these parts would pass for that of a job which has not started.
+Status checkPartsOfBackup(const DataDirectory& data)
+{
+    PosixDisk disk;
+    const auto lacks = [](const std::string& part) {
+        return Error{Errc::kCorrupt, "the backup is incomplete: " + part + " is missing or empty"}
+            .withAdvice("use another copy of the backup");
+    };
+    FS_TRY(const std::vector<std::string> segments, disk.list(data.controlLog()));
+    if (std::ranges::none_of(segments, [](const auto& name) { return name.ends_with(".seg"); }))
+        return lacks(data.controlLog());
+    // The note names the folder in which the backup was written.
+    const Result<Bytes> note = disk.readWhole(data.at(kRepositoryNote));
+    if (!hasEmbedded(data) && note.ok()
+        && note->find(std::string("/") + kEmbeddedFolder) != Bytes::npos)
+        return lacks(data.at(kEmbeddedFolder));
+    return {};
+}
+
+Result<SavedJob> openStoppedRun(const std::string& path)
+{
+    const DataDirectory data = path;
+    PosixDisk disk;
+    if (!holdsRun({path}))
+        return Error{Errc::kInvalid, path + " is neither a complete backup nor the data directory "
+                                            "of a run"}
+            .withAdvice("pass the folder that `backup --to` has written");
+    FS_TRY_STATUS(refusePartitioned(disk, data));
+    FS_TRY_STATUS(prepareDataFormat(data));
+    SavedJob job;
+    FS_TRY(job.lock, disk.lock(data.lock()).during("stop the run first"));
+    FS_TRY_STATUS(checkSeal(disk, data));
+    FS_TRY_STATUS(checkFirstMember(disk, data));
+    FS_TRY(const auto sinks, boundSinks(disk, data));
+    job.sinkStream = sinks.empty() ? 0 : sinks.at(0).stream;
+    job.folders = {data};
+    FS_TRY(job.disks.emplace_back(), diskFor(data));
+    return job;
+}
+
+}  // namespace
+
+DataDirectory backupPartition(const std::string& path, std::uint32_t partition)
+{
+    return path + "/partitions/" + std::to_string(partition);
+}
+
+Result<SavedJob> SavedJob::open(const std::string& path)
+{
+    const std::string file = DataDirectory(path).at(kManifest);
+    const Result<Bytes> text = PosixDisk().readWhole(file);
+    if (!text.ok())
+        return text.error().code == Errc::kNotFound ? openStoppedRun(path) : text.error();
+    SavedJob job;
+    std::istringstream in(*text);
+    std::string magic;
+    std::uint32_t version = 0;
+    in >> magic >> version >> job.partitions >> job.sinkStream;
+    if (magic == kManifestMagic && version > kBackupVersion)
+        return Error{Errc::kUnsupported, file + " is from a newer version: upgrade foreshard"};
+    if (!in || magic != kManifestMagic || job.partitions > PartitionShare::kCountMax)
+        return Error{Errc::kCorrupt, file + " is damaged: use another copy of the backup"};
+    for (std::uint32_t i = 0; i == 0 || i < job.partitions; ++i) {
+        FS_TRY_STATUS(checkPartsOfBackup(job.folders.emplace_back(backupPartition(path, i))));
+        FS_TRY(job.disks.emplace_back(), diskFor(job.folders.back()));
+    }
+    return job;
+}
+
+Status checkEmptyFolder(const std::string& path, const std::string& flag)
+{
+    FS_TRY(std::vector<std::string> names, PosixDisk().list(path).during(flag));
+    std::erase(names, "lost+found");
+    if (names.empty()) return {};
+    return Error{Errc::kInvalid, flag + ": " + path + " is not empty"}.withAdvice(
+        "choose a new folder");
+}
+
+Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint64_t sinkStream,
+                   const std::function<Status()>& fill)
+{
+    FS_TRY_STATUS(checkEmptyFolder(path, "--to"));
+    const DataDirectory folder = path;
+    PosixDisk disk;
+    disk.keepPrivate(path);
+    FS_TRY_STATUS(disk.createDirectories(path));
+    FS_TRY(const std::shared_ptr<void> lock, disk.lock(folder.lock()).during("--to"));
+    Status status = fill();
+    for (std::uint32_t i = 0; status.ok() && (i == 0 || i < partitions); ++i)
+        status = checkRestorable(backupPartition(path, i));
+    if (status.ok())
+        status = disk.writeWhole(folder.at(kManifest), std::string(kManifestMagic) + ' '
+                                                           + std::to_string(kBackupVersion) + ' '
+                                                           + std::to_string(partitions) + ' '
+                                                           + std::to_string(sinkStream) + '\n');
+    if (!status.ok()) static_cast<void>(removeTree(folder.at("partitions")));
+    FS_TRY_STATUS(disk.remove(folder.lock()));
+    return status;
+}
+
+Status embedRepository(Disk& disk, const DataDirectory& data)
+{
+    FS_TRY_STATUS(uploadCheckpoints(disk, data, embeddedUri(data), kEmbeddedId)
+                      .during("copy the checkpoints"));
+    return bindEmbeddedRepository(data);
+}
+
+Status bindEmbeddedRepository(const DataDirectory& data)
+{
+    if (!hasEmbedded(data)) return {};
+    PosixDisk disk;
+    FS_TRY_STATUS(disk.remove(data.at(kRepositoryNote)));
+    return bindRepository(disk, data.path(), embeddedUri(data), kEmbeddedId);
+}
+
+Status checkRestorable(const DataDirectory& data)
+{
+    FS_TRY(const std::unique_ptr<PosixDisk> disk, diskFor(data));
+    FS_TRY(const SavedPartition saved, SavedPartition::open(*disk, data));
+    FS_TRY_STATUS(saved.checkComplete());
+    for (const auto& [shard, owner] : saved.control().assignment.shards)
+        for (const CheckpointInfo& info : saved.control().checkpoints.chain(shard))
+            FS_TRY_STATUS(
+                CheckpointStore::read(*disk, data, info, [](const auto&) { return Status{}; }));
+    return {};
+}
+
+}  // namespace foreshard

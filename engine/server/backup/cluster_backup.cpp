@@ -1,0 +1,128 @@
+#include "engine/server/backup/cluster_backup.h"
+
+#include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/sink_binding.h"
+#include "engine/server/backup/run_backup.h"
+#include "engine/server/partition/blocking_calls.h"
+#include "engine/server/partition/partition_options.h"
+
+#include <future>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kAskForSavepointAgain = 300ms;
+
+// The copy of an undivided job is the directory of a run.
+Status bindSinksOfRun(const ClusterBackup& request, Disk& disk, const std::string& path)
+{
+    RunWords words = request.words;
+    words.data = path;
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, request.here.roster));
+    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(job), outputStreamOf(request.here.roster, 0)));
+    return {};
+}
+
+// The only edge has the job as a run would.
+Status backUpWithoutBroker(const ClusterBackup& request)
+{
+    if (!request.here.self.is(MachineRole::kEdge) || request.stops)
+        return Error{Errc::kInvalid, "the cluster has no broker"}.withAdvice(
+            "run the command on the edge, without --stop; a stopped edge gives a final backup");
+    return backUpJobFolder(request.folder.path, request.to);
+}
+
+Status copyCut(const ClusterBackup& request, const SavepointCut& cut)
+{
+    FS_TRY(const SavedJob job, copyLogs(request, cut));
+    for (std::uint32_t i = 0; i < job.folders.size(); ++i) {
+        FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&] {
+                          return embedRepository(*job.disks[i], job.folders[i]);
+                      }).during(partitionName(i)));
+    }
+    return {};
+}
+
+Status saveAndCopy(const ClusterBackup& request, const std::string& name)
+{
+    FS_TRY(const SavepointCut cut, takeSavepoint(request, name));
+    auto copied = std::async(std::launch::async, [&] { return copyCut(request, cut); });
+    Command renewal = jobSavepointCommand(SavepointAction::kCreate, name);
+    renewal.dryRun = true;
+    // If the savepoint expires, the copy either fails or is complete all the same.
+    while (copied.wait_for(kSavepointLease / 8) != std::future_status::ready)
+        static_cast<void>(request.ask(renewal));
+    return copied.get();
+}
+
+}  // namespace
+
+Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::string& name)
+{
+    const auto deadline = std::chrono::steady_clock::now() + request.patience;
+    for (;; std::this_thread::sleep_for(kAskForSavepointAgain)) {
+        const auto reply = request.ask(jobSavepointCommand(SavepointAction::kCreate, name));
+        if (reply.ok()) {
+            const std::optional<SavepointCut> cut = decodeSavepointCut(reply->history);
+            if (!cut || cut->size() != partitionCountOf(request.here.roster))
+                return Error{Errc::kUnsupported, "the leader's reply is invalid: upgrade it"};
+            request.say(reply->message);
+            return *cut;
+        }
+        const auto mayPass = {Errc::kBusy, Errc::kUnavailable, Errc::kTimeout};
+        if (std::ranges::count(mayPass, reply.error().code) == 0
+            || std::chrono::steady_clock::now() > deadline)
+            return reply.error();
+    }
+}
+
+Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
+{
+    const Roster& roster = request.here.roster;
+    SavedJob job;
+    job.partitions = roster.partitions;
+    job.sinkStream = outputStreamOf(roster, 0);
+    for (std::uint32_t i = 0; i < partitionCountOf(roster); ++i) {
+        job.folders.push_back(backupPartition(request.to, i));
+        PosixDisk& disk = *job.disks.emplace_back(std::make_unique<PosixDisk>());
+        disk.keepPrivate(request.to);
+        FS_TRY_STATUS(disk.createDirectories(job.folders.back().path()));
+    }
+    const Reading reading = request.withHistory ? Reading::kRecords : Reading::kState;
+    const auto restore = [&](std::size_t i) -> Status {
+        const PartitionCopy copy{static_cast<std::uint32_t>(i), job.folders[i].path()};
+        FS_TRY_STATUS(
+            restorePartition(request.folder, roster, request.words, copy, reading, cut[i]));
+        if (isUndivided(roster)) FS_TRY_STATUS(bindSinksOfRun(request, *job.disks[i], copy.path));
+        return attachRepository(*job.disks[i], copy.path);
+    };
+    FS_TRY_STATUS(runInParallel(job.folders.size(), restore));
+    return job;
+}
+
+Status backUpCluster(const ClusterBackup& request)
+{
+    const Roster& roster = request.here.roster;
+    if (awaitsUpgrade(roster))
+        return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
+            .withAdvice("upgrade every machine first");
+    if (!request.here.self.is(MachineRole::kControl) && isUndivided(roster))
+        return Error{Errc::kReadOnly, "this machine does not have the job's settings"}.withAdvice(
+            "run the command on an edge");
+    if (roster.replica.empty()) return backUpWithoutBroker(request);
+    const std::string prefix(request.stops ? kStoppingSavepoint : "backup-");
+    const std::string name = prefix + std::to_string(SystemRandom().next() >> 32U);
+    bool asked = false;
+    Status status = writeBackup(request.to, roster.partitions, outputStreamOf(roster, 0), [&] {
+        asked = true;
+        return saveAndCopy(request, name);
+    });
+    // Otherwise the savepoint expires.
+    if (asked) static_cast<void>(request.ask(jobSavepointCommand(SavepointAction::kRelease, name)));
+    if (!status.ok() && asked && request.stops)
+        request.say("the sources may be stopped: `foreshard cluster resume` starts them again");
+    return status;
+}
+
+}  // namespace foreshard

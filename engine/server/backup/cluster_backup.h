@@ -1,0 +1,29 @@
+#pragma once
+// Backs up a running partitioned cluster through one of its machines. Blocks.
+#include "engine/cluster/partition/savepoint/savepoint_messages.h"
+#include "engine/server/backup/backup_folder.h"
+#include "engine/server/partition/partition_copies.h"
+
+namespace foreshard {
+
+struct ClusterBackup {
+    MachineFolder folder;
+    Membership here;
+    RunWords words;
+    std::string to;
+    bool stops = false;        // the sources stay stopped
+    bool withHistory = false;  // all the input that the logs retain
+    Nanos patience = 60s;      // for the savepoint
+    // Sends a command to the leader; a refusal is an error. Any thread.
+    std::function<Result<CommandReply>(const Command&)> ask;
+    std::function<void(const std::string&)> say;
+};
+
+// Repeats a savepoint that fails for a passing reason.
+Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::string& name);
+// Copies the partition logs up to the savepoint into `request.to`. The checkpoints stay in the
+// cluster's repository, so the result is valid only as long as the savepoint.
+Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut);
+Status backUpCluster(const ClusterBackup& request);
+
+}  // namespace foreshard

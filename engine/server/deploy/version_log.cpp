@@ -1,0 +1,171 @@
+#include "engine/server/deploy/version_log.h"
+
+#include "engine/cluster/partition/savepoint/generation_coordinator.h"
+#include "engine/query/pipeline/table/sql_words.h"
+#include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/server/config/config_line.h"
+
+#include <set>
+#include <sstream>
+
+namespace foreshard {
+namespace {
+
+constexpr char kVersionsKey[] = "job/versions";
+
+using SettingValues = std::map<std::string, std::vector<std::string>>;
+
+// The spare key takes a new version's settings while the stored list still names the oldest.
+std::string versionKey(const std::string& part, const StoredVersion& version)
+{
+    return "job/" + part + '/'
+           + std::to_string(version.shown.number % (VersionLog::kVersionsMax + 1));
+}
+
+BytesView blobOf(const ControlState& state, const std::string& key)
+{
+    const auto found = state.blobs.find(key);
+    return found == state.blobs.end() ? BytesView() : BytesView(found->second);
+}
+
+SettingValues valuesOf(const Bytes& settings)
+{
+    SettingValues values;
+    std::istringstream lines(settings);
+    for (std::string line; std::getline(lines, line);)
+        if (const auto parsed = parseConfigLine(line, 0); parsed.ok() && !parsed->key.empty())
+            std::ranges::copy(parsed->value.texts, std::back_inserter(values[parsed->key]));
+    return values;
+}
+
+// Names the settings, but not their values, which may contain passwords.
+std::string summaryOf(const StoredVersion& before, const StoredVersion& now)
+{
+    if (before.shown.number == 0) return "first version";
+    const SettingValues old = valuesOf(before.settings);
+    const SettingValues values = valuesOf(now.settings);
+    SettingValues changed;
+    std::set_symmetric_difference(old.begin(), old.end(), values.begin(), values.end(),
+                                  std::inserter(changed, changed.end()));
+    if (before.shown.partitions != now.shown.partitions) changed.try_emplace("partitions");
+    std::string text;
+    for (const auto& [key, value] : changed)
+        text.append(text.empty() ? "change " : ", ").append(key);
+    if (!text.empty()) return text;
+    return before.generation == now.generation ? "restart" : "reprocess";
+}
+
+// The stop of a switch stays in the log until the new generation's first coordinator removes it.
+SavepointCut cutOfSwitch(const ControlState& state, const Roster& roster)
+{
+    BytesView stop = blobOf(state, kStoppedJobKey);
+    const std::string name = switchSavepoint(roster.generation);
+    if (!stop.ends_with(name)) return {};
+    stop.remove_suffix(name.size());
+    return decodeSavepointCut(stop).value_or(SavepointCut());
+}
+
+}  // namespace
+
+std::string queryOfSettings(const Bytes& settings)
+{
+    const std::vector<std::string> query = valuesOf(settings)["query"];
+    return query.empty() ? std::string() : query.back();
+}
+
+VersionLog::VersionLog(const ControlState& state)
+{
+    auto stored = decodeFields<std::vector<StoredVersion>>(blobOf(state, kVersionsKey));
+    if (stored.ok()) versions_ = std::move(*stored);
+    for (StoredVersion& version : versions_) {
+        version.settings = blobOf(state, versionKey("settings", version));
+        version.shown.sql = blobOf(state, versionKey("sql", version));
+    }
+}
+
+std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlState& state,
+                                            const StoredTask& task, WallMillis now)
+{
+    const StoredVersion& last = current();
+    if (roster.awaitsJob || roster.settings.size() > BlobWritten::kValueBytesMax
+        || (last.generation == roster.generation && last.settings == roster.settings))
+        return {};
+    StoredVersion next{.shown = {last.shown.number + 1, now, "command line", {}, roster.partitions},
+                       .generation = roster.generation,
+                       .runStream = roster.runStream,
+                       .settings = roster.settings};
+    next.shown.summary = summaryOf(last, next);
+    const std::string query = next.shown.sql = queryOfSettings(next.settings);
+    for (const StoredVersion& version : versions_)
+        if (sql::withoutComments(version.shown.sql) == query) next.shown.sql = version.shown.sql;
+    const JobTask& cause = task.shown;
+    if (cause.state == JobTaskState::kRunning && createsVersion(cause.action)
+        && cause.id != last.task) {
+        next.task = cause.id;
+        next.shown.actor = cause.actor;
+        if (cause.action == JobAction::kRollBack) next.shown.summary = task.title;
+        const BytesView written = blobOf(state, kDeployedSqlKey);
+        if (sql::withoutComments(written) == query) next.shown.sql = written;
+    }
+    if (last.generation != roster.generation) {
+        for (StoredVersion& version : versions_)
+            if (version.generation == last.generation) version.cut = cutOfSwitch(state, roster);
+    }
+    versions_.push_back(next);
+    if (versions_.size() > kVersionsMax) versions_.erase(versions_.begin());
+    std::vector<StoredVersion> index = versions_;
+    for (StoredVersion& version : index) {
+        version.settings.clear();
+        version.shown.sql.clear();
+    }
+    return {{versionKey("settings", next), next.settings},
+            {versionKey("sql", next), next.shown.sql},
+            {kVersionsKey, encodeFields(std::move(index))}};
+}
+
+std::vector<BlobWritten> VersionLog::reword(const ControlState& state)
+{
+    const BytesView written = blobOf(state, kDeployedSqlKey);
+    if (versions_.empty() || sql::withoutComments(written) != queryOfSettings(current().settings))
+        return {};
+    versions_.back().shown.sql = written;
+    return {{versionKey("sql", current()), Bytes(written)}};
+}
+
+JobVersions VersionLog::list(bool hidesConnections) const
+{
+    JobVersions all;
+    for (const StoredVersion& version : versions_) {
+        sql::Plan plan;
+        plan.text = version.shown.sql;
+        if (hidesConnections) plan = sql::redactedPlan(std::move(plan));
+        all.emplace_back(version.shown).sql = std::move(plan.text);
+    }
+    return all;
+}
+
+Result<StoredVersion> VersionLog::rollbackTarget(std::uint32_t number) const
+{
+    const StoredVersion* target = nullptr;
+    for (const StoredVersion& version : versions_) {
+        // A later return to the same job may have started from partial input.
+        const bool isLaterRun = target != nullptr && &version == target + 1 && !version.cut.empty()
+                                && valuesOf(version.settings) == valuesOf(target->settings);
+        if (version.shown.number == number || isLaterRun) target = &version;
+    }
+    if (target != nullptr) return *target;
+    return Error{Errc::kNotFound, "the job has no version " + std::to_string(number)}.withAdvice(
+        "choose one from the list of versions");
+}
+
+StoredVersion VersionLog::expiring() const
+{
+    std::set<std::uint64_t> generations;
+    for (auto version = versions_.rbegin(); version != versions_.rend(); ++version) {
+        generations.insert(version->generation);
+        if (generations.size() > kGenerationsKept) return *version;
+    }
+    return {};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,47 @@
+#pragma once
+// VersionLog keeps the newest versions of a cluster's job in blobs of the control log (FORMAT.md).
+// It derives them from the membership list, so it also sees the changes of `cluster settings`.
+// Pure.
+#include "engine/common/model/cluster.h"
+#include "engine/server/deploy/task_messages.h"
+#include "engine/storage/control_log/control_state.h"
+
+namespace foreshard {
+
+// The SQL of the newest deployment as it was written. The settings have it without comments.
+inline constexpr char kDeployedSqlKey[] = "job/sql";
+
+class VersionLog {
+public:
+    static constexpr std::size_t kVersionsMax = 20;
+    // So many earlier generations are kept as savepoints.
+    static constexpr std::size_t kGenerationsKept = 3;
+
+    explicit VersionLog(const ControlState& state);
+
+    // Adds a version if the roster has another job, and returns the blobs to write, in order.
+    // `task`: the newest one.
+    std::vector<BlobWritten> follow(const Roster& roster, const ControlState& state,
+                                    const StoredTask& task, WallMillis now);
+
+    // After a deployment that has changed only comments.
+    std::vector<BlobWritten> reword(const ControlState& state);
+
+    const StoredVersion& current() const { return versions_.empty() ? none_ : versions_.back(); }
+    const std::vector<StoredVersion>& all() const { return versions_; }
+    // Hiding also removes the comments.
+    JobVersions list(bool hidesConnections) const;
+    // That version, or the last one with a savepoint that continued it with the same settings.
+    Result<StoredVersion> rollbackTarget(std::uint32_t number) const;
+    // A version of the generation that the next switch pushes out of those kept.
+    StoredVersion expiring() const;
+
+private:
+    std::vector<StoredVersion> versions_;
+    StoredVersion none_;
+};
+
+// Empty for a job that is defined by flags.
+std::string queryOfSettings(const Bytes& settings);
+
+}  // namespace foreshard

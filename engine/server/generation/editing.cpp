@@ -1,0 +1,121 @@
+#include "engine/connectors/repository/open_repository.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/job/edit/edited_directory.h"
+#include "engine/job/edit/sink_edit.h"
+#include "engine/server/backup/cluster_restore.h"
+#include "engine/server/generation/generation_switch.h"
+#include "engine/server/host/pipeline_options.h"
+#include "engine/server/machine/checkpoint_upload.h"
+#include "engine/server/partition/blocking_calls.h"
+#include "engine/server/partition/connectors/job_record.h"
+#include "engine/server/partition/partition_copies.h"
+#include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/predecessor.h"
+
+namespace foreshard {
+namespace {
+
+constexpr char kPartialLogsNote[] =
+    "the partition logs do not retain all input, so the stored input is incomplete";
+
+// Returns whether the new stages miss input.
+Result<bool> checkPartitionHistory(const NextGeneration& next, const ChangePlan& plan,
+                                   const SavedPartition& saved, std::uint32_t partition)
+{
+    for (const SinkUri& sink : plan.sinks.filled)
+        FS_TRY_STATUS(checkSinkHistory(saved.disk(), *plan.edit, saved.data(),
+                                       sinkOfPartition(sink, next.roster, partition)));
+    return lacksStoredRows(*plan.edit, saved);
+}
+
+// The first worker of the partition empties and fills the sinks that do not continue.
+Status recordSinks(const NextGeneration& next, const JobEdit& edit, const SinkFates& sinks,
+                   std::uint32_t partition, Strand& strand)
+{
+    const Roster& roster = next.roster;
+    FS_TRY(const auto repository,
+           openRepository(roster.checkpoints, partitionStream(storageOf(roster), partition)));
+    JobRecord record;
+    record.schema = edit.schema;
+    for (const SinkUri& sink : sinks.continued)
+        record.sinks.push_back(sinkOfPartition(sink, roster, partition).uri);
+    FS_TRY_STATUS(writeJobRecord(*repository, strand, record));
+    if (sinks.filled.empty()) return {};
+    Bytes names;
+    for (const SinkUri& sink : sinks.filled)
+        names += sink.uri + '\n';
+    return putAndWait(*repository, strand, kReplacedSinksObject, {SharedBytes(std::move(names))});
+}
+
+Status seedEditedJob(const ChangePlan& plan, const GenerationWork& preparation)
+{
+    const JobEdit& edit = *plan.edit;
+    const NextGeneration& next = preparation.next;
+    FS_TRY(const EngineHostOptions options, partitionedJobOptions(next.words, next.roster));
+    next.cluster.say("stopping the sources, and copying the partition logs");
+    FS_TRY(const SavepointCut cut, preparation.stopSources());
+    ClusterBackup stop = preparation.stop;
+    stop.withHistory = true;
+    FS_TRY(SavedJob job, copyLogs(stop, cut));
+    job.partitions = next.roster.partitions;
+    StrandThread strand("fs-upload");
+    SourceSnapshot counts;
+    for (std::uint32_t i = 0; i < job.partitions; ++i) {
+        PosixDisk& disk = *job.disks[i];
+        FS_TRY(const SavedPartition saved, SavedPartition::open(disk, job.folders[i]));
+        FS_TRY(const bool lacksInput, checkPartitionHistory(next, plan, saved, i));
+        if (lacksInput && !next.acceptsPartial)
+            return Error{Errc::kGap, "input has been deleted since the plan was made: try again"};
+        job.folders[i] = saved.data().at("edited");
+        FS_TRY(auto checkpoints, writeEditedDirectory({edit, saved, job.folders[i], options.edge,
+                                                       true, counts, strand.wallNow(), i == 0}));
+        // The seed takes all checkpoints from there, and a stopped partition deletes none.
+        for (auto& [name, content] : checkpoints)
+            FS_TRY_STATUS(putAndWait(*disk.repository(), strand, name, std::move(content)));
+        FS_TRY_STATUS(bindRepository(disk, job.folders[i].path(), stop.here.roster.checkpoints,
+                                     repositoryStreamOf(stop.here.roster, i)));
+    }
+    FS_TRY_STATUS(next.checkRejects(counts));
+    FS_TRY_STATUS(seedCluster(job, next.words, next.roster, {}));
+    for (std::uint32_t i = 0; i < job.partitions; ++i)
+        FS_TRY_STATUS(recordSinks(next, edit, plan.sinks, i, strand));
+    crashPoint("change.built");
+    return fenceGeneration(stop.here.roster, cut);
+}
+
+}  // namespace
+
+Status checkEditing(const NextGeneration& next, ChangePlan& plan)
+{
+    const JobEdit& edit = *plan.edit;
+    const SinkFates& sinks = plan.sinks;
+    const ClusterBackup& cluster = next.cluster;
+    FS_TRY(const EngineHostOptions options, partitionedJobOptions(next.words, next.roster));
+    PosixDisk disk;
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
+    for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
+        for (const SinkUri& sink : sinks.filled) {
+            const SinkUri own = sinkOfPartition(sink, next.roster, i);
+            if (own.partition != 0) continue;  // partition 0 stands for all in a table or topic
+            FS_TRY(std::string deletions,
+                   previewEditedSink(disk, edit, own, {outputStreamOf(next.roster, i)}));
+            if (!deletions.empty()) plan.notes.push_back(std::move(deletions));
+        }
+        if (!edit.readsStoredRows() && sinks.filled.empty()) continue;
+        FS_TRY(const PartitionCopy copy, restoreCopy(cluster.folder, cluster.here.roster,
+                                                     cluster.words, i, Reading::kRecords));
+        FS_TRY(const SavedPartition saved, SavedPartition::open(disk, copy.path));
+        FS_TRY(const bool lacksInput, checkPartitionHistory(next, plan, saved, i));
+        if (lacksInput) plan.losses = {kPartialLogsNote};
+    }
+    return {};
+}
+
+Status editJob(const NextGeneration& next, const ChangePlan& plan)
+{
+    return switchToGeneration(next, std::bind_front(seedEditedJob, std::cref(plan)))
+        .during("change the job");
+}
+
+}  // namespace foreshard

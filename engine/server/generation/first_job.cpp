@@ -1,0 +1,57 @@
+#include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/server/generation/generation_switch.h"
+#include "engine/server/host/pipeline_options.h"
+#include "engine/server/machine/cluster_client.h"
+#include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/server_trials.h"
+
+#include <filesystem>
+
+namespace foreshard {
+
+Status checkFileExists(const NextGeneration& next, const SourceUri& uri)
+{
+    const bool isPath = uri.kind == SourceKind::kFile && !uri.isColumnar()
+                        && uri.path.find_first_of("*?[{") == std::string::npos;
+    std::error_code unknown;
+    if (!isPath || next.words.follow || std::filesystem::exists(uri.path, unknown)) return {};
+    return Error{Errc::kNotFound, "it does not exist on machine " + next.cluster.here.self.name}
+        .withAdvice("use a path that every machine can read");
+}
+
+Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    std::vector<std::string> notes;
+    for (std::size_t i = 0; i < uris.size(); ++i) {
+        const std::string name = "source " + sourceText(job.edge.schema, i);
+        FS_TRY(const SourceUri uri, parseSourceUri(sourceText(job.edge.schema, i)));
+        if (uri.kind == SourceKind::kServer) FS_TRY_STATUS(testSource(uris[i]).during(name));
+        FS_TRY_STATUS(checkFileExists(next, uri).during(name));
+        notes.push_back("the job reads " + name);
+    }
+    FS_TRY_STATUS(checkUnusedSinkFiles(job, next.roster));
+    const ServerAnswers answers = tryServers(next.roster, job, true);
+    if (!answers.refusals.empty()) return answers.refusals.front();
+    for (const SinkUri& sink : sinkSettingsOf(job).sinks)
+        notes.push_back("the job writes to sink " + sink.uri);
+    notes.insert(notes.end(), answers.warnings.begin(), answers.warnings.end());
+    return notes;
+}
+
+Status switchToFirstJob(const NextGeneration& next)
+{
+    const Roster& roster = next.roster;
+    const ClusterBackup& cluster = next.cluster;
+    const GenerationAsked asked{
+        cluster.here.roster.generation,
+        {GenerationStep::kSwitched, roster.generation, roster.partitions, roster.runStream},
+        roster.settings};
+    FS_TRY_STATUS(askLeader(cluster.folder.keys(), cluster.here.roster, asked, cluster.patience));
+    cluster.say("the machines restart with the job");
+    return {};
+}
+
+}  // namespace foreshard

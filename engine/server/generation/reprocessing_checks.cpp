@@ -1,0 +1,267 @@
+#include "engine/common/base/error_reason.h"
+#include "engine/connectors/broker/feed_options.h"
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/database_changes.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/postgres/table_address.h"
+#include "engine/connectors/sink/partition_sink.h"
+#include "engine/job/directory/sink_check.h"
+#include "engine/job/generation/source_division.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/generation/generation_switch.h"
+#include "engine/server/generation/logged_position.h"
+#include "engine/server/host/pipeline_options.h"
+#include "engine/server/machine/cluster_client.h"
+#include "engine/server/partition/partition_options.h"
+
+#include <filesystem>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+// A feed reports a loss with its first look at the broker.
+constexpr Nanos kLossShowsWithin = 500ms;
+constexpr Nanos kOldJobAnswersWithin = 10s;
+
+// Why a source may lack rows that the old job has read.
+struct MissingInput {
+    std::string cause = {};  // empty: it has all
+    bool includesPosition = false;
+};
+
+Error cannotReprocess(const std::string& cause)
+{
+    return Error{Errc::kUnsupported, "the job cannot be reprocessed: " + cause}.withAdvice(
+        "create a new cluster");
+}
+
+// Before the first message that the broker ever had. A partition that is not named is at 0.
+SourcePosition beforeFirstMessages(const FeedOptions& feed)
+{
+    const NatsRanges& ranges = feed.ranges;
+    std::vector<LogPartition> inputs;
+    if (feed.address.traits().dividedByRanges)
+        inputs.resize(std::max({ranges.streams.count, ranges.subjects.count, 1U}));
+    for (std::uint32_t i = 0; i < inputs.size(); ++i) {
+        inputs[i].id.topic = ranges.streams.at(i);
+        if (ranges.subjects.count > 0) inputs[i].id.number = static_cast<std::int32_t>(i);
+        inputs[i].place.next = feed.address.traits().firstOffset;
+    }
+    std::ranges::sort(inputs, {}, &LogPartition::id);
+    SourcePosition start;
+    start.nextOffset = 1;
+    start.cursor = encodeCursor(inputs);
+    return start;
+}
+
+Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,
+                         const SourceDoors& doors, std::size_t source, Nanos patience)
+{
+    StrandThread clock("fs-clock");
+    SourceHelp help;
+    if (!schema.sources.empty()) help.only = source;
+    FS_TRY(const std::unique_ptr<Source> reader, doors.openBroker({schema, start, 0, false, help}));
+    const Instant deadline = clock.now() + patience;
+    std::optional<Instant> surveyedAt;
+    std::string trouble = "its broker does not answer";
+    for (; clock.now() < deadline; std::this_thread::sleep_for(5ms)) {
+        const Result<Source::Batch> batch = reader->read(1U << 20U, clock.now());
+        if (!batch.ok() && batch.error().code == Errc::kGap) return false;
+        if (!batch.ok()) return batch.error();
+        if (!batch->sight) continue;
+        if (!batch->sight->waitingFor.empty()) trouble = batch->sight->waitingFor;
+        if (!batch->sight->waitingFor.empty() || batch->sight->parts.empty()) continue;
+        if (!surveyedAt) surveyedAt = clock.now();
+        if (clock.now() - *surveyedAt >= kLossShowsWithin) return true;
+    }
+    return Error{Errc::kUnavailable, trouble};
+}
+
+// By source address: how far all partitions together have read.
+using ReadPositions = std::map<std::string, SourcePosition>;
+
+Result<ReadPositions> readPositionsOf(const ClusterBackup& cluster)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(cluster.words, cluster.here.roster));
+    const StreamSchema& schema = job.edge.schema;
+    std::vector<SourceCursor> shares(partitionCountOf(cluster.here.roster));
+    for (std::uint32_t i = 0; i < shares.size(); ++i) {
+        FS_TRY(const LoggedPosition logged, LoggedPosition::ofPartition(cluster, i));
+        FS_TRY(shares[i], positionInShare(logged.position, shares.size()));
+    }
+    FS_TRY(std::vector<SourceCursor> cursors, divideSources(schema, shares, 1));
+    if (const Bytes all = cursors.front().position.cursor; isInterleaved(all)) {
+        FS_TRY(cursors, readSourceCursors(all, schema.sources.size()));
+    }
+    ReadPositions positions;
+    for (std::size_t i = 0; i < cursors.size(); ++i)
+        if (cursors[i].position.nextOffset > 0)
+            positions[sourceText(schema, i)] = cursors[i].position;
+    return positions;
+}
+
+// A topic that was deleted and created again also begins at the first offset. The running job's
+// position has the checksum of the last message that it has read from each partition.
+Result<MissingInput> findMissingMessages(const NextGeneration& next, const StreamSchema& schema,
+                                         const std::vector<std::string>& uris, std::size_t source)
+{
+    SourceDoors doors;
+    connectPreviewSources(doors, uris);
+    const Nanos patience = next.cluster.patience;
+    FS_TRY(const FeedOptions feed, parseFeedOptions(uris[source]));
+    FS_TRY(const bool isWhole,
+           canResumeAt(beforeFirstMessages(feed), schema, doors, source, patience));
+    const char* const deleted = "has deleted messages";
+    const Result<ReadPositions> positions = readPositionsOf(next.cluster);
+    if (!positions.ok() && positions.error().code == Errc::kUnavailable) return positions.error();
+    if (!positions.ok())
+        return MissingInput{isWhole ? "may have lost messages that the job has read ("
+                                          + positions.error().message + ')'
+                                    : deleted,
+                            true};
+    const std::string& wanted = sourceText(schema, source);
+    for (const auto& [address, position] : *positions) {
+        if (address != wanted && !isSameInput(address, wanted)) continue;
+        const Result<bool> resumes = canResumeAt(position, schema, doors, source, patience);
+        if (!resumes.ok() && resumes.error().code == Errc::kUnavailable) return resumes.error();
+        if (!resumes.ok() || !*resumes)
+            return MissingInput{isWhole ? "has lost messages that the job has read" : deleted,
+                                true};
+    }
+    return MissingInput{isWhole ? "" : deleted};
+}
+
+// The running job notices that only after it has reached the end of the file that it has open.
+bool isShorterThanRead(const NextGeneration& next, const std::string& source,
+                       const std::string& path)
+{
+    std::error_code unknown;
+    const Result<ClusterSnapshot> status = askStatus(next.cluster.folder, kOldJobAnswersWithin);
+    const std::uintmax_t size = std::filesystem::file_size(path, unknown);
+    return status.ok() && !unknown
+           && std::ranges::any_of(status->source.sight.parts, [&](const SourcePart& part) {
+                  return part.name == source && part.position > size;
+              });
+}
+
+MissingInput findMissingRows(const NextGeneration& next, const std::string& source,
+                             const SourceUri& uri)
+{
+    std::error_code unknown;
+    if (!std::filesystem::is_regular_file(uri.path, unknown) || next.words.follow)
+        return {"may have lost files"};
+    if (!isShorterThanRead(next, source, uri.path)) return {};
+    return {"has lost rows that the job has read", true};
+}
+
+// A temporal join needs the earlier versions of a database's rows, which no snapshot has.
+Result<MissingInput> findMissingVersions(const StreamSchema& schema, std::size_t source)
+{
+    FS_TRY(const JobDescription job, describeJob(schema));
+    FS_TRY(const sql::Plan plan, sql::decodePlan(job.storedPlan));
+    const std::optional<sql::ChangeRules>& rules = plan.sources.at(source).rules;
+    const bool isVersioned = rules && rules->hasClock && !rules->isInsertOnly;
+    return MissingInput{isVersioned ? "has only the current version of each row" : ""};
+}
+
+Result<MissingInput> findMissingInput(const NextGeneration& next, const StreamSchema& schema,
+                                      const std::vector<std::string>& uris, std::size_t source)
+{
+    FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, source)));
+    FS_TRY_STATUS(checkFileExists(next, uri));
+    if (uri.kind == SourceKind::kFile)
+        return findMissingRows(next, sourceText(schema, source), uri);
+    if (uri.kind != SourceKind::kServer)
+        return cannotReprocess("only brokers and files can be read again");
+    if (uris[source].starts_with(kDatabaseLogPrefix)) {
+        FS_TRY(const cdc::TableAddress table, cdc::TableAddress::parse(uris[source]));
+        if (table.options.slot.empty()) return findMissingVersions(schema, source);
+        return Error{Errc::kUnsupported,
+                     "the job cannot be reprocessed: the new job needs its own replication slot"}
+            .withAdvice(
+                "remove the option slot from the job, pass the job with --sql, and drop the old "
+                "slot afterwards");
+    }
+    FS_TRY(const FeedOptions feed, parseFeedOptions(uris[source]));
+    if (feed.address.traits().dividedByRanges && !feed.group.empty())
+        return cannotReprocess("both jobs would read through the consumer " + feed.group);
+    if (feed.startAtLatest) return MissingInput{"skips its existing messages"};
+    if (feed.onLoss != OnLoss::kStop) return MissingInput{"may have deleted messages"};
+    return findMissingMessages(next, schema, uris, source);
+}
+
+Error unconfirmedLoss(const std::string& loss)
+{
+    return Error{Errc::kGap, "the job was not reprocessed: " + loss, ErrorReason::kNeedsPartial}
+        .withAdvice("confirm that with --accept-partial");
+}
+
+Status checkInput(const NextGeneration& next, const StreamSchema& schema, ChangePlan& plan)
+{
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    for (std::size_t i = 0; i < uris.size(); ++i) {
+        const std::string name = "source " + sourceText(schema, i);
+        FS_TRY(const MissingInput missing, findMissingInput(next, schema, uris, i).during(name));
+        if (missing.cause.empty()) continue;
+        plan.mayHaveLostPosition = plan.mayHaveLostPosition || missing.includesPosition;
+        std::string note = name;
+        note.append(" ")
+            .append(missing.cause)
+            .append(", so the new state counts only what remains");
+        plan.losses.push_back(std::move(note));
+    }
+    return {};
+}
+
+Status checkRewritable(const NextGeneration& next, const SinkSettings& settings,
+                       const SinkUri& sink, std::vector<std::string>& notes)
+{
+    if (sink.kind == SinkKind::kZmq) return cannotReprocess("a zmq: sink cannot be rewritten");
+    PosixDisk disk;
+    const std::uint64_t before = sinkClusterOf(next.cluster.here.roster);
+    const std::uint64_t after = sinkClusterOf(next.roster);
+    for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
+        const SinkUri own = sinkOfPartition(sink, after, i);
+        if (own.partition != 0) break;  // partition 0 stands for all in a table or topic
+        std::vector<std::uint64_t> owners = {partitionStream(before, i), partitionStream(after, i)};
+        for (const std::uint64_t earlier : next.earlierStreams)
+            owners.insert(owners.begin(), partitionStream(sinkClusterOf(earlier), i));
+        FS_TRY(std::string deletions, previewFilling(disk, settings, own, owners));
+        if (!deletions.empty()) notes.push_back(std::move(deletions));
+    }
+    return {};
+}
+
+}  // namespace
+
+Status checkReprocessing(const NextGeneration& next, ChangePlan& plan)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    FS_TRY_STATUS(checkInput(next, job.edge.schema, plan));
+    return checkSinkRewrites(next, plan);
+}
+
+Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& schema)
+{
+    for (std::size_t i = 0; !next.acceptsPartial && (i == 0 || i < schema.sources.size()); ++i) {
+        const std::string& source = sourceText(schema, i);
+        FS_TRY(const SourceUri uri, parseSourceUri(source));
+        if (uri.kind == SourceKind::kFile && isShorterThanRead(next, source, uri.path))
+            return unconfirmedLoss("source " + source + " has lost rows during the change");
+    }
+    return {};
+}
+
+Status checkSinkRewrites(const NextGeneration& next, ChangePlan& plan)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    const SinkSettings settings = sinkSettingsOf(job);
+    for (const SinkUri& sink : settings.sinks)
+        FS_TRY_STATUS(checkRewritable(next, settings, sink, plan.notes));
+    return {};
+}
+
+}  // namespace foreshard

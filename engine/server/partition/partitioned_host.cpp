@@ -1,0 +1,392 @@
+#include "engine/server/partition/partitioned_host.h"
+
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/membership/succession.h"
+#include "engine/cluster/overview/overview_service.h"
+#include "engine/cluster/overview/undivided_status.h"
+#include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/cluster/partition/savepoint/generation_coordinator.h"
+#include "engine/common/env/real/crash_handler.h"
+#include "engine/connectors/broker/logs/open_logs.h"
+#include "engine/connectors/repository/open_repository.h"
+#include "engine/job/directory/data_format.h"
+#include "engine/server/deploy/job_manager.h"
+#include "engine/server/deploy/task_runner.h"
+#include "engine/server/forecast/machine_forecasts.h"
+#include "engine/server/host/program_paths.h"
+#include "engine/server/host/usage_meter.h"
+#include "engine/server/machine/elastic_machine.h"
+#include "engine/server/machine/invitation_service.h"
+#include "engine/server/machine/leader_admin.h"
+#include "engine/server/machine/log_service.h"
+#include "engine/server/monitor/metrics_page.h"
+#include "engine/server/partition/connectors/producer_relay.h"
+#include "engine/server/partition/drill_listener.h"
+#include "engine/server/partition/folder_cleaner.h"
+#include "engine/server/partition/machine_history.h"
+#include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/predecessor.h"
+#include "engine/server/partition/undivided/edge_folder.h"
+#include "engine/server/partition/undivided/undivided_lead.h"
+#include "engine/server/partition/undivided/upgrade_node.h"
+#include "engine/server/partition/view_service.h"
+#include "engine/server/partition/worker_processes.h"
+
+#include <sys/wait.h>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kHostStep = 100ms;
+constexpr Nanos kSampleEvery = 1s;
+constexpr Nanos kLeadTransferMax = 2s;
+constexpr Nanos kLastOwnerStopsWithin = 25s;
+constexpr Nanos kRepairRequestMax = 5s;  // the repair strand may be waiting for the broker
+constexpr Nanos kFlushTakes = 300ms;     // of the last messages and the history
+
+constexpr char kNoLeader[] =
+    "machine: no leader: workers keep running, but partitions cannot move: start a majority of the "
+    "control machines";
+constexpr char kNoLeaderOfUndivided[] =
+    "machine: no leader: most control machines are unreachable, the next edge is waiting, or this "
+    "machine was removed: read the log of an edge";
+
+RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster& roster)
+{
+    RepairDriver::Options options;
+    options.partitions = partitionCountOf(roster);
+    const std::string folder = generationFolder(machine.folder.path, roster);
+    const std::uint64_t storage = storageOf(roster);
+    options.endsFile = logEndsFile(folder);
+    options.folderOf = [&machine, roster](std::uint32_t id) {
+        return partitionFolder(machine.folder.path, roster, id);
+    };
+    // The stored roster has the current addresses and logins.
+    options.openLogs = [&machine, storage]() -> Result<std::shared_ptr<BrokerLogs>> {
+        FS_TRY(const Membership now, machine.folder.read());
+        return openBrokerLogs(now.roster.replica, storage);
+    };
+    options.openRepository = [&machine,
+                              roster](std::uint32_t id) -> Result<std::shared_ptr<Repository>> {
+        FS_TRY(const Membership now, machine.folder.read());
+        return reopenRepository(now.roster.checkpoints, repositoryStreamOf(roster, id));
+    };
+    options.log = machine.log;
+    return options;
+}
+
+struct Repairs {
+    Repairs(Env& env, Agent& agent, const MachineOptions& machine, const Roster& roster)
+        : driver(env.strand, {strand, env.disk, env.network, env.random}, agent.losses(),
+                 repairOptions(machine, roster))
+    {
+    }
+
+    StrandThread strand{"fs-repair"};
+    RepairDriver driver;
+};
+
+class PartitionedHost {
+public:
+    explicit PartitionedHost(MachineOptions options) : options_(std::move(options)) {}
+
+    Status serve()
+    {
+        FS_TRY_STATUS(open());
+        std::uint32_t format = now_.roster.dataFormat;
+        const bool upgrades = awaitsUpgrade(now_.roster);
+        const std::uint64_t generation = now_.roster.generation;
+        UsageMeter usage(options_.folder.path, UsageMeter::Scope::kWithChildren);
+        for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
+            FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
+            if (isRemoved(options_.folder, now_)) {
+                options_.log(LogLevel::kInfo,
+                             {LogTopic::kMachine, "machine: removed from the cluster"});
+                std::this_thread::sleep_for(kFlushTakes);
+                return {};
+            }
+            if (generation != now_.roster.generation || upgrades != awaitsUpgrade(now_.roster)) {
+                const std::string changed = upgrades ? "data format" : "generation";
+                options_.log(LogLevel::kInfo, {LogTopic::kMachine,
+                                               "machine: the " + changed + " changed: restarting"});
+                std::this_thread::sleep_for(kFlushTakes);
+                CrashHandler::startAnew();
+            }
+            // Workers read the stored settings, so they restart only after follow().
+            if (settings != now_.roster.settings || format != now_.roster.dataFormat) {
+                const std::string changed =
+                    settings != now_.roster.settings ? "settings" : "data format";
+                settings = now_.roster.settings;
+                format = now_.roster.dataFormat;
+                services_.forecasts->configure(settings);
+                options_.log(LogLevel::kInfo,
+                             {LogTopic::kMachine,
+                              "machine: the " + changed + " changed: restarting workers"});
+                strand_.post([this] { restartWorkers(); });
+            }
+            strand_.post([this, now = usage.read()] { machine_->door().reportUsage(now); });
+            std::this_thread::sleep_for(kHostStep);
+        }
+        return stop();
+    }
+
+private:
+    Status open()
+    {
+        const MachineFolder& folder = options_.folder;
+        const DataDirectory data = folder.path;
+        FS_TRY(now_, folder.read());
+        FS_TRY_STATUS(checkListen(options_, now_.self));
+        FS_TRY(const RunWords words, now_.self.is(MachineRole::kControl)
+                                         ? options_.readSettings(now_.roster.settings)
+                                         : RunWords{});
+        disk_.keepPrivate(folder.path);
+        FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
+        FS_TRY_STATUS(stampDataFormat(disk_, data, now_.roster.dataFormat));
+        undivided_.is = isUndivided(now_.roster);
+        FS_TRY_STATUS(undivided_.is ? openUndivided(words) : markPartitioned(disk_, data));
+        LeaderAdmin::stayDownAfterDrill(folder);
+        // After a restart in place, the previous workers are exiting.
+        waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
+        FS_TRY_STATUS(prepareGenerationFolder(disk_, options_, now_.roster));
+        CrashHandler::install({});
+        const auto refused = [this](const KeyRefusal& refusal) {
+            follower_.reportRefusal(strand_, refusal,
+                                    [this](const std::string& said) { machine_->refused(said); });
+        };
+        wires_.emplace(WireSecurity{folder.keys().path, false, refused});
+        env_.emplace(Env{strand_, disk_, *wires_, random_});
+        if (now_.self.is(MachineRole::kControl))
+            FS_TRY_STATUS(history_.open(options_, now_.roster, *wires_, words.historyBytes));
+        services_.forecasts.emplace(options_, now_.self, strand_).configure(now_.roster.settings);
+        FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
+        FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
+        FS_TRY(services_.producers,
+               openProducerRelay(options_, now_, words, *wires_, machine_->services()));
+        if (now_.self.is(MachineRole::kNode) && !undivided_.is)
+            cleaner_.emplace(options_, now_, *env_, workers_);
+        options_.log(LogLevel::kInfo,
+                     {LogTopic::kMachine,
+                      "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles)});
+        return {};
+    }
+
+    Status openUndivided(const RunWords& words)
+    {
+        const bool upgrades = awaitsUpgrade(now_.roster);
+        if (now_.self.is(MachineRole::kControl) && !upgrades)
+            FS_TRY_STATUS(options_.folder.separateLog());
+        if (now_.self.is(MachineRole::kEdge))
+            FS_TRY_STATUS(bindEdgeFolder(options_.folder, now_.roster, words));
+        undivided_.lead.emplace(options_, now_.roster, strand_, member_, leads_,
+                                [this] { machine_->door().lead(member_.log->term()); });
+        if (!upgrades || !now_.self.is(MachineRole::kNode)) return {};
+        return undivided_.node.emplace().open(options_, now_);
+    }
+
+    void addUndivided(PartitionMachine::Options& machine)
+    {
+        machine.services.emplace_back(makeUndividedStatus);
+        machine.mayCoordinate = [this](RosterKeeper& keeper) {
+            return mayLead(keeper.roster(), keeper.self())
+                   && undivided_.lead->mayCoordinate(keeper);
+        };
+        machine.onLeaderHeard = [this, before = std::move(machine.onLeaderHeard)] {
+            if (before) before();
+            undivided_.lead->leaderHeard();
+        };
+        if (undivided_.node) undivided_.node->addTo(machine, machine_);
+    }
+
+    bool ownsUndividedJob()
+    {
+        return undivided_.is && keeper_ != nullptr
+               && machine_->agent().ownerOf(0) == keeper_->self().name;
+    }
+
+    // The guests of an undivided job read the settings when they become the owner.
+    void restartWorkers()
+    {
+        if (!undivided_.is || ownsUndividedJob()) machine_->agent().restartWorkers();
+    }
+
+    Status startMachine(const RunWords& words)
+    {
+        PartitionMachine::Options machine{now_.self, now_.roster, programVersion(),
+                                          options_.protocol};
+        machine.balance = named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
+        machine.log = options_.log;
+        machine.services = {makeInvitationService, makeLogRelay};
+        machine.onRoster = [this](const Roster& roster) { follower_.offer(roster); };
+        machine.onNoLeader = [this] {
+            options_.log(LogLevel::kWarning, undivided_.is ? kNoLeaderOfUndivided : kNoLeader);
+            // The machine may have been removed, and then joins again.
+            if (options_.elastic && !stopping_ && (workers_.isIdle() || undivided_.is))
+                CrashHandler::startAnew();
+        };
+        if (options_.metrics != nullptr)
+            machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
+        if (now_.roster.awaitsJob) machine.services.emplace_back(makeNoJobGate);
+        if (undivided_.is)
+            addUndivided(machine);
+        else
+            machine.services.emplace_back(makeOverviewService);
+        if (!undivided_.is) machine.services.emplace_back(makeEventService);
+        // A temporary cluster has the settings of another, whose machines it must not scale.
+        if (now_.roster.change.step != GenerationStep::kBuilding)
+            services_.forecasts->addTo(machine);
+        machine.services.emplace_back([](const CoordinatorPort& port) {
+            return std::make_unique<GenerationCoordinator>(port);
+        });
+        machine.services.emplace_back(makeJobManager);
+        history_.addTo(machine);
+        machine_.emplace(*env_, std::move(machine), workers_);
+        if (now_.self.is(MachineRole::kEdge))
+            services_.tasks =
+                serveJobTasks(options_.folder, machine_->services(), !options_.refusesTasks);
+        history_.connect(machine_->services());
+        services_.forecasts->listen(machine_->services());
+        repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
+        repairs_->driver.start();
+        services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
+        workers_.reportTo(*machine_, repairs_->driver);
+        FS_TRY_STATUS(machine_->start());
+        services_.views = serveViews(options_, now_.roster, machine_->services(), strand_);
+        services_.log =
+            serveMachineLog(options_.folder.path, machine_->door(), machine_->services(), strand_);
+        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !undivided_.is);
+        return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
+    }
+
+    Status openMember()
+    {
+        const auto onLead = [this](bool leads) {
+            if (leads_.exchange(leads) && !leads && !stopping_ && ownsUndividedJob())
+                options_.log(LogLevel::kWarning,
+                             "machine: no longer the leader: the job moves to the next leader");
+            machine_->lead(leads);
+        };
+        FS_TRY_STATUS(member_.open(machine_->env(), options_, now_, onLead,
+                                   [this](const Error& error) { follower_.fail(error); }));
+        keeper_ = &machine_->attach(*member_.log, member_.raft ? &member_.raft->raft() : nullptr,
+                                    [this] { member_.etcd->giveWay(); });
+        machine_->setAdmin(
+            services_.admin.emplace(options_.folder, now_.self, *keeper_, stopping_));
+        return {};
+    }
+
+    void sample(WallMillis startedMs, bool runsWorkers)
+    {
+        strand_.postAfter(kSampleEvery, [=, this] { sample(startedMs, runsWorkers); });
+        if (options_.metrics != nullptr && runsWorkers)
+            options_.metrics->setNotReady(machine_->agent().whyNotReady());
+        std::optional<ClusterSnapshot> snapshot = machine_->snapshot();
+        if (options_.metrics != nullptr && snapshot) {
+            const ProcessFacts process{programVersion(), snapshot->state, startedMs,
+                                       strand_.wallNow(), readProcessStats()};
+            options_.metrics->publish(metricsPage(process, *snapshot));
+        } else if (options_.metrics != nullptr && undivided_.is) {
+            options_.metrics->withdraw();
+        } else if (options_.metrics != nullptr) {
+            options_.metrics->publish("# The leader reports the cluster's metrics.\n");
+        }
+        if (keeper_ != nullptr) history_.tick(machine_->door().roster(), *keeper_, leads_);
+    }
+
+    // Starts `work` on the strand and returns what it reports; nothing after `timeout`.
+    std::optional<bool> await(Nanos timeout,
+                              const std::function<void(std::function<void(bool)>)>& work)
+    {
+        const auto outcome = std::make_shared<std::atomic<int>>(-1);
+        strand_.post([=] { work([outcome](bool value) { *outcome = value ? 1 : 0; }); });
+        if (!waitUntil(timeout, [&] { return *outcome >= 0; })) return std::nullopt;
+        return *outcome == 1;
+    }
+
+    Status stop()
+    {
+        stopping_ = true;
+        Agent& agent = machine_->agent();
+        const std::optional<bool> led =
+            await(options_.drainTimeout, [this, &agent](const auto& done) {
+                if (undivided_.node) return machine_->door().drain(done);
+                if (awaitsUpgrade(machine_->door().roster())) return done(false);
+                ownsUndividedJob() ? done(true) : agent.drain(done);
+            });
+        if (!led)
+            options_.log(LogLevel::kWarning,
+                         "machine: --drain-timeout is over: the remaining partitions fail over");
+        const std::optional<bool> ownedAlone =
+            await(kLastOwnerStopsWithin + Agent::kStopGrace, [this, &agent](const auto& done) {
+                // With --ack local, no successor is as good as this machine.
+                const bool isAlone =
+                    ownsUndividedJob()
+                    && (!keeper_->isReady()
+                        || !checkSuccession(keeper_->roster(), keeper_->machines(), {}).ok());
+                agent.shutDown([done, isAlone] { done(isAlone); },
+                               isAlone ? kLastOwnerStopsWithin : Agent::kStopGrace);
+            });
+        if (ownedAlone == true && now_.roster.localAck && !now_.roster.replica.empty()
+            && !workers_.hasEndedWell())
+            return Error{Errc::kUnavailable,
+                         "machine: the partition log lacks acknowledged records: they are lost if "
+                         "another edge becomes the leader: start this machine before the broker "
+                         "recovers"};
+        await(kRepairRequestMax,
+              [this](const auto& done) { repairs_->driver.flush([done] { done(true); }); });
+        const std::optional<bool> handed = await(kLeadTransferMax, [this](const auto& done) {
+            const bool asked = keeper_ != nullptr && keeper_->handOver();
+            if (member_.etcd) member_.etcd->resign();
+            done(asked);
+        });
+        if (handed == true) waitUntil(kLeadTransferMax, [this] { return !leads_; });
+        if (undivided_.is) strand_.post([this] { machine_->door().sayFarewell(); });
+        std::this_thread::sleep_for(kFlushTakes);
+        if (led != false && options_.elastic) leaveElastic(options_.folder, now_, options_.log);
+        return {};
+    }
+
+    MachineOptions options_;
+    Membership now_;
+    std::shared_ptr<void> lock_;
+    PosixDisk disk_;
+    SystemRandom random_;
+    std::optional<ZmqNetwork> wires_;
+    RosterFollower follower_;
+    StrandThread strand_{"fs-machine"};
+    std::optional<Env> env_;
+    MachineHistory history_;
+    WorkerProcesses workers_{options_, strand_, follower_};
+    std::optional<PartitionMachine> machine_;
+    std::unique_ptr<Repairs> repairs_;
+    std::optional<FolderCleaner> cleaner_;
+    struct {
+        std::optional<MachineForecasts> forecasts;
+        std::shared_ptr<void> drills;
+        std::shared_ptr<void> producers;
+        std::shared_ptr<void> views;
+        std::shared_ptr<void> tasks;
+        std::shared_ptr<void> log;
+        std::optional<LeaderAdmin> admin;
+    } services_;
+    struct {
+        bool is = false;
+        std::optional<UndividedLead> lead;
+        std::optional<UpgradeNode> node;
+    } undivided_;
+    MemberLog member_;
+    RosterKeeper* keeper_ = nullptr;
+    std::atomic<bool> leads_{false};
+    std::atomic<bool> stopping_{false};
+};
+
+}  // namespace
+
+Status servePartitions(MachineOptions options)
+{
+    // Its threads run until the process ends.
+    return std::make_unique<PartitionedHost>(std::move(options)).release()->serve();
+}
+
+}  // namespace foreshard

@@ -1,0 +1,295 @@
+#include "engine/server/pgwire/commands.h"
+
+#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/server/pgwire/system_tables.h"
+
+namespace foreshard::pg {
+namespace {
+
+using sql::planner::refusedAt;
+using sql::planner::upperCase;
+
+constexpr std::size_t kPreparedBytesMax = 16U << 20U;
+constexpr std::size_t kPortalsMax = 32;
+// A subscriber may fall behind by this fraction of the query memory.
+constexpr std::size_t kLagShare = 8;
+
+std::string objectName(const Token& token)
+{
+    return token.kind == Token::Kind::kQuotedName ? token.text : lowerCase(token.text);
+}
+
+const Token& lastWord(const Tokens& words) { return tokenAt(words, words.size() - 2); }
+
+std::string joinedWords(const Tokens& words, std::size_t first, std::size_t end = SIZE_MAX)
+{
+    std::string text;
+    for (const Token& word : statementOf(words, first, end))
+        text.append(word.text).append(word.is(",") ? " " : "");
+    return text;
+}
+
+Status checkIsolation(const Tokens& words)
+{
+    if (!mentions(words, "repeatable") && !mentions(words, "serializable")) return {};
+    return refusedAt(words[0].at, "this isolation level",
+                     "each statement reads the newest rows; use READ COMMITTED");
+}
+
+// Without an enclosing DECLARE, EXPLAIN or COPY.
+Tokens queryWithin(const Tokens& words)
+{
+    if (words[0].is("declare")) return statementOf(words, findWord(words, 0, {"for"}) + 1);
+    if (words[0].is("copy")) return statementOf(words, 1, findWord(words, 0, {"to"}));
+    return statementOf(words, words[0].is("explain") ? 1 : 0);
+}
+
+Error refusalOf(const Token& verb)
+{
+    if (isAnyOf(verb, {"insert", "update", "delete", "merge", "truncate", "create", "alter", "drop",
+                       "grant", "revoke", "refresh", "comment", "copy"}))
+        return {Errc::kReadOnly, "cannot execute " + upperCase(verb.text)
+                                     + ": the server is read-only: change the job or its input"};
+    return refusedAt(verb.at, "the statement " + upperCase(verb.text),
+                     "use SELECT, SUBSCRIBE, COPY, EXPLAIN, SET or SHOW");
+}
+
+}  // namespace
+
+Commands::Commands(Context context, const Settings& settings)
+    : context_(std::move(context)),
+      initial_(settings),
+      settings_(settings),
+      selects_(
+          {context_.store, settings_, context_.mayContinue, context_.memory.bytesMax / kLagShare})
+{
+}
+
+bool Commands::returnsRows(const Tokens& statement)
+{
+    return Selects::handles(statement) || isAnyOf(statement[0], {"show", "fetch"});
+}
+
+Status Commands::run(Portal& portal, bool withRows)
+{
+    if (portal.tokens.size() == 1) return {};
+    if (transaction_ == Transaction::kFailed
+        && !isAnyOf(portal.tokens[0], {"rollback", "abort", "commit", "end"}))
+        return Error{Errc::kStale, "the transaction is aborted: a statement failed: send ROLLBACK"};
+    if (portal.hasRun) return {};
+    FS_TRY_STATUS(dispatch(portal, withRows));
+    portal.hasRun = true;
+    return {};
+}
+
+Status Commands::dispatch(Portal& portal, bool withRows)
+{
+    const Tokens& words = portal.tokens;
+    const Token& verb = words[0];
+    portal.tag = "SELECT ";
+    if (Selects::handles(words)) return selects_.open(words, portal.rows, withRows);
+    portal.tag = upperCase(verb.text) + (isAnyOf(verb, {"declare", "close"}) ? " CURSOR" : "");
+    if (isAnyOf(verb, {"begin", "start", "commit", "end", "rollback", "abort"}))
+        return changeTransaction(portal);
+    if (isAnyOf(verb, {"savepoint", "release", "unlisten"})) return {};
+    if (isAnyOf(verb, {"set", "reset"})) return set(words);
+    if (verb.is("show")) return show(portal);
+    if (verb.is("declare")) return declare(words);
+    if (verb.is("fetch")) return fetch(portal, withRows);
+    if (verb.is("copy")) return copy(portal);
+    if (!isAnyOf(verb, {"close", "deallocate", "discard"})) return refusalOf(verb);
+    discard(portal);
+    return {};
+}
+
+Status Commands::changeTransaction(Portal& portal)
+{
+    const Tokens& words = portal.tokens;
+    if (isAnyOf(words[0], {"begin", "start"})) {
+        FS_TRY_STATUS(checkIsolation(words));
+        portal.tag = "BEGIN";
+        transaction_ = Transaction::kOpen;
+        return {};
+    }
+    const bool commits = isAnyOf(words[0], {"commit", "end"});
+    portal.tag = commits && transaction_ != Transaction::kFailed ? "COMMIT" : "ROLLBACK";
+    const bool toSavepoint = mentions(words, "to") && transaction_ != Transaction::kIdle;
+    transaction_ = toSavepoint ? Transaction::kOpen : Transaction::kIdle;
+    sync();
+    return {};
+}
+
+void Commands::noteError()
+{
+    if (transaction_ == Transaction::kOpen) transaction_ = Transaction::kFailed;
+}
+
+void Commands::sync()
+{
+    if (transaction_ != Transaction::kIdle) return;
+    std::erase_if(portals_, [](const auto& entry) { return !entry.second->isHeld; });
+    if (afterTransaction_) settings_ = *afterTransaction_;
+    afterTransaction_.reset();
+}
+
+Status Commands::set(const Tokens& words)
+{
+    const std::size_t first = isAnyOf(words[1], {"session", "local"}) ? 2 : 1;
+    if (isAnyOf(words[first], {"transaction", "characteristics"})) return checkIsolation(words);
+    if (words[0].is("reset") && words[1].is("all")) {
+        settings_ = initial_;
+        return {};
+    }
+    const bool isZone = words[first].is("time");
+    const bool isEncoding = words[first].is("names");
+    const std::size_t sign = isEncoding ? first
+                             : isZone   ? first + 1
+                                        : findWord(words, first, {"=", "to"});
+    if (words[0].is("set") && sign + 2 >= words.size())
+        return refusedAt(words[0].at, "this form of SET", "write SET name = value");
+    const std::string name = isEncoding ? "client_encoding"
+                             : isZone   ? "timezone"
+                                        : lowerCase(joinedWords(words, first, sign));
+    std::string value = joinedWords(words, sign + 1);
+    if (words[0].is("reset") || isAnyOf(lastWord(words), {"default", "local"}))
+        value = initial_.values().contains(name) ? initial_.values().at(name) : "";
+    if (words[1].is("local") && !afterTransaction_) afterTransaction_ = settings_;
+    if (!words[1].is("local") && afterTransaction_)
+        FS_TRY_STATUS(afterTransaction_->set(name, value));
+    return settings_.set(name, value);
+}
+
+Status Commands::show(Portal& portal) const
+{
+    std::string name = lowerCase(joinedWords(portal.tokens, 1));
+    if (mentions(portal.tokens, "isolation")) name = "transaction_isolation";
+    const sql::DataType text{sql::TypeKind::kText};
+    sql::Fields columns = {{name, text}};
+    if (name == "all") columns = {{"name", text}, {"setting", text}};
+    TextRows rows;
+    for (const auto& [setting, value] : settings_.values()) {
+        if (name == "all")
+            rows.push_back({setting, value});
+        else if (name == setting)
+            rows.push_back({value});
+    }
+    if (!rows.empty()) return portal.rows.setRows(columns, pagesOfTexts(columns, rows));
+    return sql::planner::invalidAt(portal.tokens[1].at,
+                                   "unknown setting '" + name + "': list them with SHOW ALL");
+}
+
+Status Commands::declare(const Tokens& words)
+{
+    const std::size_t query = findWord(words, 0, {"for"}) + 1;
+    const Tokens options = statementOf(words, 2, query);
+    const auto portal = std::make_shared<Portal>(context_.memory, statementOf(words, query));
+    if (!Selects::handles(portal->tokens) || mentions(options, "binary"))
+        return refusedAt(words[0].at, "this cursor", "write DECLARE name CURSOR FOR SELECT ...");
+    portal->isHeld = mentions(options, "with");
+    FS_TRY_STATUS(run(*portal));
+    return addPortal(objectName(words[1]), portal);
+}
+
+Status Commands::fetch(Portal& portal, bool withRows) const
+{
+    std::int64_t left = 1;
+    for (std::size_t i = 1; i + 2 < portal.tokens.size(); ++i) {
+        const Token& word = portal.tokens[i];
+        if (isAnyOf(word, {"forward", "next", "from", "in"})) continue;
+        left = word.is("all") ? INT64_MAX
+                              : sql::parseCell(word.text, {sql::TypeKind::kBigint}).value_or(-1);
+        if (left < 0) return refusedAt(word.at, "this direction", "use FETCH FORWARD");
+    }
+    FS_TRY(const auto source, portalNamed(objectName(lastWord(portal.tokens))));
+    if (withRows) FS_TRY_STATUS(source->rows.awaitRows(context_.mayIdle));
+    sql::PageWriter rows;
+    for (; withRows && left > 0; --left) {
+        const std::optional<BytesView> row = source->rows.next();
+        if (!row) break;
+        rows.add(sql::CountedRow{0, *row});
+    }
+    portal.tag = "FETCH ";
+    return portal.rows.setRows(source->rows.columns(), rows.take());
+}
+
+Status Commands::copy(Portal& portal)
+{
+    const Tokens& words = portal.tokens;
+    const std::size_t to = findWord(words, 0, {"to"});
+    if (!words[to].is("to")) return refusalOf(words[0]);
+    if (!words[to + 1].is("stdout"))
+        return refusedAt(words[to].at, "COPY to a file", "use TO STDOUT, or \\copy in psql");
+    Portal::Copy format;
+    for (std::size_t i = to + 2; i + 1 < words.size(); ++i) {
+        if (!isAnyOf(words[i], {"with", "(", ")", ",", "format", "text", "csv", "header", "true"}))
+            return refusedAt(words[i].at, "this COPY option", "use only FORMAT csv and HEADER");
+        format.isCsv = format.isCsv || words[i].is("csv");
+        format.hasHeader = format.hasHeader || words[i].is("header");
+    }
+    Tokens query = words[1].is("(") ? statementOf(words, 2, to - 1) : statementOf(words, 0, to);
+    if (!words[1].is("(")) query[0].text = query[0].sql = "table";
+    portal.copy = format;
+    portal.tag = "COPY ";
+    return selects_.open(query, portal.rows, true);
+}
+
+void Commands::discard(Portal& portal)
+{
+    const Token& verb = portal.tokens[0];
+    if (!lastWord(portal.tokens).is("all")) {
+        if (!verb.is("discard")) close(verb.is("close"), objectName(lastWord(portal.tokens)));
+        return;
+    }
+    portal.tag += " ALL";
+    if (verb.is("discard")) settings_ = initial_;
+    if (!verb.is("deallocate")) portals_.clear();
+    if (verb.is("close")) return;
+    statements_.clear();
+    statementBytes_ = 0;
+}
+
+Status Commands::addStatement(const std::string& name, Prepared statement)
+{
+    const Tokens& words = statement.tokens;
+    FS_TRY_STATUS(addParameters(words, statement.parameters));
+    if (!std::ranges::all_of(statement.parameters, &Parameter::isDeclared))
+        FS_TRY_STATUS(selects_.inferParameters(queryWithin(words), statement.parameters));
+    close(false, name);
+    statement.bytes = sizeof(Prepared) + name.size() + 3 * statement.text.size()
+                      + sizeof(Token) * (statement.tokens.size() + statement.parameters.size());
+    if (!name.empty() && statementBytes_ + statement.bytes > kPreparedBytesMax)
+        return Error{Errc::kBusy, "the connection has too many prepared statements: close some"};
+    statementBytes_ += statement.bytes;
+    statements_[name] = std::make_shared<Prepared>(std::move(statement));
+    return {};
+}
+
+Status Commands::addPortal(const std::string& name, std::shared_ptr<Portal> portal)
+{
+    if (!name.empty() && portals_.size() >= kPortalsMax)
+        return Error{Errc::kBusy, "the connection has too many open cursors: close some"};
+    portals_[name] = std::move(portal);
+    return {};
+}
+
+Result<std::shared_ptr<Prepared>> Commands::statementNamed(const std::string& name) const
+{
+    if (const auto found = statements_.find(name); found != statements_.end()) return found->second;
+    return Error{Errc::kNotFound, "there is no statement \"" + name + "\": prepare it again"};
+}
+
+Result<std::shared_ptr<Portal>> Commands::portalNamed(const std::string& name) const
+{
+    if (const auto found = portals_.find(name); found != portals_.end()) return found->second;
+    return Error{Errc::kGap, "there is no cursor \"" + name + "\": declare it in a transaction"};
+}
+
+void Commands::close(bool isPortal, const std::string& name)
+{
+    if (isPortal)
+        portals_.erase(name);
+    else if (const auto closed = statements_.extract(name))
+        statementBytes_ -= closed.mapped()->bytes;
+}
+
+}  // namespace foreshard::pg

@@ -1,0 +1,90 @@
+#pragma once
+// The state of one connection, and the statements that change it. Knows nothing of messages.
+#include "engine/server/pgwire/parameters.h"
+#include "engine/server/pgwire/selects.h"
+
+namespace foreshard::pg {
+
+struct Prepared {
+    SharedBytes text = {};
+    Tokens tokens = {};
+    Parameters parameters = {};
+    std::vector<std::int64_t> describedTypes = {};
+    std::size_t bytes = 0;
+};
+
+// A statement with its parameters' values, or a cursor of DECLARE.
+struct Portal {
+    struct Copy {
+        bool isCsv = false;
+        bool hasHeader = false;
+    };
+
+    Portal(QueryMemory& memory, Tokens statement) : tokens(std::move(statement)), rows(memory) {}
+
+    Tokens tokens;
+    std::shared_ptr<Prepared> origin;  // null for a simple query
+    std::vector<bool> isBinary;        // none, one for all columns, or one for each
+    Cursor rows;
+    bool hasRun = false;
+    bool isHeld = false;  // beyond its transaction
+    std::optional<Copy> copy;
+    std::string tag;  // the number of rows follows a final space
+};
+
+class Commands {
+public:
+    // The status in ReadyForQuery.
+    enum class Transaction : char {
+        kIdle = 'I',
+        kOpen = 'T',
+        kFailed = 'E'
+    };
+    struct Context {
+        ViewStore& store;
+        QueryMemory& memory;
+        MayWait mayContinue;
+        MayWait mayIdle;  // the same without the timeout
+    };
+
+    Commands(Context context, const Settings& settings);
+
+    static bool returnsRows(const Tokens& statement);
+    // Runs the statement, unless it has run. Without `withRows`, only finds its columns.
+    Status run(Portal& portal, bool withRows = true);
+    void noteError();
+    // Closes the portals, unless a transaction is open.
+    void sync();
+
+    // Also infers the types of its parameters.
+    Status addStatement(const std::string& name, Prepared statement);
+    Status addPortal(const std::string& name, std::shared_ptr<Portal> portal);
+    Result<std::shared_ptr<Prepared>> statementNamed(const std::string& name) const;
+    Result<std::shared_ptr<Portal>> portalNamed(const std::string& name) const;
+    void close(bool isPortal, const std::string& name);
+
+    const Settings& settings() const { return settings_; }
+    Transaction transaction() const { return transaction_; }
+
+private:
+    Status dispatch(Portal& portal, bool withRows);
+    Status changeTransaction(Portal& portal);
+    Status set(const Tokens& words);
+    Status show(Portal& portal) const;
+    Status declare(const Tokens& words);
+    Status fetch(Portal& portal, bool withRows) const;
+    Status copy(Portal& portal);
+    void discard(Portal& portal);
+
+    Context context_;
+    const Settings initial_;
+    Settings settings_;
+    std::optional<Settings> afterTransaction_;  // once SET LOCAL has changed settings_
+    Selects selects_;
+    Transaction transaction_ = Transaction::kIdle;
+    std::map<std::string, std::shared_ptr<Prepared>> statements_;
+    std::size_t statementBytes_ = 0;
+    std::map<std::string, std::shared_ptr<Portal>> portals_;
+};
+
+}  // namespace foreshard::pg

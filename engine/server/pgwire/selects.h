@@ -1,0 +1,46 @@
+#pragma once
+// Selects plans and runs the statements of one connection that read views: SELECT, EXPLAIN and
+// SUBSCRIBE. It caches their plans.
+#include "engine/query/adhoc/batch_query.h"
+#include "engine/server/pgwire/cursor.h"
+#include "engine/server/pgwire/parameters.h"
+#include "engine/server/pgwire/settings.h"
+
+namespace foreshard::pg {
+
+class Selects {
+public:
+    struct Context {
+        ViewStore& store;
+        const Settings& settings;
+        MayWait mayContinue;  // fails after a cancellation or the timeout
+        std::size_t lagBytesMax = 0;
+    };
+
+    explicit Selects(Context context) : context_(std::move(context)) {}
+
+    static bool handles(const Tokens& statement);
+    // Sets the types of those that the client has not declared.
+    Status inferParameters(const Tokens& query, Parameters& parameters);
+    // Without `withRows`, the cursor gets only its columns.
+    Status open(const Tokens& statement, Cursor& cursor, bool withRows);
+
+private:
+    struct Planned {
+        std::shared_ptr<const sql::BatchQuery> query = {};
+        sql::WantedKeys keys = {};  // of the only source, if its filter is not in the plan
+    };
+
+    Status refreshViews();
+    Result<sql::QueryScope> scopeFor(const Tokens& rewritten) const;
+    Result<Planned> plan(const Tokens& statement);
+    Status explain(const Tokens& statement, Cursor& cursor);
+    Status subscribe(const Tokens& statement, Cursor& cursor, bool withRows);
+
+    Context context_;
+    ViewList views_;
+    std::map<std::string, std::shared_ptr<const sql::BatchQuery>> plans_;
+    std::map<std::string, Parameters> inferred_;  // by the declared types and the query
+};
+
+}  // namespace foreshard::pg
