@@ -28,6 +28,10 @@ constexpr auto kSilenceOfMember = std::chrono::milliseconds(1'500);
 // Two signs of life are missing: an answer may have been lost with them.
 constexpr auto kGap = std::chrono::milliseconds(1'250);
 
+// The timeouts grow once the engine needs longer than this to answer a probe.
+constexpr auto kUsualAnswerTime = std::chrono::milliseconds(250);
+constexpr int kSlownessMax = 8;
+
 std::string skewOf(const ClusterSnapshot& snapshot)
 {
     return skewText({.engine = protocolMeant(snapshot.protocol)});
@@ -75,7 +79,7 @@ public:
                           [this](const std::string& from, const Bytes& m) { onMessage(from, m); }));
         FS_TRY_STATUS(network_.dial(endpoint_, kEngine, "ctl"));
         std::unique_lock<std::mutex> lock(mutex_);
-        heardAt_ = Clock::now();
+        const Clock::time_point dialedAt = heardAt_ = Clock::now();
         partition_ = command.partition;
         const auto patience = kSilenceMax + static_cast<int>(others_) * kSilenceOfMember;
         while (!snapshot_) {
@@ -83,6 +87,8 @@ public:
             probe(lock, [this] { return snapshot_ || reply_; });
             if (reply_) return Error{reply_->code, reply_->message};
         }
+        slowness_ = static_cast<int>(
+            std::clamp<std::int64_t>((heardAt_ - dialedAt) / kUsualAnswerTime, 1, kSlownessMax));
         if (partition_ != kNoPartition && snapshot_->partition != partition_)
             return notPartitioned();
         if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
@@ -124,7 +130,8 @@ private:
         const bool another = std::abs(startOf(*snapshot_) - asked.start) > kInexactMs;
         if (another && !over) return "the engine has restarted";
         const bool passedOn = others_ > 0 || !snapshot_->machines.empty();
-        const bool lost = passedOn && gapEnded_ && Clock::now() - *gapEnded_ > kSilenceMax;
+        const bool lost =
+            passedOn && gapEnded_ && Clock::now() - *gapEnded_ > kSilenceMax * slowness_;
         return lost ? "the connection to the leader was lost" : nullptr;
     }
 
@@ -150,7 +157,7 @@ private:
         if (followsRelay_) send(status);
         status.partition = partition_;
         send(status);
-        heard_.wait_for(lock, kProbeEvery, done);
+        heard_.wait_for(lock, kProbeEvery * slowness_, done);
     }
 
     Result<Message> waitForReply(std::unique_lock<std::mutex>& lock, const Asked& asked)
@@ -159,7 +166,7 @@ private:
         const auto answered = [this] { return reply_.has_value(); };
         heard_.wait_for(lock, kProbeEvery, answered);
         while (!reply_) {
-            const bool silent = Clock::now() - heardAt_ > kSilenceMax;
+            const bool silent = Clock::now() - heardAt_ > kSilenceMax * slowness_;
             if (silent || Clock::now() - sent > kCommandMax) {
                 const char* const cause = others_ > 0
                                               ? ": the member that received it stopped responding"
@@ -199,7 +206,7 @@ private:
             heard_.notify_all();
             return;
         }
-        if (snapshot_ && Clock::now() - heardAt_ > kGap) gapEnded_ = Clock::now();
+        if (snapshot_ && Clock::now() - heardAt_ > kGap * slowness_) gapEnded_ = Clock::now();
         heardAt_ = Clock::now();
         if (snapshot != nullptr) {
             snapshot_ = std::move(*snapshot);
@@ -213,10 +220,11 @@ private:
     std::uint32_t partition_ = kNoPartition;
     std::size_t others_;                              // in the list, beside the first
     ProgressLine waiting_{"ctl", "", errorScreen()};  // e.g. for a restore
-    std::mutex mutex_;                                // guards the next eight
+    std::mutex mutex_;                                // guards the next nine
     std::condition_variable heard_;
     std::string member_ = kEngine;
     Clock::time_point heardAt_;
+    int slowness_ = 1;
     std::optional<Clock::time_point> gapEnded_;
     std::optional<ClusterSnapshot> snapshot_;
     std::optional<CommandReply> reply_;

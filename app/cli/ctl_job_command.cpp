@@ -6,6 +6,7 @@
 #include "engine/common/model/scaling/job_reports.h"
 #include "engine/server/host/pipeline_options.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <thread>
 
@@ -36,9 +37,23 @@ Result<JobSnapshot> askJobStatus(const CtlConnection& ctl)
         .withAdvice("use `foreshard run` or `foreshard cluster settings`");
 }
 
+// The cluster has answered before. The leader recognizes a repeated task by its number, so a
+// command whose reply was lost is sent again.
+Result<Message> askUntilAnswered(const CtlConnection& ctl, const Command& command)
+{
+    const auto deadline = std::chrono::steady_clock::now() + kClusterReturnsWithin;
+    for (bool hasSaid = false;; std::this_thread::sleep_for(kAskForTaskEvery)) {
+        Result<Message> answer = ctl.ask(command);
+        if (answer.ok() || answer.error().code != Errc::kUnavailable
+            || std::chrono::steady_clock::now() > deadline)
+            return answer;
+        if (!std::exchange(hasSaid, true)) say("the leader does not respond: asking again");
+    }
+}
+
 Result<CommandReply> askAboutJob(const CtlConnection& ctl, CommandBody body, bool isDryRun)
 {
-    FS_TRY(const Message answer, ctl.ask({1, isDryRun, 0, "ctl", std::move(body)}));
+    FS_TRY(const Message answer, askUntilAnswered(ctl, {1, isDryRun, 0, "ctl", std::move(body)}));
     const auto& reply = std::get<CommandReply>(answer);
     if (!reply.ok) return Error{reply.code, reply.message};
     return reply;
@@ -65,9 +80,16 @@ Result<std::string> listJobVersions(const CtlConnection& ctl)
     return ctl.json ? jobDocument({{"versions", all}}) : text;
 }
 
+// Each question costs the leader a status, so a long task is asked about less often.
+void restDuringTask(std::chrono::steady_clock::time_point began)
+{
+    std::this_thread::sleep_for(
+        std::clamp<Nanos>((std::chrono::steady_clock::now() - began) / 10, kAskForTaskEvery, 2s));
+}
+
 Result<JobChangePlan> askForPlan(const CtlConnection& ctl, const ManageJobCommand& command)
 {
-    for (;; std::this_thread::sleep_for(kAskForTaskEvery)) {
+    for (const auto began = std::chrono::steady_clock::now();; restDuringTask(began)) {
         FS_TRY(const CommandReply reply, askAboutJob(ctl, command, true));
         FS_TRY(const JobReport report, decodeFields<JobReport>(reply.job));
         if (report.state == JobTaskState::kFailed) return report.error();
@@ -86,8 +108,9 @@ std::string jobPlanLine(const JobChangePlan& plan)
 // The machines restart at a switch, so the cluster may be silent for a while.
 Result<std::string> awaitJobTask(const CtlConnection& ctl, std::uint64_t id)
 {
-    auto heardAt = std::chrono::steady_clock::now();
-    for (std::string said;; std::this_thread::sleep_for(kAskForTaskEvery)) {
+    const auto began = std::chrono::steady_clock::now();
+    auto heardAt = began;
+    for (std::string said;; restDuringTask(began)) {
         const Result<JobSnapshot> job = askJobStatus(ctl);
         const auto now = std::chrono::steady_clock::now();
         if (!job.ok() && now - heardAt > kClusterReturnsWithin) return job.error();

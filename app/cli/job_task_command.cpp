@@ -5,6 +5,7 @@
 #include "app/settings/add_option.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
+#include "engine/common/env/real/helper_thread.h"
 #include "engine/common/env/real/private_file.h"
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/plain_text.h"
@@ -15,11 +16,13 @@
 #include "engine/server/sql/login_files.h"
 
 #include <mutex>
+#include <thread>
 #include <unistd.h>
 
 namespace foreshard {
 namespace {
 
+constexpr Nanos kAbandonsWithin = 20s;
 constexpr Nanos kRosterArrivesWithin = 10s;
 
 Result<Membership> awaitRoster(const MachineFolder& folder, std::uint64_t version)
@@ -40,7 +43,7 @@ Result<ClusterBackup> savepointRequest(const JobDeployment& job)
     FS_TRY(request.words, runWordsOf(job.here.roster.settings));
     request.withHistory = isUndivided(job.here.roster);
     request.ask = std::bind_front(askLeaderThrough, job.folder);
-    request.say = job.say;
+    request.say = request.sayProgress = job.say;
     return request;
 }
 
@@ -55,6 +58,7 @@ Result<std::string> backUpForClient(const JobDeployment& job)
     PosixDisk disk;
     disk.keepPrivate(job.folder.path);
     FS_TRY_STATUS(disk.createDirectories(parent));
+    FS_TRY_STATUS(removeInterruptedBackups(parent));
     FS_TRY_STATUS(backUpCluster(request));
     if (!request.words.sql.empty())
         FS_TRY_STATUS(writePrivate(request.to + ".sql", request.words.sql + '\n'));
@@ -90,23 +94,33 @@ Result<std::vector<std::string>> checkLoginFiles(const JobDeployment& job)
     return notes;
 }
 
+// A change first gets some time to be abandoned through the other machines.
+void exitAfterMachine(pid_t serve, Nanos grace)
+{
+    while (::getppid() == serve)
+        std::this_thread::sleep_for(500ms);
+    std::this_thread::sleep_for(grace);
+    ::_exit(1);
+}
+
 Result<JobReport> runJobTask(const TaskFolder& folder)
 {
     std::mutex reporting;
     JobDeployment job;
     job.folder = {folder.machineData};
+    const pid_t serve = ::getppid();
     FS_TRY(job.request, folder.takeRequest());
+    const JobAction action = job.request.command.action;
+    const Nanos grace = createsVersion(action) ? kAbandonsWithin : Nanos{0};
+    startHelperThread("fs-parent", [=] { exitAfterMachine(serve, grace); }).detach();
     FS_TRY(job.here, awaitRoster(job.folder, job.request.rosterVersion));
     job.say = [&](const std::string& text) {
         const std::lock_guard lock(reporting);
         say(text);
         static_cast<void>(folder.write({folder.task, JobTaskState::kRunning, text}));
     };
-    job.isCancelled = [&folder, serve = ::getppid()] {
-        return folder.isCancelled() || ::getppid() != serve;
-    };
+    job.isCancelled = [&folder, serve] { return folder.isCancelled() || ::getppid() != serve; };
     JobReport report{folder.task, JobTaskState::kDone, "the job is unchanged"};
-    const JobAction action = job.request.command.action;
     FS_TRY(const std::vector<std::string> logins, checkLoginFiles(job));
     if (createsVersion(action) && job.request.isDryRun) {
         FS_TRY(report.plan, job.plan());

@@ -16,7 +16,6 @@
 namespace foreshard {
 namespace {
 
-constexpr Nanos kHelloEvery = 200ms;      // agents send heartbeats of their own
 constexpr Nanos kNodeHelloEvery = 100ms;  // the heartbeat of an earlier leader's node
 constexpr Nanos kAloneFor = 15s;
 constexpr Nanos kDrainNeedsLeaderWithin = 2s;
@@ -127,7 +126,10 @@ void MachineDoor::tick()
         heard_.alone();
     }
     table_.speaks(options_.self, options_.protocol);
-    if (options_.self.is(MachineRole::kControl)) say(kHere, hello_);
+    if (options_.self.is(MachineRole::kControl))
+        say(kHere, hello_);
+    else
+        table_.heard(options_.self, {}, hello_, now);  // measures this machine's own slowdown
     heard_.machines(table_.snapshot(term_ != 0 ? options_.self.key : leader_.key, now));
 }
 

@@ -75,6 +75,7 @@ public:
     void sayFarewell();
     NodeDoor nodeDoor();
     const Roster& roster() const { return table_.roster(); }
+    Slowdowns slowdowns() const { return table_.slowdowns(env_.strand.now()); }
 
     Status open(const std::string& name, Strand& strand, Handler handler) override
     {

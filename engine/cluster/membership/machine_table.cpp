@@ -41,6 +41,7 @@ bool MachineTable::heard(const Machine& machine, const std::string& way, const H
     Peer& peer = peers_[machine.key];
     const bool another = peer.process != 0 && peer.process != hello.process;
     if (another && !peer.ended && now - peer.heard < kKeepsWay) return false;
+    if (peer.process == hello.process) peer.slowdown.add(now, now - peer.heard - kHelloEvery);
     peer.way = way;
     peer.heard = now;
     peer.process = hello.process;
@@ -66,6 +67,19 @@ std::string MachineTable::wayTo(const Machine& machine) const
 {
     const auto peer = peers_.find(machine.key);
     return peer == peers_.end() ? std::string() : peer->second.way;
+}
+
+Slowdowns MachineTable::slowdowns(Instant now) const
+{
+    Slowdowns all;
+    for (const Machine& machine : roster_.machines) {
+        const auto peer = peers_.find(machine.key);
+        if (peer == peers_.end()) continue;
+        const Slowdown one = all.byMachine[machine.name] = peer->second.slowdown.at(now);
+        all.ofAll = std::max(all.ofAll, one);
+        if (machine.is(MachineRole::kControl)) all.ofControl = std::max(all.ofControl, one);
+    }
+    return all;
 }
 
 std::vector<MachineSnapshot> MachineTable::snapshot(const std::string& leaderKey, Instant now) const

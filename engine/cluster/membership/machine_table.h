@@ -2,6 +2,7 @@
 // MachineTable is what one machine knows of the others: the roster, who is behind a name of the
 // network, the way back to each, and when it was heard. Pure.
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/membership/slowdown.h"
 #include "engine/common/model/machine_snapshot.h"
 
 #include <map>
@@ -9,6 +10,8 @@
 #include <vector>
 
 namespace foreshard {
+
+inline constexpr Nanos kHelloEvery = 200ms;  // agents send heartbeats of their own
 
 // The name under which every machine dials one with kControl.
 std::string dialedName(const Machine& machine);
@@ -35,12 +38,14 @@ public:
     // By which its last Hello came; empty: none did.
     std::string wayTo(const Machine& machine) const;
     std::vector<MachineSnapshot> snapshot(const std::string& leaderKey, Instant now) const;
+    Slowdowns slowdowns(Instant now) const;
 
 private:
     struct Peer {
         MachineUsage usage;
         std::string way;
         Instant heard;
+        SlowdownMeter slowdown;
         std::uint64_t process = 0;
         bool ended = false;
         std::string version;

@@ -19,9 +19,10 @@ constexpr Nanos kAskedAgain = 2s;  // by then, or whoever asked has given up
 constexpr std::int64_t kHeardMs = 500;
 constexpr char kOwnRequest[] = "keeper";  // in place of a sender
 
-bool isHeard(const MachineSnapshot& seen)
+bool isHeard(const MachineSnapshot& seen, const Slowdowns& slowdowns)
 {
-    return seen.lastHeardMs >= 0 && seen.lastHeardMs < kHeardMs;
+    return seen.lastHeardMs >= 0
+           && seen.lastHeardMs * 1ms < slowdowns.of(seen.name).stretch(kHeardMs * 1ms);
 }
 
 std::string whoHas(const Roster& roster, const std::string& key)
@@ -84,6 +85,12 @@ void RosterKeeper::tick()
     settleMembers();
     upgradeFormat();
     repeatRequests();
+}
+
+void RosterKeeper::setSlowdowns(Slowdowns slowdowns)
+{
+    slowdowns_ = std::move(slowdowns);
+    if (options_.raft != nullptr) options_.raft->stretchTimeouts(slowdowns_.ofControl.factor);
 }
 
 void RosterKeeper::request(RosterWish wish, Nanos timeout, std::function<void(const Status&)> done)
@@ -225,8 +232,8 @@ Status RosterKeeper::checkMajority(const Machine& without) const
         const Machine* machine = machineNamed(*logged_, seen.name);
         const bool votes = machine != nullptr && machine->is(MachineRole::kControl)
                            && members.isVoter(machine->member);
-        if (votes && isHeard(seen)) ++heard;
-        if (votes && !isHeard(seen)) silent += ' ' + seen.name;
+        if (votes && isHeard(seen, slowdowns_)) ++heard;
+        if (votes && !isHeard(seen, slowdowns_)) silent += ' ' + seen.name;
     }
     if (isMajority(members, heard)) return {};
     return Error{Errc::kBusy,
@@ -275,7 +282,7 @@ bool RosterKeeper::handOver(const std::function<bool(const MachineSnapshot&)>& f
     std::rotate(inTurn.begin(), self, inTurn.end());
     for (const MachineSnapshot& seen : inTurn) {
         const Machine* machine = machineNamed(*logged_, seen.name);
-        if (!isHeard(seen) || machine == nullptr || machine->key == options_.self.key) continue;
+        if (!isHeard(seen, slowdowns_) || machine == nullptr || machine->key == options_.self.key) continue;
         if (!mayLead(*logged_, *machine) || (fits && !fits(seen))) continue;
         if (options_.raft == nullptr) options_.resign();
         if (options_.raft == nullptr || options_.raft->handOver(machine->member).ok()) return true;

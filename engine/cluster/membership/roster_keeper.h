@@ -5,6 +5,7 @@
 // A lead that falls to a machine without kEdge is handed on. Lives on the strand of the log's
 // member.
 #include "engine/cluster/membership/format_policy.h"
+#include "engine/cluster/membership/slowdown.h"
 #include "engine/storage/consensus/raft_member.h"
 #include "engine/storage/control_log/replicated_log.h"
 #include "engine/common/env/env.h"
@@ -56,6 +57,9 @@ public:
     Status checkMajority(const Machine& without) const;
     void saw(std::vector<MachineSnapshot> machines);
     const std::vector<MachineSnapshot>& machines() const { return machines_; }
+    // Also stretches the election timeout.
+    void setSlowdowns(Slowdowns slowdowns);
+    const Slowdowns& slowdowns() const { return slowdowns_; }
     // Switches the data format if these machines read the new one. REQUIRES: isReady().
     void upgradeFormat(Awaited awaited = Awaited::kAll);
     // Asks another machine to lead, one that `fits` if that is set. False: none is there.
@@ -85,6 +89,7 @@ private:
     Bytes sealed_;  // of logged_
     std::optional<Roster> logged_;
     std::vector<MachineSnapshot> machines_;
+    Slowdowns slowdowns_;
     std::map<std::uint64_t, Request> requests_;
     std::uint64_t lastRequest_ = 0;
     bool leads_ = false;

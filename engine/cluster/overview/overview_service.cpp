@@ -45,6 +45,10 @@ public:
         const bool asksStatus = std::holds_alternative<StatusCommand>(command.body);
         if (command.partition != kNoPartition || !port_.view.allowsGuests()) return false;
         if (!asksStatus && !CommandDispatch::takes(command)) return false;
+        const auto isRepeated = [&client](const Held& one) {
+            return one.client == client && std::holds_alternative<StatusCommand>(one.command.body);
+        };
+        if (asksStatus && std::ranges::any_of(held_, isRepeated)) return true;
         if (held_.size() >= kHeldCommandsMax) {
             if (asksStatus) return false;
             return Error{Errc::kBusy, "too many commands are waiting: try again in a moment"};
@@ -95,7 +99,8 @@ private:
         std::size_t shards = 0;
         for (const CoordinatorView::Partition& one : port_.view.partitions())
             shards += one.summary.partitions.front().shards;
-        const Instant oldest = wantedAt - kDetailsFreshFor * slowPace(shards);
+        const Nanos freshFor = port_.view.stretch(kDetailsFreshFor);
+        const Instant oldest = wantedAt - freshFor * slowPace(shards);
         bool ready = true;
         for (std::uint32_t id = 0; id < partitions_.size(); ++id) {
             Partition& partition = partitions_[id];
@@ -105,8 +110,7 @@ private:
                 partition.awaitedSince.reset();
                 continue;
             }
-            if (partition.askedAt < needed || now() - partition.askedAt >= kDetailsFreshFor)
-                ask(id);
+            if (partition.askedAt < needed || now() - partition.askedAt >= freshFor) ask(id);
             if (partition.awaitedSince && now() - *partition.awaitedSince < kDetailsAwaitedFor)
                 ready = false;
         }

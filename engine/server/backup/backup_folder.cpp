@@ -146,6 +146,22 @@ Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint6
     return status;
 }
 
+Status removeInterruptedBackups(const std::string& parent)
+{
+    PosixDisk disk;
+    FS_TRY(const std::vector<std::string> names, disk.list(parent));
+    for (const std::string& name : names) {
+        const DataDirectory folder = DataDirectory(parent).at(name);
+        // Exactly what writeBackup() leaves when its process is killed.
+        Result<std::vector<std::string>> rest = disk.list(folder.path());
+        if (!rest.ok() || std::erase(*rest, "LOCK") == 0) continue;
+        std::erase(*rest, "partitions");
+        if (rest->empty() && disk.lock(folder.lock()).ok())
+            FS_TRY_STATUS(removeTree(folder.path()));
+    }
+    return {};
+}
+
 Status embedRepository(Disk& disk, const DataDirectory& data)
 {
     FS_TRY_STATUS(uploadCheckpoints(disk, data, embeddedUri(data), kEmbeddedId)

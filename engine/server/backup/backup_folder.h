@@ -21,6 +21,8 @@ struct SavedJob {
 // kInvalid: `path` is not empty.
 Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint64_t sinkStream,
                    const std::function<Status()>& fill);
+// Deletes the folders in `parent` whose writeBackup() was killed.
+Status removeInterruptedBackups(const std::string& parent);
 DataDirectory backupPartition(const std::string& path, std::uint32_t partition);
 
 // Copies what the directory's control log needs from the repository of `disk` into the directory.

@@ -1,5 +1,6 @@
 #include "engine/server/backup/cluster_backup.h"
 
+#include "engine/common/model/plain_text.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/server/backup/run_backup.h"
@@ -12,6 +13,7 @@
 namespace foreshard {
 namespace {
 
+constexpr Nanos kRenewSavepointEvery = 5s;
 constexpr Nanos kAskForSavepointAgain = 300ms;
 
 // The copy of an undivided job is the directory of a run.
@@ -37,6 +39,7 @@ Status copyCut(const ClusterBackup& request, const SavepointCut& cut)
 {
     FS_TRY(const SavedJob job, copyLogs(request, cut));
     for (std::uint32_t i = 0; i < job.folders.size(); ++i) {
+        request.sayProgress("copying the checkpoints of " + partitionName(i));
         FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&] {
                           return embedRepository(*job.disks[i], job.folders[i]);
                       }).during(partitionName(i)));
@@ -44,16 +47,24 @@ Status copyCut(const ClusterBackup& request, const SavepointCut& cut)
     return {};
 }
 
+// If the savepoint expires, a copy either fails or is complete all the same.
+template <class Work>
+auto whileRenewingSavepoint(const ClusterBackup& request, const std::string& name, Work work)
+{
+    auto outcome = std::async(std::launch::async, std::move(work));
+    Command renewal = jobSavepointCommand(SavepointAction::kCreate, name);
+    renewal.dryRun = true;
+    while (outcome.wait_for(kRenewSavepointEvery) != std::future_status::ready) {
+        const Result<CommandReply> reply = request.ask(renewal);
+        if (reply.ok() && !reply->history.empty()) request.sayProgress(printable(reply->history));
+    }
+    return outcome.get();
+}
+
 Status saveAndCopy(const ClusterBackup& request, const std::string& name)
 {
     FS_TRY(const SavepointCut cut, takeSavepoint(request, name));
-    auto copied = std::async(std::launch::async, [&] { return copyCut(request, cut); });
-    Command renewal = jobSavepointCommand(SavepointAction::kCreate, name);
-    renewal.dryRun = true;
-    // If the savepoint expires, the copy either fails or is complete all the same.
-    while (copied.wait_for(kSavepointLease / 8) != std::future_status::ready)
-        static_cast<void>(request.ask(renewal));
-    return copied.get();
+    return whileRenewingSavepoint(request, name, [&] { return copyCut(request, cut); });
 }
 
 }  // namespace
@@ -62,7 +73,9 @@ Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::stri
 {
     const auto deadline = std::chrono::steady_clock::now() + request.patience;
     for (;; std::this_thread::sleep_for(kAskForSavepointAgain)) {
-        const auto reply = request.ask(jobSavepointCommand(SavepointAction::kCreate, name));
+        const auto reply = whileRenewingSavepoint(request, name, [&] {
+            return request.ask(jobSavepointCommand(SavepointAction::kCreate, name));
+        });
         if (reply.ok()) {
             const std::optional<SavepointCut> cut = decodeSavepointCut(reply->history);
             if (!cut || cut->size() != partitionCountOf(request.here.roster))

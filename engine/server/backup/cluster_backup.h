@@ -17,6 +17,8 @@ struct ClusterBackup {
     // Sends a command to the leader; a refusal is an error. Any thread.
     std::function<Result<CommandReply>(const Command&)> ask;
     std::function<void(const std::string&)> say;
+    // Of a step that takes long. Any thread.
+    std::function<void(const std::string&)> sayProgress = [](const std::string& /*text*/) {};
 };
 
 // Repeats a savepoint that fails for a passing reason.

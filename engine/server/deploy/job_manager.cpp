@@ -17,6 +17,7 @@ namespace foreshard {
 namespace {
 
 constexpr char kJobTaskKey[] = "job/task";
+constexpr Nanos kOrderTaskEvery = 100ms;
 constexpr Nanos kTaskSilenceMax = 15s;
 // Workers that restart for other settings are still listed as running for a moment.
 constexpr Nanos kRestartShowsWithin = 1s;
@@ -89,9 +90,11 @@ public:
         if (!isRunning() || run_.isCommitting) return;
         if (run_.switchedAt) return awaitPartitions();
         const std::string& machine = task_.shown.machine;
-        if (port_.view.now() - run_.heardAt > kTaskSilenceMax)
+        if (port_.view.now() - run_.heardAt > port_.view.stretch(kTaskSilenceMax))
             return end(JobReport::failure(
                 0, {Errc::kUnavailable, "machine " + machine + " stopped responding: try again"}));
+        if (port_.view.now() < run_.nextOrderAt) return;
+        run_.nextOrderAt = port_.view.now() + port_.view.stretch(kOrderTaskEvery);
         order(machine, {task_.shown.id, run_.cancels, run_.request});
     }
 
@@ -136,6 +139,7 @@ private:
         bool isCommitting = false;
         bool cancels = false;
         std::optional<Nanos> switchedAt = {};
+        Nanos nextOrderAt{0};
     };
     struct DryRun {
         std::string client;
@@ -341,13 +345,14 @@ private:
     {
         const Nanos waited = port_.view.now() - run_.switchedAt.value_or(Nanos{0});
         const std::string version = "version " + std::to_string(versions_.current().shown.number);
-        bool runs =
-            waited >= kRestartShowsWithin && roster().change.step != GenerationStep::kSwitched;
+        bool runs = waited >= port_.view.stretch(kRestartShowsWithin)
+                    && roster().change.step != GenerationStep::kSwitched;
         for (const PartitionAssignment& assigned : port_.view.table().rows) {
             const PartitionState state = port_.view.workerState(assigned.partition);
             if (state == PartitionState::kRunning || state == PartitionState::kDone) continue;
             runs = false;
-            const bool fails = state == PartitionState::kFailing && waited >= kNewJobFailsAfter;
+            const bool fails = state == PartitionState::kFailing
+                               && waited >= port_.view.stretch(kNewJobFailsAfter);
             if (!fails && !run_.cancels) continue;
             const std::string problem = port_.view.describe(assigned.partition).problem;
             return finish(false, version + " is deployed, but " + partitionName(assigned.partition)

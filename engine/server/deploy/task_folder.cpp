@@ -4,9 +4,22 @@
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/private_file.h"
 
+#include <charconv>
 #include <filesystem>
 
 namespace foreshard {
+
+std::vector<TaskFolder> TaskFolder::allOf(const std::string& machineData)
+{
+    std::vector<TaskFolder> all;
+    TaskFolder one{machineData};
+    const Result<std::vector<std::string>> names = PosixDisk().list(one.parent());
+    if (!names.ok()) return all;
+    for (const std::string& name : *names)
+        if (std::from_chars(name.data(), name.data() + name.size(), one.task).ec == std::errc{})
+            all.push_back(one);
+    return all;
+}
 
 bool TaskFolder::exists() const
 {

@@ -9,6 +9,8 @@ struct TaskFolder {
     std::string machineData;
     std::uint64_t task = 0;
 
+    static std::vector<TaskFolder> allOf(const std::string& machineData);
+
     std::string parent() const { return machineData + "/tasks"; }
     std::string path() const { return parent() + '/' + std::to_string(task); }
     std::string lock() const { return path() + "/lock"; }

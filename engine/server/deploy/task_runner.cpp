@@ -19,17 +19,15 @@ namespace {
 constexpr std::size_t kRunningTasksMax = 4;
 constexpr Nanos kTaskFolderLasts = 10min;
 
-void removeOldTasks(const std::string& parent)
+void removeOldTasks(const std::string& machineData)
 {
     namespace fs = std::filesystem;
-    std::error_code error;
-    fs::directory_iterator task(parent, error);
-    for (; !error && task != fs::directory_iterator(); task.increment(error)) {
+    const auto oldest = fs::file_time_type::clock::now() - kTaskFolderLasts;
+    for (const TaskFolder& task : TaskFolder::allOf(machineData)) {
         std::error_code ignored;
-        const auto oldest = fs::file_time_type::clock::now() - kTaskFolderLasts;
-        const auto holder = lockHolder(task->path() / "lock");
-        if (holder.ok() && !*holder && task->last_write_time(ignored) < oldest)
-            fs::remove_all(task->path(), ignored);
+        const auto holder = lockHolder(task.lock());
+        if (holder.ok() && !*holder && fs::last_write_time(task.path(), ignored) < oldest)
+            fs::remove_all(task.path(), ignored);
     }
 }
 
@@ -79,7 +77,7 @@ private:
         if (children_.size() >= kRunningTasksMax)
             return Error{Errc::kBusy, "too many changes are being checked"}.withAdvice(
                 "try again in a moment");
-        removeOldTasks(task.parent());
+        removeOldTasks(folder_.path);
         FS_TRY_STATUS(task.create(request));
         FS_TRY(const UniqueFd lock, openPrivate(task.lock(), O_RDWR | O_CREAT, "open lock"));
         if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0)
@@ -88,6 +86,7 @@ private:
             commandLineProgram(),     "cluster", "task", "--data", folder_.path, "--id",
             std::to_string(task.task)};
         FS_TRY(auto child, ChildProcess::startSession(command, lock, task.log()));
+        FS_TRY_STATUS(noteInLock(task.lock(), std::to_string(child->id())));  // for `cluster down`
         children_.emplace_back(std::move(child))->release();
         return {};
     }

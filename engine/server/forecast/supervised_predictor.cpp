@@ -7,6 +7,7 @@
 #include "engine/forecast/predict/predictor_service.h"
 #include "engine/server/host/predictor_model.h"
 #include "engine/server/host/program_paths.h"
+#include "engine/server/machine/child_priority.h"
 
 #include <unistd.h>
 
@@ -14,6 +15,7 @@ namespace foreshard {
 
 Error runSupervisedPredictor(const SupervisedPredictor& options)
 {
+    yieldToParentProcess();
     ZmqNetwork network;
     PredictorService::Options service;
     if (const Status status = network.listen(options.listen, service.name); !status.ok())

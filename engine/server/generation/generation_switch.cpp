@@ -39,6 +39,7 @@ public:
         FS_TRY_STATUS(begin());
         GenerationWork preparation{next_, cluster_, isAbandoned_, afterSwitch_};
         preparation.stop.to = folder_;
+        preparation.stop.sayProgress = cluster_.say;
         preparation.stop.say = [](const std::string& /*text*/) {};
         Status status = renew();
         if (status.ok()) status = whileRenewing([this] { return replaceNote(); });
@@ -149,10 +150,14 @@ private:
     Status whileRenewing(const std::function<Status()>& work)
     {
         std::future<Status> outcome = std::async(std::launch::async, work);
-        while (outcome.wait_for(kRenewChangeEvery) != std::future_status::ready) {
+        for (Nanos rest = kRenewChangeEvery; outcome.wait_for(rest) != std::future_status::ready;) {
+            const auto began = std::chrono::steady_clock::now();
             if (isCancelled()) isAbandoned_ = true;
             const Status renewed = renew();
             if (!renewed.ok() && renewed.error().code == Errc::kStale) isAbandoned_ = true;
+            // An overloaded leader grants a longer lease, and is asked less often.
+            rest = std::clamp<Nanos>(4 * (std::chrono::steady_clock::now() - began),
+                                     kRenewChangeEvery, 3 * kRenewChangeEvery);
         }
         return outcome.get();
     }

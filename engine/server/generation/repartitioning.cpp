@@ -1,4 +1,6 @@
 #include "engine/common/base/crash_point.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/query/compiled/compiled_job.h"
 #include "engine/server/backup/cluster_restore.h"
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/partition/blocking_calls.h"
@@ -12,13 +14,18 @@ namespace {
 
 // A sink in the mode `committed` receives the last outputs only with a checkpoint. If a request is
 // lost, the shard's interval still ends.
-Status requestLastCheckpoints(const ClusterBackup& cluster, const SavedJob& job)
+Status requestLastCheckpoints(const ClusterBackup& cluster, const SavedJob& job,
+                              const std::atomic<bool>& areNeeded)
 {
     return runInParallel(job.folders.size(), [&](std::size_t partition) -> Status {
         FS_TRY(const ControlState state,
                SingleControlLog::read(*job.disks[partition], job.folders[partition]));
+        FS_TRY(const StreamSchema schema, schemaOf(*job.disks[partition], job.folders[partition]));
+        FS_TRY(const auto compiled, compileJob(schema));
         for (const auto& [shard, owner] : state.assignment.shards) {
-            if (state.assignment.logsSource(owner)) continue;
+            if (!areNeeded || state.assignment.logsSource(owner)
+                || compiled->routeOf(owner.stage).to != OutputRoute::To::kSink)
+                continue;
             Command command;
             command.id = 1;  // the client takes a reply with 0 for that to its own probe
             command.body = CheckpointCommand{shard};
@@ -38,9 +45,12 @@ Status seedFromSavepoint(const GenerationWork& preparation)
     FS_TRY(const SavepointCut cut, preparation.stopSources());
     // The stopped partitions delete no checkpoint, so the division reads them in place.
     FS_TRY(const SavedJob job, copyLogs(stop, cut));
-    const auto requested =
-        std::async(std::launch::async, [&] { return requestLastCheckpoints(stop, job); });
-    FS_TRY_STATUS(seedCluster(job, next.words, next.roster, {}, next.cluster.patience));
+    std::atomic<bool> needsCheckpoints{true};
+    const auto requested = std::async(
+        std::launch::async, [&] { return requestLastCheckpoints(stop, job, needsCheckpoints); });
+    const Status seeded = seedCluster(job, next.words, next.roster, {}, next.cluster.patience);
+    needsCheckpoints = false;
+    FS_TRY_STATUS(seeded);
     requested.wait();
     crashPoint("change.built");
     return fenceGeneration(stop.here.roster, cut);

@@ -4,6 +4,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/private_file.h"
+#include "engine/server/deploy/task_folder.h"
 #include "engine/server/host/program_paths.h"
 #include "engine/server/local_cluster/launcher.h"
 #include "engine/server/local_cluster/readiness.h"
@@ -197,6 +198,11 @@ Result<std::size_t> stopLocalCluster(const LocalFolder& folder, const LocalContr
     for (std::uint32_t index = 0; index < LocalLayout::kMostMachines; ++index)
         services.push_back(folder.machineService(index));
     FS_TRY(const std::size_t machines, stopServices(services, controls));
+    std::vector<LocalService> tasks;
+    for (std::uint32_t index = 0; index < LocalLayout::kMostMachines; ++index)
+        for (const TaskFolder& task : TaskFolder::allOf(folder.machine(index).path))
+            tasks.push_back({"task " + std::to_string(task.task), task.lock(), task.log()});
+    FS_TRY_STATUS(stopServices(tasks, controls));
     FS_TRY(const std::size_t brokers, stopServices({folder.brokerService()}, controls));
     return machines + brokers;
 }

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/history/cluster_recorder.h"
 #include "engine/cluster/membership/partition_count.h"
+#include "engine/common/env/real/background_priority.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/machine_silence.h"
 #include "engine/server/host/history_file.h"
@@ -15,7 +16,7 @@ Status MachineHistory::open(const MachineOptions& machine, const Roster& roster,
              std::bind_front(machine.log, LogLevel::kWarning)};
     if (bytesMax == 0 || awaitsUpgrade(roster) || !createHistoryFile(file_.path, machine.log))
         return {};
-    strand_.emplace("fs-history");
+    strand_.emplace("fs-history").post(useBackgroundPriority);
     if (isUndivided(roster)) {
         // Creates the tables now, so that the engine and the mirror do not both try to.
         static_cast<void>(HistoryStore::open(file_.path, bytesMax));
@@ -24,7 +25,8 @@ Status MachineHistory::open(const MachineOptions& machine, const Roster& roster,
     writer_.emplace(*strand_,
                     HistoryDriver::Options{machine.folder.path, bytesMax, file_.trouble, {}, true});
     strand_->post([this] { writer_->start(); });
-    return reader_.emplace(network, file_.path).start(readStrand_.emplace("fs-history-read"));
+    readStrand_.emplace("fs-history-read").post(useBackgroundPriority);
+    return reader_.emplace(network, file_.path).start(*readStrand_);
 }
 
 void MachineHistory::addTo(PartitionMachine::Options& machine)

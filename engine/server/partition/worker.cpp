@@ -8,6 +8,7 @@
 #include "engine/common/wire/partition_codec.h"
 #include "engine/common/wire/senders.h"
 #include "engine/job/directory/sink_check.h"
+#include "engine/server/machine/child_priority.h"
 #include "engine/server/machine/outage_watch.h"
 #include "engine/server/machine/take_over.h"
 #include "engine/server/partition/connectors/job_change_service.h"
@@ -388,6 +389,7 @@ Status runWorker(const MachineOptions& options, std::uint32_t partition)
         || type != SOCK_SEQPACKET)
         return Error{Errc::kInvalid,
                      "--worker: only `foreshard serve` starts workers: remove the flag"};
+    yieldToParentProcess();
     nameThisThread("foreshard-p" + std::to_string(partition));
     FS_TRY(Membership here, options.folder.read());
     // The machine is about to restart with a new generation.

@@ -13,6 +13,9 @@ class ElectionClock {
 public:
     ElectionClock(Nanos timeout, std::uint64_t seed) : timeout_(timeout), random_(seed) {}
 
+    Nanos timeout() const { return timeout_; }
+    void setTimeout(Nanos timeout) { timeout_ = timeout; }
+
     void heardLeader(Instant now)
     {
         heard_ = now;

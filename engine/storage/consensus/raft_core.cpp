@@ -90,6 +90,13 @@ RaftRole RaftCore::role() const
     return self_.log.members().isVoter(self_.id) ? RaftRole::kFollower : RaftRole::kLearner;
 }
 
+void RaftCore::stretchTimeouts(double factor)
+{
+    const auto timeout = std::chrono::duration_cast<Nanos>(options_.electionTimeout * factor);
+    if (!leader_ && timeout > clock_.timeout()) due_ = due_ + (timeout - clock_.timeout());
+    clock_.setTimeout(timeout);
+}
+
 Nanos RaftCore::patience()
 {
     const RaftMembers& members = self_.log.members();
@@ -125,7 +132,7 @@ void RaftCore::tick(Instant now, RaftEffects& effects)
     if (leader_) {
         due_ = now + options_.heartbeat;
         const Nanos silence = now - leader_->heardByMajority(now);
-        if (silence >= options_.electionTimeout && !mutant(Mutant::kRaftLeadsForEver))
+        if (silence >= clock_.timeout() && !mutant(Mutant::kRaftLeadsForEver))
             return follow(now, self_.term,
                           {.why = RoleChange::Why::kNoMajority, .silence = silence}, effects);
         if (leader_->handover() && now >= leader_->handover()->until) leader_->endHandover();
@@ -251,7 +258,7 @@ void RaftCore::take(Instant now, const RaftMessage& message, const VoteAsked& as
     if (!self_.vote) {
         self_.vote = candidate;
         keepVote(effects);
-        due_ = now + options_.electionTimeout;
+        due_ = now + clock_.timeout();
     }
     if (mutant(Mutant::kRaftVotesBeforeDisk)) return say(When::kNow, candidate, answer, effects);
     say(When::kKept, candidate, answer, effects);
@@ -478,7 +485,7 @@ Status RaftCore::handOver(Instant now, MemberId to, RaftEffects& effects)
         return Error{Errc::kInvalid,
                      "hand over to " + nameOf(to)
                          + ": it is not another voter: choose one of the followers"};
-    leader_->handOver({to, now + options_.electionTimeout}, effects);
+    leader_->handOver({to, now + clock_.timeout()}, effects);
     return {};
 }
 

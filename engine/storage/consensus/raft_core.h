@@ -45,6 +45,8 @@ public:
     // When tick() has something to do.
     Instant due() const { return due_; }
     void tick(Instant now, RaftEffects& effects);
+    // Multiplies Options::electionTimeout. Safety does not depend on any timeout.
+    void stretchTimeouts(double factor);
     // From anybody: what does not make sense is dropped.
     void receive(Instant now, const RaftMessage& message, RaftEffects& effects);
     // The first `count` of all KeepVote, KeepEntries and KeepSnapshotPart so far are durable.

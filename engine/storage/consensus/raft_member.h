@@ -59,6 +59,7 @@ public:
     Status propose(SharedBytes command);
     Status changeMembers(RaftMembers members);
     Status handOver(MemberId to);
+    void stretchTimeouts(double factor) { core_->stretchTimeouts(factor); }
     // Faults on purpose: nobody hears it, and it hears nobody; its writes take 900 ms.
     void isolate(Nanos span) { isolatedUntil_ = env_.strand.now() + span; }
     void slowDisk(Nanos span) { slowUntil_ = env_.strand.now() + span; }

@@ -53,9 +53,9 @@ void Agent::tick()
         for (auto& [id, worker] : workers_)
             worker.heard = now;
     }
-    if (drained_ && now - coordinatorHeard_ > kDrainNeedsAnswerWithin)
+    if (drained_ && now - coordinatorHeard_ > slowdown_.stretch(kDrainNeedsAnswerWithin))
         std::exchange(drained_, {})(false);
-    if (now - coordinatorHeard_ > kTimesExpireAfter) takeTimes({});
+    if (now - coordinatorHeard_ > slowdown_.stretch(kTimesExpireAfter)) takeTimes({});
     reconcile();
 }
 
@@ -135,8 +135,8 @@ void Agent::reconcile(Worker& worker, Instant now)
             state.failures = 0;
             hasRun_ = hasRun_ || worker.guest;
         }
-        const bool overdue =
-            worker.killAt ? now >= *worker.killAt : now - worker.heard > kWorkerSilence;
+        const bool overdue = worker.killAt ? now >= *worker.killAt
+                                           : now - worker.heard > slowdown_.stretch(kWorkerSilence);
         if (overdue && !std::exchange(worker.killed, true)) processes_.kill(state.partition);
         return;
     }

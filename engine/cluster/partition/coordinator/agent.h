@@ -2,6 +2,7 @@
 // Agent starts and stops one machine's workers according to the last partition table it received,
 // restarts workers that exit, and reports to the coordinator. The agent needs no leader to keep its
 // workers running. Lives on the machine's strand.
+#include "engine/cluster/membership/slowdown.h"
 #include "engine/cluster/partition/coordinator/loss_board.h"
 #include "engine/cluster/partition/coordinator/partition_workers.h"
 #include "engine/common/base/log.h"
@@ -42,6 +43,8 @@ public:
     std::string ownerOf(std::uint32_t partition) const;
     LossBoard& losses() { return losses_; }
 
+    // Of this machine.
+    void setSlowdown(Slowdown slowdown) { slowdown_ = slowdown; }
     // For new settings.
     void restartWorkers();
     // Asks the coordinator to move the partitions away. `done` is called once they have moved, or
@@ -84,6 +87,7 @@ private:
     std::map<std::uint32_t, PartitionAssignment> rows_;
     AgentReport header_;  // of the next report
     LossBoard losses_;
+    Slowdown slowdown_;
     Instant lastTick_;
     Instant coordinatorHeard_;
     std::vector<TableTime> times_;

@@ -16,6 +16,7 @@ namespace {
 
 constexpr Nanos kCoordinatorTick = 100ms;
 constexpr std::uint64_t kTicksPerSnapshot = 2;
+constexpr Nanos kSnapshotPeriodMax = 600ms;  // a console takes a longer silence for a failure
 constexpr Nanos kCommitWaitMax = 5s;
 constexpr std::uint32_t kExitsBeforeResigning = 4;
 constexpr Nanos kResignAfter = 10s;
@@ -178,11 +179,13 @@ Coordinator::~Coordinator()
 void Coordinator::tick()
 {
     env_.strand.postAfter(kCoordinatorTick, lifetime_.guard([this] { tick(); }));
-    view_.tick(running_.tick(env_.strand.now()), keeper_.roster(), keeper_.machines());
+    view_.tick(running_.tick(env_.strand.now()), keeper_.roster(), keeper_.machines(),
+               keeper_.slowdowns());
     for (const Say& event : view_.takeEvents())
         note(event);
     // A leader whose disk is full or hangs can move no partition, not even its own.
-    if (core_.isCommitted() || (view_.now() - settledAt_ > kCommitWaitMax && keeper_.handOver()))
+    if (core_.isCommitted()
+        || (view_.now() - settledAt_ > view_.stretch(kCommitWaitMax) && keeper_.handOver()))
         settledAt_ = view_.now();
     for (const auto& service : services_.all)
         if (view_.isComplete()) service->tick();
@@ -190,8 +193,11 @@ void Coordinator::tick()
         core_.decide(keeper_.roster().change.step == GenerationStep::kPreparing);
     commit();
     if (shouldResign()) keeper_.handOver();
-    if (++ticks_ % kTicksPerSnapshot == 0 && hasStatus())
-        clients_.publish([this] { return *snapshot(); });
+    const Nanos period =
+        std::min(view_.stretch(kTicksPerSnapshot * kCoordinatorTick), kSnapshotPeriodMax);
+    if (++ticks_ * kCoordinatorTick < period || !hasStatus()) return;
+    ticks_ = 0;
+    clients_.publish([this] { return *snapshot(); });
 }
 
 bool Coordinator::hasStatus() const

@@ -173,7 +173,7 @@ bool CoordinatorCore::canMoveLive(std::uint32_t partition) const
     const CoordinatorView::Partition& known = view_.partitions()[partition];
     const PartitionState state = view_.workerState(partition);
     return view_.allowsGuests() && known.worker.alive && !known.replaced
-           && view_.now() - known.summarizedAt < kSummaryOverdue
+           && view_.now() - known.summarizedAt < view_.stretch(kSummaryOverdue)
            && (state == PartitionState::kRunning || state == PartitionState::kStarting);
 }
 
@@ -224,7 +224,7 @@ void CoordinatorCore::relocateIfFailing(PartitionAssignment& row)
     const ProblemCode code = partition.summary.source.problemCode;
     const bool disk = code == ProblemCode::kDiskFull || code == ProblemCode::kDiskLow;
     if (partition.worker.failures < kExitsBeforeRelocation
-        && now - *partition.failingSince < (disk ? kDiskPatience : kBrokerPatience))
+        && now - *partition.failingSince < (disk ? kDiskPatience : view_.stretch(kBrokerPatience)))
         return;
     // If the broker is down, every machine is suspect and nothing moves.
     const std::string to = placement().leastLoaded(Fitness::kHealthy, row.owner);

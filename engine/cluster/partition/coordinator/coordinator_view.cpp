@@ -60,9 +60,10 @@ CoordinatorView::CoordinatorView(Term term, PartitionTable table, std::string le
 }
 
 void CoordinatorView::tick(Nanos ran, const Roster& roster,
-                           const std::vector<MachineSnapshot>& seen)
+                           const std::vector<MachineSnapshot>& seen, const Slowdowns& slowdowns)
 {
     now_ += ran;
+    slowdown_ = slowdowns.ofAll;
     allowsGuests_ = roster.dataFormat >= kFirstFormatWithGuests;
     isUndivided_ = foreshard::isUndivided(roster);
     std::erase_if(hosts_, [&roster](const auto& one) {
@@ -75,10 +76,13 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
         if (joined) one = {machine, {}, NodeState::kStarting, now_};
         const auto hello = std::ranges::find(seen, machine.name, &MachineSnapshot::name);
         const Nanos quiet = (hello == seen.end() ? -1 : hello->lastHeardMs) * 1ms;
-        one.isSilent = quiet > kNodeSilence;
-        if (now_ - one.heard >= (quiet >= kLostAfter ? kLostAfter : kGivenUpAfter))
+        const Slowdown slowdown = slowdowns.of(machine.name);
+        const Nanos lostAfter = slowdown.stretch(kLostAfter);
+        one.isSilent = quiet > slowdown.stretch(kNodeSilence);
+        if (now_ - one.heard
+            >= (quiet >= lostAfter ? kLostAfter : lostAfter + kGivenUpAfter - kLostAfter))
             setState(one, NodeState::kDead);
-        if (machine.is(MachineRole::kControl) && quiet >= 0ms && quiet < kLostAfter / 2) ++voters;
+        if (machine.is(MachineRole::kControl) && quiet >= 0ms && quiet < lostAfter / 2) ++voters;
     }
     // Machines that have joined but never started do not vote yet.
     const auto known = std::ranges::count_if(

@@ -3,6 +3,7 @@
 // reachable, and how each partition's worker is doing. A new leader rebuilds the view within one
 // round of reports. Pure. Its clock stands still while the coordinator is paused, so that such a
 // pause is not mistaken for the failure of other machines.
+#include "engine/cluster/membership/slowdown.h"
 #include "engine/common/model/cluster.h"
 #include "engine/common/model/scaling/partition_table.h"
 #include "engine/control/view/effects.h"
@@ -41,7 +42,8 @@ public:
 
     CoordinatorView(Term term, PartitionTable table, std::string leader = {});
 
-    void tick(Nanos ran, const Roster& roster, const std::vector<MachineSnapshot>& seen);
+    void tick(Nanos ran, const Roster& roster, const std::vector<MachineSnapshot>& seen,
+              const Slowdowns& slowdowns = {});
     // False: the report is out of order, or the machine is unknown.
     bool heard(const std::string& machine, AgentReport report);
     void commit(PartitionTable table);
@@ -52,6 +54,8 @@ public:
     std::vector<Say> takeEvents() { return std::exchange(events_, {}); }
 
     Nanos now() const { return now_; }
+    // A timeout or period that allows for the slowest machine.
+    Nanos stretch(Nanos usual) const { return slowdown_.stretch(usual); }
     const PartitionTable& table() const { return table_; }  // committed
     const std::map<std::string, Host>& hosts() const { return hosts_; }
     const std::vector<Partition>& partitions() const { return partitions_; }
@@ -87,6 +91,7 @@ private:
     Term term_;
     PartitionTable table_;
     Nanos now_{0};
+    Slowdown slowdown_;
     bool hearsQuorum_ = false;
     bool allowsGuests_ = false;
     bool isUndivided_ = false;

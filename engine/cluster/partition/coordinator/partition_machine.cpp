@@ -64,7 +64,12 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
         if (coordinator || audit) keeper->ask(from, key, asked);
     };
     heard.machines = [this](std::vector<MachineSnapshot> machines) {
-        if (keeper) keeper->saw(std::move(machines));
+        Slowdowns slowdowns = door.slowdowns();
+        agent.setSlowdown(slowdowns.of(options.self.name));
+        if (keeper) {
+            keeper->setSlowdowns(std::move(slowdowns));
+            keeper->saw(std::move(machines));
+        }
         followLeadership();
     };
     heard.refused = [this](const std::string& text) { refused(text); };

@@ -12,6 +12,8 @@ public:
 
     // One report of each partition. REQUIRES: the round began after the previous one had ended.
     std::optional<SavepointCut> take(std::vector<SavepointReport> round, Instant now);
+    // When a partition last reported something new.
+    Instant changedAt() const { return sameSince_; }
     // Why the last round was no cut.
     std::string obstacle() const;
 

@@ -19,7 +19,7 @@ void GenerationCoordinator::follow()
 {
     if (change_ == port_.keeper.roster().change) return;
     change_ = port_.keeper.roster().change;
-    leaseEnd_ = port_.env.strand.now() + kLease;
+    renewedAt_ = port_.env.strand.now();
     hasResumed_ = false;
 }
 
@@ -35,7 +35,8 @@ void GenerationCoordinator::tick()
     savepoints_.tick();
     follow();
     if (isWaiting_) return;
-    if (change_.step == GenerationStep::kPreparing && port_.env.strand.now() >= leaseEnd_)
+    if (change_.step == GenerationStep::kPreparing
+        && port_.env.strand.now() - renewedAt_ >= port_.view.stretch(kLease))
         advance(GenerationStep::kAbandoned);
     if (change_.step == GenerationStep::kAbandoned) resume();
     if (change_.step == GenerationStep::kSwitched) finishSwitch();
@@ -98,9 +99,9 @@ Result<bool> GenerationCoordinator::take(const std::string& client, const Comman
             return Error{Errc::kInvalid,
                          "`cluster backup --stop` has stopped the sources: run `foreshard cluster "
                          "resume` first"};
-        leaseEnd_ = port_.env.strand.now() + kLease;
+        renewedAt_ = port_.env.strand.now();
         if (!command.dryRun) return savepoints_.take(client, command);
-        port_.clients.send(client, accepted({}, command, "renewed"));
+        port_.clients.send(client, savepoints_.renewed(command));
         return true;
     }
     // A stop that fails resumes the sources.
@@ -121,13 +122,6 @@ void GenerationCoordinator::complete(ClusterSnapshot& status)
             if (row.problem.empty()) row.problem = "`cluster settings` has stopped the source";
     }
     savepoints_.complete(status);
-}
-
-bool hasFailingPartition(const CoordinatorView& view)
-{
-    return std::ranges::any_of(view.table().rows, [&view](const PartitionAssignment& row) {
-        return view.workerState(row.partition) == PartitionState::kFailing;
-    });
 }
 
 }  // namespace foreshard

@@ -35,12 +35,10 @@ private:
     CoordinatorPort port_;
     SavepointCoordinator savepoints_;
     GenerationChange change_;
-    Instant leaseEnd_;
+    Instant renewedAt_;
     bool hasResumed_ = false;  // in this step
     bool isWaiting_ = false;   // for a commit
     Lifetime lifetime_;
 };
-
-bool hasFailingPartition(const CoordinatorView& view);
 
 }  // namespace foreshard

@@ -10,6 +10,12 @@ namespace {
 constexpr std::uint32_t kFirstFormatWithJobSavepoints = 4;
 constexpr unsigned kRoundBitsPerTerm = 32;
 constexpr Nanos kBetweenRounds = 3ms;
+// The rounds of a long savepoint are further apart, and prolong it by at most this fraction.
+constexpr int kRoundsPerAge = 20;
+constexpr Nanos kBetweenRoundsMax = 500ms;
+constexpr Nanos kRepeatRequestAfter = 90ms;
+// Even with progress. Clients wait for a reply for ten minutes.
+constexpr Nanos kSavepointMax = 8min;
 // A round that takes longer lacks a worker, and the others must not pause for it.
 constexpr Nanos kRoundMax = 1s;
 // Before the sources stay stopped, watermarks get so long to close their windows.
@@ -64,15 +70,41 @@ Result<bool> SavepointCoordinator::take(const std::string& client, const Command
         if (creates && wasTaken(asked->name)) FS_TRY_STATUS(hold(asked->name));
         if (!command.dryRun) holders_.erase(asked->name);
         if (!command.dryRun && !cleanUp_) cleanUp_ = SavepointStep::kRelease;
-        port_.clients.send(client, accepted({}, command, creates ? "renewed" : "released"));
+        port_.clients.send(client, creates ? renewed(command) : accepted({}, command, "released"));
+        return true;
+    }
+    if (task_ && creates && task_->name == asked->name && task_->step != SavepointStep::kResume) {
+        // The client has connected again.
+        task_->client = client;
+        task_->command = command;
         return true;
     }
     if (task_) return Error{Errc::kBusy, "another savepoint is being taken: try again"};
     if (creates) FS_TRY_STATUS(hold(asked->name));
-    task_ = Task{client, command, asked->name, port_.env.strand.now() + kPatience,
+    task_ = Task{client, command, asked->name, port_.env.strand.now(),
                  creates ? SavepointStep::kRetain : SavepointStep::kResume};
     beginRound();
     return true;
+}
+
+CommandReply SavepointCoordinator::renewed(const Command& command) const
+{
+    CommandReply reply = accepted({}, command, "renewed");
+    if (task_ && task_->pausedAt)
+        reply.history = "the sources have paused for "
+                        + std::to_string((port_.env.strand.now() - *task_->pausedAt) / 1s)
+                        + " s: " + task_->finder.obstacle();
+    return reply;
+}
+
+// An overloaded job needs long to work off its backlog, so only the time without progress counts.
+bool SavepointCoordinator::isOverdue(const Task& task) const
+{
+    const Instant now = port_.env.strand.now();
+    const Instant progressAt = hasFailingPartition(port_.view)
+                                   ? task.began
+                                   : std::max(task.began, task.finder.changedAt());
+    return now - progressAt >= port_.view.stretch(kPatience) || now - task.began >= kSavepointMax;
 }
 
 void SavepointCoordinator::complete(ClusterSnapshot& status)
@@ -99,8 +131,9 @@ void SavepointCoordinator::tick()
     if (std::erase_if(holders_, [now](const auto& one) { return one.second <= now; }) > 0
         && !cleanUp_)
         cleanUp_ = SavepointStep::kRelease;
-    if (task_ && !task_->commits && now >= task_->deadline) return finish(timeout());
-    if (now - roundAt_ < kRoundMax) return ask();
+    if (task_ && !task_->commits && isOverdue(*task_)) return finish(timeout());
+    if (now - askedAt_ < port_.view.stretch(kRepeatRequestAfter)) return;
+    if (now - roundAt_ < port_.view.stretch(kRoundMax)) return ask();
     if (task_ && roundIsOpen_ && task_->step == SavepointStep::kPause)
         task_->step = SavepointStep::kRetain;
     beginRound();
@@ -119,8 +152,10 @@ void SavepointCoordinator::beginRound()
     ask();
 }
 
-void SavepointCoordinator::ask() const
+void SavepointCoordinator::ask()
 {
+    askedAt_ = port_.env.strand.now();
+    ask_.pauseLease = port_.view.stretch(kPauseLease);
     for (const PartitionAssignment& row : port_.view.table().rows)
         if (roundIsOpen_ && !reports_.contains(row.partition))
             port_.services.send({{}, row.partition}, kSavepointService, ask_.encode());
@@ -153,7 +188,9 @@ void SavepointCoordinator::endRound(std::vector<SavepointReport> reports)
     if (obeyed && ask_.step == SavepointStep::kResume)
         port_.log.propose(BlobWritten{kStoppedJobKey, {}}, 0, [](const auto& /*outcome*/) {});
     if (!task_ || task_->commits) return;
-    port_.env.strand.postAfter(kBetweenRounds, lifetime_.guard([this, round = ask_.round] {
+    const Nanos rest =
+        std::clamp((now - task_->began) / kRoundsPerAge, kBetweenRounds, kBetweenRoundsMax);
+    port_.env.strand.postAfter(rest, lifetime_.guard([this, round = ask_.round] {
         if (round == ask_.round) beginRound();
     }));
     if (task_->step != ask_.step) return;
@@ -165,7 +202,7 @@ void SavepointCoordinator::endRound(std::vector<SavepointReport> reports)
         const bool stops = task_->name.starts_with(kStoppingSavepoint);
         // A move that ends after the stop would write past the cut.
         if (stops && hasMovingPartition(port_.view.table())
-            && task_->deadline - now > kPatience / 2)
+            && now - task_->began < port_.view.stretch(kPatience / 2))
             return;
         task_->step = stops ? SavepointStep::kStop : SavepointStep::kPause;
         task_->finder = CutFinder(stops ? kCalmBeforeStop : Nanos{0});
@@ -228,6 +265,13 @@ Error SavepointCoordinator::timeout() const
                                  : "no savepoint was taken: ";
     return Error{Errc::kTimeout, task + cause}.withAdvice(
         "see `foreshard cluster status`, and try again");
+}
+
+bool hasFailingPartition(const CoordinatorView& view)
+{
+    return std::ranges::any_of(view.table().rows, [&view](const PartitionAssignment& row) {
+        return view.workerState(row.partition) == PartitionState::kFailing;
+    });
 }
 
 }  // namespace foreshard

@@ -12,7 +12,7 @@ inline constexpr char kStoppedByBackup[] =
 
 class SavepointCoordinator final : public CoordinatorService {
 public:
-    static constexpr Nanos kPatience = 20s;  // for one command
+    static constexpr Nanos kPatience = 20s;  // without progress
     static constexpr std::size_t kHoldersMax = 16;
 
     explicit SavepointCoordinator(CoordinatorPort port);
@@ -21,6 +21,8 @@ public:
     Result<bool> take(const std::string& client, const Command& command) override;
     void complete(ClusterSnapshot& status) override;
 
+    // The reply to a renewal.
+    CommandReply renewed(const Command& command) const;
     bool isBusy() const { return task_.has_value(); }
     // Releases the savepoint, and asks the workers to resume until all have. REQUIRES: !isBusy().
     void resume(const std::string& name)
@@ -36,7 +38,7 @@ private:
         std::string client;
         Command command;
         std::string name;
-        Instant deadline;
+        Instant began;
         SavepointStep step = SavepointStep::kRetain;
         CutFinder finder = CutFinder();
         std::optional<Instant> pausedAt = {};
@@ -49,7 +51,8 @@ private:
     // Nothing: the workers need no message.
     std::optional<SavepointStep> wantedStep() const;
     void beginRound();
-    void ask() const;
+    void ask();
+    bool isOverdue(const Task& task) const;
     void heard(const ServicePeer& from, const SharedBytes& message);
     void endRound(std::vector<SavepointReport> reports);
     void commit(const SavepointCut& cut);
@@ -64,8 +67,11 @@ private:
     std::map<std::uint32_t, SavepointReport> reports_;  // of the open round
     bool roundIsOpen_ = false;
     Instant roundAt_;
+    Instant askedAt_;
     std::shared_ptr<void> listener_;
     Lifetime lifetime_;
 };
+
+bool hasFailingPartition(const CoordinatorView& view);
 
 }  // namespace foreshard

@@ -2,6 +2,8 @@
 
 #include "engine/common/wire/varint.h"
 
+#include <algorithm>
+
 namespace foreshard {
 namespace {
 
@@ -31,7 +33,8 @@ std::vector<std::uint64_t> decodeNumbers(BytesView bytes)
 
 Bytes SavepointAsk::encode() const
 {
-    return encodeNumbers({round, static_cast<std::uint64_t>(step)});
+    return encodeNumbers(
+        {round, static_cast<std::uint64_t>(step), static_cast<std::uint64_t>(pauseLease / 1ms)});
 }
 
 std::optional<SavepointAsk> SavepointAsk::decode(BytesView bytes)
@@ -39,7 +42,10 @@ std::optional<SavepointAsk> SavepointAsk::decode(BytesView bytes)
     const std::vector<std::uint64_t> all = decodeNumbers(bytes);
     if (all.size() < 2 || all[1] > static_cast<std::uint64_t>(SavepointStep::kResume))
         return std::nullopt;
-    return SavepointAsk{all[0], static_cast<SavepointStep>(all[1])};
+    SavepointAsk ask{all[0], static_cast<SavepointStep>(all[1])};
+    if (all.size() > 2)
+        ask.pauseLease = 1ms * std::min<std::uint64_t>(all[2], kSavepointLease / 1ms);
+    return ask;
 }
 
 Bytes SavepointReport::encode() const

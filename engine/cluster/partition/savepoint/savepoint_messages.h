@@ -9,6 +9,8 @@ namespace foreshard {
 inline constexpr char kSavepointService[] = "savepoint";
 // Without a renewal, a savepoint is released after this time.
 inline constexpr Nanos kSavepointLease = 60s;
+// Without a further request, a paused source resumes after this time.
+inline constexpr Nanos kPauseLease = 2s;
 // A savepoint with this prefix leaves the sources stopped.
 inline constexpr std::string_view kStoppingSavepoint = "stop-";
 
@@ -23,6 +25,7 @@ enum class SavepointStep : std::uint8_t {
 struct SavepointAsk {
     std::uint64_t round = 0;  // rises, also across leaders
     SavepointStep step = SavepointStep::kRetain;
+    Nanos pauseLease = kPauseLease;
 
     Bytes encode() const;
     static std::optional<SavepointAsk> decode(BytesView bytes);
@@ -44,8 +47,9 @@ using SavepointCut = std::vector<std::uint64_t>;
 Bytes encodeSavepointCut(const SavepointCut& cut);
 std::optional<SavepointCut> decodeSavepointCut(BytesView bytes);
 
-// kCreate is answered with the cut, in CommandReply::history; as a dry run it only renews the
-// lease. kRestore resumes the sources after kStoppingSavepoint.
+// kCreate is answered with the cut, in CommandReply::history; as a dry run it renews the
+// lease, and is answered there with the progress, if any. kRestore resumes the sources after
+// kStoppingSavepoint.
 Command jobSavepointCommand(SavepointAction action, std::string name);
 
 }  // namespace foreshard

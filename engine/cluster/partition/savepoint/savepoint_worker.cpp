@@ -77,7 +77,7 @@ void SavepointWorker::heard(const ServicePeer& from, const SharedBytes& message)
     const bool obeys = store(valueAfter(ask->step, committed()));
     if (!pause_->isIndefinite()) {
         if (ask->step == SavepointStep::kPause)
-            pause_->pauseUntil(heardAt_ + kPauseLease);
+            pause_->pauseUntil(heardAt_ + ask->pauseLease);
         else
             pause_->resume();
     }

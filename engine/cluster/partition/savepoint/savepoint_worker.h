@@ -10,9 +10,6 @@ namespace foreshard {
 
 class SavepointWorker {
 public:
-    // Without a further request, a paused source resumes after this time.
-    static constexpr Nanos kPauseLease = 2s;
-
     // Borrows the first three. `pause` is for EdgeOptions::pause; the edge starts later.
     SavepointWorker(Strand& strand, ServiceNetwork& services, ReplicatedLog& log,
                     std::shared_ptr<SourcePause> pause, std::uint64_t claim);
