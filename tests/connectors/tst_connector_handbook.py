@@ -10,7 +10,7 @@ class ConnectorHandbook(ProgramTest):
     def test_pages(self):
         pages = sorted((ROOT / "docs/reference/connectors").glob("*.md"))
         self.assertTrue(pages)
-        pages += [ROOT / "docs/operating/monitoring.md", ROOT / "docs/operating/resink.md"]
+        pages += [ROOT / "docs/operating/monitoring.md", ROOT / "docs/jobs/changing-a-job.md"]
         for page in pages:
             commands = "".join(text for language, text in blocks(page) if language == "sh")
             has_its_test = re.search(r"\$(ADDRESS|BROKERS|NATS|PG|TOKEN)\b|'parquet'", commands)
