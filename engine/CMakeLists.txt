@@ -20,7 +20,7 @@ set(FORESHARD_ENGINE_FOLDERS
     cluster/membership cluster/nodes cluster/overview cluster/partition/capacity
         cluster/partition/coordinator cluster/partition/cuts cluster/partition/log
         cluster/partition/producers cluster/partition/repair cluster/partition/savepoint
-        cluster/replica
+        cluster/replica cluster/worker
     job/archive job/assembly job/change job/directory job/edit job/generation job/migration
     server simulation simulation/raft)
 foreach(folder IN LISTS FORESHARD_ENGINE_FOLDERS)

@@ -16,7 +16,8 @@
 #include "engine/server/backup/cluster_restore.h"
 #include "engine/server/backup/run_backup.h"
 #include "engine/server/backup/run_retirement.h"
-#include "engine/server/backup/table_rewind.h"
+#include "engine/server/backup/sink_restore.h"
+#include "engine/server/host/pipeline_options.h"
 #include "engine/server/host/wire_keys.h"
 #include "engine/server/machine/take_over.h"
 
@@ -31,6 +32,9 @@ struct BackupFlags {
     std::uint32_t timeout = 60;
     bool stops = false;
     bool withHistory = false;
+    std::string sql;
+    bool acceptsRepeats = false;
+    bool dryRun = false;
 };
 
 std::string absoluteFolder(const std::string& path)
@@ -51,10 +55,10 @@ Status backUpTheCluster(const BackupFlags& flags)
     request.to = flags.backup;
     request.stops = flags.stops;
     // An undivided job is restored as a run, whose only remedy for a sink may be a full `resink`.
-    request.withHistory = flags.withHistory || isUndivided(request.here.roster);
+    request.withHistory = flags.withHistory || rulesOf(request.here.roster).keepsAllInput;
     request.patience = std::chrono::seconds(flags.timeout);
     request.ask = std::bind_front(askLeaderThrough, request.folder);
-    request.say = [](const std::string& text) { say(text); };
+    request.say = request.sayProgress = [](const std::string& text) { say(text); };
     FS_TRY_STATUS(backUpCluster(request).during("back up the cluster"));
     say("the backup is complete: `foreshard cluster init --from " + flags.backup + "` restores it");
     return {};
@@ -79,9 +83,58 @@ Status backUpTheRun(const BackupFlags& flags)
     return {};
 }
 
+void sayRestorePlan(const RestorePlan& plan)
+{
+    const bool isExact = plan.describe().size() == plan.sinks.continued.size();
+    for (const std::string& phrase : plan.describe())
+        if (!isExact) say(phrase, Tone::kWarning);
+}
+
+Status printRestorePlan(const RestorePlan& plan)
+{
+    std::string text = "restore: the job continues from the backup\n";
+    for (const std::string& phrase : plan.describe())
+        text += phrase + '\n';
+    if (writeOut(text)) return {};
+    return Error{Errc::kIo, "write the plan: standard output is closed or full"};
+}
+
+Result<SinkRestore> examineRestore(const InitFlags& flags, const EngineHostOptions& engine)
+{
+    FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
+    FS_TRY(std::vector<std::string> sources, sourceUrisOf(words));
+    return SinkRestore::examine(
+        {flags.saved, sinkSettingsOf(engine).sinks, std::move(sources), flags.acceptsRepeats});
+}
+
+// A backup does not have the addresses of the job's servers.
+Result<SinkRestore> examineRunRestore(const BackupFlags& flags)
+{
+    SinkRestore::Request request;
+    FS_TRY(request.job, openRunBackup(flags.backup));
+    request.acceptsRepeats = flags.acceptsRepeats;
+    if (flags.sql.empty()) return SinkRestore::examine(request);
+    RunWords words;
+    words.sqlFile = flags.sql;
+    words.data = request.job->folders.front().path();
+    FS_TRY(const EngineHostOptions engine, engineOptions(words));
+    FS_TRY_STATUS(checkSameSource(request.job->folders.front(), engine));
+    request.sinks = sinkSettingsOf(engine).sinks;
+    FS_TRY(request.sources, sourceUrisOf(words));
+    return SinkRestore::examine(request);
+}
+
 Status restoreTheRun(const BackupFlags& flags)
 {
-    FS_TRY_STATUS(restoreRun(flags.backup, flags.data).during("restore the job"));
+    const char* const step = "restore the job";
+    FS_TRY(SinkRestore sinks, examineRunRestore(flags).during(step));
+    if (flags.dryRun) return printRestorePlan(sinks.plan());
+    FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore().during(step));
+    FS_TRY_STATUS(copySavedRun(*job, flags.data).during(step));
+    if (const Status rewound = sinks.rewindTables(); !rewound.ok())
+        return rewound.error().during(step).withAdvice("delete " + flags.data
+                                                       + ", and repeat the command");
+    sayRestorePlan(sinks.plan());
     say("the job is restored: continue it with `foreshard run --data " + flags.data + '`');
     return {};
 }
@@ -137,18 +190,29 @@ Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags)
     return std::make_shared<SavedJob>(std::move(job));
 }
 
+Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine)
+{
+    FS_TRY(const SinkRestore sinks, examineRestore(flags, engine));
+    return printRestorePlan(sinks.plan());
+}
+
 Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,
                                 const Machine& first, const LogSink& log)
 {
     FS_TRY_STATUS(checkEmptyFolder(flags.folder.path, "--data"));
     FS_TRY_STATUS(checkSameSource(flags.saved->folders.front(), engine)
                       .during("cannot restore " + flags.from));
-    const Status copied = copySavedRun(*flags.saved, flags.folder.path);
+    FS_TRY(SinkRestore sinks, examineRestore(flags, engine));
+    FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore());
+    const Status copied = copySavedRun(*job, flags.folder.path);
     Result<Roster> roster =
         copied.ok() ? takeOverRun(flags.folder, engine, flags.roster, first, log) : copied.error();
     if (roster.ok()) {
-        const Status rewound = rewindKeyedTables(*flags.saved, sinkSettingsOf(engine).sinks, log);
-        if (rewound.ok()) return roster;
+        const Status rewound = sinks.rewindTables();
+        if (rewound.ok()) {
+            sayRestorePlan(sinks.plan());
+            return roster;
+        }
         roster = rewound.error();
     }
     // The folder was empty, and must be so for the next attempt.
@@ -158,7 +222,8 @@ Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions&
     return roster.error().during("cannot restore " + flags.from);
 }
 
-Result<Roster> continueSavedJob(const InitFlags& flags, Machine first)
+Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions& engine,
+                                Machine first)
 {
     const bool takesOver = flags.from.empty();
     first.key = toHex(newCurvePair().open);
@@ -166,12 +231,13 @@ Result<Roster> continueSavedJob(const InitFlags& flags, Machine first)
     if (!takesOver) FS_TRY_STATUS(flags.folder.prepare());
     FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
     const auto warn = [](LogLevel /*level*/, std::string_view text) { say(text, Tone::kWarning); };
-    const auto rewind = [&](const std::vector<SinkUri>& sinks) {
-        return rewindKeyedTables(*flags.saved, sinks, warn);
-    };
-    FS_TRY_STATUS(seedCluster(*flags.saved, words, flags.roster, warn, {}, rewind)
-                      .during(takesOver ? "cannot take over the data directory"
-                                        : "cannot restore " + flags.from));
+    const std::string step =
+        takesOver ? "cannot take over the data directory" : "cannot restore " + flags.from;
+    FS_TRY(SinkRestore sinks, examineRestore(flags, engine).during(step));
+    FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore().during(step));
+    const auto rewind = [&sinks] { return sinks.rewindTables(); };
+    FS_TRY_STATUS(seedCluster(*job, words, flags.roster, warn, {}, rewind).during(step));
+    sayRestorePlan(sinks.plan());
     if (takesOver) FS_TRY_STATUS(retireRun(flags.folder));
     FS_TRY(first.key, flags.folder.ensureKey());
     FS_TRY(Roster roster, founded(flags.roster, std::move(first)));
@@ -207,10 +273,14 @@ void addBackupCommands(CLI::App& app, int& exitCode)
                            "data directory of the run", backUpTheRun),
               "--to DIR", commands.flags->backup, "new folder for the backup")
         ->required();
-    addOption(commands.add("restore", "create a data directory from the backup of a run",
-                           "new data directory", restoreTheRun),
-              "--from DIR", commands.flags->backup, "folder that `backup` has written")
-        ->required();
+    BackupFlags& flags = *commands.flags;
+    CLI::App& restore = commands.add("restore", "create a data directory from the backup of a run",
+                                     "new data directory", restoreTheRun);
+    addOption(restore, "--from DIR", flags.backup, "folder that `backup` has written")->required();
+    CLI::Option* const sql = addOption(restore, "--sql FILE", flags.sql,
+                                       "the job's statements, to continue sinks that are ahead");
+    restore.add_flag("--accept-repeats", flags.acceptsRepeats, kAcceptRepeatsHelp)->needs(sql);
+    restore.add_flag("--dry-run", flags.dryRun, kRestoreDryRunHelp)->needs(sql);
 }
 
 }  // namespace foreshard

@@ -31,7 +31,7 @@ Status checkHasGenerations(const InitFlags& flags, const Roster& roster)
                      "--partitions, --reprocess and changes of the query need a broker"}
             .withAdvice(
                 "take a backup, and create a cluster with `cluster init --from` and --replica");
-    if (isUndivided(roster) && flags.roster.partitions == 0)
+    if (!rulesOf(roster).dividesJob && flags.roster.partitions == 0)
         return Error{Errc::kInvalid, "a new generation has partitions, which every node may run"}
             .withAdvice("add --partitions, which may be 1");
     if (roster.dataFormat < kFirstFormatWithGenerations)
@@ -241,7 +241,7 @@ Status ClusterChange::examine(ChangePlan& plan)
     FS_TRY(NextGeneration next, beginGeneration());
     FS_TRY_STATUS(examineGeneration(next, plan));
     if (plan.edit || plan.discards) noteLeftSlots(next, plan);
-    if (isUndivided(roster_))
+    if (!rulesOf(roster_).dividesJob)
         plan.notes.emplace_back(
             "the job becomes partitioned: every node receives its settings, and files and NATS "
             "subjects get a name per partition");

@@ -2,6 +2,7 @@
 #include "app/cli/cluster_command.h"
 
 #include "engine/server/backup/cluster_restore.h"
+#include "app/cli/cluster_status.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "engine/server/machine/cluster_client.h"
@@ -9,10 +10,6 @@
 #include "engine/server/machine/take_over.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/server_trials.h"
-#include "engine/server/report/machine_report.h"
-#include "engine/server/report/partition_report.h"
-#include "engine/server/report/report_json.h"
-#include "engine/server/report/source_report.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
 #include "engine/server/config/config_line.h"
@@ -39,7 +36,6 @@
 
 #include <filesystem>
 #include <memory>
-#include <nlohmann/json.hpp>
 
 namespace foreshard {
 namespace {
@@ -140,9 +136,9 @@ Result<Roster> createFirstMachine(const InitFlags& flags, const EngineHostOption
                                   Machine first)
 {
     const auto log = [](LogLevel, std::string_view text) { say(text); };
-    if (flags.saved && isUndivided(flags.roster))
+    if (flags.saved && rulesOf(flags.roster).usesMachineFolder)
         return restoreUndivided(flags, engine, first, log);
-    if (flags.saved) return continueSavedJob(flags, first);
+    if (flags.saved) return continueSavedJob(flags, engine, first);
     if (holdsRun(flags.folder))
         return takeOverRun(flags.folder, engine, flags.roster, first, log)
             .during("cannot take over the data directory");
@@ -203,8 +199,11 @@ Status checkClusterWithoutJob(const InitFlags& flags)
 Status init(ClusterFlags& flags)
 {
     const bool recovers = recoversCluster(flags);
+    if ((flags.dryRun || flags.acceptsRepeats) && (recovers || flags.from.empty()))
+        return Error{Errc::kInvalid, "--dry-run and --accept-repeats need --from with a backup"};
     FS_TRY(flags.roster.settings, recovers ? Bytes() : readJobSettings(flags));
     FS_TRY(const EngineHostOptions engine, recovers ? planRecovery(flags) : planCluster(flags));
+    if (flags.dryRun) return previewRestore(flags, engine);
     FS_TRY(const FoundedCluster cluster, foundCluster(flags, engine));
     sayNextStep(flags.folder, cluster.first, "has created the cluster");
     say("the join token is on standard output and is valid for 24 hours: pass it to `foreshard "
@@ -300,47 +299,13 @@ Status settings(ClusterFlags& flags)
     return changeClusterSettings(flags, flags, here, std::chrono::seconds(flags.timeout));
 }
 
-std::string healthOf(const ClusterSnapshot& snapshot)
-{
-    std::string text = summaryLine(snapshot) + '\n';
-    if (snapshot.job.phase == JobPhase::kNoJob) return text;
-    if (!snapshot.partitions.empty())
-        return text + replicationLine(snapshot) + '\n' + partitionLines(snapshot);
-    for (const std::string& problem : {snapshot.source.problem, snapshot.sink.problem})
-        if (!problem.empty()) text += "PROBLEM: " + printable(problem) + '\n';
-    text += watermarkLines(snapshot.source);
-    const auto away = std::ranges::count_if(
-        snapshot.shards, [](const auto& shard) { return shard.state != ShardState::kLive; });
-    if (away > 0)
-        text += std::to_string(away) + " of " + std::to_string(snapshot.shards.size())
-                + " shards are not live: if this persists, see `foreshard ctl events`\n";
-    const std::string& meaning = snapshot.source.acknowledgement;
-    return meaning.empty() ? text : text + printable(meaning) + '\n';
-}
-
-std::string statusText(const ClusterSnapshot& snapshot, const Roster& roster, bool json)
-{
-    const std::uint32_t format = formatMeant(roster.dataFormat);
-    if (json) {
-        auto document = nlohmann::ordered_json::parse(statusJson(snapshot));
-        document["data_format"] = format;
-        return document.dump(2) + '\n';
-    }
-    std::string text =
-        machinesTable(snapshot) + "the cluster writes data format " + std::to_string(format);
-    if (format < kDataFormat)
-        text +=
-            ", and " + std::to_string(kDataFormat) + " once every machine is upgraded and running";
-    return text + '\n' + healthOf(snapshot);
-}
-
 Status status(ClusterFlags& flags)
 {
     FS_TRY(const Membership here, flags.folder.read());
     const Result<ClusterSnapshot> snapshot =
         askStatus(flags.folder, std::chrono::seconds(flags.statusTimeout));
     if (snapshot.ok()) {
-        writeOut(statusText(*snapshot, here.roster, flags.json));
+        writeOut(clusterStatusText(*snapshot, here.roster, flags.json));
         return {};
     }
     // Afterwards: a process that starts again in place is without the lock for a moment.
@@ -394,6 +359,8 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
     addOption(command, "--from DIR", flags.from,
               "continue the job of this backup or stopped run, with any --partitions; or recover "
               "a cluster from the data directory of a surviving machine");
+    command.add_flag("--accept-repeats", flags.acceptsRepeats, kAcceptRepeatsHelp);
+    command.add_flag("--dry-run", flags.dryRun, kRestoreDryRunHelp);
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "the broker for the partition logs, from which another machine can take over: "
               "jetstream:nats://a:4222,nats://b:4222,nats://c:4222 (default with --partitions: "
@@ -446,7 +413,7 @@ Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& ro
     FS_TRY(RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
     for (const std::string& key : unused)
         say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
-    if (isUndivided(roster)) {
+    if (!rulesOf(roster).dividesJob) {
         words.data = flags.folder.path;
         words.security.keys = flags.folder.keys().path;
     }

@@ -13,6 +13,10 @@ class App;
 
 namespace foreshard {
 
+inline constexpr char kAcceptRepeatsHelp[] =
+    "continue sinks that are ahead of the backup, although their newer rows may repeat";
+inline constexpr char kRestoreDryRunHelp[] = "print what the restore means for each sink";
+
 struct InitFlags {
     MachineFolder folder;
     Machine machine;
@@ -24,6 +28,7 @@ struct InitFlags {
     std::string from;                 // a backup, a run or a machine
     std::shared_ptr<SavedJob> saved;  // set by planCluster() if the cluster continues a job
     bool ignoreRefusals = false;
+    bool acceptsRepeats = false;
     std::function<std::string()> configFile;
 
     bool hasSettings() const { return !settings.empty() || !sql.empty() || !configFile().empty(); }
@@ -60,7 +65,10 @@ Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags);
 Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,
                                 const Machine& first, const LogSink& log);
 // Seeds the broker with InitFlags::saved, and creates the first machine.
-Result<Roster> continueSavedJob(const InitFlags& flags, Machine first);
+Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions& engine,
+                                Machine first);
+// Prints what a restore would mean for each sink. REQUIRES: flags.saved.
+Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine);
 
 // The engine's options for the roster's settings. Warns of those that have no effect.
 Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster);

@@ -1,5 +1,5 @@
 // `foreshard cluster init --from` with the directory of a machine whose cluster has lost its
-// majority (docs/operating/backups.md).
+// majority (docs/jobs/changing-a-job.md).
 #include "app/cli/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"

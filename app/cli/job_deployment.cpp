@@ -131,19 +131,6 @@ Result<ClusterChange::Options> changeOptionsOf(const JobDeployment& job)
     return options;
 }
 
-Status deleteExpiredGeneration(const JobDeployment& job)
-{
-    const StoredVersion& version = job.request.expired;
-    // The names of an undivided job's streams differ.
-    if (version.shown.partitions == 0) return {};
-    NextGeneration old;
-    old.roster = rosterOfVersion(job.here.roster, version);
-    old.roster.generation = storageOf(old.roster);
-    FS_TRY(old.words, runWordsOf(version.settings));
-    FS_TRY(const GenerationNote note, GenerationNote::of(old));
-    return note.deleteGeneration(job.here.roster);
-}
-
 }  // namespace
 
 Result<JobChangePlan> JobDeployment::plan() const
@@ -169,11 +156,20 @@ Status JobDeployment::apply() const
             "review the plan again");
     if (made.discards && !command.reprocess)
         return Error{Errc::kStale, "the plan now discards results: review it again"};
-    FS_TRY_STATUS(change.execute(made));
-    if (method < JobMethod::kEdit) return {};
-    if (const Status deleted = deleteExpiredGeneration(*this); !deleted.ok())
-        say("an old generation was not deleted: " + deleted.error().message);
-    return {};
+    return change.execute(made);
+}
+
+Status JobDeployment::deleteExpiredGeneration() const
+{
+    const StoredVersion& version = request.expired;
+    // The names of an undivided job's streams differ.
+    if (version.shown.partitions == 0) return {};
+    NextGeneration old;
+    old.roster = rosterOfVersion(here.roster, version);
+    old.roster.generation = storageOf(old.roster);
+    FS_TRY(old.words, runWordsOf(version.settings));
+    FS_TRY(const GenerationNote note, GenerationNote::of(old));
+    return note.deleteGeneration(here.roster);
 }
 
 }  // namespace foreshard

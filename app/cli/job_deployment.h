@@ -1,5 +1,5 @@
 #pragma once
-// Translates a client's task for the planner (docs/operating/deploying.md). Calls block.
+// Translates a client's task for the planner (docs/jobs/changing-a-job.md). Calls block.
 #include "app/cli/cluster_command.h"
 #include "engine/server/deploy/task_messages.h"
 
@@ -16,6 +16,7 @@ struct JobDeployment {
     Result<JobChangePlan> plan() const;
     // By the command's method. Returns at the switch.
     Status apply() const;
+    Status deleteExpiredGeneration() const;
 };
 
 }  // namespace foreshard

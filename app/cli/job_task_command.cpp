@@ -41,7 +41,7 @@ Result<ClusterBackup> savepointRequest(const JobDeployment& job)
     request.folder = job.folder;
     request.here = job.here;
     FS_TRY(request.words, runWordsOf(job.here.roster.settings));
-    request.withHistory = isUndivided(job.here.roster);
+    request.withHistory = rulesOf(job.here.roster).keepsAllInput;
     request.ask = std::bind_front(askLeaderThrough, job.folder);
     request.say = request.sayProgress = job.say;
     return request;
@@ -122,7 +122,9 @@ Result<JobReport> runJobTask(const TaskFolder& folder)
     job.isCancelled = [&folder, serve] { return folder.isCancelled() || ::getppid() != serve; };
     JobReport report{folder.task, JobTaskState::kDone, "the job is unchanged"};
     FS_TRY(const std::vector<std::string> logins, checkLoginFiles(job));
-    if (createsVersion(action) && job.request.isDryRun) {
+    if (job.request.isCleanUp()) {
+        FS_TRY_STATUS(job.deleteExpiredGeneration());
+    } else if (createsVersion(action) && job.request.isDryRun) {
         FS_TRY(report.plan, job.plan());
         report.plan.notes.insert(report.plan.notes.end(), logins.begin(), logins.end());
     } else if (createsVersion(action)) {

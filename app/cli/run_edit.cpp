@@ -62,7 +62,8 @@ Status buildEdit(const JobEdit& edit, const SavedPartition& saved, const EngineH
         if (std::exchange(noted, percent) != percent) noteBuildProgress(saved.data(), percent);
     };
     FS_TRY_STATUS(removeTree(request.to.path()));
-    FS_TRY_STATUS(writeEditedDirectory(request));
+    SystemRandom random;
+    FS_TRY_STATUS(writeEditedDirectory(request, random));
     if (counts.recordsRejected > 0)
         say("the new stages skip " + std::to_string(counts.recordsRejected)
                 + " stored rows, the first because: " + rejectReasonText(counts.firstReject.reason),

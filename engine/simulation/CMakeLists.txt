@@ -11,8 +11,9 @@ fs_add_module(engine_simulation
         partitions/sim_machine.cpp partitions/sim_topics.cpp partitions/sim_worker.cpp partitions/sim_worker_node.cpp
         partitions/cluster_context.cpp partitions/settings_process.cpp partitions/sim_preparation.cpp
         partitions/sim_producers.cpp partitions/sim_repartitioning.cpp partitions/sim_sink_changes.cpp
-        partitions/topic_job.cpp
+        partitions/topic_job.cpp partitions/change_model.cpp partitions/sim_changes.cpp partitions/sim_switch.cpp
     DEPENDS fs_engine_env_sim fs_engine_assembly fs_engine_sink fs_engine_simulation_raft fs_engine_sql
     PRIVATE_DEPENDS nlohmann_json::nlohmann_json fs_engine_broker_source fs_engine_partition_coordinator
         fs_engine_cluster_nodes fs_partition_log fs_partition_repair fs_partition_savepoint
-        fs_partition_producers fs_engine_job_change fs_engine_generation)
+        fs_partition_producers fs_engine_job_change fs_engine_generation fs_engine_change_planner
+        fs_engine_cluster_worker fs_server_seeding)

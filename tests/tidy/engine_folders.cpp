@@ -19,7 +19,7 @@ const FolderTable kLayers = {
       "job"}},
     {"simulation",
      {"common", "storage", "connectors", "query", "forecast", "dataflow", "control", "cluster",
-      "job"}},
+      "job", "server"}},
 };
 
 // Every folder outside common may include these, so the rows below omit them.
@@ -204,6 +204,8 @@ const FolderTable kCluster = {
     {"cluster/partition/savepoint",
      {"common/wire", "storage/control_log", "dataflow/edge", "control/view", "cluster/membership",
       "cluster/partition/coordinator"}},
+    {"cluster/worker",
+     {"common/env", "connectors/sink", "cluster/membership", "cluster/partition/log"}},
     {"cluster/replica",
      {"common/wire", "storage/box", "connectors/broker", "connectors/source", "dataflow/edge"}},
 };
@@ -239,8 +241,8 @@ const FolderTable kJob = {
       "query/pipeline", "forecast/predict", "dataflow/edge", "dataflow/node", "control",
       "job/archive"}},
     {"job/change",
-     {"job/edit", "query/pipeline/table", "common/env", "common/wire", "connectors/sink",
-      "connectors/source", "job/directory"}},
+     {"job/edit", "job/generation", "dataflow/edge/stages", "query/pipeline/table", "common/env",
+      "common/wire", "connectors/sink", "connectors/source", "job/directory"}},
     {"job/directory", {"common/env",           "common/env/real",       "common/env/zmq",
                        "common/wire",          "storage/checkpoint",    "storage/consensus",
                        "storage/control_log",  "storage/journal",       "storage/spill",
@@ -249,7 +251,8 @@ const FolderTable kJob = {
                        "connectors/sink/real", "connectors/source",     "query/compiled",
                        "query/operator",       "query/pipeline",        "query/pipeline/table",
                        "dataflow/node",        "job/archive",           "job/migration"}},
-    {"job/edit", {"query/compiled",       "dataflow/edge/rounds",     "common/env/real",
+    {"job/edit", {"common/env",           "connectors/sink",          "dataflow/node",
+                  "query/compiled",       "dataflow/edge/rounds",     "common/env/real",
                   "common/wire",          "connectors/broker",        "connectors/drivers",
                   "connectors/format",    "connectors/source",        "dataflow/edge",
                   "dataflow/edge/stages", "dataflow/shuffle",         "job/archive",
@@ -285,7 +288,8 @@ const FolderTable kJob = {
 
 // The servers assemble the lower layers, and may include any folder of those.
 const FolderTable kServer = {
-    {"server/backup", {"server/partition", "server/machine", "server/host"}},
+    {"server/seeding", {}},
+    {"server/backup", {"server/seeding", "server/partition", "server/machine", "server/host"}},
     {"server/config", {}},
     {"server/conversion", {}},
     {"server/deploy", {"server/machine", "server/provision", "server/config", "server/host"}},
@@ -296,7 +300,8 @@ const FolderTable kServer = {
     {"server/host", {"server/sql"}},
     {"server/local_cluster",
      {"server/deploy", "server/machine", "server/provision", "server/host"}},
-    {"server/machine", {"server/provision", "server/host", "server/report", "server/monitor"}},
+    {"server/machine",
+     {"server/seeding", "server/provision", "server/host", "server/report", "server/monitor"}},
     {"server/monitor", {"server/host", "server/report"}},
     {"server/partition",
      {"server/forecast", "server/provision", "server/machine", "server/host", "server/monitor",
@@ -315,6 +320,8 @@ const FolderTable kServer = {
 const FolderTable kSimulation = {
     {"simulation",
      {"common/env",
+      "cluster/worker",
+      "server/seeding",
       "common/env/sim",
       "common/wire",
       "storage/control_log",
@@ -352,7 +359,11 @@ const FolderTable kSimulation = {
       "query/pipeline/table", "query/state", "dataflow/edge", "dataflow/sharding", "job/archive",
       "simulation"}},
     {"simulation/partitions",
-     {"common/env",
+     {"cluster/worker",
+      "job/directory",
+      "job/edit",
+      "server/seeding",
+      "common/env",
       "common/env/sim",
       "common/wire",
       "storage/control_log",

@@ -56,7 +56,7 @@ public:
         observeSavepoints();
         store(tracker_.book(), storedMilestones_);
         hasObserved_ = true;
-        if (view.isUndivided()) return;
+        if (view.rules().engineManagesNodes) return;
         updateCounters(counters_, view);
         if (view.now() >= countsAt_ && store(counters_, storedCounters_))
             countsAt_ = view.now() + kCountersStoredEvery;
@@ -67,7 +67,7 @@ public:
     {
         tracker_.setVersion(status.job.version);
         status.milestones = tracker_.book().milestones;
-        if (port_.view.isUndivided()) {
+        if (port_.view.rules().engineManagesNodes) {
             const std::uint64_t planned = std::erase_if(status.recoveries, [&](const auto& one) {
                 return !attributed(one, status.milestones);
             });

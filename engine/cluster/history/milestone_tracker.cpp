@@ -138,7 +138,8 @@ void MilestoneTracker::addFailure(const std::string& machine)
                       wasHeard ? contacts_.at(machine) : election_.lastContactMs, nowMs_, 0,
                       machine};
     // An undivided job has moved with the leadership.
-    const bool ranJob = view_.isUndivided() && !wasHeard && machine == election_.previousOwner;
+    const bool ranJob =
+        view_.rules().followsLeader && !wasHeard && machine == election_.previousOwner;
     if (ranJob) failure.detectedMs = election_.wonMs;
     for (const PartitionAssignment& row : view_.table().rows)
         if (ranJob || row.owner == machine || row.guest(machine) != nullptr)

@@ -27,7 +27,7 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
 {
     const GenerationChange& change = asked.change;
     if (roster.change == change) return {};
-    if ((isUndivided(roster) && roster.replica.empty())
+    if ((!rulesOf(roster).dividesJob && roster.replica.empty())
         || roster.dataFormat < kFirstFormatWithGenerations)
         return Error{Errc::kUnsupported,
                      "only a cluster with a broker and upgraded machines has generations"};

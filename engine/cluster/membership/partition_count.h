@@ -1,6 +1,7 @@
 #pragma once
 // A cluster that was created without --partitions is *undivided*: its one partition is the job as
 // `foreshard run` would run it (docs/internals/undivided.md). Pure.
+#include "engine/cluster/membership/cluster_rules.h"
 #include "engine/common/base/partition_share.h"
 #include "engine/common/model/cluster.h"
 
@@ -11,7 +12,6 @@ namespace foreshard {
 // Before this data format, the leader of an undivided cluster ran the engine in its own process.
 inline constexpr std::uint32_t kFirstFormatWithOneHost = 4;
 
-inline bool isUndivided(const Roster& roster) { return roster.partitions == 0; }
 inline std::uint32_t partitionCountOf(const Roster& roster)
 {
     return std::max(1U, roster.partitions);
@@ -19,18 +19,20 @@ inline std::uint32_t partitionCountOf(const Roster& roster)
 // Only a machine with an earlier release can run the job.
 inline bool awaitsUpgrade(const Roster& roster)
 {
-    return isUndivided(roster) && roster.dataFormat < kFirstFormatWithOneHost;
+    return !rulesOf(roster).dividesJob && roster.dataFormat < kFirstFormatWithOneHost;
 }
 
 // Names the partition's checkpoint repository.
 inline std::uint64_t repositoryStreamOf(const Roster& roster, std::uint32_t partition)
 {
-    return isUndivided(roster) ? roster.cluster : partitionStream(storageOf(roster), partition);
+    return !rulesOf(roster).dividesJob ? roster.cluster
+                                       : partitionStream(storageOf(roster), partition);
 }
 // By which the sinks know the partition.
 inline std::uint64_t outputStreamOf(const Roster& roster, std::uint32_t partition)
 {
-    if (isUndivided(roster)) return roster.runStream != 0 ? roster.runStream : roster.cluster;
+    if (!rulesOf(roster).dividesJob)
+        return roster.runStream != 0 ? roster.runStream : roster.cluster;
     return partitionStream(sinkClusterOf(roster), partition);
 }
 

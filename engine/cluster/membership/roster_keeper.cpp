@@ -282,7 +282,8 @@ bool RosterKeeper::handOver(const std::function<bool(const MachineSnapshot&)>& f
     std::rotate(inTurn.begin(), self, inTurn.end());
     for (const MachineSnapshot& seen : inTurn) {
         const Machine* machine = machineNamed(*logged_, seen.name);
-        if (!isHeard(seen, slowdowns_) || machine == nullptr || machine->key == options_.self.key) continue;
+        if (!isHeard(seen, slowdowns_) || machine == nullptr || machine->key == options_.self.key)
+            continue;
         if (!mayLead(*logged_, *machine) || (fits && !fits(seen))) continue;
         if (options_.raft == nullptr) options_.resign();
         if (options_.raft == nullptr || options_.raft->handOver(machine->member).ok()) return true;

@@ -32,7 +32,7 @@ void OwnerNodes::adopt(const PartitionAssignment& row)
 {
     for (const PartitionGuest& guest : std::exchange(guests_, row.guests)) {
         const PartitionGuest* const now = row.guest(guest.machine);
-        if (now == nullptr || (seat_.isUndivided && guest.lent && !now->lent))
+        if (now == nullptr || (seat_.rules.engineManagesNodes && guest.lent && !now->lent))
             reportGone(guest.node);
     }
     std::erase_if(guests_, [this](const PartitionGuest& guest) { return !seats_.has(guest.node); });
@@ -52,7 +52,7 @@ void OwnerNodes::configure(Term term, ControlOptions& control)
     control.places.assign(control.nodes, {});
     for (const auto& [node, member] : all)
         control.places[node.value] = member.place;
-    if (!seat_.isUndivided) control.homeNode = seat_.self.node;
+    if (!seat_.rules.engineManagesNodes) control.homeNode = seat_.self.node;
     control.provider = this;
     control.spreadAfter = kSpreadGuestAfter;
 }
@@ -62,7 +62,7 @@ void OwnerNodes::lead(PartitionEngine engine)
     engine_ = std::move(engine);
     if (seat_.hasNode()) seat_.beginNode({ownLife(), engine_->job, true});
     leads_ = true;
-    if (!seat_.isUndivided) return;
+    if (!seat_.rules.engineManagesNodes) return;
     // The silence of a machine that was lost with the previous leader need not be awaited again.
     seat_.env.strand.postAfter(kControlIsReadyAfter, lifetime_.guard([this] {
         for (const PartitionGuest& guest : guests_)

@@ -44,7 +44,7 @@ void WorkerNodes::reportReady()
 void WorkerNodes::lead(PartitionEngine engine)
 {
     const std::lock_guard lock(mutex_);
-    if (!seat_.isUndivided) requests_.emplace(seat_, engine).assign(row_);
+    if (!seat_.rules.engineManagesNodes) requests_.emplace(seat_, engine).assign(row_);
     post([this, engine = std::move(engine)]() mutable { owner_.lead(std::move(engine)); });
 }
 

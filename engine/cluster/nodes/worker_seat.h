@@ -1,5 +1,6 @@
 #pragma once
 // What the parts of WorkerNodes know of their worker and of its engine.
+#include "engine/cluster/membership/cluster_rules.h"
 #include "engine/cluster/nodes/hosted_node.h"
 #include "engine/cluster/partition/coordinator/service_network.h"
 #include "engine/control/control_driver.h"
@@ -20,9 +21,12 @@ struct WorkerSeat {
     // The worker is the target of a move, and has all shards. Called repeatedly, on the strand.
     Strand::Task onShardsArrived = {};
     // Of an undivided cluster: the guests are all of its nodes, and `self` may have none.
-    bool isUndivided = false;
+    ClusterRules rules = {};
 
-    bool hasNode() const { return !isUndivided || self.is(MachineRole::kNode); }
+    bool hasNode() const
+    {
+        return rules.ownerRole == MachineRole::kNode || self.is(MachineRole::kNode);
+    }
     bool isHome(NodeId node) const { return hasNode() && node == self.node; }
 };
 

@@ -53,6 +53,13 @@ enum class Mutant : std::uint8_t {
     kOmitUnconfirmedOutputs,    // a checkpoint neither waits for its outputs nor stores them
     kCloseRoundEarly,           // a stage ends a round that an earlier stage still works on
     kCommitPartOfRound,         // a sink commits a round before it has the outputs of all shards
+    kEditWithoutBacklog,        // the new stages of an edit do not get the stored input
+    kContinueWithoutFrames,     // a continued stage ignores the frames after its checkpoint
+    kDivideWithoutPosition,     // new partitions read their input from its beginning
+    kKeepReplacedRows,          // a recomputed output's sink keeps the previous job's rows
+    kSeedOldShuffles,           // a restored log keeps its positions in the old shuffles
+    kPlanAvoidableLoss,         // the planner takes a partial method before a complete one
+    kRestoreWithoutRewind,      // a restored job takes its new outputs for written ones
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
     kRaftReadsUnasked,          // a leader answers a read without asking whether it still leads
@@ -75,7 +82,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 35> kMutantNames{{
+inline constexpr std::array<MutantName, 42> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -111,6 +118,13 @@ inline constexpr std::array<MutantName, 35> kMutantNames{{
     {Mutant::kOmitUnconfirmedOutputs, "omit-unconfirmed-outputs"},
     {Mutant::kCloseRoundEarly, "close-round-early"},
     {Mutant::kCommitPartOfRound, "commit-part-of-round"},
+    {Mutant::kEditWithoutBacklog, "edit-without-backlog"},
+    {Mutant::kContinueWithoutFrames, "continue-without-frames"},
+    {Mutant::kDivideWithoutPosition, "divide-without-position"},
+    {Mutant::kKeepReplacedRows, "keep-replaced-rows"},
+    {Mutant::kSeedOldShuffles, "seed-old-shuffles"},
+    {Mutant::kPlanAvoidableLoss, "plan-avoidable-loss"},
+    {Mutant::kRestoreWithoutRewind, "restore-without-rewind"},
 }};
 
 // In the control log's replication: found by the scripts and seeds of

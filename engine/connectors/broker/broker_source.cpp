@@ -308,6 +308,16 @@ SourceSight BrokerSource::sight() const
     return sight;
 }
 
+Result<std::unique_ptr<Source>> startBrokerSource(FeedSetup setup, const SourceRequest& request)
+{
+    FS_TRY(std::unique_ptr<RecordFormat> format, setup.makeFormat(request));
+    FS_TRY(TimeCheck check, TimeCheck::of(request.schema, request.help.only.value_or(0)));
+    check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));
+    auto source = std::make_unique<BrokerSource>(request, std::move(format), check);
+    FS_TRY_STATUS(source->start(std::move(setup)));
+    return std::unique_ptr<Source>(std::move(source));
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
@@ -315,12 +325,22 @@ Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
                                                  const FeedFactory& feeds)
 {
     FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, feeds));
-    FS_TRY(std::unique_ptr<RecordFormat> format, setup.makeFormat(request));
-    FS_TRY(TimeCheck check, TimeCheck::of(request.schema, request.help.only.value_or(0)));
-    check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));
-    auto source = std::make_unique<BrokerSource>(request, std::move(format), check);
-    FS_TRY_STATUS(source->start(std::move(setup)));
-    return std::unique_ptr<Source>(std::move(source));
+    return startBrokerSource(std::move(setup), request);
+}
+
+Result<std::unique_ptr<Source>> openBrokerHistory(const std::string& uri,
+                                                  const SourceRequest& request, BytesView cursor,
+                                                  const FeedFactory& feeds)
+{
+    FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, feeds));
+    FeedOptions& options = setup.options;
+    options.until[{}] = 0;  // an empty map would select every input partition
+    if (!cursor.empty()) {
+        FS_TRY(const std::vector<LogPartition> inputs, decodeCursor(cursor));
+        for (const LogPartition& input : inputs)
+            options.until[input.id] = input.place.next;
+    }
+    return startBrokerSource(std::move(setup), request);
 }
 
 }  // namespace foreshard

@@ -26,6 +26,12 @@ Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
                                                  const SourceRequest& request,
                                                  const FeedFactory& feeds);
 
+// Reads from the first retained messages, and ends where another reader had this `cursor`.
+// REQUIRES: request.finishAtEnd, and no position.
+Result<std::unique_ptr<Source>> openBrokerHistory(const std::string& uri,
+                                                  const SourceRequest& request, BytesView cursor,
+                                                  const FeedFactory& feeds);
+
 // For SourceDoors::openReplay. Commits and acknowledges nothing.
 Result<std::unique_ptr<SourceReplay>> openBrokerReplay(const std::string& uri,
                                                        const SourceRequest& request,

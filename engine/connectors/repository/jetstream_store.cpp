@@ -83,7 +83,7 @@ public:
 
     Result<Bytes> get(const std::string& name) override
     {
-        FS_TRY(const NatsMessage manifest, surelyLast(manifestOf(name)));
+        FS_TRY(const NatsMessage manifest, readManifest(name));
         if (!manifest) return noSuchObject(name + " in the stream " + stream_);
         NumberReader head(payloadOf(manifest));
         const auto size = head.take<std::uint64_t>();
@@ -160,6 +160,17 @@ private:
     bool readsDirectly() const
     {
         return allowsDirect_ && std::chrono::steady_clock::now() >= directAgain_;
+    }
+
+    // A small object is all in its manifest. With one replica, any server is the leader.
+    Result<NatsMessage> readManifest(const std::string& name)
+    {
+        FS_TRY_STATUS(connect());
+        if (hasOneReplica_ && readsDirectly()) {
+            if (Result<NatsMessage> direct = fromAnyServer(manifestOf(name)); direct.ok())
+                return direct;
+        }
+        return surelyLast(manifestOf(name));
     }
 
     // last() would make the server encode each chunk, which delays all its other streams. With one

@@ -6,5 +6,5 @@ fs_add_module(engine_job_change
 
 # Chooses how to change a job.
 fs_add_module(engine_change_planner
-    SOURCES change_plan.cpp change_planner.cpp
+    SOURCES change_plan.cpp change_planner.cpp restore_planner.cpp
     DEPENDS fs_engine_job_edit)

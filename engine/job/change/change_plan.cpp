@@ -5,7 +5,7 @@ namespace {
 
 std::vector<std::string> describeOutputs(const ChangePlan& plan)
 {
-    if (plan.edit) return plan.edit->describe();
+    if (plan.edit) return plan.edit->describe(plan.rereadsSources);
     std::vector<std::string> phrases;
     for (const auto& [name, origin] : plan.outputs) {
         if (origin == OutputOrigin::kStoredInput)

@@ -25,6 +25,10 @@ struct SinkFates {
     std::vector<SinkUri> continued;
     std::vector<SinkUri> filled;  // with all rows of their output, in place of any earlier ones
     std::vector<std::string> detached;
+    // These are ahead of a restored job, or differ from it.
+    std::vector<SinkUri> converging;  // keyed tables, which get the newer rows again
+    std::vector<SinkUri> repeating;
+    std::vector<SinkUri> blocking;  // the job waits for `resink`
 };
 
 struct ChangePlan {
@@ -33,7 +37,8 @@ struct ChangePlan {
     std::vector<PlannedOutput> outputs = {};   // of a SQL job
     std::vector<std::string> removed = {};     // outputs
     SinkFates sinks = {};
-    bool discards = false;  // state, or the rows of a sink
+    bool discards = false;        // state, or the rows of a sink
+    bool rereadsSources = false;  // an edit, in place of the stored input
     bool releasesSavepoints = false;
     bool mayHaveLostPosition = false;  // a source may not continue where the stored job has stopped
     std::vector<std::string> notes = {};

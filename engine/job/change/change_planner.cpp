@@ -1,6 +1,7 @@
 #include "engine/job/change/change_planner.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/common/base/mutant.h"
 #include "engine/job/edit/sink_edit.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
@@ -30,11 +31,12 @@ std::vector<std::string> outputNamesOf(const std::optional<StreamSchema>& schema
     return names;
 }
 
-OutputOrigin originAfterEdit(const JobEdit& edit, const sql::OutputEdit& output)
+OutputOrigin originAfterEdit(const ChangePlan& plan, const sql::OutputEdit& output)
 {
     if (output.keptFrom) return output.continues ? OutputOrigin::kContinued : OutputOrigin::kKept;
-    const auto isStored = [&edit](const std::string& table) {
-        return sql::indexOfName(edit.storedPlan.sources, table).has_value();
+    const auto isStored = [&plan](const std::string& table) {
+        return !plan.rereadsSources
+               && sql::indexOfName(plan.edit->storedPlan.sources, table).has_value();
     };
     return output.states.empty() && std::ranges::none_of(output.tables, isStored)
                ? OutputOrigin::kSource
@@ -48,7 +50,20 @@ public:
     {
     }
 
+    // The job pauses while an edit reads the sources, so every other complete method comes first.
     Result<ChangePlan> run()
+    {
+        Result<ChangePlan> best = choose();
+        if (!best.ok() || !best->isPartial() || !best->edit
+            || facts_.reprocessesFrom != OutputOrigin::kSource
+            || mutant(Mutant::kPlanAvoidableLoss))
+            return best;
+        Result<ChangePlan> reread = consider(best->method, true);
+        return isComplete(reread) ? reread : best;
+    }
+
+private:
+    Result<ChangePlan> choose()
     {
         if (request_.confirmed) return repeat(*request_.confirmed);
         if (!facts_.hasJob) return consider(JobMethod::kStart);
@@ -77,7 +92,6 @@ public:
         return recompute();
     }
 
-private:
     bool mayReprocess() const { return request_.reprocessing != Reprocessing::kForbidden; }
 
     Status compare(sql::AppliesTo scope)
@@ -170,7 +184,7 @@ private:
     {
         if (plan.edit) {
             for (const sql::OutputEdit& output : edit_->outputs)
-                plan.outputs.push_back({output.name, originAfterEdit(*edit_, output)});
+                plan.outputs.push_back({output.name, originAfterEdit(plan, output)});
             plan.removed = edit_->removed;
             plan.discards = edit_->discards();
             return;
@@ -199,9 +213,9 @@ private:
         if (plan.edit && !fates.detached.empty() && !keepsASink) plan.discards = true;
     }
 
-    Result<ChangePlan> consider(JobMethod method) const
+    Result<ChangePlan> consider(JobMethod method, bool rereadsSources = false) const
     {
-        ChangePlan plan{method};
+        ChangePlan plan{.method = method, .rereadsSources = rereadsSources};
         if (method == JobMethod::kEdit || method == JobMethod::kContinue) {
             if (!edit_) return outdatedPlan();
             plan.edit = edit_;

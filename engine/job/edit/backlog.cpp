@@ -10,6 +10,7 @@
 #include "engine/dataflow/edge/stages/table_meter.h"
 #include "engine/dataflow/edge/table_clocks.h"
 #include "engine/job/archive/replay_source.h"
+#include "engine/job/generation/source_division.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/output_mode.h"
 
@@ -136,10 +137,54 @@ Status Backlog::addRecords(Disk& disk, const DataDirectory& data, SourceSnapshot
     request.mayBeEmpty = true;
     FS_TRY(request.messageHeader, messageHeaderOf(schema));
     FS_TRY(const std::unique_ptr<Source> source, openReplay(request));
-    FS_TRY(TableClocks clocks, replayClocks(at_.edit));
-    FS_TRY(TimeCheck check, TimeCheck::of(schema));
-    while (!progress.complete) {
+    const auto read = [&]() -> Result<std::optional<Source::Batch>> {
+        if (progress.complete) return std::optional<Source::Batch>();
         FS_TRY(Source::Batch batch, source->read(at_.options.batchBytes, {}));
+        // The cursor of several tables has their event times.
+        if (!schema.sources.empty() && !batch.parsed.records.empty())
+            at_.position.cursor = withoutRowOrigins(batch.after.cursor);
+        onProgress(std::min<Offset>(
+            100, 100 * (progress.records - archive.begin()) / (archive.end() - archive.begin())));
+        return std::optional(std::move(batch));
+    };
+    return addBatches(read, counts);
+}
+
+Status Backlog::addSourceHistory(Disk& disk, const SourceHistory& history, SourceSnapshot& counts)
+{
+    const StreamSchema& schema = at_.edit.schema;
+    FS_TRY(const std::vector<SourcePosition> ends, positionsBySource(schema, at_.position));
+    SourceDoors doors;
+    doors.partition = history.share;
+    doors.openBroker = [&](const SourceRequest& request) {
+        const std::size_t table = request.help.only.value_or(0);
+        return history.open(request,
+                            at_.edit.readsStoredRowsOf(table) ? ends[table].cursor : Bytes());
+    };
+    SourceHelp help{.doors = &doors, .wallNow = [this] { return at_.nowMs; }};
+    help.time.keepOpen = true;
+    FS_TRY(const std::unique_ptr<Source> source,
+           openSource(schema, disk, {}, 0, nullptr, true, help));
+    bool hasEnded = false;
+    const auto read = [&]() -> Result<std::optional<Source::Batch>> {
+        if (hasEnded) return std::optional<Source::Batch>();
+        FS_TRY(Source::Batch batch, source->read(at_.options.batchBytes, {}));
+        hasEnded = batch.end;
+        FS_TRY_STATUS(history.onBatch(batch.parsed.records.size()));
+        return std::optional(std::move(batch));
+    };
+    return addBatches(read, counts);
+}
+
+Status Backlog::addBatches(const std::function<Result<std::optional<Source::Batch>>()>& read,
+                           SourceSnapshot& counts)
+{
+    FS_TRY(TableClocks clocks, replayClocks(at_.edit));
+    FS_TRY(TimeCheck check, TimeCheck::of(at_.edit.schema));
+    for (;;) {
+        FS_TRY(std::optional<Source::Batch> next, read());
+        if (!next) break;
+        Source::Batch& batch = *next;
         ParsedBatch& parsed = batch.parsed;
         if (parsed.records.empty()) continue;
         parsed.readFields();
@@ -152,10 +197,6 @@ Status Backlog::addRecords(Disk& disk, const DataDirectory& data, SourceSnapshot
         clocks.advance(at_.nowMs, kNoTime);
         advanceWatermarks(clocks.byTable());
         countRecords(parsed.records, counts);
-        // The cursor of several tables has their event times.
-        if (!schema.sources.empty()) at_.position.cursor = withoutRowOrigins(batch.after.cursor);
-        onProgress(std::min<Offset>(
-            100, 100 * (progress.records - archive.begin()) / (archive.end() - archive.begin())));
     }
     // Kept stages have their own watermarks, and the end of the input must close their windows.
     const std::int64_t keptMs = at_.edit.keepsAnOutput() ? at_.position.latestMs : kNoTime;

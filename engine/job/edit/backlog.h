@@ -7,6 +7,7 @@
 #include "engine/dataflow/edge/stages/stage_cutter.h"
 #include "engine/dataflow/edge/stages/stage_progress.h"
 #include "engine/job/edit/box_copy.h"
+#include "engine/job/edit/edited_directory.h"
 
 namespace foreshard {
 
@@ -32,9 +33,14 @@ public:
     // numbers of applied and rejected records to `counts`.
     Status addRecords(Disk& disk, const DataDirectory& data, SourceSnapshot& counts,
                       const std::function<void(std::uint64_t percent)>& onProgress);
+    // In place of addRecords(): reads the brokers again, up to the position of the old job.
+    Status addSourceHistory(Disk& disk, const SourceHistory& history, SourceSnapshot& counts);
     Status finish();
 
 private:
+    // `read` gives nothing at the end.
+    Status addBatches(const std::function<Result<std::optional<Source::Batch>>()>& read,
+                      SourceSnapshot& counts);
     Routing routing(bool timed) const;
     Status append(CutBlock block, std::int64_t beforeMs);
     void advanceWatermarks(std::span<const std::int64_t> tableMs);

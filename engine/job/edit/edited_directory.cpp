@@ -1,18 +1,20 @@
 #include "engine/job/edit/edited_directory.h"
 
-#include "engine/common/env/real/system_random.h"
+#include "engine/common/base/mutant.h"
 #include "engine/common/model/job.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/file_set_source.h"
+#include "engine/dataflow/node/output_core.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/job_meaning.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/edit/backlog.h"
+#include "engine/job/edit/control_snapshot.h"
 #include "engine/job/edit/stage_rows.h"
 #include "engine/job/edit/table_order.h"
 #include "engine/job/generation/generation.h"
@@ -62,10 +64,30 @@ bool addsDatabaseTable(const JobEdit& edit)
     return false;
 }
 
+// The outputs after frame `delivered`, as the first ones of a shard.
+Result<Bytes> outputsAfter(FrameNo delivered, BytesView packed)
+{
+    OutputCore before(SinkMode::kCommitted, 0, UINT64_MAX);
+    FS_TRY_STATUS(before.load(packed));
+    before.takenFromOther(delivered);
+    before.checkpointed(before.last());
+    OutputCore after(SinkMode::kCommitted, 0);
+    while (const OutputCore::Pending* const one = before.next({})) {
+        after.add(one->n, one->rows, one->packed);
+        before.taken(one->n, {});
+    }
+    FS_CHECK(before.count() == 0);
+    return after.pack();
+}
+
 class DirectoryEditor {
 public:
-    explicit DirectoryEditor(const EditRequest& request)
-        : request_(request), edit_(request.edit), saved_(request.saved), disk_(saved_.disk())
+    DirectoryEditor(const EditRequest& request, Random& random)
+        : request_(request),
+          edit_(request.edit),
+          saved_(request.saved),
+          disk_(saved_.disk()),
+          random_(random)
     {
     }
 
@@ -132,7 +154,7 @@ private:
     Status replaceHistories()
     {
         std::unique_ptr<CompiledJob> job;
-        for (const ShardAssignment& shard : head_.shards) {
+        for (ShardAssignment& shard : head_.shards) {
             if (withHistory_.contains(shard.shard)) continue;
             if (!job) {
                 FS_TRY(job, compileJob(edit_.storedSchema));
@@ -140,8 +162,14 @@ private:
             KeyedState state(job->keyed());
             Bytes pending;
             FS_TRY(const SavedShard end, saved_.load(*job, shard.shard, state, &pending));
-            if (end.lastN == 0 && saved_.control().checkpoints.newest(shard.shard) == nullptr)
-                continue;
+            const bool isUnused =
+                end.lastN == 0 && saved_.control().checkpoints.newest(shard.shard) == nullptr;
+            if (request_.renumbering != nullptr && !mutant(Mutant::kRestoreWithoutRewind)) {
+                FS_TRY(pending, outputsAfter(frameOf(request_.renumbering->delivered, shard.shard),
+                                             pending));
+                renumber(shard);
+            }
+            if (isUnused) continue;
             state.beginPack(KeyedState::Pack::kFull);
             while (!state.packMore(KeyedState::kPartBytes)) {
             }
@@ -153,13 +181,27 @@ private:
         return {};
     }
 
+    void renumber(ShardAssignment& shard)
+    {
+        nextShard_ = std::max(nextShard_, request_.renumbering->first);
+        const ShardId old = std::exchange(shard.shard, ShardId{nextShard_.value++});
+        shard.parent = {};
+        stored_.shards[shard.shard].lastN = stored_.shards[old].lastN;
+        kept_.erase(old);
+        kept_.insert(shard.shard);
+        const auto isOfStage = [&shard](const auto& one) { return one.stage == shard.stage; };
+        for (const ShardAssignment& ended : head_.ended)
+            if (isOfStage(ended)) kept_.erase(ended.shard);
+        std::erase_if(head_.ended, isOfStage);
+        std::erase_if(head_.fences, [this](const auto& one) { return !kept_.contains(one.shard); });
+        std::erase_if(stored_.rounds.boundaries, isOfStage);
+        stored_.rounds.layouts.erase(shard.stage);
+    }
+
     void addShards()
     {
         const ControlState& old = saved_.control();
-        std::uint32_t next = 0;
-        if (const auto blob = old.blobs.find(kNextShardBlob); blob != old.blobs.end())
-            std::from_chars(blob->second.data(), blob->second.data() + blob->second.size(), next);
-        next = std::max(next, nextShard(old.assignment).value);
+        std::uint32_t& next = nextShard_.value;
         const std::uint32_t each = shardsPerStage(edit_.storedSchema, old.assignment.shards.size());
         std::vector<ShardAssignment> added;
         std::vector<SlotRange> used;
@@ -225,11 +267,16 @@ private:
         const std::optional<Archive>& archive = saved_.archive();
         const bool catchesUp = std::ranges::any_of(edit_.stages, &StageEdit::catchesUp);
         const bool hasSameFrames = !catchesUp && !edit_.changesTables() && !request_.isPartition
+                                   && request_.renumbering == nullptr
                                    && std::ranges::none_of(edit_.stages, &StageEdit::hasNewSteps)
                                    && edit_.stages.size() == edit_.storedPlan.stages.size();
         if (!archive || !archive->lastFrame() || hasSameFrames)
             return linkTree(disk_, saved_.data().boxes(), request_.to.boxes());
         BoxCopy box(disk_, random_, *archive, request_.to);
+        if (mutant(Mutant::kContinueWithoutFrames))
+            for (const ShardAssignment& shard : head_.shards)
+                if (shard.stage > 0 && edit_.stages[shard.stage - 1].hasNewSteps)
+                    withHistory_.erase(shard.shard);
         const StageProgress progress = editedProgress();
         FS_TRY(const SourcePosition position,
                box.copy(edit_, withHistory_, encodeProgress(progress)));
@@ -244,7 +291,9 @@ private:
                 if (edit_.stages[i].catchesUp && !input.fromSource) read.insert(input.from);
         for (const std::size_t stage : read)
             if (!edit_.stages[stage].catchesUp) FS_TRY_STATUS(passOnState(stage, backlog));
-        if (edit_.readsStoredRows())
+        if (request_.history != nullptr)
+            FS_TRY_STATUS(backlog.addSourceHistory(disk_, *request_.history, request_.counts));
+        else if (edit_.readsStoredRows() && !mutant(Mutant::kEditWithoutBacklog))
             FS_TRY_STATUS(
                 backlog.addRecords(disk_, request_.to, request_.counts, request_.onProgress));
         return backlog.finish();
@@ -324,23 +373,16 @@ private:
     {
         FS_TRY(auto letters, SingleControlLog::readLetters(disk_, saved_.data()));
         std::erase_if(letters, [this](auto& one) { return !kept_.contains(one.place.shard); });
-        head_.parts = static_cast<std::uint32_t>(checkpoints_.size() + letters.size());
         head_.wallMs = request_.nowMs;
-        Bytes snapshot = encodeControlSnapshot(head_);
-        for (const CheckpointInfo& info : checkpoints_)
-            snapshot += encodeCheckpointInfo(info);
-        for (const DeadLetter& letter : letters)
-            snapshot += encodeDeadLetter(letter);
-        SegmentWriter journal(disk_, random_, request_.to.controlLog());
-        FS_TRY_STATUS(journal.append(snapshot));
-        return journal.finish();
+        return writeControlSnapshot(disk_, random_, request_.to, {head_, checkpoints_, letters});
     }
 
     const EditRequest& request_;
     const JobEdit& edit_;
     const SavedPartition& saved_;
     Disk& disk_;
-    SystemRandom random_;
+    Random& random_;
+    ShardId nextShard_ = firstUnusedShard(saved_.control());
     StageProgress stored_;
     ControlSnapshot head_;
     std::set<ShardId> kept_;
@@ -351,9 +393,18 @@ private:
 
 }  // namespace
 
-Result<std::map<std::string, Pieces>> writeEditedDirectory(const EditRequest& request)
+Result<std::map<std::string, Pieces>> writeEditedDirectory(const EditRequest& request,
+                                                           Random& random)
 {
-    return DirectoryEditor(request).run();
+    return DirectoryEditor(request, random).run();
+}
+
+ShardId firstUnusedShard(const ControlState& control)
+{
+    ShardId next;
+    if (const auto blob = control.blobs.find(kNextShardBlob); blob != control.blobs.end())
+        std::from_chars(blob->second.data(), blob->second.data() + blob->second.size(), next.value);
+    return std::max(next, nextShard(control.assignment));
 }
 
 bool lacksStoredRows(const JobEdit& edit, const SavedPartition& saved)

@@ -118,7 +118,8 @@ Result<std::vector<SlotRange>> chooseSlots(const JobEdit& edit)
     return slots;
 }
 
-std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& stored)
+std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& stored,
+                           const char* input)
 {
     if (output.continues) return output.name + " keeps its rows and changes from now on";
     if (output.keptFrom && output.keptFrom != output.name)
@@ -133,8 +134,7 @@ std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& store
     for (const std::string& state : output.states)
         add("the current rows of ", state);
     for (const std::string& table : output.tables)
-        add(sql::indexOfName(stored.sources, table) ? "the stored input of " : "the new table ",
-            table);
+        add(sql::indexOfName(stored.sources, table) ? input : "the new table ", table);
     if (!output.obstacle.empty()) text += ", and cannot continue because " + output.obstacle;
     return text;
 }
@@ -166,6 +166,19 @@ Result<std::optional<JobEdit>> JobEdit::between(const StreamSchema& stored,
     return std::optional(std::move(edit));
 }
 
+Result<JobEdit> JobEdit::withoutFramesOf(const StreamSchema& stored, std::uint32_t partitions,
+                                         const std::set<std::uint32_t>& stages)
+{
+    FS_TRY(const auto plan, sql::planOf(stored));
+    FS_CHECK(plan != nullptr);
+    JobEdit edit{stored, stored, *plan, *plan, partitions, {}, {}, {}, {}};
+    for (std::uint32_t i = 0; i < plan->stages.size(); ++i)
+        edit.stages.push_back({.kept = i, .losesFrames = stages.contains(i + 1)});
+    for (std::size_t i = 0; i < plan->sources.size(); ++i)
+        edit.tables.emplace_back(i);
+    return edit;
+}
+
 bool JobEdit::keepsAnOutput() const
 {
     return std::ranges::any_of(outputs, [](const auto& one) { return one.keptFrom.has_value(); });
@@ -191,10 +204,16 @@ bool JobEdit::discards() const
 
 bool JobEdit::readsStoredRows() const
 {
-    for (const sql::OutputEdit& output : outputs)
-        for (const std::string& table : output.tables)
-            if (sql::indexOfName(storedPlan.sources, table)) return true;
+    for (std::size_t table = 0; table < tables.size(); ++table)
+        if (readsStoredRowsOf(table)) return true;
     return false;
+}
+
+bool JobEdit::readsStoredRowsOf(std::size_t table) const
+{
+    return tables[table] && std::ranges::any_of(outputs, [&](const sql::OutputEdit& output) {
+               return std::ranges::count(output.tables, plan.sources[table].name) > 0;
+           });
 }
 
 std::optional<std::uint32_t> JobEdit::numberOfStage(std::uint32_t stored) const
@@ -211,12 +230,13 @@ bool JobEdit::keepsHistoryOf(std::uint32_t stored) const
     return number && (*number == 0 || !stages[*number - 1].losesFrames);
 }
 
-std::vector<std::string> JobEdit::describe() const
+std::vector<std::string> JobEdit::describe(bool rereadsSources) const
 {
+    const char* const input = rereadsSources ? "the source of " : "the stored input of ";
     std::vector<std::string> phrases;
     phrases.reserve(outputs.size() + removed.size());
     for (const sql::OutputEdit& output : outputs)
-        phrases.push_back(describeOutput(output, storedPlan));
+        phrases.push_back(describeOutput(output, storedPlan, input));
     for (const std::string& name : removed)
         phrases.push_back(name + " is removed");
     for (const sql::SourceTable& table : storedPlan.sources)

@@ -24,6 +24,10 @@ struct JobEdit {
                                                   const StreamSchema& wanted,
                                                   std::uint32_t partitions, sql::AppliesTo scope);
 
+    // Changes no query, but these stages, numbered from 1, lose their frames. REQUIRES: a SQL job.
+    static Result<JobEdit> withoutFramesOf(const StreamSchema& stored, std::uint32_t partitions,
+                                           const std::set<std::uint32_t>& stages);
+
     bool keepsAnOutput() const;
     // An output is added, removed, replaced, continued or renamed.
     bool changesOutputs() const;
@@ -32,12 +36,14 @@ struct JobEdit {
     // The state of an output, or the stored rows of a table.
     bool discards() const;
     bool readsStoredRows() const;
+    // `table`: an index into the new plan.
+    bool readsStoredRowsOf(std::size_t table) const;
     // The new number of a stored stage, as in model/stage_slots.h. Nothing: it is removed.
     std::optional<std::uint32_t> numberOfStage(std::uint32_t stored) const;
     // Whether the frames and checkpoints of a stored stage remain.
     bool keepsHistoryOf(std::uint32_t stored) const;
     // One phrase for each output, and for each table that is added or removed.
-    std::vector<std::string> describe() const;
+    std::vector<std::string> describe(bool rereadsSources = false) const;
 
     StreamSchema storedSchema;
     StreamSchema schema;

@@ -1,7 +1,9 @@
 #include "engine/job/generation/generation.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/broker/cursor_core.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/shares/partitioning.h"
 #include "engine/connectors/source/shares/share.h"
@@ -246,6 +248,7 @@ private:
             // All partitions of a job made of flags were at or below the time of every share.
             if (!after_.plan) share.position.streamTimeMs = last.streamTimeMs;
             SourcePosition& position = positions.emplace_back(share.position);
+            if (mutant(Mutant::kDivideWithoutPosition)) position.cursor = encodeCursor({});
             if (after_.plan) position.stageProgress = encodeProgress(newProgress(bootstrap));
             if (shufflesRecords(options_.schema, options_.partitions)) {
                 const SenderProgress sender{{last.streamTimeMs}, {}};

@@ -52,6 +52,20 @@ FrameNo SavedPartition::savedN(ShardId shard) const
     return newest == nullptr ? 0 : newest->n;
 }
 
+Result<FrameNo> SavedPartition::confirmedN(ShardId shard) const
+{
+    Bytes packed;
+    if (const CheckpointInfo* const newest = control_.checkpoints.newest(shard))
+        FS_TRY_STATUS(
+            CheckpointStore::read(*disk_, data_, *newest, [&](const CheckpointData& part) {
+                packed += part.outputs;
+                return Status{};
+            }));
+    OutputCore outputs(SinkMode::kCommitted, 0);
+    FS_TRY_STATUS(outputs.load(packed));
+    return outputs.floor();
+}
+
 Status SavedPartition::checkComplete() const
 {
     for (const auto& [shard, owner] : control_.assignment.shards) {

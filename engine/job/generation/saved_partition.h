@@ -31,6 +31,8 @@ public:
     // may be unconfirmed, as a checkpoint stores them. REQUIRES: checkComplete().ok().
     Result<SavedShard> load(const CompiledJob& job, ShardId shard, KeyedState& state,
                             Bytes* pending = nullptr) const;
+    // The newest frame whose outputs the shard cannot send again.
+    Result<FrameNo> confirmedN(ShardId shard) const;
 
 private:
     SavedPartition(Disk& disk, DataDirectory data) : disk_(&disk), data_(std::move(data)) {}

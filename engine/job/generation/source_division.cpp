@@ -68,6 +68,18 @@ Result<Cursors> divideSource(const std::string& uri, const Cursors& old, std::ui
 
 }  // namespace
 
+Result<std::vector<SourcePosition>> positionsBySource(const StreamSchema& schema,
+                                                      SourcePosition all)
+{
+    all.cursor = Bytes(withoutRowOrigins(all.cursor));
+    if (schema.sources.empty()) return std::vector{all};
+    std::vector<SourcePosition> positions(schema.sources.size());
+    if (!isInterleaved(all.cursor)) return positions;
+    FS_TRY(const auto cursors, readSourceCursors(all.cursor, positions.size()));
+    std::ranges::transform(cursors, positions.begin(), &SourceCursor::position);
+    return positions;
+}
+
 Result<SourceCursor> positionInShare(const SourcePosition& logged, std::size_t partitions)
 {
     if (!ShuffleCursor::isIn(logged)) return SourceCursor{logged};

@@ -9,6 +9,10 @@ namespace foreshard {
 // From the position in the log of one of a job's `partitions`.
 Result<SourceCursor> positionInShare(const SourcePosition& logged, std::size_t partitions);
 
+// One for each of the job's sources. Several that are all files have empty positions.
+Result<std::vector<SourcePosition>> positionsBySource(const StreamSchema& schema,
+                                                      SourcePosition all);
+
 // `old` has each partition's position in its share of the source. A broker's offsets go to the new
 // owner of each input partition, and anything else to partition 0. Every result has the least
 // stream time. REQUIRES: only brokers are divided, before and after.

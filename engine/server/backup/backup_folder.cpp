@@ -1,8 +1,11 @@
 #include "engine/server/backup/backup_folder.h"
 
+#include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/repository.h"
 #include "engine/connectors/repository/open_repository.h"
+#include "engine/connectors/sink/partition_sink.h"
 #include "engine/job/directory/data_format.h"
+#include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/generation/saved_partition.h"
@@ -115,6 +118,13 @@ Result<SavedJob> SavedJob::open(const std::string& path)
     return job;
 }
 
+SinkUri SavedJob::sinkOf(const SinkUri& sink, std::uint32_t partition) const
+{
+    return partitions == 0 && partition == 0
+               ? sink
+               : sinkOfPartition(sink, sinkClusterOf(sinkStream), partition);
+}
+
 Status checkEmptyFolder(const std::string& path, const std::string& flag)
 {
     FS_TRY(std::vector<std::string> names, PosixDisk().list(path).during(flag));
@@ -167,6 +177,19 @@ Status embedRepository(Disk& disk, const DataDirectory& data)
     FS_TRY_STATUS(uploadCheckpoints(disk, data, embeddedUri(data), kEmbeddedId)
                       .during("copy the checkpoints"));
     return bindEmbeddedRepository(data);
+}
+
+Status copyEmbeddedRepository(const DataDirectory& from, const DataDirectory& to,
+                              std::map<std::string, Pieces> added)
+{
+    if (!hasEmbedded(from)) return {};
+    PosixDisk disk;
+    FS_TRY_STATUS(linkTree(disk, from.at(kEmbeddedFolder), to.at(kEmbeddedFolder)));
+    StrandThread strand("fs-upload");
+    FS_TRY(const auto repository, openRepository(embeddedUri(to), kEmbeddedId));
+    for (auto& [name, content] : added)
+        FS_TRY_STATUS(putAndWait(*repository, strand, name, std::move(content)));
+    return bindEmbeddedRepository(to);
 }
 
 Status bindEmbeddedRepository(const DataDirectory& data)

@@ -2,6 +2,7 @@
 // The folder of a backup (FORMAT.md). Calls block.
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/data_directory.h"
+#include "engine/connectors/sink/sink_uri.h"
 
 namespace foreshard {
 
@@ -15,6 +16,9 @@ struct SavedJob {
 
     // kInvalid: `path` is neither. kBusy: the run has not stopped.
     static Result<SavedJob> open(const std::string& path);
+
+    // The share of the sink that this partition has written.
+    SinkUri sinkOf(const SinkUri& sink, std::uint32_t partition) const;
 };
 
 // Lets `fill` write the partitions, checks them, and completes the backup. A failure removes it.
@@ -27,6 +31,9 @@ DataDirectory backupPartition(const std::string& path, std::uint32_t partition);
 
 // Copies what the directory's control log needs from the repository of `disk` into the directory.
 Status embedRepository(Disk& disk, const DataDirectory& data);
+// Gives `to` the embedded repository of `from`, if there is one, and these further objects.
+Status copyEmbeddedRepository(const DataDirectory& from, const DataDirectory& to,
+                              std::map<std::string, Pieces> added);
 // Makes the directory use its embedded repository, if it has one.
 Status bindEmbeddedRepository(const DataDirectory& data);
 // Reads every checkpoint that a restore would load, and checks that the later frames are there.

@@ -3,8 +3,9 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_binding.h"
+#include "engine/job/edit/control_snapshot.h"
 #include "engine/server/backup/run_backup.h"
-#include "engine/server/partition/blocking_calls.h"
+#include "engine/server/machine/blocking_calls.h"
 #include "engine/server/partition/partition_options.h"
 
 #include <future>
@@ -35,16 +36,16 @@ Status backUpWithoutBroker(const ClusterBackup& request)
     return backUpJobFolder(request.folder.path, request.to);
 }
 
-Status copyCut(const ClusterBackup& request, const SavepointCut& cut)
+Status copyCut(ClusterBackup request, const SavepointCut& cut)
 {
+    request.withOlderCheckpoints = request.withHistory;
     FS_TRY(const SavedJob job, copyLogs(request, cut));
-    for (std::uint32_t i = 0; i < job.folders.size(); ++i) {
-        request.sayProgress("copying the checkpoints of " + partitionName(i));
-        FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&] {
-                          return embedRepository(*job.disks[i], job.folders[i]);
-                      }).during(partitionName(i)));
-    }
-    return {};
+    request.sayProgress("copying the checkpoints");
+    return runInParallel(job.folders.size(), [&](std::size_t i) {
+        return repeatWhile({Errc::kUnavailable},
+                           [&] { return embedRepository(*job.disks[i], job.folders[i]); })
+            .during(partitionName(static_cast<std::uint32_t>(i)));
+    });
 }
 
 // If the savepoint expires, a copy either fails or is complete all the same.
@@ -107,7 +108,11 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
         const PartitionCopy copy{static_cast<std::uint32_t>(i), job.folders[i].path()};
         FS_TRY_STATUS(
             restorePartition(request.folder, roster, request.words, copy, reading, cut[i]));
-        if (isUndivided(roster)) FS_TRY_STATUS(bindSinksOfRun(request, *job.disks[i], copy.path));
+        if (rulesOf(roster).usesMachineFolder)
+            FS_TRY_STATUS(bindSinksOfRun(request, *job.disks[i], copy.path));
+        SystemRandom random;
+        if (!request.withOlderCheckpoints)
+            FS_TRY_STATUS(unlistOlderCheckpoints(*job.disks[i], random, copy.path));
         return attachRepository(*job.disks[i], copy.path);
     };
     FS_TRY_STATUS(runInParallel(job.folders.size(), restore));
@@ -120,7 +125,7 @@ Status backUpCluster(const ClusterBackup& request)
     if (awaitsUpgrade(roster))
         return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
             .withAdvice("upgrade every machine first");
-    if (!request.here.self.is(MachineRole::kControl) && isUndivided(roster))
+    if (!request.here.self.is(MachineRole::kControl) && !rulesOf(roster).nodesHaveSettings)
         return Error{Errc::kReadOnly, "this machine does not have the job's settings"}.withAdvice(
             "run the command on an edge");
     if (roster.replica.empty()) return backUpWithoutBroker(request);

@@ -11,9 +11,10 @@ struct ClusterBackup {
     Membership here;
     RunWords words;
     std::string to;
-    bool stops = false;        // the sources stay stopped
-    bool withHistory = false;  // all the input that the logs retain
-    Nanos patience = 60s;      // for the savepoint
+    bool stops = false;                 // the sources stay stopped
+    bool withHistory = false;           // all the input that the logs retain
+    bool withOlderCheckpoints = false;  // for `ctl restore`
+    Nanos patience = 60s;               // for the savepoint
     // Sends a command to the leader; a refusal is an error. Any thread.
     std::function<Result<CommandReply>(const Command&)> ask;
     std::function<void(const std::string&)> say;

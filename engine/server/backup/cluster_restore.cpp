@@ -1,14 +1,11 @@
 #include "engine/server/backup/cluster_restore.h"
 
-#include "engine/cluster/partition/log/log_seed.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/worker_pool.h"
 #include "engine/common/model/job_rules.h"
 #include "engine/common/model/job_traits.h"
-#include "engine/common/wire/codec.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
-#include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/job/archive/proof_range.h"
@@ -19,12 +16,11 @@
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/server/backup/sink_match.h"
+#include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
-#include "engine/server/partition/blocking_calls.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/worker_losses.h"
-#include "engine/storage/box/stored_frame.h"
-#include "engine/storage/control_log/savepoints.h"
+#include "engine/server/seeding/log_seeding.h"
 
 #include <thread>
 
@@ -65,79 +61,6 @@ Result<StreamSchema> checkSameJob(const SavedJob& job, const StreamSchema& whole
     return isSql ? continued : wanted.schema;
 }
 
-// The entries of the copy's only segment, and one that ends the savepoint.
-Result<Bytes> controlJournalOf(const SavedPartition& saved, WallMillis wallMs)
-{
-    const ControlState& state = saved.control();
-    Bytes journal;
-    const auto add = [&journal](JournalPosition /*at*/, BytesView envelope) {
-        journal += envelope;
-        return Status{};
-    };
-    FS_TRY_STATUS(scanSegment(saved.disk(), segmentPath(saved.data().controlLog(), 1), 1, add));
-    return journal
-           + encodeControlEntry({state.index + 1, 1, wallMs, BlobWritten{kJobSavepointKey, {}}});
-}
-
-Result<partition_log::LogStart> logStartOf(const SavedPartition& saved, WallMillis wallMs)
-{
-    partition_log::LogStart start;
-    start.wallMs = wallMs;
-    FS_TRY(start.control, controlJournalOf(saved, wallMs));
-    FS_TRY(start.files, readSourceAids(saved.disk(), saved.data()));
-    for (const auto& [shard, owner] : saved.control().assignment.shards)
-        if (const CheckpointInfo* newest = saved.control().checkpoints.newest(shard))
-            start.frames[shard] = newest->n;
-    if (!saved.archive() || !saved.archive()->lastFrame()) return start;
-    const BoxCatalog& catalog = saved.archive()->catalog();
-    start.lastBatch = catalog.firstBatch() - 1;
-    FS_TRY_STATUS(catalog.forEachFrame({}, [&start](const FrameEntry& frame) {
-        if (const auto known = start.frames.find(frame.shard); known != start.frames.end())
-            known->second = std::min(known->second, frame.n - 1);
-    }));
-    return start;
-}
-
-// The shuffles were empty at the savepoint, and start again with new topics.
-void restartShuffle(ShuffleProgress& shuffle)
-{
-    shuffle = {std::move(shuffle.senders)};
-    for (SenderProgress& sender : shuffle.senders)
-        sender = {sender.mark, std::move(sender.received)};
-}
-
-Status addSavedBatches(const SavedPartition& saved, std::uint32_t partitions,
-                       partition_log::LogSeed& seed)
-{
-    if (!saved.archive() || !saved.archive()->lastFrame()) return {};
-    const Archive& archive = *saved.archive();
-    OpenSegment segment;
-    const auto sealed = [&](const FrameEntry& entry) -> Result<Bytes> {
-        if (entry.place != archive.lastFrame()->place) {
-            FS_TRY(const File* file, segment.open(saved.disk(), archive.pathOf(entry.place)));
-            FS_TRY(Bytes bytes, readStoredFrame(*file, entry.place));
-            FS_TRY_STATUS(decodeFrame(bytes).during("read " + archive.pathOf(entry.place)));
-            return bytes;
-        }
-        FS_TRY(Frame frame, archive.read(entry));
-        FS_TRY(frame.header.sourceAfter,
-               changeShuffles(saved.position(), saved.control().assignment.stages, partitions,
-                              restartShuffle));
-        return encodeFrame(frame);
-    };
-    return archive.catalog().forEachBatch(
-        {}, [&](std::span<const FrameEntry> batch) -> Result<bool> {
-            Pieces frames(batch.front().parts);
-            if (frames.size() != batch.size())
-                return Error{Errc::kGap, "a batch is incomplete: use another copy of the backup"};
-            for (const FrameEntry& entry : batch) {
-                FS_TRY(frames.at(entry.part), sealed(entry));
-            }
-            FS_TRY_STATUS(seed.add(std::move(frames)));
-            return true;
-        });
-}
-
 class ClusterSeeder {
 public:
     ClusterSeeder(const Roster& roster, std::shared_ptr<BrokerLogs> logs)
@@ -154,11 +77,8 @@ public:
             return uploadCheckpoints(saved.disk(), saved.data(), roster_.checkpoints,
                                      partitionStream(storageOf(roster_), partition));
         }));
-        FS_TRY(const partition_log::LogStart start, logStartOf(saved, wallNow()));
-        partition_log::LogSeed seed(*logs_, partition);
-        FS_TRY_STATUS(seed.begin(start, SystemRandom().next()));
-        FS_TRY_STATUS(addSavedBatches(saved, roster_.partitions, seed));
-        return seed.flush();
+        SystemRandom random;
+        return seedLog({*logs_, random, {partition, roster_.partitions}, wallNow()}, saved);
     }
 
     // With a `sinkProblem`, the partition refuses to start until `resink` has run. Any thread.
@@ -171,11 +91,8 @@ public:
             auto& object = *std::next(made.checkpoints.begin(), static_cast<std::ptrdiff_t>(i));
             return putAndWait(*repository, strand_, object.first, std::move(object.second));
         }));
-        partition_log::LogSeed seed(*logs_, partition);
-        FS_TRY_STATUS(seed.begin({made.control, made.files, 1, made.frames, wallNow()},
-                                 SystemRandom().next()));
-        FS_TRY_STATUS(seed.addPlaceholders(made.position));
-        return seed.flush();
+        SystemRandom random;
+        return seedLog({*logs_, random, {partition, roster_.partitions}, wallNow()}, made);
     }
 
 private:
@@ -199,8 +116,8 @@ Result<Generation> divideOnAllProcessors(const std::vector<SavedPartition>& old,
     FS_TRY(const StreamSchema stored, schemaOf(old.front().disk(), old.front().data()));
     FS_TRY(const auto plan, sql::planOf(stored));
     if (plan) options.savedSlots = sql::slotsOfStages(*plan);
-    // One more thread fills the time in which the others wait for the repository.
-    options.threads = WorkerPool::defaultCount() + 1;
+    // Further threads fill the time in which the others wait for the repository.
+    options.threads = WorkerPool::defaultCount() + 4;
     options.runThreads = runInParallel;
     Generation made;
     FS_TRY_STATUS(repeatWhile({Errc::kUnavailable}, [&]() -> Status {
@@ -238,8 +155,7 @@ Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& comp
 }
 
 Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,
-                   std::optional<Nanos> sinkPatience,
-                   const std::function<Status(const std::vector<SinkUri>&)>& prepareSinks)
+                   std::optional<Nanos> sinkPatience, const std::function<Status()>& prepareSinks)
 {
     FS_TRY(words.storedPlan, sql::withoutShuffles(words.storedPlan));
     Roster undivided = roster;
@@ -258,9 +174,11 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
     FS_TRY(std::shared_ptr<BrokerLogs> logs, openBrokerLogs(roster.replica, storageOf(roster)));
     ClusterSeeder seeder(roster, std::move(logs));
     if (job.partitions == roster.partitions) {
-        for (std::uint32_t i = 0; i < roster.partitions; ++i)
-            FS_TRY_STATUS(seeder.copy(old[i], i).during(partitionName(i)));
-        return prepareSinks ? prepareSinks(sinks.sinks) : Status{};
+        FS_TRY_STATUS(runInParallel(roster.partitions, [&](std::size_t i) {
+            const auto id = static_cast<std::uint32_t>(i);
+            return seeder.copy(old[i], id).during(partitionName(id));
+        }));
+        return prepareSinks ? prepareSinks() : Status{};
     }
     Result<Generation> made = divideOnAllProcessors(
         old, {engine.edge.schema, roster.partitions, engine.control.shards, engine.control.policy,
@@ -269,7 +187,7 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
         return made.error().during("the state cannot be divided among the partitions");
     if (!made.ok()) return withDivisionAdvice(made.error(), job);
     if (made->partitions.empty()) return {};
-    if (prepareSinks) FS_TRY_STATUS(prepareSinks(sinks.sinks));
+    if (prepareSinks) FS_TRY_STATUS(prepareSinks());
     const auto compare = [&] { return findSinkMismatch(job, sinks, old, *made); };
     std::string problem;
     if (sinkPatience) {

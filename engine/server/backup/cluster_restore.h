@@ -18,6 +18,6 @@ Result<std::string> planToContinue(const SavedJob& job, const StreamSchema& comp
 // `prepareSinks` runs after the checks of the state.
 Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, const LogSink& log,
                    std::optional<Nanos> sinkPatience = {},
-                   const std::function<Status(const std::vector<SinkUri>&)>& prepareSinks = {});
+                   const std::function<Status()>& prepareSinks = {});
 
 }  // namespace foreshard

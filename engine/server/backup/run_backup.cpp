@@ -142,16 +142,16 @@ Status backUpJobFolder(const std::string& data, const std::string& to)
     }
 }
 
-Status restoreRun(const std::string& from, const std::string& data)
+Result<std::shared_ptr<SavedJob>> openRunBackup(const std::string& from)
 {
-    FS_TRY(const SavedJob job, SavedJob::open(from));
+    FS_TRY(SavedJob job, SavedJob::open(from));
     if (job.partitions != 0)
         return Error{Errc::kInvalid, from + " is the backup of a cluster"}.withAdvice(
             "use `foreshard cluster init --from`");
     if (job.lock)
         return Error{Errc::kInvalid, from + " is a data directory, not a backup"}.withAdvice(
             "pass the folder that `backup --to` has written");
-    return copySavedRun(job, data);
+    return std::make_shared<SavedJob>(std::move(job));
 }
 
 Status copySavedRun(const SavedJob& job, const std::string& data)

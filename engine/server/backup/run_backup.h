@@ -2,14 +2,16 @@
 // Backs up and restores the data directory of `foreshard run`. Calls block.
 #include "engine/common/base/result.h"
 
+#include <memory>
+
 namespace foreshard {
 
 struct SavedJob;
 
 // The engine may be running, and is not disturbed: the copy is what a crash would have left.
 Status backUpRun(const std::string& data, const std::string& to);
-// kInvalid: `data` is not empty, or the backup is that of a cluster.
-Status restoreRun(const std::string& from, const std::string& data);
+// kInvalid: the backup is that of a cluster.
+Result<std::shared_ptr<SavedJob>> openRunBackup(const std::string& from);
 // As backUpRun(), also for the edge of a cluster without a broker.
 Status backUpJobFolder(const std::string& data, const std::string& to);
 // Makes the empty folder `data` the directory of a run. REQUIRES: the job has no partitions.

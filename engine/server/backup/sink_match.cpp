@@ -1,19 +1,12 @@
 #include "engine/server/backup/sink_match.h"
 
 #include "engine/connectors/drivers/sinks.h"
-#include "engine/connectors/sink/partition_sink.h"
 #include "engine/connectors/sink/sink_file.h"
 #include "engine/job/directory/sink_output.h"
 #include "engine/storage/control_log/assignment_core.h"
 
 namespace foreshard {
 namespace {
-
-struct SinkContent {
-    std::uint64_t stream = 0;
-    ShardFrames frames;
-    bool isCertain = true;  // the rows end where the progress says
-};
 
 Result<SinkContent> readFileSink(const SinkUri& sink)
 {
@@ -28,19 +21,6 @@ Result<SinkContent> readFileSink(const SinkUri& sink)
     for (const SinkShard& shard : progress.shards)
         content.frames[shard.shard] = shard.n;
     return content;
-}
-
-Result<SinkContent> readSink(const SinkUri& sink, const OutputLayout& layout)
-{
-    if (!hasStore(sink)) return readFileSink(sink);
-    FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, layout));
-    FS_TRY_STATUS(store->connect());
-    FS_TRY(const std::string text, store->read());
-    if (text.empty()) return SinkContent{};
-    FS_TRY(StoreProgress progress, parseProgress(text));
-    const Status compared = store->compare(progress);
-    if (!compared.ok() && compared.error().code != Errc::kGap) return compared.error();
-    return SinkContent{progress.stream, std::move(progress.frames), compared.ok()};
 }
 
 // Empty if the sink has exactly the outputs of these shards.
@@ -71,6 +51,19 @@ bool marksRowsByPartition(const SinkUri& sink, const OutputLayout& layout)
 
 }  // namespace
 
+Result<SinkContent> readSink(const SinkUri& sink, const OutputLayout& layout)
+{
+    if (!hasStore(sink)) return readFileSink(sink);
+    FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, layout));
+    FS_TRY_STATUS(store->connect());
+    FS_TRY(const std::string text, store->read());
+    if (text.empty()) return SinkContent{};
+    FS_TRY(StoreProgress progress, parseProgress(text));
+    const Status compared = store->compare(progress);
+    if (!compared.ok() && compared.error().code != Errc::kGap) return compared.error();
+    return SinkContent{progress.stream, std::move(progress.frames), compared.ok()};
+}
+
 Result<SinkMismatch> findSinkMismatch(const SavedJob& job, const SinkSettings& saved,
                                       const std::vector<SavedPartition>& old,
                                       const Generation& generation)
@@ -87,7 +80,7 @@ Result<SinkMismatch> findSinkMismatch(const SavedJob& job, const SinkSettings& s
             return SinkMismatch{
                 name + "has no primary key, so only their old partitions can delete its rows"};
         for (std::uint32_t i = 0; i < generation.oldShards.size(); ++i) {
-            const SinkUri own = job.partitions == 0 ? sink : sinkOfPartition(sink, cluster, i);
+            const SinkUri own = job.sinkOf(sink, i);
             FS_TRY(const SinkContent content, readSink(own, rows.layout).during("sink " + own.uri));
             if (!content.frames.empty() && content.stream != partitionStream(cluster, i))
                 return SinkMismatch{name + "has the outputs of another job"};

@@ -1,11 +1,15 @@
 #pragma once
 // Checks whether a job's sinks have exactly the outputs of its saved state, so that another number
 // of partitions can continue them. Connects to the sinks, changes nothing, and blocks.
+#include "engine/job/change/restore_planner.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/generation/generation.h"
 #include "engine/server/backup/backup_folder.h"
 
 namespace foreshard {
+
+// `sink` is that of one partition.
+Result<SinkContent> readSink(const SinkUri& sink, const OutputLayout& layout);
 
 struct SinkMismatch {
     std::string text;      // empty: all sinks can be continued

@@ -1,20 +1,11 @@
 #include "engine/server/backup/table_rewind.h"
 
-#include "engine/common/base/partition_share.h"
 #include "engine/common/env/real/system_random.h"
-#include "engine/common/model/cluster.h"
 #include "engine/connectors/drivers/sinks.h"
-#include "engine/connectors/sink/partition_sink.h"
-#include "engine/dataflow/edge/stages/stage_progress.h"
-#include "engine/dataflow/node/output_core.h"
 #include "engine/job/archive/proof_range.h"
-#include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/sink_output.h"
 #include "engine/job/generation/saved_partition.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
-#include "engine/query/pipeline/plan_codec.h"
-#include "engine/query/pipeline/table/describe_job.h"
-#include "engine/storage/control_log/assignment_core.h"
 
 #include <algorithm>
 
@@ -67,17 +58,8 @@ bool neverDeletesKeys(const sql::Stage& stage, sql::ColumnList key)
 
 // One partition's share of a table.
 struct TableWriter {
-    SavedPartition saved;
     std::unique_ptr<Store> store;
     StoreProgress progress;
-    ShardFrames ends = {};  // of the output's shards in the backup
-
-    bool isAhead(const ShardFrames::value_type& frame) const
-    {
-        const auto end = ends.find(frame.first);
-        return end != ends.end() ? frame.second > end->second
-                                 : frame.first >= nextShard(saved.control().assignment);
-    }
 
     Status commit(std::span<const OutputBatch> batches)
     {
@@ -86,139 +68,70 @@ struct TableWriter {
     }
 };
 
-class TableRewind {
-public:
-    TableRewind(const CompiledJob& job, const sql::Plan& plan, SinkOutput rows)
-        : job_(job), plan_(plan), rows_(std::move(rows))
-    {
-    }
+Result<TableWriter> openTableWriter(const SinkUri& sink, const OutputLayout& layout)
+{
+    FS_TRY(std::unique_ptr<Store> store, makeStore(sink, layout));
+    FS_TRY_STATUS(store->connect());
+    FS_TRY(const std::string text, store->read());
+    FS_TRY(StoreProgress progress, parseProgress(text));
+    FS_TRY_STATUS(store->compare(progress));
+    progress.writer = SystemRandom().next() | 1U;
+    return TableWriter{std::move(store), std::move(progress)};
+}
 
-    // Whether the table is ahead, and has all that the backup takes for delivered.
-    Result<bool> open(const SavedJob& saved, const SinkUri& sink)
-    {
-        const std::uint64_t cluster = sinkClusterOf(saved.sinkStream);
-        for (std::uint32_t i = 0; i < saved.folders.size(); ++i) {
-            const SinkUri own = saved.partitions == 0 ? sink : sinkOfPartition(sink, cluster, i);
-            FS_TRY(SavedPartition state, SavedPartition::open(*saved.disks[i], saved.folders[i]));
-            FS_TRY(const bool isOwn, addWriter(std::move(state), own, partitionStream(cluster, i)));
-            if (!isOwn) return false;
-        }
-        const auto isAhead = [](const TableWriter& one) {
-            return std::ranges::any_of(one.progress.frames,
-                                       std::bind_front(&TableWriter::isAhead, &one));
-        };
-        return std::ranges::any_of(writers_, isAhead) ? hasConfirmedRows() : false;
+// The job writes no row whose value returns to that of the backup within a round.
+Status writeSavedRows(const CompiledJob& job, const SinkOutput& rows, const SavedPartition& saved,
+                      TableWriter& writer)
+{
+    for (const auto& [id, shard] : saved.control().assignment.shards) {
+        if (shard.stage != rows.stage) continue;
+        KeyedState state(job.keyed());
+        FS_TRY(const SavedShard end, saved.load(job, id, state));
+        FS_TRY(PackedOutput packed, job.resultsForSink(state, rows.stage, rows.layout, 0));
+        OutputBatch batch;
+        batch.shard = id;
+        batch.n = end.lastN;
+        batch.columns = rows.layout.cellLines();
+        batch.rows = packed.rows;
+        batch.packed = std::move(packed.packed);
+        FS_TRY_STATUS(writer.commit({&batch, 1}));
     }
-
-    // The progress changes last, so that a repetition still finds the table ahead.
-    Status run()
-    {
-        const bool updatesRows = plan_.stages[rows_.stage - 1].retracts;
-        for (TableWriter& writer : writers_) {
-            writer.progress.writer = SystemRandom().next() | 1U;
-            if (updatesRows) FS_TRY_STATUS(writeSavedRows(writer));
-        }
-        for (TableWriter& writer : writers_) {
-            ShardFrames& frames = writer.progress.frames;
-            for (const auto& [shard, end] : writer.ends)
-                if (updatesRows || frameOf(frames, shard) > end) frames[shard] = end;
-            std::erase_if(frames, [&writer](const auto& one) {
-                return one.second == 0 || writer.isAhead(one);
-            });
-            FS_TRY_STATUS(writer.commit({}));
-        }
-        return {};
-    }
-
-private:
-    Result<bool> addWriter(SavedPartition saved, const SinkUri& sink, std::uint64_t stream)
-    {
-        FS_TRY(std::unique_ptr<Store> store, makeStore(sink, rows_.layout));
-        FS_TRY_STATUS(store->connect());
-        FS_TRY(const std::string text, store->read());
-        if (text.empty()) return false;
-        FS_TRY(StoreProgress progress, parseProgress(text));
-        if (progress.stream != stream) return false;
-        FS_TRY_STATUS(store->compare(progress));
-        FS_TRY(StageProgress logged,
-               decodeProgress(saved.position().stageProgress, plan_.stages.size()));
-        TableWriter writer{std::move(saved), std::move(store), std::move(progress)};
-        for (const auto& [id, shard] : writer.saved.control().assignment.shards)
-            if (shard.stage == rows_.stage) writer.ends[id] = logged.shards[id].lastN;
-        writers_.push_back(std::move(writer));
-        return true;
-    }
-
-    // Not so if an edit has refilled the table from other shards.
-    Result<bool> hasConfirmedRows() const
-    {
-        bool sharesAShard = false;
-        for (const TableWriter& writer : writers_) {
-            FS_TRY_STATUS(writer.saved.checkComplete());
-            for (const auto& [shard, end] : writer.ends) {
-                KeyedState state(job_.keyed());
-                Bytes pending;
-                FS_TRY_STATUS(writer.saved.load(job_, shard, state, &pending));
-                OutputCore outputs(SinkMode::kCommitted, 0);
-                FS_TRY_STATUS(outputs.load(pending));
-                if (frameOf(writer.progress.frames, shard) < outputs.floor()) return false;
-                sharesAShard = sharesAShard || writer.progress.frames.contains(shard);
-            }
-        }
-        return sharesAShard;
-    }
-
-    // The job writes no row whose value returns to that of the backup within a round.
-    Status writeSavedRows(TableWriter& writer) const
-    {
-        for (const auto& [shard, end] : writer.ends) {
-            KeyedState state(job_.keyed());
-            FS_TRY_STATUS(writer.saved.load(job_, shard, state));
-            FS_TRY(PackedOutput rows, job_.resultsForSink(state, rows_.stage, rows_.layout, 0));
-            OutputBatch batch;
-            batch.shard = shard;
-            batch.n = end;
-            batch.columns = rows_.layout.cellLines();
-            batch.rows = rows.rows;
-            batch.packed = std::move(rows.packed);
-            FS_TRY_STATUS(writer.commit({&batch, 1}));
-        }
-        return {};
-    }
-
-    const CompiledJob& job_;
-    const sql::Plan& plan_;
-    SinkOutput rows_;
-    std::vector<TableWriter> writers_;
-};
+    return {};
+}
 
 }  // namespace
 
-Status rewindKeyedTables(const SavedJob& job, const std::vector<SinkUri>& sinks, const LogSink& log)
+bool convergesByKey(const sql::Plan& plan, const sql::Stage& stage)
+{
+    return stage.output && repeatsItsKeys(plan, stage)
+           && neverDeletesKeys(stage, plan.outputs[*stage.output].primaryKey);
+}
+
+Status rewindTable(const SavedJob& job, const RestoreFacts& facts, const RestoreFacts::Sink& table)
 {
     FS_TRY(const StreamSchema schema, schemaOf(*job.disks.front(), job.folders.front()));
-    FS_TRY(const JobDescription description, describeJob(schema));
-    if (description.storedPlan.empty() || job.sinkStream == 0) return {};
-    FS_TRY(const sql::Plan plan, sql::decodePlan(description.storedPlan));
     FS_TRY(const std::unique_ptr<CompiledJob> compiled, compileJob(schema));
-    for (const SinkUri& sink : sinks) {
-        if (!holdsResults(sink) || isNewSinkFile(sink)) continue;
-        FS_TRY(SinkOutput rows, sinkOutputOf(schema, sink.output));
-        const sql::Stage& stage = plan.stages[rows.stage - 1];
-        if (!stage.output || !repeatsItsKeys(plan, stage)
-            || !neverDeletesKeys(stage, plan.outputs[*stage.output].primaryKey))
-            continue;
-        const std::string name = "sink " + sink.uri;
-        TableRewind rewind(*compiled, plan, std::move(rows));
-        // The server may be reachable only from the workers, which refuse a table that is ahead.
-        const Result<bool> isAhead = rewind.open(job, sink);
-        if (!isAhead.ok())
-            log(LogLevel::kWarning,
-                name + " was not compared with the backup: " + isAhead.error().message);
-        if (!isAhead.ok() || !*isAhead) continue;
-        FS_TRY_STATUS(rewind.run().during(name));
-        log(LogLevel::kWarning, name + " is ahead of the backup: no row is deleted, and the job "
-"writes the newer rows again by their keys");
+    FS_TRY(const SinkOutput rows, sinkOutputOf(schema, table.uri.output));
+    std::map<std::uint32_t, TableWriter> writers;
+    for (std::uint32_t i = 0; i < table.parts.size(); ++i) {
+        if (table.parts[i].stream == 0) continue;
+        FS_TRY(writers[i], openTableWriter(job.sinkOf(table.uri, i), rows.layout));
+        if (!table.retracts || i >= job.folders.size()) continue;
+        FS_TRY(const SavedPartition saved, SavedPartition::open(*job.disks[i], job.folders[i]));
+        FS_TRY_STATUS(saved.checkComplete());
+        FS_TRY_STATUS(writeSavedRows(*compiled, rows, saved, writers[i]));
+    }
+    // The progress changes last, so that a repetition still finds the table ahead.
+    for (auto& [partition, writer] : writers) {
+        const SavedOutputs saved = facts.outputsOf(partition);
+        ShardFrames& frames = writer.progress.frames;
+        for (const auto& [id, shard] : saved.shards)
+            if (shard.stage == rows.stage && (table.retracts || frameOf(frames, id) > shard.lastN))
+                frames[id] = shard.lastN;
+        std::erase_if(frames, [&saved](const auto& one) {
+            return one.second == 0 || saved.isAfterBackup(one.first, one.second);
+        });
+        FS_TRY_STATUS(writer.commit({}));
     }
     return {};
 }

@@ -3,13 +3,16 @@
 // row (docs/internals/savepoints.md). Connects to the databases, and blocks.
 #include "engine/common/base/log.h"
 #include "engine/connectors/sink/sink_uri.h"
+#include "engine/job/change/restore_planner.h"
 #include "engine/server/backup/backup_folder.h"
 
 namespace foreshard {
 
-// Leaves every other sink as it is. May be repeated after a failure. The job that has written the
-// newer rows can no longer continue such a table.
-Status rewindKeyedTables(const SavedJob& job, const std::vector<SinkUri>& sinks,
-                         const LogSink& log);
+// Whether a table of this output loses all traces of another run over the same input.
+bool convergesByKey(const sql::Plan& plan, const sql::Stage& stage);
+
+// May be repeated after a failure. The job that has written the newer rows cannot continue the
+// table afterwards.
+Status rewindTable(const SavedJob& job, const RestoreFacts& facts, const RestoreFacts::Sink& table);
 
 }  // namespace foreshard

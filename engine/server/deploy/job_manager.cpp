@@ -9,6 +9,7 @@
 #include "engine/control/view/command_reply.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/server/deploy/generation_cleaner.h"
 #include "engine/server/deploy/version_log.h"
 
 #include <deque>
@@ -22,6 +23,7 @@ constexpr Nanos kTaskSilenceMax = 15s;
 // Workers that restart for other settings are still listed as running for a moment.
 constexpr Nanos kRestartShowsWithin = 1s;
 constexpr Nanos kNewJobFailsAfter = 15s;
+constexpr double kOverloadedFrom = 2;  // see Slowdown
 constexpr std::size_t kDryRunsMax = 16;
 constexpr std::size_t kTaskTextBytesMax = 2000;
 
@@ -87,6 +89,10 @@ public:
     void tick() override
     {
         followVersions();
+        if (const std::optional<TaskOrder> cleanUp = cleaner_.nextOrder()) {
+            if (const Result<std::string> edge = chooseEdge(false); edge.ok())
+                order(*edge, *cleanUp);
+        }
         if (!isRunning() || run_.isCommitting) return;
         if (run_.switchedAt) return awaitPartitions();
         const std::string& machine = task_.shown.machine;
@@ -200,11 +206,17 @@ private:
                             encodeFields(std::move(order)));
     }
 
-    Result<std::string> chooseEdge() const
+    Result<std::string> chooseEdge(bool isExpensive) const
     {
-        if (port_.keeper.self().is(MachineRole::kEdge)) return port_.keeper.self().name;
+        const Machine& self = port_.keeper.self();
+        // An overloaded leader has less time to spare than the others.
+        const bool isOverloaded = port_.keeper.slowdowns().of(self.name).factor > kOverloadedFrom;
+        if (self.is(MachineRole::kEdge) && !(isOverloaded && isExpensive)) return self.name;
         for (const auto& [name, host] : port_.view.hosts())
-            if (host.machine.is(MachineRole::kEdge) && host.state == NodeState::kUp) return name;
+            if (name != self.name && host.machine.is(MachineRole::kEdge)
+                && host.state == NodeState::kUp)
+                return name;
+        if (self.is(MachineRole::kEdge)) return self.name;
         return Error{Errc::kUnavailable, "no machine with the role edge is running: start one"};
     }
 
@@ -242,7 +254,6 @@ private:
             // The owner of a table that this version has emptied, but never filled.
             request.sinkStreams.push_back(outputStreamOf(earlier, PartitionShare::kCountMax));
         }
-        if (!isDryRun) request.expired = versions_.expiring();
         return encodeFields(std::move(request));
     }
 
@@ -255,7 +266,7 @@ private:
         }
         if (!command.dryRun) port_.audit(title, command.actor);
         FS_TRY(Bytes request, requestFor(asked, command.dryRun));
-        FS_TRY(const std::string edge, chooseEdge());
+        FS_TRY(const std::string edge, chooseEdge(!command.dryRun));
         if (command.dryRun) {
             if (dryRuns_.size() >= kDryRunsMax) dryRuns_.erase(dryRuns_.begin());
             auditDryRun(asked, command.actor);
@@ -305,6 +316,7 @@ private:
     {
         Result<JobReport> report = decodeFields<JobReport>(message);
         if (!report.ok() || from.partition != kNoPartition) return;
+        cleaner_.heard(*report);
         if (const auto dry = dryRuns_.extract(report->task)) {
             const std::string& sql = std::get<ManageJobCommand>(dry.mapped().command.body).sql;
             if (report->plan.method == JobMethod::kNothing && !sql.empty()
@@ -378,6 +390,7 @@ private:
 
     CoordinatorPort port_;
     VersionLog versions_;
+    GenerationCleaner cleaner_{port_, versions_};
     bool hasNoJob_;  // the machine restarts when the first job arrives
     StoredTask task_;
     Run run_;

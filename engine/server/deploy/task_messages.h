@@ -29,9 +29,12 @@ struct TaskRequest {
     std::uint32_t version = 0;                    // the current one
     bool isFailing = false;                       // a partition cannot take part in a savepoint
     StoredVersion target = {};                    // of kRollBack
-    StoredVersion expired = {};                   // whose generation a switch may delete
+    StoredVersion expired = {};                   // of a clean-up
     std::vector<std::uint64_t> sinkStreams = {};  // of all versions
     bool hasFailed = false;                       // now or recently, perhaps because of a source
+
+    // The leader's own order to delete the generation of `expired`.
+    bool isCleanUp() const { return command.action == JobAction::kCancel; }
 };
 
 struct TaskOrder {

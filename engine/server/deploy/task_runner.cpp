@@ -67,7 +67,8 @@ private:
 
     Status start(const TaskFolder& task, const Bytes& request)
     {
-        if (!isAllowed_)
+        const Result<TaskRequest> decoded = decodeFields<TaskRequest>(request);
+        if (!isAllowed_ && !(decoded.ok() && decoded->isCleanUp()))
             return Error{Errc::kReadOnly,
                          "clients cannot manage the job: the machine runs with --no-deploy"}
                 .withAdvice("use the `foreshard cluster` commands on that machine");

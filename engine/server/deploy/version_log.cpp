@@ -158,14 +158,17 @@ Result<StoredVersion> VersionLog::rollbackTarget(std::uint32_t number) const
         "choose one from the list of versions");
 }
 
-StoredVersion VersionLog::expiring() const
+const StoredVersion* VersionLog::oldestExpired(std::uint32_t after) const
 {
+    const StoredVersion* oldest = nullptr;
     std::set<std::uint64_t> generations;
     for (auto version = versions_.rbegin(); version != versions_.rend(); ++version) {
-        generations.insert(version->generation);
-        if (generations.size() > kGenerationsKept) return *version;
+        const bool isLastOfGeneration = generations.insert(version->generation).second;
+        if (isLastOfGeneration && generations.size() > kGenerationsKept + 1
+            && version->shown.number > after)
+            oldest = &*version;
     }
-    return {};
+    return oldest;
 }
 
 }  // namespace foreshard

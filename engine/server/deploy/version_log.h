@@ -33,8 +33,8 @@ public:
     JobVersions list(bool hidesConnections) const;
     // That version, or the last one with a savepoint that continued it with the same settings.
     Result<StoredVersion> rollbackTarget(std::uint32_t number) const;
-    // A version of the generation that the next switch pushes out of those kept.
-    StoredVersion expiring() const;
+    // Among the versions with a higher number: one whose generation is to be deleted; null: none.
+    const StoredVersion* oldestExpired(std::uint32_t after) const;
 
 private:
     std::vector<StoredVersion> versions_;

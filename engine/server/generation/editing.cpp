@@ -1,3 +1,6 @@
+#include "engine/common/env/real/system_random.h"
+#include "engine/connectors/broker/broker_source.h"
+#include "engine/connectors/broker/feed.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/edit/edited_directory.h"
@@ -5,16 +8,20 @@
 #include "engine/server/backup/cluster_restore.h"
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/host/pipeline_options.h"
+#include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
-#include "engine/server/partition/blocking_calls.h"
 #include "engine/server/partition/connectors/job_record.h"
 #include "engine/server/partition/partition_copies.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/predecessor.h"
 
+#include <thread>
+
 namespace foreshard {
 namespace {
 
+constexpr Nanos kAwaitMessagesFor = 5ms;
+constexpr Nanos kSayRereadEvery = 10s;
 constexpr char kPartialLogsNote[] =
     "the partition logs do not retain all input, so the stored input is incomplete";
 
@@ -25,7 +32,7 @@ Result<bool> checkPartitionHistory(const NextGeneration& next, const ChangePlan&
     for (const SinkUri& sink : plan.sinks.filled)
         FS_TRY_STATUS(checkSinkHistory(saved.disk(), *plan.edit, saved.data(),
                                        sinkOfPartition(sink, next.roster, partition)));
-    return lacksStoredRows(*plan.edit, saved);
+    return !plan.rereadsSources && lacksStoredRows(*plan.edit, saved);
 }
 
 // The first worker of the partition empties and fills the sinks that do not continue.
@@ -47,6 +54,46 @@ Status recordSinks(const NextGeneration& next, const JobEdit& edit, const SinkFa
     return putAndWait(*repository, strand, kReplacedSinksObject, {SharedBytes(std::move(names))});
 }
 
+Result<SourceHistory> sourceHistoryFor(const GenerationWork& work)
+{
+    using Clock = std::chrono::steady_clock;
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(work.next.words));
+    SourceHistory history;
+    history.open = [uris](const SourceRequest& request, BytesView cursor) {
+        const std::string& uri = uris.at(request.help.only.value_or(0));
+        return openBrokerHistory(uri, request, cursor,
+                                 {uri.starts_with("kafka:") ? makeKafkaFeed : makeNatsFeed});
+    };
+    history.onBatch = [&work, total = std::uint64_t{0}, waited = Nanos{0},
+                       saidAt = Clock::now()](std::size_t rows) mutable -> Status {
+        if (work.isAbandoned)
+            return Error{Errc::kStale, "the change was abandoned: repeat the command"};
+        total += rows;
+        waited = rows > 0 ? Nanos{0} : waited + kAwaitMessagesFor;
+        if (waited > work.stop.patience)
+            return Error{Errc::kTimeout, "a source has stopped sending its earlier input"}
+                .withAdvice("check its broker, and try again");
+        if (rows == 0) std::this_thread::sleep_for(kAwaitMessagesFor);
+        if (Clock::now() - saidAt < kSayRereadEvery) return {};
+        saidAt = Clock::now();
+        work.stop.sayProgress(std::to_string(total) + " rows have been read from the sources");
+        return {};
+    };
+    return history;
+}
+
+Error inputDeletedSincePlan()
+{
+    return {Errc::kGap, "input has been deleted since the plan was made: try again"};
+}
+
+// A reader starts at the first message that is left, and would not notice a deletion before it.
+Status checkRereadWasComplete(const NextGeneration& next, ChangePlan plan)
+{
+    FS_TRY_STATUS(checkRereading(next, plan));
+    return plan.isPartial() ? inputDeletedSincePlan() : Status{};
+}
+
 Status seedEditedJob(const ChangePlan& plan, const GenerationWork& preparation)
 {
     const JobEdit& edit = *plan.edit;
@@ -59,22 +106,27 @@ Status seedEditedJob(const ChangePlan& plan, const GenerationWork& preparation)
     FS_TRY(SavedJob job, copyLogs(stop, cut));
     job.partitions = next.roster.partitions;
     StrandThread strand("fs-upload");
+    SystemRandom random;
     SourceSnapshot counts;
+    FS_TRY(SourceHistory history, sourceHistoryFor(preparation));
     for (std::uint32_t i = 0; i < job.partitions; ++i) {
         PosixDisk& disk = *job.disks[i];
         FS_TRY(const SavedPartition saved, SavedPartition::open(disk, job.folders[i]));
         FS_TRY(const bool lacksInput, checkPartitionHistory(next, plan, saved, i));
-        if (lacksInput && !next.acceptsPartial)
-            return Error{Errc::kGap, "input has been deleted since the plan was made: try again"};
+        if (lacksInput && !next.acceptsPartial) return inputDeletedSincePlan();
         job.folders[i] = saved.data().at("edited");
-        FS_TRY(auto checkpoints, writeEditedDirectory({edit, saved, job.folders[i], options.edge,
-                                                       true, counts, strand.wallNow(), i == 0}));
+        EditRequest request{edit, saved,  job.folders[i],   options.edge,
+                            true, counts, strand.wallNow(), i == 0};
+        history.share = {i, job.partitions};
+        if (plan.rereadsSources) request.history = &history;
+        FS_TRY(auto checkpoints, writeEditedDirectory(request, random));
         // The seed takes all checkpoints from there, and a stopped partition deletes none.
         for (auto& [name, content] : checkpoints)
             FS_TRY_STATUS(putAndWait(*disk.repository(), strand, name, std::move(content)));
         FS_TRY_STATUS(bindRepository(disk, job.folders[i].path(), stop.here.roster.checkpoints,
                                      repositoryStreamOf(stop.here.roster, i)));
     }
+    if (plan.rereadsSources) FS_TRY_STATUS(checkRereadWasComplete(next, plan));
     FS_TRY_STATUS(next.checkRejects(counts));
     FS_TRY_STATUS(seedCluster(job, next.words, next.roster, {}));
     for (std::uint32_t i = 0; i < job.partitions; ++i)
@@ -93,6 +145,7 @@ Status checkEditing(const NextGeneration& next, ChangePlan& plan)
     FS_TRY(const EngineHostOptions options, partitionedJobOptions(next.words, next.roster));
     PosixDisk disk;
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    if (plan.rereadsSources) FS_TRY_STATUS(checkRereading(next, plan));
     FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         for (const SinkUri& sink : sinks.filled) {

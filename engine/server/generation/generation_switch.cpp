@@ -64,7 +64,12 @@ public:
         cluster_.say("the cluster has switched to generation "
                      + generationName(next_.roster.generation));
         FS_TRY_STATUS(awaitPartitions());
-        sayUnused(storageOf(old_));
+        if (rulesOf(old_).dividesJob)
+            cluster_.say("the streams and checkpoints of generation "
+                         + generationName(storageOf(old_))
+                         + " stay for a rollback, until three newer ones have been replaced");
+        else
+            sayUnused(storageOf(old_));
         return {};
     }
 
@@ -185,7 +190,7 @@ private:
     {
         cluster_.say("any internal streams and checkpoints of generation "
                      + generationName(generation)
-                     + " can be deleted: see docs/operating/generations.md");
+                     + " can be deleted: see docs/jobs/changing-a-job.md");
     }
 
     Status awaitPartitions() const

@@ -80,6 +80,8 @@ Status reprocessFromSavepoint(const NextGeneration& next, const EndedGeneration&
 
 // As checkReprocessing(), for editJob().
 Status checkEditing(const NextGeneration& next, ChangePlan& plan);
+// Its check of the input, for ChangePlan::rereadsSources.
+Status checkRereading(const NextGeneration& next, ChangePlan& plan);
 // Seeds the partitions with their kept stages, and with the earlier input of the new ones
 // (docs/internals/edits.md). REQUIRES: checkEditing().
 Status editJob(const NextGeneration& next, const ChangePlan& plan);

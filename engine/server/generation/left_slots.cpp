@@ -5,7 +5,7 @@
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/server/generation/logged_position.h"
 #include "engine/server/host/pipeline_options.h"
-#include "engine/server/partition/blocking_calls.h"
+#include "engine/server/machine/blocking_calls.h"
 #include "engine/server/partition/partition_options.h"
 
 #include <algorithm>

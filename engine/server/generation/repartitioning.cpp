@@ -3,7 +3,7 @@
 #include "engine/query/compiled/compiled_job.h"
 #include "engine/server/backup/cluster_restore.h"
 #include "engine/server/generation/generation_switch.h"
-#include "engine/server/partition/blocking_calls.h"
+#include "engine/server/machine/blocking_calls.h"
 #include "engine/server/partition/predecessor.h"
 #include "engine/storage/control_log/single_control_log.h"
 

@@ -10,6 +10,7 @@
 #include "engine/job/generation/source_division.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/backup/source_proof.h"
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/generation/logged_position.h"
 #include "engine/server/host/pipeline_options.h"
@@ -17,13 +18,10 @@
 #include "engine/server/partition/partition_options.h"
 
 #include <filesystem>
-#include <thread>
 
 namespace foreshard {
 namespace {
 
-// A feed reports a loss with its first look at the broker.
-constexpr Nanos kLossShowsWithin = 500ms;
 constexpr Nanos kOldJobAnswersWithin = 10s;
 
 // Why a source may lack rows that the old job has read.
@@ -57,56 +55,33 @@ SourcePosition beforeFirstMessages(const FeedOptions& feed)
     return start;
 }
 
-Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,
-                         const SourceDoors& doors, std::size_t source, Nanos patience)
-{
-    StrandThread clock("fs-clock");
-    SourceHelp help;
-    if (!schema.sources.empty()) help.only = source;
-    FS_TRY(const std::unique_ptr<Source> reader, doors.openBroker({schema, start, 0, false, help}));
-    const Instant deadline = clock.now() + patience;
-    std::optional<Instant> surveyedAt;
-    std::string trouble = "its broker does not answer";
-    for (; clock.now() < deadline; std::this_thread::sleep_for(5ms)) {
-        const Result<Source::Batch> batch = reader->read(1U << 20U, clock.now());
-        if (!batch.ok() && batch.error().code == Errc::kGap) return false;
-        if (!batch.ok()) return batch.error();
-        if (!batch->sight) continue;
-        if (!batch->sight->waitingFor.empty()) trouble = batch->sight->waitingFor;
-        if (!batch->sight->waitingFor.empty() || batch->sight->parts.empty()) continue;
-        if (!surveyedAt) surveyedAt = clock.now();
-        if (clock.now() - *surveyedAt >= kLossShowsWithin) return true;
-    }
-    return Error{Errc::kUnavailable, trouble};
-}
-
 // By source address: how far all partitions together have read.
 using ReadPositions = std::map<std::string, SourcePosition>;
+
+// Read once, when a source first needs them.
+using LazyPositions = std::optional<Result<ReadPositions>>;
 
 Result<ReadPositions> readPositionsOf(const ClusterBackup& cluster)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(cluster.words, cluster.here.roster));
     const StreamSchema& schema = job.edge.schema;
-    std::vector<SourceCursor> shares(partitionCountOf(cluster.here.roster));
-    for (std::uint32_t i = 0; i < shares.size(); ++i) {
-        FS_TRY(const LoggedPosition logged, LoggedPosition::ofPartition(cluster, i));
-        FS_TRY(shares[i], positionInShare(logged.position, shares.size()));
+    std::vector<SourcePosition> logged;
+    for (std::uint32_t i = 0; i < partitionCountOf(cluster.here.roster); ++i) {
+        FS_TRY(const LoggedPosition one, LoggedPosition::ofPartition(cluster, i));
+        logged.push_back(one.position);
     }
-    FS_TRY(std::vector<SourceCursor> cursors, divideSources(schema, shares, 1));
-    if (const Bytes all = cursors.front().position.cursor; isInterleaved(all)) {
-        FS_TRY(cursors, readSourceCursors(all, schema.sources.size()));
-    }
+    FS_TRY(const std::vector<SourcePosition> joint, jointPositions(schema, logged));
     ReadPositions positions;
-    for (std::size_t i = 0; i < cursors.size(); ++i)
-        if (cursors[i].position.nextOffset > 0)
-            positions[sourceText(schema, i)] = cursors[i].position;
+    for (std::size_t i = 0; i < joint.size(); ++i)
+        if (joint[i].nextOffset > 0) positions[sourceText(schema, i)] = joint[i];
     return positions;
 }
 
 // A topic that was deleted and created again also begins at the first offset. The running job's
 // position has the checksum of the last message that it has read from each partition.
 Result<MissingInput> findMissingMessages(const NextGeneration& next, const StreamSchema& schema,
-                                         const std::vector<std::string>& uris, std::size_t source)
+                                         const std::vector<std::string>& uris, std::size_t source,
+                                         LazyPositions& read)
 {
     SourceDoors doors;
     connectPreviewSources(doors, uris);
@@ -115,7 +90,8 @@ Result<MissingInput> findMissingMessages(const NextGeneration& next, const Strea
     FS_TRY(const bool isWhole,
            canResumeAt(beforeFirstMessages(feed), schema, doors, source, patience));
     const char* const deleted = "has deleted messages";
-    const Result<ReadPositions> positions = readPositionsOf(next.cluster);
+    const Result<ReadPositions>& positions =
+        read ? *read : read.emplace(readPositionsOf(next.cluster));
     if (!positions.ok() && positions.error().code == Errc::kUnavailable) return positions.error();
     if (!positions.ok())
         return MissingInput{isWhole ? "may have lost messages that the job has read ("
@@ -168,7 +144,8 @@ Result<MissingInput> findMissingVersions(const StreamSchema& schema, std::size_t
 }
 
 Result<MissingInput> findMissingInput(const NextGeneration& next, const StreamSchema& schema,
-                                      const std::vector<std::string>& uris, std::size_t source)
+                                      const std::vector<std::string>& uris, std::size_t source,
+                                      LazyPositions& read)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, source)));
     FS_TRY_STATUS(checkFileExists(next, uri));
@@ -190,7 +167,7 @@ Result<MissingInput> findMissingInput(const NextGeneration& next, const StreamSc
         return cannotReprocess("both jobs would read through the consumer " + feed.group);
     if (feed.startAtLatest) return MissingInput{"skips its existing messages"};
     if (feed.onLoss != OnLoss::kStop) return MissingInput{"may have deleted messages"};
-    return findMissingMessages(next, schema, uris, source);
+    return findMissingMessages(next, schema, uris, source, read);
 }
 
 Error unconfirmedLoss(const std::string& loss)
@@ -202,9 +179,12 @@ Error unconfirmedLoss(const std::string& loss)
 Status checkInput(const NextGeneration& next, const StreamSchema& schema, ChangePlan& plan)
 {
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    LazyPositions read;
     for (std::size_t i = 0; i < uris.size(); ++i) {
+        if (plan.edit && !plan.edit->readsStoredRowsOf(i)) continue;
         const std::string name = "source " + sourceText(schema, i);
-        FS_TRY(const MissingInput missing, findMissingInput(next, schema, uris, i).during(name));
+        FS_TRY(const MissingInput missing,
+               findMissingInput(next, schema, uris, i, read).during(name));
         if (missing.cause.empty()) continue;
         plan.mayHaveLostPosition = plan.mayHaveLostPosition || missing.includesPosition;
         std::string note = name;
@@ -242,6 +222,17 @@ Status checkReprocessing(const NextGeneration& next, ChangePlan& plan)
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
     FS_TRY_STATUS(checkInput(next, job.edge.schema, plan));
     return checkSinkRewrites(next, plan);
+}
+
+Status checkRereading(const NextGeneration& next, ChangePlan& plan)
+{
+    const JobEdit& edit = *plan.edit;
+    for (std::size_t i = 0; i < edit.tables.size(); ++i) {
+        if (!isBrokerUri(sourceText(edit.schema, i)) || edit.changesTables())
+            return Error{Errc::kUnsupported, "an edit reads only unchanged broker tables again"};
+    }
+    plan.notes.emplace_back("the job pauses while the sources are read again");
+    return checkInput(next, edit.schema, plan);
 }
 
 Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& schema)

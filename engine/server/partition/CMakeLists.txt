@@ -1,11 +1,11 @@
 fs_add_module(server_partition
-    SOURCES blocking_calls.cpp broker_watch.cpp predecessor.cpp server_trials.cpp settings_change.cpp
-        detail_service.cpp machine_history.cpp view_service.cpp
+    SOURCES broker_watch.cpp predecessor.cpp server_trials.cpp settings_change.cpp
+        detail_service.cpp machine_history.cpp storage_bounds.cpp view_service.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
-        past_service.cpp worker_losses.cpp worker_node.cpp worker_restore.cpp
+        past_service.cpp worker_losses.cpp worker_node.cpp worker_start.cpp worker_restore.cpp
         undivided/cluster_news.cpp undivided/edge_folder.cpp undivided/undivided_lead.cpp
     DEPENDS fs_server_deploy fs_server_forecast fs_server_pgwire
-        fs_server_partition_connectors fs_server_conversion fs_engine_generation
+        fs_server_partition_connectors fs_server_conversion fs_engine_generation fs_engine_cluster_worker
         fs_server_machine fs_engine_broker_logs fs_engine_partition_coordinator
         fs_engine_cluster_history fs_engine_cluster_overview fs_partition_log fs_partition_repair fs_partition_savepoint fs_engine_partition_shuffle)

@@ -17,7 +17,7 @@ Status MachineHistory::open(const MachineOptions& machine, const Roster& roster,
     if (bytesMax == 0 || awaitsUpgrade(roster) || !createHistoryFile(file_.path, machine.log))
         return {};
     strand_.emplace("fs-history").post(useBackgroundPriority);
-    if (isUndivided(roster)) {
+    if (rulesOf(roster).engineManagesNodes) {
         // Creates the tables now, so that the engine and the mirror do not both try to.
         static_cast<void>(HistoryStore::open(file_.path, bytesMax));
         return {};

@@ -34,6 +34,8 @@ std::set<std::uint32_t> runningHere(const MachineFolder& folder, const Machine& 
     return running;
 }
 
+}  // namespace
+
 Result<PartitionCopy> temporaryFolder(std::uint32_t partition)
 {
     std::error_code unknown;
@@ -45,8 +47,6 @@ Result<PartitionCopy> temporaryFolder(std::uint32_t partition)
     };
     return PartitionCopy{partition, path, {nullptr, remove}};
 }
-
-}  // namespace
 
 Result<PartitionCopy> restoreCopy(const MachineFolder& folder, const Roster& roster,
                                   const RunWords& words, std::uint32_t partition, Reading reading)

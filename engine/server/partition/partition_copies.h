@@ -39,4 +39,7 @@ Result<std::vector<PartitionCopy>> copyPartitions(const MachineFolder& folder,
                                                   std::optional<std::uint32_t> only,
                                                   Reading reading);
 
+// An empty folder in TMPDIR, which is deleted with the last copy of the result.
+Result<PartitionCopy> temporaryFolder(std::uint32_t partition);
+
 }  // namespace foreshard

@@ -34,11 +34,6 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kShardsOfAPartition = 2;
-// A successor fetches from the broker what follows the checkpoints, which is slower than the local
-// replay that the recovery target assumes.
-constexpr char kPartitionPolicy[] = "promise:1s,10%,4MB";
-// Detecting a failure and waiting for a restart already exceed the 1 s target of one process.
-constexpr char kUndividedPolicy[] = "promise:3s";
 
 Error needsOnePartition(const std::string& what, const std::string& cause,
                         const std::string& advice)
@@ -171,13 +166,14 @@ std::string partitionFolder(const std::string& generationData, std::uint32_t par
 std::string partitionFolder(const std::string& machineData, const Roster& roster,
                             std::uint32_t partition)
 {
-    if (isUndivided(roster)) return machineData;
+    if (rulesOf(roster).usesMachineFolder) return machineData;
     return partitionFolder(generationFolder(machineData, roster), partition);
 }
 
 SinkUri sinkOfPartition(const SinkUri& sink, const Roster& roster, std::uint32_t partition)
 {
-    return isUndivided(roster) ? sink : sinkOfPartition(sink, sinkClusterOf(roster), partition);
+    return rulesOf(roster).dividesJob ? sinkOfPartition(sink, sinkClusterOf(roster), partition)
+                                      : sink;
 }
 
 Result<std::string> replicaOfSource(const RunWords& words)
@@ -203,12 +199,11 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
 {
     FS_TRY_STATUS(checkWords(words, roster));
     words.nodes = 1;
-    if (!isUndivided(roster)) {
+    if (rulesOf(roster).dividesJob) {
         words.balance = "off";      // the coordinator balances
         words.durability = "none";  // the partition log repairs the local copy
     }
-    if (words.policy == RunWords{}.policy)
-        words.policy = isUndivided(roster) ? kUndividedPolicy : kPartitionPolicy;
+    if (words.policy == RunWords{}.policy) words.policy = rulesOf(roster).defaultPolicy;
     words.provisioner = RunWords{}.provisioner;
     FS_TRY(EngineHostOptions options, engineOptions(words));
     FS_TRY_STATUS(checkConnectors(options, roster.partitions));
@@ -217,7 +212,7 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
     options.predictor = false;
     options.control.autoscale = {};
     options.noRestart.clear();
-    if (isUndivided(roster)) {
+    if (!rulesOf(roster).dividesJob) {
         options.control.silence = CoordinatorView::kNodeSilence;
         if (roster.localAck) options.edge.ack = AckMode::kLocal;
         return options;
@@ -240,7 +235,7 @@ Result<EngineHostOptions> partitionOptions(const RunWords& words, const Roster& 
     if (!roster.replica.empty()) {
         FS_TRY(edge.logs, openBrokerLogs(roster.replica, storageOf(roster)));
     }
-    if (isUndivided(roster)) return options;
+    if (!rulesOf(roster).dividesJob) return options;
     edge.skipsLostInput = skipsLostInput(edge.schema);
     edge.partition = edge.doors->partition = {partition, roster.partitions};
     if (roster.change.step == GenerationStep::kBuilding) FS_TRY_STATUS(detachSinks(options));
@@ -256,8 +251,8 @@ Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Ro
     const std::string& data = options.control.dataDirectory;
     FS_TRY_STATUS(checkDataFormat(disk, data));
     FS_TRY_STATUS(stampDataFormat(disk, data, roster.dataFormat));
-    FS_TRY_STATUS(isUndivided(roster) ? inheritJob(disk, data, roster)
-                                      : markPartitioned(disk, data));
+    FS_TRY_STATUS(rulesOf(roster).usesMachineFolder ? inheritJob(disk, data, roster)
+                                                    : markPartitioned(disk, data));
     // The partition's JobRecord says from when another lateness or keep applies.
     const Result<StreamSchema> stored = schemaOf(disk, data);
     if (!stored.ok() || !isSameUpToLimits(*stored, options.edge.schema))

@@ -132,6 +132,8 @@ public:
     }
 
 private:
+    const ClusterRules& rules() const { return kind_.rules; }
+
     Status open()
     {
         const MachineFolder& folder = options_.folder;
@@ -144,8 +146,9 @@ private:
         disk_.keepPrivate(folder.path);
         FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
         FS_TRY_STATUS(stampDataFormat(disk_, data, now_.roster.dataFormat));
-        undivided_.is = isUndivided(now_.roster);
-        FS_TRY_STATUS(undivided_.is ? openUndivided(words) : markPartitioned(disk_, data));
+        kind_.rules = rulesOf(now_.roster);
+        FS_TRY_STATUS(rules().usesMachineFolder ? openUndivided(words)
+                                                : markPartitioned(disk_, data));
         LeaderAdmin::stayDownAfterDrill(folder);
         // After a restart in place, the previous workers are exiting.
         waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
@@ -164,7 +167,7 @@ private:
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
         FS_TRY(services_.producers,
                openProducerRelay(options_, now_, words, *wires_, machine_->services()));
-        if (now_.self.is(MachineRole::kNode) && !undivided_.is)
+        if (now_.self.is(MachineRole::kNode) && !rules().usesMachineFolder)
             cleaner_.emplace(options_, now_, *env_, workers_);
         options_.log(LogLevel::kInfo,
                      {LogTopic::kMachine,
@@ -179,36 +182,35 @@ private:
             FS_TRY_STATUS(options_.folder.separateLog());
         if (now_.self.is(MachineRole::kEdge))
             FS_TRY_STATUS(bindEdgeFolder(options_.folder, now_.roster, words));
-        undivided_.lead.emplace(options_, now_.roster, strand_, member_, leads_,
-                                [this] { machine_->door().lead(member_.log->term()); });
+        kind_.lead.emplace(options_, now_.roster, strand_, member_, leads_,
+                           [this] { machine_->door().lead(member_.log->term()); });
         if (!upgrades || !now_.self.is(MachineRole::kNode)) return {};
-        return undivided_.node.emplace().open(options_, now_);
+        return kind_.node.emplace().open(options_, now_);
     }
 
     void addUndivided(PartitionMachine::Options& machine)
     {
         machine.services.emplace_back(makeUndividedStatus);
         machine.mayCoordinate = [this](RosterKeeper& keeper) {
-            return mayLead(keeper.roster(), keeper.self())
-                   && undivided_.lead->mayCoordinate(keeper);
+            return mayLead(keeper.roster(), keeper.self()) && kind_.lead->mayCoordinate(keeper);
         };
         machine.onLeaderHeard = [this, before = std::move(machine.onLeaderHeard)] {
             if (before) before();
-            undivided_.lead->leaderHeard();
+            kind_.lead->leaderHeard();
         };
-        if (undivided_.node) undivided_.node->addTo(machine, machine_);
+        if (kind_.node) kind_.node->addTo(machine, machine_);
     }
 
     bool ownsUndividedJob()
     {
-        return undivided_.is && keeper_ != nullptr
+        return rules().followsLeader && keeper_ != nullptr
                && machine_->agent().ownerOf(0) == keeper_->self().name;
     }
 
     // The guests of an undivided job read the settings when they become the owner.
     void restartWorkers()
     {
-        if (!undivided_.is || ownsUndividedJob()) machine_->agent().restartWorkers();
+        if (rules().nodesHaveSettings || ownsUndividedJob()) machine_->agent().restartWorkers();
     }
 
     Status startMachine(const RunWords& words)
@@ -220,19 +222,20 @@ private:
         machine.services = {makeInvitationService, makeLogRelay};
         machine.onRoster = [this](const Roster& roster) { follower_.offer(roster); };
         machine.onNoLeader = [this] {
-            options_.log(LogLevel::kWarning, undivided_.is ? kNoLeaderOfUndivided : kNoLeader);
+            options_.log(LogLevel::kWarning,
+                         rules().followsLeader ? kNoLeaderOfUndivided : kNoLeader);
             // The machine may have been removed, and then joins again.
-            if (options_.elastic && !stopping_ && (workers_.isIdle() || undivided_.is))
+            if (options_.elastic && !stopping_ && (workers_.isIdle() || rules().followsLeader))
                 CrashHandler::startAnew();
         };
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
         if (now_.roster.awaitsJob) machine.services.emplace_back(makeNoJobGate);
-        if (undivided_.is)
+        if (rules().engineManagesNodes)
             addUndivided(machine);
         else
-            machine.services.emplace_back(makeOverviewService);
-        if (!undivided_.is) machine.services.emplace_back(makeEventService);
+            machine.services.insert(machine.services.end(),
+                                    {makeOverviewService, makeEventService});
         // A temporary cluster has the settings of another, whose machines it must not scale.
         if (now_.roster.change.step != GenerationStep::kBuilding)
             services_.forecasts->addTo(machine);
@@ -255,7 +258,7 @@ private:
         services_.views = serveViews(options_, now_.roster, machine_->services(), strand_);
         services_.log =
             serveMachineLog(options_.folder.path, machine_->door(), machine_->services(), strand_);
-        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !undivided_.is);
+        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !rules().followsLeader);
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
     }
 
@@ -286,7 +289,7 @@ private:
             const ProcessFacts process{programVersion(), snapshot->state, startedMs,
                                        strand_.wallNow(), readProcessStats()};
             options_.metrics->publish(metricsPage(process, *snapshot));
-        } else if (options_.metrics != nullptr && undivided_.is) {
+        } else if (options_.metrics != nullptr && rules().engineManagesNodes) {
             options_.metrics->withdraw();
         } else if (options_.metrics != nullptr) {
             options_.metrics->publish("# The leader reports the cluster's metrics.\n");
@@ -310,7 +313,7 @@ private:
         Agent& agent = machine_->agent();
         const std::optional<bool> led =
             await(options_.drainTimeout, [this, &agent](const auto& done) {
-                if (undivided_.node) return machine_->door().drain(done);
+                if (kind_.node) return machine_->door().drain(done);
                 if (awaitsUpgrade(machine_->door().roster())) return done(false);
                 ownsUndividedJob() ? done(true) : agent.drain(done);
             });
@@ -341,7 +344,7 @@ private:
             done(asked);
         });
         if (handed == true) waitUntil(kLeadTransferMax, [this] { return !leads_; });
-        if (undivided_.is) strand_.post([this] { machine_->door().sayFarewell(); });
+        if (rules().engineManagesNodes) strand_.post([this] { machine_->door().sayFarewell(); });
         std::this_thread::sleep_for(kFlushTakes);
         if (led != false && options_.elastic) leaveElastic(options_.folder, now_, options_.log);
         return {};
@@ -371,10 +374,10 @@ private:
         std::optional<LeaderAdmin> admin;
     } services_;
     struct {
-        bool is = false;
+        ClusterRules rules;
         std::optional<UndividedLead> lead;
         std::optional<UpgradeNode> node;
-    } undivided_;
+    } kind_;
     MemberLog member_;
     RosterKeeper* keeper_ = nullptr;
     std::atomic<bool> leads_{false};

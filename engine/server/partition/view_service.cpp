@@ -22,7 +22,7 @@ public:
     void started(EngineHost& engine) override
     {
         const auto status = [this, &engine] {
-            if (isUndivided(port_.here.roster)) return engine.snapshot();
+            if (rulesOf(port_.here.roster).engineManagesNodes) return engine.snapshot();
             return detailsOf(engine.snapshot(), port_.partition, port_.here.roster.partitions);
         };
         feed_->start({port_.disk, directory_, status});

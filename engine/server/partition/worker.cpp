@@ -11,7 +11,7 @@
 #include "engine/server/machine/child_priority.h"
 #include "engine/server/machine/outage_watch.h"
 #include "engine/server/machine/take_over.h"
-#include "engine/server/partition/connectors/job_change_service.h"
+#include "engine/server/partition/connectors/job_change_steps.h"
 #include "engine/server/partition/connectors/producer_relay.h"
 #include "engine/server/partition/connectors/remote_sink.h"
 #include "engine/server/partition/detail_service.h"
@@ -19,6 +19,7 @@
 #include "engine/server/partition/past_service.h"
 #include "engine/server/partition/predecessor.h"
 #include "engine/server/partition/savepoint_service.h"
+#include "engine/server/partition/storage_bounds.h"
 #include "engine/server/partition/undivided/cluster_news.h"
 #include "engine/server/partition/undivided/local_log.h"
 #include "engine/server/partition/view_service.h"
@@ -26,8 +27,8 @@
 #include "engine/server/partition/worker_forecasts.h"
 #include "engine/server/partition/worker_node.h"
 #include "engine/server/partition/worker_restore.h"
-#include "engine/server/partition/worker_role.h"
 #include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker_start.h"
 
 #include <sys/socket.h>
 #include <thread>
@@ -68,13 +69,12 @@ WorkerServices makeWorkerServices(const WorkerPort& port, WorkerNodes& nodes)
     services.push_back(makeDetailService(port));
     services.push_back(makeViewService(port));
     services.push_back(std::make_unique<WorkerForecasts>(port));
-    services.push_back(makePredecessorService(port));
-    services.push_back(makeJobChangeService(port, copyPartitionHistory));
     services.push_back(makePastService(port));
     services.push_back(makeProducerService(port));
     services.push_back(makeRemoteSinkService(port));
     services.push_back(std::make_unique<SavepointService>(port));
-    if (isUndivided(port.here.roster)) services.push_back(makeClusterNewsService(port, nodes));
+    if (rulesOf(port.here.roster).engineManagesNodes)
+        services.push_back(makeClusterNewsService(port, nodes));
     return services;
 }
 
@@ -105,7 +105,7 @@ public:
         while (!engine.waitUntilOver(1h)) {
         }
         if (const Status outcome = engine.outcome(); !outcome.ok()) {
-            if (stopAsked_ && isUndivided_ && here_.roster.localAck) finishCopy(engine);
+            if (stopAsked_ && rules_.followsLeader && here_.roster.localAck) finishCopy(engine);
             if (owner_.logs) losses_.storeSinkMarker(*owner_.logs);
             fail(outcome.error());
         }
@@ -135,19 +135,50 @@ private:
     Status start()
     {
         disk_.keepPrivate(machine_.folder.path);
-        if (isUndivided_) return startUndivided();
-        FS_TRY(EngineHostOptions options, engineOptions());
-        FS_TRY_STATUS(bindFolder(options));
-        FS_TRY_STATUS(openNode(options));
-        Epoch epoch;
-        while ((epoch = role_.await()) == Epoch{})
-            if (restore_.follow(options)) node_->links().reportReady();
-        FS_TRY_STATUS(restore_.claim(options, epoch));
-        return startEngine(std::move(options));
+        FS_TRY_STATUS(rules_.nodesHaveSettings ? openWithSettings() : openWithoutSettings());
+        return start_.run(
+            {std::bind_front(&WorkerNodes::assign, &node_->links()),
+             std::bind_front(&PartitionWorker::execute, this),
+             [this] { return restore_.log() != nullptr && restore_.log()->awaitsRepair(); },
+             [this] { node_->links().reportReady(); },
+             std::bind_front(machine_.log, LogLevel::kWarning)});
     }
 
-    // A guest needs no settings, which a machine without the role control does not have.
-    Status startUndivided()
+    Status execute(WorkerStep step)
+    {
+        switch (step) {
+            case WorkerStep::kFollow:
+                return restore_.follow(options_);
+            case WorkerStep::kBind:
+                return rules_.nodesHaveSettings ? Status{} : readSettingsAsOwner();
+            case WorkerStep::kRestore:
+                return options_.edge.logs ? restore_.claim(options_, start_.state().epoch())
+                                          : owner_.localLog.claim(disk_, folder());
+            case WorkerStep::kAttach:
+                return attach();
+            case WorkerStep::kFencePredecessor: {
+                SystemRandom random;
+                return makePredecessorSteps(port(), options_)->fenceLogs(random);
+            }
+            case WorkerStep::kEmptySinks:
+                return makePredecessorSteps(port(), options_)
+                    ->emptySinks(*owner_.hooks.disk->repository());
+            case WorkerStep::kChangeSinks:
+                return applyJobChanges(port(), options_, copyPartitionHistory);
+            case WorkerStep::kLead:
+                break;
+        }
+        return startEngine();
+    }
+
+    Status openWithSettings()
+    {
+        FS_TRY(options_, engineOptions());
+        FS_TRY_STATUS(bindFolder(options_));
+        return openNode(options_);
+    }
+
+    Status openWithoutSettings()
     {
         EngineHostOptions guest;
         guest.control.dataDirectory = machine_.folder.nodeData();
@@ -157,22 +188,18 @@ private:
         const std::string lock = DataDirectory(guest.control.dataDirectory).lock();
         waitUntil(kPredecessorExitsWithin, [&] { return disk_.lock(lock).ok(); });
         FS_TRY(owner_.lock, disk_.lock(lock));
-        if (here_.self.is(MachineRole::kEdge))
+        if (here_.self.is(rules_.ownerRole))
             FS_TRY_STATUS(bindClusterRepository(disk_, machine_.folder, here_.roster));
-        FS_TRY_STATUS(openNode(guest));
-        const Epoch epoch = role_.await();
-        owner_.isUndivided = true;
+        return openNode(guest);
+    }
+
+    Status readSettingsAsOwner()
+    {
+        owner_.hasMachineFolder = true;
         FS_TRY(here_, machine_.folder.read());
-        if (!isUndivided(here_.roster)) return Error{Errc::kStale, "the job has been divided"};
-        FS_TRY(EngineHostOptions options, engineOptions());
-        FS_TRY_STATUS(bindPartition(disk_, options, here_.roster));
-        FS_TRY_STATUS(options.edge.logs ? restore_.claim(options, epoch)
-                                        : owner_.localLog.claim(disk_, folder()));
-        // After a loss, a late node's disk may have the only checkpoints that are left.
-        const bool isLost = restore_.foundLoss();
-        waitUntil(isLost ? OutageWatch::kLateComers : kGuestsStartWithin,
-                  [&] { return node_->links().hasHeardGuests(isLost); });
-        return startEngine(std::move(options));
+        if (rulesOf(here_.roster) != rules_) return Error{Errc::kStale, "the job has been divided"};
+        FS_TRY(options_, engineOptions());
+        return bindPartition(disk_, options_, here_.roster);
     }
 
     Status bindFolder(const EngineHostOptions& options)
@@ -190,36 +217,52 @@ private:
         }
         FS_TRY(node_, WorkerNode::open(options, services_,
                                        {here_, machine_.folder.path, std::move(repository),
-                                        [this] { role_.shardsArrived(); },
+                                        [this] {
+                                            if (rules_.nodesHaveSettings) start_.shardsArrived();
+                                        },
                                         [this](const Error& error) { fail(error); }}));
-        role_.watch(here_.self.name, std::bind_front(&WorkerNodes::assign, &node_->links()));
         return {};
     }
 
-    Status startEngine(EngineHostOptions options)
+    Status attach()
     {
+        // After a loss, a late node's disk may have the only checkpoints that are left.
+        const bool isLost = start_.state().hasAwaitedRepair();
+        if (rules_.engineManagesNodes)
+            waitUntil(isLost ? OutageWatch::kLateComers : kGuestsStartWithin,
+                      [&] { return node_->links().hasHeardGuests(isLost); });
         PartitionHooks& hooks = owner_.hooks;
         PartitionLog* const log = restore_.log();
         if (log != nullptr) FS_TRY_STATUS(losses_.addHooks(hooks, here_.roster));
         node_->addHooks(hooks);
         hooks.stream = outputStreamOf(here_.roster, partition_);
-        hooks.usesMachineFolder = isUndivided_;
+        hooks.usesMachineFolder = rules_.usesMachineFolder;
         hooks.makeNetwork = [this] {
             return std::make_unique<RelayNetwork>(node_->links(), outbox_);
         };
         hooks.complete = std::bind_front(&PartitionWorker::complete, this);
-        options.partition = &hooks;
-        owner_.logs = options.edge.logs;
-        const auto isOwner = [this, log] {
-            return log != nullptr ? log->isOwner(*owner_.logs) : Result<bool>(true);
+        options_.partition = &hooks;
+        owner_.logs = options_.edge.logs;
+        return {};
+    }
+
+    // REQUIRES: attach().
+    WorkerPort port()
+    {
+        const auto isOwner = [this] {
+            return owner_.logs ? restore_.log()->isOwner(*owner_.logs) : Result<bool>(true);
         };
-        owner_.services =
-            makeWorkerServices({machine_, here_, partition_, services_, node_->links(),
-                                node_->strand(), *hooks.disk, controlLog(), claim(), isOwner},
-                               node_->links());
+        return {machine_,       here_,           partition_,         services_,
+                node_->links(), node_->strand(), *owner_.hooks.disk, controlLog(),
+                claim(),        isOwner};
+    }
+
+    Status startEngine()
+    {
+        owner_.services = makeWorkerServices(port(), node_->links());
         for (const auto& service : owner_.services)
-            FS_TRY_STATUS(service->configure(options));
-        FS_TRY(std::unique_ptr<EngineHost> engine, EngineHost::start(std::move(options)));
+            FS_TRY_STATUS(service->configure(options_));
+        FS_TRY(std::unique_ptr<EngineHost> engine, EngineHost::start(std::move(options_)));
         node_->lead(*engine, controlLog());
         for (const auto& service : owner_.services)
             service->started(*engine);
@@ -237,6 +280,7 @@ private:
             WorkerPool::defaultCount() / edge.partition.count, 1, kParserThreadsMax);
         edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
         losses_.addCopies(edge);
+        edge.boxes.retainBytes = StorageBounds::of(edge, here_.roster).diskBytes;
         edge.clusterTimes = [this] {
             const std::lock_guard lock(times_.mutex);
             return times_.tables;
@@ -247,7 +291,7 @@ private:
     {
         PartitionLog* const log = restore_.log();
         node_->complete(claim(), engine);
-        if (!isUndivided_) addPartitionShare(engine.edge);
+        if (rules_.dividesJob) addPartitionShare(engine.edge);
         if (log != nullptr) {
             engine.edge.replica = log->replica();
             engine.edge.batchBytes = restore_.watch().limitBatch(engine.edge.batchBytes);
@@ -268,9 +312,9 @@ private:
         while (const std::optional<WorkerMessage> message = receiveWorkerMessage(STDIN_FILENO)) {
             EngineHost* const engine = engine_;
             if (message->kind == WorkerMessage::Kind::kStop) {
-                // The engine would wait for its held batches.
                 if (engine == nullptr) break;
-                if (owner_.logs && restore_.log()->holdsBatches() && !here_.roster.localAck) break;
+                const bool holds = owner_.logs && restore_.log()->holdsBatches();
+                if (start_.state().exitsOnStop(holds, here_.roster.localAck)) break;
                 CrashHandler::stopRestarting();
                 engine->stop();
                 stopAsked_ = true;
@@ -296,7 +340,7 @@ private:
         auto* const update = std::get_if<TableUpdate>(&decoded->body);
         if (update == nullptr) return true;
         if (message.kind == WorkerMessage::Kind::kAssignment)
-            return role_.assign(update->rows.at(0));
+            return start_.assign(update->rows.at(0));
         const std::lock_guard lock(times_.mutex);
         times_.tables = std::move(update->times);
         return true;
@@ -307,13 +351,14 @@ private:
     {
         EngineHost* const engine = engine_;
         const ClusterSnapshot summary =
-            engine != nullptr ? summaryOf(*engine) : startingSummary(restore_.problem());
+            engine != nullptr ? summaryOf(*engine) : startingSummary(start_.state().problem());
         const WorkerMessage losses = losses_.report();
         if (std::exchange(lastLosses_, losses.body) != losses.body || engine == nullptr)
             outbox_.sendNow(losses);
         outbox_.sendNow({WorkerMessage::Kind::kSummary, {}, encode(summary)});
-        reporter_.postAfter(role_.isGuest() ? Agent::kSummaryEvery : nextSummaryIn(summary),
-                            [this] { report(); });
+        reporter_.postAfter(
+            start_.state().isGuest() ? Agent::kSummaryEvery : nextSummaryIn(summary),
+            [this] { report(); });
     }
 
     ClusterSnapshot summaryOf(EngineHost& engine)
@@ -335,11 +380,11 @@ private:
         const bool fenced = log != nullptr && error.code == Errc::kStale;
         WorkerMessage failure{WorkerMessage::Kind::kFailure,
                               std::to_string(fenced ? log->fencedBy() : 0), error.message};
-        if (!isUndivided_) failure.body = withPartitionAdvice(error, folder()).message;
-        if (owner_.isUndivided && endsMachine(error, engine_ != nullptr)) {
+        if (!rules_.usesMachineFolder) failure.body = withPartitionAdvice(error, folder()).message;
+        if (owner_.hasMachineFolder && endsMachine(error, engine_ != nullptr)) {
             failure.kind = WorkerMessage::Kind::kFatal;
             failure.label = std::to_string(static_cast<int>(error.code));
-        } else if (owner_.isUndivided && engine_ == nullptr) {
+        } else if (owner_.hasMachineFolder && engine_ == nullptr) {
             failure.body.insert(0, "the engine failed to start: ");
         }
         outbox_.sendNow(failure);
@@ -349,19 +394,19 @@ private:
     const MachineOptions& machine_;
     std::uint32_t partition_;
     Membership here_;
-    const bool isUndivided_ = isUndivided(here_.roster);
+    const ClusterRules& rules_ = rulesOf(here_.roster);
     const std::string folder_ = partitionFolder(machine_.folder.path, here_.roster, partition_);
     WorkerOutbox outbox_{STDIN_FILENO};
     ServiceNetwork services_{[this](Routed routed) {
         outbox_.send(
             {WorkerMessage::Kind::kRouted, {}, encodePartitionMessage({std::move(routed)})});
     }};
-    WorkerRole role_;
-    PosixDisk disk_;  // has the repository without the local copies
+    EngineHostOptions options_;  // until the engine starts
+    PosixDisk disk_;             // has the repository without the local copies
     std::unique_ptr<WorkerNode> node_;
     struct {
-        std::atomic<bool> isUndivided{false};  // and this worker owns it
-        std::shared_ptr<void> lock;            // of the node's folder, if the job is undivided
+        std::atomic<bool> hasMachineFolder{false};
+        std::shared_ptr<void> lock;  // of the node's folder, if the job is undivided
         LocalLog localLog;
         PartitionHooks hooks;
         std::shared_ptr<BrokerLogs> logs;
@@ -374,6 +419,7 @@ private:
         std::vector<TableTime> tables;
     } times_;
     StrandThread reporter_{"fs-report"};
+    WorkerStart start_{here_.self.name, reporter_};
     Bytes lastLosses_;  // on reporter_
     WorkerLosses losses_{disk_, reporter_, {folder(), partition_, SystemRandom().next()}};
     WorkerRestore restore_{disk_, reporter_, losses_, machine_.log};

@@ -31,7 +31,7 @@ Result<std::shared_ptr<Repository>> WorkerLosses::openRepository(const Roster& r
 {
     // The other repositories acknowledge only what is durable.
     // The nodes of an undivided cluster repair the repository from their own checkpoint journals.
-    if (!roster.checkpoints.starts_with("jetstream:") || isUndivided(roster))
+    if (!roster.checkpoints.starts_with("jetstream:") || rulesOf(roster).engineManagesNodes)
         return std::shared_ptr<Repository>(disk_.repository(), [](const Repository*) {});
     const auto copied =
         std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
@@ -57,7 +57,8 @@ Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
 {
     constexpr std::uint32_t kFirstFormatWithStamps = 4;
     if (roster.dataFormat >= kFirstFormatWithStamps) parcelCopy_ = log_.load()->parcelCopy();
-    hooks.adjustSink = [this, isShared = !isUndivided(roster)](SinkDriver::Options& sink) {
+    hooks.adjustSink = [this,
+                        isShared = !rulesOf(roster).usesMachineFolder](SinkDriver::Options& sink) {
         if (isShared) sink.aheadMarker = markerPath();
         PartitionLog& log = *log_.load();
         if (log.hasAllBatches()) return;

@@ -34,7 +34,7 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
     const Roster& roster = options.here.roster;
     if (!machine.is(MachineRole::kNode)) machine.node = kAnyNode;
     self.id_ = machine.node;
-    if (isUndivided(roster)) self.repositoryUri_ = roster.checkpoints;
+    if (!rulesOf(roster).nodesHaveSettings) self.repositoryUri_ = roster.checkpoints;
     self.standby_ = engine.control.standby;
     self.disk_->keepPrivate(options.machineData);
     if (options.repository) self.disk_->useRepository(std::move(options.repository));
@@ -43,7 +43,7 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
     CrashHandler::install({});
     MachineNode::Options node{self.id_, engine.control.dataDirectory, roster.cluster,
                               engine.control.log};
-    if (!isUndivided(roster)) {
+    if (rulesOf(roster).nodesHaveSettings) {
         node.adjust = nodeAdjustment(engine);
         node.failed = std::move(options.failed);
     }
@@ -60,7 +60,7 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
         strand.post([&strand, span] { strand.spend(span, false); });
     };
     seat.onShardsArrived = std::move(options.onShardsArrived);
-    seat.isUndivided = isUndivided(roster);
+    seat.rules = rulesOf(roster);
     self.links_.emplace(std::move(seat));
     return made;
 }

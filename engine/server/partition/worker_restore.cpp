@@ -3,49 +3,28 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/server/partition/partition_options.h"
 
-#include <thread>
-
 namespace foreshard {
-namespace {
 
-constexpr Nanos kRestoreAgain = 100ms;
-constexpr Nanos kRepairTakes = 400ms;
-
-}  // namespace
-
-bool WorkerRestore::follow(const EngineHostOptions& options)
+Status WorkerRestore::follow(const EngineHostOptions& options)
 {
-    const Instant began = clock_.now();
-    if (!pace_.isDue(began)) return false;
-    const Status followed = [&]() -> Status {
-        FS_TRY(const PartitionLogOptions log, partitionLogOptions(disk_, options));
-        return copyPartition(disk_, random_, *options.edge.logs, log, RestoreDepth::kBoxes);
-    }();
-    if (!followed.ok())
-        say_(LogLevel::kWarning, followed.error().during("prepare to take over").message);
-    return pace_.passed(began, clock_.now(), followed.ok());
+    FS_TRY(const PartitionLogOptions log, partitionLogOptions(disk_, options));
+    return copyPartition(disk_, random_, *options.edge.logs, log, RestoreDepth::kBoxes);
 }
 
 Status WorkerRestore::claim(EngineHostOptions& options, Epoch epoch)
 {
-    options.edge.doors->onTracesAtRisk = [this] { checkpoints_.request(); };
-    watch_ = std::make_unique<BrokerWatch>(options.edge, say_);
-    std::shared_ptr<void> lock;  // the machine has that of an undivided job
-    if (options.edge.partition.isPartitioned()) {
-        FS_TRY(lock, disk_.lock(DataDirectory(options.control.dataDirectory).lock()));
+    if (!watch_) {
+        options.edge.doors->onTracesAtRisk = [this] { checkpoints_.request(); };
+        watch_ = std::make_unique<BrokerWatch>(options.edge, say_);
     }
-    for (;; std::this_thread::sleep_for(kRestoreAgain)) {
-        Status status = attempt(options, epoch);
-        const bool isLost = !status.ok() && status.error().reason == ErrorReason::kBrokerLoss
-                            && log_ && log_->awaitsRepair();
-        const bool again = isLost || (!status.ok() && status.error().code == Errc::kUnavailable);
-        if (again && problem().empty()) say_(LogLevel::kWarning, status.error().message);
-        problem_.store(std::make_shared<std::string>(again ? status.error().message : ""));
-        if (status.ok()) watch_->measureNow();
-        if (!again) return status;
-        foundLoss_ = foundLoss_ || isLost;
-        if (isLost) std::this_thread::sleep_for(kRepairTakes);
+    // The machine has the lock of an undivided job.
+    if (!lock_ && options.edge.partition.isPartitioned()) {
+        FS_TRY(lock_, disk_.lock(DataDirectory(options.control.dataDirectory).lock()));
     }
+    FS_TRY_STATUS(attempt(options, epoch));
+    watch_->measureNow();
+    lock_.reset();
+    return {};
 }
 
 Status WorkerRestore::attempt(const EngineHostOptions& options, Epoch epoch)

@@ -2,8 +2,6 @@
 // WorkerRestore fills a worker's directory from the partition log: ahead of time while the worker
 // is the target of a move, and with a claim when it has become the owner. Lives as long as the
 // process.
-#include "engine/cluster/nodes/follow_pace.h"
-#include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/server/partition/broker_watch.h"
 #include "engine/server/partition/urgent_checkpoints.h"
 #include "engine/server/partition/worker_losses.h"
@@ -18,15 +16,10 @@ public:
     {
     }
 
-    // These two block, and are for one thread. True: the target is ready to take over.
-    bool follow(const EngineHostOptions& options);
-    // Tries again while the broker is unavailable or is being repaired.
+    // These two block, may be repeated after a failure, and are for one thread.
+    Status follow(const EngineHostOptions& options);
     Status claim(EngineHostOptions& options, Epoch epoch);
 
-    // claim() had to wait for a repair.
-    bool foundLoss() const { return foundLoss_; }
-    // Any thread. The error that claim() is retrying; empty: none.
-    std::string problem() const { return *problem_.load(); }
     // Any thread. Null until claim() has reached the repository.
     PartitionLog* log() { return logMade_ ? &*log_ : nullptr; }
     // These two require a successful claim().
@@ -42,14 +35,12 @@ private:
     WorkerLosses& losses_;
     LogSink say_;
     SystemRandom random_;
-    FollowPace pace_;
-    bool foundLoss_ = false;
+    std::shared_ptr<void> lock_;  // of the directory, until it is restored
     std::optional<PartitionLog> log_;
     std::atomic<bool> logMade_{false};
     std::unique_ptr<BrokerWatch> watch_;
     UrgentCheckpoints checkpoints_;
     std::atomic<std::uint64_t> lostRecords_{0};
-    AtomicSharedPtr<std::string> problem_{std::make_shared<std::string>()};
 };
 
 }  // namespace foreshard

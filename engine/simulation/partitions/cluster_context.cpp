@@ -51,7 +51,7 @@ const ClusterShape& ClusterContext::shapeOf(std::uint32_t partition) const
 
 const StreamSchema& ClusterContext::schemaOf(const Roster& generation)
 {
-    const auto [known, isNew] = schemas.try_emplace(generation.partitions, job.schema);
+    const auto [known, isNew] = schemas.try_emplace(storageOf(generation), job.schema);
     if (!isNew) return known->second;
     const Result<PartitionedJob> divided = partitionJob(job.schema, generation.partitions);
     if (divided.ok())
@@ -60,6 +60,21 @@ const StreamSchema& ClusterContext::schemaOf(const Roster& generation)
         violations.report("job", divided.error().message);
     return known->second;
 }
+
+std::vector<SinkUri> ClusterContext::sinkUrisOf(const Roster& generation) const
+{
+    std::vector<SinkUri> uris;
+    for (const std::size_t sink : sinksOf(generation)) {
+        SinkUri& uri = uris.emplace_back();
+        uri.kind = SinkKind::kDatabase;
+        uri.target = std::to_string(sink);
+        uri.uri = "postgres:simulated?table=t" + uri.target;
+        uri.output = sinks[sink].output;
+    }
+    return uris;
+}
+
+SharedSink& ClusterContext::sinkAt(const SinkUri& uri) { return sinks.at(std::stoul(uri.target)); }
 
 std::shared_ptr<BrokerLogs> ClusterContext::logsOf(std::uint64_t storage, ProcessId process,
                                                    std::uint32_t machine)
@@ -75,7 +90,9 @@ PartitionLogOptions ClusterContext::copyOptions(const Roster& generation, std::u
     log.dataDirectory = "copy-" + std::to_string(++counts["copies"]);
     log.partition = partition;
     log.schema = schemaOf(generation);
-    log.doors = *topicDoors({world, job.topics, [] { return true; }, counts["cuts_copied"]});
+    log.doors =
+        *topicDoors({world, job.topics, [this, generation] { return hasInputOf(generation); },
+                     counts["cuts_copied"]});
     log.doors.partition = {partition, generation.partitions};
     return log;
 }

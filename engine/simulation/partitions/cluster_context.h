@@ -5,6 +5,7 @@
 #include "engine/common/env/sim/sim_broker.h"
 #include "engine/common/model/cluster.h"
 #include "engine/common/model/command.h"
+#include "engine/connectors/sink/sink_uri.h"
 #include "engine/simulation/checkers/violations.h"
 #include "engine/simulation/partitions/shared_sink.h"
 
@@ -35,9 +36,12 @@ private:
     Instant last_;
 };
 
-// Roster::settings lists the further sinks, as one digit each. The job always has sink 0.
+// Roster::settings lists the further sinks, as one character each, from '1'. The job always has
+// sink 0.
 inline constexpr std::size_t kSimSinks = 3;
 std::vector<std::size_t> sinksOf(const Roster& roster);
+
+inline constexpr std::uint32_t kSimPartitionsMax = 4;  // after a change
 
 // The first generation has the storageOf() 1, and the later ones count on.
 inline constexpr std::uint64_t kFirstStorage = 1;
@@ -61,6 +65,13 @@ struct ClusterContext {
     const ClusterShape& shapeOf(std::uint32_t partition) const;
     // The job with the shuffles of that generation.
     const StreamSchema& schemaOf(const Roster& generation);
+    std::vector<SinkUri> sinkUrisOf(const Roster& generation) const;
+    SharedSink& sinkAt(const SinkUri& uri);
+    // False: the topics were created again after that generation had begun.
+    bool hasInputOf(const Roster& generation) const
+    {
+        return storageOf(generation) >= firstWithInput;
+    }
     std::shared_ptr<BrokerLogs> logsOf(std::uint64_t storage, ProcessId process,
                                        std::uint32_t machine);
     // For a copy of the partition, whose reader always reaches the input.
@@ -72,9 +83,11 @@ struct ClusterContext {
     std::function<void(const std::string& line)> explain = {};  // may be empty
 
     Roster roster = {};                                  // the newest that a machine has heard of
-    std::map<std::uint32_t, StreamSchema> schemas = {};  // by the number of partitions
+    std::map<std::uint64_t, StreamSchema> schemas = {};  // by storageOf()
+    std::uint64_t firstWithInput = kFirstStorage;
     SimBroker broker{world, ~world.seed()};
-    std::vector<SharedSink> sinks = std::vector(kSimSinks, SharedSink(job.sinkRows));
+    std::deque<SharedSink> sinks = std::deque(kSimSinks, SharedSink(job.sinkRows));
+    std::function<std::string()> checkSinks = {};  // in place of job.outputs and job.results
     bool changesSinks = false;
     bool losesTails = false;   // the broker may
     bool losesCopies = false;  // then the job may stop, with an error that names the loss

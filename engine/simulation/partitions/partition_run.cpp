@@ -1,6 +1,7 @@
 #include "engine/simulation/partitions/partition_run.h"
 
 #include "engine/common/env/sim/faults.h"
+#include "engine/simulation/partitions/change_model.h"
 #include "engine/simulation/partitions/sim_backups.h"
 #include "engine/simulation/partitions/sim_client.h"
 
@@ -41,6 +42,7 @@ JobInput inputOf(PartitionScenario scenario)
 Nanos usualLengthOf(PartitionScenario scenario)
 {
     if (scenario == PartitionScenario::kMoves) return 12s;
+    if (scenario == PartitionScenario::kChanges) return 20s;
     return scenario == PartitionScenario::kGenerations ? 8s : 5s;
 }
 
@@ -50,22 +52,27 @@ public:
         : scenario_(scenario),
           random_(options.seed ^ 0x7061727473ULL),
           length_(options.length > 0s ? options.length : usualLengthOf(scenario)),
-          changesLeader_(random_.chance(150)),
+          changesLeader_(random_.chance(150) && scenario != PartitionScenario::kChanges),
           rates_(drawFaults(options.seed, length_)),
           world_(options.seed, {.disk = rates_.disk, .onLine = options.onLine}),
           partitions_(2 + below(random_.chance(300) ? 3 : 1)),
           machines_(3 + below(2)),
           context_{world_,
-                   drawTopicJob(random_, partitions_, length_ + (changesLeader_ ? 5s : 1s),
-                                inputOf(scenario)),
+                   scenario == PartitionScenario::kChanges
+                       ? drawChangingJob(random_, length_ + 3s)
+                       : drawTopicJob(random_, partitions_, length_ + (changesLeader_ ? 5s : 1s),
+                                      inputOf(scenario)),
                    std::vector(partitions_, drawEngine()), options.onLine},
           cluster_(context_, machines_, below(2))
     {
         context_.losesCopies = scenario == PartitionScenario::kLostCopies;
         context_.losesTails = context_.losesCopies || scenario == PartitionScenario::kLostTails;
         if (scenario == PartitionScenario::kProducers) client_ = startProducers(context_);
+        if (scenario == PartitionScenario::kChanges)
+            client_ = startChanges(context_, cluster_, world_.now() + length_);
         // Dividing the state replays frames with the usual limit.
-        if (scenario == PartitionScenario::kGenerations) return;
+        if (scenario == PartitionScenario::kGenerations || scenario == PartitionScenario::kChanges)
+            return;
         const std::size_t outputBytes = 50 + below(500);
         if (!context_.job.schema.keyField.empty() || random_.chance(800)) return;
         for (ClusterShape& shape : context_.shapes)
@@ -125,7 +132,9 @@ private:
         shape.predictor = shape.watched = false;
         shape.sink = true;
         // An added sink needs all earlier outputs.
-        if (scenario_ == PartitionScenario::kSinkChanges) shape.retainBytes = 0;
+        if (scenario_ == PartitionScenario::kSinkChanges
+            || scenario_ == PartitionScenario::kChanges)
+            shape.retainBytes = 0;
         if (scenario_ == PartitionScenario::kMoves) {
             // The state counts as large, so a move's target continues its chain of checkpoints.
             shape.piecesOfBytes = 1 + below(100);
@@ -144,7 +153,7 @@ private:
             client_ = startSinkChanges(context_, cluster_, end);
         if (scenario_ == PartitionScenario::kGenerations)
             client_ = startRepartitioning(context_, cluster_, end);
-        else if (world_.seed() % 4 == 2)
+        else if (world_.seed() % 4 == 2 && scenario_ != PartitionScenario::kChanges)
             backups_.emplace(context_, cluster_).runUntil(end);
         world_.network().setFaults(rates_.network);
         BrokerFaults broker;
@@ -159,7 +168,8 @@ private:
             kinds.push_back(static_cast<std::uint32_t>(ClusterFault::kReshard));
         if (random_.chance(400))
             kinds.push_back(static_cast<std::uint32_t>(ClusterFault::kMovePartition));
-        const std::uint32_t gapMs = 500U << below(3);
+        const std::uint32_t gapMs = (scenario_ == PartitionScenario::kChanges ? 3000U : 500U)
+                                    << below(3);
         while (!context_.violations.any()) {
             world_.runUntil(std::min(end, world_.now() + 1ms * below(gapMs)));
             if (world_.now() >= end) break;
@@ -391,9 +401,9 @@ private:
 
 std::optional<PartitionScenario> partitionScenarioNamed(std::string_view word)
 {
-    constexpr std::array<std::string_view, 7> kWords = {"partitions",  "lost-tails", "lost-copies",
+    constexpr std::array<std::string_view, 8> kWords = {"partitions",  "lost-tails", "lost-copies",
                                                         "generations", "producers",  "sink-changes",
-                                                        "moves"};
+                                                        "changes",     "moves"};
     const auto* const found = std::ranges::find(kWords, word);
     if (found == kWords.end()) return std::nullopt;
     return static_cast<PartitionScenario>(found - kWords.begin());

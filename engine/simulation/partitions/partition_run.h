@@ -12,6 +12,7 @@ enum class PartitionScenario : std::uint8_t {
     kGenerations,  // the number of partitions changes during the faults
     kProducers,    // the input is pushed
     kSinkChanges,  // sinks are added and removed during the faults
+    kChanges,      // the job is changed by every method of the planner during the faults
     kMoves         // a partition moves repeatedly, and its new owners fail
 };
 

@@ -21,7 +21,7 @@ public:
 
     const std::string& name() const override { return name_; }
     void describe(const StreamDescription& /*description*/) override {}
-    bool isOpen() const override { return hasOpened() && isReachable_(); }
+    bool isOpen() const override { return hasOpened() && isReachable_() && !isFenced(); }
     bool whole() const override { return true; }
     SinkStatus status() const override { return {progress_.stream, 0, 0, {}}; }
     std::string relief() const override { return {}; }
@@ -39,15 +39,20 @@ public:
     bool admits(ShardId /*shard*/, Epoch /*epoch*/) override { return true; }
     void append(const OutputBatch& batch) override
     {
+        if (isFenced()) return;
         progress_.frames[batch.shard] = batch.n;
         sink_.add(batch.packed);
         strand_.postAfter(10ms, events_.onDurable);
     }
     std::uint64_t bytesUnderWay() const override { return 0; }
     Status stillThere() override { return {}; }
-    Status tick() override { return {}; }
+    Status tick() override
+    {
+        return isFenced() ? Error{Errc::kUnavailable, "the table has another writer"} : Status{};
+    }
 
 private:
+    bool isFenced() const { return clearings_ != sink_.clearings_; }
     bool hasOpened() const { return strand_.now() >= opensAt_; }
 
     SharedSink& sink_;
@@ -56,6 +61,7 @@ private:
     Events events_;
     std::function<bool()> isReachable_;
     Instant opensAt_;
+    std::uint32_t clearings_ = sink_.clearings_;
     std::string name_ = "table";
 };
 
@@ -72,13 +78,25 @@ FrameNo SharedSink::has(std::uint32_t partition, ShardId shard)
     return frameOf(progress_[partition].frames, shard);
 }
 
-void SharedSink::catchUp(std::uint32_t partition, const OutputBatch& batch)
+Status SharedSink::catchUp(std::uint32_t partition, const OutputBatch& batch)
 {
-    if (batch.n <= has(partition, batch.shard)) return;
     Progress& progress = progress_[partition];
-    progress.stream = kStream;
+    if (progress.stream != 0 && progress.stream != batch.stream)
+        return Error{Errc::kInvalid, "the table has the outputs of another job"};
+    if (batch.n <= has(partition, batch.shard)) return {};
+    progress.stream = batch.stream;
+    if (!output.empty()) progress.columns = batch.columns;
     progress.frames[batch.shard] = batch.n;
     add(batch.packed);
+    return {};
+}
+
+void SharedSink::clear()
+{
+    ++clearings_;
+    rows_.clear();
+    for (auto& [partition, progress] : progress_)
+        progress = {};
 }
 
 void SharedSink::add(BytesView packed)
@@ -88,8 +106,14 @@ void SharedSink::add(BytesView packed)
     OutputUnpacker rows(packed);
     for (OutputRow row; rows.next(row);) {
         std::vector<Cell>& cells = row.cells;
-        const bool deletes = kind_ == kChanges && csvCell(cells.front()) == kDeleteWord;
-        if (kind_ == kChanges) cells.erase(cells.begin());
+        const bool retracts = kind_ == kChanges || kind_ == kUpserts;
+        const bool deletes = retracts && csvCell(cells.front()) == kDeleteWord;
+        if (retracts) cells.erase(cells.begin());
+        if (kind_ == kUpserts) {
+            const std::string key = csvCell(cells.front()) + ',';
+            std::erase_if(rows_, [&key](const auto& one) { return one.first.starts_with(key); });
+            if (deletes) continue;
+        }
         if (kind_ == kKeyAndCount) cells.resize(1);
         if (kind_ >= kKeyAndCells) cells.emplace(cells.begin(), row.key);
         countRow(rows_, cells, deletes ? -1 : 1);

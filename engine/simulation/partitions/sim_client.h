@@ -20,4 +20,8 @@ std::unique_ptr<SimClient> startSinkChanges(ClusterContext& context, SimCluster&
 std::unique_ptr<SimClient> startRepartitioning(ClusterContext& context, SimCluster& cluster,
                                                Instant end);
 
+// Edits, reprocesses, repartitions, backs up, restores and rolls back the job of change_model.h
+// until `end`, while its input expires or is replaced. Must exist before any worker starts.
+std::unique_ptr<SimClient> startChanges(ClusterContext& context, SimCluster& cluster, Instant end);
+
 }  // namespace foreshard::sim

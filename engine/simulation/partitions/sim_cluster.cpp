@@ -10,6 +10,7 @@ SimCluster::SimCluster(ClusterContext& context, std::uint32_t machines, std::uin
     Roster& roster = context.roster;
     roster.cluster = kFirstStorage;
     roster.version = 1;
+    roster.settings = context.job.settings;
     roster.nextMember = kControlMachines;
     roster.dataFormat = kDataFormat;
     roster.partitions = static_cast<std::uint32_t>(context.shapes.size());
@@ -109,6 +110,7 @@ std::string SimCluster::checkCaughtUp()
 std::string SimCluster::checkResults()
 {
     if (std::string problem = checkCaughtUp(); !problem.empty()) return problem;
+    if (context_.checkSinks) return context_.checkSinks();
     std::string wrong;
     for (const std::size_t sink : sinksOf(context_.roster)) {
         wrong = firstDifference(context_.sinks[sink].rows(), context_.job.outputs);

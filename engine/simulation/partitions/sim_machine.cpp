@@ -155,6 +155,7 @@ private:
         ControlMember::Options log{self_.name, {}};
         log.raft.core.id = self_.member;
         log.raft.core.electionTimeout = 600ms;
+        log.raft.core.heartbeat = 150ms;
         log.raft.core.seed = env_.random.next();
         for (const Machine& one : cluster_.roster.machines)
             if (one.is(MachineRole::kControl)) log.raft.first.members.voters.push_back(one.member);

@@ -1,8 +1,8 @@
 #include "engine/simulation/partitions/sim_preparation.h"
 
-#include "engine/cluster/partition/log/generation_fence.h"
-#include "engine/common/base/error_reason.h"
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/job/archive/output_replay.h"
+#include "engine/job/directory/sink_output.h"
 #include "engine/storage/control_log/single_control_log.h"
 
 namespace foreshard::sim {
@@ -18,28 +18,53 @@ std::uint32_t sinkStageOf(const CompiledJob& job)
 
 }  // namespace
 
-std::vector<SinkUri> sinkUrisOf(const Roster& roster)
+SimPreparation::SimPreparation(ClusterContext& cluster, Worker worker)
+    : PredecessorSteps(worker.self.options().roster, worker.self.options().partition),
+      cluster_(cluster),
+      worker_(worker),
+      options_(worker.self.options())
 {
-    std::vector<SinkUri> uris;
-    for (const std::size_t sink : sinksOf(roster))
-        uris.emplace_back().uri = "postgres:simulated?table=t" + std::to_string(sink);
-    return uris;
 }
 
-SimPreparation::SimPreparation(ClusterContext& cluster, Worker worker,
-                               std::function<void(const Status&)> done)
-    : cluster_(cluster),
-      worker_(worker),
-      options_(worker.self.options()),
-      done_(std::move(done)),
-      nextOldLog_(options_.partition)
+Result<std::shared_ptr<BrokerLogs>> SimPreparation::openOldLogs()
 {
+    return cluster_.logsOf(options_.roster.change.generation, worker_.self.process(),
+                           options_.machine);
+}
+
+Result<std::shared_ptr<Repository>> SimPreparation::openFirstRepository()
+{
+    return cluster_.broker.repository(partitionKey(options_.roster, 0), worker_.self.process(),
+                                      options_.machine);
+}
+
+Result<std::uint64_t> SimPreparation::streamIn(const SinkUri& sink)
+{
+    SharedSink& table = cluster_.sinkAt(sink);
+    // A real table has the progress of partition 0 before any row.
+    for (std::uint32_t i = 0; sink.partition == 0 && i < kSimPartitionsMax; ++i)
+        if (const std::uint64_t stream = table.progressOf(i).stream; stream != 0)
+            return stream - (partitionStream(0, i) - partitionStream(0, 0));
+    return table.progressOf(sink.partition).stream;
+}
+
+Status SimPreparation::empty(const Emptying& emptying)
+{
+    FS_TRY_STATUS(checkOwnership());
+    ++cluster_.counts["sinks_emptied"];
+    cluster_.sinkAt(emptying.sink).clear();
+    return {};
+}
+
+void SimPreparation::changeSinks(std::function<void(const Status&)> done)
+{
+    done_ = std::move(done);
+    advance();
 }
 
 void SimPreparation::advance()
 {
-    Status status = retireLogs();
-    if (status.ok() && !change_ && cluster_.changesSinks) status = readRecord();
+    Status status = !change_ && cluster_.changesSinks ? readRecord() : Status{};
     if (!refusal_.ok()) return done_(refusal_);
     if (status.ok() && change_ && change_->step() != JobChangeCore::Step::kDone) {
         status = takeStep(*change_);
@@ -47,21 +72,6 @@ void SimPreparation::advance()
     }
     if (status.ok() || status.error().code != Errc::kUnavailable) return done_(status);
     worker_.env.strand.postAfter(100ms, [this] { advance(); });
-}
-
-Status SimPreparation::retireLogs()
-{
-    const GenerationChange& previous = options_.roster.change;
-    if (previous.step != GenerationStep::kSwitched) return {};
-    const auto logs =
-        cluster_.logsOf(previous.generation, worker_.self.process(), options_.machine);
-    for (; nextOldLog_ < previous.partitions; nextOldLog_ += options_.roster.partitions) {
-        const std::unique_ptr<BrokerLog> log = logs->open("p-" + std::to_string(nextOldLog_));
-        Status status = partition_log::retireLog(*log, worker_.env.random);
-        if (!status.ok() && status.error().code == Errc::kUnavailable) return status;
-        if (status.ok()) ++cluster_.counts["logs_retired"];
-    }
-    return {};
 }
 
 Status SimPreparation::readRecord()
@@ -72,8 +82,8 @@ Status SimPreparation::readRecord()
     if (!record->complete) ++cluster_.counts["sink_changes_continued"];
     const Roster& roster = options_.roster;
     Result<JobChangeCore> change = JobChangeCore::begin(
-        std::move(*record),
-        {worker_.log.claimNumber(), roster.version, sinkUrisOf(roster), cluster_.schemaOf(roster)});
+        std::move(*record), {worker_.log.claimNumber(), roster.version, cluster_.sinkUrisOf(roster),
+                             cluster_.schemaOf(roster)});
     if (change.ok())
         change_ = std::move(*change);
     else
@@ -93,13 +103,9 @@ Status SimPreparation::takeStep(JobChangeCore& change)
                              endStep(change);
                          });
             return {};
-        case Step::kCheckOwner: {
-            FS_TRY(const bool owns, worker_.log.isOwner(worker_.logs));
-            if (!owns)
-                return Error{Errc::kStale, "another worker owns the partition",
-                             ErrorReason::kFenced};
+        case Step::kCheckOwner:
+            FS_TRY_STATUS(checkOwnership());
             break;
-        }
         case Step::kFillSinks:
             FS_TRY_STATUS(fillSinks(change.sinks().added));
             break;
@@ -132,17 +138,22 @@ Status SimPreparation::fillSinks(const std::vector<SinkUri>& added)
         return {};
     FS_TRY(const auto job, compileJob(log.schema, cluster_.shapeOf(partition).frameOutputBytes));
     FS_TRY(const Archive archive, Archive::open(disk, log.dataDirectory));
-    const OutputReplay replay(*job, known, sinkStageOf(*job));
-    FS_TRY_STATUS(replay.checkFrames(archive));
-    const auto take = [&](const OutputBatch& batch) -> Status {
-        for (const SinkUri& sink : added)
-            cluster_.sinks[static_cast<std::size_t>(sink.uri.back() - '0')].catchUp(partition,
-                                                                                    batch);
-        ++cluster_.counts["outputs_replayed"];
-        return {};
-    };
-    WorkCount work;
-    return replay.all(archive, take, work);
+    for (const SinkUri& sink : added) {
+        const SinkOutput rows =
+            sink.output.empty() ? SinkOutput{} : sinkOutputOf(log.schema, sink.output).value();
+        const OutputReplay replay(*job, known,
+                                  sink.output.empty() ? sinkStageOf(*job) : rows.stage);
+        FS_TRY_STATUS(replay.checkFrames(archive));
+        const auto take = [&](OutputBatch batch) {
+            if (!sink.output.empty()) batch.columns = rows.layout.cellLines();
+            batch.stream = outputStreamOf(options_.roster, partition);
+            ++cluster_.counts["outputs_replayed"];
+            return cluster_.sinkAt(sink).catchUp(partition, batch);
+        };
+        WorkCount work;
+        FS_TRY_STATUS(replay.all(archive, take, work));
+    }
+    return {};
 }
 
 }  // namespace foreshard::sim

@@ -1,14 +1,13 @@
 #pragma once
-// What a simulated worker does between its claim and the start of its engine: it fences the logs of
-// the previous generation, and takes the steps of a JobChangeCore. Lives on the worker's strand.
+// Connects a worker's PredecessorSteps and JobChangeCore to the simulated broker and sinks. Lives
+// on the worker's strand.
+#include "engine/cluster/worker/predecessor_steps.h"
 #include "engine/job/change/job_change.h"
 #include "engine/simulation/partitions/sim_worker.h"
 
 namespace foreshard::sim {
 
-std::vector<SinkUri> sinkUrisOf(const Roster& roster);
-
-class SimPreparation {
+class SimPreparation final : public PredecessorSteps {
 public:
     // All of it outlives this object.
     struct Worker {
@@ -19,13 +18,20 @@ public:
         Repository& repository;
     };
 
-    SimPreparation(ClusterContext& cluster, Worker worker, std::function<void(const Status&)> done);
+    SimPreparation(ClusterContext& cluster, Worker worker);
 
     // Calls `done` at once if there is nothing to do.
-    void advance();
+    void changeSinks(std::function<void(const Status&)> done);
 
 private:
-    Status retireLogs();
+    Result<std::shared_ptr<BrokerLogs>> openOldLogs() override;
+    Result<std::shared_ptr<Repository>> openFirstRepository() override;
+    Result<bool> isOwner() override { return worker_.log.isOwner(worker_.logs); }
+    Result<std::vector<SinkUri>> sinks() override { return cluster_.sinkUrisOf(options_.roster); }
+    Result<std::uint64_t> streamIn(const SinkUri& sink) override;
+    Status empty(const Emptying& emptying) override;
+
+    void advance();
     Status readRecord();
     Status takeStep(JobChangeCore& change);
     void endStep(JobChangeCore& change);
@@ -35,7 +41,6 @@ private:
     Worker worker_;
     const SimWorker::Options& options_;
     std::function<void(const Status&)> done_;
-    std::uint32_t nextOldLog_;
     std::optional<JobChangeCore> change_;
     Status refusal_;
 };

@@ -29,7 +29,7 @@ private:
     {
         if (partition == repositories_.size()) return change();
         JobRecord first;
-        first.sinks = namesOfSinks(sinkUrisOf(context_.roster));
+        first.sinks = namesOfSinks(context_.sinkUrisOf(context_.roster));
         first.schema = context_.schemaOf(context_.roster);
         putJobRecord(*repositories_[partition], process_.env().strand, first, 1,
                      [this, partition](const Status& /*stored*/) { recordJob(partition + 1); });

@@ -29,7 +29,7 @@ public:
         if (!out_.hasBegun()) {
             std::map<PartitionId, LogBounds> bounds;
             for (const auto* input : inputs_)
-                bounds[input->first] = {0, endOf(input->second)};
+                bounds[input->first] = boundsOf(input->second);
             FS_TRY_STATUS(out_.begin(bounds));
         }
         // Each reader gets the input partitions in another interleaving.
@@ -53,9 +53,17 @@ private:
         return static_cast<std::uint64_t>(end - log.begin());
     }
 
+    LogBounds boundsOf(const std::vector<TopicMessage>& log) const
+    {
+        const auto first = std::ranges::partition_point(log, &TopicMessage::isExpired);
+        return {static_cast<std::uint64_t>(first - log.begin()), endOf(log)};
+    }
+
     Status fetch(const PartitionId& id, const std::vector<TopicMessage>& log)
     {
         FS_TRY(const std::size_t index, out_.indexOf(id));
+        if (const auto loss = findLoss(out_.partitions()[index].place, boundsOf(log)))
+            FS_TRY_STATUS(out_.lose(index, *loss));
         const std::uint64_t stop = out_.options().stopOf(id, endOf(log));
         BrokerMessage message;
         message.topic = id.topic;
@@ -77,13 +85,18 @@ private:
     bool atEnd_ = false;
 };
 
+FeedMaker topicFeeds(const TopicAccess& access)
+{
+    return [access](FeedWriter& out) -> std::unique_ptr<Feed> {
+        return std::make_unique<TopicFeed>(access, out);
+    };
+}
+
 }  // namespace
 
 std::shared_ptr<SourceDoors> topicDoors(const TopicAccess& access)
 {
-    const FeedMaker feed = [access](FeedWriter& out) -> std::unique_ptr<Feed> {
-        return std::make_unique<TopicFeed>(access, out);
-    };
+    const FeedMaker feed = topicFeeds(access);
     auto doors = std::make_shared<SourceDoors>();
     doors->openBroker = [feed](const SourceRequest& request) {
         return openBrokerSource(request.schema.source, request, {.make = feed, .simulated = true});
@@ -95,6 +108,13 @@ std::shared_ptr<SourceDoors> topicDoors(const TopicAccess& access)
                                 {.make = feed, .simulated = true});
     };
     return doors;
+}
+
+Result<std::unique_ptr<Source>> openTopicHistory(const TopicAccess& access,
+                                                 const SourceRequest& request, BytesView cursor)
+{
+    return openBrokerHistory(request.schema.source, request, cursor,
+                             {.make = topicFeeds(access), .simulated = true});
 }
 
 PartitionId inputOfKey(const std::string& topic, BytesView key, std::uint32_t inputs)

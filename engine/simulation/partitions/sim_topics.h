@@ -10,6 +10,7 @@ namespace foreshard::sim {
 struct TopicMessage {
     Instant at;  // when it is produced; ascending in each input partition
     Bytes value;
+    bool isExpired = false;  // then so are all before it
 };
 using Topics = std::map<PartitionId, std::vector<TopicMessage>>;
 
@@ -21,6 +22,9 @@ struct TopicAccess {
 };
 
 std::shared_ptr<SourceDoors> topicDoors(const TopicAccess& access);
+// See openBrokerHistory().
+Result<std::unique_ptr<Source>> openTopicHistory(const TopicAccess& access,
+                                                 const SourceRequest& request, BytesView cursor);
 // Where a producer puts the key.
 PartitionId inputOfKey(const std::string& topic, BytesView key, std::uint32_t inputs);
 

@@ -1,5 +1,6 @@
 #include "engine/simulation/partitions/sim_worker.h"
 
+#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/cluster/partition/producers/producer_route.h"
@@ -58,8 +59,9 @@ SimWorker::SimWorker(ClusterContext& cluster, Options options)
       logs_(cluster.logsOf(storageOf(options_.roster), process_, options_.machine)),
       repository_(cluster.broker.repository(partitionKey(options_.roster, options_.partition),
                                             process_, options_.machine)),
-      doors_(topicDoors(
-          {cluster.world, cluster.job.topics, brokerProbe(), cluster.counts["cuts_read_again"]})),
+      doors_(topicDoors({cluster.world, cluster.job.topics,
+                         [this] { return brokerProbe()() && cluster_.hasInputOf(options_.roster); },
+                         cluster.counts["cuts_read_again"]})),
       plain_(cluster.world.env(cluster.world.strand(process_, "worker"))),
       copied_(std::make_unique<CopiedRepository>(
           *repository_, plain_.disk, plain_.strand,
@@ -98,10 +100,15 @@ void SimWorker::openNode()
                     services_,
                     options_.partition,
                     cluster_.roster.machines[options_.machine]};
-    seat.onShardsArrived = [this] { plain_.strand.post([this] { follow(); }); };
-    node_ =
-        std::make_unique<SimWorkerNode>(cluster_, std::move(seat), world.strand(process_, "node/"),
-                                        directory_, [this](const Error& error) { fail(error); });
+    seat.onShardsArrived = [this] {
+        plain_.strand.post([this] {
+            core_.shardsArrived(plain_.strand.now());
+            advance();
+        });
+    };
+    node_ = std::make_unique<SimWorkerNode>(
+        cluster_, outputStreamOf(options_.roster, options_.partition), std::move(seat),
+        world.strand(process_, "node/"), directory_, [this](const Error& error) { fail(error); });
     envs_.control.emplace(Env{control_, *disk_, node_->links(), plain_.random});
     envs_.sink.emplace(Env{plain_.strand, plain_.disk, node_->links(), plain_.random});
     if (options_.epoch != Epoch{}) return;
@@ -112,27 +119,70 @@ void SimWorker::openNode()
 
 void SimWorker::assign(const PartitionAssignment& row)
 {
-    const bool owns = row.owner == cluster_.roster.machines[options_.machine].name;
-    if (restore_.hasBegun && !owns) return control_.post([this] { exit("replaced"); });
+    const Epoch before = core_.epoch();
+    if (!core_.assign(row)) return control_.post([this] { exit("replaced"); });
     node_->links().assign(row);
-    if (!owns || std::exchange(restore_.hasBegun, true)) return;
+    if (core_.epoch() == before) return;
     if (std::exchange(options_.epoch, row.epoch) == Epoch{}) ++cluster_.counts["guests_promoted"];
     Epoch& newest = cluster_.newestEpochs[partitionKey(options_.roster, options_.partition)];
     newest = std::max(newest, row.epoch);
-    plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { restore(); });
+    plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { advance(); });
 }
 
-void SimWorker::follow()
+void SimWorker::advance()
 {
-    const Instant began = plain_.strand.now();
-    if (restore_.hasBegun || !restore_.pace.isDue(began)) return;
-    const Status followed = [this]() -> Status {
-        FS_TRY(const PartitionLogOptions log, logOptions());
-        return copyPartition(*disk_, plain_.random, *logs_, log, RestoreDepth::kBoxes);
-    }();
-    if (followed.ok()) ++cluster_.counts["logs_followed"];
-    if (restore_.pace.passed(began, plain_.strand.now(), followed.ok()))
-        node_->links().reportReady();
+    const std::optional<WorkerCore::Next> next = core_.begin();
+    if (!next) return;
+    const auto finish = [this](Instant began, const Status& status) {
+        const bool isLost = !status.ok() && cluster_.losesTails
+                            && status.error().reason == ErrorReason::kBrokerLoss && log_
+                            && log_->awaitsRepair();
+        if (isLost) cluster_.namedLoss.note(status.error().message, cluster_.world.now());
+        const WorkerCore::Reaction reaction =
+            core_.finish({status, began, plain_.strand.now(), isLost});
+        if (!reaction.status.ok()) return fail(reaction.status.error());
+        if (reaction.isReadyToOwn) node_->links().reportReady();
+        advance();
+    };
+    plain_.strand.postAfter(next->delay, [this, finish, step = next->step] {
+        execute(step, std::bind_front(finish, plain_.strand.now()));
+    });
+}
+
+void SimWorker::execute(WorkerStep step, const std::function<void(const Status&)>& done)
+{
+    switch (step) {
+        case WorkerStep::kFollow:
+            return done(follow());
+        case WorkerStep::kBind:
+            return done(disk_->createDirectories(directory_));
+        case WorkerStep::kRestore:
+            return done(restore());
+        case WorkerStep::kAttach:
+            owner_.preparation = std::make_unique<SimPreparation>(
+                cluster_, SimPreparation::Worker{*this, plain_, *log_, *logs_, *repository_});
+            return done({});
+        case WorkerStep::kFencePredecessor: {
+            const Status fenced = owner_.preparation->fenceLogs(plain_.random);
+            if (fenced.ok() && options_.roster.change.step == GenerationStep::kSwitched)
+                ++cluster_.counts["logs_retired"];
+            return done(fenced);
+        }
+        case WorkerStep::kEmptySinks:
+            return done(owner_.preparation->emptySinks(*repository_));
+        case WorkerStep::kChangeSinks:
+            return owner_.preparation->changeSinks(done);
+        case WorkerStep::kLead:
+            return done(startEngine());
+    }
+}
+
+Status SimWorker::follow()
+{
+    FS_TRY(const PartitionLogOptions log, logOptions());
+    FS_TRY_STATUS(copyPartition(*disk_, plain_.random, *logs_, log, RestoreDepth::kBoxes));
+    ++cluster_.counts["logs_followed"];
+    return {};
 }
 
 Result<PartitionLogOptions> SimWorker::logOptions()
@@ -157,42 +207,24 @@ Result<PartitionLogOptions> SimWorker::logOptions()
     return log;
 }
 
-void SimWorker::restore()
+Status SimWorker::restore()
 {
-    const Status status = [this]() -> Status {
-        if (!log_) {
-            FS_TRY(PartitionLogOptions log, logOptions());
-            log_ = std::make_unique<PartitionLog>(*disk_, plain_.random, *logs_, std::move(log));
-        }
-        return log_->restore(options_.agent.losses().logEnd(options_.partition));
-    }();
-    const bool isLost = !status.ok() && cluster_.losesTails
-                        && status.error().reason == ErrorReason::kBrokerLoss && log_
-                        && log_->awaitsRepair();
-    if (isLost) cluster_.namedLoss.note(status.error().message, cluster_.world.now());
-    if (isLost || (!status.ok() && status.error().code == Errc::kUnavailable)) {
-        restore_.problem = status.error().message;
-        return plain_.strand.postAfter(isLost ? 300ms : 50ms, [this] { restore(); });
+    if (!log_) {
+        FS_TRY(PartitionLogOptions log, logOptions());
+        log_ = std::make_unique<PartitionLog>(*disk_, plain_.random, *logs_, std::move(log));
     }
-    if (!status.ok()) return fail(status.error());
-    owner_.preparation = std::make_unique<SimPreparation>(
-        cluster_, SimPreparation::Worker{*this, plain_, *log_, *logs_, *repository_},
-        [this](const Status& prepared) {
-            const Status started = prepared.ok() ? startEngine() : prepared;
-            if (!started.ok()) fail(started.error());
-        });
-    owner_.preparation->advance();
+    return log_->restore(options_.agent.losses().logEnd(options_.partition));
 }
 
 Status SimWorker::startSink()
 {
     SinkDriver::Options sink;
     sink.open = [this](Env& env, const SinkTarget::Events& events) {
-        std::vector<std::unique_ptr<SinkTarget>> targets;
+        TargetsByOutput targets;
         for (const std::size_t table : sinksOf(options_.roster))
-            targets.push_back(cluster_.sinks[table].open(options_.partition, env.strand, events,
-                                                         brokerProbe(), cluster_.sinkDownUntil));
-        return fanOut(std::move(targets));
+            targets[cluster_.sinks[table].output].push_back(cluster_.sinks[table].open(
+                options_.partition, env.strand, events, brokerProbe(), cluster_.sinkDownUntil));
+        return fanOutByOutput(std::move(targets));
     };
     sink.onFailure = [this](const Error& error) { fail(error); };
     if (cluster_.losesCopies && !log_->hasAllBatches()) {
@@ -255,7 +287,7 @@ Status SimWorker::startEngine()
 
 void SimWorker::report()
 {
-    ClusterSnapshot made = engine_ ? engine_->snapshot() : startingSummary(restore_.problem);
+    ClusterSnapshot made = engine_ ? engine_->snapshot() : startingSummary(core_.problem());
     if (engine_) {
         node_->links().observe(made);
         made = summarizeWorker(std::move(made), node_->id());
@@ -274,7 +306,7 @@ void SimWorker::report()
 void SimWorker::stop()
 {
     control_.post([this] {
-        if (!engine_ || log_->holdsBatches()) return exit("stopped");
+        if (core_.exitsOnStop(log_ && log_->holdsBatches(), false)) return exit("stopped");
         plain_.network.send("operator", "control", encode(Command{.body = StopCommand{}}));
     });
 }

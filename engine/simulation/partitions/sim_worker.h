@@ -2,8 +2,8 @@
 // One worker process of a simulated partitioned cluster. It runs a node on a network of its own,
 // and reports to the agent. As the owner, it restores its partition from the partition log and also
 // runs an engine and a sink.
-#include "engine/cluster/nodes/follow_pace.h"
 #include "engine/cluster/partition/coordinator/service_network.h"
+#include "engine/cluster/worker/worker_core.h"
 #include "engine/simulation/partitions/cluster_context.h"
 
 namespace foreshard {
@@ -59,8 +59,10 @@ public:
 private:
     void openNode();
     Result<PartitionLogOptions> logOptions();
-    void follow();
-    void restore();
+    void advance();
+    void execute(WorkerStep step, const std::function<void(const Status&)>& done);
+    Status follow();
+    Status restore();
     Status startSink();
     Status startEngine();
     std::function<bool()> brokerProbe() const;
@@ -88,11 +90,7 @@ private:
     std::unique_ptr<CopiedRepository> copied_;
     std::unique_ptr<Disk> disk_;  // has the repository
     Strand& control_;
-    struct {
-        std::string problem;
-        FollowPace pace;
-        bool hasBegun = false;
-    } restore_;
+    WorkerCore core_{options_.roster.machines[options_.machine].name};
     std::vector<TableTime> times_;
     std::unique_ptr<PartitionLog> log_;
     ServiceNetwork services_;

@@ -28,9 +28,11 @@ private:
 
 }  // namespace
 
-SimWorkerNode::SimWorkerNode(ClusterContext& cluster, WorkerSeat seat, Strand& strand,
-                             std::string directory, std::function<void(const Error&)> failed)
+SimWorkerNode::SimWorkerNode(ClusterContext& cluster, std::uint64_t stream, WorkerSeat seat,
+                             Strand& strand, std::string directory,
+                             std::function<void(const Error&)> failed)
     : cluster_(cluster),
+      stream_(stream),
       shape_(cluster.shapeOf(seat.partition)),
       directory_(std::move(directory)),
       id_(seat.self.node),
@@ -55,6 +57,7 @@ Result<NodeOptions> SimWorkerNode::optionsFor(const NodeJob& job)
     }
     NodeOptions options = SimEngine::nodeOptions(shape_, directory_, cluster_.world.now());
     options.node = id_;
+    options.outputs.stream = stream_;
     options.dataDirectory = directory_;
     options.job = job_.get();
     options.slowsWhenIdle = true;

@@ -9,8 +9,8 @@ namespace foreshard::sim {
 class SimWorkerNode {
 public:
     // Completes the seat. `strand` is the node's own.
-    SimWorkerNode(ClusterContext& cluster, WorkerSeat seat, Strand& strand, std::string directory,
-                  std::function<void(const Error&)> failed);
+    SimWorkerNode(ClusterContext& cluster, std::uint64_t stream, WorkerSeat seat, Strand& strand,
+                  std::string directory, std::function<void(const Error&)> failed);
 
     NodeId id() const { return id_; }
     WorkerNodes& links() { return *links_; }
@@ -23,6 +23,7 @@ private:
     Result<NodeOptions> optionsFor(const NodeJob& job);
 
     ClusterContext& cluster_;
+    std::uint64_t stream_;  // of the outputs
     const ClusterShape& shape_;
     std::string directory_;
     NodeId id_;

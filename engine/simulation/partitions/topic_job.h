@@ -17,6 +17,7 @@ struct TopicJob {
     enum class SinkRows : std::uint8_t {
         kCells,
         kChanges,  // the first cell says whether the others are inserted or deleted
+        kUpserts,  // likewise, and the second is the primary key
         kKeyAndCells,
         kKeyAndCount  // running sums depend on the order of arrival
     };
@@ -29,6 +30,7 @@ struct TopicJob {
     RowCounts outputs;
     SinkRows sinkRows = SinkRows::kCells;
     JobInput input = JobInput::kAnyTopics;
+    Bytes settings;  // see sinksOf()
 };
 
 // The input is produced within `length`, and ends with rows that close all earlier windows.

@@ -65,6 +65,12 @@ Status checkLeads(MemberId self, const std::optional<RaftLeader>& leading,
                  "ask " + nameOf(self) + ": no leader is elected: try again in a moment"};
 }
 
+void keepVote(RaftSelf& self, RaftEffects& effects)
+{
+    const RaftVote vote{self.term, self.vote.has_value(), self.vote.value_or(MemberId{})};
+    self.disk.keep(KeepVote{vote}, self.log.last().index, effects);
+}
+
 }  // namespace
 
 RaftCore::RaftCore(Instant now, const Options& options, Kept kept)
@@ -109,12 +115,6 @@ void RaftCore::say(When when, MemberId to, RaftBody body, RaftEffects& effects)
     RaftMessage message{self_.id, to, self_.term, std::move(body)};
     if (when == When::kKept) return self_.disk.promise(std::move(message), effects);
     effects.emplace_back(SendToMember{std::move(message)});
-}
-
-void RaftCore::keepVote(RaftEffects& effects)
-{
-    const RaftVote vote{self_.term, self_.vote.has_value(), self_.vote.value_or(MemberId{})};
-    self_.disk.keep(KeepVote{vote}, self_.log.last().index, effects);
 }
 
 void RaftCore::persisted(Instant now, std::uint64_t count, RaftEffects& effects)
@@ -164,7 +164,7 @@ void RaftCore::stand(Instant now, Candidacy candidacy, RoleChange change, RaftEf
         clock_.stood();
         self_.term = candidacy_->forTerm;
         self_.vote = self_.id;
-        keepVote(effects);
+        keepVote(self_, effects);
         candidacy_->voted = self_.disk.asked();
     }
     due_ = now + patience();
@@ -204,7 +204,7 @@ void RaftCore::follow(Instant now, Term term, RoleChange change, RaftEffects& ef
     if (term > self_.term) {
         self_.term = term;
         self_.vote.reset();
-        keepVote(effects);
+        keepVote(self_, effects);
     }
     if (leader_ || candidacy_ || change.why == RoleChange::Why::kOtherLeader) {
         change.role = RaftRole::kFollower;
@@ -257,7 +257,7 @@ void RaftCore::take(Instant now, const RaftMessage& message, const VoteAsked& as
     if (!granted) return say(When::kNow, candidate, answer, effects);
     if (!self_.vote) {
         self_.vote = candidate;
-        keepVote(effects);
+        keepVote(self_, effects);
         due_ = now + clock_.timeout();
     }
     if (mutant(Mutant::kRaftVotesBeforeDisk)) return say(When::kNow, candidate, answer, effects);

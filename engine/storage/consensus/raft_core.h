@@ -90,7 +90,6 @@ private:
         kKept  // once everything that was asked of the disk so far is there
     };
     void say(When when, MemberId to, RaftBody body, RaftEffects& effects);
-    void keepVote(RaftEffects& effects);
 
     void follow(Instant now, Term term, RoleChange change, RaftEffects& effects);
     // False: whoever sent it cannot be the leader.

@@ -49,6 +49,11 @@ class PartitionSeeds(unittest.TestCase):
     def test_the_number_of_partitions_changes_exactly(self):
         self.assert_exact_with("generations", "generations_switched", "logs_retired")
 
+    def test_every_method_of_changing_a_job_is_exact(self):
+        methods = ("edit", "reread", "continue", "reprocess", "savepoint", "repartition", "restore")
+        self.assert_exact_with("changes", "inputs_expired", "inputs_recreated", "sinks_emptied",
+                               *(f"method_{name}" for name in methods))
+
     def test_no_worker_of_a_new_generation_starts_from_the_old_table(self):
         reports("--faults", "generations", "--seed", "900003")
 

@@ -171,7 +171,7 @@ private:
 
     MachineSizer::Wish wish(const JobDemand::Totals& totals)
     {
-        if (port_.view.isUndivided()) {
+        if (port_.view.rules().engineManagesNodes) {
             const std::uint32_t shards = port_.view.describe(0).shards;
             if (shards == 0 || state().requested <= shards) return {state().requested};
             return {shards,

@@ -48,7 +48,7 @@ MachineSizer::Steps MachineSizer::tick(Instant now, const Wish& wish,
 
 bool MachineSizer::isCordoned(const Host& host) const
 {
-    if (view_.isUndivided()) {
+    if (view_.rules().engineManagesNodes) {
         const std::vector<NodeSnapshot>& nodes = view_.partitions().front().summary.nodes;
         const auto node = std::ranges::find(nodes, host.machine.node, &NodeSnapshot::id);
         return node != nodes.end() && node->cordoned;
@@ -65,7 +65,7 @@ bool MachineSizer::isLive(const Host& host) const
 
 bool MachineSizer::hasWork(const Host& host) const
 {
-    if (view_.isUndivided()) return servesUndivided(view_, host);
+    if (view_.rules().engineManagesNodes) return servesUndivided(view_, host);
     return std::ranges::any_of(view_.table().rows, [&name = host.machine.name](const auto& row) {
         return row.owner == name || row.target == name || row.guest(name) != nullptr;
     });
@@ -73,7 +73,7 @@ bool MachineSizer::hasWork(const Host& host) const
 
 bool MachineSizer::isFilled(const Host& host) const
 {
-    if (view_.isUndivided()) {
+    if (view_.rules().engineManagesNodes) {
         const NodeSnapshot* const node = view_.guestNode(0, host.machine.node);
         return isRunning(host) && node != nullptr && node->shards > 0;
     }

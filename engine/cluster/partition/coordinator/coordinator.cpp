@@ -69,7 +69,8 @@ std::string actorOf(const Command& command, const std::optional<PeerKey>& peer,
 // A machine that has just started therefore gives the others a moment to report their copies.
 bool awaitsLogEnds(const CoordinatorView& view, const CoordinatorView::Host& host)
 {
-    if (host.report.term != 0 || view.now() >= CoordinatorView::kLostAfter || view.isUndivided())
+    if (host.report.term != 0 || view.now() >= CoordinatorView::kLostAfter
+        || view.rules().followsLeader)
         return false;
     const auto isInherited = [&host](const PartitionAssignment& row) {
         return row.owner == host.machine.name && row.epoch > Epoch{1};
@@ -209,7 +210,7 @@ bool Coordinator::hasStatus() const
 // An undivided job moves with the leadership, and another edge may be able to run it.
 bool Coordinator::shouldResign() const
 {
-    return view_.isUndivided() && view_.now() > kResignAfter
+    return view_.rules().followsLeader && view_.now() > kResignAfter
            && view_.partitions().front().worker.failures >= kExitsBeforeResigning
            && view_.workerState(0) == PartitionState::kFailing;
 }
@@ -312,7 +313,7 @@ Status Coordinator::authorize(const std::string& from, Command& command)
     const std::string text = auditText(command);
     if (text.empty()) return {};
     // The engine of an undivided cluster lists and logs its commands itself.
-    if (view_.isUndivided())
+    if (view_.rules().engineManagesNodes)
         audit_.record(text, command.actor, env_.strand.wallNow());
     else
         audit(text, command.actor);
@@ -338,13 +339,14 @@ Status Coordinator::dispatch(const std::string& from, const Command& command)
     // ClusterDriver would compare the version with a shard map. The clients of an undivided cluster
     // see the version of the partition's map, and the others that of the table.
     Command unversioned = command;
-    if (view_.isUndivided() || command.expectVersion == view_.table().version)
+    if (view_.rules().engineManagesNodes || command.expectVersion == view_.table().version)
         unversioned.expectVersion = 0;
     for (const auto& service : services_.all) {
-        FS_TRY(const bool taken, service->take(from, view_.isUndivided() ? unversioned : command));
+        FS_TRY(const bool taken,
+               service->take(from, view_.rules().engineManagesNodes ? unversioned : command));
         if (taken) return {};
     }
-    if (view_.isUndivided()) {
+    if (view_.rules().engineManagesNodes) {
         if (machines_.take(from, unversioned)) return {};
         Command forEngine = command;
         if (!relayed) forEngine.partition = 0;

@@ -63,7 +63,7 @@ CoordinatorCore::Fitness CoordinatorCore::fitness(const std::string& machine) co
 
 void CoordinatorCore::decide(bool preparesGeneration)
 {
-    if (view_.isUndivided()) {
+    if (view_.rules().followsLeader) {
         if (!isCommitted()) return;
         overtakeEpochs();
         return placeUndivided(view_, draft_.rows.front());
@@ -104,8 +104,7 @@ void CoordinatorCore::forgetAbsentMachines()
 void CoordinatorCore::overtakeEpochs()
 {
     for (const auto& [name, host] : view_.hosts()) {
-        if (!host.machine.is(view_.isUndivided() ? MachineRole::kEdge : MachineRole::kNode))
-            continue;
+        if (!host.machine.is(view_.rules().ownerRole)) continue;
         for (const WorkerReport& worker : host.report.workers) {
             const Epoch used = std::max(worker.epoch, worker.fencedBy);
             if (worker.partition >= draft_.rows.size() || used > kPlausibleEpochMax) continue;
@@ -335,7 +334,7 @@ std::optional<CoordinatorCore::Change> CoordinatorCore::takeChange()
 
 bool CoordinatorCore::isDrained(const std::string& machine) const
 {
-    if (view_.isUndivided()) return mayLeaveUndivided(view_, guests_, machine);
+    if (view_.rules().followsLeader) return mayLeaveUndivided(view_, guests_, machine);
     const auto uses = [&machine](const PartitionAssignment& row) {
         return row.owner == machine || row.guest(machine) != nullptr;
     };

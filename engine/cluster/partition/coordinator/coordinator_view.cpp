@@ -65,7 +65,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
     now_ += ran;
     slowdown_ = slowdowns.ofAll;
     allowsGuests_ = roster.dataFormat >= kFirstFormatWithGuests;
-    isUndivided_ = foreshard::isUndivided(roster);
+    rules_ = rulesOf(roster);
     std::erase_if(hosts_, [&roster](const auto& one) {
         return machineWithKey(roster, one.second.machine.key) == nullptr;
     });
@@ -91,7 +91,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
     for (const PartitionAssignment& row : table_.rows) {
         Partition& partition = partitions_[row.partition];
         if (isLost(row.owner)) markStopped(partition.summary);
-        if (isLost(row.owner) && !isUndivided_) suspect(row.owner, 0ns);
+        if (isLost(row.owner) && !rules_.followsLeader) suspect(row.owner, 0ns);
         if (describe(row.partition).state != PartitionState::kFailing) {
             partition.failingSince.reset();
             continue;
@@ -106,7 +106,7 @@ void CoordinatorView::setState(Host& host, NodeState state)
 {
     const NodeState before = std::exchange(host.state, state);
     // The engine of an undivided cluster reports on its nodes itself.
-    if (before == state || host.report.ended || isUndivided_) return;
+    if (before == state || host.report.ended || rules_.engineManagesNodes) return;
     const std::string name = "machine " + host.machine.name;
     if (state == NodeState::kDead)
         events_.push_back(
@@ -134,7 +134,7 @@ bool CoordinatorView::heard(const std::string& machine, AgentReport report)
     for (WorkerReport& worker : report.workers)
         takeWorker(machine, worker);
     // Only an edge has copies of an undivided cluster's log.
-    if (isUndivided_ && !one.machine.is(MachineRole::kEdge)) report.losses = {};
+    if (rules_.followsLeader && !one.machine.is(rules_.ownerRole)) report.losses = {};
     takeLosses(one, report.losses);
     one.report = std::move(report);
     if (one.report.ended) {
@@ -192,7 +192,7 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
         addCounters(retired_, partition.summary);
         partition.lastEvent = 0;
     }
-    if (isUndivided_) {
+    if (rules_.engineManagesNodes) {
         summary.events.clear();
         partition.assignedAt.reset();
     }

@@ -3,6 +3,7 @@
 // reachable, and how each partition's worker is doing. A new leader rebuilds the view within one
 // round of reports. Pure. Its clock stands still while the coordinator is paused, so that such a
 // pause is not mistaken for the failure of other machines.
+#include "engine/cluster/membership/cluster_rules.h"
 #include "engine/cluster/membership/slowdown.h"
 #include "engine/common/model/cluster.h"
 #include "engine/common/model/scaling/partition_table.h"
@@ -68,7 +69,7 @@ public:
     // False: the coordinator itself is probably cut off.
     bool hearsQuorum() const { return hearsQuorum_; }
     bool allowsGuests() const { return allowsGuests_; }
-    bool isUndivided() const { return isUndivided_; }
+    const ClusterRules& rules() const { return rules_; }
     const std::string& leader() const { return leader_; }
     // Autoscaling lends machines to overloaded partitions, as the balance mode `auto` does.
     bool lends() const { return lends_; }
@@ -94,7 +95,7 @@ private:
     Slowdown slowdown_;
     bool hearsQuorum_ = false;
     bool allowsGuests_ = false;
-    bool isUndivided_ = false;
+    ClusterRules rules_;
     bool lends_ = false;
     std::string leader_;
     std::map<std::string, Host> hosts_;

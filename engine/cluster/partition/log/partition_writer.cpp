@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/log/partition_writer.h"
 
+#include "engine/cluster/partition/log/default_history.h"
 #include "engine/cluster/partition/log/tail_records.h"
 #include "engine/storage/box/whole_batches.h"
 #include "engine/storage/control_log/savepoints.h"
@@ -18,7 +19,6 @@ constexpr int kRetryStepsMax = 16;
 constexpr int kQuietFailures = 2;
 constexpr std::uint64_t kSnapshotMessages = 256;
 constexpr WallMillis kSnapshotMs = 600'000;
-constexpr std::uint64_t kDefaultHistoryBytes = 256U << 20U;
 
 // 0: no limit.
 std::uint64_t historyBytesOf(const PartitionLogOptions& options)

@@ -5,7 +5,7 @@
 
 namespace foreshard {
 
-// How a cluster gets to another job; see docs/operating/deploying.md.
+// How a cluster gets to another job; see docs/jobs/changing-a-job.md.
 enum class JobMethod : std::uint8_t {
     kNothing = 0,
     kStart = 1,

@@ -58,7 +58,7 @@ struct Seated : DoorRig {
     {
         PartitionAssignment row{0, "edge"};
         row.guests = {{"one", NodeId{0}, {}, true}, {"two", NodeId{1}, {}, true}};
-        seat.isUndivided = true;
+        seat.rules = kUndividedRules;
         nodes.assign(row);
         ControlOptions control;
         nodes.configure(kTerm, control);

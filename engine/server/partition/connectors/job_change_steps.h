@@ -9,7 +9,7 @@ namespace foreshard {
 using CopyHistory = std::function<Result<bool>(EngineHostOptions, const Roster&, const std::string&,
                                                const std::vector<SinkUri>&)>;
 
-std::unique_ptr<WorkerService> makeJobChangeService(const WorkerPort& port,
-                                                    CopyHistory copyHistory);
+Status applyJobChanges(const WorkerPort& port, const EngineHostOptions& options,
+                       CopyHistory copyHistory);
 
 }  // namespace foreshard

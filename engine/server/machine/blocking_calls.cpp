@@ -1,4 +1,4 @@
-#include "engine/server/partition/blocking_calls.h"
+#include "engine/server/machine/blocking_calls.h"
 
 #include <algorithm>
 #include <atomic>

@@ -1,4 +1,4 @@
-#include "engine/server/partition/connectors/job_change_service.h"
+#include "engine/server/partition/connectors/job_change_steps.h"
 
 #include "engine/common/base/crash_point.h"
 #include "engine/job/archive/proof_range.h"
@@ -44,14 +44,14 @@ Status unbindOtherSinks(Disk& disk, const SinkSettings& settings)
     return {};
 }
 
-class JobChangeService final : public WorkerService {
+class JobChangeSteps {
 public:
-    JobChangeService(const WorkerPort& port, CopyHistory copyHistory)
+    JobChangeSteps(const WorkerPort& port, CopyHistory copyHistory)
         : port_(port), copyHistory_(std::move(copyHistory))
     {
     }
 
-    Status configure(EngineHostOptions& options) override
+    Status run(const EngineHostOptions& options) const
     {
         std::optional<JobRecord> record;
         FS_TRY_STATUS(patiently([&]() -> Status {
@@ -161,9 +161,10 @@ private:
 
 }  // namespace
 
-std::unique_ptr<WorkerService> makeJobChangeService(const WorkerPort& port, CopyHistory copyHistory)
+Status applyJobChanges(const WorkerPort& port, const EngineHostOptions& options,
+                       CopyHistory copyHistory)
 {
-    return std::make_unique<JobChangeService>(port, std::move(copyHistory));
+    return JobChangeSteps(port, std::move(copyHistory)).run(options);
 }
 
 }  // namespace foreshard

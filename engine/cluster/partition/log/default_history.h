@@ -1,0 +1,10 @@
+#pragma once
+#include <cstdint>
+
+namespace foreshard {
+
+// Without retention flags, a partition's log and its worker's cache each keep so much of the input
+// that recovery does not need.
+inline constexpr std::uint64_t kDefaultHistoryBytes = 256U << 20U;
+
+}  // namespace foreshard

@@ -1,0 +1,147 @@
+#include "engine/job/change/restore_planner.h"
+
+#include "engine/common/base/partition_share.h"
+#include "engine/common/model/cluster.h"
+#include "engine/dataflow/edge/stages/stage_progress.h"
+#include "engine/job/edit/edited_directory.h"
+#include "engine/job/generation/saved_partition.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+// The end of a file may have rows of shards that its progress does not list yet.
+constexpr std::uint32_t kUnlistedShardsMax = 1024;
+
+struct SinkStanding {
+    bool isAhead = false;
+    bool isCertain = true;
+    bool hasEarlierRows = false;
+    const char* obstacle = nullptr;  // to continuing the sink at all
+};
+
+SinkStanding standingOf(const RestoreFacts& facts, const RestoreFacts::Sink& sink)
+{
+    SinkStanding standing;
+    for (std::uint32_t i = 0; i < sink.parts.size(); ++i) {
+        const SinkContent& part = sink.parts[i];
+        const SavedOutputs saved = facts.outputsOf(i);
+        if (!part.frames.empty() && part.stream != partitionStream(sinkClusterOf(facts.stream), i))
+            return {.obstacle = "has the outputs of another job or version"};
+        standing.isCertain = standing.isCertain && part.isCertain;
+        for (const auto& [shard, n] : part.frames) {
+            standing.isAhead = standing.isAhead || saved.isAfterBackup(shard, n);
+            standing.hasEarlierRows = standing.hasEarlierRows || shard < saved.firstUnused;
+        }
+        for (const auto& [id, shard] : saved.shards)
+            if (shard.stage == sink.stage && frameOf(part.frames, id) < shard.confirmedN)
+                standing.obstacle = "lacks outputs from before the backup";
+    }
+    return standing;
+}
+
+std::string repetitionIn(const RestoreFacts::Sink& sink)
+{
+    return sink.retracts
+               ? "its changes since the backup may repeat, and rows that they inserted may stay"
+               : "its rows since the backup may repeat";
+}
+
+void planRenumbering(const RestoreFacts& facts, RestorePlan& plan)
+{
+    ShardId first;
+    for (const RestoreFacts::Sink& sink : facts.sinks) {
+        for (const SinkContent& part : sink.parts) {
+            const std::uint32_t last = part.frames.empty() ? 0 : part.frames.rbegin()->first.value;
+            first = std::max(first, ShardId{last + (part.isCertain ? 1 : kUnlistedShardsMax)});
+        }
+    }
+    for (std::size_t i = 0; i < facts.partitions.size(); ++i) {
+        ShardFrames& delivered = plan.renumberings.emplace_back(ShardRenumbering{first}).delivered;
+        for (const auto& [id, shard] : facts.partitions[i].shards) {
+            FrameNo& n = delivered[id] = shard.lastN;
+            for (const RestoreFacts::Sink& sink : facts.sinks)
+                if (sink.stage == shard.stage) n = std::min(n, frameOf(sink.parts[i].frames, id));
+        }
+    }
+}
+
+}  // namespace
+
+Result<SavedOutputs> SavedOutputs::of(const SavedPartition& saved, const sql::Plan& plan)
+{
+    SavedOutputs outputs{{}, firstUnusedShard(saved.control())};
+    FS_TRY(StageProgress logged,
+           decodeProgress(saved.position().stageProgress, plan.stages.size()));
+    for (const auto& [id, shard] : saved.control().assignment.shards) {
+        if (shard.stage == 0 || !plan.stages.at(shard.stage - 1).output) continue;
+        FS_TRY(const FrameNo confirmedN, saved.confirmedN(id));
+        outputs.shards[id] = {shard.stage, confirmedN, logged.shards[id].lastN};
+    }
+    return outputs;
+}
+
+// Unknown lower numbers are those of merged shards, or of an earlier generation.
+bool SavedOutputs::isAfterBackup(ShardId shard, FrameNo n) const
+{
+    const auto saved = shards.find(shard);
+    return saved != shards.end() ? n > saved->second.lastN : shard >= firstUnused;
+}
+
+SavedOutputs RestoreFacts::outputsOf(std::size_t partition) const
+{
+    if (partition < partitions.size()) return partitions[partition];
+    return {{}, std::ranges::max_element(partitions, {}, &SavedOutputs::firstUnused)->firstUnused};
+}
+
+RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats)
+{
+    RestorePlan plan{{JobMethod::kSavepoint}};
+    std::optional<std::string> lostInput;
+    std::set<std::uint32_t> blockedStages;
+    for (const RestoreFacts::Sink& sink : facts.sinks)
+        if (standingOf(facts, sink).obstacle != nullptr) blockedStages.insert(sink.stage);
+    for (const RestoreFacts::Sink& sink : facts.sinks) {
+        const SinkStanding standing = standingOf(facts, sink);
+        const auto decide = [&](std::vector<SinkUri>& fate, const std::string& text) {
+            fate.push_back(sink.uri);
+            (&fate == &plan.sinks.repeating ? plan.losses : plan.notes)
+                .push_back("sink " + sink.uri.uri + ' ' + text);
+        };
+        if (standing.obstacle != nullptr) {
+            decide(plan.sinks.blocking,
+                   standing.obstacle + std::string(": rewrite it with `foreshard resink`"));
+            continue;
+        }
+        if (!standing.isAhead && standing.isCertain) {
+            decide(plan.sinks.continued, "continues exactly");
+            continue;
+        }
+        const std::string ahead =
+            standing.isAhead ? "is ahead of the backup: " : "may be ahead of the backup: ";
+        if (!lostInput) lostInput = facts.findLostInput();
+        if (!lostInput->empty()) {
+            decide(plan.sinks.blocking, ahead + "it cannot be continued, because " + *lostInput);
+        } else if (sink.converges && standing.hasEarlierRows && standing.isCertain) {
+            decide(
+                plan.sinks.converging,
+                ahead + "no row is deleted, and the job writes the newer rows again by their keys");
+        } else if (blockedStages.contains(sink.stage)) {
+            // New numbers would hide what another sink of this output lacks.
+            decide(plan.sinks.blocking, ahead + "rewrite it with `foreshard resink`");
+        } else if (acceptsRepeats) {
+            decide(plan.sinks.repeating, ahead + repetitionIn(sink));
+            plan.renumberedStages.insert(sink.stage);
+        } else {
+            decide(plan.sinks.blocking,
+                   ahead
+                       + "rewrite it with `foreshard resink`, or restore with --accept-repeats if "
+                       + repetitionIn(sink));
+        }
+    }
+    if (!plan.renumberedStages.empty()) planRenumbering(facts, plan);
+    return plan;
+}
+
+}  // namespace foreshard

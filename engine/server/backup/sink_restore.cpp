@@ -1,0 +1,158 @@
+#include "engine/server/backup/sink_restore.h"
+
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/common/env/real/system_random.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/drivers/sinks.h"
+#include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/job/directory/job_switch.h"
+#include "engine/job/directory/sink_check.h"
+#include "engine/job/directory/sink_output.h"
+#include "engine/job/edit/edited_directory.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/backup/sink_match.h"
+#include "engine/server/backup/source_proof.h"
+#include "engine/server/backup/table_rewind.h"
+#include "engine/server/partition/partition_copies.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kSourceAnswersWithin = 10s;
+
+Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& schema,
+                                       const sql::Plan& plan, const SinkUri& uri)
+{
+    if (uri.kind == SinkKind::kZmq) return Error{Errc::kUnsupported, "another process writes it"};
+    FS_TRY(const SinkOutput rows, sinkOutputOf(schema, uri.output));
+    const sql::Stage& stage = plan.stages[rows.stage - 1];
+    RestoreFacts::Sink sink{uri, rows.stage, holdsResults(uri) && convergesByKey(plan, stage),
+                            stage.retracts};
+    for (std::uint32_t i = 0; i < PartitionShare::kCountMax; ++i) {
+        const SinkUri own = job.sinkOf(uri, i);
+        const bool isNew = hasStore(own) && isNewSinkFile(own);
+        const Result<SinkContent> part = isNew ? SinkContent{} : readSink(own, rows.layout);
+        if (!part.ok() && (i < job.folders.size() || part.error().code == Errc::kUnavailable))
+            return part.error();
+        if (i >= job.folders.size() && (!part.ok() || part->stream == 0)) break;
+        sink.parts.push_back(*part);
+    }
+    return sink;
+}
+
+std::string findLostInput(const StreamSchema& schema, const std::vector<std::string>& uris,
+                          const std::vector<SourcePosition>& logged)
+{
+    const auto positions = jointPositions(schema, logged);
+    SourceDoors doors;
+    connectPreviewSources(doors, uris);
+    for (std::size_t i = 0; positions.ok() && i < std::min(uris.size(), positions->size()); ++i) {
+        if (!isBrokerUri(uris[i]) || (*positions)[i].nextOffset == 0) continue;
+        const Result<bool> resumes =
+            canResumeAt((*positions)[i], schema, doors, i, kSourceAnswersWithin);
+        const std::string name = "source " + sourceText(schema, i);
+        if (!resumes.ok())
+            return name + " cannot resume: " + resumes.error().withoutAdvice().message;
+        if (!*resumes) return name + " has deleted input from after the backup";
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<SinkRestore> SinkRestore::examine(const Request& request)
+{
+    SinkRestore restore;
+    const SavedJob& job = *(restore.job_ = request.job);
+    FS_TRY(const StreamSchema schema, schemaOf(*job.disks.front(), job.folders.front()));
+    FS_TRY(const JobDescription description, describeJob(schema));
+    if (request.acceptsRepeats && (description.storedPlan.empty() || job.lock))
+        return Error{Errc::kInvalid, "--accept-repeats needs the backup of a SQL job"}.withAdvice(
+            "remove the flag, and use `foreshard resink` for a sink that is ahead");
+    if (description.storedPlan.empty() || job.sinkStream == 0 || request.sinks.empty())
+        return restore;
+    FS_TRY(const sql::Plan plan, sql::decodePlan(description.storedPlan));
+    RestoreFacts& facts = restore.facts_ = {job.sinkStream};
+    std::vector<SourcePosition> logged;
+    for (std::size_t i = 0; i < job.folders.size(); ++i) {
+        FS_TRY(const SavedPartition saved, SavedPartition::open(*job.disks[i], job.folders[i]));
+        FS_TRY(facts.partitions.emplace_back(), SavedOutputs::of(saved, plan));
+        logged.push_back(saved.position());
+    }
+    facts.findLostInput = std::bind_front(findLostInput, schema, request.sources, logged);
+    // A server may be reachable only from the workers, which refuse a sink that is ahead.
+    std::vector<std::string> notes;
+    for (const SinkUri& uri : request.sinks) {
+        Result<RestoreFacts::Sink> sink = examineSink(job, schema, plan, uri);
+        if (sink.ok()) {
+            facts.sinks.push_back(std::move(*sink));
+            continue;
+        }
+        const Error error =
+            sink.error().during("sink " + uri.uri + " was not compared with the backup");
+        if (request.acceptsRepeats) return error;
+        notes.push_back(error.message);
+    }
+    restore.plan_ = planRestore(facts, request.acceptsRepeats);
+    std::ranges::move(notes, std::back_inserter(restore.plan_.notes));
+    return restore;
+}
+
+Result<std::shared_ptr<SavedJob>> SinkRestore::jobToRestore()
+{
+    if (plan_.renumberings.empty()) return job_;
+    FS_TRY(const PartitionCopy folder, temporaryFolder(kNoPartition));
+    temporary_ = folder.temporary;
+    FS_TRY_STATUS(writeBackup(folder.path, job_->partitions, job_->sinkStream, [&]() -> Status {
+        for (std::uint32_t i = 0; i < job_->folders.size(); ++i)
+            FS_TRY_STATUS(writeRenumbered(i, backupPartition(folder.path, i)));
+        return {};
+    }));
+    FS_TRY(SavedJob copy, SavedJob::open(folder.path));
+    return std::make_shared<SavedJob>(std::move(copy));
+}
+
+Status SinkRestore::writeRenumbered(std::uint32_t partition, const DataDirectory& to) const
+{
+    Disk& disk = *job_->disks[partition];
+    const DataDirectory& from = job_->folders[partition];
+    FS_TRY(const StreamSchema schema, schemaOf(disk, from));
+    FS_TRY(const JobEdit edit, JobEdit::withoutFramesOf(schema, std::max(1U, job_->partitions),
+                                                        plan_.renumberedStages));
+    FS_TRY(const SavedPartition saved, SavedPartition::open(disk, from));
+    const EdgeOptions options;
+    SourceSnapshot counts;
+    SystemRandom random;
+    EditRequest request{edit,
+                        saved,
+                        to,
+                        options,
+                        job_->partitions != 0,
+                        counts,
+                        StrandThread("fs-clock").wallNow()};
+    request.renumbering = &plan_.renumberings[partition];
+    FS_TRY(auto checkpoints, writeEditedDirectory(request, random));
+    FS_TRY_STATUS(copyEmbeddedRepository(from, to, std::move(checkpoints)));
+    // The bindings of the sinks and sources.
+    FS_TRY(const std::vector<std::string> written, disk.list(to.path()));
+    FS_TRY(const std::vector<std::string> names, disk.list(from.path()));
+    for (const std::string& name : names)
+        if (std::ranges::count(written, name) == 0)
+            FS_TRY_STATUS(linkTree(disk, from.at(name), to.at(name)));
+    return {};
+}
+
+Status SinkRestore::rewindTables() const
+{
+    for (const RestoreFacts::Sink& sink : facts_.sinks)
+        if (std::ranges::count(plan_.sinks.converging, sink.uri.uri, &SinkUri::uri) > 0)
+            FS_TRY_STATUS(rewindTable(*job_, facts_, sink).during("sink " + sink.uri.uri));
+    return {};
+}
+
+}  // namespace foreshard

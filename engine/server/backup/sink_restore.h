@@ -1,0 +1,36 @@
+#pragma once
+// Gathers the facts for planRestore(), and executes its plan (docs/internals/savepoints.md).
+// Connects to the sources and sinks, and blocks.
+#include "engine/job/change/restore_planner.h"
+#include "engine/server/backup/backup_folder.h"
+
+namespace foreshard {
+
+class SinkRestore {
+public:
+    struct Request {
+        std::shared_ptr<SavedJob> job;
+        std::vector<SinkUri> sinks;
+        std::vector<std::string> sources;  // with their secrets
+        bool acceptsRepeats = false;
+    };
+
+    // Changes nothing.
+    static Result<SinkRestore> examine(const Request& request);
+
+    const RestorePlan& plan() const { return plan_; }
+    // The saved job, or a temporary copy of it with the plan's shard numbers.
+    Result<std::shared_ptr<SavedJob>> jobToRestore();
+    // The only step that writes to a sink.
+    Status rewindTables() const;
+
+private:
+    Status writeRenumbered(std::uint32_t partition, const DataDirectory& to) const;
+
+    std::shared_ptr<SavedJob> job_;
+    RestoreFacts facts_;
+    RestorePlan plan_;
+    std::shared_ptr<void> temporary_;
+};
+
+}  // namespace foreshard

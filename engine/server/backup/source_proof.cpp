@@ -1,0 +1,50 @@
+#include "engine/server/backup/source_proof.h"
+
+#include "engine/common/env/real/strand_thread.h"
+#include "engine/job/generation/source_division.h"
+
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+// A feed reports a loss with its first look at the broker.
+constexpr Nanos kLossShowsWithin = 500ms;
+
+}  // namespace
+
+Result<std::vector<SourcePosition>> jointPositions(const StreamSchema& schema,
+                                                   const std::vector<SourcePosition>& logged)
+{
+    std::vector<SourceCursor> shares;
+    for (const SourcePosition& position : logged) {
+        FS_TRY(shares.emplace_back(), positionInShare(position, logged.size()));
+    }
+    FS_TRY(shares, divideSources(schema, shares, 1));
+    return positionsBySource(schema, shares.front().position);
+}
+
+Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,
+                         const SourceDoors& doors, std::size_t source, Nanos timeout)
+{
+    StrandThread clock("fs-clock");
+    SourceHelp help;
+    if (!schema.sources.empty()) help.only = source;
+    FS_TRY(const std::unique_ptr<Source> reader, doors.openBroker({schema, start, 0, false, help}));
+    const Instant deadline = clock.now() + timeout;
+    std::optional<Instant> surveyedAt;
+    std::string trouble = "its broker does not answer";
+    for (; clock.now() < deadline; std::this_thread::sleep_for(5ms)) {
+        const Result<Source::Batch> batch = reader->read(1U << 20U, clock.now());
+        if (!batch.ok() && batch.error().code == Errc::kGap) return false;
+        if (!batch.ok()) return batch.error();
+        if (!batch->sight) continue;
+        if (!batch->sight->waitingFor.empty()) trouble = batch->sight->waitingFor;
+        if (!batch->sight->waitingFor.empty() || batch->sight->parts.empty()) continue;
+        if (!surveyedAt) surveyedAt = clock.now();
+        if (clock.now() - *surveyedAt >= kLossShowsWithin) return true;
+    }
+    return Error{Errc::kUnavailable, trouble};
+}
+
+}  // namespace foreshard

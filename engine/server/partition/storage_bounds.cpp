@@ -1,0 +1,34 @@
+#include "engine/server/partition/storage_bounds.h"
+
+#include "engine/cluster/membership/cluster_rules.h"
+#include "engine/cluster/partition/log/default_history.h"
+#include "engine/connectors/format/source_kinds.h"
+
+namespace foreshard {
+
+StorageBounds StorageBounds::of(const EdgeOptions& edge, const Roster& roster)
+{
+    const StorageBounds chosen{edge.boxes.retainBytes, edge.boxes.retainBytes,
+                               edge.boxes.retainAge.count() > 0};
+    if (chosen.diskBytes > 0 || chosen.isLimitedByAge || rulesOf(roster).keepsAllInput)
+        return chosen;
+    // A temporary cluster fills the sinks from its buffer boxes.
+    const bool isCache = roster.change.step != GenerationStep::kBuilding
+                         && !sourceOfKind(edge.schema, SourceKind::kPushed);
+    return {isCache ? kDefaultHistoryBytes : 0, kDefaultHistoryBytes};
+}
+
+std::string StorageBounds::describe(const Roster& roster) const
+{
+    const auto amount = [this](std::uint64_t bytes) -> std::string {
+        if (bytes > 0)
+            return "up to " + std::to_string((bytes - 1) / (1U << 20U) + 1) + " MiB of input";
+        return isLimitedByAge ? "the input of its retention time" : "all input";
+    };
+    std::string text =
+        "besides its state, each partition keeps " + amount(diskBytes) + " on its machine";
+    if (!roster.replica.empty()) text += ", and " + amount(logBytes) + " in the broker";
+    return diskBytes > 0 || isLimitedByAge ? text : text + ": set retain-bytes to limit that";
+}
+
+}  // namespace foreshard
