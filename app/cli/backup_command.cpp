@@ -193,7 +193,12 @@ Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags)
 Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine)
 {
     FS_TRY(const SinkRestore sinks, examineRestore(flags, engine));
-    return printRestorePlan(sinks.plan());
+    RestorePlan plan = sinks.plan();
+    if (flags.saved->partitions != flags.roster.partitions)
+        plan.notes.emplace_back(
+            "the state is divided anew, so a sink that lacks the backup's last outputs needs "
+            "`foreshard resink`");
+    return printRestorePlan(plan);
 }
 
 Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,

@@ -212,13 +212,15 @@ void Ingest::goOn()
     const bool onlyStages =
         stages_ && blocks == 0 && reading_.lastBatch + batchesInFlight() <= boxes_.span().last;
     const std::uint64_t backlog = backlog_.bytes() + blocks * blockBytesOf(tables, options_);
+    const bool overflows =
+        stages_ && stages_->overflows(env_.strand.now(), pipeline_.reader().replayable());
     const ReadState state{routed_,
                           halted_,
                           isOver(),
                           reading_.holds,
                           reading_.keepsUp && !onlyStages,
                           batchesInFlight() + blocks,
-                          stages_ && stages_->overflows() ? UINT64_MAX : backlog};
+                          overflows ? UINT64_MAX : backlog};
     switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;

@@ -3,7 +3,7 @@ fs_compile_quickly()
 fs_add_module(engine_directory
     SOURCES data_format.cpp format_detection.cpp job_meaning.cpp job_switch.cpp member_binding.cpp
         open_directory.cpp rebuilt_stream.cpp
-        repository_binding.cpp resink.cpp sink_binding.cpp sink_change.cpp sink_check.cpp
+        repository_binding.cpp filling_plan.cpp resink.cpp sink_binding.cpp sink_change.cpp sink_check.cpp
         sink_name.cpp
         sink_output.cpp source_binding.cpp
         source_guard.cpp stream_words.cpp unused_directory.cpp

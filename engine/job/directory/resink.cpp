@@ -4,6 +4,7 @@
 #include "engine/job/archive/output_replay.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/archive/stage_replay.h"
+#include "engine/job/directory/filling_plan.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/repository_binding.h"
@@ -427,7 +428,8 @@ Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const 
         for (const SinkShard& shard : progress->shards)
             sink.held.emplace(shard.shard, shard.n);
     FS_TRY_STATUS(checkContinuable(sink.held, known, rows.stage, whole));
-    if (!whole && !holdsResults(uri)) {
+    const Content content = planFilling(uri, whole).content;
+    if (content == Content::kNothing) {
         if (std::ranges::all_of(sink.held, [](const auto& one) { return one.second == 0; }))
             FS_TRY_STATUS(skipToCheckpoints(disk, uri, known, std::exchange(sink.write, {})));
         return SinkCatchUp{Content::kNothing};
@@ -441,7 +443,7 @@ Result<SinkCatchUp> catchUpSink(Disk& disk, const ResinkOptions& options, const 
                      : replay.results(disk, data, layout, ifNew);
     };
     FS_TRY(const std::uint64_t written, pour(missing, layout, sink.write));
-    return SinkCatchUp{whole ? Content::kOutputs : Content::kResults, written};
+    return SinkCatchUp{content, written};
 }
 
 Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
@@ -526,7 +528,9 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     auto [slot, binding] = *(named == bound.end() ? bound.begin() : named);
     const bool apart = binding.uri.starts_with("zmq:");
     SinkFilling filling{binding.stream, binding.stream};
-    if (options.fromCheckpoints) filling.content = SinkFilling::Content::kResults;
+    const FillingPlan plan = planResink(uri, options.fromCheckpoints, false);
+    if (!plan.loss.empty() && options.log) options.log(LogLevel::kInfo, plan.loss);
+    filling.content = plan.content;
     filling.inUse = apart || named != bound.end();
     if (options.dryRun) filling.lastStep = SinkFilling::Step::kCheck;
     FS_TRY(const std::uint64_t rows,

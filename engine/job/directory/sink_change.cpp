@@ -4,6 +4,7 @@
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/archive/archive.h"
+#include "engine/job/directory/filling_plan.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/sink_name.h"
@@ -38,7 +39,7 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
     SinkFilling filling{numbers.back(), owner == 0 ? numbers.back() : owner};
     filling.resumes = sink.kind == SinkKind::kBroker;
     FS_TRY(const bool isWhole, hasAllOutputs(disk, options.dataDirectory, {sink}));
-    if (!isWhole) filling.content = holdsResults(sink) ? Content::kResults : Content::kNothing;
+    filling.content = planFilling(sink, isWhole).content;
     if (filling.content == Content::kNothing && owner == filling.stream)
         return Error{Errc::kGap, "sink " + sink.uri + " cannot be added again: retention has "
 "deleted records that it may lack: use another --sink"};

@@ -4,6 +4,8 @@
 #include "engine/common/model/data_directory.h"
 #include "engine/connectors/sink/sink_uri.h"
 
+#include <set>
+
 namespace foreshard {
 
 // A backup, or the data directory of a stopped run.
@@ -13,6 +15,7 @@ struct SavedJob {
     std::vector<DataDirectory> folders;
     std::vector<std::unique_ptr<PosixDisk>> disks;  // with the repository of each folder
     std::shared_ptr<void> lock;                     // of a run
+    std::set<std::uint32_t> renumberedStages;       // whose sinks may have any later rows
 
     // kInvalid: `path` is neither. kBusy: the run has not stopped.
     static Result<SavedJob> open(const std::string& path);

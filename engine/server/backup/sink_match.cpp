@@ -81,7 +81,8 @@ Result<SinkMismatch> findSinkMismatch(const SavedJob& job, const SinkSettings& s
                 name + "has no primary key, so only their old partitions can delete its rows"};
         for (std::uint32_t i = 0; i < generation.oldShards.size(); ++i) {
             const SinkUri own = job.sinkOf(sink, i);
-            FS_TRY(const SinkContent content, readSink(own, rows.layout).during("sink " + own.uri));
+            FS_TRY(SinkContent content, readSink(own, rows.layout).during("sink " + own.uri));
+            content.isCertain = content.isCertain || job.renumberedStages.contains(rows.stage);
             if (!content.frames.empty() && content.stream != partitionStream(cluster, i))
                 return SinkMismatch{name + "has the outputs of another job"};
             const SinkMismatch difference = differenceOf(

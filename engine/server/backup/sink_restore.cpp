@@ -114,6 +114,7 @@ Result<std::shared_ptr<SavedJob>> SinkRestore::jobToRestore()
         return {};
     }));
     FS_TRY(SavedJob copy, SavedJob::open(folder.path));
+    copy.renumberedStages = plan_.renumberedStages;
     return std::make_shared<SavedJob>(std::move(copy));
 }
 

@@ -357,8 +357,8 @@ private:
     {
         const Nanos waited = port_.view.now() - run_.switchedAt.value_or(Nanos{0});
         const std::string version = "version " + std::to_string(versions_.current().shown.number);
-        bool runs = waited >= port_.view.stretch(kRestartShowsWithin)
-                    && roster().change.step != GenerationStep::kSwitched;
+        bool runs =
+            waited >= kRestartShowsWithin && roster().change.step != GenerationStep::kSwitched;
         for (const PartitionAssignment& assigned : port_.view.table().rows) {
             const PartitionState state = port_.view.workerState(assigned.partition);
             if (state == PartitionState::kRunning || state == PartitionState::kDone) continue;

@@ -1,7 +1,9 @@
+#include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/connectors/broker/broker_source.h"
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/repository/open_repository.h"
+#include "engine/job/directory/filling_plan.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/edit/edited_directory.h"
 #include "engine/job/edit/sink_edit.h"
@@ -33,6 +35,20 @@ Result<bool> checkPartitionHistory(const NextGeneration& next, const ChangePlan&
         FS_TRY_STATUS(checkSinkHistory(saved.disk(), *plan.edit, saved.data(),
                                        sinkOfPartition(sink, next.roster, partition)));
     return !plan.rereadsSources && lacksStoredRows(*plan.edit, saved);
+}
+
+// Those that are added to a kept output.
+Status noteIncompleteSinks(const SavedPartition& saved, ChangePlan& plan)
+{
+    for (SinkUri sink : plan.sinks.filled) {
+        const std::optional<std::string> stored = storedOutputOf(*plan.edit, sink);
+        if (!stored) continue;
+        sink.output = *stored;
+        FS_TRY(const bool isWhole, hasAllOutputs(saved.disk(), saved.data().path(), {sink}));
+        const std::string loss = planFilling(sink, isWhole).loss;
+        if (!loss.empty() && std::ranges::count(plan.notes, loss) == 0) plan.notes.push_back(loss);
+    }
+    return {};
 }
 
 // The first worker of the partition empties and fills the sinks that do not continue.
@@ -146,6 +162,12 @@ Status checkEditing(const NextGeneration& next, ChangePlan& plan)
     PosixDisk disk;
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
     if (plan.rereadsSources) FS_TRY_STATUS(checkRereading(next, plan));
+    if (const Status resumes = checkSourcesResume(next, edit.schema); !resumes.ok()) {
+        Error error = resumes.error();
+        if (plan.method == JobMethod::kEdit && error.code == Errc::kGap)
+            error.reason = ErrorReason::kDifferentJob;
+        return error;
+    }
     FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         for (const SinkUri& sink : sinks.filled) {
@@ -161,6 +183,7 @@ Status checkEditing(const NextGeneration& next, ChangePlan& plan)
         FS_TRY(const SavedPartition saved, SavedPartition::open(disk, copy.path));
         FS_TRY(const bool lacksInput, checkPartitionHistory(next, plan, saved, i));
         if (lacksInput) plan.losses = {kPartialLogsNote};
+        FS_TRY_STATUS(noteIncompleteSinks(saved, plan));
     }
     return {};
 }

@@ -80,6 +80,8 @@ Status reprocessFromSavepoint(const NextGeneration& next, const EndedGeneration&
 
 // As checkReprocessing(), for editJob().
 Status checkEditing(const NextGeneration& next, ChangePlan& plan);
+// Its proof that the brokers are still the ones that were read.
+Status checkSourcesResume(const NextGeneration& next, const StreamSchema& schema);
 // Its check of the input, for ChangePlan::rereadsSources.
 Status checkRereading(const NextGeneration& next, ChangePlan& plan);
 // Seeds the partitions with their kept stages, and with the earlier input of the new ones

@@ -77,6 +77,14 @@ Result<ReadPositions> readPositionsOf(const ClusterBackup& cluster)
     return positions;
 }
 
+// Null: the job has not read that input.
+const SourcePosition* positionIn(const ReadPositions& positions, const std::string& wanted)
+{
+    for (const auto& [address, position] : positions)
+        if (address == wanted || isSameInput(address, wanted)) return &position;
+    return nullptr;
+}
+
 // A topic that was deleted and created again also begins at the first offset. The running job's
 // position has the checksum of the last message that it has read from each partition.
 Result<MissingInput> findMissingMessages(const NextGeneration& next, const StreamSchema& schema,
@@ -98,10 +106,8 @@ Result<MissingInput> findMissingMessages(const NextGeneration& next, const Strea
                                           + positions.error().message + ')'
                                     : deleted,
                             true};
-    const std::string& wanted = sourceText(schema, source);
-    for (const auto& [address, position] : *positions) {
-        if (address != wanted && !isSameInput(address, wanted)) continue;
-        const Result<bool> resumes = canResumeAt(position, schema, doors, source, patience);
+    if (const SourcePosition* const position = positionIn(*positions, sourceText(schema, source))) {
+        const Result<bool> resumes = canResumeAt(*position, schema, doors, source, patience);
         if (!resumes.ok() && resumes.error().code == Errc::kUnavailable) return resumes.error();
         if (!resumes.ok() || !*resumes)
             return MissingInput{isWhole ? "has lost messages that the job has read" : deleted,
@@ -222,6 +228,27 @@ Status checkReprocessing(const NextGeneration& next, ChangePlan& plan)
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
     FS_TRY_STATUS(checkInput(next, job.edge.schema, plan));
     return checkSinkRewrites(next, plan);
+}
+
+Status checkSourcesResume(const NextGeneration& next, const StreamSchema& schema)
+{
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    if (std::ranges::none_of(uris, [](const std::string& uri) { return isBrokerUri(uri); }))
+        return {};
+    FS_TRY(const ReadPositions positions, readPositionsOf(next.cluster));
+    SourceDoors doors;
+    connectPreviewSources(doors, uris);
+    for (std::size_t i = 0; i < uris.size(); ++i) {
+        const SourcePosition* const position = positionIn(positions, sourceText(schema, i));
+        if (position == nullptr || !isBrokerUri(uris[i])) continue;
+        const Result<bool> resumes = canResumeAt(*position, schema, doors, i, kOldJobAnswersWithin);
+        // The workers wait for a broker that is down, and then make the same check.
+        if (resumes.ok() ? *resumes : resumes.error().code == Errc::kUnavailable) continue;
+        return Error{Errc::kGap, "source " + sourceText(schema, i)
+                                     + " does not continue where the job has stopped"}
+            .withAdvice("reprocess the job, or set on_loss");
+    }
+    return {};
 }
 
 Status checkRereading(const NextGeneration& next, ChangePlan& plan)

@@ -4,6 +4,7 @@
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/sink/partition_sink.h"
+#include "engine/job/directory/filling_plan.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/unused_directory.h"
@@ -31,6 +32,11 @@ Result<SinkUri> chosenSink(const RunWords& words, const Roster& roster, const st
 }
 
 bool isSharedSink(const SinkUri& sink) { return sinkOfPartition(sink, 0, 1).partition != 0; }
+
+FillingPlan fillingFor(const PartitionResink& request, const SinkUri& sink)
+{
+    return planResink(sink, request.options.fromCheckpoints, request.startEmpty);
+}
 
 Status checkResink(const PartitionResink& request, const SinkUri& sink, std::uint32_t partitions)
 {
@@ -74,9 +80,8 @@ Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sin
                         .lastStep = step,
                         .announces = step == SinkFilling::Step::kCheck,
                         .rewrite = &rewrite};
-    if (options.fromCheckpoints) filling.content = SinkFilling::Content::kResults;
-    if (request.startEmpty || tookNoStream(disk, copy.path))
-        filling.content = SinkFilling::Content::kNothing;
+    filling.content = tookNoStream(disk, copy.path) ? SinkFilling::Content::kNothing
+                                                    : fillingFor(request, sink).content;
     auto rows = fillSink(disk, options, sinkOfPartition(sink, cluster, copy.partition), filling);
     if (rows.ok()) return rows;
     Error error = rows.error();
@@ -110,7 +115,9 @@ Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Members
     FS_TRY(const auto holder, lockHolder(DataDirectory(folder.path).lock()));
     if (holder) return Error{Errc::kBusy, folder.path + " is in use by " + *holder + kStopFirst};
     FS_TRY(const std::uint64_t before, loggedMessages(roster));
-    const bool replays = !request.startEmpty && !request.options.fromCheckpoints;
+    const FillingPlan plan = fillingFor(request, sink);
+    if (!plan.loss.empty() && request.options.log) request.options.log(LogLevel::kInfo, plan.loss);
+    const bool replays = plan.content == SinkFilling::Content::kOutputs;
     FS_TRY(const auto copies, copyPartitions(folder, here, words, request.only,
                                              replays ? Reading::kRecords : Reading::kState));
     ResinkReport report{sink.uri};

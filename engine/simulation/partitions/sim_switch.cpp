@@ -105,6 +105,14 @@ void SimSwitch::begin()
     isDone_ = context_.world.now() >= end_ && !isUnfinished();
     if (isDone_) return;
     run_->next = run_->old = process_.begin();
+    // A failing job cannot end an earlier change by itself.
+    if (GenerationChange stuck = run_->old.change;
+        isUnfinished() && stuck.step != GenerationStep::kNone) {
+        stuck.step = GenerationStep::kNone;
+        return process_.ask(
+            GenerationAsked{run_->old.generation, stuck},
+            [this](const Result<Roster>& /*roster*/) { finish("the earlier change is ended"); });
+    }
     run_->next.generation = ++lastGeneration_;
     if (const Status planned = plan(*run_); !planned.ok()) return finish(planned.error().message);
     ask(GenerationStep::kPreparing, [this](const Result<Roster>& roster) {

@@ -67,7 +67,7 @@ private:
     virtual Status plan(Change& change) = 0;
     // Repeated after kUnavailable. kBusy and kUnsupported abandon the change.
     virtual Status build(Change& change) = 0;
-    // Whether one more change is needed after the end.
+    // Whether the job is failing, and must be replaced even after the end.
     virtual bool isUnfinished() const { return false; }
 
     void after(Nanos delay, Step step);

@@ -160,6 +160,7 @@ bool RoundCore::advance(Instant now, bool inputIsOver, bool isStopped)
     for (std::size_t i = 0; i < stages_.size(); ++i)
         changed = end(i) || changed;
     changed = start(now, inputIsOver) || changed;
+    pace_.noteInFlight(started_ - oldestEnded());
     if (changed) limitWatermarks();
     return changed;
 }

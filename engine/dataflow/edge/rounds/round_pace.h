@@ -3,6 +3,8 @@
 // rounds are short only while the job keeps up. Pure.
 #include "engine/common/base/time.h"
 
+#include <deque>
+
 namespace foreshard {
 
 class RoundPace {
@@ -10,7 +12,19 @@ public:
     explicit RoundPace(bool crossesShuffles) : crossesShuffles_(crossesShuffles) {}
 
     void noteFullBlock(Instant now) { fullBlockAt_ = now; }
-    void noteRound(Instant now) { roundAt_ = now; }
+    void noteRound(Instant now) { starts_.push_back(roundAt_ = now); }
+    void noteInFlight(std::uint64_t rounds)
+    {
+        while (starts_.size() > rounds)
+            starts_.pop_front();
+    }
+
+    // Some partition is so far behind that further input would only wait in the buffer boxes and
+    // shuffles, where a savepoint has to work it off.
+    bool isOverdue(Instant now) const
+    {
+        return crossesShuffles_ && !starts_.empty() && now - starts_.front() > kOverdueAfter;
+    }
     // `hurries`: no more input will come.
     bool allowsRound(Instant now, std::uint64_t inFlight, bool hurries) const
     {
@@ -29,8 +43,10 @@ private:
     static constexpr Nanos kLongRound = 100ms;
     static constexpr Nanos kShuffledRound = 100ms;
     static constexpr Nanos kLongShuffledRound = 1s;
+    static constexpr Nanos kOverdueAfter = 5s;
 
     bool crossesShuffles_;
+    std::deque<Instant> starts_;  // of the rounds in flight
     Instant fullBlockAt_;
     Instant roundAt_;
 };

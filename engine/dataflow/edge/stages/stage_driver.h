@@ -72,8 +72,11 @@ public:
     // The oldest of those batches is durable.
     void onDurable();
     // A shard holds outputs in its state, or an inbox is full, so the source has to wait.
-    bool overflows() const
+    // `canWait`: the source keeps its input meanwhile.
+    bool overflows(Instant now, bool canWait)
     {
+        if (canWait && !progress_.rounds.isInTransaction && rounds_.pace().isOverdue(now))
+            return true;
         return watermarks_.overflowsFrom(0) || (shuffles_ && shuffles_->isFull());
     }
     // The input is over, and every stage has applied and passed on all its rows.

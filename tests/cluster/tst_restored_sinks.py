@@ -1,0 +1,79 @@
+"""A restored job continues sinks that are ahead of its backup, as its plan has announced."""
+import contextlib
+import json
+import sqlite3
+import unittest
+
+from partitioned import NatsOrders, PartitionedTest
+
+
+class RestoredSinks(PartitionedTest):
+    def setUp(self):
+        super().setUp()
+        self.orders = NatsOrders(self, keyed=False)
+        self.query = f"""
+            CREATE TABLE t (n BIGINT, shop TEXT) WITH (uri = '{self.orders.uri}');
+            CREATE TABLE shops WITH (connector = 'sqlite', path = '{self.folder}/out.db');
+            CREATE TABLE lines WITH (uri = 'jsonl:{self.folder}/lines.jsonl');
+            INSERT INTO shops SELECT shop, count(*) AS orders FROM t GROUP BY shop;
+            INSERT INTO lines SELECT n FROM t;"""
+        self.append("job.sql", self.query)
+        self.run_over(30, "first")
+        self.call("backup", "--data", "first", "--to", "backup")
+        self.run_over(20, "first")
+
+    def run_over(self, count, data, code=0):
+        self.orders.send(count)
+        return self.call("run", "--sql", "job.sql", "--data", data, "--until-end", "--keep-open",
+                         "--predictor", "off", code=code)
+
+    def restore(self, data, *flags):
+        return self.call("restore", "--from", "backup", "--data", data, "--sql", "job.sql", *flags)
+
+    def counted(self):
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as table:
+            return table.execute("SELECT sum(orders) FROM shops").fetchone()[0]
+
+    def lines(self):
+        text = (self.folder / "lines.jsonl").read_text()
+        rows = [json.loads(line) for line in text.split("\n")[:-1]]
+        self.assertEqual(len({(row["_shard"], row["_n"], row["_i"]) for row in rows}), len(rows))
+        return sorted(row["n"] for row in rows)
+
+    def test_one_backup_is_restored_twice_with_the_announced_repeats(self):
+        plan = self.restore("second", "--dry-run").stdout
+        self.assertRegex(plan, "out.db.*again by their keys\n.*lines.jsonl.*--accept-repeats")
+        self.assertFalse((self.folder / "second").exists())
+        self.assertEqual(self.counted(), 50)
+
+        for data in ("second", "third"):
+            self.assertIn("may repeat", self.restore(data, "--accept-repeats").stderr)
+            self.run_over(5, data)
+            self.run_over(5, data)
+
+        self.assertEqual(self.counted(), 70)
+        self.assertEqual(self.lines(), sorted([*range(50), *range(30, 60), *range(30, 70)]))
+        self.call("sink", "--verify", "lines.jsonl")
+        self.call("verify", "--data", "third")
+
+    def test_without_the_flag_no_row_repeats(self):
+        self.restore("second")
+        self.assertIn("resink", self.run_over(5, "second", code=3).stderr)
+        self.assertEqual(self.lines(), list(range(50)))
+
+    def test_a_table_is_not_set_back_if_the_source_has_lost_the_later_input(self):
+        self.orders.client.api("STREAM.PURGE.ORDERS", seq=45)
+        self.assertIn("has deleted input", self.restore("second", "--accept-repeats").stderr)
+        self.assertEqual(self.counted(), 50)
+
+    def test_an_undivided_cluster_continues_the_sinks(self):
+        self.add(self.hosts(1)[0], "edge,node", "--from", self.folder / "backup",
+                 "--accept-repeats", query=self.query,
+                 **dict.fromkeys(["source", "key", "value", "shards"])).start()
+        self.orders.send(5)
+        self.wait_for(lambda: self.counted() == 55 and len(self.lines()) >= 75)
+        self.assertEqual(self.lines(), sorted([*range(50), *range(30, 55)]))
+
+
+if __name__ == "__main__":
+    unittest.main()
