@@ -183,7 +183,8 @@ class Sequences(ChangingCluster):
         plan = json.loads(done.stdout)
         self.note(f"  {plan['method']}: " + "; ".join(plan["notes"]))
         if plan["partial"]:
-            self.assertGreater(self.model.retained, 0, "the loss is avoidable")
+            self.assertGreater(self.model.retained, min(self.model.counted, self.stream_start),
+                               "the loss is avoidable")
         return plan
 
     def change(self, job, *words, saved=None):
@@ -196,7 +197,8 @@ class Sequences(ChangingCluster):
         self.run_task(*words, *flags, is_done=lambda now, _: now["version"] > version)
         model.job = job
         if plan["method"] == "reprocess":
-            model.counted = model.retained if plan["partial"] else 0
+            model.counted = (model.retained if plan["partial"]
+                             else min(model.counted, self.stream_start))
         for output in OUTPUTS:
             phrase = next((one for one in plan["notes"] if one.startswith(output + " ")), "")
             if "savepoint" in phrase:

@@ -59,7 +59,9 @@ private Q_SLOTS:
         QCOMPARE(log.list(false).size(), VersionLog::kVersionsMax);
         QCOMPARE(log.list(false).front().sql, "SELECT 31");
         QCOMPARE(log.rollbackTarget(30).error().code, Errc::kNotFound);
-        QCOMPARE(log.expiring().shown.number, 47U);
+        QCOMPARE(log.oldestExpired(0)->shown.number, 31U);
+        QCOMPARE(log.oldestExpired(45)->shown.number, 46U);
+        QVERIFY(log.oldestExpired(46) == nullptr);
         QVERIFY(log.follow(cluster.roster, cluster.state, {}, 2).empty());
     }
 
