@@ -135,7 +135,8 @@ Status restoreTheRun(const BackupFlags& flags)
         return rewound.error().during(step).withAdvice("delete " + flags.data
                                                        + ", and repeat the command");
     sayRestorePlan(sinks.plan());
-    say("the job is restored: continue it with `foreshard run --data " + flags.data + '`');
+    say("the job is restored: continue it with `foreshard run --data " + flags.data
+        + (flags.sql.empty() ? "` and the job's --sql or flags" : " --sql " + flags.sql + '`'));
     return {};
 }
 

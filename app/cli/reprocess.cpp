@@ -28,6 +28,8 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/server/backup/sink_restore.h"
+#include "engine/server/host/pipeline_options.h"
 #include "engine/server/sql/database_tables.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/storage/history/history_reset.h"
@@ -324,7 +326,9 @@ Status editStoredJob(Disk& disk, const ChangePlan& plan, const EngineHostOptions
     if (plan.discards && !asked.reprocess)
         return Error{Errc::kInvalid,
                      data.path() + " was created with a different query: " + plan.text()}
-            .withAdvice("add --reprocess to confirm that, or use another --data");
+            .withAdvice(
+                "add --reprocess to confirm that, or use another --data; --from-now applies a "
+                "changed filter only to new input");
     if (plan.isPartial() && !asked.acceptPartial)
         return Error{Errc::kGap, "the job was not changed: " + plan.text()}.withAdvice(
             "confirm that with --accept-partial");
@@ -502,6 +506,8 @@ Status applyJobChange(const RunWords& words, EngineHostOptions options, const Re
         if (!change.sinks.any()) return {};
         FS_TRY_STATUS(checkSeal(disk, data));
         FS_TRY_STATUS(attachRepository(disk, words.data));
+        FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
+        FS_TRY_STATUS(checkAddedSinks(sinkSettingsOf(options), sources));
     }
     return changeSinksAloud(disk, options);
 }

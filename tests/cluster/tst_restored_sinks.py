@@ -1,6 +1,8 @@
 """A restored job continues sinks that are ahead of its backup, as its plan has announced."""
 import contextlib
 import json
+import os
+import shutil
 import sqlite3
 import unittest
 
@@ -64,6 +66,37 @@ class RestoredSinks(PartitionedTest):
     def test_a_table_is_not_set_back_if_the_source_has_lost_the_later_input(self):
         self.orders.client.api("STREAM.PURGE.ORDERS", seq=45)
         self.assertIn("has deleted input", self.restore("second", "--accept-repeats").stderr)
+        self.assertEqual(self.counted(), 50)
+
+    def test_a_sink_that_the_backup_lacks_keeps_rows_whose_input_is_lost(self):
+        def run(data, code=0):
+            return self.call("run", "--sql", "job.sql", "--data", data, "--until-end", "--sink",
+                             "jsonl:more.jsonl?view=lines", "--predictor", "off", code=code)
+        run("first")
+        self.orders.client.api("STREAM.PURGE.ORDERS")
+        self.restore("second")
+
+        self.assertIn("would lose rows", run("second", code=3).stderr)
+        self.assertEqual((self.folder / "more.jsonl").read_text().count("\n"), 50)
+
+    def test_a_damaged_backup_or_replaced_file_sets_no_table_back(self):
+        for path in [*self.folder.glob("out.db*"), *self.folder.glob("lines.*")]:
+            path.unlink()
+        shutil.rmtree(self.folder / "backup")
+        (self.folder / "job.sql").write_text(
+            self.query.replace(self.orders.uri, f"jsonl:{self.folder}/in.jsonl"))
+        self.append("in.jsonl", *self.orders.lines[:30])
+        self.run_over(0, "files")
+        self.call("backup", "--data", "files", "--to", "backup")
+        self.append("in.jsonl", *self.orders.lines[30:])
+        self.run_over(0, "files")
+        self.assertIn("set back at once", self.restore("second", "--dry-run").stdout)
+
+        os.truncate(self.folder / "in.jsonl", 0)
+        self.append("in.jsonl", *reversed(self.orders.lines))
+        self.assertIn("differs from the file", self.restore("second").stderr)
+        os.truncate(self.folder / "backup/partitions/0/source.fingerprint", 16)
+        self.call("restore", "--from", "backup", "--data", "third", "--sql", "job.sql", code=4)
         self.assertEqual(self.counted(), 50)
 
     def test_an_undivided_cluster_continues_the_sinks(self):

@@ -64,7 +64,8 @@ Status SinkDriver::checkNotAhead(ShardId shard) const
                      + " up to frame " + std::to_string(has)
                      + ", but the buffer boxes end at frame " + std::to_string(end)
                      + ": the data directory is an older copy or has lost its newest records, so "
-                       "the sink would miss outputs: " + kResinkAdvice, ErrorReason::kNeedsResink};
+                       "the sink would miss outputs: " + kResinkAdvice
+                     + "; --sink selects one of several sinks", ErrorReason::kNeedsResink};
 }
 
 void SinkDriver::failAhead(const Error& error)

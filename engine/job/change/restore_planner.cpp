@@ -109,9 +109,10 @@ RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats)
             (&fate == &plan.sinks.repeating ? plan.losses : plan.notes)
                 .push_back("sink " + sink.uri.uri + ' ' + text);
         };
+        const std::string rewrite =
+            "rewrite it with `foreshard resink --sink '" + sink.uri.uri + "'`";
         if (standing.obstacle != nullptr) {
-            decide(plan.sinks.blocking,
-                   standing.obstacle + std::string(": rewrite it with `foreshard resink`"));
+            decide(plan.sinks.blocking, standing.obstacle + (": " + rewrite));
             continue;
         }
         if (!standing.isAhead && standing.isCertain) {
@@ -126,18 +127,17 @@ RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats)
         } else if (sink.converges && standing.hasEarlierRows && standing.isCertain) {
             decide(
                 plan.sinks.converging,
-                ahead + "no row is deleted, and the job writes the newer rows again by their keys");
+                ahead + (sink.retracts ? "its values are set back at once, so the old job must have stopped; " : "")
+ + "no row is deleted, not even one of a later query, and the job writes the newer rows again by their keys");
         } else if (blockedStages.contains(sink.stage)) {
             // New numbers would hide what another sink of this output lacks.
-            decide(plan.sinks.blocking, ahead + "rewrite it with `foreshard resink`");
+            decide(plan.sinks.blocking, ahead + rewrite);
         } else if (acceptsRepeats) {
             decide(plan.sinks.repeating, ahead + repetitionIn(sink));
             plan.renumberedStages.insert(sink.stage);
         } else {
             decide(plan.sinks.blocking,
-                   ahead
-                       + "rewrite it with `foreshard resink`, or restore with --accept-repeats if "
-                       + repetitionIn(sink));
+                   ahead + rewrite + ", or restore with --accept-repeats if " + repetitionIn(sink));
         }
     }
     if (!plan.renumberedStages.empty()) planRenumbering(facts, plan);

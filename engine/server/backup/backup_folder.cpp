@@ -4,6 +4,7 @@
 #include "engine/common/env/repository.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
+#include "engine/connectors/source/source_fingerprint.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/repository_binding.h"
@@ -65,6 +66,10 @@ Status checkPartsOfBackup(const DataDirectory& data)
     if (!hasEmbedded(data) && note.ok()
         && note->find(std::string("/") + kEmbeddedFolder) != Bytes::npos)
         return lacks(data.at(kEmbeddedFolder));
+    // Only the restored job reads these files, after its tables have been set back.
+    FS_TRY_STATUS(boundSinks(disk, data));
+    if (const Result<Bytes> read = disk.readWhole(data.sourceFingerprint()); read.ok())
+        FS_TRY_STATUS(SourceFingerprint::decode(*read).during("read " + data.sourceFingerprint()));
     return {};
 }
 

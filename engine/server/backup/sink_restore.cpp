@@ -8,6 +8,8 @@
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/job_switch.h"
+#include "engine/job/directory/repository_binding.h"
+#include "engine/job/directory/sink_change.h"
 #include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/sink_output.h"
 #include "engine/job/edit/edited_directory.h"
@@ -19,6 +21,7 @@
 #include "engine/server/partition/partition_copies.h"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace foreshard {
 namespace {
@@ -45,6 +48,22 @@ Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& 
     return sink;
 }
 
+// Of a single file. A missing one may be on another machine.
+bool hasFileChanged(const StreamSchema& schema, std::size_t source, const SourcePosition& position)
+{
+    const Result<SourceUri> uri = parseSourceUri(sourceText(schema, source));
+    std::error_code unknown;
+    if (!uri.ok() || uri->kind != SourceKind::kFile || !position.cursor.empty()
+        || !std::filesystem::is_regular_file(uri->path, unknown))
+        return false;
+    PosixDisk disk;
+    SourceHelp help;
+    if (!schema.sources.empty()) help.only = source;
+    const auto reader = openSource(schema, disk, position, 0, nullptr, false, help);
+    return !reader.ok()
+           && (reader.error().code == Errc::kGap || reader.error().code == Errc::kStale);
+}
+
 std::string findLostInput(const StreamSchema& schema, const std::vector<std::string>& uris,
                           const std::vector<SourcePosition>& logged)
 {
@@ -52,15 +71,35 @@ std::string findLostInput(const StreamSchema& schema, const std::vector<std::str
     SourceDoors doors;
     connectPreviewSources(doors, uris);
     for (std::size_t i = 0; positions.ok() && i < std::min(uris.size(), positions->size()); ++i) {
+        const std::string name = "source " + sourceText(schema, i);
+        if (hasFileChanged(schema, i, (*positions)[i]))
+            return name + " differs from the file that the job has read";
         if (!isBrokerUri(uris[i]) || (*positions)[i].nextOffset == 0) continue;
         const Result<bool> resumes =
             canResumeAt((*positions)[i], schema, doors, i, kSourceAnswersWithin);
-        const std::string name = "source " + sourceText(schema, i);
         if (!resumes.ok())
             return name + " cannot resume: " + resumes.error().withoutAdvice().message;
         if (!*resumes) return name + " has deleted input from after the backup";
     }
     return {};
+}
+
+// Empty also if the sink is not ahead of the directory.
+Result<std::string> findLostInputOf(const SinkContent& sink, PosixDisk& disk,
+                                    const DataDirectory& data,
+                                    const std::vector<std::string>& sources)
+{
+    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
+    FS_TRY(const JobDescription description, describeJob(schema));
+    if (description.storedPlan.empty()) return std::string();
+    FS_TRY(const sql::Plan plan, sql::decodePlan(description.storedPlan));
+    const Result<SavedPartition> saved = SavedPartition::open(disk, data);
+    if (!saved.ok()) return std::string();  // a restored directory always opens
+    FS_TRY(const SavedOutputs outputs, SavedOutputs::of(*saved, plan));
+    const bool isAhead = std::ranges::any_of(sink.frames, [&outputs](const auto& one) {
+        return outputs.isAfterBackup(one.first, one.second);
+    });
+    return isAhead ? findLostInput(schema, sources, {saved->position()}) : std::string();
 }
 
 }  // namespace
@@ -153,6 +192,28 @@ Status SinkRestore::rewindTables() const
     for (const RestoreFacts::Sink& sink : facts_.sinks)
         if (std::ranges::count(plan_.sinks.converging, sink.uri.uri, &SinkUri::uri) > 0)
             FS_TRY_STATUS(rewindTable(*job_, facts_, sink).during("sink " + sink.uri.uri));
+    return {};
+}
+
+Status checkAddedSinks(const SinkSettings& settings, const std::vector<std::string>& sources)
+{
+    PosixDisk disk;
+    const DataDirectory data = settings.dataDirectory;
+    FS_TRY(const SinkDifference sinks, compareSinks(disk, settings));
+    FS_TRY(const std::vector<std::uint64_t> streams, streamNumbersOf(disk, data));
+    for (const SinkUri& sink : sinks.added) {
+        if (streams.empty() || sink.kind == SinkKind::kZmq || isNewSinkFile(sink)) continue;
+        FS_TRY(const SinkOutput rows, sinkOutputOf(settings.schema, sink.output));
+        // Adding the sink reports why it cannot be read.
+        const Result<SinkContent> content = readSink(sink, rows.layout);
+        if (!content.ok() || content->stream != streams.back()) continue;
+        FS_TRY_STATUS(attachRepository(disk, data.path()));
+        FS_TRY(const std::string lost, findLostInputOf(*content, disk, data, sources));
+        if (!lost.empty())
+            return Error{Errc::kGap, "sink " + sink.uri + " is ahead of " + data.path()
+                                         + ", and would lose rows: " + lost}
+                .withAdvice("restore a newer backup, or use another sink");
+    }
     return {};
 }
 

@@ -2,6 +2,7 @@
 // Gathers the facts for planRestore(), and executes its plan (docs/internals/savepoints.md).
 // Connects to the sources and sinks, and blocks.
 #include "engine/job/change/restore_planner.h"
+#include "engine/job/directory/sink_binding.h"
 #include "engine/server/backup/backup_folder.h"
 
 namespace foreshard {
@@ -32,5 +33,9 @@ private:
     RestorePlan plan_;
     std::shared_ptr<void> temporary_;
 };
+
+// A sink that was added after a backup is new to the restored directory, which would replace its
+// rows. kGap: the sink is ahead, and the sources cannot supply those rows again.
+Status checkAddedSinks(const SinkSettings& settings, const std::vector<std::string>& sources);
 
 }  // namespace foreshard
