@@ -152,8 +152,12 @@ Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags
         if (plan.isPartial && !command.acceptPartial)
             return unconfirmed.withAdvice("confirm that with --accept-partial");
         if (plan.discards && !command.reprocess)
-            return unconfirmed.withAdvice("confirm that with --reprocess");
+            return unconfirmed.withAdvice(
+                "confirm that with --reprocess; --from-now applies a changed filter only to new "
+                "input");
         say(jobPlanLine(plan));
+        if (plan.method == JobMethod::kNothing && command.reprocess)
+            say("only `foreshard cluster settings --reprocess` reprocesses an unchanged job");
         command = withPlan(command, plan);
         // Only the catch-up shows whether a file sink can get all earlier outputs.
         command.acceptPartial = flags.command.acceptPartial;

@@ -38,7 +38,9 @@ Status checkConfirmed(const ChangePlan& plan, const GenerationFlags& asked)
     }
     if (!plan.discards || asked.reprocess) return {};
     return Error{Errc::kInvalid, "these settings describe a different job: " + plan.text()}
-        .withAdvice("add --reprocess to confirm that");
+        .withAdvice(
+            "add --reprocess to confirm that; --from-now applies a changed filter only to new "
+            "input");
 }
 
 std::string dryRunLine(const ChangePlan& plan, const std::string& partitions)

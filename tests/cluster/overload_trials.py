@@ -35,7 +35,7 @@ class SteadyInput(PartitionedTest):
         return JOB.format(uri=self.orders.uri, folder=self.folder, least=least)
 
     def send(self, padding):
-        draw, link, due = random.Random(1), self.orders.server.client().socket, time.monotonic()
+        draw, link, due = random.Random(1), self.orders.client.socket, time.monotonic()
         rows = [json.dumps({"buyer": draw.randrange(10_000), "shop": n % 20, "cents": n % 100,
                             "note": draw.randbytes(padding // 2).hex()}) for n in range(60_000)]
         messages = [f"PUB orders.{n % 3} {len(row)}\r\n{row}\r\n".encode()

@@ -104,6 +104,8 @@ class Edits(GenerationTest):
         self.change("--partitions", 2)
         self.change_rates()
         self.views["total"] = "SELECT count(*) AS n FROM t"
+        self.assertIn("total is computed from the source", self.edit("--dry-run").stdout)
+        self.orders.server.client().api("STREAM.PURGE.ORDERS", seq=10)
         self.assertIn("--accept-partial", self.edit(check=False).stderr)
         self.edit("--accept-partial")
         self.machines[0].call("cluster", "backup", "--to", self.folder / "backup", "--stop")
@@ -112,6 +114,38 @@ class Edits(GenerationTest):
                            **self.current())
         self.assert_kept()
         self.assert_results(f"n\n{len(self.orders.lines) - 50}\n", "--view", "total")
+
+    def test_a_change_from_now_on_does_not_copy_a_long_input(self):
+        def job(least):
+            return self.settings(
+                f"SELECT shop, count(*) AS n FROM t WHERE total >= {least} GROUP BY shop",
+                "shop TEXT, total BIGINT", sink=f"sqlite:{self.folder}/shops.db?table=shops")
+
+        def send(count, total):
+            row = b'{"shop":"big","total":%d}' % total
+            link.sendall(b"PUB orders.0 %d\r\n%s\r\n" % (len(row), row) * count)
+        link = self.orders.server.client().socket
+        self.start_cluster(roles=("edge",), partitions=2, **job(0))
+        for sent in range(1, 21):
+            send(50_000, 1)
+            self.assert_soon(lambda: self.orders.client.api("STREAM.INFO.ORDERS")["state"]
+                             ["messages"], 50 + sent * 50_000)
+        self.wait_for(lambda: self.running()["records_applied"] == 1_000_050)
+
+        done = self.change("--config", self.write_job(**job(2)), "--from-now")
+
+        self.assertIn("the stored input is dropped", done.stderr)
+        send(5, 1)
+        send(7, 2)
+        self.assert_soon(lambda: self.shops("shop, n").get("big"), 1_000_007)
+
+    def test_the_plan_names_the_files_of_removed_partitions(self):
+        self.start_cluster(roles=("edge",), partitions=2, **self.current())
+        self.wait_for(lambda: len(self.rated()) == 50)
+
+        plan = self.edit("--reprocess", "--partitions", 1, "--dry-run")
+
+        self.assertIn("rated.p1.csv, whose partition was removed", plan.stdout + plan.stderr)
 
     def test_both_filters_of_a_window_change_from_now_on_and_its_subjects_continue(self):
         def job(least, sums):

@@ -37,8 +37,9 @@ struct ChangePlan {
     std::vector<PlannedOutput> outputs = {};   // of a SQL job
     std::vector<std::string> removed = {};     // outputs
     SinkFates sinks = {};
-    bool discards = false;        // state, or the rows of a sink
-    bool rereadsSources = false;  // an edit, in place of the stored input
+    bool discards = false;          // state, or the rows of a sink
+    bool rereadsSources = false;    // an edit, in place of the stored input
+    bool dropsStoredInput = false;  // from before the checkpoints
     bool releasesSavepoints = false;
     bool mayHaveLostPosition = false;  // a source may not continue where the stored job has stopped
     std::vector<std::string> notes = {};

@@ -83,6 +83,7 @@ Error pipelineDifference(const StreamSchema& stored, const StreamSchema& wanted,
             .withAdvice(
                 "add --reprocess to rebuild the state from the stored rows, which deletes and "
                 "rewrites the rows of the sinks, or use another --data; "
+                "--from-now applies a changed filter only to new input; "
                 "`foreshard explain --data` shows the stored job");
     return differentJob(" has read " + sourcesOf(stored) + ", not " + sourcesOf(wanted))
         .withAdvice(moved ? kAdoptAdvice : "use another --data");

@@ -1,5 +1,6 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/system_random.h"
+#include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/broker/broker_source.h"
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/repository/open_repository.h"
@@ -12,6 +13,7 @@
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
+#include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/connectors/job_record.h"
 #include "engine/server/partition/partition_copies.h"
 #include "engine/server/partition/partition_options.h"
@@ -24,6 +26,7 @@ namespace {
 
 constexpr Nanos kAwaitMessagesFor = 5ms;
 constexpr Nanos kSayRereadEvery = 10s;
+constexpr std::uint64_t kRowsCopiedFromNowMax = 1'000'000;
 constexpr char kPartialLogsNote[] =
     "the partition logs do not retain all input, so the stored input is incomplete";
 
@@ -48,6 +51,23 @@ Status noteIncompleteSinks(const SavedPartition& saved, ChangePlan& plan)
         const std::string loss = planFilling(sink, isWhole).loss;
         if (!loss.empty() && std::ranges::count(plan.notes, loss) == 0) plan.notes.push_back(loss);
     }
+    return {};
+}
+
+// The job pauses while its stored input is copied. A change from now on does not need that input,
+// so only a short one is copied. Only a broker can supply the rows again.
+Status planStoredInput(const NextGeneration& next, const std::vector<std::string>& sources,
+                       ChangePlan& plan)
+{
+    if (plan.method != JobMethod::kContinue || plan.edit->readsStoredRows()
+        || !plan.sinks.filled.empty() || !std::ranges::all_of(sources, isBrokerUri))
+        return {};
+    FS_TRY(const ClusterSnapshot status, askStatus(next.cluster.folder, next.cluster.patience));
+    plan.dropsStoredInput = status.source.recordsIn > kRowsCopiedFromNowMax;
+    if (plan.dropsStoredInput)
+        plan.notes.emplace_back(
+            "the stored input is dropped to keep the pause short, so later changes can get earlier "
+            "rows only from the sources");
     return {};
 }
 
@@ -118,9 +138,10 @@ Status seedEditedJob(const ChangePlan& plan, const GenerationWork& preparation)
     next.cluster.say("stopping the sources, and copying the partition logs");
     FS_TRY(const SavepointCut cut, preparation.stopSources());
     ClusterBackup stop = preparation.stop;
-    stop.withHistory = true;
+    stop.withHistory = !plan.dropsStoredInput;
     FS_TRY(SavedJob job, copyLogs(stop, cut));
     job.partitions = next.roster.partitions;
+    stop.sayProgress("writing the partition logs of the new job");
     StrandThread strand("fs-upload");
     SystemRandom random;
     SourceSnapshot counts;
@@ -169,6 +190,9 @@ Status checkEditing(const NextGeneration& next, ChangePlan& plan)
         return error;
     }
     FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
+    FS_TRY_STATUS(planStoredInput(next, uris, plan));
+    for (const SinkUri& sink : sinks.filled)
+        noteSurplusFiles(next, sink, plan.notes);
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         for (const SinkUri& sink : sinks.filled) {
             const SinkUri own = sinkOfPartition(sink, next.roster, i);

@@ -78,6 +78,10 @@ Status checkSavepointReturn(const NextGeneration& next, const EndedGeneration& e
                             ChangePlan& plan);
 Status reprocessFromSavepoint(const NextGeneration& next, const EndedGeneration& ended);
 
+// The files that a rewrite also empties: those of an earlier generation with more partitions.
+void noteSurplusFiles(const NextGeneration& next, const SinkUri& sink,
+                      std::vector<std::string>& notes);
+
 // As checkReprocessing(), for editJob().
 Status checkEditing(const NextGeneration& next, ChangePlan& plan);
 // Its proof that the brokers are still the ones that were read.

@@ -1,4 +1,5 @@
 #include "engine/common/base/error_reason.h"
+#include "engine/common/base/partition_share.h"
 #include "engine/connectors/broker/feed_options.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
@@ -6,6 +7,7 @@
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/connectors/sink/partition_sink.h"
+#include "engine/connectors/sink/sink_file.h"
 #include "engine/job/directory/sink_check.h"
 #include "engine/job/generation/source_division.h"
 #include "engine/query/pipeline/plan_codec.h"
@@ -202,26 +204,47 @@ Status checkInput(const NextGeneration& next, const StreamSchema& schema, Change
     return {};
 }
 
+// The streams that may have written this partition's part of a sink; the new one is last.
+std::vector<std::uint64_t> writersOfPart(const NextGeneration& next, std::uint32_t partition)
+{
+    std::vector<std::uint64_t> owners = {
+        partitionStream(sinkClusterOf(next.cluster.here.roster), partition),
+        partitionStream(sinkClusterOf(next.roster), partition)};
+    for (const std::uint64_t earlier : next.earlierStreams)
+        owners.insert(owners.begin(), partitionStream(sinkClusterOf(earlier), partition));
+    return owners;
+}
+
 Status checkRewritable(const NextGeneration& next, const SinkSettings& settings,
                        const SinkUri& sink, std::vector<std::string>& notes)
 {
     if (sink.kind == SinkKind::kZmq) return cannotReprocess("a zmq: sink cannot be rewritten");
     PosixDisk disk;
-    const std::uint64_t before = sinkClusterOf(next.cluster.here.roster);
     const std::uint64_t after = sinkClusterOf(next.roster);
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
         const SinkUri own = sinkOfPartition(sink, after, i);
         if (own.partition != 0) break;  // partition 0 stands for all in a table or topic
-        std::vector<std::uint64_t> owners = {partitionStream(before, i), partitionStream(after, i)};
-        for (const std::uint64_t earlier : next.earlierStreams)
-            owners.insert(owners.begin(), partitionStream(sinkClusterOf(earlier), i));
-        FS_TRY(std::string deletions, previewFilling(disk, settings, own, owners));
+        FS_TRY(std::string deletions, previewFilling(disk, settings, own, writersOfPart(next, i)));
         if (!deletions.empty()) notes.push_back(std::move(deletions));
     }
+    noteSurplusFiles(next, sink, notes);
     return {};
 }
 
 }  // namespace
+
+void noteSurplusFiles(const NextGeneration& next, const SinkUri& sink,
+                      std::vector<std::string>& notes)
+{
+    if (sink.kind != SinkKind::kFile) return;
+    PosixDisk disk;
+    for (std::uint32_t i = next.roster.partitions; i < PartitionShare::kCountMax; ++i) {
+        const std::string file = sinkOfPartition(sink, sinkClusterOf(next.roster), i).target;
+        const Result<std::uint64_t> writer = sinkStreamOf(disk, file);
+        if (writer.ok() && std::ranges::count(writersOfPart(next, i), *writer) > 0)
+            notes.push_back("deletes all rows of " + file + ", whose partition was removed");
+    }
+}
 
 Status checkReprocessing(const NextGeneration& next, ChangePlan& plan)
 {
