@@ -197,7 +197,7 @@ Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine)
     RestorePlan plan = sinks.plan();
     if (flags.saved->partitions != flags.roster.partitions)
         plan.notes.emplace_back(
-            "the state is divided anew, so a sink that lacks the backup's last outputs needs "
+            "the state is repartitioned, so a sink that lacks the backup's last outputs needs "
             "`foreshard resink`");
     return printRestorePlan(plan);
 }

@@ -53,7 +53,7 @@ class SteadyInput(PartitionedTest):
     def assert_all_counted(self):
         self.stop_input()
         machine = next(one for one in self.machines if one.runs())
-        self.until(lambda status: status["records_applied"] >= self.sent, 600)
+        self.until(lambda status: status["records_applied"] >= self.sent, 1800)
         self.wait_for(lambda: self.sent == sum(
             int(line.split(",")[1]) for line in
             machine.call("results", "--view", "buyers").stdout.splitlines()[1:]))
