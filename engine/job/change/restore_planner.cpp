@@ -48,6 +48,15 @@ std::string repetitionIn(const RestoreFacts::Sink& sink)
                : "its rows since the backup may repeat";
 }
 
+std::string convergenceOf(const RestoreFacts::Sink& sink)
+{
+    const std::string rewind =
+        sink.retracts ? "its values are set back at once, so the old job must have stopped; " : "";
+    return rewind
+           + "no row is deleted, not even one of a later query, and the job writes the newer rows "
+             "again by their keys";
+}
+
 void planRenumbering(const RestoreFacts& facts, RestorePlan& plan)
 {
     ShardId first;
@@ -125,10 +134,7 @@ RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats)
         if (!lostInput->empty()) {
             decide(plan.sinks.blocking, ahead + "it cannot be continued, because " + *lostInput);
         } else if (sink.converges && standing.hasEarlierRows && standing.isCertain) {
-            decide(
-                plan.sinks.converging,
-                ahead + (sink.retracts ? "its values are set back at once, so the old job must have stopped; " : "")
- + "no row is deleted, not even one of a later query, and the job writes the newer rows again by their keys");
+            decide(plan.sinks.converging, ahead + convergenceOf(sink));
         } else if (blockedStages.contains(sink.stage)) {
             // New numbers would hide what another sink of this output lacks.
             decide(plan.sinks.blocking, ahead + rewrite);
