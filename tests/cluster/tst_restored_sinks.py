@@ -90,7 +90,7 @@ class RestoredSinks(PartitionedTest):
         self.call("backup", "--data", "files", "--to", "backup")
         self.append("in.jsonl", *self.orders.lines[30:])
         self.run_over(0, "files")
-        self.assertIn("set back at once", self.restore("second", "--dry-run").stdout)
+        self.assertIn("are rewound now", self.restore("second", "--dry-run").stdout)
 
         os.truncate(self.folder / "in.jsonl", 0)
         self.append("in.jsonl", *reversed(self.orders.lines))

@@ -51,7 +51,7 @@ std::string repetitionIn(const RestoreFacts::Sink& sink)
 std::string convergenceOf(const RestoreFacts::Sink& sink)
 {
     const std::string rewind =
-        sink.retracts ? "its values are set back at once, so the old job must have stopped; " : "";
+        sink.retracts ? "its values are rewound now, so the old job must have stopped; " : "";
     return rewind
            + "no row is deleted, not even one of a later query, and the job writes the newer rows "
              "again by their keys";

@@ -66,7 +66,7 @@ Status checkPartsOfBackup(const DataDirectory& data)
     if (!hasEmbedded(data) && note.ok()
         && note->find(std::string("/") + kEmbeddedFolder) != Bytes::npos)
         return lacks(data.at(kEmbeddedFolder));
-    // Only the restored job reads these files, after its tables have been set back.
+    // Only the restored job reads these files, after its tables have been rewound.
     FS_TRY_STATUS(boundSinks(disk, data));
     if (const Result<Bytes> read = disk.readWhole(data.sourceFingerprint()); read.ok())
         FS_TRY_STATUS(SourceFingerprint::decode(*read).during("read " + data.sourceFingerprint()));

@@ -97,7 +97,7 @@ CommandReply SavepointCoordinator::renewed(const Command& command) const
     return reply;
 }
 
-// An overloaded job needs long to work off its backlog, so only the time without progress counts.
+// An overloaded job drains its backlog slowly, so only the time without progress counts.
 bool SavepointCoordinator::isOverdue(const Task& task) const
 {
     const Instant now = port_.env.strand.now();

@@ -1,5 +1,6 @@
 #pragma once
-// What clients ask and see of a cluster's job. The payloads are described in app/deploy/FORMAT.md.
+// What clients ask and see of a cluster's job. The payloads are described in
+// engine/server/deploy/FORMAT.md.
 #include "engine/common/base/names.h"
 #include "engine/common/base/time.h"
 

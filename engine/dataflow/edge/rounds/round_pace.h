@@ -19,8 +19,8 @@ public:
             starts_.pop_front();
     }
 
-    // Some partition is so far behind that further input would only wait in the buffer boxes and
-    // shuffles, where a savepoint has to work it off.
+    // Some partition lags so much that further input would only wait in the buffer boxes and
+    // shuffles, and delay the next savepoint.
     bool isOverdue(Instant now) const
     {
         return crossesShuffles_ && !starts_.empty() && now - starts_.front() > kOverdueAfter;
