@@ -139,6 +139,19 @@ class Edits(GenerationTest):
         send(7, 2)
         self.assert_soon(lambda: self.shops("shop, n").get("big"), 1_000_007)
 
+    def test_a_new_output_waits_until_every_partition_has_loaded_its_new_table(self):
+        self.start_cluster(partitions=2, **self.current())
+        self.change_rates()
+        (self.folder / "towns.csv").unlink()
+        self.append("towns.csv", "shop,town", *(f"s{i},t" for i in range(200_000, 0, -1)))
+        self.views["unknown"] = """SELECT DISTINCT t.shop FROM t
+            LEFT JOIN towns ON towns.shop = t.shop WHERE town IS NULL"""
+        self.sinks.append(f"csv:{self.folder}/unknown.csv?view=unknown&plain=true")
+        self.edit()
+        self.assert_kept()
+        self.assert_soon(lambda: [line for path in self.folder.glob("unknown.p*.csv")
+                                  for line in path.read_text().split()[1:]], ["insert,s0"])
+
     def test_the_plan_names_the_files_of_removed_partitions(self):
         self.start_cluster(roles=("edge",), partitions=2, **self.current())
         self.wait_for(lambda: len(self.rated()) == 50)

@@ -365,6 +365,61 @@ class PostgresTables(PostgresSourceTest):
         self.assertEqual(self.read("alerts.csv").split()[1:], ["insert,1"])
 
 
+class LoadingTables(EditTest):
+    """Only the last row of the new table matches a stored sale."""
+    ROWS = [json.dumps({"shop": shop}) for shop in [*map(str, range(3000)), "a"]]
+
+    def add_alerts(self, uri):
+        self.sql(pieces=PIECES)
+        self.tables += f"""CREATE TABLE known (shop TEXT) WITH (uri = '{uri}');
+            CREATE TABLE alerts WITH (path = 'alerts.csv', plain = 'true');
+            INSERT INTO alerts SELECT s.shop FROM sales s LEFT JOIN known k ON k.shop = s.shop
+            WHERE k.shop IS NULL;"""
+        self.assertIn("until known is loaded", self.dry_run(pieces=PIECES)["message"])
+
+    def alerts(self):
+        return self.read("alerts.csv").split()[1:] if (self.folder / "alerts.csv").exists() else []
+
+    def assert_no_false_alert(self, uri):
+        self.add_alerts(uri)
+        with mock.patch.dict(os.environ, FORESHARD_CRASH_AT="source.taken:5"):
+            self.sql("--rate", "200", code=-signal.SIGKILL, pieces=PIECES)
+        self.start(*self.job(pieces=PIECES), "--rate", "3000")
+        self.assertEqual(self.wait_for(self.alerts), ["insert,b"])
+
+    def test_a_file_is_loaded_through_a_kill(self):
+        self.append("known.jsonl", *self.ROWS)
+        self.assert_no_false_alert("jsonl:known.jsonl")
+
+    def test_a_pattern_of_files_is_loaded_through_a_kill(self):
+        self.append("known-1.jsonl", *self.ROWS[:1000])
+        self.append("known-2.jsonl", *self.ROWS[1000:])
+        self.assert_no_false_alert("jsonl:known-*.jsonl")
+
+    def stream(self):
+        server = NatsServer(self)
+        self.client = server.client()
+        self.client.stream("KNOWN", "known")
+        return f"nats:{server.address}/KNOWN"
+
+    def test_a_stream_is_loaded_through_a_kill(self):
+        uri = self.stream()
+        self.client.publish("known", *self.ROWS)
+        self.assert_no_false_alert(uri)
+
+    def test_a_stream_that_outpaces_the_job_is_loaded_up_to_its_first_end(self):
+        self.add_alerts(self.stream())
+        self.client.publish("known", *self.ROWS[-300:])
+        self.start(*self.job(pieces=PIECES), "--rate", "1000")
+        self.wait_for(lambda: self.client.publish("known", *self.ROWS[:100]) or self.alerts())
+        self.assertEqual(self.alerts(), ["insert,b"])
+
+    def test_an_empty_stream_is_loaded(self):
+        self.add_alerts(self.stream())
+        self.start(*self.job(pieces=PIECES))
+        self.wait_for(lambda: sorted(self.alerts()) == ["insert,a", "insert,b"])
+
+
 class Sinks(EditTest):
     LINES = f"SELECT n * price AS due FROM {PRICED}"
     SINKS = "--sink", "csv:lines.csv?view=lines", "--sink", "sqlite:out.db?view=pieces&table=t"

@@ -124,6 +124,7 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
            merge_ ? readMerged(bytesMax, recordsMax, now) : readInTurn(bytesMax, recordsMax, now));
     batch.timesChecked = merge_.has_value();
     if (merge_ && !mustLook_) batch.times = {merge_->time()};
+    if (!merge_ && !round_.empty()) batch.times = {{.behind = true}};
     if (rules_.share && ledger_.marks().empty() && !mustLook_)
         batch.times = {{.inputs = InputTime::Inputs::kQuiet}};
     batch.hasBacklog = merge_ && !merge_->isDrained();

@@ -44,6 +44,8 @@ struct InputTime {
     bool ended = false;
     std::string slowest = {};  // the input that holds the time, if the source has several
     std::int64_t slowestQuietMs = 0;
+    // Only for one of several sources: the rows that it had when it was opened have been read.
+    bool isLoaded = false;
 };
 
 }  // namespace foreshard

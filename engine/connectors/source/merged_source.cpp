@@ -119,7 +119,7 @@ std::vector<InputTime> MergedSource::timesAfter(const MergedRows& rows) const
     for (std::size_t i = 0; i < times.size(); ++i) {
         times[i].streamMs = merge_.reachedMs(i);
         times[i].latestMs = merge_.queue(i).latestMs();
-        times[i].caughtUp = merge_.isDrained(i);
+        times[i].isLoaded = times[i].caughtUp = merge_.isDrained(i);
         times[i].ended = feeds_[i].ended && merge_.isDrained(i);
     }
     for (const MergedRows::Part& part : rows.parts) {

@@ -54,8 +54,25 @@ InputTime SourceLane::takeTime()
     time.streamMs = timeMs();
     time.latestMs = at_.position.latestMs;
     time.caughtUp = time.caughtUp || time.ended;
+    time.isLoaded = isLoaded_;
     time_.hasRows = false;
     return time;
+}
+
+// A busy source never has an empty read, so reaching its first known end is enough.
+void SourceLane::noteLoading(bool hasNewSight)
+{
+    isLoaded_ = isLoaded_ || time_.caughtUp || time_.ended;
+    if (isLoaded_ || !hasNewSight || !sight_.waitingFor.empty()) return;
+    std::uint64_t position = 0;
+    std::uint64_t end = 0;
+    for (const SourcePart& part : sight_.parts) {
+        position += part.position;
+        end += part.end;
+    }
+    // A broker that has not answered yet shows the stored position as its end.
+    if (firstEnd_ == 0 && (position < end || !time_.behind)) firstEnd_ = end;
+    isLoaded_ = firstEnd_ > 0 && position >= firstEnd_;
 }
 
 Result<ParsedBatch> SourceLane::read(std::size_t bytesMax, Instant now, WallMillis wallMs,
@@ -70,6 +87,7 @@ Result<ParsedBatch> SourceLane::read(std::size_t bytesMax, Instant now, WallMill
     const std::size_t rows = parsed.records.size();
     if (batch->sight) sight_ = std::move(*batch->sight);
     time_ = std::move(batch->takeTimes().front());
+    noteLoading(batch->sight.has_value());
     time_.caughtUp = time_.caughtUp && sight_.waitingFor.empty();
     backlog_ = batch->hasBacklog || batch->after.byte > at_.position.byte + bytesMax / 2;
     // Each member of a stream stores its position, so that any other member can be removed.

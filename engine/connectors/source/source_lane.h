@@ -39,6 +39,7 @@ public:
 
 private:
     Status loadPrefix();
+    void noteLoading(bool hasNewSight);
     Status fingerprint(Source::Batch& batch);
     void findOrigins(const Source::Batch& batch);
     void advanceTime(RecordColumns& records, std::int64_t heldBackAtMs);
@@ -55,6 +56,8 @@ private:
     RowOrigins origins_;
     SourceSight sight_;
     InputTime time_;
+    std::uint64_t firstEnd_ = 0;  // the sum over all parts; 0: unknown
+    bool isLoaded_ = false;
     bool timed_ = false;
     bool backlog_ = false;
     bool keepOpen_ = false;

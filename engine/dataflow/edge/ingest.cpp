@@ -193,7 +193,7 @@ void Ingest::goOn()
     if (reading_.blockedAt) reading_.blocked += env_.strand.now() - *reading_.blockedAt;
     reading_.blockedAt.reset();
     const bool paused = options_.pause && options_.pause->holds(env_.strand.now())
-                        && !(stages_ && stages_->transactions().isInTransaction);
+                        && (!stages_ || stages_->transactions().mayEndRound());
     reading_.pausedAtMs = paused ? std::min(reading_.pausedAtMs, env_.strand.wallNow()) : kNeverMs;
     // A shuffled source keeps receiving, and pauses its own share.
     if (paused && !reading_.shuffled && !reading_.holds && !pipeline_.needsLookahead())
@@ -264,6 +264,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     // Time must not overtake a block. The next read repeats what this one has found.
     if (!news.times.empty() && pipeline_.blocks() == 0 && !stopped_) {
         if (waits && news.times.size() == 1) news.times.front().caughtUp = false;
+        if (stages_) stages_->transactions().noteRead(news.times);
         reading_.clocks.take(news.times, {}, env_.strand.now());
         advanceClocks(reading_.clocks, time_, stages_.get(), position_, env_.strand.wallNow());
     }
@@ -363,6 +364,7 @@ Status Ingest::append(BlockPipeline::Block& block)
     const Source::Batch& batch = block.batch;
     const bool hasRecords = !batch.parsed.records.empty();
     const std::int64_t beforeMs = reading_.clocks.leastMs();
+    if (stages_) stages_->transactions().noteRead(batch.times);
     reading_.clocks.take(block.batch.takeTimes(), block.cut.times, block.readAt);
     if (hasRecords) {
         notes_.taken(batch.parsed);

@@ -6,6 +6,7 @@
 #include "engine/connectors/broker/message_rows.h"
 #include "engine/connectors/format/dialect.h"
 #include "engine/connectors/format/source_kinds.h"
+#include "engine/dataflow/edge/stages/stage_cutter.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/job/directory/job_meaning.h"
@@ -216,6 +217,17 @@ bool JobEdit::readsStoredRowsOf(std::size_t table) const
            });
 }
 
+bool JobEdit::mustLoadFirst(std::size_t table) const
+{
+    const std::vector<std::uint32_t> read = tablesOfStages(plan);
+    const std::uint32_t own = 1U << table;
+    for (std::size_t i = 0; i < read.size(); ++i)
+        if (plan.stages[i].output && plan.stages[i].retracts && (read[i] & own) != 0
+            && read[i] != own)
+            return true;
+    return false;
+}
+
 std::optional<std::uint32_t> JobEdit::numberOfStage(std::uint32_t stored) const
 {
     if (stored == 0) return 0;
@@ -242,6 +254,9 @@ std::vector<std::string> JobEdit::describe(bool rereadsSources) const
     for (const sql::SourceTable& table : storedPlan.sources)
         if (!sql::indexOfName(plan.sources, table.name))
             phrases.push_back("the stored input of " + table.name + " is deleted");
+    for (std::size_t i = 0; i < tables.size(); ++i)
+        if (!tables[i] && mustLoadFirst(i))
+            phrases.push_back("all outputs wait until " + plan.sources[i].name + " is loaded");
     return phrases;
 }
 

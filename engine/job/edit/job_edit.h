@@ -38,6 +38,8 @@ struct JobEdit {
     bool readsStoredRows() const;
     // `table`: an index into the new plan.
     bool readsStoredRowsOf(std::size_t table) const;
+    // Whether an output combines this table with another, and would retract rows while it loads.
+    bool mustLoadFirst(std::size_t table) const;
     // The new number of a stored stage, as in model/stage_slots.h. Nothing: it is removed.
     std::optional<std::uint32_t> numberOfStage(std::uint32_t stored) const;
     // Whether the frames and checkpoints of a stored stage remain.

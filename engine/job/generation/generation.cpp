@@ -226,6 +226,8 @@ private:
                                                          SenderProgress{{highest[stage]}, {}});
             }
         }
+        for (const StageProgress& one : progress_)
+            next.rounds.awaitTables(one.rounds.loadingTables);
         for (const ShardAssignment& shard : bootstrap.shards)
             if (shard.stage > 0) next.shards[shard.shard].lastN = kFirstStateFrame;
         if (sql::hasShuffle(plan)) next.planHash = sql::hashOfPlan(plan, options_.partitions);

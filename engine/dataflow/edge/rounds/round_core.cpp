@@ -105,7 +105,7 @@ std::uint64_t RoundCore::oldestEnded() const
 
 bool RoundCore::start(Instant now, bool inputIsOver)
 {
-    if (progress_.rounds.isInTransaction || isAlone_) return false;
+    if (!progress_.rounds.mayEndRound() || isAlone_) return false;
     const bool wanted =
         needed_ > started_ && pace_.allowsRound(now, started_ - oldestEnded(), inputIsOver);
     if (!wanted && startedElsewhere_ <= started_) return false;
@@ -263,7 +263,7 @@ bool RoundCore::close()
 
 bool RoundCore::isIdle() const
 {
-    const bool mayStart = !progress_.rounds.isInTransaction && !isAlone_;
+    const bool mayStart = progress_.rounds.mayEndRound() && !isAlone_;
     return oldestEnded() == started_
            && (!mayStart || std::max(needed_, startedElsewhere_) <= started_);
 }

@@ -75,8 +75,7 @@ public:
     // `canWait`: the source keeps its input meanwhile.
     bool overflows(Instant now, bool canWait)
     {
-        if (canWait && !progress_.rounds.isInTransaction && rounds_.pace().isOverdue(now))
-            return true;
+        if (canWait && progress_.rounds.mayEndRound() && rounds_.pace().isOverdue(now)) return true;
         return watermarks_.overflowsFrom(0) || (shuffles_ && shuffles_->isFull());
     }
     // The input is over, and every stage has applied and passed on all its rows.
@@ -84,7 +83,7 @@ public:
     // As of the last advance(), no stage has a row or a due timer.
     bool isQuiet() const
     {
-        if (!finished_ && (!rounds_.isIdle() || progress_.rounds.isInTransaction)) return false;
+        if (!finished_ && (!rounds_.isIdle() || !progress_.rounds.mayEndRound())) return false;
         if (!shuffles_) return progress_.arrivalMs == kNoTime || watermarks_.settled();
         return finished_ || (watermarks_.settled() && shuffles_->isDrained(true));
     }

@@ -30,7 +30,8 @@ void takeCounts(NumberReader& in, StageProgress& progress)
 
 void appendRounds(Bytes& out, const RoundProgress& rounds)
 {
-    appendVarint(out, (rounds.isInTransaction ? 1U : 0U) | (rounds.hasTransactions ? 2U : 0U));
+    appendVarint(out, (rounds.isInTransaction ? 1U : 0U) | (rounds.hasTransactions ? 2U : 0U)
+                          | rounds.loadingTables << 2U);
     appendVarint(out, rounds.reserved);
     appendVarint(out, rounds.layouts.size());
     for (const auto& [stage, layout] : rounds.layouts) {
@@ -53,6 +54,7 @@ RoundProgress takeRounds(NumberReader& in)
     const auto takeSmall = [&in] { return static_cast<std::uint32_t>(takeVarint(in)); };
     const std::uint32_t flags = takeSmall();
     RoundProgress rounds{(flags & 1U) != 0, (flags & 2U) != 0, takeVarint(in)};
+    rounds.loadingTables = flags >> 2U;
     for (std::uint64_t left = takeVarint(in); left > 0 && in.ok(); --left) {
         const std::uint32_t stage = takeSmall();
         rounds.layouts[stage] = in.take<std::uint64_t>();
@@ -66,6 +68,18 @@ RoundProgress takeRounds(NumberReader& in)
 }
 
 }  // namespace
+
+void RoundProgress::awaitTables(SourceSet tables)
+{
+    loadingTables |= tables;
+    hasTransactions = hasTransactions || tables != 0;
+}
+
+void RoundProgress::noteRead(std::span<const InputTime> times)
+{
+    for (std::size_t i = 0; i < times.size(); ++i)
+        if (times[i].isLoaded) loadingTables &= ~(1U << i);
+}
 
 Bytes encodeProgress(const StageProgress& progress)
 {

@@ -6,10 +6,12 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/output.h"
 #include "engine/common/model/stage_snapshot.h"
+#include "engine/connectors/source/input_time.h"
 #include "engine/dataflow/edge/table_counts.h"
 #include "engine/dataflow/shuffle/shuffle_progress.h"
 
 #include <map>
+#include <span>
 
 namespace foreshard {
 
@@ -26,7 +28,12 @@ struct RoundProgress {
     std::uint64_t reserved = 0;    // no later round has been ended in a shuffle
     std::map<std::uint32_t, std::uint64_t> layouts = {};  // a hash of each output stage's shards
     std::vector<OutputRound> boundaries = {};  // the last frames before recent splits and merges
+    SourceSet loadingTables = 0;  // added by an edit; their existing rows are one transaction
 
+    bool mayEndRound() const { return !isInTransaction && loadingTables == 0; }
+    void awaitTables(SourceSet tables);
+    // Call this for every read, in stream order.
+    void noteRead(std::span<const InputTime> times);
     // See Source::Batch::endsInTransaction.
     void noteBlock(bool endsInTransaction)
     {
