@@ -121,7 +121,11 @@ Result<SinkRestore> examineRunRestore(const BackupFlags& flags)
     FS_TRY_STATUS(checkSameSource(request.job->folders.front(), engine));
     request.sinks = sinkSettingsOf(engine).sinks;
     FS_TRY(request.sources, sourceUrisOf(words));
-    return SinkRestore::examine(request);
+    FS_TRY(SinkRestore restore, SinkRestore::examine(request));
+    FS_TRY(const auto bound, boundSinks(*request.job->disks.front(), request.job->folders.front()));
+    if (!bound.empty() || restore.plan().sinks.converging.empty()) return restore;
+    return Error{Errc::kCorrupt, "the backup lists no sink, although its job has written a table"}
+        .withAdvice("use another backup, or omit --sql and use `foreshard resink`");
 }
 
 Status restoreTheRun(const BackupFlags& flags)
@@ -135,7 +139,10 @@ Status restoreTheRun(const BackupFlags& flags)
         return rewound.error().during(step).withAdvice("delete " + flags.data
                                                        + ", and repeat the command");
     sayRestorePlan(sinks.plan());
-    say("the job is restored: continue it with `foreshard run --data " + flags.data
+    const std::string first = sinks.plan().sinks.blocking.empty()
+                                  ? ": "
+                                  : ", but cannot start yet: resolve the sinks above, and ";
+    say("the job is restored" + first + "continue it with `foreshard run --data " + flags.data
         + (flags.sql.empty() ? "` and the job's --sql or flags" : " --sql " + flags.sql + '`'));
     return {};
 }

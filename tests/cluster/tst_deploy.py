@@ -250,6 +250,9 @@ class Deploy(ProgramTest):
         refusal = self.refusal("deploy", self.file_job("x"), "--reprocess")
 
         self.assertRegex(refusal, "has lost rows that the job has read.*--accept-partial")
+        self.append("in.csv", *["c,0"] * 1001)  # its old size
+        self.assertRegex(self.refusal("deploy", self.file_job("x"), "--reprocess"),
+                         "differs from the file that the job has read.*--accept-partial")
         self.assertEqual(self.json("status")["job"]["version"], 1)
 
     def test_a_cluster_starts_with_a_failing_job_so_that_it_can_be_replaced(self):

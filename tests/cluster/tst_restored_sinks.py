@@ -59,9 +59,16 @@ class RestoredSinks(PartitionedTest):
         self.call("verify", "--data", "third")
 
     def test_without_the_flag_no_row_repeats(self):
-        self.restore("second")
+        self.assertIn("cannot start yet", self.restore("second").stderr)
         self.assertIn("resink", self.run_over(5, "second", code=3).stderr)
         self.assertEqual(self.lines(), list(range(50)))
+
+    def test_a_backup_is_not_run_in_place_or_restored_without_its_list_of_sinks(self):
+        self.assertIn("is a backup", self.run_over(0, "backup", code=2).stderr)
+        for path in self.folder.glob("backup/partitions/0/stream.sink*"):
+            path.unlink()
+        self.call("restore", "--from", "backup", "--data", "second", "--sql", "job.sql", code=4)
+        self.assertEqual(self.counted(), 50)
 
     def test_a_table_is_not_set_back_if_the_source_has_lost_the_later_input(self):
         self.orders.client.api("STREAM.PURGE.ORDERS", seq=45)

@@ -132,7 +132,8 @@ RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats)
             standing.isAhead ? "is ahead of the backup: " : "may be ahead of the backup: ";
         if (!lostInput) lostInput = facts.findLostInput();
         if (!lostInput->empty()) {
-            decide(plan.sinks.blocking, ahead + "it cannot be continued, because " + *lostInput);
+            decide(plan.sinks.blocking, ahead + "it cannot be continued, because " + *lostInput
+                                            + "; copy its newer rows before `resink` deletes them");
         } else if (sink.converges && standing.hasEarlierRows && standing.isCertain) {
             decide(plan.sinks.converging, ahead + convergenceOf(sink));
         } else if (blockedStages.contains(sink.stage)) {

@@ -81,4 +81,12 @@ Status refusePartitioned(Disk& disk, const DataDirectory& data)
                                         "or another --data"};
 }
 
+Status refuseBackupFolder(Disk& disk, const DataDirectory& data)
+{
+    if (!disk.readWhole(data.at(kBackupManifest)).ok() || disk.readWhole(data.schema()).ok())
+        return {};
+    return Error{Errc::kInvalid, data.path() + " is a backup, not a data directory"}.withAdvice(
+        "pass it as --from to `foreshard restore` or `foreshard cluster init`");
+}
+
 }  // namespace foreshard

@@ -25,4 +25,8 @@ Status markPartitioned(Disk& disk, const DataDirectory& data);
 // kReadOnly for a marked directory.
 Status refusePartitioned(Disk& disk, const DataDirectory& data);
 
+inline constexpr char kBackupManifest[] = "BACKUP";
+// kInvalid: the folder is a backup, in which a run would start a new, empty job.
+Status refuseBackupFolder(Disk& disk, const DataDirectory& data);
+
 }  // namespace foreshard

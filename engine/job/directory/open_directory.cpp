@@ -121,6 +121,7 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
     const std::string step = "use data directory " + data;
     FS_TRY_STATUS(checkFileLimit(wanted.reserveBytes).during(step));
     if (!wanted.cluster) FS_TRY_STATUS(refusePartitioned(disk, data));
+    FS_TRY_STATUS(refuseBackupFolder(disk, data));
     FS_TRY_STATUS(prepareDataFormat(data, wanted.log));
     // A worker's node may already be using the disk.
     const bool isDiskReady = disk.repository() != nullptr;

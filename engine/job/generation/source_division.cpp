@@ -74,7 +74,8 @@ Result<std::vector<SourcePosition>> positionsBySource(const StreamSchema& schema
     all.cursor = Bytes(withoutRowOrigins(all.cursor));
     if (schema.sources.empty()) return std::vector{all};
     std::vector<SourcePosition> positions(schema.sources.size());
-    if (!isInterleaved(all.cursor)) return positions;
+    if (!isInterleaved(all.cursor) && (all.cursor.empty() || positions.size() == 1))
+        return positions;
     FS_TRY(const auto cursors, readSourceCursors(all.cursor, positions.size()));
     std::ranges::transform(cursors, positions.begin(), &SourceCursor::position);
     return positions;

@@ -9,7 +9,7 @@ namespace foreshard {
 // From the position in the log of one of a job's `partitions`.
 Result<SourceCursor> positionInShare(const SourcePosition& logged, std::size_t partitions);
 
-// One for each of the job's sources. Several that are all files have empty positions.
+// One for each of the job's sources. Several that are all files have no record offsets.
 Result<std::vector<SourcePosition>> positionsBySource(const StreamSchema& schema,
                                                       SourcePosition all);
 

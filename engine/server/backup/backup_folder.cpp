@@ -23,7 +23,6 @@
 namespace foreshard {
 namespace {
 
-constexpr char kManifest[] = "BACKUP";
 constexpr char kManifestMagic[] = "foreshard-backup";
 constexpr std::uint32_t kBackupVersion = 1;
 constexpr std::uint64_t kEmbeddedId = 1;
@@ -103,7 +102,7 @@ DataDirectory backupPartition(const std::string& path, std::uint32_t partition)
 
 Result<SavedJob> SavedJob::open(const std::string& path)
 {
-    const std::string file = DataDirectory(path).at(kManifest);
+    const std::string file = DataDirectory(path).at(kBackupManifest);
     const Result<Bytes> text = PosixDisk().readWhole(file);
     if (!text.ok())
         return text.error().code == Errc::kNotFound ? openStoppedRun(path) : text.error();
@@ -152,10 +151,10 @@ Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint6
     for (std::uint32_t i = 0; status.ok() && (i == 0 || i < partitions); ++i)
         status = checkRestorable(backupPartition(path, i));
     if (status.ok())
-        status = disk.writeWhole(folder.at(kManifest), std::string(kManifestMagic) + ' '
-                                                           + std::to_string(kBackupVersion) + ' '
-                                                           + std::to_string(partitions) + ' '
-                                                           + std::to_string(sinkStream) + '\n');
+        status = disk.writeWhole(folder.at(kBackupManifest),
+                                 std::string(kManifestMagic) + ' ' + std::to_string(kBackupVersion)
+                                     + ' ' + std::to_string(partitions) + ' '
+                                     + std::to_string(sinkStream) + '\n');
     if (!status.ok()) static_cast<void>(removeTree(folder.at("partitions")));
     FS_TRY_STATUS(disk.remove(folder.lock()));
     return status;

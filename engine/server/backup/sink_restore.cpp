@@ -21,7 +21,6 @@
 #include "engine/server/partition/partition_copies.h"
 
 #include <algorithm>
-#include <filesystem>
 
 namespace foreshard {
 namespace {
@@ -46,22 +45,6 @@ Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& 
         sink.parts.push_back(*part);
     }
     return sink;
-}
-
-// Of a single file. A missing one may be on another machine.
-bool hasFileChanged(const StreamSchema& schema, std::size_t source, const SourcePosition& position)
-{
-    const Result<SourceUri> uri = parseSourceUri(sourceText(schema, source));
-    std::error_code unknown;
-    if (!uri.ok() || uri->kind != SourceKind::kFile || !position.cursor.empty()
-        || !std::filesystem::is_regular_file(uri->path, unknown))
-        return false;
-    PosixDisk disk;
-    SourceHelp help;
-    if (!schema.sources.empty()) help.only = source;
-    const auto reader = openSource(schema, disk, position, 0, nullptr, false, help);
-    return !reader.ok()
-           && (reader.error().code == Errc::kGap || reader.error().code == Errc::kStale);
 }
 
 std::string findLostInput(const StreamSchema& schema, const std::vector<std::string>& uris,

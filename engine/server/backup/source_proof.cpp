@@ -1,8 +1,12 @@
 #include "engine/server/backup/source_proof.h"
 
+#include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/format/source_uri.h"
 #include "engine/job/generation/source_division.h"
 
+#include <filesystem>
 #include <thread>
 
 namespace foreshard {
@@ -22,6 +26,21 @@ Result<std::vector<SourcePosition>> jointPositions(const StreamSchema& schema,
     }
     FS_TRY(shares, divideSources(schema, shares, 1));
     return positionsBySource(schema, shares.front().position);
+}
+
+bool hasFileChanged(const StreamSchema& schema, std::size_t source, const SourcePosition& position)
+{
+    const Result<SourceUri> uri = parseSourceUri(sourceText(schema, source));
+    std::error_code unknown;
+    if (!uri.ok() || uri->kind != SourceKind::kFile || !position.cursor.empty()
+        || !std::filesystem::is_regular_file(uri->path, unknown))
+        return false;
+    PosixDisk disk;
+    SourceHelp help;
+    if (!schema.sources.empty()) help.only = source;
+    const auto reader = openSource(schema, disk, position, 0, nullptr, false, help);
+    return !reader.ok()
+           && (reader.error().code == Errc::kGap || reader.error().code == Errc::kStale);
 }
 
 Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,

@@ -1,6 +1,6 @@
 #pragma once
-// Proves that a broker still has the input from a position on. That position has the checksum of
-// the last message of each input partition, so a recreated topic is recognized. Calls block.
+// Proves that a source is still the one that was read. A position has the hash of a file's bytes,
+// or the checksum of the last message of each input partition. Calls block.
 #include "engine/connectors/source/source_doors.h"
 
 namespace foreshard {
@@ -8,6 +8,9 @@ namespace foreshard {
 // How far all partitions together have read each source, from the positions in their logs.
 Result<std::vector<SourcePosition>> jointPositions(const StreamSchema& schema,
                                                    const std::vector<SourcePosition>& logged);
+
+// Of a single file. False for a missing one, which may be on another machine.
+bool hasFileChanged(const StreamSchema& schema, std::size_t source, const SourcePosition& position);
 
 // False: messages were deleted. kStale: they were replaced. kUnavailable after `timeout`.
 Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,

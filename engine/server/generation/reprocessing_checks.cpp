@@ -75,7 +75,8 @@ Result<ReadPositions> readPositionsOf(const ClusterBackup& cluster)
     FS_TRY(const std::vector<SourcePosition> joint, jointPositions(schema, logged));
     ReadPositions positions;
     for (std::size_t i = 0; i < joint.size(); ++i)
-        if (joint[i].nextOffset > 0) positions[sourceText(schema, i)] = joint[i];
+        if (joint[i].nextOffset > 0 || joint[i].byte > 0)
+            positions[sourceText(schema, i)] = joint[i];
     return positions;
 }
 
@@ -131,14 +132,19 @@ bool isShorterThanRead(const NextGeneration& next, const std::string& source,
               });
 }
 
-MissingInput findMissingRows(const NextGeneration& next, const std::string& source,
-                             const SourceUri& uri)
+MissingInput findMissingRows(const NextGeneration& next, const StreamSchema& schema,
+                             std::size_t source, const SourceUri& uri, LazyPositions& read)
 {
     std::error_code unknown;
     if (!std::filesystem::is_regular_file(uri.path, unknown) || next.words.follow)
         return {"may have lost files"};
-    if (!isShorterThanRead(next, source, uri.path)) return {};
-    return {"has lost rows that the job has read", true};
+    const std::string& address = sourceText(schema, source);
+    if (isShorterThanRead(next, address, uri.path))
+        return {"has lost rows that the job has read", true};
+    if (!read) read = readPositionsOf(next.cluster);
+    const SourcePosition* const position = read->ok() ? positionIn(**read, address) : nullptr;
+    if (position == nullptr || !hasFileChanged(schema, source, *position)) return {};
+    return {"differs from the file that the job has read", true};
 }
 
 // A temporal join needs the earlier versions of a database's rows, which no snapshot has.
@@ -157,8 +163,7 @@ Result<MissingInput> findMissingInput(const NextGeneration& next, const StreamSc
 {
     FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, source)));
     FS_TRY_STATUS(checkFileExists(next, uri));
-    if (uri.kind == SourceKind::kFile)
-        return findMissingRows(next, sourceText(schema, source), uri);
+    if (uri.kind == SourceKind::kFile) return findMissingRows(next, schema, source, uri, read);
     if (uri.kind != SourceKind::kServer)
         return cannotReprocess("only brokers and files can be read again");
     if (uris[source].starts_with(kDatabaseLogPrefix)) {
