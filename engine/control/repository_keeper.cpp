@@ -97,9 +97,13 @@ void RepositoryKeeper::listed(const Result<std::vector<std::string>>& names)
         const Instant since = known == before.end() ? now : known->second;
         garbageSince_.emplace_hint(garbageSince_.end(), name, since);
         if (now - since >= kGrace) due.push_back(name);
-        if (due.size() == kRemovedAtOnce) removeLater(std::exchange(due, {}));
     }
-    if (!due.empty()) removeLater(std::move(due));
+    // The names are sorted by shard, so consecutive runs would give one thread all large objects.
+    std::vector<std::vector<std::string>> tasks((due.size() + kRemovedAtOnce - 1) / kRemovedAtOnce);
+    for (std::size_t i = 0; i < due.size(); ++i)
+        tasks[i % tasks.size()].push_back(std::move(due[i]));
+    for (std::vector<std::string>& task : tasks)
+        removeLater(std::move(task));
 }
 
 void RepositoryKeeper::removeLater(std::vector<std::string> names)

@@ -15,7 +15,8 @@ from partitioned import NatsOrders, PartitionedTest
 from program import PROGRAM
 from trials import asked, tell
 
-JOB = """CREATE TABLE t (buyer BIGINT, shop BIGINT, cents BIGINT) WITH (uri = '{uri}');
+JOB = """CREATE TABLE t (buyer BIGINT, shop BIGINT, cents BIGINT, note TEXT)
+    WITH (uri = '{uri}');
 CREATE TABLE shops WITH (connector = 'sqlite', path = '{folder}/out.db');
 CREATE MATERIALIZED VIEW buyers AS SELECT buyer, count(*) AS n FROM t GROUP BY buyer;
 INSERT INTO shops SELECT shop, sum(cents) AS cents FROM t WHERE cents >= {least} GROUP BY shop;"""
@@ -37,7 +38,8 @@ class SteadyInput(PartitionedTest):
     def send(self, padding):
         draw, link, due = random.Random(1), self.orders.client.socket, time.monotonic()
         rows = [json.dumps({"buyer": draw.randrange(10_000), "shop": n % 20, "cents": n % 100,
-                            "note": draw.randbytes(padding // 2).hex()}) for n in range(60_000)]
+                            "note": draw.randbytes(padding // 2).hex()})
+                for n in range(max(6000, 6 * self.rate))]
         messages = [f"PUB orders.{n % 3} {len(row)}\r\n{row}\r\n".encode()
                     for n, row in enumerate(rows)]
         while count := self.rate // 10:
@@ -109,6 +111,11 @@ class Overload(SteadyInput):
 
 
 class Storage(SteadyInput):
+    def job(self, least):
+        """Wide rows in the shuffles and checkpoints reach every bound within minutes."""
+        return super().job(least) + """CREATE MATERIALIZED VIEW notes AS
+            SELECT buyer % 400 AS k, count(*) AS n, max(note) AS note FROM t GROUP BY 1;"""
+
     def mebibytes(self):
         """Of each machine, and of the broker's internal streams."""
         streams = self.orders.server.client().api("STREAM.LIST")["streams"]
@@ -118,10 +125,10 @@ class Storage(SteadyInput):
                                       if one["config"]["name"] != "ORDERS") >> 20]
 
     def test_the_disks_and_the_internal_streams_level_off(self):
-        self.begin(self.hosts(3), asked("RATE", 10_000), padding=400)
+        self.begin(self.hosts(3), asked("RATE", 400), padding=8000)
         tell(self.running()["retained_input_max"])
         samples = []
-        for minute in range(1, asked("MINUTES", 30) + 1):
+        for minute in range(1, asked("MINUTES", 9) + 1):
             time.sleep(60)
             self.orders.server.client().api("STREAM.PURGE.ORDERS", keep=120 * self.rate)
             samples.append(self.mebibytes())

@@ -3,6 +3,7 @@
 #include "engine/cluster/membership/cluster_rules.h"
 #include "engine/cluster/partition/log/default_history.h"
 #include "engine/connectors/format/source_kinds.h"
+#include "engine/storage/checkpoint/checkpoint_store.h"
 
 namespace foreshard {
 
@@ -28,7 +29,11 @@ std::string StorageBounds::describe(const Roster& roster) const
     std::string text =
         "besides its state, each partition keeps " + amount(diskBytes) + " on its machine";
     if (!roster.replica.empty()) text += ", and " + amount(logBytes) + " in the broker";
-    return diskBytes > 0 || isLimitedByAge ? text : text + ": set retain-bytes to limit that";
+    if (diskBytes == 0 && !isLimitedByAge) text += ": set retain-bytes to limit that";
+    if (roster.replica.empty()) return text;
+    return text + "\nits machine also caches up to "
+           + std::to_string(CheckpointStore::kCacheBytes >> 20U)
+           + " MiB of checkpoints, and copies up to 2 GiB of recent writes to repair the broker";
 }
 
 }  // namespace foreshard

@@ -285,6 +285,23 @@ private Q_SLOTS:
         QVERIFY(rig.kept.objects.empty());
     }
 
+    void backlogOfEachShard_isSharedByTheRemovingThreads()
+    {
+        KeeperRig rig;
+        for (const std::uint32_t shard : {0U, 1U}) {
+            for (std::uint32_t n = 1; n <= 256; ++n)
+                rig.put(listing(shard, n).info);
+            rig.list(listing(shard, 257).info);
+        }
+        for (int i = 0; i < 200 && rig.kept.work.size() < 2; ++i)
+            rig.pass(250ms);
+        QCOMPARE(rig.kept.work.size(), std::size_t{2});
+        rig.kept.work.pop_back();
+        rig.pass(250ms);
+        const auto isOfShard0 = [](const auto& one) { return one.first.starts_with("0-"); };
+        QCOMPARE(std::ranges::count_if(rig.kept.objects, isOfShard0), 128);
+    }
+
     // The log stands still, as that of a leader that was deposed.
     void whatIsListed_orMayBeBySomeSuccessor_stays()
     {
