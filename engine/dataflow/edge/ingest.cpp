@@ -56,7 +56,8 @@ std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
 {
     constexpr std::uint64_t kFrameOverheadBytes = 256;
     const std::uint64_t shards = std::min(routing.sharder->highestShard().value, kSlotCount) + 1;
-    return options.batchBytes + shards * kFrameOverheadBytes;
+    // A flag-defined job adds each record's key and header, which can outweigh a short record.
+    return options.batchBytes * (routing.stages == nullptr ? 3 : 1) + shards * kFrameOverheadBytes;
 }
 
 // An edge polls less often the longer its source has been quiet, and a partition from the start.
