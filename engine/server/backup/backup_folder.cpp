@@ -191,8 +191,8 @@ Status copyEmbeddedRepository(const DataDirectory& from, const DataDirectory& to
     FS_TRY_STATUS(linkTree(disk, from.at(kEmbeddedFolder), to.at(kEmbeddedFolder)));
     StrandThread strand("fs-upload");
     FS_TRY(const auto repository, openRepository(embeddedUri(to), kEmbeddedId));
-    for (auto& [name, content] : added)
-        FS_TRY_STATUS(putAndWait(*repository, strand, name, std::move(content)));
+    for (auto& object : added)
+        FS_TRY_STATUS(putAndWait(*repository, strand, object.first, std::move(object.second)));
     return bindEmbeddedRepository(to);
 }
 

@@ -50,7 +50,7 @@ Status seedFromSavepoint(const GenerationWork& preparation)
         std::launch::async, [&] { return requestLastCheckpoints(stop, job, needsCheckpoints); });
     const Status seeded = seedCluster(job, next.words, next.roster, {}, next.cluster.patience);
     needsCheckpoints = false;
-    FS_TRY_STATUS(seeded);
+    if (!seeded.ok()) return seeded.error();
     requested.wait();
     crashPoint("change.built");
     return fenceGeneration(stop.here.roster, cut);
