@@ -6,6 +6,7 @@ import os
 import shutil
 import signal
 import sqlite3
+import time
 import unittest
 from unittest import mock
 
@@ -411,8 +412,12 @@ class LoadingTables(EditTest):
         self.add_alerts(self.stream())
         self.client.publish("known", *self.ROWS[-300:])
         self.start(*self.job(pieces=PIECES), "--rate", "1000")
-        self.wait_for(lambda: self.client.publish("known", *self.ROWS[:100]) or self.alerts())
-        self.assertEqual(self.alerts(), ["insert,b"])
+
+        def alerts_after_more_rows():
+            self.client.publish("known", *self.ROWS[:300])
+            time.sleep(0.15)
+            return self.alerts()
+        self.assertEqual(self.wait_for(alerts_after_more_rows), ["insert,b"])
 
     def test_an_empty_stream_is_loaded(self):
         self.add_alerts(self.stream())
