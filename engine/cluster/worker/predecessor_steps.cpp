@@ -24,6 +24,8 @@ bool listsLine(const Bytes& list, const std::string& line)
     return ('\n' + list).find('\n' + line + '\n') != Bytes::npos;
 }
 
+Error notEmptiedYet() { return {Errc::kBusy, "partition 0 has not emptied the sink yet"}; }
+
 }  // namespace
 
 Status PredecessorSteps::fenceLogs(Random& random)
@@ -103,8 +105,15 @@ Status PredecessorSteps::emptyPart(const SinkUri& sink, std::uint32_t partition)
 {
     const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster_), partition);
     FS_TRY(const std::uint64_t found, streamIn(own));
+    // The previous job may have written nothing from this partition, but partition 0 still deletes
+    // all rows of the table.
+    if (found == 0 && own.partition != 0 && sink.kind == SinkKind::kDatabase) {
+        FS_TRY(const auto first, streamIn(sinkOfPartition(sink, sinkClusterOf(roster_), 0)));
+        if (first != partitionStream(sinkClusterOf(roster_), 0) && isReplaced(first, 0))
+            return notEmptiedYet();
+    }
     if (!isReplaced(found, partition)) return {};
-    if (own.partition != 0) return Error{Errc::kBusy, "partition 0 has not emptied the sink yet"};
+    if (own.partition != 0) return notEmptiedYet();
     // A table is left to a stream that nothing writes, so that a replaced worker which arrives here
     // late cannot delete its successor's rows. A file has a lock.
     const std::uint32_t heir = sink.kind == SinkKind::kFile ? partition : PartitionShare::kCountMax;
