@@ -61,6 +61,20 @@ class PartitionParquet(GenerationTest):
         self.machines[0].call("resink")
         assert_folder(self, self.out, order_rows(self.sent)[50:])
 
+    def test_a_replaced_file_is_not_reprocessed_without_confirmation(self):
+        path = self.folder / "in.parquet"
+        query = f"CREATE TABLE t WITH (path = '{path}'); SELECT DISTINCT n, shop, total FROM t"
+        write_file(path, orders(range(100)))
+        self.start_cluster("--replica", f"jetstream:nats://{NatsServer(self).address}",
+                           roles=("edge",), partitions=1, query=query, sink=self.sink)
+        self.await_rows(order_rows(100))
+        self.assertNotIn("differs", str(self.change("--reprocess", "--dry-run")))
+
+        write_file(path, orders(range(100, 300)))
+
+        self.assertIn("differs from the file", self.change("--reprocess", check=False).stderr)
+        self.await_rows(order_rows(100))
+
     @unittest.skipUnless(os.environ.get("FORESHARD_OLD"), "FORESHARD_OLD must name release 0.4.0")
     def test_the_staging_logs_move_only_after_the_last_machine_is_upgraded(self):
         self.program = os.path.abspath(os.environ["FORESHARD_OLD"])

@@ -4,6 +4,7 @@
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/source_uri.h"
+#include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/job/generation/source_division.h"
 
 #include <filesystem>
@@ -14,6 +15,19 @@ namespace {
 
 // A feed reports a loss with its first look at the broker.
 constexpr Nanos kLossShowsWithin = 500ms;
+
+// The mark has the checksum of the file's footer.
+bool hasParquetFileChanged(const std::string& uri, BytesView cursor)
+{
+    Result<ParquetDataset> dataset = ParquetDataset::open(uri);
+    if (cursor.empty() || !dataset.ok()) return false;
+    const auto files = dataset->list();
+    auto [number, mark] = FileLedger::currentOf(cursor);
+    if (!files.ok() || files->size() != 1) return true;
+    mark.file.path = files->front().path;
+    mark.file.size = files->front().size;
+    return !dataset->use(number, mark).ok();
+}
 
 }  // namespace
 
@@ -32,9 +46,12 @@ bool hasFileChanged(const StreamSchema& schema, std::size_t source, const Source
 {
     const Result<SourceUri> uri = parseSourceUri(sourceText(schema, source));
     std::error_code unknown;
-    if (!uri.ok() || uri->kind != SourceKind::kFile || !position.cursor.empty()
+    if (!uri.ok() || uri->kind != SourceKind::kFile
         || !std::filesystem::is_regular_file(uri->path, unknown))
         return false;
+    if (uri->isColumnar())
+        return hasParquetFileChanged(sourceText(schema, source), position.cursor);
+    if (!position.cursor.empty()) return false;
     PosixDisk disk;
     SourceHelp help;
     if (!schema.sources.empty()) help.only = source;

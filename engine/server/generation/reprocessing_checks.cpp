@@ -132,19 +132,24 @@ bool isShorterThanRead(const NextGeneration& next, const std::string& source,
               });
 }
 
-MissingInput findMissingRows(const NextGeneration& next, const StreamSchema& schema,
-                             std::size_t source, const SourceUri& uri, LazyPositions& read)
+Result<MissingInput> findMissingRows(const NextGeneration& next, const StreamSchema& schema,
+                                     std::size_t source, const SourceUri& uri, LazyPositions& read)
 {
     std::error_code unknown;
     if (!std::filesystem::is_regular_file(uri.path, unknown) || next.words.follow)
-        return {"may have lost files"};
+        return MissingInput{"may have lost files"};
     const std::string& address = sourceText(schema, source);
     if (isShorterThanRead(next, address, uri.path))
-        return {"has lost rows that the job has read", true};
-    if (!read) read = readPositionsOf(next.cluster);
-    const SourcePosition* const position = read->ok() ? positionIn(**read, address) : nullptr;
-    if (position == nullptr || !hasFileChanged(schema, source, *position)) return {};
-    return {"differs from the file that the job has read", true};
+        return MissingInput{"has lost rows that the job has read", true};
+    const Result<ReadPositions>& positions =
+        read ? *read : read.emplace(readPositionsOf(next.cluster));
+    if (!positions.ok() && positions.error().code == Errc::kUnavailable) return positions.error();
+    if (!positions.ok())
+        return MissingInput{
+            "may have lost rows that the job has read (" + positions.error().message + ')', true};
+    const SourcePosition* const position = positionIn(*positions, address);
+    if (position == nullptr || !hasFileChanged(schema, source, *position)) return MissingInput{};
+    return MissingInput{"differs from the file that the job has read", true};
 }
 
 // A temporal join needs the earlier versions of a database's rows, which no snapshot has.
