@@ -106,8 +106,8 @@ Status PredecessorSteps::emptyPart(const SinkUri& sink, std::uint32_t partition)
     const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster_), partition);
     FS_TRY(const std::uint64_t found, streamIn(own));
     // The previous job may have written nothing from this partition, but partition 0 still deletes
-    // all rows of the table.
-    if (found == 0 && own.partition != 0 && sink.kind == SinkKind::kDatabase) {
+    // all rows of the table or folder.
+    if (found == 0 && own.partition != 0) {
         FS_TRY(const auto first, streamIn(sinkOfPartition(sink, sinkClusterOf(roster_), 0)));
         if (first != partitionStream(sinkClusterOf(roster_), 0) && isReplaced(first, 0))
             return notEmptiedYet();
