@@ -2,7 +2,9 @@
 
 #include "engine/cluster/membership/cluster_rules.h"
 #include "engine/cluster/partition/log/default_history.h"
+#include "engine/cluster/partition/log/partition_log.h"
 #include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/repository/copies/copied_repository.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 
 namespace foreshard {
@@ -31,9 +33,12 @@ std::string StorageBounds::describe(const Roster& roster) const
     if (!roster.replica.empty()) text += ", and " + amount(logBytes) + " in the broker";
     if (diskBytes == 0 && !isLimitedByAge) text += ": set retain-bytes to limit that";
     if (roster.replica.empty()) return text;
+    const std::uint64_t copiedBytes = kCopySegmentsMax * PartitionLogOptions{}.copySegmentBytes
+                                      + CopiedRepository::Options{}.bytesMax;
     return text + "\nits machine also caches up to "
            + std::to_string(CheckpointStore::kCacheBytes >> 20U)
-           + " MiB of checkpoints, and copies up to 2 GiB of recent writes to repair the broker";
+           + " MiB of checkpoints, and copies up to " + std::to_string(copiedBytes >> 20U)
+           + " MiB of recent writes to repair the broker";
 }
 
 }  // namespace foreshard

@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/log/tail_copy.h"
 
+#include "engine/cluster/partition/log/default_history.h"
 #include "engine/cluster/partition/log/tail_records.h"
 #include "engine/common/base/mutant.h"
 
@@ -8,7 +9,6 @@ namespace {
 
 constexpr Nanos kCopyKeptFor = 5min;  // JetStream syncs every two minutes
 constexpr std::uint64_t kCopySegmentsMin = 8;
-constexpr std::uint64_t kCopySegmentsMax = 256;
 
 }  // namespace
 
