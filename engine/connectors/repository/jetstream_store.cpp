@@ -135,7 +135,10 @@ public:
     // The manifest first: what is left in between is no object.
     Status remove(const std::string& name) override
     {
-        FS_TRY(const NatsMessage manifest, last(manifestOf(name)));
+        FS_TRY(NatsMessage manifest, readDirectly(manifestOf(name)));
+        if (!manifest) {
+            FS_TRY(manifest, last(manifestOf(name)));
+        }
         if (manifest) {
             FS_TRY_STATUS(erase(manifest));
             const auto size = NumberReader(payloadOf(manifest)).take<std::uint64_t>();
@@ -162,14 +165,21 @@ private:
         return allowsDirect_ && std::chrono::steady_clock::now() >= directAgain_;
     }
 
-    // A small object is all in its manifest. With one replica, any server is the leader.
-    Result<NatsMessage> readManifest(const std::string& name)
+    // With one replica, any server is the leader. Null: ask the leader.
+    Result<NatsMessage> readDirectly(const std::string& subject)
     {
         FS_TRY_STATUS(connect());
         if (hasOneReplica_ && readsDirectly()) {
-            if (Result<NatsMessage> direct = fromAnyServer(manifestOf(name)); direct.ok())
-                return direct;
+            if (Result<NatsMessage> direct = fromAnyServer(subject); direct.ok()) return direct;
         }
+        return NatsMessage();
+    }
+
+    // A small object is all in its manifest.
+    Result<NatsMessage> readManifest(const std::string& name)
+    {
+        FS_TRY(NatsMessage direct, readDirectly(manifestOf(name)));
+        if (direct) return direct;
         return surelyLast(manifestOf(name));
     }
 
