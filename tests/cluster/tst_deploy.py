@@ -255,6 +255,45 @@ class Deploy(ProgramTest):
                          "differs from the file that the job has read.*--accept-partial")
         self.assertEqual(self.json("status")["job"]["version"], 1)
 
+    def test_the_second_of_two_files_is_compared_with_what_the_job_has_read(self):
+        self.append("a.csv", "shop,n", "a,0")
+        self.append("b.csv", "shop,n", *["b,0"] * 1000)
+        self.up("rate = 4")
+        for name in ("sum", "max"):
+            self.append(f"{name}.sql", *(f"""
+                CREATE TABLE {table} (shop TEXT, n BIGINT)
+                    WITH (path = '{self.folder}/{table}.csv');
+                CREATE MATERIALIZED VIEW of_{table} AS
+                    SELECT shop, {name}(n) FROM {table} GROUP BY shop;""" for table in "ab"))
+        self.ctl("job", "deploy", "sum.sql")
+        self.wait_for(lambda: "b,0" in self.call("results", "--data", self.cluster / "m0",
+                                                 "--view", "of_b").stdout)
+        self.append("new.csv", "shop,n", *["c,1"] * 1000)
+        (self.folder / "new.csv").replace(self.folder / "b.csv")
+
+        refusal = self.refusal("deploy", "max.sql", "--reprocess")
+
+        self.assertIn("b.csv differs from the file", refusal)
+        self.assertNotIn("a.csv", refusal)
+
+    def test_a_new_table_whose_broker_fails_before_it_is_loaded_can_be_removed(self):
+        other = NatsOrders(self, inputs=1, keyed=False)
+        other.send(20_000)
+        self.up("rate = 100")
+        self.ctl("job", "deploy", self.job())
+        self.assert_sink(sum)
+        self.ctl("job", "deploy", self.job(more=f"""
+            CREATE TABLE u (shop TEXT) WITH (uri = '{other.uri}');
+            CREATE MATERIALIZED VIEW unknown AS SELECT DISTINCT t.shop FROM t
+                LEFT JOIN u ON u.shop = t.shop WHERE u.shop IS NULL"""))
+        other.server.kill()
+        self.await_partitions(lambda row: row["state"] == "failing")
+
+        self.ctl("job", "deploy", self.job(), "--reprocess")
+
+        self.orders.send(5)
+        self.assert_sink(sum)
+
     def test_a_cluster_starts_with_a_failing_job_so_that_it_can_be_replaced(self):
         self.append("in.csv", "shop,n", "a,1", "a,2")
         self.up()

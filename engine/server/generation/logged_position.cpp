@@ -1,7 +1,7 @@
 #include "engine/server/generation/logged_position.h"
 
+#include "engine/job/archive/archive.h"
 #include "engine/job/archive/proof_range.h"
-#include "engine/job/generation/saved_partition.h"
 
 namespace foreshard {
 
@@ -9,15 +9,22 @@ Result<LoggedPosition> LoggedPosition::ofDirectory(const std::string& path)
 {
     PosixDisk disk;
     FS_TRY(StreamSchema schema, schemaOf(disk, path));
-    FS_TRY(const SavedPartition saved, SavedPartition::open(disk, path));
-    return LoggedPosition{std::move(schema), saved.position()};
+    LoggedPosition logged{std::move(schema), {}};
+    FS_TRY(const auto boxes, disk.list(DataDirectory(path).boxes()));
+    if (boxes.empty()) return logged;
+    FS_TRY(const Archive archive, Archive::open(disk, path));
+    if (const auto& entry = archive.lastFrame()) {
+        FS_TRY(const Frame last, archive.read(*entry));
+        logged.position = last.header.sourceAfter;
+    }
+    return logged;
 }
 
 Result<LoggedPosition> LoggedPosition::ofPartition(const ClusterBackup& cluster,
                                                    std::uint32_t partition)
 {
     FS_TRY(const PartitionCopy copy, restoreCopy(cluster.folder, cluster.here.roster, cluster.words,
-                                                 partition, Reading::kState));
+                                                 partition, Reading::kPosition));
     return ofDirectory(copy.path);
 }
 

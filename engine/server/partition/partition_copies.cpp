@@ -76,8 +76,9 @@ Status restorePartition(const MachineFolder& folder, const Roster& roster, RunWo
                         std::optional<std::uint64_t> lastBatch)
 {
     const std::uint32_t partition = into.partition;
-    const auto depth =
-        reading == Reading::kState ? RestoreDepth::kRecovery : RestoreDepth::kHistory;
+    const auto depth = reading == Reading::kPosition ? RestoreDepth::kPosition
+                       : reading == Reading::kState  ? RestoreDepth::kRecovery
+                                                     : RestoreDepth::kHistory;
     words.data = into.path;
     FS_TRY(const EngineHostOptions options, partitionOptions(words, roster, partition));
     PosixDisk disk;

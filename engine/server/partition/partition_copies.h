@@ -17,6 +17,7 @@ struct PartitionCopy {
 };
 
 enum class Reading : std::uint8_t {
+    kPosition,
     kState,
     kRecords
 };

@@ -116,9 +116,11 @@ BoxRestore::BoxRestore(const RestoreContext& context, const Summary& summary,
     if (start_ == nullptr) return;
     if (context.copy != RestoreDepth::kHistory && context.copy != RestoreDepth::kLogged)
         wanted_ = floors_.restored;
+    if (context.copy == RestoreDepth::kPosition) wanted_ = summary.end.frames;
     start_ = summary.startFor(wanted_);
     if (start_ == nullptr) start_ = &summary.marks.front();
-    if (context.options.keepsHistory && context.copy != RestoreDepth::kRecovery) {
+    if (context.options.keepsHistory && context.copy != RestoreDepth::kRecovery
+        && context.copy != RestoreDepth::kPosition) {
         while (start_ != &summary.marks.front()
                && summary.end.bytes - std::prev(start_)->bytes <= kRestoredHistoryBytes)
             --start_;
@@ -187,6 +189,7 @@ bool BoxRestore::isWanted(const LoggedBatch& batch) const
 // One shard with few records and an old checkpoint must not cause all later input to be read again.
 bool BoxRestore::rebuilds(const LoggedBatch& batch) const
 {
+    if (context_.copy == RestoreDepth::kPosition) return false;
     const Offset later = summary_.end.nextOffset - batch.headers.front().sourceAfter.nextOffset;
     if (context_.copy == RestoreDepth::kLogged || later > context_.options.rereadRecordsMax)
         return !batch.cut.empty() && anyAbove(batch, batch.cutFrames(), floors_.restored);

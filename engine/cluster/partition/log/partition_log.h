@@ -102,6 +102,7 @@ enum class RestoreDepth : std::uint8_t {
     kRecovery,  // what a new owner would restore
     kHistory,   // all that the log and the source's broker retain
     kLogged,    // all that the log retains, without the cuts that checkpoints cover
+    kPosition,  // only the source position, for which no source has to answer
     kBoxes      // only the buffer boxes, which a later restore of the directory continues
 };
 
