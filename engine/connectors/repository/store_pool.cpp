@@ -42,12 +42,13 @@ public:
     {
     }
 
-    // std::system_error when there are too many threads.
-    void start()
+    // False: there are too many threads.
+    bool start()
     {
-        const std::lock_guard lock(mutex_);
-        startThread(putters_, 0);
-        startThread(workers_, 0);
+        std::unique_lock lock(mutex_);
+        startThread(putters_, 0, lock);
+        startThread(workers_, 0, lock);
+        return !putters_.running.empty() && !workers_.running.empty();
     }
 
     // Afterwards nothing is posted to any strand.
@@ -77,7 +78,7 @@ public:
         }
         waitingBytes_ += sizeOf(data);
         puts_.push_back({name, std::move(data), &strand, std::move(done)});
-        dispatch(putters_, puts_.size());
+        putters_.wake.notify_one();
     }
 
     Result<Bytes> get(const std::string& name) override
@@ -107,7 +108,7 @@ public:
     {
         const std::lock_guard lock(mutex_);
         work_.emplace_back(std::move(work), &strand);
-        dispatch(workers_, work_.size());
+        workers_.wake.notify_one();
     }
 
     std::string trouble() const override
@@ -129,35 +130,45 @@ private:
 
         std::vector<std::thread> slots;
         std::set<std::size_t> running;
+        std::set<std::size_t> starting;
         std::size_t waiting = 0;
         std::condition_variable wake;
     };
 
-    // REQUIRES: the lock, as do the next two.
-    void startThread(Threads& group, std::size_t slot)
+    // Releases the lock meanwhile: no thread can start while a library such as LibTorch is opened.
+    void startThread(Threads& group, std::size_t slot, std::unique_lock<std::mutex>& lock)
     {
-        if (group.slots[slot].joinable()) group.slots[slot].join();
         const auto serve = [self = shared_from_this(), &group, slot] {
-            if (&group == &self->putters_) useBackgroundPriority();
+            // The other threads inherit the priority.
+            if (&group == &self->putters_ && slot == 0) useBackgroundPriority();
             &group == &self->putters_ ? self->servePuts(slot) : self->serveWork(slot);
-            const std::lock_guard lock(self->mutex_);
+            const std::lock_guard ending(self->mutex_);
             group.running.erase(slot);
             self->ends_.notify_all();
         };
-        group.slots[slot] = startHelperThread("fs-repository", serve);
+        std::thread thread = std::move(group.slots[slot]);
         group.running.insert(slot);
+        group.starting.insert(slot);
+        lock.unlock();
+        if (thread.joinable()) thread.join();
+        try {
+            thread = startHelperThread("fs-repository", serve);
+        } catch (const std::system_error&) {
+            thread = {};  // the running threads serve the queue
+        }
+        lock.lock();
+        group.starting.erase(slot);
+        if (!thread.joinable()) group.running.erase(slot);
+        if (thread.joinable() && ending_) thread.detach();
+        if (!ending_) group.slots[slot] = std::move(thread);
     }
 
-    void dispatch(Threads& group, std::size_t queued)
+    // A thread calls this before each task, so that the pool's users never start a thread.
+    void keepSpareThread(Threads& group, std::unique_lock<std::mutex>& lock)
     {
-        group.wake.notify_one();
-        if (ending_ || queued <= group.waiting) return;
-        try {
-            for (std::size_t slot = 0; slot < group.slots.size(); ++slot)
-                if (!group.running.contains(slot)) return startThread(group, slot);
-        } catch (const std::system_error&) {
-            return;  // the running threads serve the queue
-        }
+        for (std::size_t slot = 0; group.waiting == 0 && slot < group.slots.size(); ++slot)
+            if (!group.running.contains(slot) && !group.starting.contains(slot))
+                return startThread(group, slot, lock);
     }
 
     // False: the thread is to end.
@@ -167,10 +178,10 @@ private:
     {
         const auto isDue = [&] { return ending_ || !queue.empty(); };
         ++group.waiting;
-        if (slot == 0)
+        // The last waiting thread stays, because nothing else would notice a new task.
+        if (slot == 0
+            || (!group.wake.wait_for(lock, kSpareThreadLife, isDue) && group.waiting == 1))
             group.wake.wait(lock, isDue);
-        else
-            group.wake.wait_for(lock, kSpareThreadLife, isDue);
         --group.waiting;
         return !ending_ && !queue.empty();
     }
@@ -235,6 +246,7 @@ private:
         while (awaitTask(putters_, thread, puts_, lock)) {
             Put put = std::move(puts_.front());
             puts_.pop_front();
+            keepSpareThread(putters_, lock);
             const Status status = putWithRetries(*store, put, stuck_[thread], lock);
             if (ending_) return;
             // Where nobody reads any more, nothing else would say that it is back.
@@ -271,6 +283,7 @@ private:
         while (awaitTask(workers_, thread, work_, lock)) {
             const auto [work, strand] = std::move(work_.front());
             work_.pop_front();
+            keepSpareThread(workers_, lock);
             lock.unlock();
             Disk::Then then = work(*this);
             lock.lock();
@@ -303,9 +316,7 @@ Result<std::shared_ptr<Repository>> poolOf(std::string place, MakeStore make)
     // Its threads own it too, since one may outlive the last user in a call that hangs.
     const auto pool = std::make_shared<StorePool>(std::move(place), std::move(make));
     std::shared_ptr<Repository> used(pool.get(), [pool](Repository*) { pool->end(); });
-    try {
-        pool->start();
-    } catch (const std::system_error&) {
+    if (!pool->start()) {
         return Error{Errc::kIo,
                      "open the repository: no thread can be started: raise the limit (ulimit -u)"};
     }

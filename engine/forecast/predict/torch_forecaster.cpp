@@ -95,11 +95,6 @@ Status TorchForecaster::load()
     auto files = readModel(disk_, options_.modelPath, options_.keys);
     if (!files.ok()) return files.error();
     const std::string title = files->title();
-    if (options_.preload && !runsCaged(options_, *files)) {
-        // The module stays open. startModel() opens it again and reports any failure.
-        auto open = [paths = options_.modulePaths] { static_cast<void>(TorchModule::open(paths)); };
-        static_cast<void>(options_.preload(std::move(open), kLoadPatience));
-    }
     const auto work = std::make_shared<Work>(
         Work{{options_.modelPath, options_.modulePaths, nullptr, options_.cage, {}},
              std::move(files).value(),

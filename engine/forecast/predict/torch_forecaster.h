@@ -27,9 +27,6 @@ public:
         AskCage cage{};
         // Not empty: a model that is not the shipped one must be signed by one of them.
         std::vector<SigningKey> keys{};
-        // Like `run`, on a thread of low priority that opens the module before `run` needs it.
-        // Empty: `run` opens it.
-        std::function<Status(std::function<void()> work, Nanos patience)> preload{};
     };
 
     // `disk` must outlive it.
