@@ -128,6 +128,11 @@ std::string backtestText(const BacktestReport& report)
            + capacitySpanText(static_cast<std::int64_t>(report.leadSteps()) * report.stepMs())
            + line("\nTarget:  at most %g %% of records wait longer than ", 100 * terms.lateShare)
            + capacitySpanText(terms.lateAfterMs) + "\n" + backtestNotes(report) + "\n";
+    if (report.isNodeRateAssumed)
+        return out
+               + "Any saving depends on how many nodes the job needs: pass --node-rate to see it. "
+                 "The node counts below are only an example.\n\n"
+               + lastDayTable(report);
     out += line(
         "The forecast would have used %.1f %% %s node-hours than reactive autoscaling, with "
         "%.2f %% of the records late instead of %.2f %%.\n\n",
@@ -145,6 +150,7 @@ std::string backtestJson(const BacktestReport& report)
               {"step_ms", report.stepMs()},
               {"lead_ms", static_cast<std::int64_t>(report.leadSteps()) * report.stepMs()},
               {"node_records_per_second", report.nodeRate},
+              {"node_rate_assumed", report.isNodeRateAssumed},
               {"network", report.capacity.network},
               {"saved_share", report.savedShare()},
               {"gate_open_share", report.capacity.study.openShare},

@@ -62,6 +62,12 @@ class Backtest(ProgramTest):
         self.assertIn("one node is always enough", text)
         self.assertRegex(text, r"\nforecast +\d+ +\d+\.\d{3} ")
 
+    def test_no_saving_is_claimed_without_a_node_rate(self):
+        self.write(3)
+        text = self.backtest("--source", "csv:in.csv", "--time", "at")
+        self.assertIn("pass --node-rate", text)
+        self.assertNotIn("node-hours", text)
+
     def test_a_long_lead_does_not_inflate_the_node_count(self):
         self.write(4)
         report = json.loads(self.backtest("--source", "csv:in.csv", "--time", "at", "--json",
