@@ -88,6 +88,8 @@ void ignoreError(natsConnection* /*connection*/, natsSubscription* /*subscriptio
 Result<NatsOptions> natsOptionsFor(const BrokerAddress& address)
 {
     FS_TRY_STATUS(checkNames(address.settings));
+    // By default, the library tries a busy mutex 2,000 times before it waits.
+    [[maybe_unused]] static const natsStatus kOpened = nats_Open(0);
     NatsOptions owner;
     FS_TRY_STATUS(accepted(natsOptions_Create(Into(owner))));
     natsOptions* options = owner.get();

@@ -32,17 +32,24 @@ void SlotLoads::endTick(const std::vector<ShardId>& owners)
         double off = 0;                // of the best cut, from the middle
     };
     std::map<ShardId, Sum> sums;
+    // Neighbouring slots usually have the same owner.
+    auto lastSum = sums.end();
+    auto lastCut = cuts_.end();
+    const auto entryOf = [](auto& map, auto& last, ShardId shard) -> auto& {
+        if (last == map.end() || last->first != shard) last = map.try_emplace(shard).first;
+        return last->second;
+    };
     for (const std::uint32_t slot : busy_) {
         if (slot >= owners.size()) return;  // there are no shards yet
-        Sum& sum = sums[owners[slot]];
+        Sum& sum = entryOf(sums, lastSum, owners[slot]);
         sum.all += recent_[slot];
         if (recent_[slot] <= sum.hottest) continue;
         sum.hottest = recent_[slot];
         sum.slot = slot;
     }
     for (const std::uint32_t slot : busy_) {
-        Sum& sum = sums[owners[slot]];
-        Cut& cut = cuts_[owners[slot]];
+        Sum& sum = entryOf(sums, lastSum, owners[slot]);
+        Cut& cut = entryOf(cuts_, lastCut, owners[slot]);
         const double off = std::abs(sum.before - sum.all / 2);
         if (sum.before > 0 && (cut.middle == 0 || off < sum.off)) {
             cut.middle = slot;
@@ -64,7 +71,9 @@ void SlotLoads::forgetSome()
         recent_[slot] = 0;
         return true;
     });
-    std::sort(busy_.begin(), busy_.end());
+    const auto added = std::is_sorted_until(busy_.begin(), busy_.end());
+    std::sort(added, busy_.end());
+    std::inplace_merge(busy_.begin(), added, busy_.end());
 }
 
 }  // namespace foreshard

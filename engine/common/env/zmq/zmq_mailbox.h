@@ -1,11 +1,7 @@
 #pragma once
-// An opened name of a ZmqNetwork: the inproc pipe that leads to it, and its handler on a strand.
-// The strand itself takes the messages out of the pipe, so that no other thread has to wake for
-// them. What goes through the pipe is a bag of messages where they lie: until the strand takes it,
-// it is filled on, and a hundred messages cost one signal.
+// An opened name of a ZmqNetwork: a queue of messages, and their handler on a strand. The strand
+// itself empties the queue, so a hundred messages cost one wake-up and no other system call.
 #include "engine/common/env/env.h"
-
-#include <zmq.hpp>
 
 #include <cstdint>
 #include <deque>
@@ -21,9 +17,7 @@ public:
     static constexpr std::uint32_t kMessagesMax = 100'000;
     static constexpr std::uint64_t kBytesMax = 256U << 20U;
 
-    // Throws zmq::error_t.
-    ZmqMailbox(zmq::context_t& context, const std::string& address, Strand& strand,
-               Network::Handler handler);
+    ZmqMailbox(Strand& strand, Network::Handler handler);
 
     // Any thread. When too much waits, the message is dropped; it is always taken when no other
     // waits: otherwise a very long one could never come. `held` is let go once the message is no
@@ -41,21 +35,15 @@ private:
     };
     using Bag = std::deque<Parcel>;
 
-    // False: the pipe takes nothing. REQUIRES: mutex_ is held.
-    bool openBag();
     void drain();
     // REQUIRES: mutex_ is held, so that close() waits for it.
     void drainSoon();
-    // The next bag of the pipe is in hand_.
-    void takeBag();
 
     Strand& strand_;
     std::shared_ptr<Network::Handler> handler_;  // on the strand only
-    zmq::socket_t receiver_;                     // on the strand only
     Bag hand_;                                   // on the strand only: taken, and not handled yet
     std::mutex mutex_;                           // guards the rest
-    zmq::socket_t sender_;
-    Bag* open_ = nullptr;  // the newest one in the pipe, which owns it
+    Bag queued_;
     std::uint32_t waiting_ = 0;
     std::uint64_t waitingBytes_ = 0;
     bool drains_ = false;  // a drain() is posted or at work

@@ -243,7 +243,6 @@ private:
     std::map<std::string, std::shared_ptr<ZmqMailbox>> names_;  // null: being opened
     std::set<std::string> dialed_;
     std::vector<SocketFile> socketFiles_;
-    std::uint64_t generation_ = 0;
     std::unique_ptr<ZmqReceiver> receiver_;
 };
 
@@ -269,29 +268,14 @@ std::shared_ptr<ZmqMailbox> ZmqNetwork::Impl::mailboxOf(const std::string& name)
 
 Status ZmqNetwork::Impl::open(const std::string& name, Strand& strand, Handler handler)
 {
-    std::string address;
-    {
-        const std::lock_guard lock(mutex_);
-        if (name.starts_with(kPeerPrefix))
-            return Error{
-                Errc::kInvalid,
-                "open " + name + ": peer names are assigned by the network: choose another name"};
-        // The place is taken before the pipe exists, so that two openers cannot both win.
-        if (dialed_.contains(name) || !names_.emplace(name, nullptr).second)
-            return Error{Errc::kBusy, "open " + name + ": this name is in use: close it first"};
-        // A fresh address each time: a pipe to the former owner can never reach the new one.
-        address = "inproc://name/" + std::to_string(++generation_) + "/" + name;
-    }
-    std::shared_ptr<ZmqMailbox> mailbox;
-    try {
-        mailbox = std::make_shared<ZmqMailbox>(context_, address, strand, std::move(handler));
-    } catch (const zmq::error_t& error) {
-        const std::lock_guard lock(mutex_);
-        names_.erase(name);
-        return zmqError(error, "open", name);
-    }
     const std::lock_guard lock(mutex_);
-    names_[name] = std::move(mailbox);
+    if (name.starts_with(kPeerPrefix))
+        return Error{
+            Errc::kInvalid,
+            "open " + name + ": peer names are assigned by the network: choose another name"};
+    if (dialed_.contains(name) || names_.contains(name))
+        return Error{Errc::kBusy, "open " + name + ": this name is in use: close it first"};
+    names_[name] = std::make_shared<ZmqMailbox>(strand, std::move(handler));
     return {};
 }
 
@@ -301,7 +285,7 @@ void ZmqNetwork::Impl::close(const std::string& name)
     {
         const std::lock_guard lock(mutex_);
         const auto place = names_.find(name);
-        if (place == names_.end() || !place->second) return;
+        if (place == names_.end()) return;
         mailbox = std::move(place->second);
         names_.erase(place);
     }
