@@ -68,6 +68,21 @@ class LiveMovesTest(MovingTest):
         self.wait_for(lambda: not worker_pids(guest))
         self.assert_all_counted()
 
+    def test_the_machine_with_the_standbys_takes_over_without_loading_them(self):
+        self.start_job(roles=("edge",) * 3, partitions=1, standby="all")
+        shards = self.shards(0, lambda shards: all(
+            (one["standby"] or {}).get("ready") for one in shards.values()))
+        [there] = {one["standby"]["node"] for one in shards.values()}
+        guest = next(one for one in self.machines if self.node_of(one) == there)
+        workers = worker_pids(guest)
+
+        self.owner(0).end()
+
+        self.assertIs(self.owner(0), guest)
+        self.assertEqual(worker_pids(guest), workers)
+        self.assertEqual(self.running()["partitions"][0]["restores"], 0)
+        self.assert_all_counted()
+
     def test_command_to_a_partition_ends_when_the_relaying_leader_dies(self):
         self.start_job(roles=("edge",) * 3)
         leader = self.leader()

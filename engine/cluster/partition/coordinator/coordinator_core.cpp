@@ -116,10 +116,12 @@ void CoordinatorCore::overtakeEpochs()
 
 void CoordinatorCore::failOver(PartitionAssignment& row)
 {
-    // A cordoned machine is better than none.
+    // A guest has a running worker, and may have standbys. A cordoned machine is better than none.
+    const auto isGuest = [&row](const std::string& name) { return row.guest(name) != nullptr; };
     std::string to = fitness(row.target) != Fitness::kUnavailable
                          ? row.target
-                         : placement().leastLoaded(Fitness::kCordoned);
+                         : placement().leastLoadedOf(Fitness::kHealthy, isGuest);
+    if (to.empty()) to = placement().leastLoaded(Fitness::kCordoned);
     if (to.empty()) return;
     const std::string name = partitionName(row.partition);
     if (row.owner.empty()) {

@@ -79,8 +79,14 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
         const Slowdown slowdown = slowdowns.of(machine.name);
         const Nanos lostAfter = slowdown.stretch(kLostAfter);
         one.isSilent = quiet > slowdown.stretch(kNodeSilence);
-        if (now_ - one.heard
-            >= (quiet >= lostAfter ? kLostAfter : lostAfter + kGivenUpAfter - kLostAfter))
+        // A new leader has counted its predecessor's silence during the election. A longer silence
+        // may have been this machine's own.
+        const bool wasLostInElection = one.state == NodeState::kStarting
+                                       && machine.is(MachineRole::kControl) && quiet >= lostAfter
+                                       && quiet < 2 * lostAfter;
+        if (wasLostInElection
+            || now_ - one.heard
+                   >= (quiet >= lostAfter ? kLostAfter : lostAfter + kGivenUpAfter - kLostAfter))
             setState(one, NodeState::kDead);
         if (machine.is(MachineRole::kControl) && quiet >= 0ms && quiet < lostAfter / 2) ++voters;
     }

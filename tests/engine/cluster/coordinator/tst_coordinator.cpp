@@ -162,6 +162,14 @@ private Q_SLOTS:
         QVERIFY(audit.at(0).text.starts_with("transfer") && audit[0].actor.starts_with("ann"));
     }
 
+    void lostLeader_isDetectedDuringTheElection()
+    {
+        CoordinatorRig rig;
+        rig.crash(rig.leader());
+        rig.world.runFor(1550ms);  // less than an election and a detection in turn
+        QCOMPARE(rig.starts, 10);
+    }
+
     void leaderWithAFullDisk_doesNotBlockAFailover()
     {
         CoordinatorRig rig;
