@@ -79,6 +79,8 @@ struct EdgeOptions {
     std::function<std::vector<TableTime>()> clusterTimes = [] { return std::vector<TableTime>(); };
     // A restore may have given up frames, so a shard may not repeat all of its earlier outputs.
     bool skipsLostInput = false;
+    // The longest that a row of a pipeline waits to share a batch; see BatchPace. 0: no wait.
+    Nanos latencyBudget{0};
     // Called on the edge's strand before the first record is read. An error ends the start.
     std::function<Status(const BoxEnds&)> opened = {};
 

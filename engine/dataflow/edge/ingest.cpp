@@ -138,6 +138,9 @@ Status Ingest::open(PushQueue* pushed)
     FS_TRY(reading_.clocks, TableClocks::of(reading_.shuffled ? withoutOwnTime(options_) : options_,
                                             plan, position_));
     if (!stages_) time_ = StreamTimeCore(job.reachMs(), position_);
+    if (plan != nullptr)
+        reading_.pace = {BatchPace::periodOf(options_.latencyBudget, plan->stages.size()),
+                         plan->sources.size()};
     const bool mayRest = pipeline_.reader().announcesArrivals();
     if (mayRest)
         reading_.timer->allowRests(job.reachMs() > 0 ? kRestWithWindows : TickTimer::kIdlePeriod);
@@ -199,6 +202,8 @@ void Ingest::goOn()
     // A shuffled source keeps receiving, and pauses its own share.
     if (paused && !reading_.shuffled && !reading_.holds && !pipeline_.needsLookahead())
         return readScheduled_ ? void() : readSoon(kPausedAgain);
+    if (const Nanos wait = reading_.pace.timeToRead(env_.strand.now()); wait > 0ns && !isOver())
+        return readScheduled_ ? void() : readSoon(wait);
     if (boxes_.batchesInFlight() >= options_.compressFromBatches)
         compressUntil_ = boxes_.span().last + kCompressedBatches;
     if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
@@ -257,6 +262,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     reading_.holds = !news.heldFor.empty();
     reading_.openRowLine = news.openRowLine;
     const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
+    reading_.pace.noteRead(env_.strand.now(), env_.strand.wallNow(), {news.records > 0, full});
     reading_.offer.noteRead(env_.strand.now(),
                             {news.records, full, news.due, news.sight ? &*news.sight : nullptr,
                              !pipeline_.reader().replayable(), news.bytes});
@@ -387,8 +393,9 @@ Status Ingest::append(BlockPipeline::Block& block)
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
     reading_.offer.noteBlock(batch.parsed.records, cut.dataRecords);
     if (options_.mayWriteColumns && !options_.mayWriteColumns()) rewriteAsRows(cut.frames);
-    return append(std::move(cut), batch.due, batch.parsed.records.firstOffset)
-        .during("take a batch");
+    SourceTiming due = batch.due;
+    if (due.every == 0ns) due.first = due.first - reading_.pace.meanWait();
+    return append(std::move(cut), due, batch.parsed.records.firstOffset).during("take a batch");
 }
 
 bool Ingest::finished() const
@@ -400,8 +407,8 @@ bool Ingest::finished() const
 
 void Ingest::bringTime()
 {
-    reading_.timer->schedule(
-        pollPause(kTimeEvery, env_.strand.now() - reading_.activeAt, options_));
+    const Nanos usual = std::clamp(reading_.pace.period() / 4, kTimeEvery, kIdleInPartitionMax);
+    reading_.timer->schedule(pollPause(usual, env_.strand.now() - reading_.activeAt, options_));
     if (reading_.timer->takeRead() && !readScheduled_) readSoon(Nanos{0});
     if (!routed_ || halted_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();

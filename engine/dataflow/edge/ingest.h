@@ -7,6 +7,7 @@
 #include "engine/storage/box/box_store.h"
 #include "engine/dataflow/edge/backlog_core.h"
 #include "engine/dataflow/edge/batch_core.h"
+#include "engine/dataflow/edge/batch_pace.h"
 #include "engine/dataflow/edge/block_pipeline.h"
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/dataflow/edge/offer_counter.h"
@@ -118,6 +119,7 @@ private:
         Instant activeAt;  // of the last read that found records
         TableClocks clocks;
         OfferCounter offer;
+        BatchPace pace;
         std::optional<RestTimer> timer;  // always set
     };
 

@@ -5,6 +5,7 @@
 #include "engine/dataflow/shuffle/shuffle_link.h"
 #include "engine/dataflow/shuffle/shuffle_progress.h"
 
+#include <algorithm>
 #include <deque>
 
 namespace foreshard {
@@ -16,6 +17,10 @@ public:
 
     Status poll();
     bool isEmpty() const { return parcels_.empty(); }
+    bool hasParcelOf(std::uint32_t sender) const
+    {
+        return std::ranges::find(parcels_, sender, &Parcel::sender) != parcels_.end();
+    }
     bool hasBacklog() const { return bytes_ > readAheadBytes_ / 4; }
     // REQUIRES: !isEmpty().
     Parcel take();

@@ -7,7 +7,8 @@
 namespace foreshard::partition_log {
 namespace {
 
-constexpr Nanos kCopyKeptFor = 5min;  // JetStream syncs every two minutes
+constexpr Nanos kCopyKeptFor = 5min;         // JetStream syncs every two minutes
+constexpr Nanos kParcelsShareSyncFor = 5ms;  // unless a log entry needs them sooner
 constexpr std::uint64_t kCopySegmentsMin = 8;
 
 }  // namespace
@@ -83,7 +84,9 @@ void TailCopy::keep(const std::string& inbox, ParcelNumber number,
         records.emplace_back(encodeTailRecord(
             {inbox, number, {{}, {}, 0, records.size(), messages.size(), message}}));
     env_->strand.post(lifetime_.guard([this, records = std::move(records)] {
-        if (unwritten_.empty()) env_->strand.post(lifetime_.guard([this] { writeParcels(); }));
+        if (unwritten_.empty())
+            env_->strand.postAfter(kParcelsShareSyncFor,
+                                   lifetime_.guard([this] { writeParcels(); }));
         unwritten_.insert(unwritten_.end(), records.begin(), records.end());
     }));
 }

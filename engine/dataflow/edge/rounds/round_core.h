@@ -59,6 +59,11 @@ public:
     RoundMark markOf(std::size_t stage) const;
     // Of any partition.
     void follow(const RoundMark& mark);
+    // The stage has ended all its rounds, and still receives rows of one that has started.
+    bool isReceiving(std::size_t stage) const
+    {
+        return stages_[stage].cuts.empty() && !stages_[stage].limitsMs.empty();
+    }
     // The newest round that all readers of the stage have closed.
     std::uint64_t closedAfter(std::size_t stage) const;
 

@@ -95,8 +95,12 @@ bool StageSender::hasSent(const SenderMark& mark) const
 void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
 {
     FS_CHECK(isIdle());
-    // All partitions wait for the end of a round.
-    if (std::exchange(endedRound_, mark.round.ended) != mark.round.ended) marksAt_ = {};
+    // All partitions wait for the end of a round. That message usually announces its start in time.
+    const RoundMark before = std::exchange(round_, mark.round);
+    if (before.ended != round_.ended)
+        marksAt_ = {};
+    else if (before.started != round_.started && before.started == before.ended)
+        marksAt_ = link_.strand.now() + 2 * Outbox::kMarkEvery;
     if (outputs.empty()) {
         if ((link_.strand.now() >= marksAt_ && !hasSent(mark)) || outbox_.isProbeDue())
             append(std::vector<Bytes>(marks_.size()), mark);

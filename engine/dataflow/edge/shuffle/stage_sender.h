@@ -44,7 +44,7 @@ private:
     std::vector<std::optional<SenderMark>> marks_;  // the last that each partition was sent
     Instant roundAt_;
     Instant marksAt_;
-    std::uint64_t endedRound_ = 0;
+    RoundMark round_;
     bool dividing_ = false;
     Status status_;
     Lifetime lifetime_;

@@ -1,5 +1,6 @@
 #include "engine/dataflow/edge/shuffle/stage_shuffles.h"
 
+#include "engine/dataflow/edge/batch_pace.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 
 #include <algorithm>
@@ -103,6 +104,16 @@ void StageShuffles::noteRounds()
     }
 }
 
+// The end of the round needs a message to every partition anyway, and no result changes before it.
+bool StageShuffles::awaitsEndOfRound(std::size_t stage) const
+{
+    const auto& outputs = context_.exchange.queue(stage).outputs;
+    const Nanos period =
+        BatchPace::periodOf(context_.options.latencyBudget, context_.plan.stages.size());
+    return !outputs.empty() && context_.rounds.isReceiving(stage)
+           && context_.env.strand.now() - outputs.front().receivedAt < period / 3;
+}
+
 Status StageShuffles::poll()
 {
     const std::uint64_t batchBytes = context_.options.batchBytes;
@@ -114,8 +125,8 @@ Status StageShuffles::poll()
             storedBytes_ += output.packed.size();
             shuffle.progress.rowsSent += output.rows;
         }
-        if (!shuffle.sender.wantsRound(context_.exchange.queue(stage).bytes >= batchBytes / 2))
-            continue;
+        const bool isFull = context_.exchange.queue(stage).bytes >= batchBytes / 2;
+        if (!shuffle.sender.wantsRound(isFull) || (!isFull && awaitsEndOfRound(stage))) continue;
         shuffle.taken = context_.exchange.take(
             stage, 2 * batchBytes,
             std::bind_front(&RoundCore::outputLimit, &context_.rounds, stage));
@@ -213,6 +224,25 @@ bool StageShuffles::wantsBatch() const
 {
     return storedBytes_ > context_.options.batchBytes / 2
            || (context_.env.strand.now() - batchAt_ >= kLogProgressAfter && hasUnloggedProgress());
+}
+
+bool StageShuffles::awaitsSenders() const
+{
+    bool awaits = false;
+    for (const auto& [stage, shuffle] : shuffles_) {
+        if (shuffle.inbox.hasBacklog()) return false;
+        const std::uint64_t closed = context_.rounds.closedAfter(stage);
+        const bool hasSent = context_.rounds.rules().stages[stage].takesPart
+                                 ? context_.rounds.markOf(stage).ended > closed
+                                 : !shuffle.sender.isIdle() || !shuffle.inbox.isEmpty();
+        for (std::uint32_t i = 0; hasSent && i < shuffle.progress.senders.size(); ++i) {
+            const SenderMark& mark = shuffle.progress.senders[i].mark;
+            awaits =
+                awaits
+                || (!mark.ended && mark.round.ended <= closed && !shuffle.inbox.hasParcelOf(i));
+        }
+    }
+    return awaits;
 }
 
 void StageShuffles::addStored(std::map<ShardId, FrameNo>& outputs)

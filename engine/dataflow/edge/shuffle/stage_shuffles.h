@@ -44,6 +44,8 @@ public:
     // A receiver is too far behind, so the source has to wait.
     bool isFull() const;
     bool wantsBatch() const;
+    // Some partitions have sent their rows of a round, so those of the others should follow soon.
+    bool awaitsSenders() const;
     // Adds the outputs that the inboxes have stored. Call it for every batch.
     void addStored(std::map<ShardId, FrameNo>& outputs);
     // The batch has the current progress.
@@ -84,6 +86,7 @@ private:
     Logged loggedOf(std::size_t stage) const;
     void noteSenders(std::size_t stage);
     void noteRounds();
+    bool awaitsEndOfRound(std::size_t stage) const;
     bool hasUnloggedProgress() const;
 
     Context context_;

@@ -3,6 +3,7 @@
 #include "engine/common/model/addresses.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/stage_mark.h"
+#include "engine/dataflow/edge/batch_pace.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/dataflow/edge/table_clocks.h"
 #include "engine/query/pipeline/plan_codec.h"
@@ -77,6 +78,12 @@ bool mayAppend(const OutputPipeline& pipeline, std::size_t stage, const RoundCor
                || admitsSourceBlock(rounds, pipeline.front().cut));
 }
 
+// Batches of this size gain nothing by waiting for more rows.
+bool isBulk(const StageDriver::Context& context)
+{
+    return context.backlog.bytes() > context.options.batchBytes / 4;
+}
+
 void sendToSink(CommitPoints& commits, Network& network)
 {
     for (const OutputRound& round : commits.take())
@@ -100,7 +107,8 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
       watermarks_(cutter_.plan(), progress_),
       rounds_(cutter_.plan(), progress_, watermarks_),
       clockMs_(resumedClockMs(cutter_.plan(), progress_)),
-      tables_(cutter_.plan(), context_.options.schema, timeRulesOf(context_.options, nullptr))
+      tables_(cutter_.plan(), context_.options.schema, timeRulesOf(context_.options, nullptr)),
+      nextBatch_(BatchPace::periodOf(context_.options.latencyBudget, progress_.stages.size()) / 3)
 {
     FS_CHECK(progress_.stages.size() == cutter_.plan().stages.size());
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
@@ -292,6 +300,9 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
 {
     // After the end, no split or merge brings a row or a due timer.
     if (finished_) return {};
+    const Instant now = context_.env.strand.now();
+    const bool mayWait = !input.over && !isBulk(context_);
+    if (context_.backlog.bytes() > 0 && nextBatch_.keepWaiting(now, mayWait)) return {};
     if (shuffles_) FS_TRY_STATUS(shuffles_->poll());
     do {
         advanceTime(input);
@@ -299,6 +310,9 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
     sendToSink(rounds_.commits(), context_.env.network);
     if (shuffles_)
         shuffles_->send(std::min(input.streamMs, input.latestMs), input.over && !input.stopped);
+    if (nextBatch_.isWaiting()
+        && nextBatch_.keepWaiting(now, mayWait && shuffles_ && shuffles_->awaitsSenders()))
+        return {};
     Routing stamped = routing;
     stamped.arrivalMs = clockMs_;
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
@@ -318,6 +332,13 @@ bool StageDriver::wantsBatch(const Routing& routing, bool diskIsIdle) const
 {
     // Only a shuffle has frames before the first block.
     if (finished_ || (!shuffles_ && progress_.arrivalMs == kNoTime)) return false;
+    const auto isBeingCut = [](const OutputPipeline& one) {
+        return one.blocks() > 0 && !one.front().finished;
+    };
+    if (nextBatch_.isWaiting()
+        || (nextBatch_.hasTime(context_.env.strand.now()) && !isBulk(context_)
+            && std::ranges::any_of(pipelines_, isBeingCut)))
+        return false;
     if (shuffles_ && shuffles_->wantsBatch()) return true;
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
         if (mayAppend(pipelines_[stage], stage, rounds_, routing)) return true;
@@ -408,6 +429,7 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
     rounds_.close();
     position.stageProgress = encodeProgress(progress_);
     if (shuffles_) shuffles_->closeBatch();
+    nextBatch_.noteBatch(context_.env.strand.now());
     pollSoon();
 }
 

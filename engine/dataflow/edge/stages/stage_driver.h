@@ -7,6 +7,7 @@
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/dataflow/edge/shuffle/shuffle_pace.h"
 #include "engine/dataflow/edge/shuffle/stage_shuffles.h"
+#include "engine/dataflow/edge/stages/batch_gathering.h"
 #include "engine/dataflow/edge/stages/buffered_rows.h"
 #include "engine/dataflow/edge/stages/output_pipeline.h"
 #include "engine/dataflow/edge/stages/table_meter.h"
@@ -83,6 +84,7 @@ public:
     // As of the last advance(), no stage has a row or a due timer.
     bool isQuiet() const
     {
+        if (!finished_ && nextBatch_.isWaiting()) return false;
         if (!finished_ && (!rounds_.isIdle() || !progress_.rounds.mayEndRound())) return false;
         if (!shuffles_) return progress_.arrivalMs == kNoTime || watermarks_.settled();
         return finished_ || (watermarks_.settled() && shuffles_->isDrained(true));
@@ -122,6 +124,7 @@ private:
     std::unique_ptr<StageShuffles> shuffles_;
     std::int64_t clockMs_;
     TableMeter tables_;
+    BatchGathering nextBatch_;
     bool pollPosted_ = false;
     bool gathering_ = false;
     bool finished_ = false;

@@ -11,3 +11,4 @@ if(NOT FORESHARD_SANITIZE AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     fs_add_test(tst_record_copies ALONE SOURCES tst_record_copies.cpp
         DEPENDS fs_engine_edge fs_engine_env_zmq fs_engine_operator)
 endif()
+fs_add_test(tst_batch_pace SOURCES tst_batch_pace.cpp DEPENDS fs_engine_edge)
