@@ -62,12 +62,15 @@ std::uint64_t outputWindowBytes(std::uint32_t shards)
 
 // A SQL job recomputes the same outputs from its buffer boxes. If they are synced and the only
 // copy to recover from, a frame is as safe as a checkpoint, and its outputs need not wait for one.
+// The same holds for a partition, whose frames are in its log and in the synced copy of that log,
+// unless a restore may give frames up.
 SinkMode releaseModeOf(const EngineHostOptions& options, Disk& disk)
 {
-    const bool framesAreCommitted = traitsOf(options.edge.schema).logsDerivedRows
-                                    && options.edge.boxes.syncEvery == Nanos{0}
-                                    && !options.edge.replica && options.partition == nullptr
-                                    && disk.repository() == nullptr;
+    const EdgeOptions& edge = options.edge;
+    const bool isSynced = edge.boxes.syncEvery == Nanos{0} && !edge.replica
+                          && options.partition == nullptr && disk.repository() == nullptr;
+    const bool isLogged = edge.partition.isPartitioned() && !edge.skipsLostInput;
+    const bool framesAreCommitted = traitsOf(edge.schema).logsDerivedRows && (isSynced || isLogged);
     return framesAreCommitted ? SinkMode::kImmediate : options.sink.mode;
 }
 
