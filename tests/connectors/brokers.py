@@ -219,6 +219,13 @@ class NatsClient:
             for _ in some:
                 self._answer()
 
+    def subscribe(self, *subjects):
+        """Yields their messages until the connection ends."""
+        for number, subject in enumerate(subjects, 2):
+            self.socket.sendall(f"SUB {subject} {number}\r\n".encode())
+        while True:
+            yield self._receive()
+
     def read(self, stream):
         """All messages of the stream, in order."""
         reader = self.api(f"CONSUMER.CREATE.{stream}", stream_name=stream,
