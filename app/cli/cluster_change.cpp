@@ -133,8 +133,12 @@ Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roste
 
 Status checkControlSettings(const RunWords& before, const RunWords& now)
 {
+    // Earlier releases had `promise` as their default.
+    const auto policyOf = [](const RunWords& words) {
+        return words.policy == "promise" ? std::string() : words.policy;
+    };
     if ((now.shards == 0 || now.shards == before.shards) && now.routing == before.routing
-        && now.policy == before.policy && now.balance == before.balance)
+        && policyOf(now) == policyOf(before) && now.balance == before.balance)
         return {};
     return Error{Errc::kInvalid,
                  "shards, routing, policy and balance are stored in the control log: leave "

@@ -540,9 +540,10 @@ void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
     command->callback(
         [flags, &exitCode] { exitCode = tell(*flags, CheckpointCommand{ShardId{flags->shard}}); });
     command = ctl.add_subcommand("policy",
-                                 "set the interval policy: promise (a recovery target), "
+                                 "set the interval policy: target:5s (a recovery target), "
                                  "promise:1s,10%,64MB, classes or fixed:MS");
-    addOption(*command, "name promise|promise:LIMITS|classes|fixed:MS", flags->word)->required();
+    addOption(*command, "name target:TIME|promise|promise:LIMITS|classes|fixed:MS", flags->word)
+        ->required();
     command->callback([flags, &exitCode] { exitCode = setPolicy(*flags); });
     command = ctl.add_subcommand(
         "balance", "set what the planner does about an overloaded node: off, propose or auto");

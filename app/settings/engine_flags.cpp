@@ -242,9 +242,12 @@ void addEngineOptions(CLI::App& command, RunWords& words)
         ->check(CLI::Range(1U, kSlotCount));
     addMemberOptions(command, words);
     addAutoscaleOptions(command, words.autoscale);
-    addOption(command, "--policy promise|promise:LIMITS|classes|fixed:MS", words.policy,
-              "checkpoint interval policy (promise: meet a recovery target of 1 s), e.g. "
-              "promise:1s,10%,64MB or fixed:500");
+    addOption(command, "--policy target:TIME|promise|promise:LIMITS|classes|fixed:MS", words.policy,
+              "checkpoint interval policy (default: the recovery target target:1s, or target:5s "
+              "with partitions)");
+    addOption(command, "--latency-budget TIME", words.latencyBudget,
+              "the longest that a SQL job's rows wait in Kafka or NATS to share a batch (default: "
+              "250ms with partitions, otherwise 0)");
     addOption(command, "--routing keyed|class", words.routing,
               "route records to shards by key hash or by load class (default: keyed)");
     addOption(command, "--rate N|max", words.rate, "records per second (max)");

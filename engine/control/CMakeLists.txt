@@ -64,6 +64,7 @@ fs_add_module(engine_control_core
         view/effects.cpp
         view/flow_meter.cpp
         view/interval_comparison.cpp
+        view/failover_model.cpp
         view/interval_planner.cpp
         view/load_core.cpp
         view/load_tracker.cpp

@@ -7,6 +7,7 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/control/pool/node_provider.h"
 #include "engine/storage/control_log/edit_mark.h"
+#include "engine/control/view/failover_model.h"
 
 namespace foreshard {
 namespace {
@@ -19,9 +20,10 @@ LoadTracker::Options loadOptions(const ControlOptions& options)
     return {options.nodes,
             firstShardCount(options),
             options.memoryTotalBytes,
-            waits ? Nanos{1s} : Nanos{10s},
+            waits ? Nanos{1s} : options.intervalMax,
             options.forecasts,
-            !options.places.empty()};
+            !options.places.empty(),
+            options.failover.get()};
 }
 
 // Where shards do not come out even, the zones still do.
@@ -293,6 +295,7 @@ void ControlCore::recovered(Instant now, const Recovered& recovered, Effects& ef
     const ShardAssignment* owner = view_.owner(recovered.shard);
     if (owner == nullptr || owner->epoch != recovered.epoch) return;
     snapshots_.heard(recovered);
+    if (options_.failover) options_.failover->noteRecovered(view_, recovered);
     std::optional<RecoverySnapshot> recovery = ownership_.recovered(now, recovered);
     if (!recovery) return;
     loads_.tracker().noteRestore(std::chrono::milliseconds(recovery->totalMs - recovery->replayMs));

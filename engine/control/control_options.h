@@ -27,6 +27,7 @@ namespace foreshard {
 class SpillStore;
 
 struct CapacityLink;
+class FailoverModel;
 class MachineAdmin;
 class NodeProvider;
 class ReplicatedLog;
@@ -127,6 +128,8 @@ struct ControlOptions {
     // Of a partition: the node in this process. It takes the shards of all nodes that are not
     // members of `provider` at the start, and its failure ends the engine.
     std::optional<NodeId> homeNode = {};
+    std::shared_ptr<FailoverModel> failover = {};  // of a partition; may be empty
+    Nanos intervalMax = 10min;                     // that a recovery target chooses
     // Of an engine in one process. Neither may block.
     std::function<MachineUsage()> usage = {};
     std::function<Bytes(const MachineLogCommand&)> readLog = {};

@@ -437,8 +437,8 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.shards.reserve(view_.assignment.shards.size());
     for (const auto& [id, owner] : view_.assignment.shards) {
         ShardSnapshot& one = snapshot.shards.emplace_back(shard(owner));
-        one.recoveryEstimateMs = static_cast<std::int64_t>(toMillis(away.at(id).time) + 0.5);
-        one.promiseKept = !promises || one.recoveryEstimateMs <= snapshot.policy.backWithinMs;
+        one.recoveryEstimateMs = static_cast<std::int64_t>(toMillis(away.at(id).reported) + 0.5);
+        one.promiseKept = !promises || away.at(id).time <= snapshot.policy.backWithinMs * 1ms;
     }
     addPlans(snapshot);
     snapshot.raft = std::move(raft);

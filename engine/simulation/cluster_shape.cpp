@@ -1,5 +1,7 @@
 #include "engine/simulation/cluster_shape.h"
 
+#include "engine/common/model/scaling/recovery_target.h"
+
 #include <cstdio>
 
 namespace foreshard::sim {
@@ -20,6 +22,7 @@ IntervalPolicySetting drawPolicy(SplitMix64& random)
     if (kind >= 2) policy.kind = PolicyKind::kFixed;
     const std::uint64_t longest = random.chance(250) ? 4000 : 400;
     policy.fixedMs = static_cast<std::uint32_t>(20 + random.below(longest));
+    if (kind == 1 && policy.fixedMs % 2 == 0) return targetPolicy(10 * policy.fixedMs);
     return policy;
 }
 

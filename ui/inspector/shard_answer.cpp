@@ -4,6 +4,7 @@
 #include "ui/bridge/shard_names.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
+#include "engine/common/model/scaling/recovery_target.h"
 
 #include <QObject>
 
@@ -55,7 +56,8 @@ QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
             u'\n'
             + QObject::tr("If %1 failed now, the shard would recover in %2, replaying %3 records.")
                   .arg(node, away, formatCount(shard.bufferedRecords));
-    if (!snapshot.partitions.empty() && snapshot.policy.kind == PolicyKind::kPromise)
+    if (!snapshot.partitions.empty() && snapshot.policy.kind == PolicyKind::kPromise
+        && !isTargetPolicy(snapshot.policy))
         text += u' '
                 + QObject::tr("The target covers only the restore, not detection and failover.");
     if (!shard.promiseKept)

@@ -1,5 +1,6 @@
 #include "ui/window/window_menus.h"
 
+#include "engine/common/model/scaling/recovery_target.h"
 #include "ui/board/board_view.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/partition_texts.h"
@@ -234,8 +235,8 @@ void WindowMenus::buildEngineMenu()
     if (bridge_.readOnly()) return;
     policies_ = menu->addMenu(tr("Interval policy"));
     const IntervalPolicySetting settings[] = {
-        {PolicyKind::kClasses, 500}, {PolicyKind::kPromise, 500}, {PolicyKind::kFixed, 100},
-        {PolicyKind::kFixed, 500},   {PolicyKind::kFixed, 1000},
+        {PolicyKind::kClasses, 500}, targetPolicy(1000),        targetPolicy(5000),
+        {PolicyKind::kFixed, 100},   {PolicyKind::kFixed, 500}, {PolicyKind::kFixed, 1000},
     };
     for (const auto& setting : settings) {
         auto* action = addTo(policies_, tr("Intervals %1").arg(policyText(setting)));

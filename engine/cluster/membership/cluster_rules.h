@@ -23,9 +23,10 @@ struct ClusterRules {
     bool usesMachineFolder = false;
     // By default, in the buffer boxes and in backups.
     bool keepsAllInput = false;
-    // A successor fetches from the broker what follows the checkpoints, which is slower than the
-    // local replay that the recovery target assumes.
-    std::string_view defaultPolicy = "promise:1s,10%,4MB";
+    std::string_view defaultPolicy = "target:5s";
+    // What the policy `promise` stands for. A successor fetches from the broker what follows the
+    // checkpoints, which is slower than the local replay that a promise assumes.
+    std::string_view plainPromise = "promise:1s,10%,4MB";
 
     friend bool operator==(const ClusterRules&, const ClusterRules&) = default;
 };
@@ -39,7 +40,8 @@ inline constexpr ClusterRules kUndividedRules{.dividesJob = false,
                                               .nodesHaveSettings = false,
                                               .usesMachineFolder = true,
                                               .keepsAllInput = true,
-                                              .defaultPolicy = "promise:3s"};
+                                              .defaultPolicy = "promise:3s",
+                                              .plainPromise = "promise:3s"};
 
 inline const ClusterRules& rulesOf(const Roster& roster)
 {

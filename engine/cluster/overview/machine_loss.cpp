@@ -3,6 +3,7 @@
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/cluster/partition/coordinator/coordinator_view.h"
 #include "engine/common/model/scaling/failover_times.h"
+#include "engine/common/model/scaling/recovery_target.h"
 
 #include <algorithm>
 
@@ -14,8 +15,7 @@ constexpr std::int64_t kDetectionMs = CoordinatorView::kLostAfter / 1ms;
 // The time that one processor needs to resume the partition on a machine without its state.
 std::int64_t resumeMs(const PartitionSnapshot& row)
 {
-    return kWorkerStartMs + static_cast<std::int64_t>(row.stateBytes / kFetchedBytesPerMs)
-           + row.recoveryEstimateMs;
+    return kWorkerStartMs + row.recoveryEstimateMs;
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ void estimateMachineLoss(ClusterSnapshot& status)
     for (PartitionSnapshot& row : status.partitions) {
         const auto owner = std::ranges::find(status.machines, row.owner, &MachineSnapshot::name);
         const bool isKnown = owner != status.machines.end();
-        row.recoveryEstimateMs = kDetectionMs + (isKnown && owner->leads ? kLeaderElectionMs : 0)
+        row.recoveryEstimateMs = (isKnown && owner->leads ? kMachineLossMs : kDetectionMs)
                                  + std::max(resumeMs(row), workMs[row.owner] / survivors);
     }
     estimateShardLoss(status);
@@ -49,6 +49,8 @@ void estimateShardLoss(ClusterSnapshot& status)
             shard.recoveryEstimateMs = status.partitions[partition].recoveryEstimateMs;
         else
             shard.recoveryEstimateMs += kDetectionMs;
+        if (isTargetPolicy(status.policy))
+            shard.promiseKept = shard.recoveryEstimateMs <= status.policy.backWithinMs;
     }
 }
 

@@ -4,7 +4,7 @@
 
 namespace foreshard {
 
-// Replaces the workers' estimates, which cover only the restore of shards by a running worker.
+// Replaces the workers' estimates, which cover only what a successor does once it has started.
 void estimateMachineLoss(ClusterSnapshot& status);
 // Only those of the shards. REQUIRES: the partitions have theirs.
 void estimateShardLoss(ClusterSnapshot& status);

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/byte_size.h"
 #include "engine/common/model/event_time.h"
+#include "engine/common/model/scaling/recovery_target.h"
 
 #include <charconv>
 #include <cmath>
@@ -15,6 +16,7 @@ namespace {
 
 constexpr std::string_view kFixed = "fixed:";
 constexpr std::string_view kPromise = "promise:";
+constexpr std::string_view kTarget = "target:";
 constexpr double kBackWithinMsMin = 50;
 constexpr double kBackWithinMsMax = 600'000;
 
@@ -81,6 +83,10 @@ Result<IntervalPolicySetting> parsePolicy(const std::string& text, const std::st
     if (text.starts_with(kPromise)
         && takeAll(std::string_view(text).substr(kPromise.size()), policy))
         return policy;
+    policy = targetPolicy(0);
+    if (text.starts_with(kTarget) && takeAll(std::string_view(text).substr(kTarget.size()), policy)
+        && policy.backWithinMs > 0)
+        return policy;
     if (text.starts_with(kFixed)) {
         policy = {};
         policy.kind = PolicyKind::kFixed;
@@ -91,9 +97,9 @@ Result<IntervalPolicySetting> parsePolicy(const std::string& text, const std::st
     }
     return Error{Errc::kInvalid,
                  what + " " + text
-                     + ": invalid value: use classes, promise or fixed:MS with 10 to 600000 ms; "
-                       "promise takes limits, as in promise:1s,10%,64MB (recovery target of 50 ms "
-                       "to 600 s, 0.1 to 90 "
+                     + ": invalid value: use target:TIME, classes, promise or fixed:MS with 10 to "
+                       "600000 ms; target and promise take limits, as in promise:1s,10%,64MB "
+                       "(recovery target of 50 ms to 600 s, 0.1 to 90 "
                        "% of the time on checkpoints, bytes to replay)"};
 }
 
@@ -104,7 +110,7 @@ std::string textOf(const IntervalPolicySetting& policy)
         return std::string(kFixed) + std::to_string(policy.fixedMs);
     const std::uint32_t ms = policy.backWithinMs;
     std::string text =
-        std::string(kPromise)
+        std::string(isTargetPolicy(policy) ? kTarget : kPromise)
         + (ms % 1000 == 0 ? std::to_string(ms / 1000) + "s" : std::to_string(ms) + "ms");
     if (policy.overheadMaxPpm != IntervalPolicySetting{}.overheadMaxPpm)
         text += "," + number(policy.overheadMaxPpm / 1e4) + "%";

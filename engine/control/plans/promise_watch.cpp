@@ -1,5 +1,8 @@
 #include "engine/control/plans/promise_watch.h"
 
+#include "engine/common/model/scaling/recovery_target.h"
+#include "engine/control/view/failover_model.h"
+
 #include <algorithm>
 #include <cstdio>
 #include <utility>
@@ -37,10 +40,20 @@ void PromiseWatch::step(Instant now, Effects& effects)
         return;
     }
     // No move helps then, and only the next restore changes the estimate.
-    const bool restoresAreSlow = loads_.restoreTime() > promised;
+    const bool failsOver = loads_.failover() != nullptr && isTargetPolicy(policy);
+    const bool restoresAreSlow = !failsOver && loads_.restoreTime() > promised;
     if (told_ && (restoresAreSlow || now - said_ < kSaidAgain)) return;
     told_ = true;
     said_ = now;
+    if (failsOver)
+        return effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
+                           "the loss of its machine would pause it for "
+                               + seconds(longest->second.time) + ", of which "
+                               + seconds(loads_.failover()->restoreTime())
+                               + " are for fetching its state and input; the target is "
+                               + seconds(promised)
+                               + ": set standby = \"all\", add partitions and machines, or raise "
+                                 "the target");
     if (restoresAreSlow)
         return effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
                            "recent restores took " + seconds(loads_.restoreTime())

@@ -1,5 +1,8 @@
 #include "engine/control/shards/recovery_forecast.h"
 
+#include "engine/common/model/scaling/recovery_target.h"
+#include "engine/control/view/failover_model.h"
+
 #include <algorithm>
 
 namespace foreshard {
@@ -50,8 +53,19 @@ void RecoveryForecast::addTimes(const Node& node, std::map<ShardId, Away>& times
         // What follows already has only to be told, and the others do not wait for it.
         const bool follows = ownership_.standbys().isReady(replay.shard);
         if (!follows) away += replay.seconds;
-        times[replay.shard] = {follows ? ownership_.usualPause() : restored, restored,
-                               nanosOf(replay.seconds)};
+        const Nanos time = follows ? ownership_.usualPause() : restored;
+        times[replay.shard] = {time, restored, nanosOf(replay.seconds), time};
+    }
+    const FailoverModel* const failover = loads_.failover();
+    if (failover == nullptr) return;
+    // The outputs wait for all shards of the machine.
+    const Nanos resumed = failover->restoreTime() + nanosOf(away - restore * (1 + node.load));
+    for (const Replay& replay : node.replays) {
+        if (!failover->isOnOwner(*view_.owner(replay.shard))) continue;
+        Away& one = times[replay.shard];
+        one.reported = resumed;
+        if (isTargetPolicy(view_.assignment.policy))
+            one.time = one.restored = FailoverModel::waitTime() + resumed;
     }
 }
 

@@ -23,6 +23,8 @@ public:
         Nanos time{0};
         Nanos restored{0};  // without its standby, if it has one
         Nanos replay{0};    // of that, its own records
+        // For the status. In a partition, the coordinator adds the time until a new worker runs.
+        Nanos reported{0};
     };
     // Of every shard.
     std::map<ShardId, Away> all(Instant now) const;

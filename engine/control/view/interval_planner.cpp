@@ -1,5 +1,8 @@
 #include "engine/control/view/interval_planner.h"
 
+#include "engine/common/model/scaling/recovery_target.h"
+#include "engine/control/view/failover_model.h"
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
@@ -10,6 +13,7 @@ namespace {
 constexpr double kSteadySeconds = 5;
 // The start-up has left the steadied loads by then.
 constexpr Nanos kComparedAfter = 20s;
+constexpr Nanos kCatchUpMax = 5s;
 
 }  // namespace
 
@@ -30,6 +34,7 @@ void IntervalPlanner::plan(Instant now, const IntervalPolicySetting& policy, Nan
 void IntervalPlanner::steady(Instant now, const std::vector<Shard>& shards)
 {
     const Nanos elapsed = now - std::exchange(plannedAt_, now).value_or(now);
+    plannedFor_ += elapsed;
     const double gain = std::clamp(toSeconds(elapsed) / kSteadySeconds, 0.0, 1.0);
     for (const Shard& shard : shards) {
         const double forecast = shard.forecast.p50 / 1e6;
@@ -50,6 +55,16 @@ double IntervalPlanner::lastingBacklog(NodeId node, Instant now, double seconds)
     return std::min(backlog.least, backlog.leastBefore);
 }
 
+// Costs are learned from checkpoints, and an engine that keeps failing must still take some. The
+// limit therefore grows with the uptime, in steps, because each change is sent and recorded.
+Nanos IntervalPlanner::longestInterval(const IntervalPolicySetting& policy) const
+{
+    Nanos limit = kPromiseIntervalMax;
+    while (isTargetPolicy(policy) && 3 * limit <= plannedFor_ && limit < longest_)
+        limit += limit / 2;
+    return std::min(limit, longest_);
+}
+
 void IntervalPlanner::divideBudgets(Instant now, const IntervalPolicySetting& policy,
                                     Nanos restoreTime, const std::vector<Shard>& shards)
 {
@@ -60,6 +75,7 @@ void IntervalPlanner::divideBudgets(Instant now, const IntervalPolicySetting& po
         std::vector<BudgetedShard> shards;
     };
     std::map<NodeId, Node> nodes;
+    const bool failsOver = failover_ != nullptr && isTargetPolicy(policy);
     for (const Shard& shard : shards) {
         const double planned = steadied_[shard.id].planned;
         const double band = std::max(0.0, shard.forecast.p90 / 1e6 - planned);
@@ -70,16 +86,24 @@ void IntervalPlanner::divideBudgets(Instant now, const IntervalPolicySetting& po
         node.ahead.bytesPerSecond += shard.bytesPerSecond;
         node.squaredBands += band * band;
         node.loadTime += costs_.loadTime(shard.id);
-        node.shards.push_back({std::max(planned, shard.outlook), costs_.of(shard.id),
-                               shard.overrideMs, shard.inForce,
-                               steadied_[shard.id].recordsPerSecond});
+        BudgetedShard& budgeted = node.shards.emplace_back(
+            BudgetedShard{std::max(planned, shard.outlook), costs_.of(shard.id), shard.overrideMs,
+                          shard.inForce});
+        if (failsOver) failover_->complete(shard.stage, budgeted);
     }
     for (auto& [id, node] : nodes) {
         // The shards' forecasts err independently of each other.
         node.ahead.load += std::sqrt(node.squaredBands);
         node.ahead.queued = lastingBacklog(id, now, node.ahead.queued);
         node.ahead.restoreTime = std::max(restoreTime, node.loadTime);
-        node.ahead.longest = longest_;
+        node.ahead.longest = longestInterval(policy);
+        if (failsOver) failover_->complete(node.ahead);
+        // A successor's first checkpoints are full ones, and would prolong its catch-up.
+        if (failsOver && plannedFor_ < std::min<Nanos>(policy.backWithinMs * 1ms, kCatchUpMax)) {
+            node.ahead.logRereading = node.ahead.sourceRereading = 0;
+            for (BudgetedShard& shard : node.shards)
+                shard.load = 0;
+        }
         divideReplayBudget(policy, node.ahead, node.shards);
     }
 }

@@ -10,6 +10,8 @@
 
 namespace foreshard {
 
+class FailoverModel;
+
 class IntervalPlanner {
 public:
     // Loads are in nodes.
@@ -24,9 +26,14 @@ public:
         double recordsPerSecond = 0;
         double bytesPerSecond = 0;
         IntervalDecision* inForce = nullptr;  // not null
+        std::uint32_t stage = 0;
     };
 
-    explicit IntervalPlanner(Nanos longest) : longest_(longest) {}
+    // `failover` is null outside a partition, and outlives the planner.
+    IntervalPlanner(Nanos longest, const FailoverModel* failover)
+        : longest_(longest), failover_(failover)
+    {
+    }
 
     void noteCheckpoint(const CheckpointInfo& info) { costs_.note(info); }
     // Forgets the loads, after a catch-up.
@@ -53,10 +60,13 @@ private:
     double lastingBacklog(NodeId node, Instant now, double seconds);
     void divideBudgets(Instant now, const IntervalPolicySetting& policy, Nanos restoreTime,
                        const std::vector<Shard>& shards);
+    Nanos longestInterval(const IntervalPolicySetting& policy) const;
     void compare(Instant now, const IntervalPolicySetting& policy,
                  const std::vector<Shard>& shards);
 
     Nanos longest_;
+    const FailoverModel* failover_;
+    Nanos plannedFor_{0};
     CheckpointCosts costs_;
     IntervalComparison comparison_;
     ShardTable<Steadied> steadied_;

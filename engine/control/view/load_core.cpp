@@ -3,6 +3,7 @@
 #include "engine/common/base/slow_pace.h"
 #include "engine/common/model/addresses.h"
 #include "engine/common/model/scaling/autoscale_text.h"
+#include "engine/control/view/failover_model.h"
 
 #include <utility>
 
@@ -44,6 +45,7 @@ void LoadCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects
     } else if (slowPace(owners_.size()) > 1) {
         return;  // the intervals of thousands of shards are decided once a second
     }
+    if (FailoverModel* const failover = tracker_.failover()) failover->observe(now, view_);
     const bool trusted = tracker_.trustsForecast();
     tracker_.decide(view_.assignment, now);
     if (trusted != tracker_.trustsForecast()) reportForecastTrust(tracker_, effects);

@@ -36,7 +36,10 @@ LoadClassifier::Options classThresholds(std::uint32_t shards, std::uint32_t node
 
 }  // namespace
 
-LoadTracker::LoadTracker(Options options) : options_(options), intervals_(options.intervalMax) {}
+LoadTracker::LoadTracker(Options options)
+    : options_(options), intervals_(options.intervalMax, options.failover)
+{
+}
 
 void LoadTracker::onNodeReport(const NodeReport& report)
 {
@@ -252,7 +255,7 @@ void LoadTracker::decide(const AssignmentState& assignment, Instant now)
         load.loadClass = classifier_.classify(id, load.forecast.p50, apart, now);
         planned.push_back({id, shard.node, shard.intervalOverrideMs, load.forecast,
                            load.outlook / 1e6, load.tick.backlog / 1e6, load.rate.load / 1e6,
-                           load.rate.records, load.rate.bytes, &load.interval});
+                           load.rate.records, load.rate.bytes, &load.interval, shard.stage});
         if (assignment.policy.kind == PolicyKind::kPromise && shard.intervalOverrideMs == 0)
             continue;
         IntervalInputs inputs;

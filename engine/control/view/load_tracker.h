@@ -33,6 +33,7 @@ public:
         Nanos intervalMax = 10s;             // of the promise
         bool forecasts = true;               // see ControlOptions
         bool measuresSpeeds = false;         // false: the nodes share a machine, and are alike
+        FailoverModel* failover = nullptr;   // of a partition; outlives the tracker
     };
     // Over the last second.
     struct Rate {
@@ -61,6 +62,7 @@ public:
                                 Instant now);
     // What records cost, by the newest word of each node.
     std::vector<RecordCost> costs() const { return mergeCosts(costs_); }
+    FailoverModel* failover() const { return options_.failover; }
     const NodeSpeeds& speeds() const { return speeds_; }
     void onPredictReply(const PredictReply& reply, Instant now);
     // The shard's load within about a minute, from the long-horizon forecast or a declared event.

@@ -3,6 +3,7 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/base/overloaded.h"
+#include "engine/common/env/repository.h"
 #include "engine/common/model/addresses.h"
 #include "engine/dataflow/node/parked_shards.h"
 #include "engine/query/state/state_spill.h"
@@ -19,6 +20,10 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kTick = 10ms;
+// Frames need no tick. A node that only applies them wakes less often.
+constexpr Nanos kCalmTick = 100ms;
+constexpr Nanos kCalmAfter = 1s;
+constexpr std::uint32_t kCalmIntervalMs = 2000;
 // A report costs by its shards: with many of them it comes less often, but for news.
 constexpr Nanos kReportEvery = 50ms;
 constexpr std::size_t kShardsAReport = 16;
@@ -35,6 +40,12 @@ constexpr std::size_t kAppliedAtOnce = 8;
 
 // A restored shard is still catching up while its frames are older than this.
 constexpr WallMillis kReplayedAfterMs = 250;
+
+bool needsQuickTicks(const NodeShardReport& shard)
+{
+    return shard.intervalMs < kCalmIntervalMs || shard.state != ShardState::kLive
+           || shard.outputsFull || shard.unborn;
+}
 
 }  // namespace
 
@@ -120,8 +131,13 @@ void NodeDriver::onMessage(const std::string& from, SharedBytes message)
     const auto type = static_cast<WireType>(head->type);
     if (!maySay(from, address_, type)) return;
     // Checkpoints continue long after the last frame, and need no quick ticks.
-    if (type != WireType::kCheckpointAnswer && type != WireType::kSetInterval)
+    if (type != WireType::kCheckpointAnswer && type != WireType::kSetInterval) {
         ticks_.timer.noteWork();
+        const Instant now = env_.strand.now();
+        if (options_.slowsWhenIdle && !isFrameType(head->type) && type != WireType::kOutputTaken
+            && now - std::exchange(ticks_.busy, now) > kCalmAfter)
+            ticks_.timer.schedule(kTick);
+    }
     if (isFrameType(head->type)) {
         inbox_.push(std::move(message));
         if (inbox_.size() == 1) env_.strand.post(lifetime_.guard([this] { applyNextFrame(); }));
@@ -310,13 +326,17 @@ void NodeDriver::loadLater(std::unique_ptr<ShardRunner> runner, std::function<Re
     Loading& loading = loading_[shard] = {std::move(runner)};
     auto back = loading.lifetime.guard(
         [this, shard](RestoredShard& restored) { loaded(shard, std::move(restored)); });
-    auto begin = [this, load = std::move(load), back] {
-        env_.disk.workLater(
-            [load, back]() mutable -> Disk::Then {
-                const auto restored = std::make_shared<RestoredShard>(load());
-                return [restored, back]() mutable { back(*restored); };
-            },
-            env_.strand);
+    auto work = [load = std::move(load), back]() mutable -> Disk::Then {
+        const auto restored = std::make_shared<RestoredShard>(load());
+        return [restored, back]() mutable { back(*restored); };
+    };
+    // A cluster's stages load on the repository's threads, so that their round trips overlap.
+    const bool overlaps = options_.parked != nullptr && !options_.spill
+                          && loading.runner->assigned().stage > 0 && !loading.runner->follows();
+    auto begin = [this, work, overlaps]() mutable {
+        Repository* const repository = overlaps ? env_.disk.repository() : nullptr;
+        if (repository == nullptr) return env_.disk.workLater(work, env_.strand);
+        repository->workLater([work](Repository&) mutable { return work(); }, env_.strand);
     };
     if (pause.count() == 0) return begin();
     env_.strand.postAfter(pause, loading.lifetime.guard(std::move(begin)));
@@ -379,7 +399,10 @@ void NodeDriver::tick()
     if (due && now - ticks_.sent >= most / 10 - kReportEveryMax / 10) sendReport(now);
     clock_.resume(inbox_.empty() ? std::min(open, kIdleCostMax) : open);
     if (!inbox_.empty() || !loading_.empty()) ticks_.timer.noteWork();
-    ticks_.timer.schedule(kTick);
+    const bool isCalm = options_.slowsWhenIdle && !options_.spill && loading_.empty()
+                        && now - ticks_.busy > kCalmAfter && shards_.size() <= kTickedAtOnce / 4
+                        && env_.strand.now() - now < kCheckpointsATick;
+    ticks_.timer.schedule(isCalm ? kCalmTick : kTick);
 }
 
 bool NodeDriver::tickShards(Instant now)
@@ -425,6 +448,8 @@ void NodeDriver::sendReport(Instant now)
         (runner->follows() ? report.followers : report.shards).push_back(runner->report());
         runner->state().addSizesTo(report);
     }
+    if (!report.followers.empty() || std::ranges::any_of(report.shards, needsQuickTicks))
+        ticks_.busy = now;
     // Control lets the boxes keep what they need next.
     for (const auto& [id, loading] : loading_) {
         if (!loading.runner->follows()) continue;

@@ -125,6 +125,7 @@ private:
         Instant report = {};  // the last one; zero: there is news, a tick reports soon
         Instant sent = {};    // when it was, in any case
         Instant costs = {};
+        Instant busy = {};  // when the node last needed quick ticks
         ShardId next = {};  // where the next tick begins
     } ticks_{{env_.strand, options_.slowsWhenIdle, [this] { tick(); }}};
     std::set<ShardId> withSeams_;  // split or merged before: they may store others' first states

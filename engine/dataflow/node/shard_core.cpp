@@ -2,6 +2,7 @@
 
 #include "engine/common/base/check.h"
 #include "engine/common/model/checkpoint_chain.h"
+#include "engine/common/model/scaling/recovery_target.h"
 
 #include <algorithm>
 
@@ -96,6 +97,10 @@ void ShardCore::setInterval(Nanos interval, Instant now)
 
 bool ShardCore::hasLongChain() const
 {
+    // After long intervals, a few deltas can take much longer to load than the state itself.
+    if (interval_ > kPromiseIntervalMax && deltas_ > 1
+        && deltaBytes_ >= std::max(2 * fullBytes_, kLargeCheckpointBytes))
+        return true;
     if (deltas_ < kChainDeltas) return false;
     return fullBytes_ < kLargeCheckpointBytes || 2 * deltaBytes_ >= fullBytes_
            || deltas_ >= kChainDeltasOfLarge;

@@ -15,6 +15,7 @@ constexpr Nanos kRepeat = 100ms;   // between two sayings of what was not answer
 constexpr Nanos kQuiet = 100ms;    // without a frame: it is not behind
 constexpr Nanos kDiskAgain = 1ms;  // after a checkpoint found the disk busy
 constexpr int kWaitingAtOnce = 8;  // frames in one task, so that a tick never waits long
+constexpr std::uint64_t kEmptyCheckpointBytesMax = 1024;
 
 FrameNo restoredN(const Assign& assign) { return assign.chain.empty() ? 0 : assign.chain.back().n; }
 Epoch slotsSinceOf(const Assign& assign)
@@ -167,6 +168,13 @@ void ShardRunner::tick(Instant now, bool mayCheckpoint)
 void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
 {
     CheckpointInfo info = describeCheckpoint(assigned_, core_, due);
+    // A restore would fetch each delta of a stateless shard from the repository.
+    if (context_.env.disk.repository() != nullptr && state_->keys() == 0
+        && announced_.kind == CheckpointKind::kFull && announced_.bytes > 0
+        && announced_.bytes <= kEmptyCheckpointBytesMax) {
+        info.kind = CheckpointKind::kFull;
+        info.base = {};
+    }
     info.offset = appliedOffset_;
     info.recordsApplied = recordsApplied_;
     info.wallMs = context_.env.strand.wallNow();

@@ -20,16 +20,15 @@ constexpr double kReplayShareOfNode = 0.5;
 constexpr double kCheckpointShareOfIdleTime = 0.7;
 // Of the recovery time. Less replay would gain almost nothing, and multiply the checkpoints.
 constexpr double kLeastReplayShare = 0.1;
-// A node's load omits the edge's part of a replay, which reads and sends each frame again. This is
-// about the time per record in drills of a live SQL job. It divides the budget, but uses none of
-// it.
-constexpr double kReplayedRecordSecondsMin = 5e-6;
+// A tenth of the time for which a broker certainly keeps input that a batch refers to.
+constexpr double kRereadIntervalMaxSeconds = 180;
 constexpr double kIntervalHysteresis = 0.8;
 constexpr double kComparableCostFactor = 4;
 constexpr double kNoticedBacklog = 0.1;  // seconds of work
 
 struct BudgetShare {
     const BudgetedShard* shard = nullptr;
+    double replay = 0;  // seconds of recovery for each second of its interval
     double weight = 0;  // the interval is proportional to it; 0 for an idle shard
     std::uint32_t ms = 0;
     const char* limit = "";  // that has set the interval; empty: the target
@@ -37,11 +36,30 @@ struct BudgetShare {
 
 double totalCostOf(const BudgetedShard& shard) { return shard.cost.work + shard.cost.storage; }
 
-double intervalWeightOf(const BudgetedShard& shard)
+BudgetShare shareOf(const BudgetedShard& shard)
 {
-    if (shard.load <= 0) return 0;
-    const double replay = std::max(shard.load, shard.recordsPerSecond * kReplayedRecordSecondsMin);
-    return std::sqrt(totalCostOf(shard) / replay);
+    return {&shard, shard.load, shard.load > 0 ? std::sqrt(totalCostOf(shard) / shard.load) : 0};
+}
+
+// Adds a cost that grows with the longest interval among the shares. The shares with the longest
+// intervals then act as one shard, and divide its replay by the costs of their checkpoints.
+void addRereading(std::span<BudgetShare> shares, double rereading)
+{
+    if (rereading <= 0) return;
+    const auto reach = [](const BudgetShare& one) {
+        return one.weight > 0 ? one.weight : HUGE_VAL;
+    };
+    std::ranges::stable_sort(shares, std::greater{}, reach);
+    double cost = 0;
+    std::size_t count = 0;
+    for (; count < shares.size() && reach(shares[count]) > std::sqrt(cost / rereading); ++count) {
+        cost += totalCostOf(*shares[count].shard);
+        rereading += shares[count].replay;
+    }
+    for (BudgetShare& share : shares.first(count)) {
+        share.weight = std::sqrt(cost / rereading);
+        share.replay = rereading * totalCostOf(*share.shard) / cost;
+    }
 }
 
 std::string budgetSecondsText(double value)
@@ -58,7 +76,8 @@ double replayBudgetOf(const IntervalPolicySetting& policy, const NodeAhead& node
     const double restore = toSeconds(node.restoreTime);
     const double slow = kSlowRestoreFactor * restore;
     const double idle = std::min(1 - load, kReplayShareOfNode);
-    return std::max((kPlannedShare * target - slow) * idle - load * slow - node.queued,
+    return std::max((kPlannedShare * (target - toSeconds(node.failover)) - slow) * idle
+                        - load * slow - node.queued,
                     kLeastReplayShare * std::max(target, restore + node.queued));
 }
 
@@ -73,8 +92,8 @@ double scaleForBudget(const std::vector<BudgetShare>& shares, double budget, dou
         double weighted = 0;
         for (const BudgetShare& share : shares) {
             const bool isCapped = scale * share.weight >= longest;
-            rest -= isCapped ? share.shard->load * longest : 0;
-            weighted += isCapped ? 0 : share.shard->load * share.weight;
+            rest -= isCapped ? share.replay * longest : 0;
+            weighted += isCapped ? 0 : share.replay * share.weight;
         }
         if (weighted <= 0) break;
         scale = std::max(scale, rest / weighted);
@@ -116,12 +135,16 @@ double assignIntervals(const IntervalPolicySetting& policy, const NodeAhead& nod
             seconds = longest;
             share.limit = "this is the longest interval allowed";
         }
+        if (share.shard->readsSource && seconds > kRereadIntervalMaxSeconds) {
+            seconds = kRereadIntervalMaxSeconds;
+            share.limit = "the source's broker might delete input that a recovery needs";
+        }
         if (filled < seconds) {
             seconds = filled;
             share.limit = "a longer interval would retain too many bytes in the buffer box";
         }
         share.ms = std::max(static_cast<std::uint32_t>(seconds * 1000), kTargetIntervalMinMs);
-        replay += share.shard->load * seconds;
+        replay += share.replay * seconds;
     }
     return replay;
 }
@@ -138,10 +161,10 @@ void keepCloseIntervals(std::vector<BudgetShare>& shares, IntervalCode code, Nan
 
 void orderByLoad(std::vector<BudgetShare>& shares)
 {
-    std::ranges::sort(shares, {}, [](const BudgetShare& share) { return share.shard->load; });
+    std::ranges::sort(shares, {}, &BudgetShare::replay);
     const BudgetShare* lighter = nullptr;
     for (BudgetShare& share : shares) {
-        if (lighter != nullptr && share.ms > lighter->ms && share.shard->load > lighter->shard->load
+        if (lighter != nullptr && share.ms > lighter->ms && share.replay > lighter->replay
             && totalCostOf(*share.shard) < kComparableCostFactor * totalCostOf(*lighter->shard)) {
             share.ms = lighter->ms;
             share.limit = "limited by the interval of a shard with less load";
@@ -167,7 +190,7 @@ std::string budgetReason(const IntervalPolicySetting& policy, const NodeAhead& n
     if (*share.limit == '\0' && isClearlyHigher(node.load + node.rise, medianLoad))
         ahead += "; planned for up to " + loadShareText(node.load + node.rise);
     if (isReachable) return "recovery target " + budgetSecondsText(target) + ": " + ahead;
-    const double restore = toSeconds(node.restoreTime);
+    const double restore = toSeconds(node.failover + node.restoreTime);
     return "recovery target " + budgetSecondsText(target) + " cannot be met: " + ahead
            + (restore > kPlannedShare * target
                   ? ": failure detection and loading alone take " + budgetSecondsText(restore)
@@ -186,21 +209,26 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
     for (const BudgetedShard& shard : shards) {
         medianLoad += shard.load;
         overridden += shard.load * shard.overrideMs / 1000;
-        if (shard.overrideMs == 0) shares.push_back({&shard, intervalWeightOf(shard)});
+        if (shard.overrideMs == 0) shares.push_back(shareOf(shard));
     }
+    addRereading(std::ranges::stable_partition(
+                     shares, [](const BudgetShare& one) { return !one.shard->readsSource; }),
+                 node.sourceRereading);
+    addRereading(shares, node.logRereading);
     const double whole = replayBudgetOf(policy, node);
     const double replay =
         assignIntervals(policy, node, std::max(whole - overridden, whole / 2), shares);
     // As RecoveryForecast computes it.
     const double recovery =
         toSeconds(node.restoreTime) * (1 + std::min(node.load + node.rise, kBusiestLoad))
-        + node.queued + overridden + replay;
+        + toSeconds(node.failover) + node.queued + overridden + replay;
     const bool isReachable = recovery <= policy.backWithinMs / 1000.0;
     const IntervalCode code =
         isReachable ? IntervalCode::kRecoveryTarget : IntervalCode::kRecoveryTargetMissed;
-    orderByLoad(shares);
+    // Shards that share the rereading keep their common interval.
+    if (node.logRereading <= 0) orderByLoad(shares);
     keepCloseIntervals(shares, code, node.longest);
-    orderByLoad(shares);
+    if (node.logRereading <= 0) orderByLoad(shares);
     for (const BudgetShare& share : shares) {
         IntervalDecision& decision = *share.shard->inForce;
         const bool isOutdated = isClearlyHigher(medianLoad, decision.quotedLoad)

@@ -7,6 +7,9 @@
 //   W = (B - R0)(1 - rho) - rho R0 - q.
 // Among intervals T_i whose sum of rho_i T_i is W, those proportional to sqrt(C_i / rho_i) have the
 // lowest sum of C_i / T_i, where C_i is the cost of a checkpoint.
+//
+// The successor of a lost machine also rereads the log from the oldest checkpoint on. That cost
+// counts as load of the shards with the longest intervals, which therefore share one interval.
 #include "engine/common/base/time.h"
 #include "engine/forecast/predict/interval_policy.h"
 
@@ -29,6 +32,11 @@ struct NodeAhead {
     double bytesPerSecond = 0;  // that arrive for it
     Nanos restoreTime = 350ms;  // to detect a failure and load the checkpoints
     Nanos longest = 10s;        // interval
+    // If the target covers the loss of a machine: the time until a successor begins to restore, and
+    // the seconds that it needs to reread one second of the log and of the source.
+    Nanos failover{0};
+    double logRereading = 0;
+    double sourceRereading = 0;
 };
 
 struct BudgetedShard {
@@ -37,11 +45,11 @@ struct BudgetedShard {
     std::uint32_t overrideMs = 0;  // such a shard uses up budget, but is not changed
     // Not null. Kept if it is within a quarter of the new interval.
     IntervalDecision* inForce = nullptr;
-    double recordsPerSecond = 0;
+    bool readsSource = false;  // so a successor rebuilds its frames from the source
 };
 
-// A shard with more load never gets a longer interval than one with less, unless its checkpoints
-// are several times as expensive.
+// Without rereading, a shard with more load never gets a longer interval than one with less, unless
+// its checkpoints are several times as expensive.
 void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& node,
                         std::span<const BudgetedShard> shards);
 

@@ -21,6 +21,8 @@
 #include "engine/common/model/event_time.h"
 #include "engine/common/model/job_rules.h"
 #include "engine/common/model/policy_text.h"
+#include "engine/common/model/scaling/recovery_target.h"
+#include "engine/connectors/broker/broker_address.h"
 #include "engine/query/operator/user_operator.h"
 #include "engine/forecast/predict/torch_forecaster.h"
 #include "engine/connectors/repository/open_repository.h"
@@ -91,6 +93,30 @@ Status setRetention(const RunWords& words, EdgeOptions& edge)
         return Error{Errc::kInvalid,
                      "--retain-derived does not apply: only a SQL job has rows between stages: use "
                      "--retain-age"};
+    return {};
+}
+
+// REQUIRES: setRetention().
+Status setTargets(const RunWords& words, EngineHostOptions& options)
+{
+    constexpr std::int64_t kLatencyBudgetMaxMs = 500;
+    constexpr int kIntervalsPerAge = 8;
+    ControlOptions& control = options.control;
+    FS_TRY(control.policy, parsePolicy(words.policy.empty() ? "target:1s" : words.policy));
+    // Retention deletes nothing after a shard's second-newest checkpoint.
+    for (const Nanos age : {options.edge.boxes.retainAge, options.edge.boxes.derivedAge})
+        if (age > 0ns)
+            control.intervalMax =
+                std::clamp(age / kIntervalsPerAge, kPromiseIntervalMax, control.intervalMax);
+    if (words.latencyBudget.empty() || words.latencyBudget == "0") return {};
+    const auto ms = parseSpanMs(words.latencyBudget);
+    if (!ms || *ms > kLatencyBudgetMaxMs)
+        return invalid("--latency-budget", words.latencyBudget, "0, or a time of up to 500ms");
+    if (!hasLatencyBudget(options.edge.schema))
+        return Error{Errc::kInvalid,
+                     "--latency-budget does not apply: it needs a SQL job that reads only Kafka or "
+                     "NATS: remove it"};
+    options.edge.latencyBudget = *ms * 1ms;
     return {};
 }
 
@@ -424,7 +450,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     edge.lowSpaceBytes = words.diskReserve;
     FS_TRY_STATUS(chooseSinks(words, options));
     FS_TRY(options.operatorSpec, operatorOf(words));
-    FS_TRY(control.policy, parsePolicy(words.policy));
+    FS_TRY_STATUS(setTargets(words, options));
     FS_TRY(control.capacityClock, parseCapacityClock(words.capacityClock));
     if (words.routing != "keyed" && words.routing != "class") {
         return invalid("--routing", words.routing, "keyed or class");
@@ -476,6 +502,13 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     options.listenEndpoint = words.listen;
     options.security = words.security;
     return options;
+}
+
+bool hasLatencyBudget(const StreamSchema& schema)
+{
+    for (std::size_t i = 0; i == 0 || i < schema.sources.size(); ++i)
+        if (!isBrokerUri(sourceText(schema, i))) return false;
+    return traitsOf(schema).logsDerivedRows;
 }
 
 }  // namespace foreshard

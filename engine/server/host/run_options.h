@@ -34,7 +34,8 @@ struct RunWords {
     std::string provisioner = "local";
     std::string provisionDelay;    // empty: none
     std::string provisionTimeout;  // empty: the default
-    std::string policy = "promise";
+    std::string policy;         // empty: the default recovery target
+    std::string latencyBudget;  // empty: the default
     std::string routing = "keyed";
     std::string rate = "max";
     std::string capacityClock = "wall";
@@ -88,5 +89,8 @@ Result<StreamSchema> streamSchema(const RunWords& words);
 Result<EngineHostOptions> engineOptions(const RunWords& words);
 // The same for a stream that is known already.
 Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchema& schema);
+
+// Whether the job's rows can wait in their sources to share a batch.
+bool hasLatencyBudget(const StreamSchema& schema);
 
 }  // namespace foreshard

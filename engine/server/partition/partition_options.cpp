@@ -34,6 +34,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kShardsOfAPartition = 2;
+constexpr Nanos kDefaultLatencyBudget = 250ms;
 
 Error needsOnePartition(const std::string& what, const std::string& cause,
                         const std::string& advice)
@@ -203,7 +204,8 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
         words.balance = "off";      // the coordinator balances
         words.durability = "none";  // the partition log repairs the local copy
     }
-    if (words.policy == RunWords{}.policy) words.policy = rulesOf(roster).defaultPolicy;
+    if (words.policy.empty()) words.policy = rulesOf(roster).defaultPolicy;
+    if (words.policy == "promise") words.policy = rulesOf(roster).plainPromise;
     words.provisioner = RunWords{}.provisioner;
     FS_TRY(EngineHostOptions options, engineOptions(words));
     FS_TRY_STATUS(checkConnectors(options, roster.partitions));
@@ -220,6 +222,9 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
     FS_TRY(PartitionedJob job, partitionJob(options.edge.schema, roster.partitions));
     options.edge.schema = std::move(job.schema);
     options.edge.feedsPredictor = !options.predictorEndpoint.empty();
+    if (words.latencyBudget.empty() && hasLatencyBudget(options.edge.schema)
+        && options.sink.mode != SinkMode::kImmediate)
+        options.edge.latencyBudget = kDefaultLatencyBudget;
     options.edge.ratePerSecond /= roster.partitions;
     if (words.shards == 0) options.control.shards = kShardsOfAPartition;
     options.shardsGiven = false;

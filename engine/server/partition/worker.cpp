@@ -174,6 +174,7 @@ private:
     Status openWithSettings()
     {
         FS_TRY(options_, engineOptions());
+        if (options_.edge.latencyBudget > 0ns) avoidWakeUpPreemption();
         FS_TRY_STATUS(bindFolder(options_));
         return openNode(options_);
     }
@@ -297,10 +298,12 @@ private:
             engine.edge.batchBytes = restore_.watch().limitBatch(engine.edge.batchBytes);
         }
         engine.control.member = &controlLog();
-        FS_TRY_STATUS(EngineHost::runOn(control, [&] {
+        FS_TRY_STATUS(EngineHost::runOn(control, [&]() -> Status {
             if (log == nullptr)
                 return owner_.localLog.start(control, folder(), engine.control.keepCheckpoints);
-            return log->start(control, [this](const Error& error) { fail(error); });
+            FS_TRY_STATUS(log->start(control, [this](const Error& error) { fail(error); }));
+            if (rules_.dividesJob) engine.control.failover = restore_.makeFailoverModel(engine);
+            return {};
         }));
         for (const auto& service : owner_.services)
             FS_TRY_STATUS(service->complete(control, engine));

@@ -2,6 +2,7 @@
 // WorkerRestore fills a worker's directory from the partition log: ahead of time while the worker
 // is the target of a move, and with a claim when it has become the owner. Lives as long as the
 // process.
+#include "engine/control/view/failover_model.h"
 #include "engine/server/partition/broker_watch.h"
 #include "engine/server/partition/urgent_checkpoints.h"
 #include "engine/server/partition/worker_losses.h"
@@ -25,6 +26,8 @@ public:
     // These two require a successful claim().
     BrokerWatch& watch() { return *watch_; }
     void update(EngineHost& engine, const ClusterSnapshot& status, PartitionSnapshot& row);
+    // On control's strand, after the log has started.
+    std::shared_ptr<FailoverModel> makeFailoverModel(const EngineOptions& engine);
 
 private:
     Status attempt(const EngineHostOptions& options, Epoch epoch);
@@ -39,6 +42,7 @@ private:
     std::optional<PartitionLog> log_;
     std::atomic<bool> logMade_{false};
     std::unique_ptr<BrokerWatch> watch_;
+    FailoverModel::Options measured_;
     UrgentCheckpoints checkpoints_;
     std::atomic<std::uint64_t> lostRecords_{0};
 };

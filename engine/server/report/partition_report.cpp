@@ -1,6 +1,7 @@
 #include "engine/server/report/partition_report.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/scaling/recovery_target.h"
 #include "engine/server/report/capacity_report.h"
 #include "engine/server/report/machine_report.h"
 #include "engine/server/report/report_json.h"
@@ -94,10 +95,16 @@ std::string partitionedStatusText(const ClusterSnapshot& snapshot)
     std::int64_t longestMs = 0;
     for (const PartitionSnapshot& one : snapshot.partitions)
         longestMs = std::max(longestMs, one.recoveryEstimateMs);
-    const std::string recovery =
+    std::string recovery =
         longestMs == 0 ? ""
                        : line("the loss of a machine would pause its partitions for up to %.1f s\n",
                               static_cast<double>(longestMs) / 1000);
+    if (isTargetPolicy(snapshot.policy) && longestMs > snapshot.policy.backWithinMs)
+        recovery += line(
+            "RECOVERY TARGET MISSED: it is %.1f s: set standby = \"all\", add partitions and "
+            "machines, "
+            "or raise it with `ctl policy target:TIME`\n",
+            snapshot.policy.backWithinMs / 1000.0);
     const std::string& gate = snapshot.predictor.gate;
     const IntervalGain& gain = snapshot.intervalGain;
     const std::string forecasts = (gate.empty() ? "" : "\npredictor: " + gate)

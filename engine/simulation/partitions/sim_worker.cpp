@@ -13,6 +13,7 @@
 #include "engine/common/wire/senders.h"
 #include "engine/connectors/sink/fan_out_target.h"
 #include "engine/connectors/sink/sink_driver.h"
+#include "engine/control/view/failover_model.h"
 #include "engine/job/archive/archive.h"
 #include "engine/job/archive/results.h"
 #include "engine/simulation/message_text.h"
@@ -261,6 +262,7 @@ Status SimWorker::startEngine()
         options.edge.partition = doors_->partition;
         options.edge.clusterTimes = [this] { return times_; };
         options.edge.logs = logs_;
+        options.edge.latencyBudget = cluster_.shapeOf(options_.partition).records % 3 * 125ms;
         options.edge.pause = std::make_shared<SourcePause>();
         owner_.savepoints = std::make_unique<SavepointWorker>(
             control_, services_, log_->member(), options.edge.pause, log_->claimNumber());
@@ -274,6 +276,8 @@ Status SimWorker::startEngine()
         budget->inboxBytes = 32U << 10U;
         options.edge.budget = budget;
         node_->complete(log_->claimNumber(), options);
+        options.control.failover = std::make_shared<FailoverModel>(
+            FailoverModel::Options{{}, node_->id(), true}, log_->member().state());
     };
     engine.onState = [this](EngineState state, const Error* error) {
         if (error != nullptr) fail(*error);

@@ -15,7 +15,8 @@ namespace {
 constexpr std::size_t kChunkBytes = 32U << 20U;
 constexpr std::size_t kSegmentBytes = 64U << 20U;
 // A new owner rebuilds this many of the newest records even if checkpoints cover them.
-constexpr Offset kGaplessRecords = 250'000;
+constexpr Offset kGaplessRecords = 5'000;
+constexpr Offset kGaplessRecordsOfHistory = 250'000;
 constexpr std::uint64_t kRestoredHistoryBytes = 64U << 20U;
 
 // Lets BoxStore open and read boxes, which posts and sends nothing.
@@ -65,6 +66,14 @@ bool anyAbove(const LoggedBatch& batch, std::size_t frames, const FrameNumbers& 
     for (std::size_t i = 0; i < frames; ++i)
         if (batch.headers[i].n > frameOf(floors, batch.headers[i].shard)) return true;
     return false;
+}
+
+std::uint64_t recordsOf(const LoggedBatch& batch)
+{
+    std::uint64_t records = 0;
+    for (const FrameHeader& header : batch.headers)
+        records += header.records;
+    return records;
 }
 
 Pieces placeholdersOfCut(const LoggedBatch& batch)
@@ -194,9 +203,10 @@ bool BoxRestore::rebuilds(const LoggedBatch& batch) const
     if (context_.copy == RestoreDepth::kLogged || later > context_.options.rereadRecordsMax)
         return !batch.cut.empty() && anyAbove(batch, batch.cutFrames(), floors_.restored);
     const bool isForReaders = context_.copy && context_.copy != RestoreDepth::kBoxes;
+    const Offset gapless =
+        context_.options.keepsHistory ? kGaplessRecordsOfHistory : kGaplessRecords;
     return !batch.cut.empty()
-           && (isForReaders || later < kGaplessRecords
-               || anyAbove(batch, batch.cutFrames(), wanted_));
+           && (isForReaders || later < gapless || anyAbove(batch, batch.cutFrames(), wanted_));
 }
 
 Status BoxRestore::readChunk()
@@ -227,11 +237,8 @@ Result<Pieces> BoxRestore::giveUp(const LoggedBatch& batch, const Error& cause) 
     // The owner may still have the records, and a copy must agree with the owner.
     if (context_.copy) return fatal.withAdvice("try again after the partition's next checkpoint");
     if (cause.reason != ErrorReason::kLossAccepted) return fatal;
-    std::uint64_t records = 0;
-    for (const FrameHeader& header : batch.headers)
-        records += header.records;
     if (const auto& report = context_.options.onLostInput)
-        report(records, cause.withoutAdvice().message);
+        report(recordsOf(batch), cause.withoutAdvice().message);
     return lostFrames(batch);
 }
 
@@ -239,6 +246,8 @@ Status BoxRestore::writeNext()
 {
     FS_CHECK(!chunk_.empty());
     const LoggedBatch& batch = chunk_.front();
+    if (const auto& note = context_.options.onFetched)
+        note({batch.headers.size(), sizeOf(batch.frames), rebuilds(batch) ? recordsOf(batch) : 0});
     Pieces frames;
     if (rebuilds(batch)) {
         FS_CHECK(cuts_ != nullptr);

@@ -32,6 +32,13 @@ struct PartitionLogOptions {
     LogSink log;                                 // may be empty
     // Called for each batch whose records a restore gives up; may be empty.
     std::function<void(std::uint64_t records, const std::string& cause)> onLostInput;
+    // Called for each batch that a restore fetches; may be empty.
+    struct Fetched {
+        std::uint64_t frames = 0;
+        std::uint64_t loggedBytes = 0;
+        std::uint64_t sourceRecords = 0;
+    };
+    std::function<void(const Fetched&)> onFetched;
     // When the log has more bytes than this after the newest checkpoints, the writer asks for
     // checkpoints and delays batches. Both may be empty; 0: no limit.
     std::function<std::uint64_t()> replayBytesMax;

@@ -148,7 +148,7 @@ private Q_SLOTS:
         addShard(status, kOfSecond).node = {1};
         addShard(status, {1'000'004}).recoveryEstimateMs = 30;  // on a guest
         ClusterSnapshot crowded = status;
-        crowded.partitions.push_back({.id = 2, .owner = "m1", .stateBytes = 400'000'000});
+        crowded.partitions.push_back({.id = 2, .owner = "m1", .recoveryEstimateMs = 10'000});
         estimateMachineLoss(status);
         estimateMachineLoss(crowded);
         const std::int64_t alone = status.partitions[1].recoveryEstimateMs;

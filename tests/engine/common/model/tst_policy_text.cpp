@@ -11,7 +11,8 @@ private Q_SLOTS:
     void policies_areReadAndWrittenAlike()
     {
         for (const char* text : {"classes", "fixed:300", "promise:1s", "promise:250ms",
-                                 "promise:2s,5%,64MB", "promise:1s,0.5%"}) {
+                                 "promise:2s,5%,64MB", "promise:1s,0.5%", "target:5s",
+                                 "target:250ms,5%,64MB"}) {
             const auto policy = parsePolicy(text);
             QVERIFY2(policy.ok(), text);
             QCOMPARE(textOf(*policy), std::string(text));
@@ -27,7 +28,8 @@ private Q_SLOTS:
     {
         for (const char* text : {"", "fixed", "fixed:", "fixed:9", "fixed:300ms", "promise:",
                                  "promise:1", "promise:1s,", "promise:10ms", "promise:-1s",
-                                 "promise:nan s", "promise:inf%", "promise:99%", "daily"}) {
+                                 "promise:nan s", "promise:inf%", "promise:99%", "daily", "target",
+                                 "target:", "target:5%", "target:0s"}) {
             const auto policy = parsePolicy(text, "policy");
             QVERIFY2(!policy.ok(), text);
             QCOMPARE(policy.error().code, Errc::kInvalid);

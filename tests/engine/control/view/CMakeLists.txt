@@ -3,3 +3,4 @@ fs_add_test(tst_load_tracker SOURCES tst_load_tracker.cpp DEPENDS fs_engine_cont
 fs_add_test(tst_silence SOURCES tst_silence.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_sink_monitor SOURCES tst_sink_monitor.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_interval_planner SOURCES tst_interval_planner.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_failover_model SOURCES tst_failover_model.cpp DEPENDS fs_engine_control_core)

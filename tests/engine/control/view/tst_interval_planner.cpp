@@ -1,5 +1,6 @@
 #include "engine/common/base/result.h"
 #include "engine/common/base/split_mix.h"
+#include "engine/common/model/scaling/recovery_target.h"
 #include "engine/control/view/load_tracker.h"
 #include "engine/storage/control_log/assignment_core.h"
 
@@ -9,7 +10,7 @@ using namespace foreshard;
 
 namespace {
 
-// Four nodes with four shards each, under the default policy.
+// Four nodes with four shards each, under a promise of 1 s.
 struct TrackedCluster {
     TrackedCluster()
     {
@@ -67,7 +68,7 @@ struct TrackedCluster {
         return shards;
     }
 
-    LoadTracker tracker{{4, 16, 0}};
+    LoadTracker tracker{{4, 16, 0, 10min}};
     AssignmentState state;
     std::map<ShardId, NodeId> owners;
     std::vector<double> loads = std::vector<double>(16, 0.05);
@@ -132,6 +133,20 @@ private Q_SLOTS:
         QCOMPARE(cluster.ms(shards.back()), 10'000U);
         // (0.8 - 0.03) * 0.5 - 0.3 * 0.03
         QVERIFY2(replay > 0.33 && replay < 0.42, qPrintable(QString::number(replay)));
+    }
+
+    void target_lengthensIntervalsWithTheUptime_andTightensThemAtOnce()
+    {
+        TrackedCluster cluster;
+        cluster.state.policy = targetPolicy(1000);
+        std::ranges::fill(cluster.loads, 0.00005);
+        cluster.run(200);
+        QCOMPARE(cluster.ms(0), 10'000U);
+        cluster.run(18'000);
+        QCOMPARE(cluster.ms(0), 600'000U);
+        cluster.loads[0] = 0.2;
+        cluster.run(20);
+        QVERIFY(cluster.ms(0) < 5000);
     }
 
     void stall_changesNoInterval_butALastingBacklogDoes()

@@ -20,7 +20,8 @@ private Q_SLOTS:
     void decide_whenFixed_isTheFixedInterval();
     void promise_whenLoadGrows_shortensTheInterval();
     void promise_forSeveralShards_isOfTheirNode();
-    void promise_forManyInexpensiveRecords_isShorter();
+    void target_countsRereadingFromTheOldestCheckpoint();
+    void target_ofAnIdleSource_staysWithinItsRetention();
     void promise_whenIdle_isTheLongestInterval();
     void promise_whenOverloaded_saysItCannotBeKept();
     void promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain();
@@ -162,18 +163,44 @@ void LoadPolicyTest::promise_forSeveralShards_isOfTheirNode()
     QVERIFY(std::abs(behind - 325) < 2);
 }
 
-void LoadPolicyTest::promise_forManyInexpensiveRecords_isShorter()
+void LoadPolicyTest::target_countsRereadingFromTheOldestCheckpoint()
 {
-    IntervalDecision many;
-    IntervalDecision few;
-    const std::vector<BudgetedShard> shards{{0.1, {0.001, 0}, 0, &many, 200'000},
-                                            {0.1, {0.001, 0}, 0, &few, 100}};
+    IntervalDecision source;
+    IntervalDecision busy;
+    IntervalDecision large;
+    IntervalDecision idle;
+    const std::vector<BudgetedShard> shards{{0.001, {0.001, 0}, 0, &source, true},
+                                            {0.05, {0.001, 0}, 0, &busy},
+                                            {0.001, {0.001, 0.1}, 0, &large},
+                                            {0, {0.001, 0}, 0, &idle}};
     IntervalPolicySetting policy;
-    policy.backWithinMs = 2000;
+    policy.backWithinMs = 5000;
+    const NodeAhead node{.load = 0.052,
+                         .restoreTime = 0s,
+                         .longest = 10min,
+                         .failover = 2s,
+                         .logRereading = 0.01,
+                         .sourceRereading = 0.1};
 
-    divideReplayBudget(policy, {.load = 0.2}, shards);
+    divideReplayBudget(policy, node, shards);
 
-    QVERIFY(2 * many.ms < few.ms);
+    QVERIFY(source.ms < busy.ms && 10 * busy.ms < large.ms);
+    QCOMPARE(idle.ms, large.ms);
+    const double recoveryMs = 2000 + 0.101 * source.ms + 0.05 * busy.ms + 0.011 * large.ms;
+    QVERIFY2(recoveryMs > 3000 && recoveryMs < 4500, qPrintable(QString::number(recoveryMs)));
+}
+
+void LoadPolicyTest::target_ofAnIdleSource_staysWithinItsRetention()
+{
+    IntervalDecision source;
+    IntervalDecision other;
+    const std::vector<BudgetedShard> shards{{0, {0.001, 0}, 0, &source, true},
+                                            {0, {0.001, 0}, 0, &other}};
+
+    divideReplayBudget({}, {.longest = 10min}, shards);
+
+    QCOMPARE(source.ms, 180'000U);
+    QCOMPARE(other.ms, 600'000U);
 }
 
 void LoadPolicyTest::promise_whenIdle_isTheLongestInterval()

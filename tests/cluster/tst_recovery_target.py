@@ -1,0 +1,57 @@
+"""A default cluster has a recovery target, and its outputs wait for no checkpoint."""
+import json
+import unittest
+
+from partitioned import NatsOrders, PartitionedTest
+
+
+class RecoveryTarget(PartitionedTest):
+    def begin(self, **settings):
+        self.orders = NatsOrders(self, inputs=2, keyed=False)
+        self.start_cluster(partitions=2, sink=f"jsonl:{self.folder}/out.jsonl", query=f"""
+            CREATE TABLE t (n BIGINT) WITH (uri = '{self.orders.uri}');
+            SELECT DISTINCT n FROM t""", **settings)
+
+    def assert_each_row_arrives_once(self):
+        def rows():
+            return sorted(json.loads(line)["n"] for path in self.folder.glob("out.p?.jsonl")
+                          for line in path.read_text().split("\n")[:-1])
+        self.orders.send(50)
+        self.wait_for(lambda: len(rows()) >= len(self.orders.lines))
+        self.assertEqual(rows(), list(range(len(self.orders.lines))))
+
+    def test_outputs_without_any_checkpoint_survive_the_loss_of_a_machine(self):
+        self.begin(policy="fixed:600000")
+        self.assert_each_row_arrives_once()
+        self.assertEqual(self.running()["checkpoints"]["count"], 0)
+
+        self.orders.send(50)
+        self.machines[1].end()
+
+        self.assert_each_row_arrives_once()
+
+    def test_the_status_reports_a_target_that_no_failover_can_meet(self):
+        self.begin()
+        self.assert_each_row_arrives_once()
+        status = self.running(
+            lambda status: any(shard["interval_ms"] >= 10_000 for shard in status["shards"]))
+        self.assertEqual(status["policy"], "target:5s")
+        self.assertNotIn("MISSED", self.leader().ctl("status").stdout)
+
+        self.leader().ctl("policy", "target:1s")
+
+        self.wait_for(lambda: "RECOVERY TARGET MISSED" in self.leader().ctl("status").stdout)
+
+    def test_a_promise_keeps_its_released_limits(self):
+        self.begin(policy="promise")
+        self.assertEqual(self.running(lambda status: status["shards"])["policy"], "promise:1s,4MB")
+
+    def test_an_unusable_latency_budget_is_refused(self):
+        self.append("in.csv", "n", "1")
+        job = "--query", "CREATE TABLE t WITH (path = 'in.csv'); SELECT * FROM t"
+        for budget, advice in ("2s", "up to 500ms"), ("soon", "up to 500ms"), ("50ms", "Kafka"):
+            self.assertIn(advice, self.finish(*job, "--latency-budget", budget, code=2).stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,83 @@
+#include "engine/control/view/failover_model.h"
+#include "tests/engine/control/control_stage.h"
+
+#include <QTest>
+
+using namespace foreshard;
+using namespace foreshard::test;
+
+namespace {
+
+struct FailoverStage : ControlStage {
+    // Both shards receive frames up to `n`.
+    Nanos restoreTimeAt(FailoverModel& model, FrameNo n)
+    {
+        heardEdge(n);
+        model.observe(kNow, view);
+        return model.restoreTime();
+    }
+    Nanos timeForFrames(FailoverModel model)
+    {
+        restoreTimeAt(model, 0);
+        return restoreTimeAt(model, 10'000);
+    }
+    void restore(RereadWork work, Nanos time)
+    {
+        const auto store = [this](const BlobWritten& blob) { known.blobs[blob.key] = blob.value; };
+        FailoverModel model({.reread = work, .rereadTime = time, .store = store}, known);
+        for (const auto& [id, owner] : assignment.shards)
+            model.noteRecovered(view, {{id, owner.epoch}, owner.node});
+    }
+};
+
+}  // namespace
+
+class FailoverModelTest : public QObject {
+    Q_OBJECT
+
+private Q_SLOTS:
+    void rereading_beginsAtTheOldestCheckpoint()
+    {
+        FailoverStage stage;
+        FailoverModel model({}, stage.known);
+        stage.restoreTimeAt(model, 0);
+        const Nanos unsaved = stage.restoreTimeAt(model, 10'000);
+        QVERIFY(unsaved > 50ms);
+
+        stage.list(kShard, 10'000, 1);
+        QVERIFY(stage.restoreTimeAt(model, 10'001) >= unsaved);
+        stage.list(ShardId{1}, 10'001, 2);
+        QVERIFY(stage.restoreTimeAt(model, 10'002) < unsaved / 10);
+    }
+
+    void largeState_exceedsTheDefaultTarget_unlessAGuestHasIt()
+    {
+        FailoverStage stage;
+        CheckpointInfo info = stage.infoOf(kShard, 1, 1);
+        info.bytes = 1U << 30U;
+        QVERIFY(stage.checkpoints.add(info));
+        FailoverModel onOwner({.homeNode = kNode}, stage.known);
+        FailoverModel onGuest({.homeNode = kOther}, stage.known);
+
+        QVERIFY(stage.restoreTimeAt(onOwner, 1) > 5s);
+        QVERIFY(stage.restoreTimeAt(onGuest, 1) < 1s);
+    }
+
+    void slowRestore_raisesTheEstimateOfLaterWorkers()
+    {
+        FailoverStage stage;
+        const Nanos typical = stage.timeForFrames({{}, stage.known});
+
+        stage.restore({.frames = 10}, 1min);
+        QCOMPARE(stage.timeForFrames({{}, stage.known}), typical);
+        stage.restore({.frames = 400'000}, 3 * 20 * typical);
+
+        const Nanos learned = stage.timeForFrames({{}, stage.known});
+        QVERIFY(learned > 2 * typical && learned <= 3 * typical);
+        stage.known.blobs[FailoverModel::kBlobKey] = "short";
+        QCOMPARE(stage.timeForFrames({{}, stage.known}), typical);
+    }
+};
+
+QTEST_GUILESS_MAIN(FailoverModelTest)
+#include "tst_failover_model.moc"
