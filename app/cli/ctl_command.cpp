@@ -539,9 +539,8 @@ void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
     command->add_option("shard", flags->shard)->required();
     command->callback(
         [flags, &exitCode] { exitCode = tell(*flags, CheckpointCommand{ShardId{flags->shard}}); });
-    command = ctl.add_subcommand("policy",
-                                 "set the interval policy: target:5s (a recovery target), "
-                                 "promise:1s,10%,64MB, classes or fixed:MS");
+    command = ctl.add_subcommand(
+        "policy", "set the interval policy, such as target:5s or promise:1s,10%,64MB");
     addOption(*command, "name target:TIME|promise|promise:LIMITS|classes|fixed:MS", flags->word)
         ->required();
     command->callback([flags, &exitCode] { exitCode = setPolicy(*flags); });

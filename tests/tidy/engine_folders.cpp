@@ -360,6 +360,7 @@ const FolderTable kSimulation = {
       "simulation"}},
     {"simulation/partitions",
      {"cluster/worker",
+      "control/view",
       "job/directory",
       "job/edit",
       "server/seeding",

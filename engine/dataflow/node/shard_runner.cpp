@@ -52,6 +52,17 @@ CheckpointInfo describeCheckpoint(const Assign& assign, const ShardCore& core,
     return info;
 }
 
+// A restore would fetch each delta of a stateless shard from the repository.
+void makeFullIfStateless(CheckpointInfo& next, const KeyedState& state,
+                         const CheckpointInfo& previous)
+{
+    if (state.keys() != 0 || previous.kind != CheckpointKind::kFull || previous.bytes == 0
+        || previous.bytes > kEmptyCheckpointBytesMax)
+        return;
+    next.kind = CheckpointKind::kFull;
+    next.base = {};
+}
+
 std::int64_t nextTimerMs(KeyedState& state)
 {
     const TimerQueue::Timer* const next = state.timers().next();
@@ -168,13 +179,7 @@ void ShardRunner::tick(Instant now, bool mayCheckpoint)
 void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
 {
     CheckpointInfo info = describeCheckpoint(assigned_, core_, due);
-    // A restore would fetch each delta of a stateless shard from the repository.
-    if (context_.env.disk.repository() != nullptr && state_->keys() == 0
-        && announced_.kind == CheckpointKind::kFull && announced_.bytes > 0
-        && announced_.bytes <= kEmptyCheckpointBytesMax) {
-        info.kind = CheckpointKind::kFull;
-        info.base = {};
-    }
+    if (context_.env.disk.repository() != nullptr) makeFullIfStateless(info, *state_, announced_);
     info.offset = appliedOffset_;
     info.recordsApplied = recordsApplied_;
     info.wallMs = context_.env.strand.wallNow();

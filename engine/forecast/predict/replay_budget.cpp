@@ -211,9 +211,10 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
         overridden += shard.load * shard.overrideMs / 1000;
         if (shard.overrideMs == 0) shares.push_back(shareOf(shard));
     }
-    addRereading(std::ranges::stable_partition(
-                     shares, [](const BudgetShare& one) { return !one.shard->readsSource; }),
-                 node.sourceRereading);
+    const auto readers =
+        std::stable_partition(shares.begin(), shares.end(),
+                              [](const BudgetShare& one) { return !one.shard->readsSource; });
+    addRereading({readers, shares.end()}, node.sourceRereading);
     addRereading(shares, node.logRereading);
     const double whole = replayBudgetOf(policy, node);
     const double replay =

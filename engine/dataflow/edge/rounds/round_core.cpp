@@ -13,6 +13,14 @@ constexpr std::uint64_t kReservedRounds = 64;
 constexpr std::uint32_t kFailuresBeforeCare = 2;
 constexpr std::uint32_t kCarefulRounds = 4;
 
+std::uint64_t oldestEnded(const RoundRules& rules, const auto& stages, std::uint64_t started)
+{
+    std::uint64_t round = started;
+    for (std::size_t i = 0; i < stages.size(); ++i)
+        if (rules.stages[i].takesPart) round = std::min(round, stages[i].ended);
+    return round;
+}
+
 }  // namespace
 
 RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks)
@@ -95,19 +103,12 @@ FrameNo RoundCore::outputLimit(std::size_t stage, ShardId id) const
     return cuts.empty() || !shards_.contains(id) ? UINT64_MAX : cuts.front().ends.at(id).n;
 }
 
-std::uint64_t RoundCore::oldestEnded() const
-{
-    std::uint64_t round = started_;
-    for (std::size_t i = 0; i < stages_.size(); ++i)
-        if (rules_.stages[i].takesPart) round = std::min(round, stages_[i].ended);
-    return round;
-}
-
 bool RoundCore::start(Instant now, bool inputIsOver)
 {
     if (!progress_.rounds.mayEndRound() || isAlone_) return false;
     const bool wanted =
-        needed_ > started_ && pace_.allowsRound(now, started_ - oldestEnded(), inputIsOver);
+        needed_ > started_
+        && pace_.allowsRound(now, started_ - oldestEnded(rules_, stages_, started_), inputIsOver);
     if (!wanted && startedElsewhere_ <= started_) return false;
     ++started_;
     pace_.noteRound(now);
@@ -125,7 +126,7 @@ bool RoundCore::end(std::size_t index)
     const Cut& cut = stage.cuts.front();
     if (cut.hasFailed) {
         // The earlier rounds are still worth completing.
-        if (oldestEnded() < stage.ended) return false;
+        if (oldestEnded(rules_, stages_, started_) < stage.ended) return false;
         if (++stage.failures >= kFailuresBeforeCare) stage.carefulRounds = kCarefulRounds;
         abandon(stage.ended + 1);
         return true;
@@ -160,7 +161,7 @@ bool RoundCore::advance(Instant now, bool inputIsOver, bool isStopped)
     for (std::size_t i = 0; i < stages_.size(); ++i)
         changed = end(i) || changed;
     changed = start(now, inputIsOver) || changed;
-    pace_.noteInFlight(started_ - oldestEnded());
+    pace_.noteInFlight(started_ - oldestEnded(rules_, stages_, started_));
     if (changed) limitWatermarks();
     return changed;
 }
@@ -264,7 +265,7 @@ bool RoundCore::close()
 bool RoundCore::isIdle() const
 {
     const bool mayStart = progress_.rounds.mayEndRound() && !isAlone_;
-    return oldestEnded() == started_
+    return oldestEnded(rules_, stages_, started_) == started_
            && (!mayStart || std::max(needed_, startedElsewhere_) <= started_);
 }
 

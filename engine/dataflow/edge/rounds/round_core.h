@@ -99,7 +99,6 @@ private:
     bool mayClose(std::size_t stage) const;
     bool start(Instant now, bool inputIsOver);
     bool end(std::size_t index);
-    std::uint64_t oldestEnded() const;
     void limitWatermarks();
 
     RoundRules rules_;
