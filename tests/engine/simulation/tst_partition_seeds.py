@@ -10,6 +10,7 @@ SEEDS = 100 if THOROUGH else 20
 REPEATED = 10 if THOROUGH else 4
 LOST_TAIL_SEEDS = 200 if THOROUGH else 24
 PROTOCOL_SEEDS = 100 if THOROUGH else 10
+CHANGE_SEEDS = 100 if THOROUGH else 40  # the rarest methods occur in one seed of twenty
 
 
 def simulate(*arguments):
@@ -38,10 +39,10 @@ class PartitionSeeds(unittest.TestCase):
                       "merges_assigned"):
             self.assertGreater(total["counts"][event], 0, event)
 
-    def assert_exact_with(self, faults, *events):
-        *seeds, total = reports("--faults", faults, "--seed", f"1..{PROTOCOL_SEEDS}")
+    def assert_exact_with(self, faults, *events, count=PROTOCOL_SEEDS):
+        *seeds, total = reports("--faults", faults, "--seed", f"1..{count}")
 
-        self.assertEqual(total["passed"], PROTOCOL_SEEDS)
+        self.assertEqual(total["passed"], count)
         self.assertEqual(reports("--faults", faults, "--seed", "2")[0], seeds[1])
         for event in events:
             self.assertGreater(total["counts"].get(event, 0), 0, event)
@@ -52,7 +53,7 @@ class PartitionSeeds(unittest.TestCase):
     def test_every_method_of_changing_a_job_is_exact(self):
         methods = ("edit", "reread", "continue", "reprocess", "savepoint", "repartition", "restore")
         self.assert_exact_with("changes", "inputs_expired", "inputs_recreated", "sinks_emptied",
-                               *(f"method_{name}" for name in methods))
+                               *(f"method_{name}" for name in methods), count=CHANGE_SEEDS)
 
     def test_no_worker_of_a_new_generation_starts_from_the_old_table(self):
         reports("--faults", "generations", "--seed", "900003")

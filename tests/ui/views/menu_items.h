@@ -66,6 +66,7 @@ constexpr Tested kTested[] = {
     {"Edit the open proposal", "proposal_isEditedOnTheBoard"},
     {"Intervals by class", kPolicyTest},
     {"Intervals by recovery target: 1 s", kPolicyTest},
+    {"Intervals by recovery target: 5 s", kPolicyTest},
     {"Intervals fixed at 100 ms", kPolicyTest},
     {"Intervals fixed at 500 ms", kPolicyTest},
     {"Intervals fixed at 1 s", kPolicyTest},

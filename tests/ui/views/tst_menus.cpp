@@ -466,7 +466,7 @@ private Q_SLOTS:
             QCOMPARE(title + policyText(stage.bench.bridge.snapshot()->policy), item.text);
             ++policies;
         }
-        QCOMPARE(policies, 5);
+        QCOMPARE(policies, 6);
     }
 
     void kill_isOfTheSelectedNode_andAskedFirst()
