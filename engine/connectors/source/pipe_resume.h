@@ -19,6 +19,7 @@ public:
     PipeResume(std::string uri, const SourcePosition& position, Bytes header, StoredStream& stored);
 
     bool done() const { return done_; }
+    std::uint64_t bytesToSkip() const { return skip_; }
     // True: the input is a continuation, and new from its first byte on.
     bool continues() const { return continues_; }
     // Did the skipped part end inside a line?

@@ -204,9 +204,11 @@ Result<Source::Batch> TextSource::take(std::size_t bytesMax, std::size_t records
         if (batch.parsed.records.size() < recordsMax && taken < bytesMax && !ended_
             && !parser.hasBacklog()) {
             const std::uint64_t fed = bytesFed();
+            const std::uint64_t toSkip = parts_.pipe ? parts_.pipe->bytesToSkip() : 0;
             FS_TRY_STATUS(readMore(bytesMax - taken, recordsMax, batch.parsed));
             if (bytesFed() > fed) grewAt_ = now;
-            batch.hasBacklog = bytesFed() > fed && parser.longRow().isWaiting();
+            batch.hasBacklog = parts_.pipe ? parts_.pipe->bytesToSkip() < toSkip
+                                           : bytesFed() > fed && parser.longRow().isWaiting();
             caughtUp_ = waiting_ && batch.parsed.records.size() < recordsMax
                         && !parser.hasBacklog();
             const bool whole = parser.awaitsNextRecord() && now - grewAt_ >= kRecordWholeAfter;

@@ -14,6 +14,8 @@ add_test(NAME seed_several_blocks_of_short_frames_pass_the_backlog_limit
     COMMAND foreshard simulate --seed 5102397 --faults all,operators)
 add_test(NAME seed_blocks_of_short_records_keep_the_backlog_limit
     COMMAND foreshard simulate --seed 92008488)
+add_test(NAME seed_resumed_pipe_skips_its_stored_part_without_idling
+    COMMAND foreshard simulate --seed 92005068)
 add_test(NAME seed_partition_without_old_rows_waits_for_the_emptied_table
     COMMAND foreshard simulate --seed 1703 --faults changes)
 add_test(NAME seed_of_a_large_cluster
