@@ -12,6 +12,7 @@ import os
 import pathlib
 import random
 import signal
+import socket
 import statistics
 import subprocess
 import threading
@@ -140,6 +141,7 @@ class Recovery(ProgramTest):
     def test_three_groupings_and_a_join(self):
         server, policy = NatsServer(self), asked("POLICY", "")
         self.orders, self.endpoint = Orders(server), f"ipc://{self.folder}/c/m0/ctl.sock"
+        self.addCleanup(self.orders.listener.socket.shutdown, socket.SHUT_RDWR)
         self.append("job.sql", JOB.format(server.address))
         self.append("job.toml", "[run]", 'sql = "job.sql"', policy and f'policy = "{policy}"')
         self.addCleanup(self.call, "cluster", "down", "--data", "c")
