@@ -33,7 +33,7 @@ struct BackupFlags {
     bool stops = false;
     bool withHistory = false;
     std::string sql;
-    bool acceptsRepeats = false;
+    RestoreConsent consent;
     bool dryRun = false;
 };
 
@@ -103,8 +103,10 @@ Result<SinkRestore> examineRestore(const InitFlags& flags, const EngineHostOptio
 {
     FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
     FS_TRY(std::vector<std::string> sources, sourceUrisOf(words));
-    return SinkRestore::examine(
-        {flags.saved, sinkSettingsOf(engine).sinks, std::move(sources), flags.acceptsRepeats});
+    return SinkRestore::examine({flags.saved,
+                                 sinkSettingsOf(engine).sinks,
+                                 std::move(sources),
+                                 {flags.acceptsRepeats, flags.resinks}});
 }
 
 // A backup does not have the addresses of the job's servers.
@@ -112,7 +114,7 @@ Result<SinkRestore> examineRunRestore(const BackupFlags& flags)
 {
     SinkRestore::Request request;
     FS_TRY(request.job, openRunBackup(flags.backup));
-    request.acceptsRepeats = flags.acceptsRepeats;
+    request.consent = flags.consent;
     if (flags.sql.empty()) return SinkRestore::examine(request);
     RunWords words;
     words.sqlFile = flags.sql;
@@ -123,7 +125,8 @@ Result<SinkRestore> examineRunRestore(const BackupFlags& flags)
     FS_TRY(request.sources, sourceUrisOf(words));
     FS_TRY(SinkRestore restore, SinkRestore::examine(request));
     FS_TRY(const auto bound, boundSinks(*request.job->disks.front(), request.job->folders.front()));
-    if (!bound.empty() || restore.plan().sinks.converging.empty()) return restore;
+    const SinkFates& fates = restore.plan().sinks;
+    if (!bound.empty() || (fates.converging.empty() && fates.filled.empty())) return restore;
     return Error{Errc::kCorrupt, "the backup lists no sink, although its job has written a table"}
         .withAdvice("use another backup, or omit --sql and use `foreshard resink`");
 }
@@ -292,7 +295,9 @@ void addBackupCommands(CLI::App& app, int& exitCode)
     addOption(restore, "--from DIR", flags.backup, "folder that `backup` has written")->required();
     CLI::Option* const sql = addOption(restore, "--sql FILE", flags.sql,
                                        "the job's statements, to continue sinks that are ahead");
-    restore.add_flag("--accept-repeats", flags.acceptsRepeats, kAcceptRepeatsHelp)->needs(sql);
+    restore.add_flag("--accept-repeats", flags.consent.acceptsRepeats, kAcceptRepeatsHelp)
+        ->needs(sql);
+    restore.add_flag("--resink", flags.consent.resinks, kRestoreResinkHelp)->needs(sql);
     restore.add_flag("--dry-run", flags.dryRun, kRestoreDryRunHelp)->needs(sql);
 }
 

@@ -199,8 +199,9 @@ Status checkClusterWithoutJob(const InitFlags& flags)
 Status init(ClusterFlags& flags)
 {
     const bool recovers = recoversCluster(flags);
-    if ((flags.dryRun || flags.acceptsRepeats) && (recovers || flags.from.empty()))
-        return Error{Errc::kInvalid, "--dry-run and --accept-repeats need --from with a backup"};
+    if ((flags.dryRun || flags.acceptsRepeats || flags.resinks) && (recovers || flags.from.empty()))
+        return Error{Errc::kInvalid,
+                     "--dry-run, --resink and --accept-repeats need --from with a backup"};
     FS_TRY(flags.roster.settings, recovers ? Bytes() : readJobSettings(flags));
     FS_TRY(const EngineHostOptions engine, recovers ? planRecovery(flags) : planCluster(flags));
     if (flags.dryRun) return previewRestore(flags, engine);
@@ -360,6 +361,7 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
               "continue the job of this backup or stopped run, with any --partitions; or recover "
               "a cluster from the data directory of a surviving machine");
     command.add_flag("--accept-repeats", flags.acceptsRepeats, kAcceptRepeatsHelp);
+    command.add_flag("--resink", flags.resinks, kRestoreResinkHelp);
     command.add_flag("--dry-run", flags.dryRun, kRestoreDryRunHelp);
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "the broker for the partition logs, from which another machine can take over: "

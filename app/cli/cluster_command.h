@@ -15,6 +15,8 @@ namespace foreshard {
 
 inline constexpr char kAcceptRepeatsHelp[] =
     "continue sinks that are ahead of the backup, although their newer rows may repeat";
+inline constexpr char kRestoreResinkHelp[] =
+    "replace the rows of changing tables that are ahead with those of the backup";
 inline constexpr char kRestoreDryRunHelp[] = "print what the restore means for each sink";
 
 struct InitFlags {
@@ -29,6 +31,7 @@ struct InitFlags {
     std::shared_ptr<SavedJob> saved;  // set by planCluster() if the cluster continues a job
     bool ignoreRefusals = false;
     bool acceptsRepeats = false;
+    bool resinks = false;
     std::function<std::string()> configFile;
 
     bool hasSettings() const { return !settings.empty() || !sql.empty() || !configFile().empty(); }

@@ -46,6 +46,8 @@ class ChangingCluster(PartitionedTest):
     def begin(self, seed):
         self.random, self.table, self.story = random.Random(seed), f"totals{seed}", []
         self.source, self.kafka = NatsOrders(self, INPUTS), Kafka(self)
+        # A savepoint would have to take back the rows of a topic, so some jobs have none.
+        self.outputs = OUTPUTS if seed % 3 else ("totals", "lines")
         self.model = Model(dict.fromkeys(OUTPUTS, 5) | {"topic": self.kafka.topic(2)})
         self.addCleanup(self.kill_tasks)
         self.send()
@@ -60,15 +62,17 @@ class ChangingCluster(PartitionedTest):
 
     def sql(self, job):
         url = f"postgresql://test@127.0.0.1:{self.database.port}/postgres"
+        events = f"""
+            CREATE TABLE events WITH (uri = 'kafka:{self.kafka.brokers}/{job["topic"]}');
+            INSERT INTO events SELECT n FROM t WHERE total >= {job["events"]};"""
         return f"""
             CREATE TABLE t (n BIGINT, shop TEXT, total BIGINT) WITH (uri = '{self.source.uri}');
             CREATE TABLE totals (shop TEXT PRIMARY KEY, orders BIGINT, numbers BIGINT)
                 WITH (connector = 'postgres', url = '{url}', table = '{self.table}');
-            CREATE TABLE events WITH (uri = 'kafka:{self.kafka.brokers}/{job["topic"]}');
             CREATE TABLE lines WITH (uri = 'jsonl:{self.folder}/lines.jsonl');
             INSERT INTO totals SELECT shop, count(*), sum(n) FROM t
                 WHERE total >= {job["totals"]} GROUP BY shop;
-            INSERT INTO events SELECT n FROM t WHERE total >= {job["events"]};
+            {events if "events" in self.outputs else ""}
             INSERT INTO lines SELECT n FROM t WHERE total >= {job["lines"]};"""
 
     def send(self, ordinary=24):
@@ -106,7 +110,7 @@ class ChangingCluster(PartitionedTest):
 
     def check_sinks(self):
         self.send()
-        for output in reversed(OUTPUTS):
+        for output in reversed(self.outputs):
             self.await_sink(output, self.model.rows[output].__eq__)
 
     def kill_tasks(self):
@@ -165,6 +169,8 @@ class Sequences(ChangingCluster):
                  self.repartition, self.back_up, self.back_up, self.expire, self.recreate]
         try:
             self.check_sinks()
+            if "events" not in self.outputs:
+                self.return_to_savepoint()
             for _ in range(STEPS):
                 step = self.random.choice(steps + [self.restore] * (8 if self.backup else 0)
                                           + [self.roll_back] * (3 if self.versions else 0))
@@ -195,14 +201,16 @@ class Sequences(ChangingCluster):
         flags = ["--reprocess"] * plan["discards"] + ["--accept-partial"] * plan["partial"]
         self.versions[version], before = model.save(), len(model.sent)
         self.run_task(*words, *flags, is_done=lambda now, _: now["version"] > version)
-        model.job = job
+        model.job, self.versions[version].ended = job, len(model.sent)
         if plan["method"] == "reprocess":
             model.counted = (model.retained if plan["partial"]
                              else min(model.counted, self.stream_start))
-        for output in OUTPUTS:
+        for output in self.outputs:
             phrase = next((one for one in plan["notes"] if one.startswith(output + " ")), "")
             if "savepoint" in phrase:
                 model.rows[output], model.counted = model.continued(saved, output), saved.counted
+                if plan["partial"] and output == "lines":
+                    self.adopt_partial_rows(output, saved.ended)
             elif "computed" in phrase:
                 model.rows[output] = model.since(model.counted, output)
                 if plan["partial"] and plan["method"] != "reprocess":
@@ -233,7 +241,7 @@ class Sequences(ChangingCluster):
     def other_thresholds(self, count):
         job = self.model.job
         return job | {output: 1 + (job[output] + self.random.randrange(10)) % (TOTAL_MAX - 1)
-                      for output in self.random.sample(OUTPUTS, count)}
+                      for output in self.random.sample(self.outputs, min(count, len(self.outputs)))}
 
     def edit(self):
         job = self.other_thresholds(self.random.randint(1, 3))
@@ -259,6 +267,16 @@ class Sequences(ChangingCluster):
         flags = ["--from-now"] * (saved.job["events"] != job["events"])
         return self.change(saved.job, "roll-back", version, *flags, saved=saved)
 
+    def return_to_savepoint(self):
+        """Neither the source nor the stored input can give the first version's rows."""
+        for step in self.expire, self.from_now, self.repartition:
+            self.note(step.__name__)
+            step()
+            self.check_sinks()
+        plan = self.change(self.versions[1].job, "roll-back", 1, saved=self.versions[1])
+        self.assertEqual(plan["method"], "savepoint")
+        self.check_sinks()
+
     def back_up(self):
         done = self.run_task("back-up", is_done=lambda _, done: done.returncode == 0, seconds=1,
                              sends=False)
@@ -271,9 +289,9 @@ class Sequences(ChangingCluster):
         self.versions = {}
         self.model.restore(saved)
         self.create(self.random.choice([partitions, self.random.randint(1, 3)]), "--from", path,
-                    "--accept-repeats")
+                    "--accept-repeats", *["--resink"] * self.random.randrange(2))
         self.note("  " + self.init.stderr)
-        self.assertEqual(self.init.stderr.count("may repeat"), 2)
+        self.assertEqual(self.init.stderr.count("may repeat"), len(self.outputs) - 1)
         self.cause_fault()
 
     def expire(self):

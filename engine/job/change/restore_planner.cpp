@@ -14,6 +14,9 @@ namespace {
 // The end of a file may have rows of shards that its progress does not list yet.
 constexpr std::uint32_t kUnlistedShardsMax = 1024;
 
+constexpr const char* kRewriting =
+    "the backup's rows replace the table's, and the job writes the newer changes again";
+
 struct SinkStanding {
     bool isAhead = false;
     bool isCertain = true;
@@ -43,9 +46,10 @@ SinkStanding standingOf(const RestoreFacts& facts, const RestoreFacts::Sink& sin
 
 std::string repetitionIn(const RestoreFacts::Sink& sink)
 {
-    return sink.retracts
-               ? "its changes since the backup may repeat, and rows that they inserted may stay"
-               : "its rows since the backup may repeat";
+    if (!sink.retracts) return "its rows since the backup may repeat";
+    return std::string(
+               "its changes since the backup may repeat, and rows that they inserted may stay")
+           + (sink.isRewritable ? " (--resink makes the table exact)" : "");
 }
 
 std::string convergenceOf(const RestoreFacts::Sink& sink)
@@ -104,7 +108,7 @@ SavedOutputs RestoreFacts::outputsOf(std::size_t partition) const
     return {{}, std::ranges::max_element(partitions, {}, &SavedOutputs::firstUnused)->firstUnused};
 }
 
-RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats)
+RestorePlan planRestore(const RestoreFacts& facts, RestoreConsent consent)
 {
     RestorePlan plan{{JobMethod::kSavepoint}};
     std::optional<std::string> lostInput;
@@ -134,14 +138,19 @@ RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats)
         if (!lostInput->empty()) {
             decide(plan.sinks.blocking, ahead + "it cannot be continued, because " + *lostInput
                                             + "; copy its newer rows before `resink` deletes them");
+        } else if (sink.isRewritable && consent.resinks) {
+            decide(plan.sinks.filled, ahead + kRewriting);
+            plan.discards = true;
         } else if (sink.converges && standing.hasEarlierRows && standing.isCertain) {
             decide(plan.sinks.converging, ahead + convergenceOf(sink));
         } else if (blockedStages.contains(sink.stage)) {
             // New numbers would hide what another sink of this output lacks.
             decide(plan.sinks.blocking, ahead + rewrite);
-        } else if (acceptsRepeats) {
+        } else if (consent.acceptsRepeats) {
             decide(plan.sinks.repeating, ahead + repetitionIn(sink));
             plan.renumberedStages.insert(sink.stage);
+        } else if (sink.isRewritable) {
+            decide(plan.sinks.blocking, ahead + "restore with --resink, so that " + kRewriting);
         } else {
             decide(plan.sinks.blocking,
                    ahead + rewrite + ", or restore with --accept-repeats if " + repetitionIn(sink));

@@ -1,6 +1,6 @@
 #pragma once
 // Plans how a restored SQL job continues its sinks, which are usually ahead of the backup
-// (docs/internals/changes.md). No plan deletes a row. Pure, except for SavedOutputs::of().
+// (docs/internals/changes.md). Pure, except for SavedOutputs::of().
 #include "engine/job/change/change_plan.h"
 #include "engine/job/edit/shard_renumbering.h"
 
@@ -39,6 +39,7 @@ struct RestoreFacts {
         std::uint32_t stage = 0;
         bool converges = false;  // a table whose keys the job writes again and never deletes
         bool retracts = false;
+        bool isRewritable = false;  // a table whose rows follow from the backup's state
         // At least one for each saved partition. The lost job may have had more partitions.
         std::vector<SinkContent> parts = {};
     };
@@ -58,6 +59,12 @@ struct RestorePlan : ChangePlan {
     std::vector<ShardRenumbering> renumberings = {};  // by partition
 };
 
-RestorePlan planRestore(const RestoreFacts& facts, bool acceptsRepeats);
+// What the user allows. Without `resinks`, no plan deletes a row.
+struct RestoreConsent {
+    bool acceptsRepeats = false;
+    bool resinks = false;
+};
+
+RestorePlan planRestore(const RestoreFacts& facts, RestoreConsent consent);
 
 }  // namespace foreshard

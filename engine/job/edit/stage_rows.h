@@ -11,6 +11,6 @@ bool holdsItsRows(const Plan& plan, const Stage& stage);
 // `state` is that of one shard of `saved`. The texts of a batch live during the call.
 // REQUIRES: holdsItsRows().
 Status readStageRows(const Plan& plan, const Stage& stage, const SavedPartition& saved,
-                     const KeyedState& state, const std::function<Status(const RowBatch&)>& take);
+                     KeyedState& state, const std::function<Status(const RowBatch&)>& take);
 
 }  // namespace foreshard::sql

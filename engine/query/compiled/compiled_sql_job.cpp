@@ -167,14 +167,14 @@ public:
     {
         const sql::Output& output = *plan_->compiled(stage).output();
         const std::string task = "write " + printable(output.name) + " from checkpoints: ";
-        if (!output.materialized && !sql::viewsItsState(plan_->plan().stages[stage - 1]))
+        if (!plan_->compiled(stage).hasRows())
             return Error{Errc::kUnsupported,
                          task + "this INSERT INTO keeps no rows: omit --from-checkpoints"};
         if (EntryStore(state).nextDue(kNoTime) != nullptr)
             return Error{Errc::kBusy, task + "the engine stopped during a large output, whose rest "
                                          "would be written twice: omit --from-checkpoints"};
         OutputPacker packer;
-        plan_->compiled(stage).readView(
+        plan_->compiled(stage).readRows(
             state, [&](const sql::RowBatch& rows) { sql::packSinkRows(output, rows, packer); });
         return PackedOutput{packer.count(), packer.take()};
     }

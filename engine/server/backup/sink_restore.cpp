@@ -34,7 +34,7 @@ Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& 
     FS_TRY(const SinkOutput rows, sinkOutputOf(schema, uri.output));
     const sql::Stage& stage = plan.stages[rows.stage - 1];
     RestoreFacts::Sink sink{uri, rows.stage, holdsResults(uri) && convergesByKey(plan, stage),
-                            stage.retracts};
+                            stage.retracts, holdsResults(uri) && canRewriteFromBackup(plan, stage)};
     for (std::uint32_t i = 0; i < PartitionShare::kCountMax; ++i) {
         const SinkUri own = job.sinkOf(uri, i);
         const bool isNew = hasStore(own) && isNewSinkFile(own);
@@ -93,8 +93,10 @@ Result<SinkRestore> SinkRestore::examine(const Request& request)
     const SavedJob& job = *(restore.job_ = request.job);
     FS_TRY(const StreamSchema schema, schemaOf(*job.disks.front(), job.folders.front()));
     FS_TRY(const JobDescription description, describeJob(schema));
-    if (request.acceptsRepeats && (description.storedPlan.empty() || job.lock))
-        return Error{Errc::kInvalid, "--accept-repeats needs the backup of a SQL job"}.withAdvice(
+    const bool hasConsent = request.consent.acceptsRepeats || request.consent.resinks;
+    const std::string flag = request.consent.resinks ? "--resink" : "--accept-repeats";
+    if (hasConsent && (description.storedPlan.empty() || job.lock))
+        return Error{Errc::kInvalid, flag + " needs the backup of a SQL job"}.withAdvice(
             "remove the flag, and use `foreshard resink` for a sink that is ahead");
     if (description.storedPlan.empty() || job.sinkStream == 0 || request.sinks.empty())
         return restore;
@@ -117,10 +119,18 @@ Result<SinkRestore> SinkRestore::examine(const Request& request)
         }
         const Error error =
             sink.error().during("sink " + uri.uri + " was not compared with the backup");
-        if (request.acceptsRepeats) return error;
+        if (hasConsent) return error;
         notes.push_back(error.message);
     }
-    restore.plan_ = planRestore(facts, request.acceptsRepeats);
+    restore.plan_ = planRestore(facts, request.consent);
+    for (const SinkUri& table : restore.plan_.sinks.filled) {
+        FS_TRY(const SinkOutput rows, sinkOutputOf(schema, table.output));
+        FS_TRY(const std::string deletions,
+               previewSink(*job.disks.front(), job.sinkOf(table, 0), rows.layout,
+                           {job.sinkStream, job.sinkStream})
+                   .during("sink " + table.uri));
+        if (!deletions.empty()) notes.push_back(deletions);
+    }
     std::ranges::move(notes, std::back_inserter(restore.plan_.notes));
     return restore;
 }
@@ -172,6 +182,8 @@ Status SinkRestore::writeRenumbered(std::uint32_t partition, const DataDirectory
 
 Status SinkRestore::rewindTables() const
 {
+    for (const SinkUri& table : plan_.sinks.filled)
+        FS_TRY_STATUS(rewriteTable(*job_, facts_, table).during("sink " + table.uri));
     for (const RestoreFacts::Sink& sink : facts_.sinks)
         if (std::ranges::count(plan_.sinks.converging, sink.uri.uri, &SinkUri::uri) > 0)
             FS_TRY_STATUS(rewindTable(*job_, facts_, sink).during("sink " + sink.uri.uri));

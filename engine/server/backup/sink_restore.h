@@ -13,7 +13,7 @@ public:
         std::shared_ptr<SavedJob> job;
         std::vector<SinkUri> sinks;
         std::vector<std::string> sources;  // with their secrets
-        bool acceptsRepeats = false;
+        RestoreConsent consent = {};
     };
 
     // Changes nothing.

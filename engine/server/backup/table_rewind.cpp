@@ -1,29 +1,28 @@
 #include "engine/server/backup/table_rewind.h"
 
+#include "engine/common/base/partition_share.h"
 #include "engine/common/env/real/system_random.h"
+#include "engine/common/model/cluster.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/sink_output.h"
-#include "engine/job/generation/saved_partition.h"
+#include "engine/job/edit/saved_rows.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
+#include "engine/query/pipeline/table/output_rows.h"
 
 #include <algorithm>
 
 namespace foreshard {
 namespace {
 
-bool usesOnlyItsInput(const sql::Step& step)
-{
-    return !std::holds_alternative<sql::ArrivalStep>(step)
-           && !std::holds_alternative<sql::LookupStep>(step);
-}
-
 // Keys that depend on the clock, a lookup or the order of arrival could count a record twice.
 bool repeatsItsKeys(const sql::Plan& plan, const sql::Stage& stage)
 {
     const auto isRepeatable = [&plan](const sql::StageInput& input) {
         return input.clock == sql::Clock::kEvent
-               && std::ranges::all_of(input.steps, usesOnlyItsInput)
+               && std::ranges::all_of(input.steps, sql::usesOnlyItsInput)
                && (input.fromSource || repeatsItsKeys(plan, plan.stages[input.from]));
     };
     // Such a stage enforces a declared key: the order decides only which row a key gets.
@@ -99,12 +98,81 @@ Status writeSavedRows(const CompiledJob& job, const SinkOutput& rows, const Save
     return {};
 }
 
+// The rows as outputs of one shard, which is right for a table with a key.
+Result<std::vector<OutputBatch>> savedRowsOf(const SavedJob& job, const StreamSchema& schema,
+                                             const SinkOutput& rows)
+{
+    FS_TRY(const std::unique_ptr<CompiledJob> compiled, compileJob(schema));
+    FS_TRY(const JobDescription description, describeJob(schema));
+    FS_TRY(const sql::Plan plan, sql::decodePlan(description.storedPlan));
+    std::vector<SavedPartition> partitions;
+    for (std::size_t i = 0; i < job.folders.size(); ++i) {
+        FS_TRY(SavedPartition saved, SavedPartition::open(*job.disks[i], job.folders[i]));
+        partitions.push_back(std::move(saved));
+    }
+    const sql::Output& output = plan.outputs[plan.stages[rows.stage - 1].output.value_or(0)];
+    std::vector<OutputBatch> batches;
+    const auto pack = [&](const sql::RowBatch& some) {
+        OutputPacker packer;
+        sql::packSinkRows(output, some, packer);
+        OutputBatch& batch = batches.emplace_back();
+        batch.columns = rows.layout.cellLines();
+        batch.rows = packer.count();
+        batch.packed = packer.take();
+        return Status{};
+    };
+    FS_TRY_STATUS(sql::readSavedRows(*compiled, plan, rows.stage - 1, partitions, pack));
+    return batches;
+}
+
+// Deletes the job's rows, and gives each partition the progress of the backup.
+Result<std::vector<TableWriter>> beginRewrite(const SavedJob& job, const RestoreFacts& facts,
+                                              const SinkUri& table, const SinkOutput& rows,
+                                              std::unique_ptr<Store>& rewrite)
+{
+    std::vector<TableWriter> writers(facts.partitions.size());
+    for (std::uint32_t i = 0; i < writers.size(); ++i) {
+        auto& [store, progress] = writers[i];
+        FS_TRY(store, makeRewritingStore(job.sinkOf(table, i), rows.layout, rewrite));
+        FS_TRY_STATUS(store->read());
+        FS_TRY_STATUS(store->begin(Clearing::kRows));
+        progress = {partitionStream(sinkClusterOf(facts.stream), i), SystemRandom().next() | 1U};
+        for (const auto& [id, shard] : facts.partitions[i].shards)
+            if (shard.stage == rows.stage && shard.lastN > 0) progress.frames[id] = shard.lastN;
+        FS_TRY_STATUS(writers[i].commit({}));
+    }
+    return writers;
+}
+
 }  // namespace
 
 bool convergesByKey(const sql::Plan& plan, const sql::Stage& stage)
 {
     return stage.output && repeatsItsKeys(plan, stage)
            && neverDeletesKeys(stage, plan.outputs[*stage.output].primaryKey);
+}
+
+bool canRewriteFromBackup(const sql::Plan& plan, const sql::Stage& stage)
+{
+    return stage.output && !plan.outputs[*stage.output].primaryKey.empty()
+           && sql::canReadSavedRows(plan, stage);
+}
+
+Status rewriteTable(const SavedJob& job, const RestoreFacts& facts, const SinkUri& table)
+{
+    FS_TRY(const StreamSchema schema, schemaOf(*job.disks.front(), job.folders.front()));
+    FS_TRY(const SinkOutput rows, sinkOutputOf(schema, table.output));
+    FS_TRY(const std::vector<OutputBatch> batches, savedRowsOf(job, schema, rows));
+    std::unique_ptr<Store> rewrite;
+    FS_TRY(std::vector<TableWriter> writers, beginRewrite(job, facts, table, rows, rewrite));
+    TableWriter& first = writers.front();
+    for (const OutputBatch& batch : batches)
+        FS_TRY_STATUS(first.commit({&batch, 1}));
+    // Other partitions may delete all these rows, which must not look like an emptied table.
+    if (writers.size() > 1)
+        std::erase_if(first.progress.marks, [](auto& mark) { return mark.first != kRefusedMark; });
+    FS_TRY_STATUS(first.commit({}));
+    return rewrite->endRewrite(true);
 }
 
 Status rewindTable(const SavedJob& job, const RestoreFacts& facts, const RestoreFacts::Sink& table)

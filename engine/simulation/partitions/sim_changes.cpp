@@ -341,7 +341,7 @@ private:
                 facts.sinks.back().parts.push_back({progress.stream, progress.frames});
             }
         }
-        const RestorePlan plan = planRestore(facts, true);
+        const RestorePlan plan = planRestore(facts, {.acceptsRepeats = true});
         plan_.sinks = plan.sinks;
         if (!plan.sinks.blocking.empty()) return Error{Errc::kInvalid, plan.text()};
         FS_TRY(const JobEdit edit,

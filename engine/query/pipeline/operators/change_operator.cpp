@@ -544,6 +544,17 @@ public:
         }
     }
 
+    void emitRowsOf(BytesView key, StageWork& work) const override
+    {
+        const auto row = TableRow::decode(EntryStore::bytes(*work.state.find(key, keyHash(key))));
+        for (std::int64_t copy = 0; row.isComplete() && copy < row.copies; ++copy) {
+            BytesView cells = work.values.keep(row.cells);
+            unpackRow(cells, std::span(work.out.columns).first(columns_.size()));
+            work.out.columns.back().appendNull();
+            work.out.endRow(false, work.lastOrigin, slotOfPrefix(key));
+        }
+    }
+
 private:
     ChangeTable table_;
     Fields columns_;

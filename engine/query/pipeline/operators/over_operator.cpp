@@ -377,6 +377,15 @@ public:
             settings_.releasesAtOnce ? work.nextWatermarkMs : work.watermarkMs;
         OverRun(settings_, work).release(Bytes(entry.key()), std::max(timerMs, reachedMs));
     }
+    void emitRowsOf(BytesView key, StageWork& work) const override
+    {
+        SortedMap(work.state, key, keyHash(key)).scan({}, [&](BytesView place, BytesView value) {
+            BytesView row = work.values.keep(OverRow{place, value}.emitted());
+            unpackRow(row, work.out.columns);
+            work.out.endRow(false, work.lastOrigin, slotOfPrefix(key));
+            return true;
+        });
+    }
     // Rows that wait for the watermark stay.
     void forget(BytesView key, StageWork& work) const override
     {

@@ -102,6 +102,15 @@ bool defersRows(const Stage& stage)
            || (stage.isRevised && join != nullptr && (!join->isTemporal || join->corrects));
 }
 
+bool storesItsRows(const Stage& stage)
+{
+    if (!stage.retracts || stage.ttlMs != 0) return false;
+    if (const auto* const upsert = std::get_if<UpsertOperator>(&stage.operation))
+        return !upsert->emitsVersions;
+    if (const auto* const top = std::get_if<TopOperator>(&stage.operation)) return !top->perWindow;
+    return viewsItsState(stage) || std::holds_alternative<OverOperator>(stage.operation);
+}
+
 bool viewsItsState(const Stage& stage)
 {
     const auto* const group = std::get_if<GroupOperator>(&stage.operation);

@@ -101,6 +101,9 @@ public:
                          std::any& /*scratch*/) const
     {
     }
+    // Emits the current rows of a key, whose tag is 0, and changes no state.
+    // REQUIRES: storesItsRows() and not viewsItsState().
+    virtual void emitRowsOf(BytesView /*key*/, StageWork& /*work*/) const {}
 };
 
 // Whether the stage's operator observes a WorkBudget.
@@ -109,6 +112,8 @@ bool defersRows(const Stage& stage);
 // less work if it gets many rows at once.
 bool rewritesRows(const Stage& stage);
 // Whether all rows that the stage has emitted and not retracted can be read from its state.
+bool storesItsRows(const Stage& stage);
+// The same, with one entry for each row. A view of such a stage stores no rows of its own.
 bool viewsItsState(const Stage& stage);
 
 Result<std::unique_ptr<StageOperator>> makeStageOperator(const Stage& stage);

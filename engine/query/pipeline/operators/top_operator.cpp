@@ -63,14 +63,19 @@ public:
         }
     }
 
-    void close(const Bytes& key)
+    void emitRanking(const SortedMap& map, BytesView key)
     {
-        SortedMap map(work_.state, key, keyHash(key));
         slot_ = slotOfPrefix(key);
         origin_ = work_.lastOrigin;
         read(map, after_);
         for (const RankedRow& row : after_)
             emit(row, false);
+    }
+
+    void close(const Bytes& key)
+    {
+        SortedMap map(work_.state, key, keyHash(key));
+        emitRanking(map, key);
         std::size_t stored = 0;
         map.scan({}, [&stored](BytesView /*key*/, BytesView /*packed*/) { return ++stored > 0; });
         work_.fates.released += stored;
@@ -286,6 +291,10 @@ public:
     void onTimer(KeyEntry& entry, std::int64_t /*timerMs*/, StageWork& work) const override
     {
         TopRun(settings_, work, RowBatch()).close(Bytes(entry.key()));
+    }
+    void emitRowsOf(BytesView key, StageWork& work) const override
+    {
+        TopRun(settings_, work, RowBatch()).emitRanking({work.state, key, keyHash(key)}, key);
     }
     void forget(BytesView key, StageWork& work) const override
     {

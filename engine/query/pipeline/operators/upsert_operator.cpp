@@ -43,6 +43,12 @@ public:
         }
     }
 
+    void emitRowsOf(BytesView key, StageWork& work) const override
+    {
+        appendCells(EntryStore::bytes(*work.state.find(key, keyHash(key))), work);
+        work.out.endRow(false, work.lastOrigin, slotOfPrefix(key));
+    }
+
 private:
     // Debezium's flattened events keep their placeholders. Replaces those in the last of a key's
     // changes. False: no earlier row has the value.
@@ -89,10 +95,15 @@ private:
               StageWork& work) const
     {
         if (packed.empty()) return;
+        appendCells(packed, work);
+        work.out.endRow(retraction, rows.origins[cause], rows.slots[cause]);
+    }
+
+    void appendCells(BytesView packed, StageWork& work) const
+    {
         packed = work.values.keep(packed);
         unpackRow(packed, std::span(work.out.columns).first(columns_.size()));
         if (!placeholders_.empty()) work.out.columns.back().appendNull();
-        work.out.endRow(retraction, rows.origins[cause], rows.slots[cause]);
     }
 
     ColumnList key_;

@@ -75,6 +75,41 @@ void addFates(const Stage& stage, const RowFates& fates, std::uint64_t dropped, 
     (onlySelects(stage) ? to.skipped : to.outputsDropped) += dropped;
 }
 
+// Turns the rows in an operator's state into those that its stage has released.
+struct StateReader {
+    static constexpr std::size_t kBatchRows = 4096;
+
+    void passIfFull()
+    {
+        if (rows.size() >= kBatchRows) pass();
+    }
+
+    void pass()
+    {
+        const Status computed = steps.run(rows, values);
+        FS_CHECK(computed.ok());  // only a lookup can fail
+        released.dropInserted(rows);
+        take(rows);
+        rows = RowBatch(stage.emitted);
+        values = {};
+    }
+
+    void finish()
+    {
+        if (rows.size() > 0) pass();
+        RowBatch retracted(stage.columns);
+        released.appendRetracted(retracted);
+        if (retracted.size() > 0) take(retracted);
+    }
+
+    const Stage& stage;
+    const StepChain& steps;
+    const CompiledStage::TakeRows& take;
+    ReleasedRows released;
+    RowBatch rows = RowBatch(stage.emitted);
+    ValueContext values = {};
+};
+
 }  // namespace
 
 Status CompiledStage::compile(const Stage* consumer, bool accounts)
@@ -177,7 +212,7 @@ void CompiledStage::finishRows(KeyedState& state, const FrameHeader& header, Sta
 {
     RowBatch& rows = work.out;
     if (output_ != nullptr && output_->isConsistent) applyOutputMode(header, work);
-    if (output_ == nullptr || !output_->materialized || viewsItsState(stage_)) return;
+    if (!hasView() || viewsItsState(stage_)) return;
     if (output_->retracts)
         work.unmatched += changeView(work.state, rows);
     else
@@ -199,7 +234,7 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     StageWork work{entries,           rows,       outcome.values,
                    frame.watermarkMs, lastOrigin, header.eventTimeMs,
                    header.wallMs};
-    work.feedsView = output_ != nullptr && output_->materialized;
+    work.feedsView = hasView();
     for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
         outcome.rowsIn += frame.inputs[i].size();
         work.fates.applied += representedRows(stage_, stage_.inputs[i], frame.inputs[i]);
@@ -242,33 +277,35 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     return outcome;
 }
 
-void CompiledStage::readView(const KeyedState& state,
-                             const std::function<void(const RowBatch&)>& take) const
+void CompiledStage::readView(const KeyedState& state, const TakeRows& take) const
 {
-    FS_CHECK(output_ != nullptr);
+    FS_CHECK(output_ != nullptr || viewsItsState(stage_));
     if (!viewsItsState(stage_)) return readStoredView(state, output_->columns, take);
-    constexpr std::size_t kBatchRows = 4096;
-    RowBatch rows(stage_.emitted);
-    ValueContext values;
+    StateReader reader{stage_, steps_, take, ReleasedRows(state)};
     std::any scratch;
-    ReleasedRows released(state);
-    const auto pass = [&] {
-        if (rows.size() == 0) return;
-        const Status computed = steps_.run(rows, values);
-        FS_CHECK(computed.ok());
-        released.dropInserted(rows);
-        take(rows);
-        rows = RowBatch(stage_.emitted);
-        values = {};
-    };
     state.table().forEach([&](const KeyEntry& entry) {
-        operator_->readRow(entry, rows, values, scratch);
-        if (rows.size() == kBatchRows) pass();
+        operator_->readRow(entry, reader.rows, reader.values, scratch);
+        reader.passIfFull();
     });
-    pass();
-    RowBatch retracted(stage_.columns);
-    released.appendRetracted(retracted);
-    if (retracted.size() > 0) take(retracted);
+    reader.finish();
+}
+
+void CompiledStage::readRows(KeyedState& state, const TakeRows& take) const
+{
+    FS_CHECK(hasRows());
+    if (hasView() || viewsItsState(stage_)) return readView(state, take);
+    std::vector<Bytes> keys;
+    state.forEach([&keys](BytesView key, const KeyStateView& value) {
+        if (tagOfKey(key) == 0 && !value.rest.empty()) keys.emplace_back(key);
+    });
+    StateReader reader{stage_, steps_, take, ReleasedRows(state)};
+    EntryStore entries(state);
+    StageWork work{entries, reader.rows, reader.values};
+    for (const Bytes& key : keys) {
+        operator_->emitRowsOf(key, work);
+        reader.passIfFull();
+    }
+    reader.finish();
 }
 
 }  // namespace foreshard::sql

@@ -12,6 +12,8 @@ class OverflowQueue;
 
 class CompiledStage {
 public:
+    using TakeRows = std::function<void(const RowBatch&)>;
+
     struct Outcome {
         // Stage::columns, without slots. Texts point into `values` or the frame's payload.
         RowBatch rows;
@@ -34,9 +36,14 @@ public:
     // of time needs no inputs. REQUIRES: compile() has succeeded.
     Outcome run(KeyedState& state, StageFrame frame, const FrameHeader& header) const;
     // Passes on the view's rows that are in memory, in batches. Their texts live during the call.
-    void readView(const KeyedState& state, const std::function<void(const RowBatch&)>& take) const;
+    void readView(const KeyedState& state, const TakeRows& take) const;
+    // Whether the state has all rows that the stage has released and not retracted.
+    bool hasRows() const { return hasView() || storesItsRows(stage_); }
+    // As readView(). REQUIRES: hasRows(), and no rows wait in a queue of the stage.
+    void readRows(KeyedState& state, const TakeRows& take) const;
 
 private:
+    bool hasView() const { return output_ != nullptr && output_->materialized; }
     std::vector<RowBatch> sidesOf(StageFrame& frame) const;
     // Works off the queues of a stage that defers rows. Returns the bytes that `older` has.
     std::size_t continueWork(std::span<const RowBatch> sides, OverflowQueue& overflow,
