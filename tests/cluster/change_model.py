@@ -30,7 +30,6 @@ class Model:
         self.sent = []
         self.retained = 0  # the source has sent[retained:]
         self.counted = 0  # the user has given up sent[:counted]
-        self.ended = None  # a replaced version has read nothing of sent[ended:]
         self.rows = {output: collections.Counter() for output in OUTPUTS}
 
     def add(self, orders):

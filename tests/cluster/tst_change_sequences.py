@@ -201,7 +201,7 @@ class Sequences(ChangingCluster):
         flags = ["--reprocess"] * plan["discards"] + ["--accept-partial"] * plan["partial"]
         self.versions[version], before = model.save(), len(model.sent)
         self.run_task(*words, *flags, is_done=lambda now, _: now["version"] > version)
-        model.job, self.versions[version].ended = job, len(model.sent)
+        model.job = job
         if plan["method"] == "reprocess":
             model.counted = (model.retained if plan["partial"]
                              else min(model.counted, self.stream_start))
@@ -210,7 +210,7 @@ class Sequences(ChangingCluster):
             if "savepoint" in phrase:
                 model.rows[output], model.counted = model.continued(saved, output), saved.counted
                 if plan["partial"] and output == "lines":
-                    self.adopt_partial_rows(output, saved.ended)
+                    self.adopt_partial_rows(output, len(model.sent))
             elif "computed" in phrase:
                 model.rows[output] = model.since(model.counted, output)
                 if plan["partial"] and plan["method"] != "reprocess":

@@ -288,7 +288,8 @@ Status skipToCheckpoints(Disk& disk, const SinkUri& uri, const ControlState& kno
     std::vector<OutputBatch> empty;
     for (const auto& [id, shard] : known.assignment.shards) {
         const CheckpointInfo* const newest = known.checkpoints.newest(id);
-        if (newest == nullptr) continue;
+        // The shard of the source has no outputs, and repartitioning restarts its frames.
+        if (newest == nullptr || known.assignment.logsSource(shard)) continue;
         empty.emplace_back().shard = id;
         empty.back().n = newest->n;
     }

@@ -82,7 +82,9 @@ Status checkSavepointReturn(const NextGeneration& next, const EndedGeneration& e
     FS_TRY_STATUS(removeTree(folder));
     if (!isWhole.ok()) return isWhole.error();
     if (!*isWhole)
-        plan.losses.emplace_back("sinks other than tables of results receive only new outputs");
+        plan.losses.emplace_back(
+            "sinks other than tables of results receive only new outputs, from the switch on "
+            "(--from-now would keep their rows)");
     if (next.roster.partitions != next.cluster.here.roster.partitions)
         plan.notes.push_back("the number of partitions returns to "
                              + std::to_string(next.roster.partitions));

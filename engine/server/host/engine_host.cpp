@@ -332,8 +332,12 @@ EngineOptions EngineHost::engineOptions()
         control.marks = witness_->marks();
         control.marksTaken = [this] { witness_->clear(); };
     }
-    engine.edge.opened = [this](const BoxEnds& ends) -> Status {
+    engine.edge.opened = [this](BoxEnds ends) -> Status {
         if (options_.edge.opened) FS_TRY_STATUS(options_.edge.opened(ends));
+        // A sink that 0.4.0 has started empty lists the shard of the source, which has no outputs.
+        for (BoxEnd& end : ends)
+            if (end.shard == ShardId{} && traitsOf(options_.edge.schema).logsDerivedRows)
+                end.n = UINT64_MAX;
         return sink_ ? runOn(*sinkEnv_, [&] { return sink_->checkAgainst(ends); }) : Status{};
     };
     EngineHistory::Options history{options_.historyBytes, options_.partition != nullptr};
