@@ -6,6 +6,7 @@
 #include "engine/job/edit/stage_rows.h"
 #include "engine/job/edit/table_merge.h"
 #include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 
@@ -43,15 +44,13 @@ bool hasSameNames(const Output& stored, const Output& wanted)
 // A stage's state does not tell in which order its rows were emitted.
 bool needsArrivalOrder(const Operator& operation)
 {
-    const auto isOrdered = [](const Aggregation& call) {
-        return call.collects || call.function == "first_value" || call.function == "last_value";
-    };
     return std::visit(
-        Overloaded{
-            [&](const GroupOperator& group) { return std::ranges::any_of(group.calls, isOrdered); },
-            [](const TopOperator& top) { return top.order.empty(); },
-            [](const OverOperator& over) { return over.order.empty(); },
-            [](const UpsertOperator&) { return true; }, [](const auto&) { return false; }},
+        Overloaded{[](const GroupOperator& group) {
+                       return std::ranges::any_of(group.calls, dependsOnRowOrder);
+                   },
+                   [](const TopOperator& top) { return top.order.empty(); },
+                   [](const OverOperator& over) { return over.order.empty(); },
+                   [](const UpsertOperator&) { return true; }, [](const auto&) { return false; }},
         operation);
 }
 
@@ -88,9 +87,9 @@ public:
     {
         matchOutputs();
         if (scope == AppliesTo::kNewInput) continueOutputs();
-        for (Stage& stage : std::span(candidates_).subspan(firstWanted_))
-            for (StageInput& input : stage.inputs)
-                if (!readStoredStage(stage, input) && !input.fromSource) input.from += firstWanted_;
+        for (std::size_t i = 0; i < wanted_.stages.size(); ++i)
+            for (StageInput& input : candidates_[firstWanted_ + i].inputs)
+                if (!readStoredStage(i, input) && !input.fromSource) input.from += firstWanted_;
         std::set<std::size_t> used;
         for (std::size_t i = 0; i < candidates_.size(); ++i)
             if (candidates_[i].output) used.merge(traceOutput(i));
@@ -222,9 +221,12 @@ private:
     }
 
     // Connects the input to a stored stage that holds its rows, if there is one.
-    bool readStoredStage(const Stage& reader, StageInput& input)
+    bool readStoredStage(std::size_t wanted, StageInput& input)
     {
-        if (input.isSeed || input.timeColumn || needsArrivalOrder(reader.operation)) return false;
+        const Stage& stage = wanted_.stages[wanted];
+        const auto [reader, read] = isFunctionStage(stage) ? readerOfFunctions(wanted_, wanted)
+                                                           : FunctionReader{stage, input};
+        if (input.isSeed || read.timeColumn || needsArrivalOrder(reader.operation)) return false;
         const RowMeaning start = meanings_.ofInput(wanted_, wantedRows_, input);
         const std::span<const Step> all = input.steps;
         for (std::size_t done = all.size() + 1; done-- > 0;) {
@@ -348,6 +350,9 @@ private:
 Result<PlanEdit> editPlan(const Plan& stored, const Plan& wanted,
                           const std::set<std::string>& sameTables, AppliesTo scope)
 {
+    // Only an output with the same stages can continue.
+    if (scope == AppliesTo::kNewInput && std::ranges::none_of(stored.stages, isFunctionStage))
+        return PlanEditor(stored, withoutFunctionStages(wanted), sameTables).run(scope);
     return PlanEditor(stored, wanted, sameTables).run(scope);
 }
 

@@ -1,6 +1,7 @@
 #include "engine/query/compiled/stage_applier.h"
 
 #include "engine/common/wire/column_codec.h"
+#include "engine/query/pipeline/row_classes.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/state/state_spill.h"
 
@@ -36,11 +37,14 @@ FrameApplier::Done StageApplier::applyToStage(const SharedFrame& frame, const Sh
     // The envelope's checksum held, so rows that do not decode were encoded wrongly here.
     const Status decoded = sql::decodeStageFrame(frame.records, stage.stage(), input);
     FS_CHECK(decoded.ok());
+    costs_.begin();
+    for (std::size_t i = 0; i < input.inputs.size(); ++i)
+        for (const sql::RowClass& one : sql::classifyRows(shard.stage, i, input.inputs[i]))
+            costs_.add(one.id(), one.rows);
     const auto outcome = stage.run(shard.state, std::move(input), frame.header);
     if (shard.rows != nullptr) shard.rows->set(packStageOutput(stage, outcome.rows));
     const auto rows = static_cast<std::uint32_t>(outcome.rowsIn);
     latencyWeight_ = receiverOf(stage) == OutputRoute::To::kEdge ? 0 : rows;
-    costs_.begin();
     return {rows, spec_.declaredCost(RecordView{}) * rows, outcome.timersFired};
 }
 

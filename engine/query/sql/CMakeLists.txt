@@ -13,6 +13,6 @@ fs_add_module(engine_sql
         bind_call.cpp dialect_warnings.cpp postgres_aggregates.cpp postgres_calls.cpp
         postgres_casts.cpp postgres_times.cpp
         bind_nested.cpp nested_types.cpp postgres_arrays.cpp
-        foreign_calls.cpp foreign_comparisons.cpp
+        foreign_calls.cpp foreign_comparisons.cpp place_functions.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

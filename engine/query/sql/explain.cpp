@@ -2,6 +2,7 @@
 
 #include "engine/common/base/overloaded.h"
 #include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
@@ -119,6 +120,7 @@ struct Describer {
 
     Description operator()(const PassOperator& /*pass*/) const
     {
+        if (isFunctionStage(stage)) return {"function", "call Lua functions"};
         return {"select", "pass rows through"};
     }
     Description operator()(const WatermarkOperator& /*stamp*/) const

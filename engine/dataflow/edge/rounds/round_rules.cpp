@@ -1,5 +1,7 @@
 #include "engine/dataflow/edge/rounds/round_rules.h"
 
+#include "engine/query/pipeline/function_stage.h"
+
 #include <algorithm>
 #include <set>
 
@@ -29,6 +31,8 @@ bool readsOneShuffledSource(const sql::Plan& plan, const sql::Stage& stage)
 {
     if (stage.inputs.size() != 1 || !getsOneRowPerRecord(stage)) return false;
     const sql::Stage& sender = plan.stages[stage.inputs.front().from];
+    // Such a stage spreads the rows of a key over its shards.
+    if (sql::isFunctionStage(sender) && sender.inputs.front().key.empty()) return false;
     return getsOneRowPerRecord(sender)
            && std::ranges::all_of(sender.inputs, &sql::StageInput::fromSource);
 }

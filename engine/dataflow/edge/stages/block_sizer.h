@@ -7,15 +7,22 @@
 
 namespace foreshard {
 
+inline std::uint64_t bytesOfFrames(const CutBlock& cut)
+{
+    std::uint64_t sum = 0;
+    for (const FrameLoad& load : cut.loads)
+        for (const std::uint32_t bytes : load.bytes)
+            sum += bytes;
+    return sum;
+}
+
 class BlockSizer {
 public:
     void note(std::uint64_t inputBytes, const CutBlock& cut)
     {
         largest_ = std::max(largest_, inputBytes);
         inputBytes_ = inputBytes_ / 2 + inputBytes;
-        frameBytes_ /= 2;
-        for (const FrameLoad& load : cut.loads)
-            frameBytes_ += load.bytes[0];
+        frameBytes_ = frameBytes_ / 2 + bytesOfFrames(cut);
     }
 
     // Blocks begin small, and grow until their frames are a few times the usual size of a block.

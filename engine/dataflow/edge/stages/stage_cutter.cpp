@@ -8,6 +8,7 @@
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/change_rows.h"
+#include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/fan_out.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
@@ -21,26 +22,37 @@
 namespace foreshard {
 namespace {
 
-// Long runs keep the frames few and the copies sequential.
-void assignSlotsInRuns(sql::RowBatch& batch, SlotRange range)
+// Long runs keep the frames few and the copies sequential. Calls for an aggregate are spread
+// evenly instead, so that even the work for one key can be divided.
+std::size_t runRowsOf(const sql::Plan& plan, std::size_t index)
+{
+    constexpr std::size_t kLongRun = 4096;
+    const bool spreads = sql::isFunctionStage(plan.stages[index])
+                         && std::holds_alternative<sql::GroupOperator>(
+                             sql::readerOfFunctions(plan, index).stage.operation);
+    return spreads ? 1 : kLongRun;
+}
+
+void assignSlotsInRuns(sql::RowBatch& batch, SlotRange range, std::size_t runRows)
 {
     FS_CHECK(range.first < range.last);
-    constexpr std::size_t kRunRows = 4096;
     std::uint32_t* const slots = batch.slots.materialize(batch.size());
-    for (std::size_t first = 0; first < batch.size(); first += kRunRows) {
+    for (std::size_t first = 0; first < batch.size(); first += runRows) {
         const auto drawn = SplitMix64(batch.origins[first] + first).below(range.last - range.first);
-        std::fill_n(slots + first, std::min(kRunRows, batch.size() - first),
+        std::fill_n(slots + first, std::min(runRows, batch.size() - first),
                     range.first + static_cast<std::uint32_t>(drawn));
     }
 }
 
-void routeInput(sql::RowBatch& batch, const sql::Stage& stage, const sql::StageInput& input,
-                SlotRange range)
+void routeInput(sql::RowBatch& batch, const sql::Plan& plan, std::uint32_t index,
+                const sql::StageInput& input)
 {
+    const sql::Stage& stage = plan.stages[index];
+    const SlotRange range = sql::slotsOfPlanStage(plan, index + 1);
     if (!input.key.empty() || (stage.shuffle && stage.steps.empty())
         || !std::holds_alternative<sql::PassOperator>(stage.operation))
         return sql::assignSlots(batch, input.key, range.first, range.last);
-    if (!input.retracts) return assignSlotsInRuns(batch, range);
+    if (!input.retracts) return assignSlotsInRuns(batch, range, runRowsOf(plan, index));
     // A retraction must reach the shard that has the row.
     sql::assignSlots(batch, sql::allColumns(batch.columns.size()), range.first, range.last);
 }
@@ -61,10 +73,26 @@ void nameSomeKeys(const sql::RowBatch& batch, const sql::ColumnList& key, const 
     }
 }
 
-bool isPartial(const sql::Stage& stage)
+bool onlySendsRows(const sql::Stage& stage)
+{
+    return stage.shuffle && stage.steps.empty()
+           && std::holds_alternative<sql::PassOperator>(stage.operation);
+}
+
+// Whether the stream time at a row's record decides that the row is late.
+bool judgesLateness(const sql::Stage& stage, const sql::StageInput& input)
 {
     const auto* const group = std::get_if<sql::GroupOperator>(&stage.operation);
-    return group != nullptr && group->partial;
+    return input.timeColumn && input.clock == sql::Clock::kEvent && !onlySendsRows(stage)
+           && (group == nullptr || !group->partial);
+}
+
+bool needsStreamTimes(const sql::Plan& plan, std::size_t index, const sql::StageInput& input)
+{
+    const sql::Stage& stage = plan.stages[index];
+    if (!sql::isFunctionStage(stage)) return judgesLateness(stage, input);
+    const sql::FunctionReader reader = sql::readerOfFunctions(plan, index);
+    return !stage.shuffle && judgesLateness(reader.stage, reader.input);
 }
 
 std::int64_t leastLimitMs(std::span<const std::int64_t> limitsMs, std::uint32_t tables)
@@ -93,7 +121,6 @@ Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows)
     for (const StageOutput& output : outputs)
         FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows));
     rows.slots.clear();
-    rows.watermarks.clear();
     return {};
 }
 
@@ -281,9 +308,8 @@ std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowB
 {
     const sql::Stage& stage = plan_->stages[index];
     // A stage that only sends drops the rows that its receiver would drop.
-    const bool sends = stage.shuffle && stage.steps.empty()
-                       && std::holds_alternative<sql::PassOperator>(stage.operation);
-    const sql::Stage* const receiver = sends ? sql::soleConsumer(*plan_, index) : nullptr;
+    const sql::Stage* const receiver =
+        onlySendsRows(stage) ? sql::soleConsumer(*plan_, index) : nullptr;
     sql::ValueContext values{.errors = out.valueErrors.back()};
     std::uint64_t kept = 0;
     for (std::size_t i = 0; i < batches.size(); ++i) {
@@ -296,15 +322,16 @@ std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowB
             // A partial row from a shuffle counts as all the rows that it stands for.
             out.steps[index].offered += sql::representedRows(stage, input, batch) - batch.size();
         }
-        if (records != nullptr && routing.timed && input.timeColumn && !sends && !isPartial(stage)
-            && input.clock == sql::Clock::kEvent)
+        if (records != nullptr && routing.timed && needsStreamTimes(*plan_, index, input))
             setStreamTimes(batch, *records,
                            leastLimitMs(limitsMs, tables_[index] & ~(1U << input.from)));
         sql::preaggregate(stage, input, batch, values);
-        routeInput(batch, stage, input, sql::slotsOfPlanStage(*plan_, index + 1));
+        routeInput(batch, *plan_, index, input);
         nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
     }
-    addStageFrames(batches, records, routing, out);
+    const std::size_t rowsMax =
+        sql::isFunctionStage(stage) ? sql::kFunctionFrameRowsMax : sql::kStageFrameRowsMax;
+    addStageFrames({index + 1, rowsMax}, batches, records, routing, out);
     out.valueErrors.back() = std::move(values.errors);
     return kept;
 }

@@ -204,11 +204,8 @@ std::int64_t StageDriver::arrivalMs()
 void StageDriver::noteBlock(const CutBlock& block)
 {
     progress_.arrivalMs = std::max(progress_.arrivalMs, block.arrivalMs);
-    std::uint64_t bytes = 0;
-    for (const FrameLoad& load : block.loads)
-        bytes += load.bytes[0];
     // Long rounds save work only where changes are held, and make a sink's writes uneven.
-    if (bytes >= context_.options.batchBytes / 2
+    if (bytesOfFrames(block) >= context_.options.batchBytes / 2
         && std::ranges::any_of(rounds_.rules().stages, &RoundRules::Stage::holds))
         rounds_.pace().noteFullBlock(context_.env.strand.now());
     addCounts(cutter_.plan(), block, progress_);

@@ -5,7 +5,7 @@
 #include "engine/common/model/key_hash.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/linked_frame.h"
-#include "engine/query/pipeline/stage_frame.h"
+#include "engine/query/pipeline/row_classes.h"
 
 #include <algorithm>
 #include <numeric>
@@ -53,9 +53,9 @@ private:
 
 class StageFramer {
 public:
-    StageFramer(std::span<const sql::RowBatch> inputs, const RecordColumns* records,
-                const Routing& routing, CutBlock& out)
-        : inputs_(inputs), records_(records), routing_(routing), out_(out)
+    StageFramer(FramedStage stage, std::span<const sql::RowBatch> inputs,
+                const RecordColumns* records, const Routing& routing, CutBlock& out)
+        : stage_(stage), inputs_(inputs), records_(records), routing_(routing), out_(out)
     {
     }
 
@@ -66,10 +66,12 @@ public:
         for (const sql::RowList list : rows)
             count += list.size();
         if (count == 0) return;
-        if (count <= sql::kStageFrameRowsMax) {
+        if (count <= stage_.frameRowsMax) {
             const std::size_t bytes = encoder_.prepare(inputs_, rows);
-            if (count == 1 || bytes <= kStageFrameFactor * routing_.frameBytes)
+            if (count == 1 || bytes <= kStageFrameFactor * routing_.frameBytes) {
+                out_.loads.push_back(loadOf(rows, count, bytes));
                 return addPrepared(shard, count, bytes);
+            }
         }
         std::vector<sql::RowList> rest = rows;
         add(shard, takeFirst(rest, count / 2));
@@ -122,10 +124,28 @@ private:
         }
         if (compress_ && frame.linked.empty() && bytes >= rows * kCompressibleRowBytes)
             compress_ = frame.unsealed.compress();
-        out_.loads.push_back(
-            {{static_cast<std::uint32_t>(rows)}, {static_cast<std::uint32_t>(bytes)}});
     }
 
+    // The frame's bytes are divided among the buckets by their rows.
+    FrameLoad loadOf(const std::vector<sql::RowList>& rows, std::size_t count,
+                     std::size_t bytes) const
+    {
+        FrameLoad load;
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            for (const sql::RowClass& one :
+                 sql::classifyRows(stage_.number, i, inputs_[i], rows[i])) {
+                const std::size_t share = bytes * one.rows / count;
+                load.records[one.bucket()] += one.rows;
+                load.bytes[one.bucket()] += static_cast<std::uint32_t>(share);
+                if (routing_.costs) load.nanos += one.rows * one.nanosIn(*routing_.costs);
+                bytes -= share;
+                count -= one.rows;
+            }
+        }
+        return load;
+    }
+
+    FramedStage stage_;
     std::span<const sql::RowBatch> inputs_;
     const RecordColumns* records_;
     bool links_ = records_ != nullptr;
@@ -200,8 +220,8 @@ void addSourceFrames(RecordColumns& records, const Routing& routing, CutBlock& o
     records.texts = std::move(fields);
 }
 
-void addStageFrames(std::span<const sql::RowBatch> inputs, const RecordColumns* records,
-                    const Routing& routing, CutBlock& out)
+void addStageFrames(FramedStage stage, std::span<const sql::RowBatch> inputs,
+                    const RecordColumns* records, const Routing& routing, CutBlock& out)
 {
     FS_CHECK(routing.sharder != nullptr);
     std::vector<RowsByShard> sorted;
@@ -210,7 +230,7 @@ void addStageFrames(std::span<const sql::RowBatch> inputs, const RecordColumns* 
         sorted.emplace_back(input, *routing.sharder);
         sampleSlots(input, *routing.sharder, out);
     }
-    StageFramer framer(inputs, records, routing, out);
+    StageFramer framer(stage, inputs, records, routing, out);
     std::vector<sql::RowList> rows(inputs.size());
     for (ShardId shard; shard <= routing.sharder->highestShard(); ++shard.value) {
         for (std::size_t i = 0; i < inputs.size(); ++i)

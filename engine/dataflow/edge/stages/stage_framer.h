@@ -1,7 +1,7 @@
 #pragma once
 // Encodes the frames of a pipeline. Runs on a worker. Pure.
 #include "engine/dataflow/edge/block_cutter.h"
-#include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/stage_frame.h"
 
 namespace foreshard {
 
@@ -12,11 +12,16 @@ inline constexpr std::uint64_t kStageFrameFactor = 16;
 // Adds the frames of stage 0, which hold the records without their fields.
 void addSourceFrames(RecordColumns& records, const Routing& routing, CutBlock& out);
 
+struct FramedStage {
+    std::uint32_t number = 1;
+    std::size_t frameRowsMax = sql::kStageFrameRowsMax;
+};
+
 // Adds the frames of one stage, given the rows of each input with their slots. `records`: the block
 // that the rows come from, or null. Their origins then ascend, and a shard's frames keep that order
 // across the inputs.
-void addStageFrames(std::span<const sql::RowBatch> inputs, const RecordColumns* records,
-                    const Routing& routing, CutBlock& out);
+void addStageFrames(FramedStage stage, std::span<const sql::RowBatch> inputs,
+                    const RecordColumns* records, const Routing& routing, CutBlock& out);
 
 // A stage frame without rows.
 UnsealedFrame emptyStageFrame();

@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/operators/stage_operator.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 
 #include <algorithm>
@@ -10,16 +11,21 @@ namespace {
 
 class PassThrough final : public StageOperator {
 public:
+    explicit PassThrough(bool keepsStreamTimes = false) : keepsStreamTimes_(keepsStreamTimes) {}
+
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
         FS_CHECK(sides.size() == 1);
         RowBatch& rows = sides.front();
-        rows.watermarks.clear();
+        if (!keepsStreamTimes_) rows.watermarks.clear();
         if (work.out.size() == 0)
             std::swap(work.out, rows);
         else
             work.out.append(rows, allRows(rows.size()));
     }
+
+private:
+    bool keepsStreamTimes_;
 };
 
 // Precedes a step that repeats each row for its windows.
@@ -123,6 +129,8 @@ MadeOperator makeStageOperator(const Stage& stage)
     if (const WindowStep* const step = leadingWindowStep(stage))
         return std::unique_ptr<StageOperator>(
             std::make_unique<PassInPortions>(step->window.overlap()));
+    if (isFunctionStage(stage))
+        return std::unique_ptr<StageOperator>(std::make_unique<PassThrough>(true));
     MadeOperator made = std::visit(
         Overloaded{
             [](const PassOperator& /*pass*/) { return makeStateless<PassThrough>(); },

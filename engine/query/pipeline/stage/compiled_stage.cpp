@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/stage/compiled_stage.h"
 
+#include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/fan_out.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
@@ -20,10 +21,15 @@ namespace {
 
 constexpr std::size_t kTimerRowsPerFrame = 65'536;
 
-void turnTimesIntoWatermarks(RowBatch& rows, const StageInput& input, std::int64_t floorMs)
+void turnTimesIntoWatermarks(RowBatch& rows, const Stage& stage, const StageInput& input,
+                             std::int64_t floorMs)
 {
-    if (!input.fromSource || !input.timeColumn || input.clock != Clock::kEvent)
+    // A function stage passes the stream times of its rows on to its reader.
+    const bool isPassedOn = !input.fromSource || isFunctionStage(stage);
+    if ((isPassedOn && rows.watermarks.empty()) || input.clock != Clock::kEvent
+        || (!input.timeColumn && !isFunctionStage(stage)))
         return rows.watermarks.clear();
+    if (!input.fromSource) floorMs = kNoTime;
     const std::int64_t delayMs = input.delayMs;
     for (std::int64_t& ms : std::span(rows.watermarks.materialize(rows.size()), rows.size()))
         ms = std::max(ms, floorMs) - delayMs;
@@ -130,7 +136,7 @@ std::vector<RowBatch> CompiledStage::sidesOf(StageFrame& frame) const
     for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
         const StageInput& input = stage_.inputs[i];
         RowBatch& rows = frame.inputs[i];
-        turnTimesIntoWatermarks(rows, input, frame.streamTimeMs);
+        turnTimesIntoWatermarks(rows, stage_, input, frame.streamTimeMs);
         if (sides.size() <= input.side) sides.resize(input.side + 1U);
         // Partial rows create their groups, so a seed would add nothing.
         if (sides[input.side].size() == 0 || isPreaggregated(rows, input))
@@ -273,7 +279,7 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
         rows = std::move(older);
     }
     rows.slots.clear();
-    rows.watermarks.clear();
+    if (!isFunctionStage(stage_) || stage_.shuffle) rows.watermarks.clear();
     return outcome;
 }
 

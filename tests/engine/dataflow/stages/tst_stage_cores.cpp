@@ -7,6 +7,7 @@
 #include "engine/dataflow/edge/stages/lookup_retry.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/dataflow/edge/stages/watermark_core.h"
+#include "engine/query/pipeline/row_classes.h"
 #include "engine/query/pipeline/stage_frame.h"
 
 #include <QObject>
@@ -76,7 +77,8 @@ struct Chain {
 
 // Rows of one text column for the shard kLeft, which alternate between two inputs.
 struct Framed {
-    Framed(std::uint64_t rows, BytesView text, std::uint64_t frameBytes)
+    Framed(std::uint64_t rows, BytesView text, std::uint64_t frameBytes,
+           const std::vector<RecordCost>& costs = {})
     {
         stage.inputs.assign(2, {.columns = {{"text", {sql::TypeKind::kText}}}});
         std::vector<sql::RowBatch> inputs(2, sql::RowBatch(stage.inputs[0].columns));
@@ -84,11 +86,12 @@ struct Framed {
             inputs[origin % 2].columns[0].texts.push_back(text);
             inputs[origin % 2].endRow(false, origin, kSourceSlots);
         }
-        Routing routing{std::make_shared<Sharder>(), nullptr, frameBytes};
+        Routing routing{std::make_shared<Sharder>(), std::make_shared<CostTable>(costs),
+                        frameBytes};
         routing.compress = true;
         FS_CHECK(routing.sharder->assign(twoStages().shards, RoutingMode::kKeyed).ok());
         const RecordColumns records;
-        addStageFrames(inputs, &records, routing, cut);
+        addStageFrames({}, inputs, &records, routing, cut);
     }
 
     sql::Stage stage;
@@ -106,6 +109,22 @@ class StageCoresTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void rows_arePricedByInputAndSize_beforeANodeHasSeenThem()
+    {
+        const std::vector<RecordCost> costs = {{kOtherRecords, 1, 10},
+                                               {sql::RowClass{1, 0, false, 100}.id(), 1000, 10},
+                                               {sql::RowClass{1, 1, false, 100}.id(), 3000, 10}};
+        const auto loadWith = [&costs](std::size_t textBytes) {
+            return Framed(200, Bytes(textBytes, 'x'), 1U << 20U, costs).cut.loads.at(0);
+        };
+        QCOMPARE(loadWith(100).nanos, 400'000.0);
+        QCOMPARE(loadWith(100).records[2], 200U);
+        QCOMPARE(loadWith(5).nanos, 400'000.0);
+        QCOMPARE(loadWith(5).records[0], 200U);
+        QVERIFY(loadWith(1000).nanos > 3e6 && loadWith(1000).nanos < 5e6);
+        QCOMPARE(loadWith(1000).records[3], 200U);
+    }
+
     void pace_admitsWhatTheReaderAppliesInFourSeconds()
     {
         constexpr std::uint64_t kMin = ShufflePace::kAllowanceMin;
