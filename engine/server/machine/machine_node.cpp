@@ -17,6 +17,12 @@ namespace {
 constexpr std::uint64_t kTroubleLasts = 3;  // seconds, before it is said
 constexpr std::uint64_t kTroubleRepeats = 10;  // seconds
 
+void followQuota(QuotaStrand& strand)
+{
+    strand.readQuota();
+    strand.postAfter(3s, [&strand] { followQuota(strand); });
+}
+
 }  // namespace
 
 Result<std::unique_ptr<MachineNode>> MachineNode::open(PosixDisk& disk, Random& random,
@@ -37,7 +43,7 @@ void MachineNode::begin(NodeDoor door, NodeStart start)
     strand_.post([this, door = std::move(door), start = std::move(start)] {
         if (!node_) {
             watchEnv_.emplace(Env{watchStrand_, disk_, *door.mailboxes, random_});
-            node_.emplace(Env{strand_, disk_, *door.mailboxes, random_}, door,
+            node_.emplace(Env{metered_, disk_, *door.mailboxes, random_}, door,
                           std::bind_front(&MachineNode::optionsFor, this));
         }
         troubledFor_ = 0;
@@ -66,6 +72,7 @@ Status MachineNode::prepare(const NodeJob& job)
         hangs_->start();
     });
     watchRepository();
+    followQuota(metered_);
     return {};
 }
 

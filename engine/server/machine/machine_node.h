@@ -5,6 +5,7 @@
 #include "engine/cluster/nodes/hosted_node.h"
 #include "engine/common/env/real/mapped_witness.h"
 #include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/quota_strand.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/control/view/silence.h"
 #include "engine/query/operator/hang_watch.h"
@@ -35,7 +36,7 @@ public:
     const std::vector<OperatorMark>& marks() const { return marks_; }
     // `door` is the same each time.
     void begin(NodeDoor door, NodeStart start);
-    Strand& strand() { return strand_; }
+    QuotaStrand& strand() { return metered_; }
     NodePulse pulse() const { return {beat_.load(std::memory_order_relaxed), strand_.behind()}; }
 
 private:
@@ -62,6 +63,7 @@ private:
     std::unique_ptr<HangWatch> hangs_;
     StrandThread watchStrand_{"fs-watch"};
     StrandThread strand_{"fs-node"};
+    QuotaStrand metered_{strand_};
 };
 
 }  // namespace foreshard

@@ -2,7 +2,7 @@
 // WorkerMeter reads the CPU clocks of a worker process for WorkerLoad.
 #include "engine/cluster/partition/coordinator/worker_load.h"
 #include "engine/common/base/check.h"
-#include "engine/common/env/env.h"
+#include "engine/common/env/real/quota_strand.h"
 
 #include <ctime>
 #include <future>
@@ -13,7 +13,7 @@ namespace foreshard {
 class WorkerMeter {
 public:
     // Borrows the strand that runs the operators, and waits for it.
-    void watch(Strand& operators)
+    void watch(QuotaStrand& operators)
     {
         operators_ = &operators;
         std::promise<void> done;
@@ -28,7 +28,7 @@ public:
     void complete(ClusterSnapshot& summary)
     {
         load_.complete(summary, {operators_->now(), timeOn(CLOCK_PROCESS_CPUTIME_ID),
-                                 timeOn(operatorClock_), operators_->used()});
+                                 timeOn(operatorClock_), operators_->used(), operators_->share()});
     }
 
 private:
@@ -39,7 +39,7 @@ private:
         return std::chrono::seconds{used.tv_sec} + Nanos{used.tv_nsec};
     }
 
-    const Strand* operators_ = nullptr;
+    const QuotaStrand* operators_ = nullptr;
     clockid_t operatorClock_{};
     WorkerLoad load_;
 };

@@ -27,7 +27,7 @@ void WorkerLoad::complete(ClusterSnapshot& summary, const WorkerUsage& usage)
         const double offered = window_.back().offered - window_.front().offered;
         // The operator thread also takes checkpoints, and may be offered more than it can do.
         const double busy = toSeconds(usage.operatorBusy - first.operatorBusy);
-        const double all = otherThreads + std::max(busy, offered);
+        const double all = otherThreads / usage.share + std::max(busy, offered);
         row.load = clampPpm(all / span * kOneNode);
         row.forecast = clampPpm(row.forecast + (all - offered) / span * kOneNode);
         process.cpu = clampPpm(cpu / span * kOneNode);

@@ -13,7 +13,8 @@ struct WorkerUsage {
     Instant at;
     Nanos processCpu{0};    // all threads
     Nanos operatorCpu{0};   // the operator thread
-    Nanos operatorBusy{0};  // the same, plus the time that operators waited
+    Nanos operatorBusy{0};  // the same divided by `share`, plus the time that operators waited
+    double share = 1;       // of one processor, that the machine's quota allows
 };
 
 class WorkerLoad {

@@ -1,7 +1,7 @@
 fs_add_module(engine_env_real
     SOURCES
         cage.cpp
-        cgroup_memory.cpp
+        cgroup_limits.cpp
         compressed_file.cpp
         crash_handler.cpp
         directory_owner.cpp
@@ -16,6 +16,7 @@ fs_add_module(engine_env_real
         posix_io.cpp
         private_file.cpp
         process_stats.cpp
+        quota_strand.cpp
         secret_source.cpp
         side_thread.cpp
         strand_thread.cpp

@@ -1,6 +1,6 @@
 #include "engine/common/env/real/process_stats.h"
 
-#include "engine/common/env/real/cgroup_memory.h"
+#include "engine/common/env/real/cgroup_limits.h"
 
 #include <algorithm>
 #include <fstream>

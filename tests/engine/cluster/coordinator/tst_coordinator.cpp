@@ -374,6 +374,8 @@ private Q_SLOTS:
         QCOMPARE(percentOf({0.2, 0.06}, 20'000), (QList<int>{26, 26, 27}));
         QCOMPARE(percentOf({0.2, 0.06, 0.5}, 520'000), (QList<int>{26, 76, 77}));
         QCOMPARE(percentOf({0.2, 1}, 3 * kOneNode), (QList<int>{120, 320, 321}));
+        QCOMPARE(percentOf({.otherThreads = 0.2, .usage = {.at = {}, .share = 0.25}}, 0),
+                 (QList<int>{20, 80, 81}));
     }
 
     void autoBalance_ignoresAWorkerThatCatchesUp_butNotOneThatNeverDoes()

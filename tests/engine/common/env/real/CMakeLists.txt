@@ -4,7 +4,7 @@ fs_add_test(tst_posix_disk SOURCES tst_posix_disk.cpp DEPENDS fs_engine_env_real
 fs_add_test(tst_compressed_file SOURCES tst_compressed_file.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_posix_input SOURCES tst_posix_input.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_process_stats SOURCES tst_process_stats.cpp DEPENDS fs_engine_env_real)
-fs_add_test(tst_cgroup_memory SOURCES tst_cgroup_memory.cpp DEPENDS fs_engine_env_real)
+fs_add_test(tst_cgroup_limits SOURCES tst_cgroup_limits.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_mapped_witness SOURCES tst_mapped_witness.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_write_times SOURCES tst_write_times.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_cage ALONE SOURCES tst_cage.cpp DEPENDS fs_engine_env_real)

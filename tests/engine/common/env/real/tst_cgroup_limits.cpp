@@ -1,4 +1,4 @@
-#include "engine/common/env/real/cgroup_memory.h"
+#include "engine/common/env/real/cgroup_limits.h"
 
 #include <QTemporaryDir>
 #include <QTest>
@@ -16,8 +16,8 @@ constexpr char kHybrid[] =
     "31 20 0:27 /docker/a /cpu ro - cgroup cgroup rw,cpu\n"
     "32 20 0:28 /docker/a /memory ro - cgroup cgroup rw,memory\n";
 
-std::uint64_t limitWith(const char* mounts, const char* groups,
-                        std::map<std::string, std::string> files)
+template <auto Limit = cgroupMemoryLimit>
+auto limitWith(const char* mounts, const char* groups, std::map<std::string, std::string> files)
 {
     const QTemporaryDir folder;
     const std::filesystem::path root = folder.path().toStdString();
@@ -27,15 +27,29 @@ std::uint64_t limitWith(const char* mounts, const char* groups,
         std::filesystem::create_directories((root / name).parent_path());
         std::ofstream(root / name) << text;
     }
-    return cgroupMemoryLimit(root);
+    return Limit(root);
 }
 
 }  // namespace
 
-class CgroupMemoryTest : public QObject {
+class CgroupLimitsTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void cpuQuota_isInProcessors()
+    {
+        constexpr auto kQuota = limitWith<cgroupCpuLimit>;
+        QCOMPARE(kQuota(kUnified, "0::/a/b\n",
+                        {{"cg/a/cpu.max", "25000 100000\n"}, {"cg/a/b/cpu.max", "max 100000\n"}}),
+                 0.25);
+        const auto version1 = [](const char* quota) {
+            return kQuota(
+                kHybrid, "3:cpuset:/\n2:cpu,cpuacct:/docker/a/b\n",
+                {{"cpu/b/cpu.cfs_quota_us", quota}, {"cpu/b/cpu.cfs_period_us", "50000\n"}});
+        };
+        QCOMPARE(version1("75000\n"), 1.5);
+        QVERIFY(std::isinf(version1("-1\n")));
+    }
     void version2_hasTheLowestLimitOfTheAncestors()
     {
         QCOMPARE(limitWith(kUnified, "0::/\n", {{"cg/memory.max", "900\n"}}), 900U);
@@ -67,5 +81,5 @@ private Q_SLOTS:
 
 }  // namespace foreshard
 
-QTEST_GUILESS_MAIN(foreshard::CgroupMemoryTest)
-#include "tst_cgroup_memory.moc"
+QTEST_GUILESS_MAIN(foreshard::CgroupLimitsTest)
+#include "tst_cgroup_limits.moc"
