@@ -74,8 +74,10 @@ double replayBudgetOf(const IntervalPolicySetting& policy, const NodeAhead& node
     const double load = std::min(node.load + node.rise, kBusiestLoad);
     const double target = policy.backWithinMs / 1000.0;
     const double restore = toSeconds(node.restoreTime);
-    const double slow = kSlowRestoreFactor * restore;
-    const double idle = std::min(1 - load, kReplayShareOfNode);
+    // The times of a failover are learned on machines that also run another partition.
+    const bool isLearned = node.failover > 0s;
+    const double slow = isLearned ? restore : kSlowRestoreFactor * restore;
+    const double idle = isLearned ? 1 - load : std::min(1 - load, kReplayShareOfNode);
     return std::max((kPlannedShare * (target - toSeconds(node.failover)) - slow) * idle
                         - load * slow - node.queued,
                     kLeastReplayShare * std::max(target, restore + node.queued));
