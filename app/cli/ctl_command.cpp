@@ -1,5 +1,6 @@
 // `foreshard ctl`: asks and tells a running engine.
 #include "app/cli/commands.h"
+#include "engine/common/model/scaling/release_command.h"
 #include "app/cli/ctl_client.h"
 #include "app/cli/ctl_job_command.h"
 #include "app/cli/moment.h"
@@ -131,8 +132,8 @@ int setBalance(const CtlFlags& flags)
 {
     const std::optional<BalanceMode> mode = named<BalanceMode>(flags.word);
     if (mode) return tell(flags, BalanceCommand{*mode});
-    return reportError(
-        Error{Errc::kInvalid, "balance " + flags.word + ": use off, propose or auto"});
+    if (flags.word == "release") return tell(flags, releaseCommand());
+    return reportError({Errc::kInvalid, "balance " + flags.word + ": use off, propose or auto"});
 }
 
 int setAutoscale(const CtlFlags& flags)
@@ -271,9 +272,8 @@ using Flags = std::shared_ptr<CtlFlags>;
 
 void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
-    ctl.add_subcommand("status", "show an overview of the engine")->callback([flags, &exitCode] {
-        exitCode = show(*flags, "");
-    });
+    ctl.add_subcommand("status", "show an overview of the engine")
+        ->callback([flags, &exitCode] { exitCode = show(*flags, ""); });
     ctl.add_subcommand("events", "list events since control started; `history` has earlier ones")
         ->callback([flags, &exitCode] { exitCode = show(*flags, "events"); });
     for (const char* part : {"shards", "nodes", "raft", "checkpoints", "plans", "proposals",
@@ -545,8 +545,8 @@ void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
         ->required();
     command->callback([flags, &exitCode] { exitCode = setPolicy(*flags); });
     command = ctl.add_subcommand(
-        "balance", "set what the planner does about an overloaded node: off, propose or auto");
-    addOption(*command, "mode off|propose|auto", flags->word)->required();
+        "balance", "set what the planner does about an overloaded node, or release manual moves");
+    addOption(*command, "mode off|propose|auto|release", flags->word)->required();
     command->callback([flags, &exitCode] { exitCode = setBalance(*flags); });
     addDecisions(ctl, flags, exitCode);
     addDrill(ctl, flags, exitCode);

@@ -25,6 +25,7 @@ fs_add_module(engine_control_core
         plans/plan_commands.cpp
         plans/plan_core.cpp
         plans/plan_trust.cpp
+        plans/shard_pins.cpp
         plans/planner.cpp
         plans/preparation_log.cpp
         plans/promise_watch.cpp

@@ -1,5 +1,6 @@
 #include "engine/control/control_core.h"
 
+#include "engine/control/plans/shard_pins.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/slow_pace.h"
 #include "engine/storage/control_log/assignment_core.h"
@@ -225,7 +226,9 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
                            && asked_.commands.admissible(m).ok())
                            return asked_.savepoints.take(now, from, m, life_.stopping, effects);
                        life_.leaving = supervisor_.membersLeaving();
+                       const std::size_t earlier = effects.list().size();
                        asked_.commands.take(now, from, m, effects);
+                       updatePins(m, view_.assignment, earlier, scaling_.memory.blobs(), effects);
                    },
                    [&](const LocateReply& m) {
                        if (!from.starts_with("node/")) return asked_.commands.located(m, effects);

@@ -1,5 +1,6 @@
 #include "engine/control/history_watch.h"
 
+#include "engine/common/model/scaling/release_command.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/control/plans/plan_commands.h"
 #include "engine/common/model/interval_change.h"
@@ -77,6 +78,7 @@ std::string textOf(const CommandBody& body)
 {
     return std::visit(
         Overloaded{[](const MoveCommand& m) {
+                       if (isRelease(m)) return std::string("balance release");
                        std::string text = "move";
                        for (const ShardId shard : m.shards)
                            text += " " + nameOf(shard);

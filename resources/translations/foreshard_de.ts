@@ -377,6 +377,7 @@
     <message><source>Recovery</source><translation>Wiederherstellung</translation></message>
     <message><source>Back to live</source><translation>Zurück zu live</translation></message>
     <message><source>balance the nodes</source><translation>Knoten ausgleichen</translation></message>
+    <message><source>Release manual placements</source><translation>Manuelle Platzierungen freigeben</translation></message>
     <message><source>Balance the nodes…</source><translation>Knoten ausgleichen…</translation></message>
     <message><source>Base</source><translation>Basis</translation></message>
     <message><source>Reason</source><translation>Grund</translation></message>
@@ -2155,6 +2156,8 @@
     <message><source>All partitions</source><translation>Alle Partitionen</translation></message>
     <message><source>%1, leader</source><translation>%1, Leader</translation></message>
     <message><source>%1 of %2 partitions fail over and pause for about %3. The machine restarts after 3 s.</source><translation>%1 von %2 Partitionen wechseln die Maschine und pausieren etwa %3. Die Maschine startet nach 3 s neu.</translation></message>
+    <message><source>Release manual placements</source><translation>Manuelle Platzierungen freigeben</translation></message>
+    <message><source>Automatic balancing may again move what you have moved yourself.</source><translation>Die Automatik darf wieder verschieben, was Sie selbst verschoben haben.</translation></message>
     <message><source>Auto-balance: on</source><translation>Automatik: an</translation></message>
     <message><source>Auto-balance: off</source><translation>Automatik: aus</translation></message>
     <message><source>failing over to %1</source><translation>wechselt auf %1</translation></message>

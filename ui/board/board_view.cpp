@@ -1,5 +1,6 @@
 #include "ui/board/board_view.h"
 
+#include "engine/common/model/scaling/release_command.h"
 #include "ui/board/board_menus.h"
 #include "ui/board/move_plan.h"
 #include "ui/board/partition_controls.h"
@@ -469,6 +470,8 @@ void BoardView::showNodeMenu(NodeId node, QPoint global)
     menu->addAction((isCordoned(bridge_, node) ? tr("Uncordon %1") : tr("Cordon %1")).arg(name),
                     this, [this, node] { toggleCordon(bridge_, node); });
     menu->addAction(actions_.balance);
+    menu->addAction(tr("Release manual placements"), this,
+                    [this] { bridge_.send(releaseCommand(), {}); });
     menu->addMenu(makeRescaleMenu(*draft_, menu, *now));
     menu->addSeparator();
     menu->addAction(icon(QStringLiteral("kill"), theme_),

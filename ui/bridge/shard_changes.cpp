@@ -1,6 +1,7 @@
 #include "ui/bridge/shard_changes.h"
 
 #include "engine/common/model/key_hash.h"
+#include "engine/common/model/scaling/release_command.h"
 #include "ui/bridge/checkpoint_changes.h"
 #include "ui/bridge/command_change.h"
 #include "ui/bridge/partition_texts.h"
@@ -96,6 +97,9 @@ QString capacityWarning(const ClusterSnapshot& snapshot, std::size_t nodes)
 
 Change changeFor(const MoveCommand& move, const ClusterSnapshot& snapshot)
 {
+    if (const QString title = QObject::tr("Release manual placements"); isRelease(move))
+        return {title, title,
+                QObject::tr("Automatic balancing may again move what you have moved yourself.")};
     const QString shards = nameOfShards(snapshot, move.shards);
     Change change =
         stepsChange(QObject::tr("Move %1 to %2").arg(shards, nodeName(snapshot, move.to)),

@@ -243,6 +243,9 @@ void WindowMenus::buildEngineMenu()
         action->setCheckable(true);
         connect(policies_, &QMenu::aboutToShow, action, [this, action, setting] {
             action->setChecked(bridge_.snapshot() && bridge_.snapshot()->policy == setting);
+            // Detecting the loss of a machine takes longer.
+            action->setVisible(setting != targetPolicy(1000) || action->isChecked()
+                               || !bridge_.snapshot() || bridge_.snapshot()->partitions.empty());
         });
         connect(action, &QAction::triggered, this, [this, setting] {
             if (!bridge_.takesCommands() || !bridge_.snapshot()) return;

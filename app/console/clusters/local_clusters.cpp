@@ -73,6 +73,10 @@ public:
             wanted.address.empty()
                 ? onCluster({"up", "--no-job", "--machines", std::to_string(wanted.machines)})
                 : createFirstMachine(wanted);
+        // The cluster is usable either way, and the board shows the mode.
+        if (outcome.ok())
+            static_cast<void>(runProgram(
+                {"ctl", "--connect", folder_.machine(0).localEndpoint(), "balance", "auto"}));
         // The name stays free for the next attempt.
         if (!outcome.ok() && !folder_.hasJoined(0) && !quitting_.stop_requested())
             static_cast<void>(remove());
@@ -88,11 +92,17 @@ public:
     }
 
 private:
-    // Returns the last line of the output, which after a failure is the error.
     Outcome run(std::vector<std::string> words, const std::string& data) const
     {
-        words.insert(words.begin(), {program_, "cluster"});
+        words.insert(words.begin(), "cluster");
         words.insert(words.end(), {"--data", data});
+        return runProgram(std::move(words));
+    }
+
+    // Returns the last line of the output, which after a failure is the error.
+    Outcome runProgram(std::vector<std::string> words) const
+    {
+        words.insert(words.begin(), program_);
         const QTemporaryDir scratch;  // private, because the output may be a secret
         if (!scratch.isValid()) return Error{Errc::kIo, scratch.errorString().toStdString()};
         const std::string log = scratch.path().toStdString() + "/output";

@@ -185,7 +185,8 @@ Result<ui::JobDraft> parseJob(const std::string& text)
 Result<std::string> formatJob(const ui::JobDraft& draft)
 {
     // A new job keeps a few checkpoints, so that there are some to pin and to restore.
-    const std::string basis = draft.text.empty() ? "[run]\nkeep-checkpoints = 5\n" : draft.text;
+    const std::string basis =
+        draft.text.empty() ? "[run]\nkeep-checkpoints = 5\nbalance = \"auto\"\n" : draft.text;
     FS_TRY(const ui::JobDraft before, parseJob(basis));
     FS_TRY(std::vector<JobLine> lines, linesOf(basis));
     RunSettings old = formSettingsOf(before);

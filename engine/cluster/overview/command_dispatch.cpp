@@ -1,6 +1,7 @@
 #include "engine/cluster/overview/command_dispatch.h"
 
 #include "engine/cluster/partition/coordinator/partition_placement.h"
+#include "engine/common/model/scaling/release_command.h"
 #include "engine/control/view/command_reply.h"
 
 namespace foreshard {
@@ -19,6 +20,8 @@ std::vector<PartitionStep> placementSteps(const CoordinatorView& view, const Com
 {
     constexpr auto kWorst = PartitionPlacement::Fitness::kSuspect;
     PartitionTable table = view.table();
+    for (PartitionAssignment& row : table.rows)
+        row.isPinned = false;
     const auto* const drain = std::get_if<DrainCommand>(&body);
     for (PartitionAssignment& row : table.rows) {
         const PartitionPlacement placement(view, table);
@@ -70,6 +73,7 @@ Status CommandDispatch::dispatch(const std::string& client, const Command& comma
         port_.clients.send(client, std::move(reply));
         return {};
     }
+    if (isRelease(command.body)) FS_TRY_STATUS(port_.execute(command));
     FS_TRY(const bool isDrill, drills_.take(client, command, status));
     if (isDrill) return {};
     FS_TRY(const bool isPlan, plans_.take(client, command, status));
@@ -80,6 +84,7 @@ void CommandDispatch::tick()
 {
     relay_.tick();
     drills_.tick();
+    plans_.recordBalancing();
     if (plans_.hasOpenPlan()) plans_.advance(port_.status());
 }
 

@@ -3,6 +3,7 @@
 #include "engine/cluster/overview/partition_details.h"
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/common/model/hottest_key.h"
+#include "engine/common/model/scaling/release_command.h"
 
 #include <algorithm>
 
@@ -19,6 +20,7 @@ public:
 
     Routes operator()(const MoveCommand& move) const
     {
+        if (isRelease(move)) return toAll(move);
         FS_TRY_STATUS(checkNode(move.to));
         CommandRoutes routes;
         for (ShardId shard : move.shards) {

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/scaling/release_command.h"
 #include "engine/control/plans/plan_core.h"
 #include "engine/control/view/command_reply.h"
 
@@ -28,6 +29,7 @@ std::string countedNoun(std::size_t count, const std::string& noun)
 // Empty: the command starts no plan in a partition.
 std::string shardReason(const CommandBody& body)
 {
+    if (isRelease(body)) return {};
     if (const auto* move = std::get_if<MoveCommand>(&body))
         return "move " + countedNoun(move->shards.size(), "shard") + " to " + nameOf(move->to);
     if (const auto* rescale = std::get_if<RescaleCommand>(&body))
@@ -86,6 +88,27 @@ PlanDriver::PlanDriver(const CoordinatorPort& port, CommandRelay& relay, Journal
 }
 
 bool PlanDriver::hasOpenPlan() const { return std::ranges::any_of(plans_, &ClusterPlan::isOpen); }
+
+void PlanDriver::recordBalancing()
+{
+    for (const PartitionAssignment& row : port_.view.table().rows) {
+        const CoordinatorView::Host* const from = port_.view.host(row.owner);
+        const CoordinatorView::Host* const to = port_.view.host(row.target);
+        if (!row.isBalanced || from == nullptr || to == nullptr) continue;
+        // Only one such move runs at a time. A cancellation reaches the table a moment later.
+        const auto isItsPlan = [now = port_.env.strand.wallNow()](const ClusterPlan& plan) {
+            const WallMillis endedAgo = now - plan.head.wallMs - plan.head.tookMs;
+            return plan.head.actor == kPlannerActor
+                   && (plan.isOpen() || endedAgo * 1ms < kTableCommitsWithin);
+        };
+        if (std::ranges::any_of(plans_, isItsPlan)) return;
+        Request request{kPlanClient, {.actor = kPlannerActor, .body = {}}};
+        request.partitions = {{{row.partition, from->machine.node, to->machine.node}}, true};
+        request.reason = partitionReason(request.partitions.moves);
+        add(request, {request.partitions});
+        store_.write();
+    }
+}
 
 ClusterPlan* PlanDriver::find(LogIndex number)
 {
@@ -253,6 +276,7 @@ Status PlanDriver::cancel(const Request& request, ClusterPlan& plan, const Clust
                && port_.execute({.body = MovePartitionCommand{move.partition, owner}}).ok();
     });
     stopPlan(plan, text);
+    plan.head.tookMs = port_.env.strand.wallNow() - plan.head.wallMs;
     progress_.erase(plan.head.index);
     reply(request, accepted({}, request.command, text));
     return {};
@@ -367,9 +391,10 @@ void PlanDriver::complete(ClusterSnapshot& status)
             members.insert(phase.members.begin(), phase.members.end());
         status.plans.push_back(describePlan(plan, status, known_));
     }
-    // The node pool follows the coordinator, and would repeat a plan that was undone.
+    // The node pool follows the coordinator, and would repeat a drain that was undone.
     std::erase_if(status.plans, [&members](const PlanSnapshot& plan) {
-        return members.contains(plan.index) || plan.actor == kPoolActor;
+        return members.contains(plan.index)
+               || (plan.actor == kPoolActor && !plan.reason.starts_with("fill"));
     });
     std::ranges::stable_sort(status.plans, {}, &PlanSnapshot::wallMs);
 }

@@ -15,6 +15,8 @@ public:
     Result<bool> take(const std::string& client, const Command& command,
                       const ClusterSnapshot& status);
     bool hasOpenPlan() const;
+    // Lists the coordinator's automatic moves as plans, so that they can be cancelled and undone.
+    void recordBalancing();
     // REQUIRES: `status` has the partitions' details, and has passed complete().
     void advance(const ClusterSnapshot& status);
     // Lists each cluster plan in place of its members.

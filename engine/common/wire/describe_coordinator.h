@@ -23,6 +23,8 @@ FS_DESCRIBE(PartitionAssignment)
     FS_DETAIL(version, Version);
     FS_DETAIL(guests, Guests);
     FS_DETAIL(live, Live);
+    FS_DETAIL(isPinned, IsPinned);
+    FS_DETAIL(isBalanced, IsBalanced);
 }
 
 FS_MESSAGE(PartitionTable)

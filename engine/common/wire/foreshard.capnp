@@ -1990,6 +1990,8 @@ struct PartitionAssignment {
   version @4 :UInt64;
   guests @5 :List(PartitionGuest);
   live @6 :Bool;
+  isPinned @7 :Bool;
+  isBalanced @8 :Bool;
 }
 
 struct PartitionTable {

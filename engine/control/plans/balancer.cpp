@@ -1,5 +1,7 @@
 #include "engine/control/plans/balancer.h"
 
+#include "engine/common/model/scaling/release_command.h"
+#include "engine/control/plans/shard_pins.h"
 #include "engine/common/model/job_traits.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/storage/control_log/unsettled.h"
@@ -15,7 +17,7 @@
 namespace foreshard {
 namespace {
 
-constexpr const char* kActor = "planner";
+constexpr const char* kActor = kPlannerActor;
 // One key, or a few, that no split can take apart.
 constexpr std::uint32_t kOneKeyPpm = 700'000;
 constexpr Nanos kFresh = 1s;
@@ -118,6 +120,13 @@ std::string overloadOf(std::pair<NodeId, double> node, const ControlView& view,
     const double backlog = node.second - arriving;
     return text
            + (backlog < Balancer::kWorth ? "" : ", of which " + percent(backlog) + " is backlog");
+}
+
+std::map<ShardId, Instant> withPinned(std::map<ShardId, Instant> staying, const ControlView& view)
+{
+    for (const ShardId shard : pinnedShards(view.state))
+        staying.try_emplace(shard);
+    return staying;
 }
 
 bool isNear(double load, Ppm stated)
@@ -263,9 +272,10 @@ std::optional<Balancer::Draft> Balancer::prepare(Instant now)
 
 std::optional<Balancer::Draft> Balancer::shrink(Instant now, const std::map<NodeId, double>& nodes)
 {
-    std::erase_if(born_, [this](ShardId id) {
+    std::erase_if(born_, [this, pinned = pinnedShards(view_.state)](ShardId id) {
         const ShardAssignment* shard = view_.owner(id);
-        return shard == nullptr || view_.owner(shard->parent.shard) == nullptr;
+        return shard == nullptr || pinned.contains(id)
+               || view_.owner(shard->parent.shard) == nullptr;
     });
     if (born_.empty() || busiest(nodes)->second >= kIdle) idle_.reset();
     if (born_.empty() || busiest(nodes)->second >= kIdle) return std::nullopt;
@@ -289,7 +299,7 @@ std::optional<Balancer::Draft> Balancer::refill(Instant now, const std::map<Node
     const auto found = shortNode(view_.assignment, placement_, now, nodes);
     if (!found || (again && mode_ == BalanceMode::kPropose)) return std::nullopt;
     std::erase_if(moved_, [now](const auto& one) { return now - one.second >= kStays; });
-    std::vector<PlanStep> moves = planner_.rebalance(moved_);
+    std::vector<PlanStep> moves = planner_.rebalance(withPinned(moved_, view_));
     std::erase_if(moves, [this](const PlanStep& step) { return !placement_.isOpen(step.to); });
     if (std::ranges::find(moves, found->first, &PlanStep::to) == moves.end()) return std::nullopt;
     const Ppm after = busiestBehind(planner_, moves, nodes);
@@ -495,7 +505,7 @@ std::optional<Balancer::Draft> Balancer::draft(const std::map<NodeId, double>& n
 {
     const double most = busiest(nodes)->second;
     std::optional<Draft> best;
-    std::vector<PlanStep> moves = planner_.rebalance(moved_);
+    std::vector<PlanStep> moves = planner_.rebalance(withPinned(moved_, view_));
     if (placement_.spreads())  // nor to one that has failed a moment ago
         std::erase_if(moves, [this](const PlanStep& step) { return !placement_.isOpen(step.to); });
     if (moves.size() > kStepsMax) moves.resize(kStepsMax);
@@ -505,7 +515,9 @@ std::optional<Balancer::Draft> Balancer::draft(const std::map<NodeId, double>& n
     }
     // A shard that is too much for any node is taken apart.
     std::optional<ShardId> heaviest;
+    const std::set<ShardId> pinned = pinnedShards(view_.state);
     for (const auto& [id, shard] : view_.assignment.shards) {
+        if (pinned.contains(id)) continue;
         const bool more = !heaviest || loads_.planned(id).p50 > loads_.planned(*heaviest).p50;
         if (shard.node == busiest(nodes)->first && more) heaviest = id;
     }

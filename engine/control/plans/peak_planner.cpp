@@ -2,6 +2,7 @@
 
 #include "engine/control/memory/capacity_clock.h"
 #include "engine/control/plans/balancer.h"
+#include "engine/control/plans/shard_pins.h"
 
 #include <algorithm>
 #include <cmath>
@@ -96,6 +97,7 @@ std::optional<Preparation> PeakPlanner::split(std::uint32_t wantedNodes) const
 
 std::optional<Preparation> PeakPlanner::moves(std::set<ShardId> pinned) const
 {
+    pinned.merge(pinnedShards(parts_.view.state));
     const auto [hotNode, without] = busiestAtPeak(atPeak_);
     NodeLoads nodes = atPeak_;
     NodeLoads current = current_;

@@ -1,5 +1,6 @@
 #include "engine/control/plans/plan_commands.h"
 
+#include "engine/common/model/scaling/release_command.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/job_traits.h"
 #include "engine/storage/control_log/assignment_core.h"
@@ -175,6 +176,7 @@ Status PlanCommands::movable(const MoveCommand& move) const
 
 Result<PlanCommands::Outcome> PlanCommands::move(const MoveCommand& move) const
 {
+    if (isRelease(move)) return Outcome{"the manual placements are released"};
     FS_TRY_STATUS(movable(move));
     Outcome outcome;
     std::vector<PlanStep> steps;

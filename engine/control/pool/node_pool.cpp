@@ -2,6 +2,7 @@
 
 #include "engine/control/plans/plan_core.h"
 #include "engine/control/plans/planner.h"
+#include "engine/control/plans/shard_pins.h"
 #include "engine/control/pool/pool_moves.h"
 #include "engine/control/pool/provision_orders.h"
 #include "engine/control/pool/thread_nodes.h"
@@ -357,11 +358,13 @@ void NodePool::State::plan(Instant now, Effects& effects)
     if (nodes.fresh.empty() && nodes.draining.empty()) return;
     planAt_ = now + kPoolPlanPause;
     std::vector<PlacedShard> shards;
+    const std::set<ShardId> pinned = pinnedShards(view_.state);
     for (const auto& [id, shard] : view_.assignment.shards) {
         if (shard.into.there()) continue;
         const MoveCore* const move = parts_.ownership.activeMove(id);
         shards.push_back({id, move != nullptr ? move->to() : shard.node,
-                          static_cast<double>(parts_.loads.planned(id).p50), shard.stage});
+                          static_cast<double>(parts_.loads.planned(id).p50), shard.stage,
+                          pinned.contains(id)});
     }
     std::erase_if(unfilled_, [&nodes](NodeId id) { return nodes.fresh.contains(id); });
     AssignmentEntry entry;

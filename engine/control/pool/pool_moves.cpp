@@ -31,7 +31,7 @@ PlacedShard* bestDonation(std::vector<PlacedShard>& shards, const NodeWeights& w
         if (shard.node == to) ++owned[shard.stage];
     for (PlacedShard& shard : shards) {
         const auto from = weights.find(shard.node);
-        if (from == weights.end()) continue;
+        if (from == weights.end() || shard.isPinned) continue;
         const double gain = shard.load * (from->second - target - shard.load - kRoundingPpm);
         const bool spreads = best != nullptr && gain == bestGain && shard.stage != best->stage
                              && owned[shard.stage] < owned[best->stage];

@@ -12,6 +12,7 @@ struct PlacedShard {
     NodeId node;
     double load = 0;  // in ppm
     std::uint32_t stage = 0;
+    bool isPinned = false;  // it moves only off a draining node
 };
 
 struct PoolNodes {

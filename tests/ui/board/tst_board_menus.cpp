@@ -1,4 +1,5 @@
 // What the board's menus and letters do with what is chosen on it.
+#include "engine/common/model/scaling/release_command.h"
 #include "tests/support/scripted_link.h"
 #include "ui/board/board_view.h"
 #include "ui/theme/theme.h"
@@ -283,6 +284,14 @@ private Q_SLOTS:
         Stage::pick({QStringLiteral("Move shard 5 to"), QStringLiteral("node 3")});
         QCOMPARE(stage.newest<MoveCommand>().shards, std::vector<ShardId>{{5}});
         QCOMPARE(stage.newest<MoveCommand>().to, NodeId{3});
+    }
+
+    void menuOfANode_releasesManualPlacements()
+    {
+        Stage stage;
+        stage.openMenuOfNode(1);
+        Stage::pick({QStringLiteral("Release manual placements")});
+        QVERIFY(isRelease(stage.link.sent().back().body));
     }
 
     void menuOfANode_drainsIt()

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/partition/coordinator/undivided_rules.h"
 #include "engine/common/base/overloaded.h"
+#include "engine/common/model/scaling/release_command.h"
 
 #include <algorithm>
 
@@ -32,6 +33,12 @@ void setListed(std::vector<std::string>& names, const std::string& name, bool li
 {
     if (!listed) std::erase(names, name);
     if (listed && !isListed(names, name)) names.push_back(name);
+}
+
+void releasePins(PartitionTable& table)
+{
+    for (PartitionAssignment& row : table.rows)
+        row.isPinned = false;
 }
 
 Error noOtherMachine()
@@ -132,6 +139,7 @@ void CoordinatorCore::failOver(PartitionAssignment& row)
         events_.push_back({EventSeverity::kWarning, EventCode::kPartitionFailover,
                            name + " fails over from " + row.owner + " to " + to});
     }
+    row.isPinned = row.isPinned && to == row.target;
     assign(row, std::move(to));
 }
 
@@ -279,8 +287,11 @@ void CoordinatorCore::balance()
         return;
     }
     if (now - balancedAt_ < kImbalanceLasts) return;
-    if (draft_.balance == BalanceMode::kAuto)
-        return beginMove(draft_.rows[next->partition], next->to, "the forecast load is uneven");
+    if (draft_.balance == BalanceMode::kAuto) {
+        beginMove(draft_.rows[next->partition], next->to, "the forecast load is uneven");
+        draft_.rows[next->partition].isBalanced = true;
+        return;
+    }
     if (std::exchange(advised_, true)) return;
     events_.push_back({EventSeverity::kInfo, EventCode::kProposalOpened,
                        "the forecast load is uneven: run `ctl rebalance`"});
@@ -309,6 +320,7 @@ void CoordinatorCore::beginMove(PartitionAssignment& row, const std::string& to,
     for (PartitionGuest& guest : row.guests)
         guest.leaving = guest.leaving || guest.machine == row.target;
     balancedAt_ = view_.now();
+    row.isPinned = row.isBalanced = false;
     row.live = row.live && !cancels;
     row.target = cancels ? std::string() : to;
 }
@@ -352,6 +364,10 @@ Result<std::string> CoordinatorCore::execute(const Command& command)
     CoordinatorCore trial = *this;
     CoordinatorCore& core = command.dryRun ? trial : *this;
     using Text = Result<std::string>;
+    if (isRelease(command.body)) {
+        releasePins(core.draft_);
+        return Text("the manual placements are released");
+    }
     return std::visit(
         Overloaded{[&](const MovePartitionCommand& m) { return core.move(m); },
                    [&](const DrainCommand& m) { return core.cordon(m.node, false, true); },
@@ -384,6 +400,7 @@ Result<std::string> CoordinatorCore::move(const MovePartitionCommand& command)
     if (isListed(draft_.draining, to))
         return Error{Errc::kBusy, "machine " + to + " is drained: uncordon it first"};
     if (to != destinationOf(row)) beginMove(row, to, "requested by an operator");
+    row.isPinned = true;
     return moveText(row.partition, to);
 }
 
@@ -405,6 +422,7 @@ Result<std::string> CoordinatorCore::cordon(NodeId node, bool lift, bool drain)
 std::string CoordinatorCore::rebalance()
 {
     const std::vector<PartitionAssignment> before = draft_.rows;
+    releasePins(draft_);  // only for choosing the moves
     for (std::size_t step = 0; step < before.size(); ++step) {
         const auto next = placement().bestMove(Fitness::kSuspect);
         if (!next) break;

@@ -108,7 +108,7 @@ GuestWishes GuestCore::heard(PartitionTable& draft, std::uint32_t partition,
         if (host == view_.hosts().end() || host->first == row.owner || !mayHost(draft, host->first))
             refused.nodes.push_back(node);
         else
-            invite(row, host->first);
+            invite(row, host->first).lent = false;  // an operator's shards do not return
     }
     refused.any = report.wishes.any && !inviteAny(draft, row, [](const Machine&) { return true; });
     refused.standby = report.wishes.standby && !inviteStandby(draft, row);

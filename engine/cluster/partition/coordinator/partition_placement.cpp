@@ -29,7 +29,8 @@ PartitionPlacement::PartitionPlacement(const CoordinatorView& view, const Partit
                            + view.partitions()[row.partition].forecast.value_or(mean));
         Candidate& machine = machines_[destinationOf(row)];
         machine.load += weights_.back();
-        machine.partitions.push_back(row.partition);
+        ++machine.partitions;
+        if (!row.isPinned) machine.movable.push_back(row.partition);
         for (const PartitionGuest& guest : row.guests) {
             const NodeSnapshot* const node = view.guestNode(row.partition, guest.node);
             if (node != nullptr && guest.machine != row.target)
@@ -82,13 +83,13 @@ std::optional<PartitionPlacement::Move> PartitionPlacement::shareFor(
     const Candidate& to = machines_.at(machine);
     const Candidate* from = &to;
     for (const auto& [name, one] : machines_) {
-        const bool fuller = std::pair(one.partitions.size(), one.load)
-                            > std::pair(from->partitions.size(), from->load);
-        if (one.fitness <= Fitness::kSuspect && fuller) from = &one;
+        const bool fuller =
+            std::pair(one.partitions, one.load) > std::pair(from->partitions, from->load);
+        if (one.fitness <= Fitness::kSuspect && fuller && !one.movable.empty()) from = &one;
     }
-    if (from->partitions.size() <= to.partitions.size() + 1) return std::nullopt;
+    if (from->partitions <= to.partitions + 1) return std::nullopt;
     const auto gainOf = [&](std::uint32_t id) { return gain(id, *from, to); };
-    return Move{std::ranges::max(from->partitions, {}, gainOf), machine};
+    return Move{std::ranges::max(from->movable, {}, gainOf), machine};
 }
 
 std::optional<PartitionPlacement::Move> PartitionPlacement::bestMove(Fitness worst) const
@@ -102,7 +103,7 @@ std::optional<PartitionPlacement::Move> PartitionPlacement::bestMove(Fitness wor
     std::pair<double, double> rank;  // the busiest machine first
     for (const auto& [name, from] : machines_) {
         if (from.fitness > Fitness::kSuspect) continue;
-        for (const std::uint32_t id : from.partitions) {
+        for (const std::uint32_t id : from.movable) {
             const std::pair next(from.load, gain(id, from, to));
             if (next.second < kGainMin * weights_[id] || next <= rank) continue;
             rank = next;

@@ -38,7 +38,8 @@ private:
     struct Candidate {
         Fitness fitness = Fitness::kUnavailable;
         double load = 0;
-        std::vector<std::uint32_t> partitions;
+        std::size_t partitions = 0;
+        std::vector<std::uint32_t> movable;  // those that are not pinned
     };
 
     // By how much the load of the busier machine falls.

@@ -31,6 +31,9 @@ struct PartitionAssignment {
     LogIndex version = 0;  // of the table in which this row last changed
     std::vector<PartitionGuest> guests = {};
     bool live = false;  // the owner keeps working, and moves its shards once the target is a guest
+    // Who has chosen the newest move: an operator, so that balancing leaves it, or the balancing.
+    bool isPinned = false;
+    bool isBalanced = false;
 
     const PartitionGuest* guest(const std::string& machine) const
     {

@@ -4,3 +4,5 @@ fs_add_test(tst_moves_during_changes SOURCES tst_moves_during_changes.cpp
     DEPENDS fs_partition_savepoint fs_engine_env_sim)
 fs_add_test(tst_overload SOURCES tst_overload.cpp DEPENDS fs_partition_savepoint fs_engine_env_sim)
 fs_add_test(tst_worker_core SOURCES tst_worker_core.cpp DEPENDS fs_engine_cluster_worker)
+fs_add_test(tst_manual_placement SOURCES tst_manual_placement.cpp
+    DEPENDS fs_engine_cluster_overview fs_engine_env_sim)

@@ -1,4 +1,6 @@
 #include "engine/control/plans/balancer.h"
+#include "engine/common/model/scaling/release_command.h"
+#include "engine/control/plans/shard_pins.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>
@@ -116,6 +118,31 @@ class BalancerTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void shardsThatAnOperatorHasMoved_stayUntilTheyAreReleased()
+    {
+        Rig rig;
+        const auto carryOut = [&rig](const MoveCommand& move, Effect outcome) {
+            BlobStore blobs(rig.known, false);
+            Effects effects;
+            effects.add(std::move(outcome));
+            updatePins({.body = move}, rig.assignment, 0, blobs, effects);
+            for (const WriteBlob& blob : all<WriteBlob>(effects))
+                rig.known.blobs[blob.key] = blob.value;
+        };
+        for (const ShardId shard : {ShardId{0}, ShardId{2}, ShardId{4}}) {
+            rig.load[shard] = 300'000;
+            ProposeAssignment plan;
+            plan.entry.steps = {{PlanStepKind::kMove, shard, kNode}};
+            carryOut({{shard}, kNode}, plan);
+        }
+        QVERIFY(!rig.run(10s).has_value());
+
+        CommandReply reply;
+        reply.ok = true;
+        carryOut(releaseCommand(), Send{"client", reply});
+        QVERIFY(rig.run(10s).has_value());
+    }
+
     void shardThatIsAwayForTooLong_getsAStandby_andGivesItBack()
     {
         Rig rig;

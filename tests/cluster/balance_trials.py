@@ -1,0 +1,122 @@
+"""A SQL job with skewed keys and an expensive function, on three machines with CPU quotas.
+
+Run `./dev cluster Balance` as root on an idle machine. Variables: FORESHARD_CORES of each machine,
+FORESHARD_RATE of the rows, FORESHARD_DEMAND of the busy machine, and FORESHARD_PREDICTOR.
+"""
+import contextlib
+import json
+import random
+import sqlite3
+import subprocess
+import threading
+import time
+import unittest
+
+from cpu_group import CpuGroup
+from partitioned import NatsOrders, PartitionedTest
+from trials import asked, tell
+
+JOB = """CREATE TABLE t (buyer BIGINT, review TEXT) WITH (uri = '{uri}');
+CREATE TABLE buyers WITH (connector = 'sqlite', path = '{folder}/out.db');
+CREATE FUNCTION score(review TEXT) RETURNS BIGINT LANGUAGE lua AS $$
+    local hash = 0
+    for i = 1, 100 * #review do hash = (hash * 31 + i) % 1000003 end
+    return hash $$;
+INSERT INTO buyers SELECT buyer, count(*) AS n, max(score(review)) AS best FROM t GROUP BY buyer;"""
+# Half of the rows belong to one buyer, and nine tenths to the buyers of one input partition.
+BUYERS, WEIGHTS = [0, 3, 6, 9, 12, 15, 18, 1, 2], [50, 12, 8, 6, 5, 5, 4, 5, 5]
+SHORT_REVIEW = 40
+CAUGHT_UP_SECONDS, BEHIND_SECONDS = 1, 5
+
+
+class Balance(PartitionedTest):
+    POLL_SECONDS_MAX = 0.5
+
+    def begin(self, **settings):
+        self.orders, self.sent, self.length = NatsOrders(self), [], SHORT_REVIEW
+        self.rate, self.peak_lag, hosts = asked("RATE", 400), 0, self.hosts(3)
+        groups = [CpuGroup(self, host.name) for host in hosts]
+        self.start_cluster(roles=("edge",) * 3, hosts=hosts, shards=None,
+                           query=JOB.format(uri=self.orders.uri, folder=self.folder),
+                           predictor=asked("PREDICTOR", "") or None, **settings)
+        for machine, group in zip(self.machines, groups):
+            for pid in subprocess.check_output(["pgrep", "-f", f"{machine.data}[ /]"]).split():
+                (group.path / "cgroup.procs").write_bytes(pid)
+            group.limit(asked("CORES", 0.5))
+        self.sender = threading.Thread(target=self.send, daemon=True)
+        self.sender.start()
+        self.addCleanup(self.stop_input)
+        time.sleep(25)
+        self.raise_cost()
+
+    def send(self):
+        chance, due = random.Random(1), time.monotonic()
+        while rate := self.rate:
+            buyers = chance.choices(BUYERS, WEIGHTS, k=rate // 10)
+            self.sent += [time.monotonic()] * len(buyers)
+            for place in range(3):
+                self.orders.write(place, [json.dumps({"buyer": one, "review": "x" * self.length})
+                                          for one in buyers if one % 3 == place])
+            due += 0.1
+            time.sleep(max(0, due - time.monotonic()))
+
+    def stop_input(self):
+        self.rate = 0
+        self.sender.join()
+
+    def raise_cost(self):
+        """The rate stays, and the function alone needs more than the busy machine has."""
+        loads = []
+        for _ in range(4):
+            loads.append(sum(one["actual"] for one in self.running()["shards"]
+                             if one["stage"] == 1 and one["id"] < 1_000_000))
+            time.sleep(1)
+        self.report("short reviews")
+        self.length = round(SHORT_REVIEW * asked("DEMAND", 1.15) * len(loads) / sum(loads))
+        self.peak_lag = 0
+        tell(f"the reviews grow from {SHORT_REVIEW} to {self.length} characters")
+
+    def counted(self):
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as table:
+            return table.execute("SELECT coalesce(sum(n), 0) FROM buyers").fetchone()[0]
+
+    def lag(self):
+        """How long ago the producer had sent as many rows as the sink counts."""
+        missing = self.sent[self.counted():][:1]
+        seconds = time.monotonic() - missing[0] if missing else 0
+        self.peak_lag = max(self.peak_lag, seconds)
+        return seconds
+
+    def report(self, what):
+        loads = ", ".join(f"{node['load']:.0%}" for node in self.until(bool)["nodes"])
+        tell(f"{what}: lag {self.lag():.1f} s, at most {self.peak_lag:.1f} s; loads {loads}")
+
+    def await_relief(self):
+        began = behind = time.monotonic()
+        while time.monotonic() - behind < 15:
+            self.assertLess(behind - began, 120, "the job does not catch up")
+            if self.lag() > CAUGHT_UP_SECONDS:
+                behind = time.monotonic()
+            time.sleep(0.25)
+        self.report(f"caught up after {behind - began:.0f} s")
+        self.stop_input()
+        self.wait_for(lambda: self.counted() == len(self.sent))
+
+    def test_one_move(self):
+        self.begin()
+        self.wait_for(lambda: self.lag() > BEHIND_SECONDS, 120)
+        self.report("behind")
+        status = self.running()
+        shard = max(status["shards"], key=lambda one: one["actual"])
+        node = min(status["nodes"], key=lambda one: one["load"])
+        tell(self.leader().ctl("move", shard["id"], node["id"]).stdout.strip())
+        self.await_relief()
+
+    def test_automatic_balancing(self):
+        self.begin(balance="auto")
+        self.await_relief()
+        tell(self.leader().ctl("plans").stdout.strip())
+
+
+if __name__ == "__main__":
+    unittest.main()
