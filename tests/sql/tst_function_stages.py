@@ -15,6 +15,10 @@ IN_SHARDS = [
     "SELECT k, first_value(f(v)), last_value(f(v)) FROM t GROUP BY k",
     "SELECT window_start, k, sum(f(v)) FROM tumble(t, ts, '5s') GROUP BY 1, 2, window_end",
     "SELECT window_start, sum(f(v)) FROM tumble(t, ts, '5s') GROUP BY 1, window_end",
+    "SELECT window_start, k, sum(f(v)) FROM hop(t, ts, '2s', '6s') GROUP BY 1, 2, window_end",
+    "SELECT window_end, k, sum(f(v)) FROM cumulate(t, ts, '2s', '6s') GROUP BY 1, 2, window_start",
+    """SELECT window_start, k, count(DISTINCT f(v)) FROM tumble(t, ts, '2s')
+       GROUP BY 1, 2, window_end""",
     "SELECT v, sum(f(v)) OVER (PARTITION BY k ORDER BY ts, v) FROM t",
     "SELECT a.k, count(*) FROM t a JOIN t b USING (v) WHERE f(a.k) > 3 GROUP BY 1",
     """WITH g AS (SELECT k, count(*) AS n FROM t GROUP BY k)
@@ -53,7 +57,9 @@ class FunctionStages(ProgramTest):
                 self.assertEqual(self.answer(f"lua{n}", IN_LUA, query),
                                  self.answer(f"sql{n}", IN_SQL, query))
 
-    def test_a_computed_key_stays_on_the_edge_if_the_order_matters(self):
+    def test_without_a_plain_key_a_call_stays_on_the_edge_if_the_order_matters(self):
+        self.assertFalse(self.has_function_stage(
+            "SELECT window_start, sum(f(v)) FROM hop(t, ts, '2s', '4s') GROUP BY 1, window_end"))
         self.assertFalse(self.has_function_stage("SELECT f(v), last_value(v) FROM t GROUP BY 1"))
 
     def test_a_filter_changes_from_now_on(self):

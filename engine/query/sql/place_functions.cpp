@@ -1,6 +1,7 @@
 #include "engine/query/sql/place_functions.h"
 
 #include "engine/query/pipeline/function_stage.h"
+#include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/sql/branch.h"
 #include "engine/query/sql/explain.h"
 
@@ -74,8 +75,9 @@ bool ignoresRowOrder(const Plan& plan, const Stage& stage)
     if (std::holds_alternative<PassOperator>(stage.operation))
         return stage.output && plan.outputs[*stage.output].primaryKey.empty();
     const auto* const group = std::get_if<GroupOperator>(&stage.operation);
-    return group != nullptr && (!group->window || group->window->everyMs > 0)
-           && std::ranges::none_of(group->calls, dependsOnRowOrder);
+    if (group == nullptr || std::ranges::any_of(group->calls, dependsOnRowOrder)) return false;
+    // Any other window operator closes a key's windows at the stream time of its next row.
+    return !group->window || hasOneEntryPerWindow(stage, *group);
 }
 
 // A stage merges the rows of several sources in their order, and judges lateness by all of them.
