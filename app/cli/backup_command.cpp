@@ -79,7 +79,8 @@ Status resumeTheCluster(const BackupFlags& flags)
 Status backUpTheRun(const BackupFlags& flags)
 {
     FS_TRY_STATUS(backUpRun(flags.data, flags.backup).during("back up the job"));
-    say("the backup is complete: `foreshard restore --from " + flags.backup + "` restores it");
+    say("the backup is complete: `foreshard restore --from " + flags.backup
+        + "` restores it, with a new --data and the job's --sql");
     return {};
 }
 
@@ -139,9 +140,11 @@ Status restoreTheRun(const BackupFlags& flags)
     FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore().during(step));
     FS_TRY_STATUS(copySavedRun(*job, flags.data).during(step));
     if (const Status rewound = sinks.rewindTables(); !rewound.ok())
-        return rewound.error().during(step).withAdvice("delete " + flags.data
-                                                       + ", and repeat the command");
+        return rewound.error().withoutAdvice().during(step).withAdvice(
+            "fix the cause, delete " + flags.data + ", and repeat the command");
     sayRestorePlan(sinks.plan());
+    if (flags.sql.empty())
+        say("no sink was compared with the backup: that needs a SQL job's --sql");
     const std::string first = sinks.plan().sinks.blocking.empty()
                                   ? ": "
                                   : ", but cannot start yet: resolve the sinks above, and ";

@@ -113,6 +113,17 @@ class ChangingCluster(PartitionedTest):
         for output in reversed(self.outputs):
             self.await_sink(output, self.model.rows[output].__eq__)
 
+    def checkpoint(self):
+        wanted = {one["id"]: one["applied_n"] for one in self.running()["shards"]}
+
+        def has_all(status):
+            missing = [one["id"] for one in status["shards"]
+                       if (one["last_checkpoint"] or {"n": 0})["n"] < wanted.get(one["id"], 0)]
+            for shard in missing:
+                self.machines[0].ctl("checkpoint", shard, check=False)
+            return not missing
+        self.until(has_all)
+
     def kill_tasks(self):
         send_signal(processes_naming("cluster\0task", self.folder), signal.SIGKILL)
 
@@ -152,7 +163,8 @@ class ChangingCluster(PartitionedTest):
                 if attempt == 0 and self.random.random() < 0.7:
                     self.cause_fault()
             done, job = command.result(), self.idle_job()
-            self.note(f"  exit code {done.returncode}: {done.stdout or done.stderr[-300:]}")
+            self.note(f"  exit code {done.returncode}: {done.stderr[:80]!r}: "
+                      + (done.stdout or done.stderr[-300:]))
             if is_done(job, done):
                 return done
             self.assertNotEqual(done.returncode, 0, "the command has reported a false success")
@@ -299,6 +311,7 @@ class Sequences(ChangingCluster):
         kept = len(self.model.sent)
         for _ in range(3):
             self.check_sinks()
+            self.checkpoint()
         self.source.client.api("STREAM.PURGE.ORDERS", seq=kept - self.stream_start + 1)
         self.model.retained, self.backup = kept, None
 

@@ -144,7 +144,10 @@ private:
             || (!edited.ok() && request_.reprocessing != Reprocessing::kAlsoIfEditFails))
             return edited;
         Result<ChangePlan> other = recompute();
-        if (!other.ok()) return edited;
+        const bool mayPass =
+            !edited.ok()
+            && (edited.error().code == Errc::kUnavailable || edited.error().code == Errc::kBusy);
+        if (!other.ok() || (mayPass && other->isPartial())) return edited;
         if (!edited.ok())
             other->notes.push_back("no output is kept: " + edited.error().withoutAdvice().message);
         const bool isBetter =

@@ -150,7 +150,8 @@ RestorePlan planRestore(const RestoreFacts& facts, RestoreConsent consent)
             decide(plan.sinks.repeating, ahead + repetitionIn(sink));
             plan.renumberedStages.insert(sink.stage);
         } else if (sink.isRewritable) {
-            decide(plan.sinks.blocking, ahead + "restore with --resink, so that " + kRewriting);
+            decide(plan.sinks.blocking,
+                   ahead + "restore into an empty directory with --resink, so that " + kRewriting);
         } else {
             decide(plan.sinks.blocking,
                    ahead + rewrite + ", or restore with --accept-repeats if " + repetitionIn(sink));

@@ -2,10 +2,7 @@
 
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
-#include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/drivers/sinks.h"
-#include "engine/connectors/drivers/sources.h"
-#include "engine/connectors/format/source_kinds.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/repository_binding.h"
@@ -25,8 +22,6 @@
 namespace foreshard {
 namespace {
 
-constexpr Nanos kSourceAnswersWithin = 10s;
-
 Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& schema,
                                        const sql::Plan& plan, const SinkUri& uri)
 {
@@ -45,26 +40,6 @@ Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& 
         sink.parts.push_back(*part);
     }
     return sink;
-}
-
-std::string findLostInput(const StreamSchema& schema, const std::vector<std::string>& uris,
-                          const std::vector<SourcePosition>& logged)
-{
-    const auto positions = jointPositions(schema, logged);
-    SourceDoors doors;
-    connectPreviewSources(doors, uris);
-    for (std::size_t i = 0; positions.ok() && i < std::min(uris.size(), positions->size()); ++i) {
-        const std::string name = "source " + sourceText(schema, i);
-        if (hasFileChanged(schema, i, (*positions)[i]))
-            return name + " differs from the file that the job has read";
-        if (!isBrokerUri(uris[i]) || (*positions)[i].nextOffset == 0) continue;
-        const Result<bool> resumes =
-            canResumeAt((*positions)[i], schema, doors, i, kSourceAnswersWithin);
-        if (!resumes.ok())
-            return name + " cannot resume: " + resumes.error().withoutAdvice().message;
-        if (!*resumes) return name + " has deleted input from after the backup";
-    }
-    return {};
 }
 
 // Empty also if the sink is not ahead of the directory.

@@ -2,6 +2,8 @@
 
 #include "engine/common/env/real/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
@@ -81,6 +83,27 @@ Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema
         if (clock.now() - *surveyedAt >= kLossShowsWithin) return true;
     }
     return Error{Errc::kUnavailable, trouble};
+}
+
+std::string findLostInput(const StreamSchema& schema, const std::vector<std::string>& uris,
+                          const std::vector<SourcePosition>& logged)
+{
+    constexpr Nanos kSourceAnswersWithin = 10s;
+    const auto positions = jointPositions(schema, logged);
+    SourceDoors doors;
+    connectPreviewSources(doors, uris);
+    for (std::size_t i = 0; positions.ok() && i < std::min(uris.size(), positions->size()); ++i) {
+        const std::string name = "source " + sourceText(schema, i);
+        if (hasFileChanged(schema, i, (*positions)[i]))
+            return name + " differs from the file that the job has read";
+        if (!isBrokerUri(uris[i]) || (*positions)[i].nextOffset == 0) continue;
+        const Result<bool> resumes =
+            canResumeAt((*positions)[i], schema, doors, i, kSourceAnswersWithin);
+        if (!resumes.ok())
+            return name + " cannot resume: " + resumes.error().withoutAdvice().message;
+        if (!*resumes) return name + " has deleted input from after the saved state";
+    }
+    return {};
 }
 
 }  // namespace foreshard

@@ -16,4 +16,9 @@ bool hasFileChanged(const StreamSchema& schema, std::size_t source, const Source
 Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,
                          const SourceDoors& doors, std::size_t source, Nanos timeout);
 
+// Why the sources, with their secrets in `uris`, cannot resume where a saved job has stopped; empty
+// if they can.
+std::string findLostInput(const StreamSchema& schema, const std::vector<std::string>& uris,
+                          const std::vector<SourcePosition>& logged);
+
 }  // namespace foreshard

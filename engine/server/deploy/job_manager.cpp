@@ -74,6 +74,32 @@ bool hasRecentWorkerFailure(const CoordinatorView& view)
     });
 }
 
+// A successor fails while a frozen machine still locks a sink. A plan must not give up the job's
+// state for that, as it does for a job that is failing by itself.
+class FailoverGrace {
+public:
+    void observe(const CoordinatorView& view)
+    {
+        constexpr Nanos kGrace = 2min;
+        const PartitionTable& table = view.table();
+        const auto runs = [&view](const PartitionAssignment& row) {
+            return view.describe(row.partition).state == PartitionState::kRunning;
+        };
+        if (std::ranges::all_of(table.rows, runs)) until_ = 0s;
+        if (table.failovers != failovers_.value_or(table.failovers) && !wasFailing_)
+            until_ = view.now() + kGrace;
+        failovers_ = table.failovers;
+        wasFailing_ = hasFailingPartition(view);
+    }
+
+    bool lasts(const CoordinatorView& view) const { return view.now() < until_; }
+
+private:
+    std::optional<std::uint64_t> failovers_;
+    bool wasFailing_ = false;
+    Nanos until_{0};
+};
+
 class JobManager final : public CoordinatorService {
 public:
     explicit JobManager(CoordinatorPort port)
@@ -88,6 +114,7 @@ public:
 
     void tick() override
     {
+        grace_.observe(port_.view);
         followVersions();
         if (const std::optional<TaskOrder> cleanUp = cleaner_.nextOrder()) {
             if (const Result<std::string> edge = chooseEdge(false); edge.ok())
@@ -241,8 +268,9 @@ private:
         FS_TRY_STATUS(checkArguments(asked));
         FS_TRY_STATUS(checkState(asked));
         TaskRequest request{asked, isDryRun, roster().version, versions_.current().shown.number};
-        request.isFailing = hasFailingPartition(port_.view);
-        request.hasFailed = request.isFailing || hasRecentWorkerFailure(port_.view);
+        const bool fails = hasFailingPartition(port_.view);
+        request.isFailing = fails && !grace_.lasts(port_.view);
+        request.hasFailed = fails || hasRecentWorkerFailure(port_.view);
         if (asked.action == JobAction::kRollBack) {
             FS_TRY(request.target, versions_.rollbackTarget(asked.version));
         }
@@ -389,6 +417,7 @@ private:
     }
 
     CoordinatorPort port_;
+    FailoverGrace grace_;
     VersionLog versions_;
     GenerationCleaner cleaner_{port_, versions_};
     bool hasNoJob_;  // the machine restarts when the first job arrives

@@ -2,8 +2,10 @@
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/job/directory/resink.h"
+#include "engine/job/generation/saved_partition.h"
 #include "engine/job/migration/migration.h"
 #include "engine/server/backup/cluster_restore.h"
+#include "engine/server/backup/source_proof.h"
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/generation/sink_history.h"
 #include "engine/server/host/pipeline_options.h"
@@ -41,10 +43,25 @@ Result<SavedJob> copyEndedGeneration(const NextGeneration& next, const EndedGene
     return copyLogs(copy, ended.cut);
 }
 
+Status checkLaterInput(const NextGeneration& next, const SavedJob& saved)
+{
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
+    if (job.edge.skipsLostInput) return {};
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    std::vector<SourcePosition> logged;
+    for (std::size_t i = 0; i < saved.folders.size(); ++i) {
+        FS_TRY(const SavedPartition one, SavedPartition::open(*saved.disks[i], saved.folders[i]));
+        logged.push_back(one.position());
+    }
+    const std::string lost = findLostInput(job.edge.schema, uris, logged);
+    return lost.empty() ? Status{} : Error{Errc::kGap, lost};
+}
+
 Result<bool> hasEarlierOutputs(const NextGeneration& next, const EndedGeneration& ended,
                                const std::string& folder)
 {
     FS_TRY(const SavedJob job, copyEndedGeneration(next, ended, folder));
+    FS_TRY_STATUS(checkLaterInput(next, job));
     FS_TRY(const auto sinks, sinksNeedingHistory(next));
     for (std::size_t i = 0; !sinks.empty() && i < job.folders.size(); ++i) {
         FS_TRY(const bool isWhole, hasAllOutputs(*job.disks[i], job.folders[i].path()));

@@ -180,9 +180,8 @@ void GuestCore::lend(PartitionTable& draft, PartitionAssignment& row, std::vecto
         });
     if (machine.empty()) return;
     // The load of input that waits in the broker is unknown.
-    const std::string need =
-        "the operators of " + partitionName(row.partition) + " are overloaded"
-        + (load > kOverloaded ? " at " + loadText(load) + " of a processor" : "");
+    const std::string need = "the operators of " + partitionName(row.partition) + " are overloaded"
+                             + (load > kOverloaded ? " at " + loadText(load) + " of a node" : "");
     if (lendingMode(view_, draft) == BalanceMode::kAuto) {
         const double perNode = load / static_cast<double>(kOneNode * workingNodes(row));
         known.nodeSize = report.saturated ? std::clamp(perNode, kNodeSizeMin, 1.0) : 1;

@@ -13,7 +13,8 @@ enum class Finding : std::uint8_t {
     kComplete,
     kPartial,
     kImpossible,
-    kReplacedSource
+    kReplacedSource,
+    kUnreachable
 };
 
 const std::string kSum = "CREATE MATERIALIZED VIEW a AS SELECT k, sum(v) FROM t GROUP BY k;";
@@ -43,6 +44,7 @@ struct Site {
                 return Error{Errc::kInvalid, "another job", ErrorReason::kDifferentJob};
             const Finding found = findings[plan.method];
             if (found == Finding::kImpossible) return Error{Errc::kUnsupported, "impossible"};
+            if (found == Finding::kUnreachable) return Error{Errc::kUnavailable, "try again"};
             if (found != Finding::kComplete) plan.losses = {"input is missing"};
             plan.mayHaveLostPosition = found == Finding::kReplacedSource;
             return {};
@@ -108,6 +110,8 @@ private Q_SLOTS:
         QCOMPARE(site.outcome(), "edit");
         site.findings[JobMethod::kEdit] = Finding::kImpossible;
         QCOMPARE(site.outcome(), "impossible");
+        site.findings[JobMethod::kEdit] = Finding::kUnreachable;
+        QCOMPARE(site.outcome({Reprocessing::kAlsoIfEditFails}), "try again");
     }
 
     void storedInput_replacesDeletedInput_butNotAReplacedSource()
