@@ -33,7 +33,8 @@ double RowClass::nanosIn(const CostTable& costs) const
 {
     constexpr double kStep = 4.0 / 3;  // skips no size class
     constexpr int kSteps = 16;
-    const float unknown = costs.of(kOtherRecords).nanos;
+    // Stage 0 has no rows, so this is the price of every class that was not measured.
+    const float unknown = costs.of(RowClass{}.id()).nanos;
     const auto own = static_cast<double>(std::max(textBytes, kShortTextBytes));
     double factor = 1;
     for (int step = 0; step < kSteps; ++step, factor *= kStep) {
