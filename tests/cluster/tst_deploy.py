@@ -103,7 +103,9 @@ class Deploy(ProgramTest):
         audit = self.call("history", "--data", self.cluster / self.machine, "--kind", "command")
         self.assertIn("roll back to version 1", audit.stdout)
         self.orders.client.api("STREAM.PURGE.ORDERS")
-        self.assertRegex(self.refusal("roll-back", 2, "--reprocess"),
+        self.assertIn("savepoint", self.ctl("job", "roll-back", 2, "--reprocess").stderr)
+        self.assert_sink(len)
+        self.assertRegex(self.refusal("roll-back", 1, "--reprocess"),
                          "savepoint of that version cannot be used.*--accept-partial")
 
     def test_a_savepoint_makes_a_rollback_exact_after_the_source_has_deleted_input(self):
