@@ -53,7 +53,8 @@ std::vector<std::string> groupFolders(const std::string& root, const std::string
         if (top == "/") top.clear();
         mount.insert(0, root);
         std::string group = groupOfProcess(root, isVersion2 ? "" : controller);
-        group = group.starts_with(top + '/') ? group.substr(top.size()) : "";
+        const bool isBelow = group.starts_with(top + '/');
+        group.erase(0, isBelow ? top.size() : group.size());
         for (; !group.empty(); group.resize(group.rfind('/')))
             folders.push_back(mount + group);
         folders.push_back(mount);
